@@ -106,6 +106,10 @@ class SeedRunner {
     simulated_ += result.simulated;
     events_ += result.events;
     undecided_ += result.undecided ? 1 : 0;
+    if (options_.hashes) {
+      ClearProgress();
+      std::printf("seed %lu: hash %016lx of %lu events\n", seed, result.hash, result.events);
+    }
     if (options_.trace) Print(result.trace, result.trace.size());
     if (result.verdict == Verdict::kPassed) {
       ++passed_;

@@ -11,11 +11,12 @@
 namespace raftly {
 
 const char* const kSimUsage =
-    "usage: raftly-sim [--seed N | --seeds A-B] [--trace] [--minutes M] [--threads T] [--verify-every N]\n"
+    "usage: raftly-sim [--seed N | --seeds A-B] [--trace] [--hashes] [--minutes M] [--threads T] [--verify-every N]\n"
     "                  [--without PROTECTION,PROTECTION] [--members always|never] [--experiment] [--pages DIRECTORY]\n"
     "  --seed N         run this seed\n"
     "  --seeds A-B      run these seeds (default: 1-100)\n"
     "  --trace          print a trace of each run\n"
+    "  --hashes         print a hash of each run's events, to compare two builds\n"
     "  --minutes M      run as many seeds as possible in M minutes, from the first one on\n"
     "  --threads T      number of seeds to run in parallel (default: one per core)\n"
     "  --verify-every N  run every N-th seed twice and compare the runs (default: 16; 0: never)\n"
@@ -90,6 +91,7 @@ absl::StatusOr<SimOptions> ParseSimOptions(const std::vector<std::string>& argum
     std::pair<std::string, std::string> flag = absl::StrSplit(argument, absl::MaxSplits('=', 1));
     flag.first.erase(0, flag.first.starts_with("--") ? 2 : 1);
     if (bool* const on = flag.first == "trace"                       ? &options.trace
+                         : flag.first == "hashes"                    ? &options.hashes
                          : flag.first == "experiment"                ? &options.experiment
                          : flag.first == "h" || flag.first == "help" ? &options.help
                                                                      : nullptr) {

@@ -15,6 +15,7 @@ struct SimOptions {
   uint64_t first_seed = 1;
   uint64_t last_seed = 100;
   bool trace = false;
+  bool hashes = false;         // print the hash of all events of each run
   uint64_t minutes = 0;        // run seeds from first_seed on for this long, in real time; 0: stop after last_seed
   uint64_t threads = 0;        // number of seeds that run in parallel; 0: one per core
   uint64_t verify_every = 16;  // run every n-th seed twice and compare the results; 0: never
