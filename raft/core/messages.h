@@ -62,6 +62,9 @@ struct AppendRequest {
   Index commit;
   Index leader_last;
   MessageHeader header = {};
+  // If true, this append uses the data channel even without entries, so that it arrives after all earlier entries. Only
+  // the sender's transport reads this field: it is not transmitted.
+  bool probe = false;
 
   bool operator==(const AppendRequest&) const = default;
 };
@@ -249,6 +252,21 @@ inline const NodeId& SenderOf(const Request& request) {
 }
 inline const MessageHeader& HeaderOf(const Request& request) {
   return std::visit([](const auto& any) -> const MessageHeader& { return any.header; }, request);
+}
+
+// A node has two connections to each peer, so that heartbeats and votes never wait behind large messages. A reply uses
+// the connection of its request.
+enum class Channel {
+  kControl,  // heartbeats, votes and other small requests
+  kData,     // requests that carry or fetch entries, commands or snapshot chunks
+};
+inline Channel ChannelOf(const Request& request) {
+  if (const auto* append = std::get_if<AppendRequest>(&request))
+    return append->entries.empty() && !append->probe ? Channel::kControl : Channel::kData;
+  const bool small = std::holds_alternative<VoteRequest>(request) ||
+                     std::holds_alternative<ReadIndexRequest>(request) ||
+                     std::holds_alternative<TimeoutNowRequest>(request);
+  return small ? Channel::kControl : Channel::kData;
 }
 
 // A request from this node to a peer. The core assigns `id`; CallDone carries the same id.
