@@ -5,7 +5,7 @@ include(cmake/options.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/embed.cmake)
 
-# One target per layer, lowest first; a target sees only what it links (raft/README.md).
+# The folders are listed from the lowest architectural layer to the highest (see raft/README.md).
 add_subdirectory(raft)
 add_subdirectory(transport)
 add_subdirectory(server)
@@ -15,10 +15,10 @@ foreach(folder chaos scenarios lab bench)
   endif()
 endforeach()
 
-# Disables clang-tidy for generated code: it uses the nearest configuration above a file.
+# Keep clang-tidy quiet about generated code, by giving the build directory a configuration with almost no checks.
 file(WRITE ${CMAKE_BINARY_DIR}/.clang-tidy "Checks: '-*,misc-definitions-in-headers'\n")
 
-# Projects that include this source tree link to raftly::client.
+# Skip the tests if another project includes this source tree, for example to use the client library.
 if(PROJECT_IS_TOP_LEVEL)
   include(CTest)
   if(BUILD_TESTING)

@@ -13,7 +13,7 @@ SEEDS ?= 1-1000
 MESSAGES ?= 10000000
 REPETITIONS ?= 3
 
-# `make bench WAL`: the words after bench are a filter, not targets.
+# In a command like `make bench WAL`, treat the words after "bench" as a benchmark filter, not as make targets.
 ifeq (bench,$(firstword $(MAKECMDGOALS)))
 FILTER := $(wordlist 2,$(words $(MAKECMDGOALS)),$(MAKECMDGOALS))
 $(eval $(FILTER):;@:)
@@ -53,7 +53,7 @@ help:
 	@echo 'make deps              install the Debian packages that are needed for building and testing'
 	@echo 'make clean             delete build/ and bin/, but not data/'
 
-# Builds the given programs, or everything without arguments. Each target below builds only the programs that it runs.
+# `$(BUILD) PROGRAM...` builds the given programs. Without arguments, it builds everything.
 BUILD := cmake/build.sh release $(JOBS)
 
 deps:

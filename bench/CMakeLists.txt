@@ -1,4 +1,4 @@
-# Layer 6: benchmarks, which compare with the limits of the machine (bench/README.md).
+# Benchmarks. They compare Raftly with the raw speed of the disk and of gRPC (see bench/README.md).
 find_package(benchmark CONFIG REQUIRED)
 
 add_executable(raftly-bench local_cluster.cc log_bench.cc propose_bench.cc raw_sync.cc transport_bench.cc)

@@ -1,9 +1,9 @@
 #!/bin/bash
 # Measures the CPU cost of a write: context_switches.sh [CONNECTIONS] [SECONDS] (default: 1, 5).
 #
-# Runs three servers under a closed load of PUTs. For each kind of thread of the leader and of one follower, prints
-# context switches (all, and involuntary ones) and CPU time per write. If strace is installed, also counts the leader's
-# system calls. That needs a second run, because strace slows the server down.
+# Runs three servers. Each connection sends its next PUT as soon as the previous one completes. Prints the context
+# switches and the CPU time per write, for each kind of thread of the leader and of one follower. If strace is
+# installed, also counts the leader's system calls. That needs a second run, because strace slows the server down.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -30,16 +30,16 @@ field() { sed "s/.*\"puts\":{\([^}]*\)}.*/\1/; s/.*\"$2\":\([0-9.]*\).*/\1/" <<<
 for node in 1 2 3; do start $node; done
 for node in 1 2 3; do until ready $node; do sleep 0.1; done; done
 load 0.5 0 >/dev/null
-lead=0
-for node in 1 2 3; do [[ $(curl -s "$(url $node)/status") != *'"state":"Leader"'* ]] || lead=$node; done
-follower=$((lead % 3 + 1))
-for node in $lead $follower; do threads $node >"$home/before$node"; done
+leader_node=0
+for node in 1 2 3; do [[ $(curl -s "$(url $node)/status") != *'"state":"Leader"'* ]] || leader_node=$node; done
+follower=$((leader_node % 3 + 1))
+for node in $leader_node $follower; do threads $node >"$home/before$node"; done
 result=$(load "$seconds" 0)
-for node in $lead $follower; do threads $node >"$home/after$node"; done
+for node in $leader_node $follower; do threads $node >"$home/after$node"; done
 writes=$(field "$result" count)
 echo "$connections connections: $(field "$result" per_second) writes/s, p50 $(field "$result" p50_ms) ms, p99 $(field "$result" p99_ms) ms"
-for node in $lead $follower; do
-  echo "== $([[ $node == "$lead" ]] && echo leader || echo follower), per write"
+for node in $leader_node $follower; do
+  echo "== $([[ $node == "$leader_node" ]] && echo leader || echo follower), per write"
   awk -v writes="$writes" -v tick="$(getconf CLK_TCK)" '
     NR == FNR { voluntary[$1] = $3; other[$1] = $4; ticks[$1] = $5; next }
     { v[$2] += $3 - voluntary[$1]; o[$2] += $4 - other[$1]; t[$2] += $5 - ticks[$1] }
@@ -55,9 +55,9 @@ done
 command -v strace >/dev/null || exit 0
 load 4 0 >"$home/traced" &
 sleep 1
-timeout 2 strace -f -c -o "$home/calls" -p "${pids[$lead]}" 2>/dev/null || true
+timeout 2 strace -f -c -o "$home/calls" -p "${pids[$leader_node]}" 2>/dev/null || true
 wait %1 || true
-# The number of writes during the trace is unknown, so count per sync of the leader's log.
+# We do not know how many writes ran while strace was attached, so report the system calls per fdatasync instead.
 echo "== leader, system calls per sync of its log"
 awk '$NF == "fdatasync" { syncs = $4 } $4 ~ /^[0-9]+$/ && $NF != "total" { calls[$NF] = $4 }
   END { for (name in calls) if (calls[name] > syncs / 20) printf "%-18s %6.2f\n", name, calls[name] / syncs }' "$home/calls" |

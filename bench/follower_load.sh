@@ -1,6 +1,7 @@
 #!/bin/bash
-# Measures the cost of sending requests to followers instead of the leader: follower_load.sh [CONNECTIONS] [ROUNDS]
-# (default: 64, 3).
+# Measures the cost of sending requests to followers instead of the leader.
+#
+# Usage: follower_load.sh [CONNECTIONS=64] [ROUNDS=3]
 #
 # Runs three servers, and sends requests through the leader, through one follower and through all nodes in turn. Prints
 # requests/s and p99 of each round, for writes and for linearizable reads.
@@ -14,13 +15,13 @@ home=$(mktemp -d -p "$PWD" raftly-follower-load-XXXXXX)
 trap 'stop_all; rm -rf "$home"' EXIT
 
 load() { "$bin/raftly-load" --connections "$connections" --duration 3 --warmup 1 --json - "$@"; }
-# field JSON puts|gets NAME
+# field JSON puts|gets NAME: prints the statistic NAME of the puts or gets in the JSON output of raftly-load.
 field() { sed "s/.*\"$2\":{\([^}]*\)}.*/\1/; s/.*\"$3\":\([0-9.]*\).*/\1/" <<<"$1"; }
 
 for node in 1 2 3; do start $node; done
 for node in 1 2 3; do until ready $node; do sleep 0.1; done; done
-lead=$(curl -s "$(url 1)/status" | sed 's/.*"leader_id":"node\([0-9]\)".*/\1/')
-follower=127.0.0.1:$((base + lead % 3 + 1))
+leader_node=$(curl -s "$(url 1)/status" | sed 's/.*"leader_id":"node\([0-9]\)".*/\1/')
+follower=127.0.0.1:$((base + leader_node % 3 + 1))
 declare -A through=([leader]="--endpoints $(endpoints) --leader" [follower]="--endpoints $follower" [all]="--endpoints $(endpoints)")
 
 echo "$connections connections, requests/s and p99 in ms, round by round"

@@ -1,7 +1,8 @@
 #!/bin/bash
-# Measures the speed of the lab: simulated seconds per second of CPU time with and without tracing, and the time to
-# shrink failing runs. With Node and Chromium, also measures the page: the time from a click to both traces, and frames
-# per second. Usage: SEEDS=40 lab.sh
+# Measures the speed of the failure lab. Usage: SEEDS=40 lab.sh
+#
+# Prints the simulated seconds per CPU second, with and without tracing, and how long it takes to minimize a failing
+# run. If Node and Chromium are installed, also measures the response time and the frame rate of the lab's web page.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 seeds=${SEEDS:-40}
@@ -16,14 +17,14 @@ run_all() {
   done
 }
 processor=$({ time run_all; } 2>&1)
-# The last event of a trace is the end of its run.
+# Add up the simulated time of all runs. The duration of a run is the timestamp of the last event in its trace.
 traced=$(for ((seed = 1; seed <= seeds; ++seed)); do grep '^{"t":' "$work/$seed.trace" | tail -n 1; done |
   sed 's/{"t":\([0-9.]*\).*/\1/' |
   awk -v processor="$processor" '{ ms += $1 } END { printf "%.0f", ms / 1000 / processor }')
 plain=$(bin/raftly-sim --seeds "1-$seeds" --threads 1 --verify-every 0 | sed -n 's/.*: \([0-9]*\) simulated.*/\1/p')
 echo "tracing on: $traced simulated seconds per second of one core; off: $plain; ratio $(awk "BEGIN { printf \"%.2f\", $traced / $plain }")"
 
-# For each protection, the first seed that fails without it.
+# Switch off one safety rule at a time, find the first seed that then fails, and time how long shrinking its run takes.
 TIMEFORMAT=%R
 for protection in vote_persistence match_proposal_term log_matching; do
   for ((seed = 1; seed <= 60; ++seed)); do

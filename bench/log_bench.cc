@@ -26,8 +26,8 @@ Entries MakeEntries(Index first, size_t count, size_t bytes) {
   return entries;
 }
 
-// Measures how long it takes to append `entries` entries to a log and sync it. For comparison, also writes and syncs
-// the same number of bytes without a log.
+// Measures how long it takes to append `entries` entries to the WAL and sync it. As a baseline, also writes and syncs
+// the same number of bytes to a plain file.
 void WriteAndSync(benchmark::State& state, size_t entries) {
   const ScratchDirectory directory;
   const auto files = NewPosixFileSystem();
@@ -85,7 +85,7 @@ BENCHMARK(LogAppend);
 // Measures how long it takes to open a log with the given number and size of entries. For comparison, also reads the
 // same file without parsing it. "ratio" is the read time divided by the open time; 1 would mean that parsing takes no
 // time.
-void SegmentEnd(benchmark::State& state) {
+void Recovery(benchmark::State& state) {
   const auto count = static_cast<size_t>(state.range(0));
   const auto entry_bytes = static_cast<size_t>(state.range(1));
   const ScratchDirectory directory;
@@ -124,7 +124,7 @@ void SegmentEnd(benchmark::State& state) {
   state.counters["read_ms"] = read.Quantile(0.5) / 1000;
   state.counters["ratio"] = read.Quantile(0.5) / open.Quantile(0.5);
 }
-BENCHMARK(SegmentEnd)
+BENCHMARK(Recovery)
     ->ArgNames({"entries", "bytes"})
     ->Args({10'000, 64})
     ->Args({100'000, 64})

@@ -1,4 +1,4 @@
-// Measures the speed of the disk itself: how long it takes to write and sync some bytes without a log.
+// Measures the raw speed of the disk as a baseline for benchmarks: how long it takes to write and sync a plain file.
 #pragma once
 
 #include <cstddef>
@@ -40,8 +40,8 @@ class RawSyncFile {
   const std::string zeros_;
 };
 
-// Several threads that write and sync at the same time, each to its own file. During Run, each thread does so `times`
-// times. Run returns all latencies.
+// Measures raw disk latency with several concurrent threads. In Run(), each thread writes and syncs its own file
+// `times` times. Run() returns the latencies of all threads.
 class RawSyncGroup {
  public:
   RawSyncGroup(const ScratchDirectory& directory, size_t writers);

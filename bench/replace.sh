@@ -1,11 +1,12 @@
 #!/bin/bash
-# Measures how much replacing a node slows down writes in a cluster with a large state: replace.sh [MIB] [CONNECTIONS]
-# [TIMES] (default: 1024, 64, 1).
+# Measures how much replacing a node slows down writes in a cluster with a large state.
 #
-# Fills three servers with the given amount of state and writes to two of them. Then replaces the third by a node with
-# an empty directory, TIMES times in turn. The new node receives the state as a snapshot and becomes a voter, and the
-# old one is removed. Prints the throughput during the replacement and in the 30 seconds before, from the leader's
-# commit index. The measured time includes any snapshots that the servers write meanwhile.
+# Usage: replace.sh [MIB=1024] [CONNECTIONS=64] [TIMES=1]
+#
+# Fills three servers with MIB MiB of state and keeps writing to two of them. Then replaces the third with an empty
+# node, TIMES times in a row. The new node receives a snapshot and becomes a voter, and the old one is removed. Prints
+# the commit rate during the replacement and during the 30 seconds before it. Any snapshots that the servers take
+# meanwhile are included in the measurement.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -25,7 +26,7 @@ per_second() { awk "BEGIN { printf \"%.0f\", ($2 - $1) / ($4 - $3) * 1e9 }"; }
 for node in 1 2 3; do start $node; done
 for node in 1 2 3; do until ready $node; do sleep 0.1; done; done
 client leader node1 >/dev/null
-# If the load ends before all keys have a value of 64 KiB, repeat it for twice as long.
+# Fill the cluster with 64 KiB values. If the state is still too small afterwards, write again for twice as long.
 bytes=0
 for ((seconds = mib / 16 + 5; bytes >> 20 < mib; seconds *= 2)); do
   "$bin/raftly-load" --endpoints "$(endpoints)" --leader --connections 32 --duration "$seconds" --warmup 0 \

@@ -1,6 +1,7 @@
 #!/bin/bash
-# Measures how rolling restarts and leadership transfers affect clients: rolling.sh [CONNECTIONS] [ROUNDS] (default: 64,
-# 3).
+# Measures how rolling restarts and leadership transfers affect clients.
+#
+# Usage: rolling.sh [CONNECTIONS=64] [ROUNDS=3]
 #
 # Runs three servers under writes to all of them. In each round, stops each server with SIGTERM and starts it again, the
 # leader first. Prints the number of failed requests and the longest latency. Then transfers leadership forty times
@@ -16,7 +17,7 @@ home=$(mktemp -d -p "$PWD" raftly-rolling-XXXXXX)
 trap 'stop_all; rm -rf "$home"' EXIT
 
 load() { "$bin/raftly-load" --endpoints "$(endpoints)" --connections "$connections" --warmup 1 --json - "$@" 2>/dev/null; }
-lead() { curl -s "$(url "$1")/status" | sed -n 's/.*"leader_id":"node\([0-9]\)".*/\1/p'; }
+leader_seen_by() { curl -s "$(url "$1")/status" | sed -n 's/.*"leader_id":"node\([0-9]\)".*/\1/p'; }
 restart() {
   local node=$1
   kill -TERM "${pids[$node]}"
@@ -25,7 +26,7 @@ restart() {
   until ready "$node"; do sleep 0.05; done
 }
 # Summarizes the JSON output of raftly-load.
-told() {
+summarize() {
   sed 's/.*"puts":{\([^}]*\)}.*"refused":{\([^}]*\)},"broken":\([0-9]*\).*/\1 refused:{\2} broken:\3/' <<<"$1" |
     sed 's/"count":\([0-9]*\).*"p50_ms":\([0-9.]*\).*"max_ms":\([0-9.]*\)[^ ]*/\1 writes, p50 \2 ms, longest \3 ms,/'
 }
@@ -39,10 +40,10 @@ for ((round = 0; round < rounds; round++)); do
   load --duration 8 >"$result" &
   loading=$!
   sleep 2
-  first=$(lead 1)
+  first=$(leader_seen_by 1)
   for node in "$first" $((first % 3 + 1)) $(((first + 1) % 3 + 1)); do restart "$node"; sleep 0.3; done
   wait $loading
-  told "$(cat "$result")"
+  summarize "$(cat "$result")"
 done
 
 echo "forty leadership transfers, measured by the server and by curl"
@@ -55,4 +56,4 @@ for ((i = 0; i < 40; i++)); do
   sleep 0.1
 done | sort -n | awk '{ server[NR] = $1; client[NR] = 1000 * $2 } END { printf "%d transfers, p50 %d ms, longest %d ms; the median one took %.0f ms for curl\n", NR, server[int((NR + 1) / 2)], server[NR], client[int((NR + 1) / 2)] }'
 wait $loading
-told "$(cat "$home/result")"
+summarize "$(cat "$home/result")"

@@ -1,4 +1,4 @@
-// Collects the latencies of operations, and reports them together with the speed of the machine.
+// Collects the latencies of a benchmark, and reports their percentiles and how they compare with a baseline.
 #pragma once
 
 #include <benchmark/benchmark.h>
@@ -24,9 +24,9 @@ class Samples {
   // Returns the q-quantile in microseconds, for example the median for q = 0.5. Returns 0 if there are no samples.
   double Quantile(double q) {
     if (all_.empty()) return 0;
-    const size_t place = std::min(static_cast<size_t>(q * static_cast<double>(all_.size())), all_.size() - 1);
-    std::nth_element(all_.begin(), all_.begin() + static_cast<ptrdiff_t>(place), all_.end());
-    return Us(all_[place]);
+    const size_t rank = std::min(static_cast<size_t>(q * static_cast<double>(all_.size())), all_.size() - 1);
+    std::nth_element(all_.begin(), all_.begin() + static_cast<ptrdiff_t>(rank), all_.end());
+    return Us(all_[rank]);
   }
   double Mean() const {
     Duration sum{};
@@ -45,12 +45,12 @@ inline void ReportPercentiles(benchmark::State& state, Samples& samples) {
   state.counters["p99_us"] = samples.Quantile(0.99);
 }
 
-// `samples` are the latencies of an operation, `limit` those of the fastest possible operation on this machine. Also
-// reports the median of `limit`, and how many times longer the operation takes.
-inline void ReportAgainst(benchmark::State& state, Samples& samples, Samples& limit) {
+// Reports the percentiles of `samples`, the median of `baseline`, and the ratio of the two medians. `baseline` holds
+// the latencies of the raw operation, such as a plain write and sync.
+inline void ReportAgainst(benchmark::State& state, Samples& samples, Samples& baseline) {
   ReportPercentiles(state, samples);
-  state.counters["limit_us"] = limit.Quantile(0.50);
-  state.counters["ratio"] = samples.Quantile(0.50) / limit.Quantile(0.50);
+  state.counters["limit_us"] = baseline.Quantile(0.50);
+  state.counters["ratio"] = samples.Quantile(0.50) / baseline.Quantile(0.50);
 }
 
 }  // namespace raftly::bench

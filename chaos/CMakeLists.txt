@@ -1,4 +1,4 @@
-# Layer 4: test clusters and the faults to inject into them. scenarios/ and lab/ are built on it.
+# Test clusters and fault injection, used by scenarios/ and lab/.
 add_subdirectory(sim)
 
 add_library(raftly_chaos STATIC clients.cc crashable_files.cc guarantees.cc fault_injector.cc sim_harness.cc cluster_harness.cc thread_harness.cc)

@@ -40,8 +40,8 @@ void Clients::RecordResponse(Invocation& invocation, Time now, const absl::Statu
 size_t Clients::Put(int node, const std::string& key, const std::string& value, Duration timeout) {
   const size_t number = AddInvocation(node, Operation::Kind::kPut, key, value);
   harness_.Propose(node, PutCommand(key, value), timeout,
-                   [&harness = harness_, memory = invocations_, number](const absl::StatusOr<Applied>& applied) {
-                     Invocation& invocation = (*memory)[number];
+                   [&harness = harness_, invocations = invocations_, number](const absl::StatusOr<Applied>& applied) {
+                     Invocation& invocation = (*invocations)[number];
                      RecordResponse(invocation, harness.now(), applied.status());
                      if (applied.ok()) invocation.at = applied->at;
                    });
@@ -50,12 +50,13 @@ size_t Clients::Put(int node, const std::string& key, const std::string& value, 
 
 size_t Clients::Get(int node, const std::string& key, Duration timeout) {
   const size_t number = AddInvocation(node, Operation::Kind::kGet, key, std::nullopt);
-  harness_.Read(node, key, timeout,
-                [&harness = harness_, memory = invocations_, number](absl::StatusOr<std::optional<std::string>> got) {
-                  Invocation& invocation = (*memory)[number];
-                  RecordResponse(invocation, harness.now(), got.status());
-                  if (got.ok()) invocation.operation.value = *std::move(got);
-                });
+  harness_.Read(
+      node, key, timeout,
+      [&harness = harness_, invocations = invocations_, number](absl::StatusOr<std::optional<std::string>> got) {
+        Invocation& invocation = (*invocations)[number];
+        RecordResponse(invocation, harness.now(), got.status());
+        if (got.ok()) invocation.operation.value = *std::move(got);
+      });
   return number;
 }
 

@@ -22,7 +22,7 @@ struct AcknowledgedWrite {
   NodeId by;
   std::string key;
   std::string value;
-  LogPosition at;        // index and term from the response
+  LogPosition at;        // the write's log index and term, as reported to the client
   size_t operation = 0;  // position of the write in Clients::history()
 };
 
@@ -30,14 +30,15 @@ struct AcknowledgedWrite {
 // certainly had no effect.
 Operation::Outcome OutcomeOf(Operation::Kind kind, const absl::Status& status);
 
-// Use this class only on the thread that drives the harness. Give a key a new value in every write, because the checks
-// identify a write by its key and value.
+// Sends requests to a test cluster and records the responses. Not thread-safe: call it from the same thread as the
+// harness. Never write the same value to a key twice, because the checks identify a write by its key and value.
 class Clients {
  public:
   explicit Clients(ClusterHarness& harness)
       : harness_(harness), invocations_(std::make_shared<std::vector<Invocation>>()) {}
 
-  // Put and Get send a request and do not wait for the response. They return the operation's number, starting at 0.
+  // Put and Get send a request without waiting for the response. They return an id that answered(), status() and
+  // operation() accept. Ids count up from 0.
   size_t Put(int node, const std::string& key, const std::string& value, Duration timeout);
   size_t Get(int node, const std::string& key, Duration timeout);
 
@@ -64,7 +65,7 @@ class Clients {
 
   const Invocation& At(size_t operation) const { return (*invocations_)[operation]; }
   size_t AddInvocation(int node, Operation::Kind kind, const std::string& key, std::optional<std::string> value);
-  static void RecordResponse(Invocation& asked, Time now, const absl::Status& status);
+  static void RecordResponse(Invocation& invocation, Time now, const absl::Status& status);
 
   ClusterHarness& harness_;
   // Shared with the pending callbacks, because the harness may run them after this object was destroyed.

@@ -33,7 +33,7 @@ namespace raftly {
 
 struct HarnessOptions {
   int nodes = 3;
-  int spares = 0;  // number of nodes that are not in the initial cluster configuration; they have the highest numbers
+  int spares = 0;  // how many of `nodes`, counted from the last, are left out of the initial configuration
   uint64_t seed = 1;
   Timings timings;
   Protections protections;
@@ -72,8 +72,9 @@ class ClusterHarness {
   virtual void LoseDirectory(int node) = 0;
 
   // ---- Clients
-  // `done` runs exactly once, unless the harness is destroyed first. It receives FailedPrecondition if the node is
-  // down, and Unavailable if the node dies before it has responded.
+
+  // Proposes `command` at `node`. `done` runs exactly once, unless the harness is destroyed first. It receives
+  // FailedPrecondition if the node is down, and Unavailable if the node dies before it has responded.
   virtual void Propose(int node, const std::string& command, Duration timeout, ProposeCallback done) = 0;
   // A linearizable read.
   virtual void Read(int node, const std::string& key, Duration timeout, ReadCallback done) = 0;
@@ -81,10 +82,10 @@ class ClusterHarness {
   // up(node).
   virtual std::optional<std::string> ReadStale(int node, const std::string& key) const = 0;
 
-  // Same as RaftNode::ChangeMembers. Requires HarnessOptions::spares > 0.
+  // Asks `node` for a membership change (see RaftNode::ChangeMembers). Requires HarnessOptions::spares > 0.
   virtual void ChangeMembers(int node, RaftNode::MembersChange change, Duration timeout, ProposeCallback done) = 0;
 
-  // ---- Status. Requires up(node).
+  // ---- Node state. The node must be running for these calls.
   virtual NodeStatus status(int node) const = 0;
   virtual void SetTimings(int node, Timings timings) = 0;
   // Returns the part of the node's log that is in memory. Runs the cluster until the node has responded.
@@ -100,7 +101,9 @@ class ClusterHarness {
   // Runs `task` after `delay`, during a call of RunUntil. The task may call the harness, but not RunUntil.
   virtual void After(Duration delay, Task task) = 0;
 
-  // ---- Links and disks. Rules stay in effect when the node restarts.
+  // ---- Links and disks
+
+  // Returns the rules that drop or delay the node's messages. They stay in effect when the node restarts.
   virtual NetworkRules& rules(int node) = 0;
   // Returns the file system of a node, for direct access to its files. The node must be down.
   virtual FileSystem& disk(int node) = 0;

@@ -22,33 +22,33 @@ class CrashableFiles::OpenFile : public File {
 
   absl::Status WriteAt(uint64_t offset, std::string_view data) override {
     return Do([&] { return real_->WriteAt(offset, data); },
-              [&](Image& image) { image.since.push_back({.offset = offset, .data = std::string(data)}); });
+              [&](Image& image) { image.unsynced.push_back({.offset = offset, .data = std::string(data)}); });
   }
 
   absl::Status Reserve(uint64_t from, uint64_t to) override {
     return Do([&] { return real_->Reserve(from, to); },
-              [&](Image& image) { image.since.push_back({.offset = from, .data = std::string(to - from, '\0')}); });
+              [&](Image& image) { image.unsynced.push_back({.offset = from, .data = std::string(to - from, '\0')}); });
   }
 
   absl::Status Truncate(uint64_t size) override {
     return Do([&] { return real_->Truncate(size); },
-              [&](Image& image) { image.since.push_back({.offset = size, .data = {}, .resize = true}); });
+              [&](Image& image) { image.unsynced.push_back({.offset = size, .data = {}, .resize = true}); });
   }
 
   absl::Status Sync() override {
     return Do([&] { return real_->Sync(); },
               [&](Image& image) {
-                for (const Change& change : image.since) Apply(image.synced, change);
-                image.since.clear();
+                for (const Change& change : image.unsynced) Apply(image.synced, change);
+                image.unsynced.clear();
               });
   }
 
  private:
-  template <class Act, class Remember>
-  absl::Status Do(Act act, Remember remember) {
+  template <class RealCall, class Remember>
+  absl::Status Do(RealCall real_call, Remember remember) {
     MutexLock lock(files_.mutex_);
     if (!files_.power_) return NoPower(path_);
-    absl::Status status = act();
+    absl::Status status = real_call();
     if (status.ok()) remember(files_.images_[path_]);
     return status;
   }
@@ -64,7 +64,7 @@ absl::StatusOr<std::unique_ptr<File>> CrashableFiles::Open(const std::string& pa
   auto bytes = real_->Read(path);
   if (!bytes.ok()) return bytes.status();
   MutexLock lock(mutex_);
-  images_[path] = {.synced = *std::move(bytes), .since = {}};
+  images_[path] = {.synced = *std::move(bytes), .unsynced = {}};
   return std::make_unique<OpenFile>(*this, path, *std::move(file));
 }
 
@@ -105,7 +105,7 @@ absl::Status CrashableFiles::RestorePower() {
   power_ = true;
   absl::Status result;
   for (auto& [path, image] : std::exchange(images_, {})) {
-    if (image.since.empty()) continue;
+    if (image.unsynced.empty()) continue;
     auto file = real_->Open(path);
     absl::Status status = file.status();
     if (status.ok()) status = (*file)->WriteAt(0, image.synced);

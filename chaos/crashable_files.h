@@ -38,7 +38,7 @@ class CrashableFiles : public FileSystem {
   absl::StatusOr<std::vector<std::string>> List(const std::string& directory) override {
     return real_->List(directory);
   }
-  // Opens a file. Its contents at this time count as synced.
+  // Opens a file. Whatever it already contains is treated as synced, and so survives CutPower.
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path) override;
   absl::Status ReplaceAtomically(const std::string& path, std::string_view contents) override;
   absl::Status Rename(const std::string& from, const std::string& to) override;
@@ -56,7 +56,7 @@ class CrashableFiles : public FileSystem {
   };
   struct Image {
     std::string synced;
-    std::vector<Change> since;
+    std::vector<Change> unsynced;
   };
   static void Apply(std::string& bytes, const Change& change);
 

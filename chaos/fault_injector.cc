@@ -22,7 +22,7 @@ absl::Status WriteFully(FileSystem& disk, const std::string& path, std::string_v
 size_t EndOfRecords(std::string_view bytes) {
   uint64_t end = 0;
   while (const auto frame = wal::ReadFrame(bytes, end)) {
-    if (!wal::ChecksumHolds(*frame)) break;
+    if (!wal::ChecksumMatches(*frame)) break;
     end += frame->size;
   }
   return end;
@@ -88,7 +88,7 @@ FaultInjector::Fault FaultInjector::Install(const std::string& name, std::vector
   });
 }
 
-// Installs rules on all nodes. The rules of the other nodes drop messages that `node` sent before the fault began.
+// Installs drop rules on the peers as well as on `node`, so that messages which `node` has already sent are lost too.
 FaultInjector::Fault FaultInjector::Isolate(int node) {
   std::vector<Rules> rules = {{node, {Rule{.action = Drop{}}}}};
   for (int other = 0; other < harness_.size(); ++other) {

@@ -21,8 +21,8 @@
 
 namespace raftly {
 
-// Use this class only on the thread that drives the harness. The harness must outlive the injector, and the injector
-// must outlive its faults.
+// Not thread-safe: call the injector from the same thread as the harness. The harness must outlive the injector, and
+// the injector must outlive the Fault handles that it returns.
 class FaultInjector {
  private:
   struct State {
@@ -63,10 +63,12 @@ class FaultInjector {
   // ---- Processes
   Fault Crash(int node);
 
-  // ---- Disks. The node must be down. Healing restores the old bytes if the node is still down and the file unchanged.
-  // Simulates a write that a power failure interrupted: puts the first `kept` bytes of `entry`'s record after the last
-  // record of the log, and leaves the preallocated space after them unchanged. Requires: `kept` is less than the size
-  // of the record.
+  // ---- Disks
+  // The node must be down for these faults. Healing one restores the original bytes, unless the node is running again
+  // or the file has changed since.
+
+  // Simulates a write that a power failure interrupted: appends only the first `kept` bytes of `entry`'s record to the
+  // log. The preallocated space after them is unchanged. `kept` must be less than the size of the record.
   Fault TearTail(int node, const Entry& entry, size_t kept);
   // Inverts the byte at `offset` of the node's log file. `offset` must be less than the size of the file.
   Fault FlipByte(int node, uint64_t offset);

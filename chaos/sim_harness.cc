@@ -13,7 +13,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // How often RunUntil evaluates its condition, in simulated time.
-constexpr Duration kLookEvery = 200us;
+constexpr Duration kPollInterval = 200us;
 constexpr Actor kDirector = 0;
 
 Settings SettingsOf(const HarnessOptions& options) {
@@ -24,7 +24,7 @@ Settings SettingsOf(const HarnessOptions& options) {
   settings.protections = options.protections;
   settings.disks.lost_permille = 1000;
   settings.disks.slow_permille = 0;
-  // Node clocks show the harness's time, so that deadlines need no conversion.
+  // Keep the nodes' clocks equal to the harness's clock, so that deadlines need no conversion.
   settings.clock_offset = {};
   return settings;
 }
@@ -34,11 +34,11 @@ Settings SettingsOf(const HarnessOptions& options) {
 SimHarness::SimHarness(const HarnessOptions& options, Timeline& timeline)
     : ClusterHarness(options, timeline),
       scheduler_(Mix64(options.seed)),
-      safety_checker_world_(0),
-      safety_checker_(safety_checker_world_, ids(), static_cast<size_t>(options.nodes - options.spares)),
+      checker_scheduler_(0),
+      safety_checker_(checker_scheduler_, ids(), static_cast<size_t>(options.nodes - options.spares)),
       cluster_(scheduler_, safety_checker_, SettingsOf(options), Mix64(options.seed ^ 0x57a6e),
                [this](const std::string& line) {
-                 // Replace the timestamp at the beginning of the trace line by the time of the harness.
+                 // Strip the timestamp from the trace line, because the timeline stores the time separately.
                  NoteAt(scheduler_.now(), line.substr(line.find("s  ") + 3));
                }) {}
 
@@ -87,7 +87,7 @@ bool SimHarness::RunUntil(const Condition& condition, Duration limit) {
   const Time deadline = now() + limit;
   while (!condition()) {
     if (now() >= deadline) return false;
-    scheduler_.RunUntil(std::min(deadline, now() + kLookEvery));
+    scheduler_.RunUntil(std::min(deadline, now() + kPollInterval));
   }
   return true;
 }

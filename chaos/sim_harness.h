@@ -48,9 +48,9 @@ class SimHarness : public ClusterHarness {
 
  private:
   SimScheduler scheduler_;
-  // The checker stops its scheduler at the first violation, but a scenario has to continue. So the checker gets this
-  // separate scheduler, which runs no events.
-  SimScheduler safety_checker_world_;
+  // A dummy scheduler for the safety checker, which stops its scheduler at the first violation. With the real one, a
+  // scenario could not continue after a violation.
+  SimScheduler checker_scheduler_;
   SafetyChecker safety_checker_;
   SimCluster cluster_;
 };

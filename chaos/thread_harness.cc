@@ -66,7 +66,8 @@ class ThreadHarness::Observer : public NodeObserver {
  public:
   Observer(ThreadHarness& harness, int node) : harness_(harness), node_(node) {}
 
-  // Runs on the thread that drives the harness, because Start calls it. So it may use the timeline directly.
+  // Unlike the other callbacks, this one runs inside ThreadHarness::Start and not on a node's thread. So it can write
+  // to the timeline without going through the inbox.
   void OnRecovered(const Wal::OpenResult& opened, Duration) override {
     harness_.Note(absl::StrCat(
         harness_.id(node_), " recovers term ", opened.hard_state.term.value, ", ", opened.entries.size(), " entries",
@@ -88,17 +89,17 @@ class ThreadHarness::Observer : public NodeObserver {
 
 // The threads and objects of one node's process.
 struct ThreadHarness::Server {
-  Server(ThreadHarness& harness, int place, uint64_t seed)
+  Server(ThreadHarness& harness, int node_index, uint64_t seed)
       : loop("loop"),
         disk("disk"),
         snapshots("snapshots"),
         apply("apply"),
-        inner(harness.network_, harness.id(place), loop),
-        transport(inner, harness.id(place), harness.rules(place), loop, seed),
+        inner(harness.network_, harness.id(node_index), loop),
+        transport(inner, harness.id(node_index), harness.rules(node_index), loop, seed),
         store(harness.options().protections),
-        observer(harness, place),
-        node(harness.ConfigOf(place), Environment{loop, disk, snapshots, apply, harness.disk(place), transport, seed},
-             store, &observer) {}
+        observer(harness, node_index),
+        node(harness.ConfigOf(node_index),
+             Environment{loop, disk, snapshots, apply, harness.disk(node_index), transport, seed}, store, &observer) {}
 
   // Ends the process as if it was killed, unless RaftNode::Stop was called before.
   ~Server() {

@@ -52,7 +52,7 @@ class ThreadHarness : public ClusterHarness {
   class Inbox;
   class Observer;
   struct Server;
-  // The network rules and files of a node, which survive the end of its process, and the process itself.
+  // The machine that one node runs on. Its network rules and files survive when the process (`server`) ends.
   struct Machine {
     explicit Machine(const NodeId& id);
     NetworkRules rules;

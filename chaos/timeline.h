@@ -14,8 +14,8 @@ struct Observation {
   std::string what;
 };
 
-// Use this class only on the thread that drives the harness. Observations are in the order in which they were added.
-// With a ThreadHarness, their times can be slightly out of order.
+// The observations of a run, in the order in which they were added. With a ThreadHarness, their times can be slightly
+// out of order. Not thread-safe: call it from the same thread as the harness.
 class Timeline {
  public:
   void Note(Time at, std::string what) { observations_.push_back({at, std::move(what)}); }

@@ -1,6 +1,7 @@
 #!/bin/bash
-# Creates a certificate authority, a certificate for each node, and a token for each role: certificates.sh DIRECTORY
-# SERVER-BINARY NODE...
+# Creates a certificate authority, a certificate for each node, and an access token for each role.
+#
+# Usage: certificates.sh DIRECTORY SERVER-BINARY NODE...
 #
 # The certificates are for a cluster on this machine: they are valid for localhost, 127.0.0.1 and ::1, both between
 # nodes and for clients. Existing files are kept.

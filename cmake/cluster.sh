@@ -1,6 +1,7 @@
 #!/bin/bash
-# Runs a local cluster in the foreground: cluster.sh <nodes> <data directory> <host> [1: with TLS and tokens]. Ctrl-C
-# (or SIGTERM) stops it.
+# Runs a local cluster in the foreground until Ctrl-C or SIGTERM.
+#
+# Usage: cluster.sh NODES DATA-DIRECTORY HOST [1]. A final 1 enables TLS and access tokens.
 #
 # node1 listens on ports 7001 (gRPC) and 8001 (HTTP), node2 on 7002 and 8002, and so on. Each log line names its node.
 set -uo pipefail
@@ -33,8 +34,8 @@ if [[ -n $tls ]]; then
   cmake/certificates.sh "$secrets" "$PWD/$server" "${names[@]}" || exit 1
 fi
 
-declare -A name_of=()      # by process id
-declare -A command_of=()   # by name
+declare -A name_of=()      # node name for each process id
+declare -A command_of=()   # command line for each node name
 stopping=0
 stop() {
   ((stopping == 0)) || return 0
@@ -97,7 +98,7 @@ echo
 result=0
 while ((${#name_of[@]})); do
   { wait -n -p gone "${!name_of[@]}"; status=$?; } 2>/dev/null
-  # A trapped signal interrupts wait although no process has ended.
+  # `wait` also returns when this script receives a signal. No server has exited in that case, so wait again.
   [[ -n ${gone:-} && -n ${name_of[$gone]:-} ]] || continue
   name=${name_of[$gone]}
   unset "name_of[$gone]"

@@ -1,7 +1,8 @@
 # Libraries from Debian 12. `make deps` installs them.
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
-find_package(Protobuf REQUIRED)  # before gRPC, in module mode
+# Find Protobuf before gRPC, with CMake's own FindProtobuf module.
+find_package(Protobuf REQUIRED)
 find_package(absl CONFIG REQUIRED)
 find_package(gRPC CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
@@ -10,5 +11,6 @@ find_package(nlohmann_json CONFIG REQUIRED)
 find_package(prometheus-cpp CONFIG REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(isal REQUIRED IMPORTED_TARGET libisal)
-# Debian's cpp-httplib is a shared library. Only its .pc file contains the defines that its data layout depends on.
+# Find cpp-httplib through pkg-config. Only its .pc file lists the preprocessor definitions that Debian's shared library
+# was built with, and they affect the layout of its classes.
 pkg_check_modules(httplib REQUIRED IMPORTED_TARGET cpp-httplib)

@@ -13,7 +13,7 @@ for group in "$@"; do
                  protobuf-compiler-grpc libprotobuf-dev nlohmann-json3-dev libcpp-httplib-dev prometheus-cpp-dev
                  libgtest-dev libgmock-dev libbenchmark-dev libyaml-cpp-dev curl openssl procps python3) ;;
     web)
-      # Node and browsers are often installed from other sources, and Debian's packages may conflict with them.
+      # Install Node and Chromium only if they are missing. Debian's packages may conflict with other installations.
       packages+=(ca-certificates)
       command -v node >/dev/null && command -v npm >/dev/null || packages+=(nodejs npm)
       command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium)
@@ -34,7 +34,7 @@ done
 
 as_root=()
 if ((EUID != 0)); then
-  # sudo may ask for a password if there is a terminal. Without one it would hang.
+  # Use sudo only if it needs no password or can ask for one on a terminal. Otherwise it would hang.
   if command -v sudo >/dev/null && { sudo -n true 2>/dev/null || [[ -t 0 ]]; }; then
     as_root=(sudo)
   else

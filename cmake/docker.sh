@@ -23,7 +23,7 @@ compose() {
   fi
 }
 
-# Pack the build context with tar, because Docker's classic builder would include build/.
+# Builds the image. Packs the build context with tar, because Docker's classic builder would include build/.
 build() {
   local version revision excluded=()
   version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
@@ -34,7 +34,7 @@ build() {
     --build-arg "VERSION=$version" --build-arg "REVISION=$revision" -
 }
 
-# Uses the server's own health check, so neither the image nor this machine needs curl.
+# Waits until the cluster has a leader. Uses `raftly-server -health-check`, so that curl is not needed.
 await_leader() {
   local i
   for ((i = 0; i < 60; i++)); do

@@ -1,4 +1,4 @@
-# Generates the source file for raftly_embed.
+# Generates a C++ source file that holds the contents of FILES. Run by raftly_embed() in embed.cmake.
 set(files "")
 set(count 0)
 foreach(path IN LISTS FILES)

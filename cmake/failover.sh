@@ -13,7 +13,7 @@ trap 'stop_all; rm -rf "$home"' EXIT
 status() { curl -s -m 1 "$(url "$1")/status"; }
 put() { curl -s -o /dev/null -w '%{http_code}' -X PUT -d '{"value":"x"}' "$(url "$1")/keys/k"; }
 
-# Waits until all three nodes report the same leader, and prints its number.
+# Waits until all three nodes report the same leader, and prints the leader's node number (1 to 3).
 leader() {
   local node id
   while true; do

@@ -10,20 +10,20 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 build=build/fuzz
-longest=1024
-most_files=60
+max_input_bytes=1024
+max_files=60
 targets=(command experiment http json peers settings snapshot wal)
 
-# A small quarantine and no allocation stack traces: they would take a tenth of the time. To investigate a finding, run
-# the program on its input without these options.
+# Make AddressSanitizer about 10% faster by shrinking its quarantine and not recording allocation stack traces. For a
+# full report of a failure, rerun the failing input without these options.
 export ASAN_OPTIONS=${ASAN_OPTIONS:-quarantine_size_mb=8:malloc_context_size=0}
 
-# Runs a target in a subshell, and records its CPU time.
+# Runs one fuzz target in a subshell, and records its CPU time.
 fuzz() {
   local target=$1 seconds=$2 status=0
   mkdir -p "$build/corpus/$target" "tests/fuzz/corpus/$target"
-  # -entropic=0: the entropic schedule takes longer than running most inputs.
-  "$build/bin/fuzz_$target" -max_total_time="$seconds" -max_len=$longest -entropic=0 -print_final_stats=1 \
+  # Disable libFuzzer's "entropic" input selection, because choosing an input would take longer than running it.
+  "$build/bin/fuzz_$target" -max_total_time="$seconds" -max_len=$max_input_bytes -entropic=0 -print_final_stats=1 \
     -artifact_prefix="$build/findings/$target-" "$build/corpus/$target" "$build/seeds/$target" \
     "tests/fuzz/corpus/$target" >"$build/logs/$target.log" 2>&1 &
   trap "kill $!" TERM
@@ -32,8 +32,8 @@ fuzz() {
   return $status
 }
 
-# Extracts the CPU seconds of child processes from the output of `times`, which has them on the second line: "1m2.3s
-# 0m4.5s".
+# Prints the CPU seconds of child processes, given a file with the output of the shell builtin `times`. They are on the
+# second line, in the form "1m2.3s 0m4.5s".
 seconds_in() {
   tr -c '0-9.\n' ' ' <"$1" | awk 'NR == 2 { print $1 * 60 + $2 + $3 * 60 + $4 }'
 }
@@ -55,11 +55,12 @@ merge() {
   for target in "${targets[@]}"; do
     local merged=$build/merged/$target
     rm -rf "$merged" && mkdir -p "$merged" "$build/corpus/$target" "tests/fuzz/corpus/$target"
-    "$build/bin/fuzz_$target" -set_cover_merge=1 -use_counters=0 -max_len=$longest "$merged" "tests/fuzz/corpus/$target" \
+    "$build/bin/fuzz_$target" -set_cover_merge=1 -use_counters=0 -max_len=$max_input_bytes "$merged" \
+      "tests/fuzz/corpus/$target" \
       "$build/corpus/$target" "$build/seeds/$target" >"$build/logs/$target.merge" 2>&1
-    # Keep the inputs of earlier findings.
+    # Delete the old corpus, except for the inputs that once triggered a bug (finding-*).
     find "tests/fuzz/corpus/$target" -type f ! -name 'finding-*' -delete
-    find "$merged" -type f -printf '%s %f\n' | sort -rn | awk -v most=$most_files 'NR <= most' |
+    find "$merged" -type f -printf '%s %f\n' | sort -rn | awk -v most=$max_files 'NR <= most' |
       while read -r _ name; do cp "$merged/$name" "tests/fuzz/corpus/$target/${name:0:12}"; done
     echo "$target: $(find "tests/fuzz/corpus/$target" -type f | wc -l) files"
   done

@@ -1,12 +1,13 @@
 #!/bin/bash
-# Measures the same load on a Raftly cluster and, if etcd is installed, on an etcd cluster: load.sh [FILE for JSON
-# lines].
+# Measures the same load on a Raftly cluster and, if etcd is installed, on an etcd cluster.
+#
+# Usage: load.sh [FILE]. FILE receives the results as JSON lines. These environment variables adjust the run:
 #
 # LOAD_NODES=3  LOAD_CONNECTIONS="1 4 16 64 256"  LOAD_SECONDS=5  LOAD_VALUE=128  ETCD_PEERS=directory
 #
-# By default etcd is measured through its JSON gateway. ETCD_PEERS is a directory with bin/etcd and bin/ec, a client for
-# etcd's gRPC API: ec status|put|range ADDRESS [CONNECTIONS SECONDS BYTES]. With it etcd is faster, because gRPC takes
-# less CPU time than the gateway, and all processes share the CPUs.
+# By default etcd is measured through its JSON gateway. To use its faster gRPC API, set ETCD_PEERS to a directory with
+# bin/etcd and the gRPC client bin/ec (usage: ec status|put|range ADDRESS [CONNECTIONS SECONDS BYTES]). gRPC needs less
+# CPU time than the gateway, which matters because all processes share the CPUs.
 #
 # The clusters store their data below the working directory, so they use the project's disk. Requests go to the leader.
 # While one cluster is measured, the other is paused. Both use their usual timings. Without etcd (Debian package
@@ -34,7 +35,7 @@ at_64=
 
 base=${LOAD_PORT:-23400}
 [[ $nodes =~ ^[1-9]$ ]] || { echo "LOAD_NODES: expected 1 to 9, not \"$nodes\"" >&2; exit 1; }
-# addresses PORT: the addresses of all nodes. The first node uses PORT + 1.
+# addresses PORT: prints the addresses of all nodes, separated by commas. Node N uses port PORT + N.
 addresses() {
   local node list=
   for ((node = 1; node <= nodes; ++node)); do list+=",127.0.0.1:$(($1 + node))"; done
@@ -42,7 +43,7 @@ addresses() {
 }
 ours=$(addresses "$base") theirs=$(addresses $((base + 20)))
 
-start_ours() {
+start_raftly() {
   local node other peers http
   for ((node = 1; node <= nodes; ++node)); do
     peers= http=
@@ -58,7 +59,7 @@ start_ours() {
   done
 }
 
-start_theirs() {
+start_etcd() {
   local node other cluster=
   for ((other = 1; other <= nodes; ++other)); do cluster+=",etcd$other=http://127.0.0.1:$((base + 30 + other))"; done
   for ((node = 1; node <= nodes; ++node)); do
@@ -75,7 +76,8 @@ start_theirs() {
 
 signal() { for name in "${!pids[@]}"; do [[ $name != $2* ]] || kill -"$1" "${pids[$name]}"; done; }
 
-# load API ENDPOINTS CONNECTIONS GETS SECONDS: prints the result as JSON. Retries until the cluster has a leader.
+# load API ENDPOINTS CONNECTIONS GETS SECONDS: runs raftly-load and prints its result as JSON. Retries until the cluster
+# has a leader.
 load() {
   local tries
   for ((tries = 0; tries < 100; ++tries)); do
@@ -90,7 +92,7 @@ load() {
 }
 
 # Prints the address of etcd's leader, according to its gRPC API.
-their_leader() {
+etcd_leader() {
   local tries node
   for ((tries = 0; tries < 100; ++tries)); do
     for node in ${theirs//,/ }; do
@@ -101,15 +103,15 @@ their_leader() {
   echo "etcd has no leader" >&2
   return 1
 }
-# load_theirs CONNECTIONS GETS SECONDS: as load, for etcd.
-load_theirs() {
+# load_etcd CONNECTIONS GETS SECONDS: runs a load against the etcd cluster and prints the result as JSON.
+load_etcd() {
   if [[ -z $grpc ]]; then
     load etcd "$theirs" "$@"
     return
   fi
   local kind=put
   [[ $2 == 0 ]] || kind=range
-  "$grpc" "$kind" "$(their_leader)" "$1" "$3" "$value" |
+  "$grpc" "$kind" "$(etcd_leader)" "$1" "$3" "$value" |
     sed -n 's/.*ops=\([0-9.]*\) p50=\([0-9]*\) p99=\([0-9]*\) us err=\([0-9]*\).*/\1 \2 \3 \4/p' |
     awk -v kind="$kind"s '{ sub("range", "get", kind)
       printf "{\"%s\":{\"per_second\":%s,\"p50_ms\":%.3f,\"p99_ms\":%.3f},\"refused\":{},\"broken\":%d}\n", kind, $1, $2 / 1000, $3 / 1000, $4 }'
@@ -128,16 +130,16 @@ failures() {
   [[ -z $what ]] || echo "     $1 failed: $what"
 }
 
-# field JSON puts|gets NAME
+# field JSON puts|gets NAME: prints the statistic NAME of the puts or gets in the JSON output of raftly-load.
 field() { sed "s/.*\"$2\":{\([^}]*\)}.*/\1/; s/.*\"$3\":\([0-9.]*\).*/\1/" <<<"$1"; }
 keep() { [[ -z $json ]] || echo "{\"server\":\"$1\",$(cut -c2- <<<"$2")" >>"$json"; }
 
 has_etcd=
-start_ours
+start_raftly
 if command -v etcd >/dev/null; then
   has_etcd=1
-  start_theirs
-  load_theirs 1 0 1 >/dev/null
+  start_etcd
+  load_etcd 1 0 1 >/dev/null
   echo "$(etcd --version | head -n 1), measured through its $([[ -n $grpc ]] && echo 'gRPC API' || echo 'JSON gateway')"
   signal STOP etcd
 else
@@ -158,7 +160,7 @@ for gets in 0 100; do
     if [[ -n $has_etcd ]]; then
       signal STOP node
       wake etcd
-      other=$(load_theirs "$n" "$gets" "$seconds")
+      other=$(load_etcd "$n" "$gets" "$seconds")
       signal STOP etcd
       wake node
       keep etcd "$other"

@@ -31,7 +31,7 @@ target_compile_options(raftly_options INTERFACE -Wall -Wextra -Werror -Wshadow -
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # After inlining, g++ 12 wrongly reports the contents of empty std::optionals as uninitialized.
   target_compile_options(raftly_options INTERFACE -Wno-maybe-uninitialized)
-  # In unity builds, g++ treats the included .cc files as headers.
+  # This warning is meant for headers, but in unity builds g++ also reports it for the included .cc files.
   target_compile_options(raftly_options INTERFACE -Wno-subobject-linkage)
 endif()
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
@@ -42,8 +42,8 @@ if(RAFTLY_SANITIZE)
   add_link_options(-fsanitize=${RAFTLY_SANITIZE})
 endif()
 if(RAFTLY_SANITIZE MATCHES thread)
-  # Otherwise libgrpc would use our instrumented copies of shared inline functions, such as absl::AnyInvocable's.
-  # ThreadSanitizer would then see libgrpc's memory accesses but not its locks, and report false races.
+  # Hide our inline functions (such as absl::AnyInvocable's), so that libgrpc does not call our instrumented copies.
+  # Otherwise ThreadSanitizer would see libgrpc's memory accesses but not its locks, and report false races.
   add_compile_options(-fvisibility-inlines-hidden)
 endif()
 

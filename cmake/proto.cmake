@@ -15,7 +15,7 @@ add_custom_command(
   COMMENT "Generating C++ from proto/raft.proto"
   VERBATIM)
 
-# Disable our warnings for generated code. As a system header it does not cause warnings where it is included either.
+# Generated code is compiled without our warning flags. SYSTEM also silences warnings in files that include its headers.
 add_library(raftly_proto STATIC ${RAFTLY_PROTO_STEM}.pb.cc ${RAFTLY_PROTO_STEM}.pb.h)
 target_include_directories(raftly_proto SYSTEM PUBLIC ${RAFTLY_PROTO_OUT})
 target_link_libraries(raftly_proto PUBLIC protobuf::libprotobuf)

@@ -29,9 +29,10 @@ ln -s "$PWD/bin" "$PWD/build" "$home/raftly/"
 cp -r Makefile cmake "$home/raftly/"
 printf '%s\n' silent show-error fail-with-body 'max-time = 30' 'write-out = "\n"' >"$home/.curlrc"
 
-# Write each block to blocks/N, and a line "N LINE KIND WHY" for each to the list.
+# Write the Nth shell block of the document to blocks/N. For each block, add a line to the file `list` with N, the
+# block's line number, how to run it, and the reason for skipping it (if any).
 awk -v dir="$home/blocks" '
-  /^<!-- own terminal -->$/      { kind = "aside"; next }
+  /^<!-- own terminal -->$/      { kind = "background"; next }
   /^<!-- not run: .* -->$/       { kind = "not_run"; why = $0; gsub(/^<!-- not run: | -->$/, "", why); next }
   /^```(sh|bash|shell|console)$/ { inside = 1; print ++n, NR, (kind ? kind : "run"), why; next }
   /^```$/ && inside              { inside = 0; kind = why = "" ; next }
@@ -39,7 +40,7 @@ awk -v dir="$home/blocks" '
   NF                             { kind = why = "" }' "$file" >"$home/list"
 not_run=$(grep -c ' not_run ' "$home/list")
 
-# BUILD=true prevents make from building anything.
+# Generate the script that runs the blocks. It overrides the Makefile's BUILD command, so that make builds nothing.
 cat >"$home/run" <<'END'
 : >"$HOME/output"
 make() { command make --no-print-directory BUILD=true "$@"; }
@@ -47,15 +48,15 @@ await_cluster() {
   local deadline=$((SECONDS + 20)) port
   for port in 8001 8002 8003; do
     until curl -w '' -o /dev/null "localhost:$port/readyz" 2>/dev/null; do
-      ((SECONDS < deadline)) || { echo "no cluster after 20 s:"; cat "$HOME/aside.log"; exit 1; }
+      ((SECONDS < deadline)) || { echo "no cluster after 20 s:"; cat "$HOME/background.log"; exit 1; }
       sleep 0.1
     done
   done
 }
-asides=()  # process groups of background blocks
+background_groups=()  # process groups of the shell blocks that run in the background
 stop() {
   cat "$HOME/output"  # output of the failed block
-  kill -- $(jobs -p) "${asides[@]/#/-}" 2>/dev/null
+  kill -- $(jobs -p) "${background_groups[@]/#/-}" 2>/dev/null
   wait
 }
 trap stop EXIT
@@ -67,11 +68,11 @@ while read -r n line kind why <&3; do
   fi
   echo "--- line $line"
   sed 's/^/$ /' "$HOME/blocks/$n"
-  if [[ $kind == aside ]]; then
+  if [[ $kind == background ]]; then
     set -m
-    (trap : TERM; source "$HOME/blocks/$n") >>"$HOME/aside.log" 2>&1 </dev/null 3<&- &
+    (trap : TERM; source "$HOME/blocks/$n") >>"$HOME/background.log" 2>&1 </dev/null 3<&- &
     set +m
-    asides+=($!)
+    background_groups+=($!)
     await_cluster
   else
     set -e

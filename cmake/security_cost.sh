@@ -2,8 +2,8 @@
 # Measures the cost of TLS and tokens: PUT/s with 64 connections on three nodes, without security, with TLS, with
 # tokens, and with both.
 #
-# COST_SECONDS=5  COST_ROUNDS=3  COST_PORT=24400. The variants run in turn, so that other load on the machine affects
-# all of them equally. The ratios compare the best rounds, which were disturbed least.
+# The four variants take turns, so that other load on the machine affects them equally. The printed ratios compare the
+# best round of each variant. Environment variables and defaults: COST_SECONDS=5 COST_ROUNDS=3 COST_PORT=24400
 set -euo pipefail
 cd "$(dirname "$0")/.."
 bin=$PWD/build/release/bin seconds=${COST_SECONDS:-5} rounds=${COST_ROUNDS:-3} base=${COST_PORT:-24400}

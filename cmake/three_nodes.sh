@@ -4,7 +4,7 @@
 declare -A pids
 flags=()
 
-# start NODE [FLAGS...]
+# start NODE [FLAGS...]: starts server number NODE in the background, with the given additional flags.
 start() {
   local node=$1 other peers= http=
   shift
@@ -19,8 +19,8 @@ start() {
   disown
 }
 
-# lose_directory NODE: deletes the data directory of a stopped node, starts the node, and replaces the old member by the
-# new one.
+# lose_directory NODE: simulates a lost disk. Deletes the data directory of a stopped node, restarts the node, and asks
+# the cluster to accept it as a replacement for the old member with the same id.
 lose_directory() {
   local address="{\"id\":\"node$1\",\"grpc\":\"127.0.0.1:$((base + 10 + $1))\",\"http\":\"127.0.0.1:$((base + $1))\"}"
   rm -rf "$home/node$1"

@@ -47,7 +47,7 @@ failed=0
 unit_tests() { run_vitest unit; }
 e2e_tests() { run_vitest e2e --config e2e/vitest.config.ts; }
 
-# run_vitest NAME [ARGS...]: writes the report reports/NAME.xml, in which scripts/summary.mjs finds the failures.
+# run_vitest NAME [ARGS...]: runs Vitest and writes the JUnit report reports/NAME.xml, which scripts/summary.mjs reads.
 run_vitest() {
   local report=reports/$1.xml
   shift
@@ -62,15 +62,15 @@ case ${1:-} in
     ;;
   check)
     needs_node
-    aside=$(mktemp -d)
-    trap 'rm -rf "$aside"' EXIT
+    fresh_dist=$(mktemp -d)
+    trap 'rm -rf "$fresh_dist"' EXIT
     npx --no-install tsc --noEmit
     npx --no-install tsc --noEmit -p e2e
     npx --no-install prettier --log-level warn --check . || { echo 'web.sh check: run cmake/web.sh format' >&2; exit 1; }
     npx --no-install vitest run --reporter=dot --project logic src/e2e.test.ts
-    npx --no-install vite build --logLevel warn --outDir "$aside" --emptyOutDir
-    npx --no-install vite build --mode lab --logLevel warn --outDir "$aside"
-    if ! diff -rq dist "$aside"; then
+    npx --no-install vite build --logLevel warn --outDir "$fresh_dist" --emptyOutDir
+    npx --no-install vite build --mode lab --logLevel warn --outDir "$fresh_dist"
+    if ! diff -rq dist "$fresh_dist"; then
       echo 'web.sh check: web/dist is not up to date with web/src; run make web and commit the result' >&2
       exit 1
     fi

@@ -1,11 +1,11 @@
 #!/bin/bash
-# Measures the effects of many writes and of a large state on three servers: years.sh [WRITES] [MIB] (default: 10000000,
-# 1024).
+# Measures how three servers cope with many writes and with a large state.
 #
-# First makes that many writes of 128 bytes to 10,000 keys; half-way, one node loses its data directory. Then fills a
-# new cluster with MIB of state, takes snapshots under load, and replaces nodes by ones with an empty directory. Each
-# result is compared with a limit that is measured in the same run. YEARS_SECONDS=10 is the duration of each measurement
-# under load.
+# Usage: years.sh [WRITES=10000000] [MIB=1024]
+#
+# First sends WRITES writes of 128 bytes to 10,000 keys. Halfway through, one node loses its data directory. Then fills
+# a new cluster with MIB MiB of state, takes snapshots under load, and replaces nodes with empty ones. Each result is
+# compared with a baseline from the same run. Each measurement under load lasts YEARS_SECONDS (default: 10).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -15,7 +15,7 @@ home=$(mktemp -d -p "$PWD" raftly-years-XXXXXX)
 . cmake/three_nodes.sh
 trap 'stop_all; rm -rf "$home"' EXIT
 
-# Uses bash instead of curl: on two cores, starting a process for each check would affect the measurement.
+# Checks whether a node is ready. Uses bash's /dev/tcp, because starting curl for each check would skew the measurement.
 is_ready() {
   local line=""
   { exec 9<>"/dev/tcp/127.0.0.1/$((base + $1))"; } 2>/dev/null || return 1
@@ -36,7 +36,7 @@ leader() {
 largest() { printf '%s\n' "$(resident 1)" "$(resident 2)" "$(resident 3)" | sort -n | tail -1; }
 ms() { echo $((($(date +%s%N) - $1) / 1000000)); }
 ratio() { awk "BEGIN { printf \"%.2f\", $1 / $2 }"; }
-# load SECONDS CONNECTIONS [FLAGS...]: prints the result as JSON. Retries until the cluster has a leader.
+# load SECONDS CONNECTIONS [FLAGS...]: runs raftly-load and prints its result as JSON. Retries until there is a leader.
 load() {
   local duration=$1 connections=$2
   shift 2
@@ -94,19 +94,20 @@ flags=(-snapshot-log-mib $((mib * 4)))
 for node in 1 2 3; do start $node; done
 await 1
 load "$((mib / 16 + 5))" 32 --value-bytes 65536 --keys $((mib * 16)) --order ascending --warmup 0 >/dev/null
-lead=$(leader)
-echo "filled: $(status "$lead" commit_index) entries for $((mib * 16)) keys, RSS $(($(resident "$lead") / 1024)) MiB"
+leader_node=$(leader)
+echo "filled: $(status "$leader_node" commit_index) entries for $((mib * 16)) keys," \
+  "RSS $(($(resident "$leader_node") / 1024)) MiB"
 snapshot() { curl -s -m 600 -X POST "$(url "$1")/api/snapshot"; }
 took() { grep -o '"took_ms":[0-9]*' <<<"$1" | cut -d: -f2; }
 bytes() { grep -o '"bytes":[0-9]*' <<<"$1" | cut -d: -f2; }
 for round in 1 2 3; do
   sync
   load 0.1 1 --warmup 0 --key-bytes 24 >/dev/null  # without a new write, the next snapshot would be skipped
-  made=$(snapshot "$lead")
+  made=$(snapshot "$leader_node")
   sync
   begin=$(date +%s%N)
-  # Write the snapshot's own bytes, because some disks do not really store zeros.
-  dd if="$(ls "$home/node$lead"/snapshot-*.snap | tail -1)" of="$home/raw" bs=1M conv=fdatasync 2>/dev/null
+  # As a baseline, time a plain copy of the snapshot file. Writing zeros would not do, because some disks skip them.
+  dd if="$(ls "$home/node$leader_node"/snapshot-*.snap | tail -1)" of="$home/raw" bs=1M conv=fdatasync 2>/dev/null
   raw=$(ms "$begin")
   rm -f "$home/raw"
   echo "snapshot of $(($(bytes "$made") >> 20)) MiB: $(took "$made") ms; writing and syncing as many raw bytes: $raw ms:" \
@@ -114,8 +115,9 @@ for round in 1 2 3; do
 done
 
 for round in 1 2 3; do
-  quiet=$(load "$seconds" 64 --key-bytes 24)  # other keys than those of the state
-  (while [[ ! -e $home/enough ]]; do snapshot "$lead"; echo; done >"$home/snapshots") &
+  # Use a different key length, so that these writes do not overwrite the large values.
+  quiet=$(load "$seconds" 64 --key-bytes 24)
+  (while [[ ! -e $home/enough ]]; do snapshot "$leader_node"; echo; done >"$home/snapshots") &
   busy=$(load "$seconds" 64 --key-bytes 24)
   touch "$home/enough"
   wait $!
@@ -125,11 +127,12 @@ for round in 1 2 3; do
     "throughput $(ratio "$(field "$busy" per_second)" "$(field "$quiet" per_second)")," \
     "p99 $(ratio "$(field "$busy" p99_ms)" "$(field "$quiet" p99_ms)")"
 done
-curl -s "$(url "$lead")/metrics" | awk '/^raftly_apply_pause_seconds_bucket/ { if (!done && $NF == total) done = 1 }
+curl -s "$(url "$leader_node")/metrics" |
+  awk '/^raftly_apply_pause_seconds_bucket/ { if (!done && $NF == total) done = 1 }
   /^raftly_apply_pause_seconds_count/ { total = $NF } /^raftly_apply_pause_seconds_sum/ { sum = $NF }
   END { printf "the state machine was paused %d times, %.3f ms on average\n", total, sum * 1000 / total }'
 
-# Measure three times, because a single ratio varies between runs.
+# Replace a follower three times, because the result varies from run to run.
 for round in 1 2 3; do
   victim=$(($(leader) % 3 + 1))
   kill_node "$victim"

@@ -15,7 +15,7 @@ RUN cmake --preset release -DBUILD_TESTING=OFF \
  && cmake --build build/release --parallel ${JOBS} --target raftly-server raftly-client raftly-sim raftly-lab \
  && mkdir -p /out/bin && cd build/release/bin \
  && for binary in raftly-server raftly-client raftly-sim raftly-lab; do strip -o /out/bin/$binary $binary; done
-# Find the packages that contain the binaries' shared libraries. pod.sh also needs curl.
+# List the packages that the final image needs: those with the binaries' shared libraries, and curl for pod.sh.
 RUN { for library in $(ldd /out/bin/* | awk '$2 == "=>" { print $1 }' | sort -u); do dpkg-query -S "*/$library"; done; echo curl; } \
   | sed 's/:.*//' | sort -u >/out/packages
 
@@ -38,8 +38,8 @@ LABEL org.opencontainers.image.title="raftly" \
       org.opencontainers.image.revision="${REVISION}"
 # With a numeric user id Kubernetes can verify that the container does not run as root.
 USER 10001:10001
-# Docker gives a new volume the owner of this directory. It is also the working directory, because the server's default
-# data directory is the relative path data/<id>.
+# A new volume inherits the owner of /data, so the server can write to it. /data is also the working directory, because
+# the server's default data directory is the relative path data/<id>.
 VOLUME /data
 WORKDIR /data
 EXPOSE 7001 8001

@@ -27,8 +27,9 @@ import urllib.request
 
 HERE = pathlib.Path(__file__).resolve().parent
 NODES = ("node1", "node2", "node3")
-SCRAPES_BEFORE_ASKING = 90  # seconds of load before the queries; longer than the time ranges that they cover
-# The comparison at the end of an alert's expression. It is removed, because it filters out all data while all is well.
+LOAD_SECONDS = 90  # how long to run the load before querying; must exceed the time ranges in the queries
+# Matches the threshold at the end of an alert's expression, such as " > 0.5". The script strips the threshold, because
+# the query would otherwise return no data for a healthy cluster.
 COMPARISON = re.compile(r" (==|!=|<=|>=|<|>) [-+0-9.e]+$")
 
 args = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -60,7 +61,7 @@ def start_node(node):
     http_peers = ",".join(f"{other}={web[other]}" for other in NODES)
     start(node, [f"{args.bin}/raftly-server", f"-id={node}", f"-grpc-addr={grpc[node]}", f"-http-addr={web[node]}",
                  f"-data-dir={work / node}", f"-peers={peers}", f"-http-peers={http_peers}",
-                 # With the default timeouts a busy machine could cause enough elections for RaftlyLeaderFlapping to fire.
+                 # Use long timeouts. Otherwise a busy machine could cause enough elections to fire an alert.
                  "-election-timeout=2000", "-heartbeat=200",
                  # A low limit, so that the nodes take snapshots during the test.
                  "-snapshot-log-mib=1", "-keep-log-mib=0"])
@@ -183,7 +184,7 @@ def run():
     began = time.time()
     if not wait_for("Prometheus answers", lambda: get(prometheus, "/api/v1/rules"), 30):
         return
-    time.sleep(max(0, SCRAPES_BEFORE_ASKING - (time.time() - began)))
+    time.sleep(max(0, LOAD_SECONDS - (time.time() - began)))
     for path in sorted((HERE / "grafana/dashboards").glob("*.json")):
         check_dashboard(path)
     check_rules()

@@ -21,7 +21,7 @@ check() {
   fi
 }
 
-# Ignores the warning that raftly-server is not installed on this machine. Any other warning is an error.
+# Checks the systemd unit file. Fails on any warning, except that raftly-server is not installed on this machine.
 verify_unit() {
   local output
   output=$(systemd-analyze verify ./systemd/raftly@.service 2>&1 | grep -v 'raftly-server is not executable')

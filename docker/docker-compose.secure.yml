@@ -71,7 +71,7 @@ services:
     volumes: ["node3-data:/data", "${RAFTLY_TLS:-./tls}:/tls:ro"]
 
   prometheus:
-    # Only the nodes' user can read the files in /tls, and the volume belongs to the user nobody. Root can access both.
+    # Run as root, because Prometheus needs both /tls (owned by Raftly's user) and its data volume (owned by "nobody").
     user: root
     volumes:
       - ./prometheus/prometheus.secure.yml:/etc/prometheus/prometheus.yml:ro

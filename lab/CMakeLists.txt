@@ -1,4 +1,4 @@
-# Layer 5: runs experiments, which are JSON documents, in the simulator: raftly-lab. Its page and its programs are layer 6.
+# The failure lab (raftly-lab), which runs experiments in the simulator. Each experiment is a JSON document.
 file(GLOB incidents CONFIGURE_DEPENDS incidents/*.json)
 raftly_embed(${CMAKE_CURRENT_BINARY_DIR}/incident_files.cc HEADER lab/catalogue.h FUNCTION IncidentFiles
              ROOT ${CMAKE_CURRENT_SOURCE_DIR}/incidents FILES ${incidents})
@@ -7,7 +7,7 @@ add_library(raftly_lab STATIC
   ${CMAKE_CURRENT_BINARY_DIR}/incident_files.cc catalogue.cc experiment.cc lab_clients.cc lab_members.cc experiment_runner.cc perfetto.cc shrink.cc terminal.cc trace.cc verdicts.cc)
 target_link_libraries(raftly_lab PUBLIC raftly_chaos nlohmann_json::nlohmann_json PRIVATE absl::strings absl::str_format)
 
-# Its page: without a cluster, and as a file.
+# Serves the lab's web page without a cluster, and exports the page as a standalone HTML file.
 add_library(raftly_lab_server STATIC page.cc serve.cc)
 target_link_libraries(raftly_lab_server PUBLIC raftly_lab raftly_api PRIVATE absl::strings)
 

@@ -17,10 +17,11 @@
 
 namespace raftly {
 
-// The expected ranges of one number in the trace's summary, with the protections on and off. It shows failures that
-// violate no guarantee, such as a cluster that stops.
+// The expected range of one statistic of a run, such as the number of leader changes, with the incident's protections
+// on and off. Used for failures that no checker reports, such as a stalled cluster.
 struct Measure {
-  std::string number;  // a field of the summary: "acknowledged", "aborted", "leader_changes" or "max_undurable_entries"
+  // The name of the statistic: "acknowledged", "aborted", "leader_changes" or "max_undurable_entries".
+  std::string number;
   uint64_t on_at_least = 0;
   uint64_t on_at_most = INT64_MAX;
   uint64_t off_at_least = 0;
@@ -29,7 +30,7 @@ struct Measure {
 
 struct Incident {
   std::string name;  // such as "ack-before-quorum"
-  int row = 0;       // position in the catalogue, which several incidents may share; 0: after all others
+  int row = 0;       // sort key in the catalogue, not necessarily unique; 0 sorts last
   std::string title;
   std::string happened;
   std::vector<std::string> sources;
@@ -38,9 +39,9 @@ struct Incident {
   std::vector<std::string> paper;  // where the rule is documented, such as "Raft 5.3" or "thesis 6.4"; or "beyond Raft"
   std::vector<std::string> in_short;  // a summary in three sentences, for people who do not know Raft
   std::vector<std::string> switches;  // protections that must be off to show the failure
-  std::string checker;                // the checker that detects the failure; empty if `measure` shows it
+  std::string checker;  // name of the checker that detects the failure; empty if `measure` is used instead
   std::optional<Measure> measure;
-  Experiment experiment;  // the run without the failure: the protections in `switches` are on
+  Experiment experiment;  // reproduces the incident's faults with the protections on, so the failure does not occur
   // The feature that Raftly lacks to reproduce the incident. If this is set, the incident has no experiment.
   std::string waits_for;
   bool runs() const { return waits_for.empty(); }
@@ -55,8 +56,8 @@ const Incident* FindIncident(std::string_view name);
 Experiment Unprotected(const Incident& incident);
 // Returns the incident as JSON. If it can be run, this includes its experiment with and without the protections.
 nlohmann::ordered_json ToJson(const Incident& incident);
-// Checks the result of the incident's experiment, run with or without its protections. Returns how it differs from the
-// expected result, or an empty string if it does not. Requires incident.runs().
+// Compares `result` with what the incident's experiment should produce with or without its protections. Returns a
+// description of the mismatch, or an empty string if there is none. Requires incident.runs().
 std::string UnmetExpectation(const Incident& incident, bool with_protections, const LabResult& result);
 
 // All protections that can be switched off, with their names and descriptions.

@@ -151,8 +151,8 @@ std::vector<std::string> ExperimentReader::Nodes(const JsonObject& object, std::
   return names;
 }
 
-// Reads a membership change. Rejects a name that occurs twice. Two different names may still stand for the same node:
-// aliases get their meaning only when the experiment runs.
+// Reads a membership change and rejects it if a node name occurs twice. It cannot detect that an alias such as "L" and
+// an id such as "n1" mean the same node, because aliases are resolved at run time.
 void ExperimentReader::ReadMembershipChange(const JsonObject& object, Action& action) const {
   if (!experiment_.members_change && experiment_.spares == 0) {
     object.Fail("do", "needs an experiment with members_change or spares");

@@ -26,44 +26,46 @@ namespace raftly {
 class JsonObject;
 
 inline constexpr int kExperimentFormat = 1;
-inline constexpr int kMaxNodes = 7;  // members, non-members and spares together
+inline constexpr int kMaxNodes = 7;  // limit for the sum of Experiment::nodes, non_members and spares
 inline constexpr Duration kMaxExperimentDuration = std::chrono::seconds(60);
 inline constexpr size_t kMaxActions = 10'000;
 inline constexpr size_t kMaxExperimentBytes = size_t{4} << 20;
 
 struct Action {
-  // Each comment lists the JSON fields of the action and, after the colon, its effect.
+  // Names in backticks are the action's JSON fields. Client operations and kMember are sent to `node` and accept
+  // `timeout_ms`. Writes also accept `retries`.
   enum class Type {
-    kCrash,  // node: kills the node's process; all its writes survive, even unsynced ones
-    kStop,   // node: same as kCrash, because the simulator has no graceful stop
-    kStart,  // node: starts it; without node: starts all members that are down
-    // Node, torn: cuts the power; all unsynced writes are lost, or with `torn` only the end of the last write.
+    kCrash,  // kills the process of `node`; all its writes survive, even unsynced ones
+    kStop,   // same as kCrash, because the simulator has no graceful stop
+    kStart,  // starts `node`, or all stopped members if `node` is omitted
+    // Cuts the power of `node`, which loses all unsynced writes. If `torn` is true, it loses only the end of the last
+    // write.
     kPowerLoss,
-    kIsolate,      // node: cuts all its links
-    kPartition,    // nodes: cuts all links between these nodes and the others
-    kCut,          // from, to: cuts one direction of a link
-    kDelay,        // from, to, ms: adds latency to one direction of a link
-    kLoss,         // from, to, percent: one direction of a link loses this share of its messages
-    kDuplicate,    // from, to, percent: one direction of a link duplicates this share of its messages
-    kDropMessage,  // number: drops the message with this number in the trace
-    kPause,        // node: pauses its process
-    kResume,       // node: resumes its process
-    kClockSkew,    // node, ppm: its clock runs faster or slower from now on
-    kSlowDisk,     // node, ms: every sync of its disk takes this much longer; 0 ms: normal speed again
-    kFullDisk,     // node, full: fills the node's disk; if `full` is false: frees the space again
-    kFailSync,     // node: its next sync fails
-    kFlipBit,      // node, text: flips a bit of this text in the node's durable files; without text: a random bit
-    kPut,          // node, key, value, timeout_ms, retries: writes the value
-    kAppend,       // node, key, value, timeout_ms, retries: appends `value` to the key's value
-    kAdd,          // node, key, number, timeout_ms, retries: adds `number` to the key's value
-    kDelete,       // node, key, timeout_ms, retries: deletes the key
-    kGet,          // node, key, timeout_ms: reads the value
-    kHeal,         // node: heals its links; without node: heals all links
-    kSnapshot,     // node: takes a snapshot
-    kSetTimeout,   // node, ms: changes its election timeout
-    // node, timeout_ms, and learn, promote, vote, leave or replace: asks the node for this membership change.
+    kIsolate,      // cuts all links of `node`
+    kPartition,    // cuts all links between `nodes` and the rest of the cluster
+    kCut,          // drops all messages that `from` sends to `to`
+    kDelay,        // delays messages that `from` sends to `to` by `ms` milliseconds
+    kLoss,         // loses a share (`percent`) of the messages that `from` sends to `to`
+    kDuplicate,    // duplicates a share (`percent`) of the messages that `from` sends to `to`
+    kDropMessage,  // drops one message, identified by its `number` in the trace
+    kPause,        // pauses the process of `node`
+    kResume,       // resumes the paused process of `node`
+    kClockSkew,    // changes the clock speed of `node` by `ppm` parts per million
+    kSlowDisk,     // adds `ms` milliseconds to every disk sync of `node`; 0 restores normal speed
+    kFullDisk,     // fills the disk of `node`, or frees the space again if `full` is false
+    kFailSync,     // makes the next disk sync of `node` fail
+    kFlipBit,      // flips a bit in the files of `node`: within `text` if that is given, otherwise at random
+    kPut,          // sets `key` to `value`
+    kAppend,       // appends `value` to the value of `key`
+    kAdd,          // adds `number` to the value of `key`
+    kDelete,       // deletes `key`
+    kGet,          // reads `key`
+    kHeal,         // restores the links of `node`, or all links if `node` is omitted
+    kSnapshot,     // makes `node` take a snapshot
+    kSetTimeout,   // sets the election timeout of `node` to `ms` milliseconds
+    // Asks `node` for the membership change that the fields `learn`, `promote`, `vote`, `leave` or `replace` describe.
     kMember,
-    kLoseDirectory,  // node: deletes its data directory; a running node is restarted with an empty one
+    kLoseDirectory,  // deletes the data directory of `node`, and restarts the node if it was running
   };
   Duration at{};
   Type what = Type::kHeal;
@@ -92,10 +94,13 @@ std::string_view NameOf(Action::Type what);
 struct Experiment {
   std::string incident;  // name of the incident in the catalogue; empty: none
   int nodes = 3;
-  int non_members = 0;  // additional nodes that know the members; they run only after an action starts them
-  int spares = 0;       // additional nodes that know no other node and may join later; an action must start them
-  // Needed for actions that change the members, unless `spares` > 0. Off by default, because it adds messages to the
-  // trace.
+  // Extra nodes that list the members as their peers but are not in the cluster configuration. They stay down until an
+  // action starts them.
+  int non_members = 0;
+  // Extra nodes that a membership change can add to the cluster. They stay down until an action starts them.
+  int spares = 0;
+  // Allows actions that change the membership; `spares` > 0 allows them too. Off by default, because it adds messages
+  // to the trace.
   bool members_change = false;
   uint64_t seed = 1;
   Duration duration = std::chrono::seconds(3);
@@ -104,11 +109,11 @@ struct Experiment {
   uint64_t keep_bytes = 0;      // bytes of old log entries that remain after a snapshot
   size_t entries_per_append = Limits().entries_per_append;
   size_t appends_in_flight = Limits().appends_in_flight;
-  // If set, the run also gets the random clients, faults and cluster settings of `raftly-sim --seed <swarm>`, and so
-  // reproduces its failures. `nodes` and the protections are not taken from the seed.
+  // A simulator seed. If set, the run uses the same random clients, faults and settings as `raftly-sim --seed <swarm>`,
+  // and so reproduces that seed's failures. The cluster size and the protections still come from this experiment.
   std::optional<uint64_t> swarm;
-  std::vector<uint64_t> skipped_faults;  // numbers of the random faults that are left out
-  // Whether a run with `swarm` has random membership changes.
+  std::vector<uint64_t> skipped_faults;  // sequence numbers of the random faults (see `swarm`) to leave out
+  // Whether the random faults include membership changes. Only used if `swarm` is set.
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
   std::vector<std::string> off;
   std::vector<Action> actions;  // sorted by time; actions at the same time keep their order

@@ -15,7 +15,8 @@ using namespace std::chrono_literals;
 using Type = Action::Type;
 using Fields = Trace::Fields;
 
-// Returns the simulator's settings for the seed `swarm`, with the changes that the experiment makes to them.
+// Derives random settings from the seed in Experiment::swarm, then applies the experiment's cluster size, protections
+// and skipped faults.
 Settings SwarmOf(const Experiment& experiment) {
   Settings settings = raftly::SettingsOf(*experiment.swarm, experiment.members);
   settings.nodes = experiment.nodes;
@@ -36,8 +37,8 @@ Settings SettingsOf(const Experiment& experiment) {
   settings.limits.entries_per_append = experiment.entries_per_append;
   settings.limits.appends_in_flight = experiment.appends_in_flight;
   settings.drop_in_flight_on_cut = true;
-  // Only the actions cause failures: no sync is unusually slow, all clocks start equal, and a power failure loses all
-  // unsynced data instead of a random part.
+  // Turn off random disturbances, so that only the experiment's actions cause failures. No sync is unusually slow, all
+  // clocks start equal, and a power failure always loses all unsynced data.
   settings.disks.lost_permille = 1000;
   settings.disks.slow_permille = 0;
   settings.clock_offset = {};
@@ -62,8 +63,8 @@ ExperimentRunner::ExperimentRunner(const Experiment& experiment, SimScheduler& s
     : Trace(scheduler, IdsOf(experiment)),
       experiment_(experiment),
       scheduler_(scheduler),
-      safety_checker_world_(0),
-      safety_checker_(experiment.swarm ? scheduler : safety_checker_world_, IdsOf(experiment),
+      checker_scheduler_(0),
+      safety_checker_(experiment.swarm ? scheduler : checker_scheduler_, IdsOf(experiment),
                       static_cast<size_t>(experiment.nodes)),
       settings_(SettingsOf(experiment)),
       cluster_(scheduler, safety_checker_, settings_, ClusterSeedOf(experiment), nullptr),
@@ -101,7 +102,7 @@ LabResult ExperimentRunner::Run() {
 
 int ExperimentRunner::IndexOf(const std::string& name) {
   if (name == "leader") return cluster_.leader();
-  if (const int place = cluster_.IndexOf(name); place >= 0) return place;
+  if (const int node_index = cluster_.IndexOf(name); node_index >= 0) return node_index;
   if (node_aliases_.empty()) {
     const int leader = cluster_.leader();
     if (leader < 0) return -1;

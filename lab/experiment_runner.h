@@ -15,7 +15,7 @@
 namespace raftly {
 
 struct LabVerdict {
-  std::string checker;  // such as "linearizability"
+  std::string checker;  // name of the check, such as "linearizability"
   std::string rule;     // the guarantee, in one sentence
   bool holds = true;
   std::string finding;         // describes the violation; empty if there is none
@@ -26,7 +26,7 @@ struct LabResult {
   std::string trace;  // the complete trace document (lab/trace.h)
   std::vector<LabVerdict> verdicts;
   TraceSummary summary;
-  uint64_t faults = 0;  // number of random faults in a run with `swarm`, including Experiment::skipped_faults
+  uint64_t faults = 0;  // number of random faults, including skipped ones; 0 unless Experiment::swarm is set
 
   bool has_violation() const;
 };

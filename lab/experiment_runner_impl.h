@@ -1,6 +1,8 @@
-// The implementation of one run, in four files: experiment_runner.cc performs the actions, lab_members.cc those that
-// change the members, lab_clients.cc runs the clients, and verdicts.cc heals all faults at the end, reads all keys
-// again and checks the guarantees.
+// Declares ExperimentRunner, which runs one experiment. It is implemented in four files:
+// - experiment_runner.cc performs the actions.
+// - lab_members.cc handles membership changes.
+// - lab_clients.cc runs the clients.
+// - verdicts.cc ends the run and checks the guarantees.
 #pragma once
 
 #include <map>
@@ -44,7 +46,7 @@ class ExperimentRunner : public Trace {
   }
 
  private:
-  // The simulator's random clients and faults, for experiments with a `swarm` seed.
+  // The simulator's random clients and faults. Used only if the experiment names a simulator seed (Experiment::swarm).
   struct Swarm {
     explicit Swarm(ExperimentRunner& lab)
         : workload(lab.scheduler_, lab.cluster_, lab.settings_, *lab.experiment_.swarm),
@@ -65,7 +67,7 @@ class ExperimentRunner : public Trace {
     Workload workload;
     Nemesis nemesis;
     LivenessChecker progress;
-    // Number of an operation -> positions of its events `call` and `answer` in the trace.
+    // Maps Operation::number to the positions of the operation's request and response events in the trace.
     std::map<uint64_t, std::pair<size_t, size_t>> events;
   };
   struct Invocation {
@@ -76,11 +78,11 @@ class ExperimentRunner : public Trace {
     bool uncertain = false;  // an earlier attempt may have taken effect
     bool answered = false;
     LogPosition at;     // for a write: index and term from the response
-    size_t call = 0;    // position of the event `call` in the trace
-    size_t answer = 0;  // position of the event `answer` in the trace
+    size_t call = 0;    // position of the request's event in the trace
+    size_t answer = 0;  // position of the response's event in the trace
   };
 
-  // A violated guarantee, and the events of the trace that prove it. Empty if there is none.
+  // Describes a violated guarantee and lists the trace events that prove it. `text` is empty if the guarantee held.
   struct Finding {
     std::string text;
     std::vector<size_t> events;
@@ -88,14 +90,17 @@ class ExperimentRunner : public Trace {
 
   // ---- Actions
   void Perform(size_t number);
-  // Returns the indexes of the named nodes, or nullopt if a name depends on the leader and there is no leader.
+  // Converts node names to node indexes. Returns nullopt if an alias such as "leader" cannot be resolved because the
+  // cluster has no leader.
   std::optional<std::vector<int>> Resolve(std::vector<std::string> names, const std::vector<std::string>& more = {});
   int IndexOf(const std::string& name);
   void Execute(const Action& action, const std::vector<int>& nodes);
   void Cut(int from, int to, bool cut = true) { cluster_.link(from, to).cut = cut; }
   void Heal(int node);
   // ---- Membership (lab_members.cc)
-  // Returns nullopt if Resolve does. The plan is empty if the action is not a membership change.
+
+  // Returns the membership change that `action` requests, or an empty plan for other kinds of actions. Returns nullopt
+  // if a node alias cannot be resolved because the cluster has no leader.
   std::optional<MembershipChangePlan> PlanMembershipChange(const Action& action);
   static Fields FieldsOf(const MembershipChangePlan& plan);
   void RequestMembershipChange(size_t number, int node, const MembershipChangePlan& plan);
@@ -115,7 +120,7 @@ class ExperimentRunner : public Trace {
   // ---- After the experiment
   void Close();
   void HealAndConverge();
-  bool Await(absl::FunctionRef<bool()> there, Duration timeout);
+  bool Await(absl::FunctionRef<bool()> condition, Duration timeout);
   bool HasConverged() const;
   void ReadAll();
   NodeLogs Logs();
@@ -123,7 +128,7 @@ class ExperimentRunner : public Trace {
   void RecordLivenessViolation(const std::string& finding);
   History history() const;
 
-  // Adds a verdict: the guarantee was kept if the finding is empty.
+  // Records the verdict on `guarantee`. An empty `finding` means that the guarantee held.
   void Check(const Guarantee& guarantee, Finding finding);
   Finding FindingOf(const std::vector<Violation>& found) const;
   void CheckRaftSafety();
@@ -132,16 +137,16 @@ class ExperimentRunner : public Trace {
 
   const Experiment& experiment_;
   SimScheduler& scheduler_;
-  // The safety checker stops its scheduler at the first violation, but an experiment must continue. So its checker gets
-  // this separate scheduler, which runs no events. Only experiments with a swarm stop, like raftly-sim.
-  SimScheduler safety_checker_world_;
+  // A dummy scheduler for the safety checker, which stops its scheduler at the first violation. It lets an experiment
+  // continue after a violation. Unused if Experiment::swarm is set, because such runs should stop, as in raftly-sim.
+  SimScheduler checker_scheduler_;
   SafetyChecker safety_checker_;
   std::vector<Invocation> invocations_;
   bool over_ = false;  // the run has ended; later responses are ignored
   const Settings settings_;
   SimCluster cluster_;
   MembershipNemesis operator_;
-  std::unique_ptr<Swarm> swarm_;  // null if the experiment has no swarm
+  std::unique_ptr<Swarm> swarm_;  // random clients and faults; null unless Experiment::swarm is set
   std::map<std::string, int> node_aliases_;
   Finding finding_;             // the first violation of Raft's safety properties
   Finding liveness_violation_;  // the first time that a healthy majority stopped committing

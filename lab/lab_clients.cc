@@ -1,5 +1,5 @@
-// Runs the client operations that an experiment's actions request, and adds those of the swarm's random clients to the
-// trace.
+// Runs the reads and writes that an experiment lists. Also records the operations of the simulator's random clients in
+// the trace.
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -123,8 +123,8 @@ History ExperimentRunner::history() const {
   return history;
 }
 
-// Added to the numbers of the swarm's operations in the trace, because the operations of the actions are numbered from
-// 0.
+// Offset for the trace ids of the random clients' operations. It keeps them apart from the operations that the
+// experiment lists, whose ids start at 0.
 constexpr uint64_t kFirstOfTheSwarm = 1'000'000;
 
 void ExperimentRunner::OnCall(int node, const Operation& operation) {

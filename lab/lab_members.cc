@@ -10,18 +10,18 @@ namespace {
 using Fields = Trace::Fields;
 
 // Time between two rounds of ReconcileMembers at the end of a run.
-constexpr Duration kTendEvery = std::chrono::milliseconds(200);
+constexpr Duration kReconcileEvery = std::chrono::milliseconds(200);
 constexpr Actor kOperator = 6001;
 
 }  // namespace
 
 std::optional<MembershipChangePlan> ExperimentRunner::PlanMembershipChange(const Action& action) {
   MembershipChangePlan plan{.promote = action.what == Action::Type::kMember && action.on};
-  for (const auto& [names, whom] : {std::pair(&action.learn, &plan.learn), std::pair(&action.vote, &plan.vote),
-                                    std::pair(&action.leave, &plan.leave)}) {
+  for (const auto& [names, planned] : {std::pair(&action.learn, &plan.learn), std::pair(&action.vote, &plan.vote),
+                                       std::pair(&action.leave, &plan.leave)}) {
     const auto nodes = Resolve(*names);
     if (!nodes) return std::nullopt;
-    for (const int node : *nodes) whom->insert(cluster_.id(node));
+    for (const int node : *nodes) planned->insert(cluster_.id(node));
   }
   const auto replaced = Resolve({}, {action.replace});
   if (!replaced) return std::nullopt;
@@ -40,12 +40,12 @@ Fields ExperimentRunner::FieldsOf(const MembershipChangePlan& plan) {
 }
 
 void ExperimentRunner::RequestMembershipChange(size_t number, int node, const MembershipChangePlan& plan) {
-  const auto told = [this, number, node](const absl::StatusOr<Applied>& began) {
+  const auto on_response = [this, number, node](const absl::StatusOr<Applied>& began) {
     if (!over_) Add("change", ChangeOf(number, node, began));
   };
-  if (!cluster_.up(node)) return told(absl::FailedPreconditionError("the node is down"));
+  if (!cluster_.up(node)) return on_response(absl::FailedPreconditionError("the node is down"));
   cluster_.ChangeMembers(
-      node, [plan](const Members& now) { return Apply(plan, now); }, experiment_.actions[number].time, told);
+      node, [plan](const Members& now) { return Apply(plan, now); }, experiment_.actions[number].time, on_response);
 }
 
 void ExperimentRunner::Start(int node) {
@@ -63,7 +63,7 @@ void ExperimentRunner::LoseDirectory(int node) {
 
 void ExperimentRunner::ReconcileMembers() {
   operator_.Reconcile();
-  scheduler_.At(scheduler_.now() + kTendEvery, kOperator, [this] {
+  scheduler_.At(scheduler_.now() + kReconcileEvery, kOperator, [this] {
     if (!converged_ && !over_) ReconcileMembers();
   });
 }

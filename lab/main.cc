@@ -24,7 +24,7 @@ namespace raftly {
 namespace {
 
 constexpr ShrinkLimits kForAPage = {.time = std::chrono::seconds(10)};
-constexpr int kNoDamage = 0, kDamage = 1, kBadDocument = 2, kTooMuch = 3;
+constexpr int kExitOk = 0, kExitViolation = 1, kExitBadDocument = 2, kExitOutOfMemory = 3;
 
 constexpr const char* kUsage =
     "usage: raftly-lab run [FILE]     run an experiment and print its trace; without FILE or with -: standard input\n"
@@ -43,7 +43,7 @@ constexpr const char* kUsage =
 
 int PrintError(const std::string& what) {
   std::fprintf(stderr, "raftly-lab: %s\n", what.c_str());
-  return kBadDocument;
+  return kExitBadDocument;
 }
 
 // Reads the experiment in a file, or from standard input for "-". Prints an error and returns nullopt if it is invalid.
@@ -67,15 +67,15 @@ std::optional<Experiment> Read(const std::string& path) {
 
 int Run(const std::string& path, bool perfetto) {
   const std::optional<Experiment> experiment = Read(path);
-  if (!experiment) return kBadDocument;
+  if (!experiment) return kExitBadDocument;
   const LabResult result = RunExperiment(*experiment);
   const std::string out = perfetto ? ToPerfetto(result.trace) : result.trace;
   std::fwrite(out.data(), 1, out.size(), stdout);
-  return result.has_violation() ? kDamage : kNoDamage;
+  return result.has_violation() ? kExitViolation : kExitOk;
 }
 
 // Prints what was removed from the experiment. Uses stderr, because stdout contains the smaller experiment.
-void TellDropped(const Shrunk& shrunk, const Experiment& before) {
+void PrintRemoved(const Shrunk& shrunk, const Experiment& before) {
   for (const std::string& line : shrunk.dropped) std::fprintf(stderr, "removed: %s\n", line.c_str());
   std::fprintf(stderr, "%zu of %zu actions remain after %lu runs; %s is still violated\n",
                shrunk.experiment.actions.size(), before.actions.size(), shrunk.runs, shrunk.checker.c_str());
@@ -83,22 +83,22 @@ void TellDropped(const Shrunk& shrunk, const Experiment& before) {
 
 int ShrinkOne(const std::string& path) {
   const std::optional<Experiment> experiment = Read(path);
-  if (!experiment) return kBadDocument;
+  if (!experiment) return kExitBadDocument;
   const auto shrunk = Shrink(*experiment);
   if (!shrunk.ok()) {
     std::fprintf(stderr, "raftly-lab: %s\n", std::string(shrunk.status().message()).c_str());
-    return kNoDamage;
+    return kExitOk;
   }
-  TellDropped(*shrunk, *experiment);
+  PrintRemoved(*shrunk, *experiment);
   std::printf("%s\n", ToJson(shrunk->experiment).dump(1).c_str());
-  return kDamage;
+  return kExitViolation;
 }
 
 int ShowOne(const std::string& name) {
   const Incident* incident = FindIncident(name);
   if (incident == nullptr) return PrintError("there is no incident \"" + name + "\"; the incidents are:\n" + List());
   std::printf("%s", Show(*incident).c_str());
-  return kNoDamage;
+  return kExitOk;
 }
 
 int PrintPage(const std::string& name, bool shrink) {
@@ -107,16 +107,16 @@ int PrintPage(const std::string& name, bool shrink) {
     return PrintError("\"" + name + "\" cannot be run yet: it requires " + incident->waits_for);
   }
   std::optional<Experiment> experiment = incident != nullptr ? Unprotected(*incident) : Read(name);
-  if (!experiment) return kBadDocument;
+  if (!experiment) return kExitBadDocument;
   if (shrink) {
     const auto shrunk = Shrink(*experiment, kForAPage);
-    if (shrunk.ok()) TellDropped(*shrunk, *experiment);
+    if (shrunk.ok()) PrintRemoved(*shrunk, *experiment);
     if (!shrunk.ok()) std::fprintf(stderr, "raftly-lab: %s\n", std::string(shrunk.status().message()).c_str());
     if (shrunk.ok()) experiment = shrunk->experiment;
   }
   const std::string page = RenderPage(*experiment);
   std::fwrite(page.data(), 1, page.size(), stdout);
-  return kNoDamage;
+  return kExitOk;
 }
 
 int Serve(const std::string& where) {
@@ -135,7 +135,7 @@ int Serve(const std::string& where) {
   std::fflush(stdout);
   int signal = 0;
   sigwait(&stop, &signal);
-  return kNoDamage;
+  return kExitOk;
 }
 
 int PrintCatalogue(const std::string& name) {
@@ -144,11 +144,11 @@ int PrintCatalogue(const std::string& name) {
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
   for (const Incident& one : Incidents()) all.push_back(ToJson(one));
   std::printf("%s\n", (incident == nullptr ? all : ToJson(*incident)).dump().c_str());
-  return kNoDamage;
+  return kExitOk;
 }
 
-// Removes `option N` from the front of `arguments`, if present, and sets the resource limit of this process to N.
-// Returns false if N is invalid.
+// Handles a resource limit such as `--seconds 10`. If `arguments` starts with `option`, removes the option and its
+// value, and applies the limit to this process. Returns false if the value is invalid or cannot be applied.
 bool TakeLimit(std::vector<std::string>& arguments, const std::string& option, decltype(RLIMIT_CPU) resource,
                rlim_t unit) {
   if (arguments.empty() || arguments[0] != option) return true;
@@ -175,7 +175,7 @@ int Main(std::vector<std::string> arguments) {
   if (!bounded) arguments.clear();
   if (!arguments.empty() && (arguments[0] == "--help" || arguments[0] == "-h")) {
     std::printf("%s", kUsage);
-    return kNoDamage;
+    return kExitOk;
   }
   const std::string verb = arguments.empty() ? "" : arguments[0];
   if (verb == "run") {
@@ -189,16 +189,16 @@ int Main(std::vector<std::string> arguments) {
   if (verb == "page" && arguments.size() == 3 && arguments[1] == "--shrink") return PrintPage(arguments[2], true);
   if (verb == "protections" && arguments.size() == 1) {
     std::printf("%s\n", ProtectionsAsJson().dump().c_str());
-    return kNoDamage;
+    return kExitOk;
   }
   if (verb == "serve" && arguments.size() <= 2) return Serve(arguments.size() == 2 ? arguments[1] : "localhost:8000");
   if (verb == "catalogue" && arguments.size() <= 2) return PrintCatalogue(arguments.size() == 2 ? arguments[1] : "");
   if (verb == "list" && arguments.size() == 1) {
     std::printf("%s", List().c_str());
-    return kNoDamage;
+    return kExitOk;
   }
   std::fprintf(stderr, "%s", kUsage);
-  return kBadDocument;
+  return kExitBadDocument;
 }
 
 }  // namespace
@@ -209,6 +209,6 @@ int main(int argc, char** argv) {
     return raftly::Main(std::vector<std::string>(argv + 1, argv + argc));
   } catch (const std::bad_alloc&) {
     std::fputs("raftly-lab: the experiment exceeds the memory limit\n", stderr);
-    return raftly::kTooMuch;
+    return raftly::kExitOutOfMemory;
   }
 }

@@ -10,7 +10,7 @@
 namespace raftly {
 namespace {
 
-// Returns the embedded file whose name has this beginning and end, or an empty string.
+// Returns the contents of the embedded file whose name starts with `begin` and ends with `end`, or an empty string.
 std::string Embedded(std::string_view begin, std::string_view end) {
   for (const Asset& asset : EmbeddedAssets()) {
     if (asset.name.starts_with(begin) && asset.name.ends_with(end)) return std::string(asset.data);

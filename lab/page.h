@@ -8,10 +8,10 @@
 
 namespace raftly {
 
-// The page contains the runs with and without the incident's protections. Requires incident.runs().
+// Renders a page that compares the incident's runs with and without its protections. Requires incident.runs().
 std::string RenderPage(const Incident& incident);
-// If the experiment switches protections off, the page also contains a second run for comparison. In that run the
-// protections of the experiment's incident are on, or all protections if it has no incident.
+// Renders a page with the experiment's run. If the experiment disables protections, a second run with them enabled is
+// added for comparison. For an experiment that belongs to an incident, only that incident's protections are re-enabled.
 std::string RenderPage(const Experiment& experiment);
 
 }  // namespace raftly

@@ -13,7 +13,7 @@ namespace {
 using nlohmann::json;
 using nlohmann::ordered_json;
 
-// The trace format has one track per thread. So each track is a thread of this one process.
+// Perfetto draws one track per thread, so nodes and clients are exported as threads of a single process with this id.
 constexpr int kProcess = 1;
 constexpr int kClientTracks = 3;  // number of tracks for client calls; they follow the tracks of the nodes
 
@@ -63,7 +63,8 @@ class Export {
     out_.push_back(
         {{"ph", "i"}, {"s", "t"}, {"name", name}, {"pid", kProcess}, {"tid", track}, {"ts", now_}, {"args", args}});
   }
-  // Arrows must begin and end at slices, so add a short slice at each end.
+  // Adds one end of a message arrow. Perfetto attaches arrows only to slices (time spans), so this also adds a tiny
+  // slice.
   void Flow(const char* phase, int track, uint64_t number, const std::string& name, const json& args) {
     out_.push_back(
         {{"ph", "X"}, {"name", name}, {"pid", kProcess}, {"tid", track}, {"ts", now_}, {"dur", 1.0}, {"args", args}});
@@ -96,7 +97,7 @@ class Export {
   double now_ = 0;
   std::map<int, Role> roles_;
   std::map<uint64_t, std::pair<double, std::string>> calls_;
-  // Number of a message -> its receiver's track and its kind.
+  // Maps a message's number to the receiver's track and the message type.
   std::map<uint64_t, std::pair<int, std::string>> messages_;
 };
 

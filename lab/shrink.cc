@@ -19,7 +19,7 @@ class Shrinker {
       : shrunk_(shrunk), faults_(faults), limits_(limits) {}
 
   void Run() {
-    // A shorter run of a swarm has fewer faults, so shorten it first.
+    // If the faults are random, shorten the run first, because that leaves fewer faults to try removing.
     if (now().swarm) HalveTime();
     LeaveOutFaults();
     RemoveActions();
@@ -53,16 +53,16 @@ class Shrinker {
 
   // Tries to remove half of the random faults at once, then smaller groups, and finally single faults.
   void LeaveOutFaults() {
-    std::vector<uint64_t> striking;
+    std::vector<uint64_t> remaining;
     for (uint64_t number = 1; number <= faults_; ++number) {
       const std::vector<uint64_t>& skipped_faults = now().skipped_faults;
       if (std::find(skipped_faults.begin(), skipped_faults.end(), number) == skipped_faults.end())
-        striking.push_back(number);
+        remaining.push_back(number);
     }
-    for (size_t chunk = std::max<size_t>(striking.size() / 2, 1); !striking.empty(); chunk /= 2) {
-      for (size_t at = 0; at < striking.size();) {
-        const auto begin = striking.begin() + static_cast<std::ptrdiff_t>(at);
-        const auto end = striking.begin() + static_cast<std::ptrdiff_t>(std::min(at + chunk, striking.size()));
+    for (size_t chunk = std::max<size_t>(remaining.size() / 2, 1); !remaining.empty(); chunk /= 2) {
+      for (size_t at = 0; at < remaining.size();) {
+        const auto begin = remaining.begin() + static_cast<std::ptrdiff_t>(at);
+        const auto end = remaining.begin() + static_cast<std::ptrdiff_t>(std::min(at + chunk, remaining.size()));
         Experiment smaller = now();
         smaller.skipped_faults.insert(smaller.skipped_faults.end(), begin, end);
         std::sort(smaller.skipped_faults.begin(), smaller.skipped_faults.end());
@@ -71,7 +71,7 @@ class Shrinker {
           continue;
         }
         shrunk_.dropped.push_back(absl::StrCat("faults ", absl::StrJoin(begin, end, ", ")));
-        striking.erase(begin, end);
+        remaining.erase(begin, end);
       }
       if (chunk <= 1) return;
     }
@@ -163,7 +163,7 @@ class Shrinker {
   }
 
   Shrunk& shrunk_;
-  uint64_t faults_;  // number of the swarm's faults in the smallest run so far
+  uint64_t faults_;  // number of random faults in the smallest failing run so far
   const ShrinkLimits limits_;
   const Time begun_ = SteadyNow();
 };

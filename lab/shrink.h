@@ -1,6 +1,6 @@
-// Minimizes an experiment that violates a guarantee, as long as the same guarantee is still violated. It applies delta
-// debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002) to the actions and a
-// swarm's faults, and then removes disabled protections, nodes and time, and tries a simpler seed.
+// Shrinks a failing experiment to a smaller one that violates the same guarantee. It removes actions and random faults
+// by delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002). It also tries
+// re-enabling protections, using fewer nodes, shortening the run and using seed 1.
 //
 //   const Shrunk shrunk = Shrink(experiment);
 //   std::cout << ToJson(shrunk.experiment);

@@ -41,7 +41,7 @@ std::string DecodeConfiguration(const json& event) {
 }
 
 // Describes an event, or returns an empty string if it is not important enough for a line.
-std::string Words(const json& event, const std::map<uint64_t, std::string>& asked) {
+std::string Words(const json& event, const std::map<uint64_t, std::string>& requests) {
   const std::string kind = event.at("e");
   const auto text = [&](const char* field) { return event.value(field, std::string()); };
   const auto number = [&](const char* field) { return event.value(field, uint64_t{0}); };
@@ -63,7 +63,7 @@ std::string Words(const json& event, const std::map<uint64_t, std::string>& aske
     return absl::StrCat("  client ", number("op"), " sends the request to ", node, " again", why);
   }
   if (kind == "answer") {
-    const auto what = asked.find(number("op"));
+    const auto what = requests.find(number("op"));
     const std::string value = !event.contains("value")   ? ""
                               : event["value"].is_null() ? " -> nothing"
                                                          : absl::StrCat(" -> ", text("value"));
@@ -71,7 +71,7 @@ std::string Words(const json& event, const std::map<uint64_t, std::string>& aske
                                ? absl::StrCat(" at index ", number("index"), " of term ", number("term"))
                                : std::string();
     return absl::StrCat("  client ", number("op"), " receives ", text("outcome"), " for ",
-                        what == asked.end() ? "" : what->second, value, at, why);
+                        what == requests.end() ? "" : what->second, value, at, why);
   }
   if (kind == "role" && (text("role") == "Leader" || text("role") == "Follower")) {
     return absl::StrCat("  ", node, " is ", text("role") == "Leader" ? "LEADER" : "follower", " in term ",
@@ -139,13 +139,13 @@ std::string RunText(const Incident& incident, bool with_protections) {
 
 std::string FormatTrace(std::string_view trace) {
   const json document = json::parse(trace);
-  std::map<uint64_t, std::string> asked;
+  std::map<uint64_t, std::string> requests;
   std::string text;
   for (const json& event : document.at("events")) {
     if (event.at("e") == "call") {
-      asked[event.at("op")] = absl::StrCat(std::string(event.at("do")), " ", std::string(event.at("key")));
+      requests[event.at("op")] = absl::StrCat(std::string(event.at("do")), " ", std::string(event.at("key")));
     }
-    const std::string words = Words(event, asked);
+    const std::string words = Words(event, requests);
     if (!words.empty()) absl::StrAppend(&text, absl::StrFormat("%9.1f ms  %s\n", event.at("t").get<double>(), words));
   }
   const json& summary = document.at("summary");

@@ -11,7 +11,7 @@ namespace raftly {
 // Returns the actions, client operations, elections, overwritten entries and verdicts of a trace as text. Requires a
 // trace from RunExperiment.
 std::string FormatTrace(std::string_view trace);
-// Returns the incident's description and the traces of both its runs.
+// Returns the incident's description, followed by the traces of its runs with and without the protections.
 std::string Show(const Incident& incident);
 // Returns the catalogue, one line per incident.
 std::string List();

@@ -52,13 +52,13 @@ namespace raftly {
 
 inline constexpr size_t kMaxTraceBytes = size_t{64} << 20;
 
-// Numbers that describe a whole run. They reveal failures that violate no guarantee, such as a cluster that stops.
+// Statistics of a whole run. They reveal failures that no checker reports, such as a stalled cluster.
 struct TraceSummary {
   uint64_t committed = 0;  // highest committed index
   uint64_t acknowledged = 0;
   uint64_t failed = 0;
   uint64_t unknown = 0;
-  uint64_t elections = 0;  // pre-votes do not count
+  uint64_t elections = 0;  // number of elections started, not counting pre-votes
   uint64_t leader_changes = 0;
   uint64_t highest_term = 0;
   Duration without_leader{};
@@ -84,7 +84,7 @@ class Trace : public SimObserver {
   bool full() const { return full_; }
   const std::string& events() const { return events_; }
 
-  // After this call, summary() counts no further events.
+  // Freezes summary(), so that it does not count the healing and the final reads that follow the experiment.
   void EndOfExperiment();
   const TraceSummary& summary() const { return summary_; }
 
@@ -112,7 +112,7 @@ class Trace : public SimObserver {
     Index base;
     Index durable;
     bool leads = false;
-    std::optional<Configuration> members;  // nullopt before the first start
+    std::optional<Configuration> members;  // the node's cluster configuration; nullopt until the node first starts
   };
 
   const NodeId& id(int node) const { return ids_[static_cast<size_t>(node)]; }

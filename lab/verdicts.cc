@@ -14,8 +14,8 @@ namespace {
 using namespace std::chrono_literals;
 using Type = Action::Type;
 
-constexpr Duration kTimeout = 20s;    // how long the nodes may take to agree after all faults are healed
-constexpr Duration kLookEvery = 5ms;  // how often Await evaluates its condition
+constexpr Duration kTimeout = 20s;       // how long the nodes may take to agree after all faults are healed
+constexpr Duration kPollInterval = 5ms;  // how often Await evaluates its condition
 constexpr Duration kReadTimeout = 5s;
 
 constexpr Guarantee kAgreement{"agreement", "all members agree after all faults are healed"};
@@ -56,13 +56,12 @@ void ExperimentRunner::HealAndConverge() {
   if (converged_) ReadAll();
 }
 
-// Runs the cluster until the condition `there` is true. Returns false after `timeout`, or if a checker stops the
-// scheduler.
-bool ExperimentRunner::Await(absl::FunctionRef<bool()> there, Duration timeout) {
+// Runs the cluster until `condition` holds. Returns false after `timeout`, or if a checker stops the scheduler.
+bool ExperimentRunner::Await(absl::FunctionRef<bool()> condition, Duration timeout) {
   const Time deadline = scheduler_.now() + timeout;
-  while (!there() && scheduler_.now() < deadline && !scheduler_.stopped())
-    scheduler_.RunUntil(scheduler_.now() + kLookEvery);
-  return there();
+  while (!condition() && scheduler_.now() < deadline && !scheduler_.stopped())
+    scheduler_.RunUntil(scheduler_.now() + kPollInterval);
+  return condition();
 }
 
 bool ExperimentRunner::HasConverged() const {
@@ -99,7 +98,7 @@ NodeLogs ExperimentRunner::Logs() {
     if (!cluster_.IsMember(i)) continue;
     ++waiting;
     logs.emplace_back(cluster_.id(i), Entries());
-    // A node that dies does not respond; Await then times out.
+    // If the node dies, this callback may never run, and the Await call below times out.
     cluster_.node(i).Tail(SIZE_MAX, [this, &logs, &waiting, which = logs.size() - 1](Entries entries) {
       if (over_) return;
       logs[which].second = std::move(entries);
@@ -160,8 +159,8 @@ void ExperimentRunner::CheckLogs(const NodeLogs& logs) {
                       .at = invocation.at,
                       .operation = i});
   }
-  // After a snapshot the logs no longer contain all writes, so this check would report writes that are not lost. The
-  // linearizability check still finds lost writes.
+  // Skip the search for lost writes if snapshots are enabled, because compacted entries would look lost. The
+  // linearizability check still finds writes that really are lost.
   Check(kDurability, experiment_.snapshot_bytes > 0 ? Finding() : FindingOf(FindLostWrites(writes, logs)));
   Check(kOneWritePerIndex, FindingOf(FindDuplicateIndexes(writes)));
   Check(kLogMatching, FindingOf(FindLogMismatches(logs)));

@@ -1,4 +1,4 @@
-# The Raft library: layers 0 to 2. The transport and the server use it.
+# The Raft library, on which the transport and the server are built.
 add_subdirectory(core)
 add_subdirectory(env)
 add_subdirectory(json)

@@ -44,8 +44,8 @@ std::optional<std::string> Parse(const std::vector<std::string>& arguments, Opti
   return std::nullopt;
 }
 
-int ListKnown(const std::string& complaint, std::ostream& err) {
-  err << complaint << "\nKnown scenarios:\n";
+int ListKnown(const std::string& error, std::ostream& err) {
+  err << error << "\nKnown scenarios:\n";
   for (const Scenario& scenario : Scenarios()) {
     err << absl::StrFormat("  %-29s %s\n", scenario.name, FindIncident(scenario.incidents.front())->title);
   }
@@ -54,12 +54,12 @@ int ListKnown(const std::string& complaint, std::ostream& err) {
 
 std::string TableRow(const Scenario& scenario, const Report& report) {
   std::vector<std::string> shown;
-  for (size_t i = 0; i < report.damaged.size(); ++i) {
+  for (size_t i = 0; i < report.violation_found.size(); ++i) {
     const std::string off = absl::StrJoin(FindIncident(scenario.incidents[i])->switches, ", ");
-    shown.push_back(absl::StrCat(off, report.damaged[i] ? ": violation found" : ": NO VIOLATION"));
+    shown.push_back(absl::StrCat(off, report.violation_found[i] ? ": violation found" : ": NO VIOLATION"));
   }
   return absl::StrFormat("%-29s %-8s %-8s %s\n", scenario.name, report.passed ? "PASS" : "FAIL",
-                         report.defended ? "safe" : "BROKEN", absl::StrJoin(shown, ", "));
+                         report.safe_with_protections ? "safe" : "BROKEN", absl::StrJoin(shown, ", "));
 }
 
 int PerformAll(const PerformOptions& options, std::ostream& out) {
@@ -79,8 +79,8 @@ int PerformAll(const PerformOptions& options, std::ostream& out) {
 
 int ScenariosMain(const std::vector<std::string>& arguments, std::ostream& out, std::ostream& err) {
   Options options;
-  if (const auto complaint = Parse(arguments, options)) {
-    err << *complaint << "\n" << kUsage;
+  if (const auto error = Parse(arguments, options)) {
+    err << *error << "\n" << kUsage;
     return 1;
   }
   if (options.all) return PerformAll(options.perform, out);

@@ -98,8 +98,8 @@ Scenario LeaderIsolation() {
       .name = "leader-isolation-write-loss",
       .test = "TestChaosLeaderIsolation",
       .incidents = {"stale-read", "acknowledged-by-index"},
-      // Switch off check_quorum: with it, the old leader would step down and reject its clients, so the failure could
-      // not occur.
+      // Switch off check_quorum. Otherwise the isolated leader would step down and reject its clients before the
+      // failure could occur.
       .masks = {"check_quorum", "stickiness"},
       .script = Script,
   };

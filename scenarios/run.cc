@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Long enough for a busy machine. Waiting costs nothing in simulated time.
+// Timeout for each step of a scenario. It is generous, because runs on real threads may share a busy machine.
 constexpr Duration kTimeout = 20s;
 // Much longer than a working leader needs to confirm a read.
 constexpr Duration kReadTimeout = 5s;
@@ -78,17 +78,17 @@ bool Run::WaitForLeader(const ClusterHarness::Condition& acceptable, const std::
 
 Run::Operations Run::Ask(int node, const std::string& key, const std::string& value, int from, int to,
                          Duration timeout) {
-  Operations asked;
+  Operations writes;
   for (int i = from; i <= to; ++i) {
-    asked.push_back(clients.Put(node, absl::StrCat(key, i), absl::StrCat(value, i), timeout));
+    writes.push_back(clients.Put(node, absl::StrCat(key, i), absl::StrCat(value, i), timeout));
   }
-  return asked;
+  return writes;
 }
 
 bool Run::Put(int node, const std::string& key, const std::string& value, int from, int to) {
-  const Operations asked = Ask(node, key, value, from, to, kTimeout);
-  harness.RunUntil([&] { return AllAnswered(asked); }, kTimeout);
-  return Need(CountAcknowledged(asked) == static_cast<int>(asked.size()),
+  const Operations writes = Ask(node, key, value, from, to, kTimeout);
+  harness.RunUntil([&] { return AllAnswered(writes); }, kTimeout);
+  return Need(CountAcknowledged(writes) == static_cast<int>(writes.size()),
               absl::StrCat(harness.id(node), " acknowledges ", key, from, " to ", key, to));
 }
 

@@ -31,9 +31,11 @@ class Run {
   Clients clients;
 
   // ---- Verdicts
-  // Checks a precondition of the scenario. If it does not hold, the run proves nothing. Returns `holds`.
+
+  // Records a failed precondition if `holds` is false, which makes the run inconclusive. Returns `holds`.
   bool Need(bool holds, const std::string& what);
-  // Checks a result that the protections guarantee. The check may fail in runs with a protection off.
+  // Records a failed expectation if `holds` is false. Expectations only have to hold in the run with the protections
+  // on.
   void Expect(bool holds, const std::string& what);
   // Adds a result to the summary of the run.
   template <class Value>
@@ -41,17 +43,18 @@ class Run {
     summary_.emplace_back(key, absl::StrCat(value));
   }
 
-  // ---- Steps of a script. Those that return bool return false, and record a failed precondition, if they do not
-  // succeed in time.
+  // ---- Steps of a script
+  // A step that fails or times out returns false and records a failed precondition (see Need).
   bool Start(int node);
   // Starts all nodes that are down, and waits until all nodes agree (see Agree).
   bool Assemble();
   // Waits until all running nodes follow one leader and have the same log, completely committed and applied.
   bool Agree();
   bool WaitForLeader(const ClusterHarness::Condition& acceptable, const std::string& what);
-  // Sends the writes <key><i> = <value><i>, for all i from `from` to `to`. Does not wait for responses.
+  // Sends one put for each number from `from` to `to`, with the number appended to `key` and `value` (k1=v1, k2=v2,
+  // ...). Does not wait for responses.
   Operations Ask(int node, const std::string& key, const std::string& value, int from, int to, Duration timeout);
-  // Sends the same writes as Ask, and waits until all of them are acknowledged.
+  // Sends numbered puts (k1=v1, k2=v2, ...) like Ask, and waits until all of them are acknowledged.
   bool Put(int node, const std::string& key, const std::string& value, int from, int to);
   // Writes entries until `node`, which must be the leader, has committed everything up to `index`.
   bool CommitUpTo(int node, Index index);

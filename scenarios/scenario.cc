@@ -19,7 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Longer than the defaults, so that a busy machine does not cause elections.
+// Timings for runs on real threads. They are longer than the defaults, so that a busy machine does not cause elections.
 constexpr Timings kRealTimings = {.election_timeout = 400ms, .heartbeat = 80ms};
 // Maximum number of attempts on real threads. A run is repeated if a precondition fails, for example because of an
 // unexpected election.
@@ -27,8 +27,7 @@ constexpr int kRealAttempts = 4;
 // Maximum number of violations to print for each guarantee. The others are only counted.
 constexpr size_t kEvidenceShown = 3;
 
-// The results of one run.
-struct Ending {
+struct ScenarioResult {
   std::vector<std::pair<std::string, std::string>> summary;
   std::vector<std::string> unmet;
   std::vector<std::string> broken;
@@ -36,13 +35,13 @@ struct Ending {
   Timeline timeline;
 };
 
-std::unique_ptr<ClusterHarness> NewStage(const HarnessOptions& options, bool real, Timeline& timeline) {
+std::unique_ptr<ClusterHarness> NewHarness(const HarnessOptions& options, bool real, Timeline& timeline) {
   if (real) return std::make_unique<ThreadHarness>(options, timeline);
   return std::make_unique<SimHarness>(options, timeline);
 }
 
-// `off` lists the protections to switch off, in addition to Scenario::masks.
-Ending RunOnce(const Scenario& scenario, const std::vector<std::string>& off, const PerformOptions& options) {
+// Runs the scenario's script once, with the protections in `off` and in Scenario::masks switched off.
+ScenarioResult RunOnce(const Scenario& scenario, const std::vector<std::string>& off, const PerformOptions& options) {
   HarnessOptions setup{
       .nodes = scenario.nodes, .spares = scenario.spares, .seed = options.seed, .timings = {}, .protections = {}};
   if (options.real) setup.timings = kRealTimings;
@@ -53,43 +52,44 @@ Ending RunOnce(const Scenario& scenario, const std::vector<std::string>& off, co
     }
   }
 
-  Ending ending;
-  const auto harness = NewStage(setup, options.real, ending.timeline);
+  ScenarioResult result;
+  const auto harness = NewHarness(setup, options.real, result.timeline);
   Run run(*harness);
   scenario.script(run);
   if (run.unmet().empty()) run.Examine();
-  ending.summary = run.summary();
-  if (!scenario.masks.empty()) ending.summary.emplace_back("off_in_every_run", absl::StrJoin(scenario.masks, ", "));
-  ending.unmet = run.unmet();
-  ending.broken = run.broken();
-  ending.anomalies = run.anomalies();
-  return ending;
+  result.summary = run.summary();
+  if (!scenario.masks.empty()) result.summary.emplace_back("off_in_every_run", absl::StrJoin(scenario.masks, ", "));
+  result.unmet = run.unmet();
+  result.broken = run.broken();
+  result.anomalies = run.anomalies();
+  return result;
 }
 
-Ending RunUntilTold(const Scenario& scenario, const std::vector<std::string>& off, const PerformOptions& options) {
-  Ending ending = RunOnce(scenario, off, options);
-  for (int attempt = 1; options.real && attempt < kRealAttempts && !ending.unmet.empty(); ++attempt) {
-    ending = RunOnce(scenario, off, options);
+ScenarioResult RunWithRetries(const Scenario& scenario, const std::vector<std::string>& off,
+                              const PerformOptions& options) {
+  ScenarioResult result = RunOnce(scenario, off, options);
+  for (int attempt = 1; options.real && attempt < kRealAttempts && !result.unmet.empty(); ++attempt) {
+    result = RunOnce(scenario, off, options);
   }
-  return ending;
+  return result;
 }
 
 // ---- Verdicts and reports ------------------------------------------------------------------------------------------
 
-bool NothingLost(const Ending& ending) {
-  return ending.unmet.empty() && ending.broken.empty() && ending.anomalies.empty();
+bool NothingLost(const ScenarioResult& result) {
+  return result.unmet.empty() && result.broken.empty() && result.anomalies.empty();
 }
 
 // Whether the run violated the guarantee that the incident names.
-bool Shows(const Ending& ending, const Incident& incident) {
-  return ending.unmet.empty() &&
-         std::any_of(ending.anomalies.begin(), ending.anomalies.end(),
+bool Shows(const ScenarioResult& result, const Incident& incident) {
+  return result.unmet.empty() &&
+         std::any_of(result.anomalies.begin(), result.anomalies.end(),
                      [&](const Anomaly& anomaly) { return anomaly.guarantee.name == incident.checker; });
 }
 
-std::string SummaryText(const Ending& ending) {
+std::string SummaryText(const ScenarioResult& result) {
   std::string text = "Summary:\n";
-  for (const auto& [key, value] : ending.summary) absl::StrAppend(&text, "  ", key, ": ", value, "\n");
+  for (const auto& [key, value] : result.summary) absl::StrAppend(&text, "  ", key, ": ", value, "\n");
   return text;
 }
 
@@ -104,9 +104,9 @@ std::string AnomaliesText(const std::vector<Anomaly>& anomalies) {
   return text;
 }
 
-std::string UnmetText(const Ending& ending) {
+std::string UnmetText(const ScenarioResult& result) {
   std::string text;
-  for (const std::string& what : ending.unmet) absl::StrAppend(&text, "Precondition failed: ", what, "\n");
+  for (const std::string& what : result.unmet) absl::StrAppend(&text, "Precondition failed: ", what, "\n");
   return text;
 }
 
@@ -120,19 +120,19 @@ std::string TraceText(const Timeline& timeline, bool wanted) {
   return text;
 }
 
-std::string DefendedText(const Scenario& scenario, const Ending& ending, bool passed, bool trace) {
-  std::string text = absl::StrCat("=== ", scenario.test, " ===\n", passed ? "PASS" : "FAIL", "\n", SummaryText(ending));
-  for (const std::string& what : ending.broken) absl::StrAppend(&text, "Expectation failed: ", what, "\n");
-  return absl::StrCat(text, UnmetText(ending), AnomaliesText(ending.anomalies), TraceText(ending.timeline, trace));
+std::string ProtectedRunText(const Scenario& scenario, const ScenarioResult& result, bool passed, bool trace) {
+  std::string text = absl::StrCat("=== ", scenario.test, " ===\n", passed ? "PASS" : "FAIL", "\n", SummaryText(result));
+  for (const std::string& what : result.broken) absl::StrAppend(&text, "Expectation failed: ", what, "\n");
+  return absl::StrCat(text, UnmetText(result), AnomaliesText(result.anomalies), TraceText(result.timeline, trace));
 }
 
-std::string DamagedText(const Scenario& scenario, const Incident& incident, const Ending& ending, bool passed,
-                        bool trace) {
+std::string UnprotectedRunText(const Scenario& scenario, const Incident& incident, const ScenarioResult& result,
+                               bool passed, bool trace) {
   return absl::StrCat("\n=== ", scenario.test, " without ", absl::StrJoin(incident.switches, ", "), " ===\n",
                       passed ? "PASS: the expected violation was found\n"
                              : absl::StrCat("FAIL: no violation found by the checker of ", incident.checker, "\n"),
-                      "Rule: ", incident.rule, "\n", UnmetText(ending), AnomaliesText(ending.anomalies),
-                      SummaryText(ending), TraceText(ending.timeline, trace), "Incident: ", incident.title, ". ",
+                      "Rule: ", incident.rule, "\n", UnmetText(result), AnomaliesText(result.anomalies),
+                      SummaryText(result), TraceText(result.timeline, trace), "Incident: ", incident.title, ". ",
                       incident.happened, " (make lab: /lab/", incident.name, ")\n");
 }
 
@@ -140,17 +140,17 @@ std::string DamagedText(const Scenario& scenario, const Incident& incident, cons
 
 Report Perform(const Scenario& scenario, const PerformOptions& options) {
   Report report;
-  const Ending defended = RunUntilTold(scenario, {}, options);
-  report.defended = report.passed = NothingLost(defended);
-  report.text = DefendedText(scenario, defended, report.defended, options.trace);
+  const ScenarioResult protected_run = RunWithRetries(scenario, {}, options);
+  report.safe_with_protections = report.passed = NothingLost(protected_run);
+  report.text = ProtectedRunText(scenario, protected_run, report.safe_with_protections, options.trace);
   for (const std::string& name : scenario.incidents) {
     const Incident* incident = FindIncident(name);
     RAFTLY_CHECK(incident != nullptr, "a scenario names an incident that is not in lab/incidents");
-    const Ending ending = RunUntilTold(scenario, incident->switches, options);
-    const bool shown = Shows(ending, *incident);
-    report.damaged.push_back(shown);
+    const ScenarioResult result = RunWithRetries(scenario, incident->switches, options);
+    const bool shown = Shows(result, *incident);
+    report.violation_found.push_back(shown);
     report.passed = report.passed && shown;
-    absl::StrAppend(&report.text, DamagedText(scenario, *incident, ending, shown, options.trace));
+    absl::StrAppend(&report.text, UnprotectedRunText(scenario, *incident, result, shown, options.trace));
   }
   if (!scenario.remark.empty()) absl::StrAppend(&report.text, "\n", scenario.remark, "\n");
   return report;

@@ -19,13 +19,13 @@
 namespace raftly {
 
 struct Scenario {
-  std::string name;  // such as "split-brain-2011"
-  std::string test;  // such as "TestChaosSplitBrain"
-  // Names of incidents in lab/incidents. For each incident, the scenario runs once with the incident's protections off.
-  // This run must violate the guarantee that the incident names.
+  std::string name;  // name on the command line, such as "split-brain-2011"
+  std::string test;  // heading in the report, such as "TestChaosSplitBrain"
+  // The incidents in lab/incidents that this scenario reproduces. The script runs once more for each of them, with that
+  // incident's protections off, and must then violate the guarantee that the incident names.
   std::vector<std::string> incidents;
-  // Protections that are off in all runs. With them on, the failure could not occur, or the script could not get that
-  // far.
+  // Protections that are switched off in every run of this scenario, because they would hide the failure that it
+  // demonstrates.
   std::vector<std::string> masks;
   std::string remark;  // a note at the end of the report; may be empty
   std::function<void(Run&)> script;
@@ -41,14 +41,14 @@ const Scenario* FindScenario(std::string_view name);
 struct PerformOptions {
   uint64_t seed = 1;
   bool real = false;   // uses real threads and files instead of the simulator
-  bool trace = false;  // adds the timeline of every run to the text
+  bool trace = false;  // adds the events of every run to Report::text
 };
 
 struct Report {
   bool passed = false;
-  bool defended = false;      // whether all guarantees held with the protections on
-  std::vector<bool> damaged;  // for each incident: whether its run violated the expected guarantee
-  std::string text;           // a report with one section per run
+  bool safe_with_protections = false;  // whether all guarantees held with the protections on
+  std::vector<bool> violation_found;   // for each incident: whether its run violated the expected guarantee
+  std::string text;                    // a report with one section per run
 };
 Report Perform(const Scenario& scenario, const PerformOptions& options);
 

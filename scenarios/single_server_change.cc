@@ -10,15 +10,15 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr int kMembers = 4;
-constexpr int kNew = 4;  // number of the node n5
+constexpr int kNewNode = 4;  // index of n5, the node that joins the cluster
 constexpr int kProposals = 5;
 constexpr Duration kTimeout = 20s;
 
-struct Cast {
-  int first = -1;   // the first leader; adds n5 as a voter while the two are isolated from the other nodes
-  int second = -1;  // elected by the other nodes; removes `first`
-  int friendly = -1;
-  int voter = -1;  // votes for `second`, receives nothing from it afterwards, and later votes for `first`
+struct Roles {
+  int first = -1;   // the first leader, which makes n5 a voter while both are cut off from the rest
+  int second = -1;  // the second leader, which tries to remove the first leader from the cluster
+  int supporter = -1;
+  int voter = -1;  // votes for the second leader, never hears from it again, and later votes for the first leader
 };
 
 Configuration Of(const ClusterHarness& harness, const std::vector<int>& voters, const std::vector<int>& learners = {}) {
@@ -28,19 +28,19 @@ Configuration Of(const ClusterHarness& harness, const std::vector<int>& voters, 
   return members;
 }
 
-bool Begin(Run& run, Cast& cast) {
+bool Begin(Run& run, Roles& roles) {
   ClusterHarness& harness = run.harness;
   for (int node = 0; node < kMembers; ++node) {
     if (!run.Start(node)) return false;
   }
-  if (!run.WaitForLeader([] { return true; }, "the four members elect a leader") || !run.Start(kNew)) return false;
-  cast.first = harness.leader();
-  cast.second = (cast.first + 1) % kMembers;
-  cast.friendly = (cast.first + 2) % kMembers;
-  cast.voter = (cast.first + 3) % kMembers;
-  const bool learns = run.ChangeMembers(cast.first, Of(harness, {0, 1, 2, 3}, {kNew}), kTimeout);
-  return run.Need(learns, "the fifth node becomes a learner") && run.Put(cast.first, "k", "before-", 1, kProposals) &&
-         run.Agree() && run.Need(harness.leader() == cast.first, "the first leader is still the leader");
+  if (!run.WaitForLeader([] { return true; }, "the four members elect a leader") || !run.Start(kNewNode)) return false;
+  roles.first = harness.leader();
+  roles.second = (roles.first + 1) % kMembers;
+  roles.supporter = (roles.first + 2) % kMembers;
+  roles.voter = (roles.first + 3) % kMembers;
+  const bool learns = run.ChangeMembers(roles.first, Of(harness, {0, 1, 2, 3}, {kNewNode}), kTimeout);
+  return run.Need(learns, "the fifth node becomes a learner") && run.Put(roles.first, "k", "before-", 1, kProposals) &&
+         run.Agree() && run.Need(harness.leader() == roles.first, "the first leader is still the leader");
 }
 
 std::vector<FaultInjector::Fault> CutBetween(Run& run, const std::vector<int>& some, const std::vector<int>& others) {
@@ -53,57 +53,58 @@ std::vector<FaultInjector::Fault> CutBetween(Run& run, const std::vector<int>& s
 
 // Lets node `second` become leader with the vote of `voter`. After its vote, `voter` receives nothing from the new
 // leader.
-bool ElectSecond(Run& run, const Cast& cast, std::vector<FaultInjector::Fault>& cuts) {
+bool ElectSecond(Run& run, const Roles& roles, std::vector<FaultInjector::Fault>& cuts) {
   ClusterHarness& harness = run.harness;
   const Timings usual = harness.options().timings;
-  const Timings patient{.election_timeout = 50 * usual.election_timeout, .heartbeat = usual.heartbeat};
-  for (const int node : {cast.friendly, cast.voter}) harness.SetTimings(node, patient);
-  auto delay = run.inject.Delay(cast.voter, usual.election_timeout / 10);
-  const Term before = harness.status(cast.first).term;
-  const auto voted = [&] { return harness.status(cast.voter).term > before; };
+  const Timings slow_timings{.election_timeout = 50 * usual.election_timeout, .heartbeat = usual.heartbeat};
+  for (const int node : {roles.supporter, roles.voter}) harness.SetTimings(node, slow_timings);
+  auto delay = run.inject.Delay(roles.voter, usual.election_timeout / 10);
+  const Term before = harness.status(roles.first).term;
+  const auto voted = [&] { return harness.status(roles.voter).term > before; };
   if (!run.Need(harness.RunUntil(voted, kTimeout), "the voter votes")) return false;
-  cuts.push_back(run.inject.OneWay(cast.second, cast.voter));
-  const auto leads = [&] { return harness.status(cast.second).role == Role::kLeader; };
+  cuts.push_back(run.inject.OneWay(roles.second, roles.voter));
+  const auto leads = [&] { return harness.status(roles.second).role == Role::kLeader; };
   return run.Need(harness.RunUntil(leads, usual.election_timeout), "the second leader is elected");
 }
 
 void Script(Run& run) {
   ClusterHarness& harness = run.harness;
-  Cast cast;
-  if (!Begin(run, cast)) return;
+  Roles roles;
+  if (!Begin(run, roles)) return;
   const Duration timeout = harness.options().timings.election_timeout;
 
-  auto outside = CutBetween(run, {cast.first, kNew}, {cast.second, cast.friendly});
-  auto from_voter = CutBetween(run, {cast.first, kNew}, {cast.voter});
-  const bool first_change = run.ChangeMembers(cast.first, Of(harness, {0, 1, 2, 3, kNew}), timeout);
+  auto outside = CutBetween(run, {roles.first, kNewNode}, {roles.second, roles.supporter});
+  auto from_voter = CutBetween(run, {roles.first, kNewNode}, {roles.voter});
+  const bool first_change = run.ChangeMembers(roles.first, Of(harness, {0, 1, 2, 3, kNewNode}), timeout);
   if (!run.Need(first_change, "the first leader makes the fifth node a voter")) return;
-  if (!ElectSecond(run, cast, outside)) return;
-  const bool second_change =
-      run.ChangeMembers(cast.second, Of(harness, {cast.second, cast.friendly, cast.voter}, {kNew}), timeout / 2);
-  const Run::Operations second = run.Ask(cast.second, "k", "second-", 6, 5 + kProposals, kTimeout);
+  if (!ElectSecond(run, roles, outside)) return;
+  const bool second_change = run.ChangeMembers(
+      roles.second, Of(harness, {roles.second, roles.supporter, roles.voter}, {kNewNode}), timeout / 2);
+  const Run::Operations second = run.Ask(roles.second, "k", "second-", 6, 5 + kProposals, kTimeout);
   harness.RunFor(timeout / 2);
   const int acknowledged = run.CountAcknowledged(second);
 
-  // Isolate the fourth member and stop the second leader, so that the other three nodes elect a leader. If the second
-  // leader kept running, there could be two leaders in the same term, and the nodes would never agree.
-  outside.push_back(run.inject.Isolate(cast.friendly));
-  auto second_down = run.inject.Crash(cast.second);
+  // Crash the second leader and isolate the one follower that it could reach, so that the other three nodes elect a
+  // leader. If the second leader kept running, there could be two leaders in one term, and the nodes would never agree.
+  outside.push_back(run.inject.Isolate(roles.supporter));
+  auto second_down = run.inject.Crash(roles.second);
   from_voter.clear();
   if (!run.WaitForLeader([] { return true; }, "the other nodes elect a leader")) return;
   const int last = harness.leader();
   if (!run.Put(last, "k", "last-", 6, 5 + kProposals)) return;
-  for (const int node : {cast.friendly, cast.voter}) harness.SetTimings(node, harness.options().timings);
+  for (const int node : {roles.supporter, roles.voter}) harness.SetTimings(node, harness.options().timings);
   outside.clear();
   const absl::Status restarted = second_down.Heal();
   if (!run.Need(restarted.ok(), "the second leader starts again") || !run.Agree()) return;
 
-  run.Set("first_leader", harness.id(cast.first));
-  run.Set("second_leader", harness.id(cast.second));
+  run.Set("first_leader", harness.id(roles.first));
+  run.Set("second_leader", harness.id(roles.second));
   run.Set("second_change_began", second_change ? "true" : "false");
   run.Set("acknowledged_by_second_leader", acknowledged);
   run.Set("acknowledged_by_last_leader", kProposals);
-  run.Set("observation", absl::StrCat(harness.id(last), " was elected by three of five while ", harness.id(cast.second),
-                                      second_change ? " led with two of three" : " could not commit anything"));
+  run.Set("observation",
+          absl::StrCat(harness.id(last), " was elected by three of five while ", harness.id(roles.second),
+                       second_change ? " led with two of three" : " could not commit anything"));
   run.Expect(!second_change, "a leader does not change the members before it has committed an entry of its own term");
   run.Expect(acknowledged == 0, "a leader with two of four voters acknowledges nothing");
 }

@@ -6,21 +6,23 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr int kStale = 2;  // number of the node n3
+constexpr int kStaleNode = 2;  // index of n3, the node whose log falls behind
 constexpr Index kBefore{10};
 constexpr Index kAdvanced{20};
 constexpr Duration kTimeout = 20s;
 
-// Lets the first two nodes elect a leader before the third one starts. So the third node can be the stale one.
+// Starts the third node only after the first two have elected a leader. The scenario needs the third node to be a
+// follower, so that it can fall behind.
 bool AssembleWithLeaderElsewhere(Run& run) {
   if (!run.Start(0) || !run.Start(1)) return false;
   if (!run.WaitForLeader([] { return true; }, "the first two elect a leader")) return false;
-  return run.Assemble() && run.Need(run.harness.leader() != kStale, "the node that will fall behind is not the leader");
+  return run.Assemble() &&
+         run.Need(run.harness.leader() != kStaleNode, "the node that will fall behind is not the leader");
 }
 
-// Makes sure that the stale node campaigns before `node`, the other surviving node. First, a very long timeout keeps
-// `node` from campaigning while it forgets the dead leader (thesis §4.2.3). Then a shorter one still lets the stale
-// node campaign first.
+// Delays the next election of `node`, so that the node with the stale log campaigns first. A very long election timeout
+// keeps `node` passive until leader stickiness (thesis §4.2.3) has worn off. The timeout is then lowered, but stays
+// above that of the stale node.
 void HoldBack(ClusterHarness& harness, int node) {
   const Timings usual = harness.options().timings;
   harness.SetTimings(node, {.election_timeout = 50 * usual.election_timeout, .heartbeat = usual.heartbeat});
@@ -34,11 +36,11 @@ void Script(Run& run) {
   const int leader = harness.leader(), survivor = 1 - leader;
   if (!run.CommitUpTo(leader, kBefore) || !run.Agree()) return;
 
-  auto isolation = run.inject.Isolate(kStale);
+  auto isolation = run.inject.Isolate(kStaleNode);
   if (!run.CommitUpTo(leader, kAdvanced)) return;
   const auto has_all = [&] { return harness.status(survivor).commit_index == kAdvanced; };
   if (!run.Need(harness.RunUntil(has_all, kTimeout), "the other follower knows that all entries are committed")) return;
-  const Index stale_index = harness.status(kStale).last_index;
+  const Index stale_index = harness.status(kStaleNode).last_index;
   if (!run.Need(stale_index == kBefore, "the isolated node lacks entries 11 to 20")) return;
 
   auto crash = run.inject.Crash(leader);
@@ -51,7 +53,7 @@ void Script(Run& run) {
   if (!run.Need(asked_first, "the stale node campaigns first")) return;
   harness.SetTimings(survivor, harness.options().timings);
   if (!run.WaitForLeader([] { return true; }, "one of the two becomes leader")) return;
-  const bool stale_leads = harness.leader() == kStale;
+  const bool stale_leads = harness.leader() == kStaleNode;
   const int new_leader = harness.leader();
 
   if (!run.Agree()) return;
@@ -61,12 +63,12 @@ void Script(Run& run) {
   run.Set("node3_stale_log_index", stale_index.value);
   run.Set("advanced_commit", kAdvanced.value);
   run.Set("node3_became_leader", stale_leads ? "true" : "false");
-  run.Set("node3_final_commit", harness.status(kStale).commit_index.value);
+  run.Set("node3_final_commit", harness.status(kStaleNode).commit_index.value);
   run.Set("new_leader", harness.id(new_leader));
   run.Set("observation", absl::StrCat("n3's request for votes was ", stale_leads ? "granted" : "rejected", " by ",
                                       harness.id(survivor), " at t=", run.Milliseconds(campaigned)));
   run.Expect(!stale_leads, "a node without the committed entries loses the election");
-  run.Expect(harness.status(kStale).commit_index >= kAdvanced, "the stale node receives entries 11 to 20");
+  run.Expect(harness.status(kStaleNode).commit_index >= kAdvanced, "the stale node receives entries 11 to 20");
 }
 
 }  // namespace

@@ -9,14 +9,13 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Index kBeforeCrash{10};
-constexpr Index kMissed{15};  // last entry that was written while the node was down
-// Last entry that was written while only the leader and the node with the torn write were up. Both were needed for the
-// quorum.
+constexpr Index kMissed{15};  // the cluster commits up to this index while the crashed node is down
+// The cluster commits up to this index after the node with the torn write has recovered. The other follower is down by
+// then, so these entries depend on the recovered node's copy.
 constexpr Index kAfterwards{20};
 
-// Simulates the write that was in progress when the power failed: the entry after the node's last one, cut off in the
-// middle of its command. The rest of the record's space is preallocated and contains zeros, so the record's length
-// looks valid.
+// Writes a torn record for `entry` to the node's log, cut off in the middle of the command. Returns the number of bytes
+// written. Preallocated zeros follow these bytes, so the record's length still looks valid.
 size_t TearAt(Run& run, int node, const Entry& entry, FaultInjector::Fault& torn) {
   const size_t kept = FaultInjector::RecordBytes(entry) - entry.data.size() / 2 - 4;
   torn = run.inject.TearTail(node, entry, kept);

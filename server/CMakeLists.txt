@@ -1,4 +1,4 @@
-# The server and its clients (README.md). A folder links only those that it may include.
+# The server and its clients. README.md lists which folders may depend on which.
 add_subdirectory(kv)
 add_subdirectory(http)
 add_subdirectory(client)

@@ -3,7 +3,7 @@ find_package(GTest CONFIG REQUIRED)
 # Needed by the tests of the Python client.
 find_package(Python3 3.9 COMPONENTS Interpreter REQUIRED)
 
-# With -O2, GoogleTest's macros make the tests compile 50 % longer. The code under test keeps its own flags.
+# Compile the tests with -O1, because GoogleTest's macros take 50% longer with -O2. The code under test is unaffected.
 add_compile_options($<$<CONFIG:RelWithDebInfo,Release>:-O1>)
 
 # raftly_test(<name> [SLOW] SOURCES … LIBS …) adds a GoogleTest binary, with one ctest entry for all its tests.

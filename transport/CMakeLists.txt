@@ -1,4 +1,4 @@
-# Layer 3: RPCs between nodes. The simulator links only raftly_transport, without gRPC and protobuf.
+# RPCs between nodes. The library raftly_transport needs neither gRPC nor protobuf, and the simulator links only that.
 include(${PROJECT_SOURCE_DIR}/cmake/proto.cmake)
 
 add_library(raftly_transport STATIC inmem_transport.cc network_proxy.cc network_rules.cc open_calls.cc)
@@ -10,8 +10,8 @@ target_link_libraries(raftly_tls PUBLIC raftly_env absl::status absl::statusor O
 
 add_library(raftly_grpc STATIC append_encoder.cc grpc_credentials.cc grpc_peer_stream.cc grpc_client.cc grpc_server.cc grpc_resolver.cc grpc_transport.cc peer_probe.cc wire.cc)
 if(RAFTLY_SANITIZE MATCHES thread)
-  # libgrpc++ must find the wrappers of tsan_grpc.cc before libgrpc's functions. Without this undefined symbol the
-  # linker would leave them out.
+  # tsan_grpc.cc overrides some libgrpc functions to prevent false ThreadSanitizer reports. --undefined forces the
+  # linker to include these overrides, which it would otherwise drop as unused.
   target_sources(raftly_grpc PRIVATE tsan_grpc.cc)
   target_link_options(raftly_grpc INTERFACE LINKER:--undefined=grpc_completion_queue_next)
 endif()

@@ -68,9 +68,9 @@ grpc::Slice Share(const Bytes& bytes) {
   Release(owner);
   return grpc::Slice(
       const_cast<char*>(bytes.view().data()), bytes.size(),
-      [](void* unused) {
-        Acquire(unused);
-        delete static_cast<Bytes*>(unused);
+      [](void* released) {
+        Acquire(released);
+        delete static_cast<Bytes*>(released);
       },
       owner);
 }

@@ -25,8 +25,8 @@ struct EncodedEntries {
 // peer. Thread-safe.
 class EntryEncoder {
  public:
-  // The cache finds entries by the index and term of the first and the last one. This is sufficient within one log (Log
-  // Matching Property, §5.3), so all calls must be for the same log.
+  // All calls must pass entries of the same Raft log, because the cache compares only the index and term of the first
+  // and last entry (Log Matching, §5.3).
   EncodedEntries Encode(const Entries& entries);
 
  private:

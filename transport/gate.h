@@ -1,5 +1,5 @@
-// Threads enter a gate before they run a callback, and leave it afterwards. Close lets no more threads enter and waits
-// until all have left. Stop functions use it to guarantee that no callback runs after they return.
+// A Gate lets a Stop function guarantee that no callback runs after it returns. Threads enter the gate before they run
+// a callback, and leave it afterwards. Close blocks further entries and waits until all threads have left.
 //
 //   Gate::Pass pass(gate);
 //   if (!pass) return;      // stopped
@@ -12,8 +12,7 @@
 
 namespace raftly {
 
-// Knows which threads are running callbacks, so that Close can wait for them. Thread-safe. A thread that is inside may
-// enter again.
+// Counts the callbacks that are running, so that Close can wait for them. Thread-safe and reentrant.
 class Gate {
  public:
   class Pass {

@@ -115,7 +115,8 @@ GrpcClient::GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup
 
 GrpcClient::~GrpcClient() { Stop(); }
 
-// A peer keeps its connection if its address has not changed. The streams to all other peers are cancelled.
+// Peers whose address is unchanged keep their connection. Streams to peers that were removed or have moved are
+// cancelled.
 void GrpcClient::SetPeers(const std::map<NodeId, std::string>& peers) {
   std::map<NodeId, std::string> names;
   std::map<NodeId, PeerPtr> gone;
@@ -201,7 +202,7 @@ void GrpcClient::Call(const NodeId& to, const Request& request, Duration timeout
   if (peer->stub == nullptr) {
     return done(absl::Status(peer->unresolved.code(), absl::StrCat(peer->name, ": ", peer->unresolved.message())));
   }
-  Gate::Pass pass(starting_);  // if Stop is called now, it waits until the gRPC call has been started
+  Gate::Pass pass(starting_);  // makes a concurrent Stop wait until this call has been started
   if (!pass) return done(absl::CancelledError("the transport has stopped"));
   if (const auto* append = std::get_if<AppendRequest>(&request)) {
     const EncodedEntries entries = encoder_.Encode(append->entries);

@@ -23,16 +23,16 @@ namespace raftly {
 
 class GrpcClient {
  public:
-  // Until Stop has returned, another thread must serve `completions` (call OnDone of each Completion). Connections to
-  // peers are not encrypted if `credentials` is null.
+  // Until Stop has returned, another thread must poll `completions` and call Completion::OnDone for each event.
+  // Connections to peers are not encrypted if `credentials` is null.
   GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup, grpc::CompletionQueue& completions,
              std::shared_ptr<PeerCredentials> credentials = nullptr);
   // Calls Stop.
   ~GrpcClient();
 
-  // As Transport::SetPeers, but no address may be empty. Thread-safe.
+  // Replaces the set of peers and their addresses. No address may be empty. Thread-safe.
   void SetPeers(const std::map<NodeId, std::string>& peers);
-  // As Transport::Call. Thread-safe.
+  // Sends `request` to a peer and passes the reply or error to `done` (see Transport::Call). Thread-safe.
   void Call(const NodeId& to, const Request& request, Duration timeout, ReplyFn done);
   // The gRPC target that the peer's address was resolved to; empty if the node is not a peer or its address is not
   // resolved yet.
@@ -54,7 +54,7 @@ class GrpcClient {
     std::string target;
     std::shared_ptr<grpc::Channel> channel;
     std::unique_ptr<pb::RaftService::Stub> stub;  // null until the address is resolved
-    absl::Status unresolved;                      // why `stub` is null
+    absl::Status unresolved;                      // the error that calls fail with until the peer's address is resolved
     struct StreamSlot {
       Mutex mutex;
       std::shared_ptr<PeerStream> open ABSL_GUARDED_BY(mutex);  // null: no stream is open

@@ -42,8 +42,8 @@ absl::StatusOr<int> InMemory(const std::string& text) {
   return fd;
 }
 
-// Writes `text` to a new in-memory file and makes `fd` refer to it. So readers never see a partly written file. The
-// number of an open `fd` stays the same, because gRPC opens the file by that number.
+// Writes `text` to a new in-memory file and then points `fd` at it, so that readers never see a partly written file. An
+// open `fd` keeps its number, because gRPC reads the file through /proc/self/fd/<fd>.
 absl::Status Put(const std::string& text, int& fd) {
   const auto made = InMemory(text);
   if (!made.ok()) return made.status();
@@ -100,8 +100,8 @@ absl::StatusOr<std::shared_ptr<PeerCredentials>> PeerCredentials::Create(const T
 }
 
 PeerCredentials::~PeerCredentials() {
-  // Normally this ends gRPC's thread that reads the files. If a channel or server still uses the provider, the thread
-  // continues, but can no longer open the files.
+  // Releasing the provider normally stops the gRPC thread that reloads the certificate files. If a channel or server
+  // still holds the provider, that thread keeps running but can no longer open the files.
   provider_.reset();
   if (identity_fd_ >= 0) close(identity_fd_);
   if (ca_fd_ >= 0) close(ca_fd_);

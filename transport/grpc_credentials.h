@@ -42,8 +42,8 @@ class PeerCredentials {
   PeerCredentials() = default;
 
   Mutex mutex_;
-  // Descriptor of an in-memory file with the key and the certificate. Replace exchanges the file, but keeps the
-  // descriptor's number.
+  // An in-memory file from which gRPC reads this node's key and certificate. The descriptor number stays the same when
+  // Replace swaps in a new file.
   int identity_fd_ = -1;
   int ca_fd_ = -1;  // in-memory file with the certificates of the trusted authorities
   std::shared_ptr<grpc::experimental::CertificateProviderInterface> provider_;

@@ -28,13 +28,14 @@ inline grpc::Status ToGrpc(const absl::Status& status) {
   return grpc::Status(static_cast<grpc::StatusCode>(status.code()), std::string(status.message()));
 }
 
-// One kind of operation of an incoming call, such as reading a message. gRPC reports its end to OnDone.
+// The completion queue tag for one kind of operation on an incoming call, such as a read. It forwards the completion to
+// GrpcServer::OnEvent.
 class GrpcServer::Tag final : public Completion {
  public:
   enum What { kReceived, kRead, kWritten, kFinished, kOver };
   Tag(GrpcServer& server, CallId call, What what) : server_(server), call_(call), what_(what) {}
   void* get() { return static_cast<Completion*>(this); }
-  // If this was the call's last operation, OnEvent destroys the call and with it this object.
+  // OnEvent may destroy the call that owns this tag, so no member may be used afterwards.
   void OnDone(bool ok) override { server_.OnEvent(call_, what_, ok); }
 
  private:
@@ -59,7 +60,7 @@ class GrpcServer::Incoming {
   virtual void AwaitNext(GrpcServer& server) = 0;
   // Whether the call is a stream, which carries several messages.
   virtual bool streams() const { return false; }
-  // For streams: starts to read the next message. The tag kRead reports when it has arrived.
+  // Starts reading the next message of a stream. Does nothing for unary calls.
   virtual void Read() {}
   // A request, and the number that identifies it on its stream (0 if the call is not a stream).
   struct Numbered {
@@ -75,18 +76,17 @@ class GrpcServer::Incoming {
   virtual void OnWritten() {}
   // Called when the client has sent its last message.
   virtual void OnHalfClose() {}
-  // Called after the end of the call. If it was a stream from a leader and it broke, returns the leader's id, otherwise
-  // an empty id.
+  // Returns the leader's id if this call was a stream of appends that broke, and an empty id otherwise. Call it only
+  // after the call has ended.
   virtual NodeId DisconnectedLeader() const { return {}; }
 
   // With mutual TLS: checks that the caller's certificate names `sender`, the node that the message claims to be from.
   // Returns an error message, or an empty string if the names match.
   std::string IdentityMismatch(const NodeId& sender) const {
-    const auto shown = context_.auth_context();
-    const auto named = [&shown](const char* property) {
+    const auto auth = context_.auth_context();
+    const auto named = [&auth](const char* property) {
       std::vector<std::string> names;
-      for (const grpc::string_ref& one : shown->FindPropertyValues(property))
-        names.emplace_back(one.data(), one.size());
+      for (const grpc::string_ref& one : auth->FindPropertyValues(property)) names.emplace_back(one.data(), one.size());
       return names;
     };
     const auto dns_names = named(GRPC_PEER_DNS_PROPERTY_NAME);
@@ -96,15 +96,15 @@ class GrpcServer::Incoming {
                         ", but the sender's certificate names ", FormatCertificateNames(dns_names, uris));
   }
 
-  bool receiving = true;   // waiting for the call to arrive, or handling its arrival
-  bool reading = false;    // a read has started; kRead will report its end
-  bool writing = false;    // a write has started; kWritten will report its end
+  bool receiving = true;   // true until a call has arrived and GrpcServer::OnReceived has handled it
+  bool reading = false;    // a gRPC read is in progress
+  bool writing = false;    // a gRPC write is in progress
   bool answered = false;   // the final status was passed to gRPC, so no other operation may start
-  bool finishing = false;  // the final status is being sent; kFinished will report its end
+  bool finishing = false;  // gRPC is sending the call's final status
   bool over = false;       // the call has ended: it was answered, or the caller is gone
 
  protected:
-  // Must be called before the final status is sent. Returns the tag for that gRPC operation.
+  // Marks the call as answered and returns the completion tag to pass to gRPC's Finish.
   void* Finishing() {
     answered = finishing = true;
     return finished_.get();

@@ -3,7 +3,8 @@
 
 namespace raftly {
 
-// Responses to forwarded commands can exceed 32 MiB (raft/node/forwarding.cc). All other messages stay below 4 MiB.
+// The largest message that a node accepts. It is this high because responses to forwarded commands can exceed 32 MiB
+// (raft/node/forwarding.cc). All other messages stay below 4 MiB.
 inline constexpr int kMaxReceiveBytes = 64 << 20;
 
 // Flow control: how many bytes a peer may send before we have read them. This fixed size replaces gRPC's bandwidth

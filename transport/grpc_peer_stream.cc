@@ -11,8 +11,8 @@
 namespace raftly {
 namespace {
 
-// Limits of the queue of unsent requests. It becomes long only if the peer does not read, because the core limits the
-// appends that it sends without a response (CoreConfig::Limits).
+// Limits for the queue of unsent requests. The queue grows long only if the peer stops reading, because the Raft core
+// already limits the number of appends in flight.
 constexpr size_t kMaxQueuedMessages = 4096;
 constexpr size_t kMaxOutgoingBytes = size_t{64} << 20;
 
@@ -57,13 +57,13 @@ void PeerStream::Cancel(absl::Status why) {
 }
 
 void PeerStream::WriteNext() {
-  if (!started_ || write_under_way_ || ending_) return;
+  if (!started_ || write_in_flight_ || ending_) return;
   while (!outgoing_.empty()) {
     const Unsent next = std::move(outgoing_.front());
     outgoing_.pop_front();
     outgoing_bytes_ -= next.bytes.Length();
     if (waiting_.count(next.number) == 0) continue;  // the request has timed out
-    write_under_way_ = true;
+    write_in_flight_ = true;
     return stream_->Write(next.bytes, writing_.Begin(shared_from_this()));
   }
 }
@@ -78,7 +78,7 @@ void PeerStream::OnStarted(bool ok) {
 
 void PeerStream::OnWritten(bool ok) {
   MutexLock lock(mutex_);
-  write_under_way_ = false;
+  write_in_flight_ = false;
   if (ok) WriteNext();  // if the write has failed, the pending read fails as well and ends the stream
 }
 
@@ -118,7 +118,7 @@ void PeerStream::Arm() {
   if (earliest >= armed_for_) return;
   const bool armed = armed_for_ != kNever;
   armed_for_ = earliest;
-  if (armed) return alarm_.Cancel();  // this runs OnAlarm, which sets the new time
+  if (armed) return alarm_.Cancel();  // cancelling triggers OnAlarm, which sets the alarm for the new deadline
   const auto left = std::chrono::ceil<std::chrono::system_clock::duration>(earliest - SteadyNow());
   alarm_.Set(completions_, std::chrono::system_clock::now() + left, timing_.Begin(shared_from_this()));
 }
@@ -128,7 +128,8 @@ void PeerStream::OnAlarm(bool) {
   {
     MutexLock lock(mutex_);
     armed_for_ = kNever;
-    // After an error, for example an invalid message, the peer may keep the stream open. So cancel it.
+    // If we are closing the stream after an error, such as an invalid message, the peer may keep its side open. Cancel
+    // the call so that the stream really ends.
     if (ending_) context_.TryCancel();
     const Time now = SteadyNow();
     for (auto it = waiting_.begin(); it != waiting_.end();) {
@@ -172,7 +173,8 @@ void PeerStream::OnFinished(bool) {
     one.done(one.report_unsent && !left ? absl::AbortedError(absl::StrCat(why.message(), "; the request was not sent"))
                                         : why);
   }
-  std::exchange(on_end_, nullptr)(status_);  // destroys on_end_, which may hold a reference to this stream
+  // Clear on_end_ while calling it, because it may hold a shared_ptr that would keep this stream alive forever.
+  std::exchange(on_end_, nullptr)(status_);
 }
 
 }  // namespace raftly

@@ -37,21 +37,23 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   // stream.
   struct Outgoing {
     absl::FunctionRef<grpc::ByteBuffer(uint64_t number)> encode;
-    size_t bytes = 0;            // approximate size of the request
-    bool report_unsent = false;  // if the request was never sent, it fails with Aborted (see Transport::Call)
+    size_t bytes = 0;  // approximate size of the request
+    // If true, the request fails with Aborted when the stream ends before it was sent, so the caller knows that it had
+    // no effect.
+    bool report_unsent = false;
   };
-  // Called once when the stream has ended, on the thread that serves the queue. By then all open requests have failed,
-  // and the stream starts no more operations on the queue.
+  // Called once when the stream has ended, on the thread that polls the gRPC completion queue. By then all pending
+  // requests have failed, and the stream no longer uses the queue.
   using OnEnd = absl::AnyInvocable<void(const grpc::Status& why)>;
 
   // `peer` is the peer's name for error messages.
   explicit PeerStream(std::string peer) : peer_(std::move(peer)) {}
 
-  // Must be called once. Until `on_end` has been called, another thread must serve `completions` (call OnDone of each
-  // Completion), and the queue must accept new operations.
+  // Starts the stream. Call it exactly once. Until `on_end` has run, `completions` must not be shut down, and another
+  // thread must poll it and call Completion::OnDone for each event.
   void Open(const std::shared_ptr<grpc::Channel>& channel, grpc::CompletionQueue& completions, OnEnd on_end);
-  // Sends a request. `done` is called as in Transport::Call; it gets Unavailable if too many requests are unsent or
-  // unanswered. Returns false if the stream has ended. The caller can then use `done` for a new stream.
+  // Sends a request and passes the reply or error to `done`. The error is Unavailable if too many requests are pending.
+  // If the stream has ended, returns false and leaves `done` untouched, so that the caller can retry on a new stream.
   bool Send(const Outgoing& message, Duration timeout, ReplyFn& done);
   // Ends the stream. All open requests fail with `why`.
   void Cancel(absl::Status why);
@@ -111,9 +113,9 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
 
   Mutex mutex_;
   bool started_ ABSL_GUARDED_BY(mutex_) = false;
-  bool write_under_way_ ABSL_GUARDED_BY(mutex_) = false;
+  bool write_in_flight_ ABSL_GUARDED_BY(mutex_) = false;
   bool ending_ ABSL_GUARDED_BY(mutex_) = false;  // Finish was called: no more reads and writes
-  bool ended_ ABSL_GUARDED_BY(mutex_) = false;   // no more operations are started on the queue
+  bool ended_ ABSL_GUARDED_BY(mutex_) = false;   // the stream has finished and no longer uses the completion queue
   absl::Status cancelled_ ABSL_GUARDED_BY(mutex_);
   uint64_t last_number_ ABSL_GUARDED_BY(mutex_) = 0;
   std::map<uint64_t, PendingCall> waiting_ ABSL_GUARDED_BY(mutex_);

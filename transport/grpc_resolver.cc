@@ -20,8 +20,8 @@ using SteadyTime = std::chrono::steady_clock::time_point;
 
 bool IsIpv6(const std::string& address) { return address.find(':') != std::string::npos; }
 
-// Returns one gRPC target for all IPv4 addresses and one for all IPv6 addresses. The target with the first of
-// `addresses` comes first.
+// Groups the addresses into at most two gRPC target strings, one for IPv4 and one for IPv6. The family of addresses[0]
+// comes first.
 std::vector<std::string> TargetsOf(const std::vector<std::string>& addresses, const std::string& port) {
   std::vector<std::string> v4, v6;
   for (const std::string& address : addresses) {
@@ -78,7 +78,7 @@ struct Resolver::State {
     std::string port;
     std::vector<std::string> targets;  // result of the last successful lookup
     size_t used = 0;                   // index of the target that is in use
-    bool wanted = true;                // the name must be looked up, but not before `not_before`
+    bool needs_lookup = true;
     SteadyTime not_before = SteadyTime::min();
   };
 
@@ -87,12 +87,12 @@ struct Resolver::State {
   Mutex mutex;
   CondVar changed;
   bool stopped ABSL_GUARDED_BY(mutex) = false;
-  bool telling ABSL_GUARDED_BY(mutex) = false;  // on_resolved is running
+  bool in_callback ABSL_GUARDED_BY(mutex) = false;  // on_resolved is running
   std::map<NodeId, Name> names ABSL_GUARDED_BY(mutex);
 
   void Run();
   std::pair<NodeId, Name> Next();
-  void HandleResult(const NodeId& peer, const Name& asked, absl::StatusOr<std::vector<std::string>> addresses);
+  void HandleResult(const NodeId& peer, const Name& requested, absl::StatusOr<std::vector<std::string>> addresses);
 };
 
 Resolver::Resolver(const std::map<NodeId, std::string>& addresses, Lookup lookup, OnResolved on_resolved)
@@ -108,7 +108,7 @@ Resolver::~Resolver() {
   MutexLock lock(state_->mutex);
   state_->stopped = true;
   state_->changed.NotifyAll();
-  while (state_->telling) state_->changed.Wait(state_->mutex);
+  while (state_->in_callback) state_->changed.Wait(state_->mutex);
 }
 
 void Resolver::SetAddresses(const std::map<NodeId, std::string>& addresses) {
@@ -128,7 +128,7 @@ void Resolver::SetAddresses(const std::map<NodeId, std::string>& addresses) {
 void Resolver::ResolveAgain(const NodeId& peer) {
   MutexLock lock(state_->mutex);
   const auto name = state_->names.find(peer);
-  if (name == state_->names.end() || std::exchange(name->second.wanted, true)) return;
+  if (name == state_->names.end() || std::exchange(name->second.needs_lookup, true)) return;
   state_->changed.NotifyAll();
 }
 
@@ -146,9 +146,9 @@ std::pair<NodeId, Resolver::State::Name> Resolver::State::Next() {
   while (!stopped) {
     SteadyTime earliest = SteadyTime::max();
     for (auto& [peer, name] : names) {
-      if (!name.wanted) continue;
+      if (!name.needs_lookup) continue;
       if (name.not_before <= std::chrono::steady_clock::now()) {
-        name.wanted = false;
+        name.needs_lookup = false;
         return {peer, name};
       }
       earliest = std::min(earliest, name.not_before);
@@ -162,7 +162,7 @@ std::pair<NodeId, Resolver::State::Name> Resolver::State::Next() {
   return {};
 }
 
-void Resolver::State::HandleResult(const NodeId& peer, const Name& asked,
+void Resolver::State::HandleResult(const NodeId& peer, const Name& requested,
                                    absl::StatusOr<std::vector<std::string>> addresses) {
   if (addresses.ok() && addresses->empty()) addresses = absl::UnavailableError("the name has no address");
   absl::StatusOr<std::string> answer = std::string();
@@ -170,12 +170,12 @@ void Resolver::State::HandleResult(const NodeId& peer, const Name& asked,
     MutexLock lock(mutex);
     if (stopped) return;
     const auto found = names.find(peer);
-    if (found == names.end() || found->second.host != asked.host || found->second.port != asked.port) return;
+    if (found == names.end() || found->second.host != requested.host || found->second.port != requested.port) return;
     Name& name = found->second;
     name.not_before = std::chrono::steady_clock::now() + kPause;
     if (!addresses.ok()) {
-      // Retry after a failure. Meanwhile keep the old target, because the peer may still be there.
-      name.wanted = true;
+      // The lookup failed, so schedule another one. Keep any previous address meanwhile, because it may still be valid.
+      name.needs_lookup = true;
       if (!name.targets.empty()) return;
       answer = addresses.status();
     } else {
@@ -186,11 +186,11 @@ void Resolver::State::HandleResult(const NodeId& peer, const Name& asked,
       name.targets = std::move(targets);
       answer = name.targets[name.used];
     }
-    telling = true;
+    in_callback = true;
   }
   on_resolved(peer, std::move(answer));
   MutexLock lock(mutex);
-  telling = false;
+  in_callback = false;
   changed.NotifyAll();
 }
 

@@ -40,8 +40,8 @@ class Resolver {
   // "ipv4:10.0.0.7:7002,10.0.0.8:7002".
   using OnResolved = std::function<void(const NodeId& peer, absl::StatusOr<std::string> target)>;
 
-  // `addresses` are "host:port". `on_resolved` runs on the resolver's thread. It reports failed lookups until the first
-  // one succeeds, and then each new target.
+  // Starts looking up `addresses`, each of the form "host:port". `on_resolved` runs on the resolver's thread whenever a
+  // peer's resolved address changes. It receives errors only until the peer's first successful lookup.
   Resolver(const std::map<NodeId, std::string>& addresses, Lookup lookup, OnResolved on_resolved);
   // Does not wait for a lookup in progress. After the destructor returns, `on_resolved` is not called any more.
   ~Resolver();

@@ -16,8 +16,8 @@
 namespace raftly {
 namespace {
 
-// The server waits for this many calls of each vote and append method at once. If more arrive together, the others wait
-// inside gRPC.
+// How many incoming calls the server is ready to accept at once for each of RequestVote, PreVote and AppendEntries.
+// Further calls queue inside gRPC.
 constexpr int kAwaitedPerMethod = 16;
 
 // Turns off gRPC's log on stderr: it only repeats errors that gRPC also returns, such as a port in use. Set the
@@ -45,8 +45,8 @@ void SetOptions(grpc::ServerBuilder& builder) {
 
 // All Incoming objects by id. gRPC operations may be started only while `mutex` is held and `stopped` is false.
 struct GrpcServer::Calls {
-  grpc::CompletionQueue* queue = nullptr;  // set before the first call
-  Gate answering;                          // closed by Stop, which waits for threads that are sending a reply
+  grpc::CompletionQueue* queue = nullptr;  // set by Listen, before any call can arrive
+  Gate answering;                          // lets Stop wait for threads that are sending a reply
   Mutex mutex;
   bool stopped ABSL_GUARDED_BY(mutex) = false;
   CallId last ABSL_GUARDED_BY(mutex);
@@ -69,8 +69,8 @@ struct GrpcServer::Calls {
     if (Incoming* call = Find(id)) call->Answer(number, reply);
   }
 
-  // Called when the handler destroys its ReplyFn without a reply. The thread may hold any lock, so this must not run
-  // completions (InlineCompletion).
+  // Called when the handler destroys its reply callback without calling it. Unlike Answer, this must not use
+  // InlineCompletion to run other callbacks, because the calling thread may hold arbitrary locks.
   void OnReplyDropped(CallId id) {
     Gate::Pass pass(answering);
     if (!pass) return;
@@ -85,7 +85,7 @@ struct GrpcServer::Calls {
 
   // Called when the arrival of a call has been handled. From now on, the Incoming object may be destroyed.
   void OnHandled(CallId id) {
-    std::unique_ptr<Incoming> ended;  // destroyed after the lock is released
+    std::unique_ptr<Incoming> ended;  // declared before the lock, so that the call is destroyed after unlocking
     MutexLock lock(mutex);
     open.at(id)->receiving = false;
     ended = TakeIfEnded(id);
@@ -99,10 +99,10 @@ struct GrpcServer::Calls {
     return ended;
   }
 
-  // Records that an operation of the call has ended, and destroys the call after its last operation. Returns the leader
-  // whose stream broke, or an empty id.
+  // Records that a gRPC operation has finished, and destroys the call if nothing else is pending on it. Returns the
+  // leader's id if the call was a stream of appends that broke, and an empty id otherwise.
   NodeId OnEnd(CallId id, Tag::What what, bool ok) {
-    std::unique_ptr<Incoming> ended;  // destroyed after the lock is released
+    std::unique_ptr<Incoming> ended;  // declared before the lock, so that the call is destroyed after unlocking
     MutexLock lock(mutex);
     Incoming& call = *open.at(id);
     if (what == Tag::kRead) call.reading = false;
@@ -110,9 +110,9 @@ struct GrpcServer::Calls {
     if (what == Tag::kFinished) call.finishing = false;
     if (what == Tag::kOver) call.over = true;
     NodeId broken = what == Tag::kOver && !stopped ? call.DisconnectedLeader() : NodeId();
-    if (Incoming* goes_on = Find(id)) {
-      if (what == Tag::kRead && !ok) goes_on->OnHalfClose();
-      if (what == Tag::kWritten && ok) goes_on->OnWritten();
+    if (Incoming* live_call = Find(id)) {
+      if (what == Tag::kRead && !ok) live_call->OnHalfClose();
+      if (what == Tag::kWritten && ok) live_call->OnWritten();
     }
     ended = TakeIfEnded(id);
     return broken;
@@ -141,7 +141,7 @@ absl::Status GrpcServer::Listen(const std::string& address) {
   SilenceGrpc();
   grpc::ServerBuilder builder;
   SetOptions(builder);
-  // gRPC does not accept ":7001". With 0.0.0.0 it also listens on IPv6, if available.
+  // gRPC needs a host, so turn ":7001" into "0.0.0.0:7001". gRPC then also listens on IPv6, if available.
   const std::string full = colon == 0 ? absl::StrCat("0.0.0.0", address) : address;
   const auto credentials = credentials_ == nullptr ? grpc::InsecureServerCredentials() : credentials_->ForServer();
   builder.AddListeningPort(full, credentials, &port_);
@@ -210,7 +210,7 @@ void GrpcServer::OnReceived(CallId id, bool ok) {
       Handle(id, std::move(message));
     }
   } else {
-    calls_->OnEnd(id, Tag::kOver, false);  // the server is stopping, and no call has arrived for this object
+    calls_->OnEnd(id, Tag::kOver, false);  // the server shut down before a call arrived
   }
   calls_->OnHandled(id);
 }
@@ -279,7 +279,7 @@ void GrpcServer::Stop() {
   if (thread_.joinable()) {
     thread_.join();
   } else if (completions_ != nullptr) {
-    ServeCompletions();  // Serve was never called, so empty the queue here: gRPC requires that
+    ServeCompletions();  // no thread was started, but gRPC requires the queue to be drained
   }
 }
 

@@ -50,7 +50,7 @@ class GrpcServer {
                                                               grpc::ServerAsyncResponseWriter<Response>*,
                                                               grpc::CompletionQueue*, grpc::ServerCompletionQueue*,
                                                               void*);
-  // The state of an incoming call (grpc_incoming.h).
+  // Classes that hold the state of incoming calls. See grpc_incoming.h.
   class Incoming;
   template <class Message, class Response>
   class IncomingCall;
@@ -81,7 +81,7 @@ class GrpcServer {
   int port_ = 0;
   Transport::Handler handler_;
   OnStreamBroken on_broken_;
-  // The incoming calls. Handlers' ReplyFns share them, because these may be called after the server is destroyed.
+  // The incoming calls. Each reply callback shares ownership, because it may run after the server is destroyed.
   const std::shared_ptr<Calls> calls_;
   std::thread thread_;
 };

@@ -26,12 +26,12 @@ absl::Status GrpcTransport::Start(Handler handler) {
     started_ = client_.get();
   }
   GrpcServer::OnStreamBroken on_broken;
-  if (gone_) {
-    probe_ = std::make_unique<PeerProbe>(gone_);
+  if (on_peer_failure_) {
+    probe_ = std::make_unique<PeerProbe>(on_peer_failure_);
     on_broken = [this](const NodeId& leader) { probe_->Probe(leader, client_->TargetOf(leader)); };
   }
-  // After a VoteRequest, reconnect to its sender immediately: it may have just started (see IdentityProbe). Otherwise
-  // gRPC could wait up to a second, which would delay a leader's first appends to the node.
+  // A node that sends a vote request may have just restarted, so reconnect to it immediately. Otherwise gRPC's backoff
+  // could delay a leader's first appends to that node by up to a second.
   auto handle = [this, handler = std::move(handler)](Request request, ReplyFn reply) {
     if (std::holds_alternative<VoteRequest>(request)) client_->ResetConnectBackoff(SenderOf(request));
     handler(std::move(request), std::move(reply));

@@ -26,8 +26,9 @@ class GrpcServer;
 class PeerCredentials;
 
 struct GrpcTransportConfig {
-  std::string listen_address;           // "host:port"; ":port" listens on all interfaces; port 0 selects a free port
-  std::map<NodeId, std::string> peers;  // "host:port"; ":port" means this machine; SetPeers can replace them
+  std::string listen_address;  // "host:port"; ":port" listens on all interfaces; port 0 selects a free port
+  // The initial peers and their addresses, as "host:port". An address without a host means this machine.
+  std::map<NodeId, std::string> peers;
   Lookup lookup = SystemLookup;
   std::shared_ptr<PeerCredentials> credentials = nullptr;  // for mutual TLS; null: no encryption
   // Called when a message was rejected because the sender's certificate does not name `claimed`, the node that the
@@ -52,7 +53,7 @@ class GrpcTransport : public Transport {
   ~GrpcTransport() override;
 
   // A peer is suspected to have failed if its stream of appends breaks and its machine then refuses connections.
-  void OnPeerFailureSuspected(PeerFailureFn gone) override { gone_ = std::move(gone); }
+  void OnPeerFailureSuspected(PeerFailureFn on_peer_failure) override { on_peer_failure_ = std::move(on_peer_failure); }
   void SetPeers(const std::map<NodeId, std::string>& addresses) override;
   // Returns InvalidArgument if the listen address has no port, and Unavailable if the transport cannot listen on it
   // (because the port is in use, for example). Both errors contain the address.
@@ -68,9 +69,10 @@ class GrpcTransport : public Transport {
   Mutex mutex_;
   std::map<NodeId, std::string> peers_ ABSL_GUARDED_BY(mutex_);
   const std::unique_ptr<GrpcServer> server_;
-  std::unique_ptr<GrpcClient> client_;         // uses the server's completion queue
-  std::atomic<GrpcClient*> started_{nullptr};  // `client_`, for calls that run concurrently with Start
-  PeerFailureFn gone_;
+  std::unique_ptr<GrpcClient> client_;  // uses the server's completion queue
+  // Points to `client_` once it exists. Atomic, because Call may run concurrently with Start.
+  std::atomic<GrpcClient*> started_{nullptr};
+  PeerFailureFn on_peer_failure_;
   std::unique_ptr<PeerProbe> probe_;
 };
 

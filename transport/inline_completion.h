@@ -31,7 +31,8 @@ class InlineCompletion {
     int success = 0;
     if (grpc_completion_queue_thread_local_cache_flush(queue_, &tag, &success) == 0) return;
     bool ok = success != 0;
-    // As in grpc::CompletionQueue::Next: FinalizeResult returns false if the operation must not be reported.
+    // Finalize the event as grpc::CompletionQueue::Next would. FinalizeResult returns false for events that are
+    // internal to gRPC.
     if (!static_cast<grpc::internal::CompletionQueueTag*>(tag)->FinalizeResult(&tag, &ok)) return;
     active = true;
     static_cast<Completion*>(tag)->OnDone(ok);

@@ -10,9 +10,9 @@ namespace raftly {
 // Receives the requests for one node. Shared with the ReplyFns that the node holds, because these may be called after
 // the transport is destroyed.
 struct InMemEndpoint {
-  Gate gate;                   // closed when the node stops
+  Gate gate;                   // keeps callbacks from running after the node's transport has stopped
   Transport::Handler handler;  // set before the endpoint is registered
-  Transport::PeerFailureFn gone = [](const NodeId&) {};
+  Transport::PeerFailureFn on_peer_failure = [](const NodeId&) {};
 };
 
 absl::Status InMemNetwork::Register(const NodeId& node, std::shared_ptr<InMemEndpoint> endpoint) {
@@ -37,10 +37,10 @@ std::shared_ptr<InMemEndpoint> InMemNetwork::Find(const NodeId& node) {
 }
 
 void InMemNetwork::ReportPeerFailure(const NodeId& node, const NodeId& peer) {
-  const std::shared_ptr<InMemEndpoint> told = Find(node);
-  if (told == nullptr) return;
-  Gate::Pass pass(told->gate);
-  if (pass) told->gone(peer);
+  const std::shared_ptr<InMemEndpoint> endpoint = Find(node);
+  if (endpoint == nullptr) return;
+  Gate::Pass pass(endpoint->gate);
+  if (pass) endpoint->on_peer_failure(peer);
 }
 
 void InMemNetwork::SendRequest(ReturnPath&& path, Request&& request) {
@@ -81,7 +81,9 @@ InMemTransport::InMemTransport(InMemNetwork& network, NodeId self, EventLoop& lo
 
 InMemTransport::~InMemTransport() { Stop(); }
 
-void InMemTransport::OnPeerFailureSuspected(PeerFailureFn gone) { endpoint_->gone = std::move(gone); }
+void InMemTransport::OnPeerFailureSuspected(PeerFailureFn on_peer_failure) {
+  endpoint_->on_peer_failure = std::move(on_peer_failure);
+}
 
 absl::Status InMemTransport::Start(Handler handler) {
   endpoint_->handler = std::move(handler);

@@ -69,7 +69,7 @@ class InMemTransport : public Transport {
   // Calls Stop.
   ~InMemTransport() override;
 
-  void OnPeerFailureSuspected(PeerFailureFn gone) override;
+  void OnPeerFailureSuspected(PeerFailureFn on_peer_failure) override;
   // Returns AlreadyExists if the network has a running node with this id.
   absl::Status Start(Handler handler) override;
   void Call(const NodeId& to, Request request, Duration timeout, ReplyFn done) override;

@@ -65,10 +65,10 @@ struct NetworkProxy::State : std::enable_shared_from_this<State> {
         calls(std::make_shared<OpenCalls>(event_loop)),
         random(seed) {}
 
-  // Applies the network rules to one message. Runs `go`, which delivers the message, now or later. Returns false if a
-  // rule drops the message.
-  template <class Go>
-  bool Pass(const NodeId& from, const NodeId& to, Go&& go);
+  // Applies the network rules to one message. Returns false if a rule drops it. Otherwise runs `deliver`, now or after
+  // a delay.
+  template <class Deliver>
+  bool Pass(const NodeId& from, const NodeId& to, Deliver&& deliver);
   void SendRequest(CallId call, const NodeId& to, Request&& request, Time deadline);
   void ReceiveReply(CallId call, const NodeId& from, absl::StatusOr<Reply>&& result);
   void ReceiveRequest(Request&& request, ReplyFn&& reply);
@@ -80,15 +80,15 @@ struct NetworkProxy::State : std::enable_shared_from_this<State> {
   EventLoop& loop;
   const std::shared_ptr<OpenCalls> calls;  // requests that this node has sent
   Links links;
-  Gate gate;        // closed by Stop; callbacks enter it before they use the references in this struct
+  Gate gate;        // keeps callbacks from using `inner`, `rules` and `loop` after Stop
   Handler handler;  // set before `inner` is started
   Mutex mutex;
   std::mt19937_64 random ABSL_GUARDED_BY(mutex);
 };
 
-// Runs `go` after the delay. Without a delay it runs immediately, which avoids allocating memory for a task.
-template <class Go>
-bool NetworkProxy::State::Pass(const NodeId& from, const NodeId& to, Go&& go) {
+// A message without a delay is delivered inline, which avoids allocating a task.
+template <class Deliver>
+bool NetworkProxy::State::Pass(const NodeId& from, const NodeId& to, Deliver&& deliver) {
   MessageFault fault;
   {
     MutexLock lock(mutex);
@@ -99,19 +99,20 @@ bool NetworkProxy::State::Pass(const NodeId& from, const NodeId& to, Go&& go) {
     return false;
   }
   if (fault.delay == Duration::zero()) {
-    go();
+    deliver();
     return true;
   }
-  loop.PostAt(loop.Now() + fault.delay, [state = shared_from_this(), go = std::forward<Go>(go)]() mutable {
-    Gate::Pass pass(state->gate);
-    if (pass) go();
-  });
+  loop.PostAt(loop.Now() + fault.delay,
+              [state = shared_from_this(), deliver = std::forward<Deliver>(deliver)]() mutable {
+                Gate::Pass pass(state->gate);
+                if (pass) deliver();
+              });
   return true;
 }
 
 void NetworkProxy::State::SendRequest(CallId call, const NodeId& to, Request&& request, Time deadline) {
   const Time now = loop.Now();
-  if (now >= deadline) return;  // after the timeout the caller has already got DeadlineExceeded
+  if (now >= deadline) return;  // the call timed out while the request was being delayed
   inner.Call(to, std::move(request), deadline - now,
              [state = shared_from_this(), call, to](absl::StatusOr<Reply>&& result) {
                state->ReceiveReply(call, to, std::move(result));
@@ -121,7 +122,7 @@ void NetworkProxy::State::SendRequest(CallId call, const NodeId& to, Request&& r
 void NetworkProxy::State::ReceiveReply(CallId call, const NodeId& from, absl::StatusOr<Reply>&& result) {
   Gate::Pass pass(gate);
   if (!pass) return;
-  // Ignore timeouts of `inner`, because `calls` has its own timer, which reports the timeout to the caller.
+  // Ignore a timeout of the wrapped transport. The proxy has its own timer in `calls`, which reports the timeout.
   if (absl::IsDeadlineExceeded(result.status())) return;
   if (!IsFromNetwork(result)) return calls->Complete(call, std::move(result));
   Pass(from, self,
@@ -155,15 +156,17 @@ NetworkProxy::~NetworkProxy() { Stop(); }
 
 void NetworkProxy::SetPeers(const std::map<NodeId, std::string>& addresses) { state_->inner.SetPeers(addresses); }
 
-void NetworkProxy::OnPeerFailureSuspected(PeerFailureFn gone) {
-  state_->inner.OnPeerFailureSuspected([state = state_, gone = std::move(gone)](const NodeId& peer) {
-    Gate::Pass pass(state->gate);
-    if (!pass) return;
-    // To detect a dead peer, this node tries to connect, and the peer's machine refuses. Apply the rules to both
-    // messages.
-    state->Pass(state->self, peer,
-                [state, peer, gone] { state->Pass(peer, state->self, [peer, gone] { gone(peer); }); });
-  });
+void NetworkProxy::OnPeerFailureSuspected(PeerFailureFn on_peer_failure) {
+  state_->inner.OnPeerFailureSuspected(
+      [state = state_, on_peer_failure = std::move(on_peer_failure)](const NodeId& peer) {
+        Gate::Pass pass(state->gate);
+        if (!pass) return;
+        // A dead peer is detected by a connection attempt and its refusal. Treat these as two messages, either of which
+        // the network rules may drop or delay.
+        state->Pass(state->self, peer, [state, peer, on_peer_failure] {
+          state->Pass(peer, state->self, [peer, on_peer_failure] { on_peer_failure(peer); });
+        });
+      });
 }
 
 absl::Status NetworkProxy::Start(Handler handler) {
@@ -180,11 +183,11 @@ void NetworkProxy::Call(const NodeId& to, Request request, Duration timeout, Rep
   const CallId call = state.calls->Open(timeout, std::move(done));
   if (!call) return;
   state.links.CountRequest(state.self, to, request);
-  const bool told = std::holds_alternative<ForwardRequest>(request);
+  const bool report_unsent = std::holds_alternative<ForwardRequest>(request);
   const bool passed = state.Pass(state.self, to, [&state, call, to, request = std::move(request), deadline]() mutable {
     state.SendRequest(call, to, std::move(request), deadline);
   });
-  if (!passed && told)
+  if (!passed && report_unsent)
     state.calls->Complete(call, absl::AbortedError(absl::StrCat(to, ": a network rule dropped the request")));
 }
 

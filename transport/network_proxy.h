@@ -40,9 +40,9 @@ class NetworkProxy : public Transport {
   // Calls Stop.
   ~NetworkProxy() override;
 
-  // The network rules also apply to failure reports, because detecting a dead peer takes one message to it and one
-  // back.
-  void OnPeerFailureSuspected(PeerFailureFn gone) override;
+  // Registers the callback for suspected peer failures. Network rules can drop or delay these reports too, because
+  // detecting a dead peer takes a round trip to its machine.
+  void OnPeerFailureSuspected(PeerFailureFn on_peer_failure) override;
   void SetPeers(const std::map<NodeId, std::string>& addresses) override;
   absl::Status Start(Handler handler) override;
   void Call(const NodeId& to, Request request, Duration timeout, ReplyFn done) override;

@@ -95,8 +95,8 @@ absl::StatusOr<std::vector<std::string>> NetworkRules::Install(std::vector<Rule>
   const auto too_many = [&] {
     return absl::ResourceExhaustedError(absl::StrCat("more than ", kMaxRules, " rules on ", self_));
   };
-  // Limit the number of rules first, because the loop below compares each rule with all others while the node's
-  // messages wait for the lock.
+  // Reject an oversized request before locking. The loop below takes quadratic time, and the node's messages are
+  // blocked while it holds the lock.
   if (rules.size() > kMaxRules) return too_many();
   MutexLock lock(mutex_);
   std::vector<Rule> next = rules_;
@@ -159,7 +159,7 @@ std::string NetworkRules::NewId(const Rule& rule, const std::vector<Rule>& taken
   std::string id;
   do {
     id = absl::StrCat(self_, "-", std::string(action), "-", ++ids_made_);
-  } while (std::any_of(taken.begin(), taken.end(), HasId(id)));  // a client may have chosen the same id
+  } while (std::any_of(taken.begin(), taken.end(), HasId(id)));  // skip ids that a user-named rule already has
   return id;
 }
 

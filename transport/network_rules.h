@@ -44,8 +44,8 @@ struct Loss {
 };
 
 struct Rule {
-  std::string id{};                   // empty: Install generates one
-  std::optional<NodeId> from_node{};  // nullopt: any node
+  std::string id{};                   // if empty, NetworkRules::Install generates an id
+  std::optional<NodeId> from_node{};  // nullopt matches every sender
   std::optional<NodeId> to_node{};
   std::variant<Drop, Delay, Loss> action{};
 

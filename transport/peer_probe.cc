@@ -29,12 +29,13 @@ bool Refuses(int fd, const addrinfo& address) {
   return getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) == 0 && error == ECONNREFUSED;
 }
 
-bool Refuses(const HostAndPort& place) {
+bool Refuses(const HostAndPort& endpoint) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
   addrinfo* found = nullptr;
-  if (place.port.empty() || getaddrinfo(place.host.c_str(), place.port.c_str(), &hints, &found) != 0) return false;
+  if (endpoint.port.empty() || getaddrinfo(endpoint.host.c_str(), endpoint.port.c_str(), &hints, &found) != 0)
+    return false;
   const int fd = socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   const bool refuses = fd >= 0 && Refuses(fd, *found);
   if (fd >= 0) close(fd);

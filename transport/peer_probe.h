@@ -1,5 +1,5 @@
-// Checks whether a peer's process is dead: then its machine refuses TCP connections. If the machine does not respond at
-// all, the process may still be alive, because the machine may be overloaded or the network partitioned.
+// Detects that a peer's process has died, by checking whether its machine refuses TCP connections. No response at all
+// proves nothing, because the machine may be overloaded or the network partitioned.
 #pragma once
 
 #include <functional>

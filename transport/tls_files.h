@@ -39,12 +39,11 @@ struct TlsMaterial {
   bool operator==(const TlsMaterial&) const = default;
 };
 
-// Returns the content of a file that a command-line flag names. Fails in the same way as ReadTlsFiles.
+// Returns the contents of one TLS file. If it cannot be read, returns InvalidArgument with the flag and the path.
 absl::StatusOr<std::string> ReadTlsFile(const TlsFile& file);
 
-// Reads the files and checks that they fit together. Returns InvalidArgument with the flag, the file and the reason,
-// for example that the key does not belong to the certificate. Accepts expired certificates, because there may be no
-// other.
+// Reads and validates the TLS files. An InvalidArgument error names the flag, the file and the problem, such as a key
+// that does not match the certificate. An expired certificate is accepted, because it may be the only one available.
 absl::StatusOr<TlsMaterial> ReadTlsFiles(const TlsFiles& files);
 
 using SslContext = std::shared_ptr<ssl_ctx_st>;

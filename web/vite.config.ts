@@ -2,20 +2,21 @@ import tailwindcss from "@tailwindcss/vite";
 import react from "@vitejs/plugin-react";
 import { defineConfig } from "vitest/config";
 
-// A node to develop against: RAFTLY=http://localhost:8001 npm run dev.
+// The node to which the development server proxies API requests. Usage: RAFTLY=http://localhost:8001 npm run dev
 const server = process.env["RAFTLY"] ?? "http://localhost:8001";
 
-// The dashboard and the lab are built one after the other, each into a script of its own: who looks after a
-// cluster loads nothing of the lab. Some tabs of the dashboard are a second script, which is loaded after the first.
+// The dashboard and the lab are built separately (`--mode lab`), so that dashboard users do not download the lab's
+// code. Some dashboard tabs go into a further script, which is loaded lazily.
 export default defineConfig(({ mode }) => ({
   plugins: [react(), tailwindcss()],
   resolve: { alias: { "@": new URL("./src", import.meta.url).pathname } },
   build: {
-    // The names below assets/ carry a hash of the content: the server lets browsers keep them for good.
+    // The lab is built second, and must not delete the dashboard's files.
     emptyOutDir: mode !== "lab",
     rollupOptions: {
       input: mode === "lab" ? "lab.html" : "index.html",
       output: {
+        // File names contain a content hash, because the server lets browsers cache assets/ forever.
         entryFileNames: `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash].js`,
         assetFileNames: `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash][extname]`,
         hashCharacters: "hex",
@@ -31,7 +32,7 @@ export default defineConfig(({ mode }) => ({
   test: {
     restoreMocks: true,
     unstubGlobals: true,
-    // Only components pay for a document.
+    // Only component tests (*.test.tsx) run in jsdom by default, because it is slow to set up.
     projects: [
       { extends: true, test: { name: "logic", environment: "node", include: ["src/**/*.test.ts"] } },
       {

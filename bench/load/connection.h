@@ -1,5 +1,5 @@
-// An HTTP connection of the load generator. It has at most one request at a time, and stays open for the next one. Only
-// the TLS handshake blocks.
+// A keep-alive HTTP connection of the load generator, with at most one request in flight. All I/O is non-blocking,
+// except the TLS handshake.
 #pragma once
 
 #include <netinet/in.h>
@@ -35,14 +35,14 @@ struct Connection {
   std::vector<SocketAddress> addresses;  // addresses of the server, tried one after another
   size_t current_address = 0;
   int fd = -1;
-  SslContext tls;  // null: no TLS
+  SslContext tls;  // null if the connection does not use TLS
   std::shared_ptr<ssl_st> ssl;
   bool connecting = false;
-  bool was_open = false;  // whether it was open before; opening it again then counts as a reconnect
+  bool was_open = false;  // true once the connection has been open; used to count reconnects
   Time retry_at{};        // when to connect again after a failure
   bool busy = false;
   bool get = false;
-  Time due{};       // when the current request should have been sent; its latency counts from then
+  Time due{};       // scheduled send time of the current request; latency is measured from this time
   std::string out;  // unsent bytes of the request
   ResponseParser parser;
 
@@ -51,8 +51,7 @@ struct Connection {
   // Begins to connect to the server's next address. Skips addresses that fail immediately. Returns false if all of them
   // fail.
   bool StartConnecting();
-  // Call this when the attempt to connect has succeeded or failed. If it has failed, closes the socket and returns
-  // false.
+  // Completes a non-blocking connect once the socket is ready. On failure, closes the socket and returns false.
   bool FinishConnecting();
   void Close();
 

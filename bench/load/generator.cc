@@ -22,7 +22,7 @@ using std::chrono::nanoseconds;
 
 constexpr milliseconds kReconnectPause{20};
 constexpr milliseconds kFirstConnect{2'000};
-// How long to wait for the last responses. This is longer than the server's own time limit for a request.
+// How long to wait for outstanding responses at the end of a run. Longer than the server's request timeout.
 constexpr milliseconds kDrainTimeout{6'000};
 
 class Generator {
@@ -47,7 +47,7 @@ class Generator {
       Wait(now);
       Report(now);
     }
-    Settle();
+    CountUnfinished();
     return std::move(result_);
   }
 
@@ -79,7 +79,7 @@ class Generator {
   }
 
   // Called after the run. Counts the operations that got no response or were never sent.
-  void Settle() {
+  void CountUnfinished() {
     for (const Connection& one : connections_) {
       if (one.busy && IsMeasured(one.due)) ++result_.broken;
       if (one.connecting) ++result_.connects_failed;
@@ -92,9 +92,8 @@ class Generator {
 
   Clock::time_point NextDue() const { return begin_ + DueTime(operations_, options_.rate); }
   bool IsMeasured(Clock::time_point due) const { return due >= counts_from_ && due < end_; }
-  // Returns whether operations of the run are still to be sent, if the rate is fixed. Late operations are sent even
-  // after the end of the run. Otherwise the latencies would hide a server that stalls near the end (coordinated
-  // omission).
+  // In a fixed-rate run, returns whether any scheduled operation is still unsent. Late operations are sent even after
+  // the run has ended. Otherwise the latencies would hide a server that stalls near the end (coordinated omission).
   bool HasOverdueOperation() const { return options_.rate > 0 && NextDue() < end_; }
 
   void Open(Connection& one) {

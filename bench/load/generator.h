@@ -12,13 +12,13 @@
 
 namespace raftly::load {
 
-// Each operation that was due during the measurement is counted in exactly one of puts, gets, rejected, broken and
-// unsent.
+// The result of a load run. Each operation that was scheduled during the measurement is counted in exactly one of
+// `puts`, `gets`, `rejected`, `broken` and `unsent`.
 struct Result {
   std::chrono::nanoseconds elapsed{};
   Histogram puts;                    // latencies of writes with status 200
   Histogram gets;                    // latencies of reads with status 200 or 404 (no such key)
-  std::map<int, uint64_t> rejected;  // number of responses with any other status, by status
+  std::map<int, uint64_t> rejected;  // number of error responses, by HTTP status
   uint64_t broken = 0;               // requests whose connection broke, or whose response was invalid or missing
   uint64_t unsent = 0;               // operations that were never sent, because no connection was free
   uint64_t reconnects = 0;           // how often a connection was opened again; includes the warm-up

@@ -48,11 +48,11 @@ Histogram::Duration Histogram::mean() const {
 }
 
 Histogram::Duration Histogram::Quantile(double q) const {
-  const auto wanted = std::max<uint64_t>(1, static_cast<uint64_t>(std::ceil(q * static_cast<double>(count_))));
+  const auto rank = std::max<uint64_t>(1, static_cast<uint64_t>(std::ceil(q * static_cast<double>(count_))));
   uint64_t seen = 0;
   for (size_t bucket = 0; bucket < counts_.size(); ++bucket) {
     seen += counts_[bucket];
-    if (seen >= wanted) return Duration(static_cast<int64_t>(std::min(BucketUpperBound(bucket), max_)));
+    if (seen >= rank) return Duration(static_cast<int64_t>(std::min(BucketUpperBound(bucket), max_)));
   }
   return Duration(0);
 }

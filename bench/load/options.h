@@ -30,18 +30,20 @@ struct Options {
   bool in_order = false;  // if true, the keys are used in ascending order instead of at random
   uint64_t seed = 1;
   enum class Puts { kPlain, kOnce, kConditional };
-  Puts puts = Puts::kPlain;  // kOnce: with an Idempotency-Key; kConditional: with If-Match and the key's version
-  size_t list = 0;           // number of keys that each read lists; 0: each read gets a single key
+  // kOnce sends each write with an Idempotency-Key header. kConditional sends the key's version in If-Match.
+  Puts puts = Puts::kPlain;
+  size_t list = 0;  // if not 0, each read lists this many keys instead of getting one key
   size_t watchers = 0;
   uint64_t prefixes = 1;
   int watched = 100;                     // percentage of writes that change a watched key
-  std::vector<Address> watch_endpoints;  // servers for the watchers; empty: the same as `endpoints`
+  std::vector<Address> watch_endpoints;  // servers that watchers connect to; defaults to `endpoints`
   std::string ca_certificates;           // PEM file with trusted certificate authorities; if set, https is used
   std::string token;
-  std::string json;  // file for the results as JSON; "-": standard output; empty: none
+  std::string json;  // path of the JSON report ("-" for standard output); empty for no report
 };
 
-// Returns InvalidArgument with a one-line message that names the flag and the value.
+// Parses the command line. For an invalid flag, returns InvalidArgument with a one-line message that names the flag and
+// its value.
 absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments);
 std::string Usage();
 

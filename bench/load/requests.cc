@@ -27,7 +27,7 @@ Requests::Requests(const Options& options)
       run_(absl::StrCat(absl::Hex(std::random_device{}()))),
       random_(options.seed) {}
 
-// Returns the key with this number, padded with zeros to the configured length.
+// Formats `number` as a key, padded with leading zeros to the configured key length.
 std::string Requests::Key(uint64_t number) const {
   std::string digits = std::to_string(number);
   if (digits.size() < options_.key_bytes) digits.insert(0, options_.key_bytes - digits.size(), '0');

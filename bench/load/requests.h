@@ -18,8 +18,8 @@ class Requests {
     bool get = false;
     std::string bytes;  // the complete HTTP request
   };
-  // Creates the next request for a connection. `host` is the value of the Host header, `connection` the number of the
-  // connection, and `etag` the version in its last response.
+  // Creates the next request for the connection with index `connection`. `host` is the value of the Host header. `etag`
+  // is the ETag of the connection's last response, which conditional writes send as If-Match.
   Next Make(const std::string& host, size_t connection = 0, const std::string& etag = {});
 
  private:

@@ -15,7 +15,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr size_t kDigits = 19;  // digits of the timestamp: enough for nanoseconds since the machine started
+constexpr size_t kDigits = 19;  // length of the nanosecond timestamp at the start of each written value
 
 }  // namespace
 
@@ -47,9 +47,9 @@ absl::Status Watchers::Connect() {
           absl::StrCat("watcher ", i + 1, " cannot ", what, " ", ToString(endpoints[endpoint])));
     };
     if (addresses[endpoint].empty()) return failed("find");
-    const SocketAddress& place = addresses[endpoint].front();
-    streams_[i].fd = socket(place.address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (connect(streams_[i].fd, reinterpret_cast<const sockaddr*>(&place.address), place.size) != 0) {
+    const SocketAddress& server_address = addresses[endpoint].front();
+    streams_[i].fd = socket(server_address.address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (connect(streams_[i].fd, reinterpret_cast<const sockaddr*>(&server_address.address), server_address.size) != 0) {
       return failed("connect to");
     }
     std::string request = absl::StrCat("GET /api/watch?prefix=", WatchedPrefix(i % options_.prefixes),
@@ -75,7 +75,7 @@ void Watchers::Start() {
 Watchers::WatchStats Watchers::Stop() {
   stop_ = true;
   if (thread_.joinable()) thread_.join();
-  return std::move(heard_);
+  return std::move(stats_);
 }
 
 void Watchers::Read() {
@@ -87,18 +87,18 @@ void Watchers::Read() {
       Stream& stream = *static_cast<Stream*>(events[i].data.ptr);
       const ssize_t got = recv(stream.fd, buffer.data(), buffer.size(), 0);
       if (got > 0) {
-        Take(stream, {buffer.data(), static_cast<size_t>(got)});
+        RecordLatencies(stream, {buffer.data(), static_cast<size_t>(got)});
       } else {
-        ++heard_.lost;
+        ++stats_.lost;
         epoll_ctl(epoll_, EPOLL_CTL_DEL, stream.fd, nullptr);
       }
     }
   }
 }
 
-// Finds the timestamps in the received data, and records how old they are. Does not parse complete events, to save
-// processor time for the servers.
-void Watchers::Take(Stream& stream, std::string_view data) {
+// Records the latency of each change in `data`, using the send time at the start of the written value. Only scans for
+// these timestamps instead of parsing the events, to leave more CPU time for the servers.
+void Watchers::RecordLatencies(Stream& stream, std::string_view data) {
   constexpr std::string_view kValue = "\"value\":\"";
   const auto now = Clock::now().time_since_epoch();
   if (!stream.rest.empty()) data = stream.rest.append(data);
@@ -108,7 +108,7 @@ void Watchers::Take(Stream& stream, std::string_view data) {
     if (data.size() < begin + kDigits) break;
     int64_t sent = 0;
     std::from_chars(data.data() + begin, data.data() + begin + kDigits, sent);
-    heard_.latency.Add(now - std::chrono::nanoseconds(sent));
+    stats_.latency.Add(now - std::chrono::nanoseconds(sent));
     done = begin + kDigits;
   }
   // The data may end inside a timestamp. Keep the end of the data for the next call.

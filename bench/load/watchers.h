@@ -7,7 +7,7 @@
 //   Watchers::WatchStats stats = watchers.Stop();
 //
 // With P prefixes, watcher i watches prefix i % P. Each value begins with the time when the write was sent, so the
-// delay includes the write.
+// measured delay includes the time to commit the write.
 #pragma once
 
 #include <atomic>
@@ -26,7 +26,7 @@ namespace raftly::load {
 
 // Returns the i-th key prefix that clients watch, such as "w17/".
 std::string WatchedPrefix(uint64_t i);
-// Returns the current time as text. Each written value begins with it.
+// Returns the current time as text. Writers put it at the start of each value, so that watchers can measure the delay.
 std::string SentAt();
 
 class Watchers {
@@ -46,17 +46,17 @@ class Watchers {
  private:
   struct Stream {
     int fd = -1;
-    std::string rest;  // end of the data that was read last; it may contain the first part of a value
+    std::string rest;  // unprocessed end of the last read, which may hold an incomplete timestamp
   };
 
   void Read();
-  void Take(Stream& stream, std::string_view data);
+  void RecordLatencies(Stream& stream, std::string_view data);
 
   const Options options_;
   int epoll_ = -1;
   std::vector<Stream> streams_;
   std::atomic<bool> stop_{false};
-  WatchStats heard_;  // results so far; written only by the thread that reads the streams
+  WatchStats stats_;  // results so far; written only by the thread that reads the streams
   std::thread thread_;
 };
 

@@ -24,16 +24,16 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using namespace std::chrono_literals;
 
-// Time limit for each read at the end. It is long, because killed nodes may still be starting.
+// Timeout for each read of the final check. It is long, because killed nodes may still be restarting.
 constexpr auto kTimeout = 120s;
 
 // Time limit for a write, including retries on other nodes.
 constexpr auto kDeadline = 5s;
 
-// The writes whose value a key may contain: the last acknowledged one, and those with an unknown outcome. All writes
-// are numbered in ascending order.
+// Tracks which values a key may hold at the final check: that of its last acknowledged write, or that of any write with
+// an unknown outcome. Writes are identified by ascending sequence numbers.
 struct Key {
-  uint64_t acknowledged = 0;      // number of the last acknowledged write; 0: none
+  uint64_t acknowledged = 0;      // sequence number of the last acknowledged write, or 0
   std::vector<uint64_t> unknown;  // writes with an unknown outcome; each may still take effect at any time
 };
 
@@ -97,8 +97,8 @@ class Writer {
     return *std::move(opened);
   }
 
-  // Returns the number of the write that the key contains, or 0 if the key does not exist. Returns UINT64_MAX if the
-  // server does not respond or the value is invalid.
+  // Reads the key `name` and returns the sequence number of the write that set it. Returns 0 if the key does not exist,
+  // and UINT64_MAX if the server does not respond or the value is invalid.
   static uint64_t Find(client::Client& client, const std::string& name) {
     const auto found = client.Get(name);
     if (absl::IsNotFound(found.status())) return 0;

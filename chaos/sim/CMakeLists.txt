@@ -1,4 +1,4 @@
-# Layer 4: the simulator, which runs whole clusters with random faults in simulated time: raftly-sim.
+# The simulator raftly-sim, which runs whole clusters with random faults in simulated time.
 add_library(raftly_protection_names STATIC protection_names.cc)
 target_link_libraries(raftly_protection_names PUBLIC raftly_core)
 

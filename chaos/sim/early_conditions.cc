@@ -30,26 +30,27 @@ std::string Unconditional(const Command& command) {
 }  // namespace
 
 std::variant<std::string, WriteOutcome> DecideNow(const std::string& command, const KvMachine& machine) {
-  const Command asked = DecodeCommand(command);
+  const Command requested = DecodeCommand(command);
   std::string decided;
-  if (asked.transaction) {
-    const auto& checks = asked.transaction->checks;
+  if (requested.transaction) {
+    const auto& checks = requested.transaction->checks;
     const bool hold = std::all_of(checks.begin(), checks.end(), [&](const Transaction::Check& check) {
       return VersionOf(machine, check.key) == check.version;
     });
-    // Propose the transaction without its conditions. If they do not hold now, add a check that always fails, so that
-    // the `else` branch runs.
-    Transaction transaction{.then = asked.transaction->then, .otherwise = asked.transaction->otherwise};
+    // Propose the transaction without its conditions. If the conditions are false at this moment, add a check that
+    // always fails, so that the transaction's `else` branch runs.
+    Transaction transaction{.then = requested.transaction->then, .otherwise = requested.transaction->otherwise};
     if (!hold) transaction.checks = {{.key = "none", .version = UINT32_MAX}};
     decided = EncodeTransaction(transaction).value_or("");
-  } else if (asked.if_version) {
-    const uint64_t version = VersionOf(machine, asked.key);
-    if (version != *asked.if_version) return WriteOutcome{WriteOutcome::Kind::kPreconditionFailed, Index{version}};
-    decided = Unconditional(asked);
+  } else if (requested.if_version) {
+    const uint64_t version = VersionOf(machine, requested.key);
+    if (version != *requested.if_version) return WriteOutcome{WriteOutcome::Kind::kPreconditionFailed, Index{version}};
+    decided = Unconditional(requested);
   } else {
     return command;
   }
-  return asked.idempotency_key.empty() ? decided : WithIdempotencyKey(std::move(decided), asked.idempotency_key);
+  return requested.idempotency_key.empty() ? decided
+                                           : WithIdempotencyKey(std::move(decided), requested.idempotency_key);
 }
 
 }  // namespace raftly

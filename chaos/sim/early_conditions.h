@@ -11,7 +11,8 @@
 
 namespace raftly {
 
-// Returns the unconditional command to propose, or the outcome if the condition does not hold.
+// Evaluates the command's condition against the current state of `machine`. Returns the command to propose, without its
+// condition, or the failure to report to the client.
 std::variant<std::string, WriteOutcome> DecideNow(const std::string& command, const KvMachine& machine);
 
 }  // namespace raftly

@@ -7,12 +7,13 @@
 namespace raftly {
 
 void ExactlyOnceChecker::OnApplied(const Entry& entry, const KvMachine& machine) {
-  if (entry.index.value != commands_.size() + 1) return;  // this entry was already checked when another node applied it
-  commands_.push_back(HashOf(entry.data.view()));
+  if (entry.index.value != command_hashes_.size() + 1) return;  // already checked when another node applied this entry
+  command_hashes_.push_back(HashOf(entry.data.view()));
   if (entry.type != EntryType::kNormal) return;
   const Command command = DecodeCommand(entry.data.view());
-  if (!command.idempotency_key.empty()) first_.try_emplace(commands_.back(), entry.index);
-  const bool is_duplicate = !command.idempotency_key.empty() && !seen_.insert(command.idempotency_key).second;
+  if (!command.idempotency_key.empty()) first_index_by_hash_.try_emplace(command_hashes_.back(), entry.index);
+  const bool is_duplicate =
+      !command.idempotency_key.empty() && !seen_idempotency_keys_.insert(command.idempotency_key).second;
   Count(command, is_duplicate, entry.index, machine);
 }
 
@@ -45,12 +46,12 @@ void ExactlyOnceChecker::OnResponse(const std::string& command, const WriteOutco
   if (outcome.kind != WriteOutcome::Kind::kDone) return;
   const uint64_t version = outcome.version.value;
   const uint64_t hash = HashOf(command);
-  if (version == 0 || version > commands_.size() || commands_[version - 1] != hash) {
+  if (version == 0 || version > command_hashes_.size() || command_hashes_[version - 1] != hash) {
     return report_violation_(absl::StrCat("versions: a response reported version ", version, " for ", command,
                                           ", but another command was committed at that index"));
   }
-  const auto first = first_.find(hash);
-  if (first == first_.end() || first->second == outcome.version) return;
+  const auto first = first_index_by_hash_.find(hash);
+  if (first == first_index_by_hash_.end() || first->second == outcome.version) return;
   report_violation_(absl::StrCat("exactly once: a response reported index ", version, " for ", command, ", but index ",
                                  first->second.value, " already contains it"));
 }

@@ -25,7 +25,7 @@ class ExactlyOnceChecker {
 
   // Call this after a node has applied `entry` to `machine`.
   void OnApplied(const Entry& entry, const KvMachine& machine);
-  // Checks `outcome`, the response to the committed `command`.
+  // Checks that the response to a committed write names the right log index as its version.
   void OnResponse(const std::string& command, const WriteOutcome& outcome);
   // Call this at the end of a run, for a key to which clients only added positive numbers. Its value must be at least
   // the sum of the acknowledged additions, and at most the sum of all additions except the failed ones.
@@ -40,9 +40,10 @@ class ExactlyOnceChecker {
   void Count(const Command& command, bool is_duplicate, Index at, const KvMachine& machine);
 
   const std::function<void(std::string)> report_violation_;
-  std::vector<uint64_t> commands_;   // hash of each committed command; the first element belongs to index 1
-  std::set<std::string> seen_;       // Idempotency-Keys of the committed commands
-  std::map<uint64_t, Index> first_;  // hash of a command with an Idempotency-Key -> the first index with this command
+  std::vector<uint64_t> command_hashes_;  // element i is the hash of the command committed at index i + 1
+  std::set<std::string> seen_idempotency_keys_;
+  // For each command with an Idempotency-Key: the log index at which it was first committed.
+  std::map<uint64_t, Index> first_index_by_hash_;
   std::map<std::string, Sum> sums_;
 };
 

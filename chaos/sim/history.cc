@@ -26,7 +26,7 @@ std::string ToString(const std::vector<Step>& steps) {
 }
 
 // Describes the request of an operation. For a get, also describes the value that was read.
-std::string Asked(const Operation& operation) {
+std::string RequestText(const Operation& operation) {
   switch (operation.kind) {
     case Kind::kPut:
       return absl::StrCat("put ", operation.key, " = ", Quoted(operation.value));
@@ -72,7 +72,7 @@ std::string ToString(const Operation& operation) {
   const auto seconds = [](Time time) { return absl::StrFormat("%.6fs", time.time_since_epoch().count() / 1e9); };
   const bool returned =
       operation.outcome == Operation::Outcome::kOk || operation.outcome == Operation::Outcome::kRejected;
-  return absl::StrCat("client ", operation.client, " ", Asked(operation),
+  return absl::StrCat("client ", operation.client, " ", RequestText(operation),
                       operation.if_version ? absl::StrCat(" if @", *operation.if_version) : "", ResponseText(operation),
                       " [", seconds(operation.invoked), ", ", returned ? seconds(operation.returned) : "?", "]");
 }

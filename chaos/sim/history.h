@@ -20,7 +20,7 @@ struct Operation {
     // The client got no response, or an error that leaves the outcome open: the write took effect at some time after
     // `invoked`, or never.
     kUnknown,
-    kFailed,  // certainly had no effect
+    kFailed,  // the operation certainly had no effect
     // The command was committed but changed nothing: its condition failed, or an addition was impossible because the
     // value is not a number or the sum overflows.
     kRejected,
@@ -32,12 +32,11 @@ struct Operation {
     std::optional<std::string> value;  // nullopt if the key is absent or the response has no value
   };
 
-  uint64_t number = 0;  // identifies the operation in Workload; 0 if it does not come from a Workload
+  uint64_t number = 0;  // unique id if a random client (Workload) issued the operation; otherwise 0
   int client = 0;
   Kind kind = Kind::kGet;
   std::string key;
-  // The value of a put, the text that an append adds, the number that an add adds, or the result of a get. A get of an
-  // absent key has the result nullopt.
+  // For a put, append or add, this is the operand. For a get, it is the value read, or nullopt if the key was absent.
   std::optional<std::string> value;
   Time invoked{};
   Time returned{};
@@ -51,15 +50,16 @@ struct Operation {
   std::optional<std::string> found = {};  // add and append: the key's new value, if the response contains it
 
   std::shared_ptr<const Transaction> transaction = {};
-  bool succeeded = false;  // for a committed transaction: whether its checks held
+  bool succeeded = false;  // for a committed transaction: true if its conditions held and `then` ran
   std::vector<Result> results = {};
 };
 
 using History = std::vector<Operation>;
 
-// For example `client 2 get k1 -> "v7" [1.250000s, 1.262000s]`, with the times of the request and the response.
+// Formats an operation, for example `client 2 get k1 -> "v7" [1.250000s, 1.262000s]`. The brackets contain the times of
+// the request and the response.
 std::string ToString(const Operation& operation);
-// For example `if k@7: put k=v, add n+1; else get k`. The condition is that k has version 7.
+// Formats a transaction, for example `if k@7: put k=v, add n+1; else get k`, where `k@7` means "k has version 7".
 std::string ToString(const Transaction& transaction);
 
 }  // namespace raftly

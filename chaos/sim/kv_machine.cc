@@ -11,20 +11,20 @@ std::map<std::string, std::string> KvMachine::all() const {
 }
 
 uint64_t KvMachine::hash() {
-  const IdempotencyTable& once = store_.idempotency_table();
-  uint64_t hash = Mix64(once.digest() ^ Mix64(once.size())) ^ Mix64(once.clock_ms());
-  size_t place = 0;
+  const IdempotencyTable& idempotency = store_.idempotency_table();
+  uint64_t hash = Mix64(idempotency.digest() ^ Mix64(idempotency.size())) ^ Mix64(idempotency.clock_ms());
+  size_t key_index = 0;
   store_.ForEach([&](std::string_view key, const VersionedValue& found) {
-    if (place == known_.size()) known_.emplace_back();
-    Known& known = known_[place++];
+    if (key_index == cached_hashes_.size()) cached_hashes_.emplace_back();
+    CachedHash& cached = cached_hashes_[key_index++];
     const char* const value = found.value.view().data();
-    if (known.key != key || known.value != value || known.version != found.version) {
-      known = {std::string(key), value, found.version};
-      known.hash = Mix64(HashOf(key) ^ Mix64(HashOf(found.value.view()) ^ Mix64(found.version.value)));
+    if (cached.key != key || cached.value != value || cached.version != found.version) {
+      cached = {std::string(key), value, found.version};
+      cached.hash = Mix64(HashOf(key) ^ Mix64(HashOf(found.value.view()) ^ Mix64(found.version.value)));
     }
-    hash += known.hash;
+    hash += cached.hash;
   });
-  known_.resize(place);
+  cached_hashes_.resize(key_index);
   return hash;
 }
 

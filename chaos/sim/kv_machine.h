@@ -37,9 +37,9 @@ class KvMachine : public StateMachine {
   uint64_t hash();
 
  private:
-  // The cached hash of one key. It is valid while the key, its version and the address of its value stay the same. The
-  // address alone is not enough, because a new value may get the address of an old one.
-  struct Known {
+  // The cached hash of one key-value pair. It is reused while the key, the version and the value's memory address are
+  // unchanged. The address alone is not enough, because a new value may be allocated at the same address.
+  struct CachedHash {
     std::string key;
     const char* value = nullptr;
     Index version = {};
@@ -47,7 +47,7 @@ class KvMachine : public StateMachine {
   };
 
   KvStore store_;
-  std::vector<Known> known_;  // one element per key, sorted by key, from the last call of hash()
+  std::vector<CachedHash> cached_hashes_;  // one element per key, sorted by key, from the last call of hash()
 };
 
 // These functions encode commands with short keys and values. Unlike the functions in server/kv/command.h, they cannot

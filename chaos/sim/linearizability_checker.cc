@@ -23,10 +23,10 @@ using Kind = Operation::Kind;
 using Operations = std::vector<const Operation*>;
 using State = MapModel::State;
 
-constexpr size_t kShown = 6;  // maximum number of operations in an explanation, not counting the one that does not fit
+constexpr size_t kShown = 6;  // a violation report lists at most this many operations before the failing one
 constexpr size_t kNone = SIZE_MAX;
 
-// Versions of writes that got no response, as far as responses to other operations reveal them.
+// Maps a write that got no response to its version, if another operation saw the written value and its version.
 using Versions = std::map<const Operation*, uint64_t>;
 
 bool Returned(const Operation& operation) {
@@ -40,8 +40,8 @@ uint64_t HashOf(const State& state) {
   return hash;
 }
 
-// Searches for a valid order of the operations on one group of keys. It prefers operations that have a response. It
-// tries a write of unknown outcome only if some operation with a response would not fit into the order otherwise.
+// A backtracking search for a linearization of the operations on one group of keys. It adds a write of unknown outcome
+// to the order only when it gets stuck on an operation that did get a response.
 class Search {
  public:
   Search(const Operations& operations, const Versions& seen, uint64_t budget) : model_(operations), budget_(budget) {
@@ -51,7 +51,7 @@ class Search {
   Linearizability Run();
   uint64_t steps() const { return steps_; }
   std::string Explain() const;
-  // The operations that Explain shows, in the same order.
+  // Returns the operations that prove a violation, in the order in which Explain lists them.
   Operations Contradicting() const;
 
  private:
@@ -59,7 +59,7 @@ class Search {
   // order. Placing an operation in the order removes its two events from the list.
   struct Event {
     size_t operation = 0;
-    size_t place = 0;  // position in chronological order
+    size_t time_rank = 0;  // position among all calls and returns, sorted by time
     bool is_call = true;
     Event* previous = nullptr;
     Event* next = nullptr;
@@ -67,24 +67,25 @@ class Search {
   };
   struct Guess {
     MapModel::Move move;
-    size_t place = 0;  // position of the call in chronological order
-    // The other branch of the same transaction, as a position in guesses_. At most one of the branches happened.
-    size_t rival = kNone;
+    size_t time_rank = 0;  // position of the write's call among all calls and returns, sorted by time
+    // A transaction of unknown outcome has two elements in guesses_, one for `then` and one for `else`. This is the
+    // index of the other element. The search uses at most one of the two.
+    size_t other_branch = kNone;
   };
   struct Choice {
     MapModel::Move move;
     State before;
-    // The call of the operation. For a write of unknown outcome: the return of the operation that did not fit without
-    // this write.
+    // Where the search resumes if this choice is undone. Normally this is the call of the chosen operation. For a write
+    // of unknown outcome, it is the return event at which the search was stuck.
     Event* event;
-    size_t guess;  // position in guesses_; kNone for an operation that has a response
-    // True for a read or a rejected write, because it does not change the state. Such an operation is placed as soon as
-    // it fits, and the search never tries a later place for it.
-    bool sure;
+    size_t guess;  // for a write of unknown outcome: its index in guesses_; otherwise kNone
+    // True for a read or a rejected write that left the model unchanged. Linearizing such an operation later cannot
+    // help, so backtracking tries no alternative for it.
+    bool read_only;
   };
   using Bits = std::vector<uint64_t>;
-  // Visited search states with the same model state and the same placed operations that have a response. They differ in
-  // the placed writes of unknown outcome: `rows` has guessed_.size() words for these in each search state.
+  // A cache entry that keeps the search from exploring a state twice. It covers all visits with the same `done` and
+  // `state`. For each visit, `rows` holds a copy of guessed_, the set of linearized writes of unknown outcome.
   struct Seen {
     Bits done;
     State state;
@@ -93,15 +94,15 @@ class Search {
 
   void Prepare(const Operations& operations, const Versions& seen);
   bool Enter(const MapModel::Move& move, Bits& bits, size_t bit);
-  static std::optional<uint64_t> TurnOf(const MapModel::Move& move);
+  static std::optional<uint64_t> WriteVersionOf(const MapModel::Move& move);
   bool Take(Event* call);
   bool TryGuess(size_t guess, Event* blocked);
-  Choice TakeBack();
+  Choice Backtrack();
   void Undo(const Choice& choice);
   bool IsNew();
   static bool Has(const Bits& bits, size_t bit) { return (bits[bit / 64] >> (bit % 64) & 1) != 0; }
   void Flip(Bits& bits, size_t bit);
-  static void Lift(Event* event);
+  static void Unlink(Event* event);
   static void Restore(Event* event);
 
   MapModel model_;
@@ -114,48 +115,49 @@ class Search {
 
   std::vector<Choice> choices_;
   State state_;
-  Bits done_;     // one bit per element of operations_: whether it is already placed in the order
-  Bits guessed_;  // one bit per element of guesses_: whether it is already placed in the order
+  Bits done_;     // bit i is set if operations_[i] has been linearized
+  Bits guessed_;  // bit i is set if guesses_[i] has been linearized
   uint64_t done_hash_ = 0;
   std::unordered_map<uint64_t, std::vector<Seen>> seen_;  // visited search states, by the hash of `done` and `state`
-  size_t unreturned_ = 0;  // number of operations with a response that are not placed yet
-  // Known versions of the writes that are not placed yet. The write with the lowest one must be placed first.
-  std::multiset<uint64_t> turns_;
+  size_t remaining_ = 0;  // number of elements of operations_ that are not linearized yet
+  // Known versions (log indexes) of the writes not linearized yet. These writes must be linearized in version order.
+  std::multiset<uint64_t> pending_versions_;
 
   Operations best_;                          // the longest valid order found so far
-  const Operation* best_blocked_ = nullptr;  // the operation that could not be added to best_
+  const Operation* best_blocked_ = nullptr;  // the operation at which the longest order (best_) got stuck
 };
 
 void Search::Prepare(const Operations& operations, const Versions& seen) {
-  struct Stamp {
+  struct TimedEvent {
     Time time;
     bool is_return;
     size_t operation;
-    auto operator<=>(const Stamp&) const = default;
+    auto operator<=>(const TimedEvent&) const = default;
   };
   // If a call and a return have the same time, the call comes first. So the two operations count as concurrent.
-  std::vector<Stamp> stamps;
+  std::vector<TimedEvent> points;
   for (size_t i = 0; i < operations.size(); ++i) {
-    stamps.push_back({operations[i]->invoked, false, i});
-    if (Returned(*operations[i])) stamps.push_back({operations[i]->returned, true, i});
+    points.push_back({operations[i]->invoked, false, i});
+    if (Returned(*operations[i])) points.push_back({operations[i]->returned, true, i});
   }
-  std::sort(stamps.begin(), stamps.end());
-  events_.reserve(stamps.size());
+  std::sort(points.begin(), points.end());
+  events_.reserve(points.size());
   std::map<size_t, Event*> calls;
   Event* last = &head_;
-  for (size_t place = 0; place < stamps.size(); ++place) {
-    const auto& [time, is_return, i] = stamps[place];
+  for (size_t time_rank = 0; time_rank < points.size(); ++time_rank) {
+    const auto& [time, is_return, i] = points[time_rank];
     const Operation* operation = operations[i];
     if (!Returned(*operation)) {
       const auto version = seen.find(operation);
-      guesses_.push_back({.move = {.operation = operation}, .place = place});
-      if (version != seen.end()) turns_.insert(*(guesses_.back().move.version = version->second));
+      guesses_.push_back({.move = {.operation = operation}, .time_rank = time_rank});
+      if (version != seen.end()) pending_versions_.insert(*(guesses_.back().move.version = version->second));
       if (operation->kind != Kind::kTransaction) continue;
-      guesses_.back().rival = guesses_.size();
-      guesses_.push_back({{operation, true, guesses_.back().move.version}, place, guesses_.size() - 1});
+      guesses_.back().other_branch = guesses_.size();
+      guesses_.push_back({{operation, true, guesses_.back().move.version}, time_rank, guesses_.size() - 1});
       continue;
     }
-    events_.push_back({.operation = operations_.size(), .place = place, .is_call = !is_return, .previous = last});
+    events_.push_back(
+        {.operation = operations_.size(), .time_rank = time_rank, .is_call = !is_return, .previous = last});
     Event* const event = &events_.back();
     last = last->next = event;
     if (is_return) {
@@ -164,10 +166,10 @@ void Search::Prepare(const Operations& operations, const Versions& seen) {
     } else {
       calls[i] = event;
       operations_.push_back(operation);
-      if (const auto turn = TurnOf({.operation = operation})) turns_.insert(*turn);
+      if (const auto write_version = WriteVersionOf({.operation = operation})) pending_versions_.insert(*write_version);
     }
   }
-  unreturned_ = operations_.size();
+  remaining_ = operations_.size();
   done_.resize(operations_.size() / 64 + 1);
   guessed_.resize(guesses_.size() / 64 + 1);
   state_ = model_.Empty();
@@ -176,33 +178,32 @@ void Search::Prepare(const Operations& operations, const Versions& seen) {
 Linearizability Search::Run() {
   Event* event = head_.next;
   size_t guess = 0;
-  // The search is successful when all operations with a response are placed. The remaining writes of unknown outcome
-  // need not have happened.
-  while (unreturned_ > 0) {
+  // The search succeeds once every operation that got a response is linearized. Writes of unknown outcome may be left
+  // over, because they may never have taken effect.
+  while (remaining_ > 0) {
     if (++steps_ > budget_) return Linearizability::kUnknown;
     if (event->is_call) {
       event = Take(event) ? head_.next : event->next;
       guess = 0;
       continue;
     }
-    // The next event is the return of an operation that could not be placed. Try the writes of unknown outcome that
-    // were called before it.
-    if (guess < guesses_.size() && guesses_[guess].place < event->place) {
+    // The search is stuck: an operation returns here but is not linearized yet. A write of unknown outcome might
+    // explain its response, so try each such write that started before this point.
+    if (guess < guesses_.size() && guesses_[guess].time_rank < event->time_rank) {
       const bool taken = TryGuess(guess, event);
       event = taken ? head_.next : event;
       guess = taken ? 0 : guess + 1;
       continue;
     }
-    // No operation can come next, so an earlier choice was wrong. Remember the longest order for the report, then undo
-    // the last choice.
+    // Dead end: no operation can come next. Remember the longest order for the violation report, then backtrack.
     if (choices_.size() >= best_.size()) {
       best_.clear();
       for (const Choice& choice : choices_) best_.push_back(choice.move.operation);
       best_blocked_ = operations_[event->operation];
     }
     if (choices_.empty()) return Linearizability::kViolated;
-    const Choice wrong = TakeBack();
-    if (wrong.sure) return Linearizability::kViolated;
+    const Choice wrong = Backtrack();
+    if (wrong.read_only) return Linearizability::kViolated;
     event = wrong.guess == kNone ? wrong.event->next : wrong.event;
     guess = wrong.guess == kNone ? 0 : wrong.guess + 1;
   }
@@ -210,7 +211,7 @@ Linearizability Search::Run() {
 }
 
 // Returns the version of a write, or nullopt if it is unknown. Returns nullopt for reads and rejected writes.
-std::optional<uint64_t> Search::TurnOf(const MapModel::Move& move) {
+std::optional<uint64_t> Search::WriteVersionOf(const MapModel::Move& move) {
   const Operation& operation = *move.operation;
   const bool changes = operation.kind != Kind::kGet && operation.outcome != Operation::Outcome::kRejected;
   return changes ? move.own_version() : std::nullopt;
@@ -219,12 +220,13 @@ std::optional<uint64_t> Search::TurnOf(const MapModel::Move& move) {
 // Appends the operation to the order. Returns false if it is impossible in the current state, or if it leads to a
 // search state that was already visited.
 bool Search::Enter(const MapModel::Move& move, Bits& bits, size_t bit) {
-  const std::optional<uint64_t> turn = TurnOf(move);
-  if (turn && *turn > *turns_.begin()) return false;
+  const std::optional<uint64_t> write_version = WriteVersionOf(move);
+  if (write_version && *write_version > *pending_versions_.begin()) return false;
   State after = state_;
   if (!model_.Happen(move, after)) return false;
-  const bool looks = move.operation->kind == Kind::kGet || move.operation->outcome == Operation::Outcome::kRejected;
-  const bool sure = looks && after == state_;
+  const bool only_reads =
+      move.operation->kind == Kind::kGet || move.operation->outcome == Operation::Outcome::kRejected;
+  const bool read_only = only_reads && after == state_;
   std::swap(state_, after);
   Flip(bits, bit);
   if (!IsNew()) {
@@ -232,52 +234,51 @@ bool Search::Enter(const MapModel::Move& move, Bits& bits, size_t bit) {
     std::swap(state_, after);
     return false;
   }
-  choices_.push_back({move, std::move(after), nullptr, kNone, sure});
-  if (turn) turns_.erase(turns_.find(*turn));
+  choices_.push_back({move, std::move(after), nullptr, kNone, read_only});
+  if (write_version) pending_versions_.erase(pending_versions_.find(*write_version));
   return true;
 }
 
 bool Search::Take(Event* call) {
   if (!Enter({.operation = operations_[call->operation]}, done_, call->operation)) return false;
   choices_.back().event = call;
-  Lift(call);
-  Lift(call->match);
-  --unreturned_;
+  Unlink(call);
+  Unlink(call->match);
+  --remaining_;
   return true;
 }
 
 bool Search::TryGuess(size_t guess, Event* blocked) {
-  const auto& [move, place, rival] = guesses_[guess];
-  if (Has(guessed_, guess) || (rival != kNone && Has(guessed_, rival))) return false;
+  const auto& [move, time_rank, other_branch] = guesses_[guess];
+  if (Has(guessed_, guess) || (other_branch != kNone && Has(guessed_, other_branch))) return false;
   if (!Enter(move, guessed_, guess)) return false;
   choices_.back().event = blocked;
   choices_.back().guess = guess;
   return true;
 }
 
-// Undoes the latest choices, up to and including one that has alternatives. Returns that choice, or the first one if
-// none has alternatives.
-Search::Choice Search::TakeBack() {
+// Undoes choices, newest first, through the first one that is not read-only. Returns the last choice that it undid.
+Search::Choice Search::Backtrack() {
   while (true) {
     Choice choice = std::move(choices_.back());
     choices_.pop_back();
     Undo(choice);
-    if (!choice.sure || choices_.empty()) return choice;
+    if (!choice.read_only || choices_.empty()) return choice;
   }
 }
 
 void Search::Undo(const Choice& choice) {
   state_ = choice.before;
-  if (const auto turn = TurnOf(choice.move)) turns_.insert(*turn);
+  if (const auto write_version = WriteVersionOf(choice.move)) pending_versions_.insert(*write_version);
   if (choice.guess != kNone) return Flip(guessed_, choice.guess);
   Flip(done_, choice.event->operation);
   Restore(choice.event->match);
   Restore(choice.event);
-  ++unreturned_;
+  ++remaining_;
 }
 
-// Records the current search state. Returns false if an earlier search state makes it redundant: one with the same
-// model state and the same placed operations with responses, but no additional writes of unknown outcome.
+// Records the current search state, and returns false if exploring it is pointless. That is the case if an earlier
+// visit had the same state_ and done_, and had used only a subset of the current writes of unknown outcome.
 bool Search::IsNew() {
   std::vector<Seen>& alike = seen_[done_hash_ ^ HashOf(state_)];
   const auto same = [this](const Seen& seen) { return seen.done == done_ && seen.state == state_; };
@@ -298,7 +299,7 @@ void Search::Flip(Bits& bits, size_t bit) {
   if (&bits == &done_) done_hash_ ^= Mix64(bit);
 }
 
-void Search::Lift(Event* event) {
+void Search::Unlink(Event* event) {
   event->previous->next = event->next;
   if (event->next != nullptr) event->next->previous = event->previous;
 }
@@ -326,7 +327,7 @@ Operations Search::Contradicting() const {
   return shown;
 }
 
-// ---- Parts ---------------------------------------------------------------------------------------------------------
+// ---- Splitting and simplifying the history --------------------------------------------------------------------------
 
 std::set<std::string> KeysOf(const Operation& operation) {
   if (operation.transaction == nullptr) return {operation.key};
@@ -345,23 +346,23 @@ struct Part {
 };
 
 std::vector<Part> PartsOf(const History& history) {
-  std::map<std::string, std::string> tied_to;  // union-find: the parent of each key
+  std::map<std::string, std::string> parent_of;  // union-find: the parent of each key
   const std::function<std::string(const std::string&)> root = [&](const std::string& key) {
-    const auto found = tied_to.try_emplace(key, key).first;
+    const auto found = parent_of.try_emplace(key, key).first;
     return found->second == key ? key : found->second = root(found->second);
   };
-  std::vector<const Operation*> asked;
+  std::vector<const Operation*> relevant;
   for (const Operation& operation : history) {
-    const bool says_nothing = operation.kind == Kind::kGet && operation.outcome == Operation::Outcome::kUnknown;
+    const bool unanswered_read = operation.kind == Kind::kGet && operation.outcome == Operation::Outcome::kUnknown;
     const std::set<std::string> keys = KeysOf(operation);
-    if (operation.outcome == Operation::Outcome::kFailed || says_nothing || keys.empty()) continue;
-    for (const std::string& key : keys) tied_to[root(key)] = root(*keys.begin());
-    asked.push_back(&operation);
+    if (operation.outcome == Operation::Outcome::kFailed || unanswered_read || keys.empty()) continue;
+    for (const std::string& key : keys) parent_of[root(key)] = root(*keys.begin());
+    relevant.push_back(&operation);
   }
   std::map<std::string, std::vector<std::string>> names;
-  for (const auto& [key, unused] : std::map(tied_to)) names[root(key)].push_back(key);
+  for (const auto& [key, unused] : std::map(parent_of)) names[root(key)].push_back(key);
   std::map<std::string, Part> parts;
-  for (const Operation* operation : asked) {
+  for (const Operation* operation : relevant) {
     const std::string of = root(*KeysOf(*operation).begin());
     parts[of].operations.push_back(operation);
   }
@@ -373,11 +374,11 @@ std::vector<Part> PartsOf(const History& history) {
   return all;
 }
 
-// Removes puts and appends of unknown outcome if no response depends on them: nobody read their text, and no rejected
-// write reported their version. Groups of keys with additions or transactions keep all their writes.
+// Speeds up the search by removing puts and appends of unknown outcome whose text no client has read. Removes nothing
+// if such a write could matter in another way: to an addition, a transaction or a rejected write.
 void LeaveOutUnread(Operations& operations) {
   std::set<std::string> reads;
-  std::set<char> seams;         // first characters of all appended texts
+  std::set<char> append_first_chars;
   std::set<uint64_t> known{0};  // versions that successful operations reported; 0 stands for an absent key
   for (const Operation* operation : operations) {
     if (operation->outcome == Operation::Outcome::kOk && operation->version) known.insert(*operation->version);
@@ -388,11 +389,14 @@ void LeaveOutUnread(Operations& operations) {
     if (rejected && (!operation->version || !known.contains(*operation->version))) return;
     const auto& value = operation->kind == Kind::kGet ? operation->value : operation->found;
     if (value) reads.insert(*value);
-    if (operation->kind == Kind::kAppend && !operation->value->empty()) seams.insert(operation->value->front());
+    if (operation->kind == Kind::kAppend && !operation->value->empty())
+      append_first_chars.insert(operation->value->front());
   }
-  // Whether a text that a client wrote may end at position `at` of the value `read`: either the value ends there, or an
-  // appended text may begin there.
-  const auto ends = [&](const std::string& read, size_t at) { return at == read.size() || seams.contains(read[at]); };
+  // A value consists of the text of one put followed by appended texts. Returns whether offset `at` of the value `read`
+  // can be the end of one of these texts.
+  const auto ends = [&](const std::string& read, size_t at) {
+    return at == read.size() || append_first_chars.contains(read[at]);
+  };
   const auto holds = [&](const std::string& read, const std::string& word, bool at_the_beginning) {
     if (at_the_beginning) return read.starts_with(word) && ends(read, word.size());
     for (size_t at = read.find(word); at != read.npos; at = read.find(word, at + 1)) {
@@ -409,41 +413,41 @@ void LeaveOutUnread(Operations& operations) {
 }
 
 // The value and version of a key that a response reported.
-struct Sight {
+struct ReportedValue {
   std::string key;
   std::string value;
   uint64_t version;
-  auto operator<=>(const Sight&) const = default;
+  auto operator<=>(const ReportedValue&) const = default;
 };
 
-std::set<Sight> SightsOf(const Operations& operations) {
-  std::set<Sight> sights;
+std::set<ReportedValue> ReportedValues(const Operations& operations) {
+  std::set<ReportedValue> reported_values;
   for (const Operation* operation : operations) {
     const auto& value = operation->kind == Kind::kGet ? operation->value : operation->found;
     if (operation->outcome == Operation::Outcome::kOk && value && operation->version) {
-      sights.insert({operation->key, *value, *operation->version});
+      reported_values.insert({operation->key, *value, *operation->version});
     }
     for (const auto& result : operation->results) {
-      if (result.value) sights.insert({result.key, *result.value, result.version});
+      if (result.value) reported_values.insert({result.key, *result.value, result.version});
     }
   }
-  return sights;
+  return reported_values;
 }
 
-// Whether the operation may have given the key the value that was reported.
-bool MayHaveMade(const Operation& operation, const Sight& sight) {
+// Whether `operation` could be the write that produced the reported value.
+bool MayHaveWritten(const Operation& operation, const ReportedValue& reported) {
   const auto made = [&](bool put, bool append, const std::string& word) {
-    return (put && sight.value == word) || (append && sight.value.ends_with(word));
+    return (put && reported.value == word) || (append && reported.value.ends_with(word));
   };
   if (operation.transaction == nullptr) {
-    return operation.key == sight.key &&
+    return operation.key == reported.key &&
            (operation.kind == Kind::kAdd ||
             made(operation.kind == Kind::kPut, operation.kind == Kind::kAppend, operation.value.value_or("")));
   }
   using Op = Transaction::Step::Op;
   for (const auto* steps : {&operation.transaction->then, &operation.transaction->otherwise}) {
     for (const auto& step : *steps) {
-      if (step.key != sight.key) continue;
+      if (step.key != reported.key) continue;
       if (step.op == Op::kAdd || made(step.op == Op::kPut, step.op == Op::kAppend, step.value)) return true;
     }
   }
@@ -454,15 +458,15 @@ bool MayHaveMade(const Operation& operation, const Sight& sight) {
 // the reported version.
 Versions SeenVersions(const Operations& operations) {
   Versions versions;
-  for (const Sight& sight : SightsOf(operations)) {
-    const Operation* maker = nullptr;
-    int makers = 0;
+  for (const ReportedValue& reported : ReportedValues(operations)) {
+    const Operation* writer = nullptr;
+    int writers = 0;
     for (const Operation* operation : operations) {
-      if (operation->kind == Kind::kGet || !MayHaveMade(*operation, sight)) continue;
-      maker = operation;
-      ++makers;
+      if (operation->kind == Kind::kGet || !MayHaveWritten(*operation, reported)) continue;
+      writer = operation;
+      ++writers;
     }
-    if (makers == 1 && maker->outcome == Operation::Outcome::kUnknown) versions.emplace(maker, sight.version);
+    if (writers == 1 && writer->outcome == Operation::Outcome::kUnknown) versions.emplace(writer, reported.version);
   }
   return versions;
 }
@@ -482,7 +486,7 @@ LinearizabilityVerdict CheckLinearizable(const History& history, uint64_t steps_
       for (const Operation* operation : search.Contradicting()) {
         verdict.operations.push_back(static_cast<size_t>(operation - history.data()));
       }
-      return verdict;  // a violation is certain, even if another group was undecided
+      return verdict;  // one violation decides the verdict, whatever the results for the other keys are
     }
     if (result == Linearizability::kUnknown) {
       verdict.result = result;

@@ -12,8 +12,8 @@ using namespace std::chrono_literals;
 
 constexpr Duration kEvery = 50ms;
 
-// Returns how long a majority may take to commit an entry. This can be several election timeouts, because votes are
-// split, a leader without a quorum has to step down, or a follower has to catch up.
+// Returns how long a healthy majority may go without progress. It allows many election timeouts, because votes may
+// split, an old leader may have to step down, or a follower may have to catch up.
 Duration TimeoutFor(const Settings& settings) {
   return 3s + 20 * settings.timings.election_timeout + 20 * settings.disks.sync_high;
 }
@@ -30,7 +30,7 @@ LivenessChecker::LivenessChecker(SimScheduler& scheduler, SimCluster& cluster, c
 void LivenessChecker::Check() {
   if (ended_) return;
   FindMajorities();
-  LookAtNodes();
+  SampleNodes();
   for (Majority& majority : majorities_) Check(majority);
   scheduler_.At(scheduler_.now() + kEvery, kEnvironment, [this] { Check(); });
 }
@@ -38,14 +38,14 @@ void LivenessChecker::Check() {
 // Finds the smallest majorities of the current configuration. A change of the configuration restarts their timeouts,
 // because new members need time to catch up.
 void LivenessChecker::FindMajorities() {
-  std::vector<QuorumConfig> in_force;
+  std::vector<QuorumConfig> active_configs;
   for (const MembershipChecker::Known* known : cluster_.safety_checker().ActiveConfigurations())
-    in_force.push_back(known->quorum_config);
-  if (in_force == in_force_) return;
-  in_force_ = std::move(in_force);
+    active_configs.push_back(known->quorum_config);
+  if (active_configs == active_configs_) return;
+  active_configs_ = std::move(active_configs);
   majorities_.clear();
   const auto decides = [&](NodeSet set) {
-    return std::all_of(in_force_.begin(), in_force_.end(),
+    return std::all_of(active_configs_.begin(), active_configs_.end(),
                        [set](const QuorumConfig& one) { return one.IsQuorum(set); });
   };
   for (NodeSet set = 0; set < SetOf(cluster_.size()); ++set) {
@@ -67,7 +67,8 @@ void LivenessChecker::Check(Majority& majority) {
     majority.progress = 0;
     return;
   }
-  // Restart the majority's timeout after every fault, even if the fault began and ended since the last check.
+  // Measure the timeout from the latest fault on any of these nodes. This also covers short faults that began and ended
+  // between two checks.
   for (const int node : majority.nodes) majority.since = std::max(majority.since, cluster_.disturbed_at(node));
   if (const uint64_t progress = ProgressOf(majority); progress > majority.progress) {
     majority.progress = progress;
@@ -82,28 +83,29 @@ void LivenessChecker::Check(Majority& majority) {
                                  timeout_ / 1ms, " ms"));
 }
 
-void LivenessChecker::LookAtNodes() {
+void LivenessChecker::SampleNodes() {
   const int size = cluster_.size();
-  talks_to_.assign(static_cast<size_t>(size), 0);
+  connected_to_.assign(static_cast<size_t>(size), 0);
   reached_.assign(static_cast<size_t>(size), {});
-  std::vector<bool> fit;
-  fit.reserve(static_cast<size_t>(size));
-  for (int node = 0; node < size; ++node) fit.push_back(cluster_.IsHealthy(node));
+  std::vector<bool> healthy;
+  healthy.reserve(static_cast<size_t>(size));
+  for (int node = 0; node < size; ++node) healthy.push_back(cluster_.IsHealthy(node));
   for (int node = 0; node < size; ++node) {
-    if (!fit[node]) continue;
+    if (!healthy[node]) continue;
     const NodeStatus status = cluster_.status(node);
     reached_[node] = {status.commit_index.value, status.last_index.value};
     for (int other = 0; other < size; ++other) {
-      const bool talks =
-          fit[other] && (other == node || (cluster_.IsLinkHealthy(node, other) && cluster_.IsLinkHealthy(other, node)));
-      if (talks) talks_to_[node] |= SetOf(other);
+      const bool connected =
+          healthy[other] &&
+          (other == node || (cluster_.IsLinkHealthy(node, other) && cluster_.IsLinkHealthy(other, node)));
+      if (connected) connected_to_[node] |= SetOf(other);
     }
   }
 }
 
 bool LivenessChecker::IsComplete(const Majority& majority) const {
   return std::all_of(majority.nodes.begin(), majority.nodes.end(),
-                     [&](int node) { return (talks_to_[node] & majority.set) == majority.set; });
+                     [&](int node) { return (connected_to_[node] & majority.set) == majority.set; });
 }
 
 // Returns a number that grows when an entry is committed, or when the shortest log of the majority grows. A minimal

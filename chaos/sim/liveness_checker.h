@@ -34,7 +34,7 @@ class LivenessChecker {
     NodeSet set = 0;
     std::vector<int> nodes;
     Time since{};
-    uint64_t progress = 0;  // highest result of ProgressOf since the majority became healthy
+    uint64_t progress = 0;  // the highest value of ProgressOf since all these nodes became healthy and connected
   };
 
   void Check();
@@ -42,17 +42,17 @@ class LivenessChecker {
   void Check(Majority& majority);
   bool IsComplete(const Majority& majority) const;
   uint64_t ProgressOf(const Majority& majority) const;
-  void LookAtNodes();
+  void SampleNodes();
 
   SimScheduler& scheduler_;
   SimCluster& cluster_;
   const Duration timeout_;
   const std::function<void(std::string)> report_violation_;
-  std::vector<QuorumConfig> in_force_;
+  std::vector<QuorumConfig> active_configs_;
   std::vector<Majority> majorities_;
   // For each node: the healthy nodes to which it has working links in both directions, including itself. Empty for a
   // node that is not healthy.
-  std::vector<NodeSet> talks_to_;
+  std::vector<NodeSet> connected_to_;
   struct Reached {
     uint64_t commit = 0;
     uint64_t last = 0;

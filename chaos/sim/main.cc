@@ -131,12 +131,11 @@ class SeedRunner {
 
   void Report(uint64_t seed, ExitCode code, const char* kind, const std::string& violation) {
     ClearProgress();
-    // Return the exit code of the most serious failure. Safety is the most serious, then non-determinism, then
-    // liveness.
-    const auto gravity = [](int of) {
+    // Keep the exit code of the most serious failure. Safety is the most serious, then non-determinism, then liveness.
+    const auto severity = [](int of) {
       return of == kSafety ? 3 : of == kNotDeterministic ? 2 : of == kLiveness ? 1 : 0;
     };
-    if (gravity(code) > gravity(exit_code_)) exit_code_ = code;
+    if (severity(code) > severity(exit_code_)) exit_code_ = code;
     std::string missing = DisabledProtectionNames(options_.protections);
     std::erase(missing, ' ');
     std::printf("FAILED seed %lu (%s)\n  %s\n  settings: %s\n  reproduce: raftly-sim --seed %lu --trace%s%s%s\n", seed,

@@ -11,8 +11,8 @@ using Step = Transaction::Step;
 using Value = MapModel::Value;
 
 constexpr Value kAbsent = 0;
-// Stands for all values that no client has read, neither unchanged nor after later appends. The checker need not
-// distinguish these values, so it has far fewer states to search. Not used for keys with additions.
+// A single placeholder for every value that no client ever read, not even as a prefix of a longer value. Treating these
+// values as equal leaves far fewer states to search. Not used for keys to which clients add numbers.
 constexpr Value kUnreadable = 1;
 
 std::optional<int64_t> ParseNumber(const std::string& text) {
@@ -26,15 +26,15 @@ std::optional<int64_t> ParseNumber(const std::string& text) {
 
 MapModel::MapModel(const std::vector<const Operation*>& operations) : texts_(2) {
   const auto facts = [this](const std::string& key) -> Facts& {
-    const auto [place, is_new] = places_.try_emplace(key, facts_.size());
+    const auto [key_index, is_new] = key_indexes_.try_emplace(key, facts_.size());
     if (is_new) facts_.emplace_back();
-    return facts_[place->second];
+    return facts_[key_index->second];
   };
   const auto record_read = [](Facts& of, const std::optional<std::string>& value) {
     if (value) of.reads.insert(*value);
   };
   for (const Operation* operation : operations) {
-    versions_ = versions_ || operation->version || operation->if_version || operation->transaction;
+    uses_versions_ = uses_versions_ || operation->version || operation->if_version || operation->transaction;
     if (operation->transaction) {
       for (const auto& check : operation->transaction->checks) facts(check.key);
       for (const auto* steps : {&operation->transaction->then, &operation->transaction->otherwise}) {
@@ -53,9 +53,9 @@ MapModel::MapModel(const std::vector<const Operation*>& operations) : texts_(2) 
 
 // ---- Values and versions -------------------------------------------------------------------------------------------
 
-Value MapModel::Intern(size_t place, const std::optional<std::string>& value) {
+Value MapModel::Intern(size_t key_index, const std::optional<std::string>& value) {
   if (!value) return kAbsent;
-  const Facts& facts = facts_[place];
+  const Facts& facts = facts_[key_index];
   if (!facts.added_to) {
     const auto read = facts.reads.lower_bound(*value);
     if (read == facts.reads.end() || !read->starts_with(*value)) return kUnreadable;
@@ -77,12 +77,12 @@ std::optional<std::string> MapModel::Sum(const Key& key, int64_t delta) const {
   return std::to_string(sum);
 }
 
-Value MapModel::Appended(size_t place, const Key& key, const std::string& word) {
-  return key.value == kUnreadable ? kUnreadable : Intern(place, texts_[key.value].value_or("") + word);
+Value MapModel::Appended(size_t key_index, const Key& key, const std::string& word) {
+  return key.value == kUnreadable ? kUnreadable : Intern(key_index, texts_[key.value].value_or("") + word);
 }
 
 // Records that a response reported `version` as the key's version. Returns false if that is impossible in this state.
-bool MapModel::See(Key& key, std::optional<uint64_t> version, State& state) const {
+bool MapModel::ObserveVersion(Key& key, std::optional<uint64_t> version, State& state) const {
   if (!version) return true;
   if (key.version_known) return key.version == *version;
   if (*version <= key.version) return false;
@@ -92,7 +92,7 @@ bool MapModel::See(Key& key, std::optional<uint64_t> version, State& state) cons
 }
 
 // Records the version of the next write. Returns false if an earlier write has the same or a higher version.
-bool MapModel::Turn(std::optional<uint64_t> version, State& state) const {
+bool MapModel::AdvanceVersion(std::optional<uint64_t> version, State& state) const {
   if (!version) return true;
   if (*version <= state.last) return false;
   state.last = *version;
@@ -100,8 +100,8 @@ bool MapModel::Turn(std::optional<uint64_t> version, State& state) const {
 }
 
 void MapModel::Set(Key& key, Value value, std::optional<uint64_t> version, const State& state) const {
-  const bool version_known = value == kAbsent || version || !versions_;
-  key = {value, version_known, value == kAbsent || !versions_ ? 0 : state.last};
+  const bool version_known = value == kAbsent || version || !uses_versions_;
+  key = {value, version_known, value == kAbsent || !uses_versions_ ? 0 : state.last};
 }
 
 // ---- Operations ----------------------------------------------------------------------------------------------------
@@ -112,12 +112,12 @@ bool MapModel::Happen(const Move& move, State& state) {
   if (operation.outcome == Operation::Outcome::kRejected) return Rejected(operation, state);
   if (operation.kind != Kind::kGet) return Write(move, state);
   Key& key = state.keys[IndexOf(operation.key)];
-  return Is(key, operation.value) && See(key, operation.version, state);
+  return Is(key, operation.value) && ObserveVersion(key, operation.version, state);
 }
 
 bool MapModel::Rejected(const Operation& operation, State& state) {
   Key& key = state.keys[IndexOf(operation.key)];
-  if (!See(key, operation.version, state)) return false;
+  if (!ObserveVersion(key, operation.version, state)) return false;
   if (operation.if_version && (!key.version_known || key.version != *operation.if_version)) return true;
   return operation.kind == Kind::kAdd && !Sum(key, std::stoll(operation.value.value_or("0")));
 }
@@ -125,16 +125,16 @@ bool MapModel::Rejected(const Operation& operation, State& state) {
 bool MapModel::Write(const Move& move, State& state) {
   const Operation& operation = *move.operation;
   const std::optional<uint64_t> version = move.own_version();
-  const size_t place = IndexOf(operation.key);
-  Key& key = state.keys[place];
-  if (!See(key, operation.if_version, state) || !Turn(version, state)) return false;
+  const size_t key_index = IndexOf(operation.key);
+  Key& key = state.keys[key_index];
+  if (!ObserveVersion(key, operation.if_version, state) || !AdvanceVersion(version, state)) return false;
   Value value = kAbsent;
-  if (operation.kind == Kind::kPut) value = Intern(place, operation.value);
-  if (operation.kind == Kind::kAppend) value = Appended(place, key, operation.value.value_or(""));
+  if (operation.kind == Kind::kPut) value = Intern(key_index, operation.value);
+  if (operation.kind == Kind::kAppend) value = Appended(key_index, key, operation.value.value_or(""));
   if (operation.kind == Kind::kAdd) {
     const auto sum = Sum(key, std::stoll(operation.value.value_or("0")));
     if (!sum) return false;
-    value = Intern(place, sum);
+    value = Intern(key_index, sum);
   }
   Set(key, value, version, state);
   return !operation.found || Is(key, operation.found);
@@ -147,36 +147,37 @@ bool MapModel::Checks(const Transaction& transaction, bool hold, State& state) c
   const auto key_of = [&](const auto& check) -> Key& { return state.keys[IndexOf(check.key)]; };
   if (hold) {
     return std::all_of(checks.begin(), checks.end(),
-                       [&](const auto& check) { return See(key_of(check), check.version, state); });
+                       [&](const auto& check) { return ObserveVersion(key_of(check), check.version, state); });
   }
   return std::any_of(checks.begin(), checks.end(), [&](const auto& check) {
     return !key_of(check).version_known || key_of(check).version != check.version;
   });
 }
 
-MapModel::Ran MapModel::Run(const std::vector<Transaction::Step>& steps, const Move& move, State& state) {
+MapModel::StepsResult MapModel::Run(const std::vector<Transaction::Step>& steps, const Move& move, State& state) {
   const Operation& operation = *move.operation;
   const std::optional<uint64_t> version = move.own_version();
   const bool acknowledged = operation.outcome == Operation::Outcome::kOk;
-  if (acknowledged && operation.results.size() != steps.size()) return Ran::kOtherwise;
+  if (acknowledged && operation.results.size() != steps.size()) return StepsResult::kDiffersFromResponse;
   for (size_t i = 0; i < steps.size(); ++i) {
     const Transaction::Step& step = steps[i];
-    const size_t place = IndexOf(step.key);
-    Key& key = state.keys[place];
+    const size_t key_index = IndexOf(step.key);
+    Key& key = state.keys[key_index];
     if (step.op == Step::Op::kDelete) Set(key, kAbsent, version, state);
-    if (step.op == Step::Op::kPut) Set(key, Intern(place, step.value), version, state);
-    if (step.op == Step::Op::kAppend) Set(key, Appended(place, key, step.value), version, state);
+    if (step.op == Step::Op::kPut) Set(key, Intern(key_index, step.value), version, state);
+    if (step.op == Step::Op::kAppend) Set(key, Appended(key_index, key, step.value), version, state);
     if (step.op == Step::Op::kAdd) {
       const auto sum = Sum(key, step.delta);
-      if (!sum) return Ran::kCannot;
-      Set(key, Intern(place, sum), version, state);
+      if (!sum) return StepsResult::kAdditionImpossible;
+      Set(key, Intern(key_index, sum), version, state);
     }
     if (!acknowledged) continue;
     const Operation::Result& result = operation.results[i];
     const bool same = step.op == Step::Op::kPut || Is(key, result.value);
-    if (!same || result.key != step.key || !See(key, result.version, state)) return Ran::kOtherwise;
+    if (!same || result.key != step.key || !ObserveVersion(key, result.version, state))
+      return StepsResult::kDiffersFromResponse;
   }
-  return Ran::kDone;
+  return StepsResult::kDone;
 }
 
 bool MapModel::Transact(const Move& move, State& state) {
@@ -186,13 +187,13 @@ bool MapModel::Transact(const Move& move, State& state) {
     const auto cannot = [&](bool hold) {
       State then = state;
       return Checks(transaction, hold, then) &&
-             Run(hold ? transaction.then : transaction.otherwise, move, then) == Ran::kCannot;
+             Run(hold ? transaction.then : transaction.otherwise, move, then) == StepsResult::kAdditionImpossible;
     };
     return cannot(true) || cannot(false);
   }
   const bool hold = operation.outcome == Operation::Outcome::kOk ? operation.succeeded : !move.otherwise;
-  if (!Checks(transaction, hold, state) || !Turn(move.own_version(), state)) return false;
-  return Run(hold ? transaction.then : transaction.otherwise, move, state) == Ran::kDone;
+  if (!Checks(transaction, hold, state) || !AdvanceVersion(move.own_version(), state)) return false;
+  return Run(hold ? transaction.then : transaction.otherwise, move, state) == StepsResult::kDone;
 }
 
 }  // namespace raftly

@@ -25,7 +25,7 @@ class MapModel {
 
   struct Key {
     Value value = 0;            // 0 if the key is absent
-    bool version_known = true;  // whether `version` is exact; otherwise the key's version is higher than `version`
+    bool version_known = true;  // if false, we only know that the key's real version is greater than `version`
     uint64_t version = 0;       // 0 if the key is absent
 
     bool operator==(const Key&) const = default;
@@ -49,7 +49,7 @@ class MapModel {
 
   explicit MapModel(const std::vector<const Operation*>& operations);
 
-  State Empty() const { return {.keys = std::vector<Key>(places_.size())}; }
+  State Empty() const { return {.keys = std::vector<Key>(key_indexes_.size())}; }
   // Applies the move to `state`. Returns false if it cannot happen in this state; `state` is then unspecified.
   bool Happen(const Move& move, State& state);
 
@@ -59,29 +59,28 @@ class MapModel {
     bool added_to = false;
   };
 
-  size_t IndexOf(const std::string& key) const { return places_.at(key); }
-  Value Intern(size_t place, const std::optional<std::string>& value);
+  size_t IndexOf(const std::string& key) const { return key_indexes_.at(key); }
+  Value Intern(size_t key_index, const std::optional<std::string>& value);
   bool Is(const Key& key, const std::optional<std::string>& value) const;
   std::optional<std::string> Sum(const Key& key, int64_t delta) const;
-  Value Appended(size_t place, const Key& key, const std::string& word);
-  bool See(Key& key, std::optional<uint64_t> version, State& state) const;
-  bool Turn(std::optional<uint64_t> version, State& state) const;
+  Value Appended(size_t key_index, const Key& key, const std::string& word);
+  bool ObserveVersion(Key& key, std::optional<uint64_t> version, State& state) const;
+  bool AdvanceVersion(std::optional<uint64_t> version, State& state) const;
   void Set(Key& key, Value value, std::optional<uint64_t> version, const State& state) const;
 
   bool Rejected(const Operation& operation, State& state);
   bool Write(const Move& move, State& state);
   bool Checks(const Transaction& transaction, bool hold, State& state) const;
-  // The result of the steps of a transaction. kCannot: an addition is impossible. kOtherwise: the result differs from
-  // the response.
-  enum class Ran { kDone, kCannot, kOtherwise };
-  Ran Run(const std::vector<Transaction::Step>& steps, const Move& move, State& state);
+  // The result of running a transaction's steps on the model.
+  enum class StepsResult { kDone, kAdditionImpossible, kDiffersFromResponse };
+  StepsResult Run(const std::vector<Transaction::Step>& steps, const Move& move, State& state);
   bool Transact(const Move& move, State& state);
 
-  std::map<std::string, size_t> places_;
+  std::map<std::string, size_t> key_indexes_;
   std::vector<Facts> facts_;  // what responses reveal about each key, in the same order as State::keys
   std::map<std::string, Value> interned_;
   std::vector<std::optional<std::string>> texts_;  // the text that each Value stands for
-  bool versions_ = false;                          // whether any response or condition contains a version
+  bool uses_versions_ = false;                     // whether any response or condition contains a version
 };
 
 }  // namespace raftly

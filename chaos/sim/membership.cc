@@ -10,7 +10,7 @@ namespace raftly {
 void SimCluster::WipeDataDirectory(int node) {
   Machine& machine = *machines_[node];
   machine.disk.Wipe();
-  machine.damaged = machine.given_up = false;
+  machine.damaged = machine.repair_failed = false;
   machine.lost_directory = true;
   safety_checker_.OnDirectoryLost(node);
 }
@@ -39,12 +39,12 @@ void SimCluster::Retire(int node) {
 
 void SimCluster::ChangeMembers(int node, RaftNode::MembersChange change, Duration timeout, Changed done) {
   NodeRun& run = *machines_[node]->run;
-  auto told = [this, &run, node, done = std::move(done)](const absl::StatusOr<Applied>& begun) {
+  auto on_response = [this, &run, node, done = std::move(done)](const absl::StatusOr<Applied>& begun) {
     if (!run.alive) return;
     if (begun.ok()) LogTrace(absl::StrCat("the membership change requested from ", ids_[node], " has begun"));
     if (done) done(begun);
   };
-  run.node->ChangeMembers(std::move(change), run.loop.Now() + timeout, std::move(told));
+  run.node->ChangeMembers(std::move(change), run.loop.Now() + timeout, std::move(on_response));
 }
 
 }  // namespace raftly

@@ -16,11 +16,12 @@ struct MembershipChangePlan {
   bool promote = false;         // learners, including those in `learn`, become voters once they have caught up
   std::set<NodeId> vote = {};
   std::set<NodeId> leave = {};
-  NodeId replace = {};  // a member that lost its data directory and is to be replaced (see ReplaceMember); empty: none
+  // If not empty: a member that lost its data directory and should be added again with its new one (see ReplaceMember).
+  NodeId replace = {};
 };
 
-// Returns the members after the change, without the joint configuration in between. Returns FailedPrecondition if no
-// voter or more than kMaxClusterSize members would remain, and the errors of ReplaceMember.
+// Returns the members that result from applying `plan` to `now`. Returns FailedPrecondition if the result has no voter
+// or more than kMaxClusterSize members. Errors of ReplaceMember are passed on.
 absl::StatusOr<Members> Apply(const MembershipChangePlan& plan, Members now);
 
 }  // namespace raftly

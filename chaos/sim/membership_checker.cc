@@ -18,15 +18,15 @@ bool ByOneServer(const QuorumConfig& before, const QuorumConfig& after) {
 
 QuorumConfig QuorumConfigOf(const Configuration& configuration, const std::vector<NodeId>& ids) {
   QuorumConfig quorum_config;
-  for (size_t place = 0; place < ids.size(); ++place) {
-    if (configuration.voters.contains(ids[place])) quorum_config.voters |= SetOf(static_cast<int>(place));
-    if (configuration.outgoing.contains(ids[place])) quorum_config.outgoing |= SetOf(static_cast<int>(place));
+  for (size_t node_index = 0; node_index < ids.size(); ++node_index) {
+    if (configuration.voters.contains(ids[node_index])) quorum_config.voters |= SetOf(static_cast<int>(node_index));
+    if (configuration.outgoing.contains(ids[node_index])) quorum_config.outgoing |= SetOf(static_cast<int>(node_index));
   }
   return quorum_config;
 }
 
-// Two quorums are disjoint exactly if one of them fits into the nodes that the other one leaves out. So check, for each
-// set of nodes, whether it and the set of all remaining nodes are both quorums.
+// Tries every way to split the nodes into two groups. Disjoint quorums exist if one group is a quorum of `one` while
+// the remaining nodes are a quorum of `other`.
 bool QuorumsIntersect(const QuorumConfig& one, const QuorumConfig& other) {
   const NodeSet all = one.voters | one.outgoing | other.voters | other.outgoing;
   for (NodeSet nodes = all;; nodes = (nodes - 1) & all) {

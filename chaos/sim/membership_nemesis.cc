@@ -43,11 +43,11 @@ void MembershipNemesis::ScheduleNext() {
 }
 
 void MembershipNemesis::Reconcile() {
-  const auto in_force = cluster_.safety_checker().ActiveConfigurations();
+  const auto active_configs = cluster_.safety_checker().ActiveConfigurations();
   for (int node = 0; node < cluster_.size(); ++node) {
-    const bool is_member = std::any_of(in_force.begin(), in_force.end(), [&](const MembershipChecker::Known* known) {
-      return known->configuration.IsMember(cluster_.id(node));
-    });
+    const bool is_member = std::any_of(
+        active_configs.begin(), active_configs.end(),
+        [&](const MembershipChecker::Known* known) { return known->configuration.IsMember(cluster_.id(node)); });
     if (is_member && !cluster_.is_deployed(node)) cluster_.Join(node);
     if (is_member && cluster_.lost_directory(node)) Replace(node);
     if (!is_member && cluster_.is_deployed(node) && !stopped_ && random_.Chance(300)) cluster_.Retire(node);
@@ -85,9 +85,9 @@ void MembershipNemesis::Change() {
                    "; add voters ", absl::StrJoin(plan.vote, ","), "; remove ", absl::StrJoin(plan.leave, ","));
   cluster_.LogTrace(what);
   if (SimObserver* observer = cluster_.observer()) observer->OnFault(kFirst + changes_, what);
-  for (const std::set<NodeId>* taken_in : {&plan.learn, &plan.vote}) {
-    for (const NodeId& id : *taken_in) {
-      // Start most of the new nodes immediately. Reconcile starts the others later.
+  for (const std::set<NodeId>* added : {&plan.learn, &plan.vote}) {
+    for (const NodeId& id : *added) {
+      // Start a new node right away in 70% of the cases. Otherwise it stays down until Reconcile starts it.
       if (!cluster_.is_deployed(cluster_.IndexOf(id)) && random_.Chance(700)) cluster_.Join(cluster_.IndexOf(id));
     }
   }
@@ -104,28 +104,28 @@ void MembershipNemesis::Change() {
 MembershipChangePlan MembershipNemesis::Draw(const Configuration& now, const NodeId& leader) {
   const uint64_t dice = random_.Below(1000);
   const std::vector<NodeId> voters = ListOf(now.voters);
-  if (dice < 300) return {.learn = Some(Free(), 2), .promote = true};
-  if (dice < 400) return {.learn = Some(Free(), 2)};
+  if (dice < 300) return {.learn = RandomSubset(UnusedNodes(), 2), .promote = true};
+  if (dice < 400) return {.learn = RandomSubset(UnusedNodes(), 2)};
   if (dice < 480) return {.promote = true};
   if (dice < 600) return {.leave = {leader}};
-  if (dice < 750) return {.leave = Some(ListOf(now.OtherMembers({})), 2)};
-  if (dice < 900) return {.vote = Some(Free(), 3), .leave = Some(voters, 3)};
-  return {.vote = Some(ListOf(now.learners), 3), .leave = Some(voters, 2)};
+  if (dice < 750) return {.leave = RandomSubset(ListOf(now.OtherMembers({})), 2)};
+  if (dice < 900) return {.vote = RandomSubset(UnusedNodes(), 3), .leave = RandomSubset(voters, 3)};
+  return {.vote = RandomSubset(ListOf(now.learners), 3), .leave = RandomSubset(voters, 2)};
 }
 
-// Returns a random selection from `of`, with at least 1 and at most `most` elements.
-std::set<NodeId> MembershipNemesis::Some(std::vector<NodeId> of, size_t most) {
+// Picks between 1 and `max_count` of the candidates at random, or none if there are no candidates.
+std::set<NodeId> MembershipNemesis::RandomSubset(std::vector<NodeId> candidates, size_t max_count) {
   std::set<NodeId> some;
-  size_t wanted = 1 + random_.Below(most);
-  for (; wanted > 0 && !of.empty(); --wanted) {
-    const size_t which = random_.Below(of.size());
-    some.insert(of[which]);
-    of.erase(of.begin() + static_cast<std::ptrdiff_t>(which));
+  size_t wanted = 1 + random_.Below(max_count);
+  for (; wanted > 0 && !candidates.empty(); --wanted) {
+    const size_t which = random_.Below(candidates.size());
+    some.insert(candidates[which]);
+    candidates.erase(candidates.begin() + static_cast<std::ptrdiff_t>(which));
   }
   return some;
 }
 
-std::vector<NodeId> MembershipNemesis::Free() const {
+std::vector<NodeId> MembershipNemesis::UnusedNodes() const {
   std::vector<NodeId> free;
   for (int node = 0; node < cluster_.size(); ++node) {
     if (!cluster_.is_deployed(node)) free.push_back(cluster_.id(node));

@@ -17,11 +17,11 @@ namespace raftly {
 
 class MembershipNemesis {
  public:
-  // Settings::skipped_faults identifies membership changes by numbers above this one.
+  // Membership change n has the id kFirst + n in Settings::skipped_faults, so that it cannot collide with a fault's id.
   static constexpr uint64_t kFirst = 2'000'000;
 
-  // Begin starts the random changes, if there are Settings::spares. Members that lost their data directory are replaced
-  // if there are spares or Settings::members_may_change is set.
+  // Nothing happens until Begin is called. Random membership changes require Settings::spares > 0. If only
+  // Settings::members_may_change is set, the nemesis just replaces members that lost their data directory.
   MembershipNemesis(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings, uint64_t seed);
 
   void Begin();
@@ -38,8 +38,8 @@ class MembershipNemesis {
   void Change();
   MembershipChangePlan Draw(const Configuration& now, const NodeId& leader);
 
-  std::set<NodeId> Some(std::vector<NodeId> of, size_t most);
-  std::vector<NodeId> Free() const;
+  std::set<NodeId> RandomSubset(std::vector<NodeId> candidates, size_t max_count);
+  std::vector<NodeId> UnusedNodes() const;
 
   SimScheduler& scheduler_;
   SimCluster& cluster_;

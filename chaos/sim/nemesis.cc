@@ -9,7 +9,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Settings::skipped_faults identifies leadership transfers by numbers above this one.
+// Leadership transfer n has the id kTransfers + n in Settings::skipped_faults, so that it cannot collide with a fault's
+// id.
 constexpr uint64_t kTransfers = 1'000'000;
 
 }  // namespace
@@ -108,7 +109,7 @@ void Nemesis::Inject(Fault fault) {
       return Flap(LeaderOrAny(), to, times);
     }
     case Fault::kBadLinks:
-      return SpoilLinks();
+      return DegradeLinks();
     case Fault::kCrash:
       return CrashNode(AnyNode());
     case Fault::kCrashLeader:
@@ -150,7 +151,7 @@ void Nemesis::Cut(int from, int to, std::vector<std::string>& ids) {
   cluster_.Disturb(from);
   cluster_.Disturb(to);
   ids.push_back(absl::StrCat("cut", ++cuts_));
-  // A rule that drops messages works at both ends of a link. Install it at a random one.
+  // Either the sender or the receiver can drop the messages. Pick one at random to cover both cases.
   const int at = random().Chance(500) ? from : to;
   cluster_.rules(at)
       .Install({.id = ids.back(), .from_node = cluster_.id(from), .to_node = cluster_.id(to), .action = Drop{}})
@@ -170,7 +171,7 @@ void Nemesis::Isolate(int node) {
     Cut(i, node, ids);
   }
   Report(absl::StrCat(cluster_.id(node), " is isolated"));
-  Later(Lasts(), [this, node, ids] {
+  Later(RandomFaultDuration(), [this, node, ids] {
     Report(absl::StrCat(cluster_.id(node), " is connected again"));
     Heal(ids);
   });
@@ -190,7 +191,7 @@ void Nemesis::Partition() {
     }
   }
   Report(absl::StrCat("partition begins: ", names.empty() ? "no node" : names, " on one side"));
-  Later(Lasts(), [this, ids] {
+  Later(RandomFaultDuration(), [this, ids] {
     Report("partition ends");
     Heal(ids);
   });
@@ -199,16 +200,16 @@ void Nemesis::Partition() {
 void Nemesis::CutOneWay() {
   std::vector<std::string> ids;
   const int node = random().Chance(500) ? LeaderOrAny() : AnyNode();
-  const bool deaf = random().Chance(500);
-  const bool wholly = random().Chance(500);
+  const bool inbound = random().Chance(500);
+  const bool all_links = random().Chance(500);
   const int other = AnyNode();
   for (int i = 0; i < cluster_.size(); ++i) {
-    if (!wholly && i != other) continue;
-    Cut(deaf ? i : node, deaf ? node : i, ids);
+    if (!all_links && i != other) continue;
+    Cut(inbound ? i : node, inbound ? node : i, ids);
   }
-  Report(absl::StrCat(cluster_.id(node), deaf ? " receives messages from " : " can send messages to ",
-                      wholly ? "no node" : absl::StrCat("all nodes except ", cluster_.id(other))));
-  Later(Lasts(), [this, node, ids] {
+  Report(absl::StrCat(cluster_.id(node), inbound ? " receives messages from " : " can send messages to ",
+                      all_links ? "no node" : absl::StrCat("all nodes except ", cluster_.id(other))));
+  Later(RandomFaultDuration(), [this, node, ids] {
     Report(absl::StrCat(cluster_.id(node), ": one-way partition ends"));
     Heal(ids);
   });
@@ -225,7 +226,7 @@ void Nemesis::Flap(int from, int to, int times) {
   });
 }
 
-void Nemesis::SpoilLinks() {
+void Nemesis::DegradeLinks() {
   Report("some links begin to lose, duplicate and delay messages");
   std::vector<std::pair<int, int>> links;
   for (int i = 0; i < cluster_.size(); ++i) {
@@ -241,7 +242,7 @@ void Nemesis::SpoilLinks() {
       if (random().Chance(300)) link.late = 3s;
     }
   }
-  Later(Lasts(), [this, links] {
+  Later(RandomFaultDuration(), [this, links] {
     Report("the degraded links recover");
     for (const auto& [i, j] : links) cluster_.link(i, j) = settings_.links;
   });
@@ -250,7 +251,7 @@ void Nemesis::SpoilLinks() {
 // ---- Processes -----------------------------------------------------------------------------------------------------
 
 void Nemesis::Restart(int node, Duration after) {
-  // Do not use Later here: after Stop it would not run the action, and the node would never restart.
+  // Use the scheduler directly. Later() cancels its action after Stop(), but this restart must still happen.
   scheduler_.At(scheduler_.now() + after, kEnvironment, [this, node] {
     if (!cluster_.up(node) && cluster_.is_deployed(node)) cluster_.Start(node);
   });
@@ -258,7 +259,7 @@ void Nemesis::Restart(int node, Duration after) {
 
 void Nemesis::CrashNode(int node) {
   cluster_.Crash(node, AnyCrash());
-  Restart(node, random().Chance(300) ? random().Between(1ms, 50ms) : Lasts());
+  Restart(node, random().Chance(300) ? random().Between(1ms, 50ms) : RandomFaultDuration());
 }
 
 // Simulates a network device that breaks connections and refuses new ones for a moment, so that some nodes suspect that
@@ -279,7 +280,7 @@ void Nemesis::CrashAtEvent() {
 
 void Nemesis::PauseNode(int node) {
   cluster_.Pause(node);
-  Later(Lasts(), [this, node] { cluster_.Resume(node); });
+  Later(RandomFaultDuration(), [this, node] { cluster_.Resume(node); });
 }
 
 // ---- Disks ---------------------------------------------------------------------------------------------------------
@@ -291,21 +292,21 @@ void Nemesis::DiskFault(Fault fault, int node) {
   switch (fault) {
     case Fault::kSlowDisk:
       disk.SetExtraLatency(random().Between(2ms, 100ms));
-      return Later(Lasts(), [&disk] { disk.SetExtraLatency(Duration(0)); });
+      return Later(RandomFaultDuration(), [&disk] { disk.SetExtraLatency(Duration(0)); });
     case Fault::kStalledDisk:
-      return disk.StallUntil(scheduler_.now() + Lasts());
+      return disk.StallUntil(scheduler_.now() + RandomFaultDuration());
     case Fault::kWriteError:
       return disk.FailNextWrite();
     case Fault::kSyncError:
       return disk.FailNextSync();
     default:
       disk.SetFull(true);
-      return Later(Lasts(), [&disk] { disk.SetFull(false); });
+      return Later(RandomFaultDuration(), [&disk] { disk.SetFull(false); });
   }
 }
 
-// Corrupts the log of one node, if a quorum certainly keeps every acknowledged entry. So there must be at least three
-// voters, all of them up and allowed to vote. Corrupts only data that was durable.
+// Flips a bit in the node's durable data and crashes the node. Does nothing unless there are at least three voters, all
+// running and allowed to vote, because acknowledged entries could otherwise be lost.
 void Nemesis::CorruptLog(int node) {
   const Configuration* members = cluster_.StableConfiguration();
   if (members == nullptr || members->voters.size() < 3 || !members->voters.contains(cluster_.id(node))) return;

@@ -39,7 +39,7 @@ class Nemesis {
   void Partition();
   void CutOneWay();
   void Flap(int from, int to, int times);
-  void SpoilLinks();
+  void DegradeLinks();
   void CrashNode(int node);
   void CrashAtEvent();
   void InjectFalsePeerFailure(int node);
@@ -54,7 +54,9 @@ class Nemesis {
   // Returns a random node that is or was a member, or will become one.
   int AnyNode();
   int LeaderOrAny() { return cluster_.leader() >= 0 ? cluster_.leader() : AnyNode(); }
-  Duration Lasts() { return random().Between(settings_.fault_duration / 10, settings_.fault_duration * 2); }
+  Duration RandomFaultDuration() {
+    return random().Between(settings_.fault_duration / 10, settings_.fault_duration * 2);
+  }
   SimDisk::Crash AnyCrash() { return random().Chance(700) ? SimDisk::Crash::kPower : SimDisk::Crash::kProcess; }
 
   SimScheduler& scheduler_;

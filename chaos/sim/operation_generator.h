@@ -19,8 +19,8 @@ class OperationGenerator {
  public:
   OperationGenerator(const Settings& settings, uint64_t seed) : settings_(settings), random_(seed) {}
 
-  // Sometimes replaces the operation by another one, such as a transaction. `number` makes the written value unique, so
-  // use a new one in each call. Creates no additions if `adds` is false.
+  // Randomly turns a plain operation into a conditional write, transaction, append or addition. `number` becomes part
+  // of the written value and must differ in each call. Creates no additions if `adds` is false.
   void Change(Operation& operation, uint64_t number, bool adds);
   // Remembers the versions in a response, for the conditions of later operations.
   void Learn(const Operation& operation);

@@ -1,4 +1,5 @@
-// The names of the protections that experiments, mutation tests and command lines can switch off.
+// Names and descriptions of the protections: the safeguards, such as pre-vote or checksums, that tests can switch off
+// to provoke a failure.
 #pragma once
 
 #include <string>
@@ -10,7 +11,7 @@ namespace raftly {
 
 struct NamedProtection {
   const char* name;
-  const char* words;  // a description without names from the code
+  const char* words;  // a plain-language description for users
   bool Protections::*is_on;
 };
 

@@ -60,8 +60,8 @@ absl::Status TakeAnswer(const WriteOutcome& answer, Operation& operation) {
       answer.kind == WriteOutcome::Kind::kDone ? Operation::Outcome::kOk : Operation::Outcome::kRejected;
   if (is_transaction && operation.outcome == Operation::Outcome::kOk) return TakeResults(answer.value, operation);
   if (!is_transaction) operation.version = answer.version.value;
-  const bool tells = operation.kind == Kind::kAdd || operation.kind == Kind::kAppend;
-  if (tells && operation.outcome == Operation::Outcome::kOk) operation.found = answer.value;
+  const bool returns_value = operation.kind == Kind::kAdd || operation.kind == Kind::kAppend;
+  if (returns_value && operation.outcome == Operation::Outcome::kOk) operation.found = answer.value;
   return absl::OkStatus();
 }
 

@@ -10,7 +10,7 @@
 
 namespace raftly {
 
-// Encodes a write. An empty `idempotency_key` means none.
+// Encodes a write operation as a state machine command. Attaches `idempotency_key` unless it is empty.
 std::string CommandOf(const Operation& operation, const std::string& idempotency_key);
 // Copies the outcome, version and values of a response to `operation`. Returns DataLoss if the response is invalid.
 absl::Status TakeAnswer(const WriteOutcome& answer, Operation& operation);

@@ -34,16 +34,16 @@ void SafetyChecker::ReportViolation(std::string violation) {
 
 // ---- Durability ----------------------------------------------------------------------------------------------------
 
-void SafetyChecker::OnRecovered(int place, const Wal::OpenResult& opened, const Configuration& first) {
-  Node& node = nodes_[place];
+void SafetyChecker::OnRecovered(int node_index, const Wal::OpenResult& opened, const Configuration& first) {
+  Node& node = nodes_[node_index];
   node.first = first;
-  if (opened.hard_state.term < node.promised_term) {
+  if (opened.hard_state.term < node.last_vote_term) {
     ReportViolation(absl::StrCat("durability: ", node.id, " restarted in term ", opened.hard_state.term.value,
-                                 " although it had voted in term ", node.promised_term.value));
-  } else if (node.promised_term && opened.hard_state.term == node.promised_term &&
-             opened.hard_state.voted_for != node.votes[node.promised_term]) {
+                                 " although it had voted in term ", node.last_vote_term.value));
+  } else if (node.last_vote_term && opened.hard_state.term == node.last_vote_term &&
+             opened.hard_state.voted_for != node.votes[node.last_vote_term]) {
     ReportViolation(absl::StrCat("durability: ", node.id, " restarted without its vote for ",
-                                 node.votes[node.promised_term], " in term ", node.promised_term.value));
+                                 node.votes[node.last_vote_term], " in term ", node.last_vote_term.value));
   }
   CutTo(node, 0);
   node.quorum_configs = {QuorumConfigOf(first, members_.ids())};
@@ -64,28 +64,30 @@ void SafetyChecker::OnRecovered(int place, const Wal::OpenResult& opened, const 
   node.term = opened.hard_state.term;
 }
 
-void SafetyChecker::OnDirectoryLost(int place) {
-  CutTo(nodes_[place], 0);
-  nodes_[place].durable = {};
-  nodes_[place].promised_term = {};
-  nodes_[place].lost_data = true;
+void SafetyChecker::OnDirectoryLost(int node_index) {
+  CutTo(nodes_[node_index], 0);
+  nodes_[node_index].durable = {};
+  nodes_[node_index].last_vote_term = {};
+  nodes_[node_index].lost_data = true;
 }
 
-void SafetyChecker::OnRetired(int place) {
-  OnDirectoryLost(place);
-  nodes_[place].votes.clear();
-  nodes_[place].lost_data = false;
+void SafetyChecker::OnRetired(int node_index) {
+  OnDirectoryLost(node_index);
+  nodes_[node_index].votes.clear();
+  nodes_[node_index].lost_data = false;
 }
 
-void SafetyChecker::CallDurable(Node& node, LogPosition position) {
-  // Ignore the position if another leader's entry has replaced the entry there.
+void SafetyChecker::RecordDurable(Node& node, LogPosition position) {
+  // Ignore an entry that is no longer in the node's log because a new leader has overwritten it.
   if (position.index > node.durable.index && node.Holds(position)) node.durable = position;
 }
 
-void SafetyChecker::OnAppendAcknowledged(int place, LogPosition up_to) { CallDurable(nodes_[place], up_to); }
+void SafetyChecker::OnAppendAcknowledged(int node_index, LogPosition up_to) {
+  RecordDurable(nodes_[node_index], up_to);
+}
 
-void SafetyChecker::OnTruncated(int place, Index from) {
-  Node& node = nodes_[place];
+void SafetyChecker::OnTruncated(int node_index, Index from) {
+  Node& node = nodes_[node_index];
   CutTo(node, from.value - 1);
   if (node.durable.index < from) return;
   node.durable.index = from - 1;
@@ -94,15 +96,15 @@ void SafetyChecker::OnTruncated(int place, Index from) {
 
 // ---- Votes and leaders ---------------------------------------------------------------------------------------------
 
-void SafetyChecker::OnVote(int place, Term term, const NodeId& candidate) {
-  Node& node = nodes_[place];
+void SafetyChecker::OnVote(int node_index, Term term, const NodeId& candidate) {
+  Node& node = nodes_[node_index];
   const auto [vote, first] = node.votes.emplace(term, candidate);
   if (!first && vote->second != candidate) {
     ReportViolation(absl::StrCat("one vote per term: in term ", term.value, " ", node.id, " voted for ", vote->second,
                                  " and for ", candidate));
   }
-  node.promised_term = std::max(node.promised_term, term);
-  granted_[{term, candidate}] |= SetOf(place);
+  node.last_vote_term = std::max(node.last_vote_term, term);
+  granted_[{term, candidate}] |= SetOf(node_index);
 }
 
 void SafetyChecker::CheckRole(Node& node, const RaftCore& core) {
@@ -164,11 +166,11 @@ void SafetyChecker::CheckElection(const Node& node) {
 
 // ---- Logs ----------------------------------------------------------------------------------------------------------
 
-void SafetyChecker::OnStep(int place, const RaftCore& core) {
-  Node& node = nodes_[place];
+void SafetyChecker::OnStep(int node_index, const RaftCore& core) {
+  Node& node = nodes_[node_index];
   FollowLog(node, core.log());
   if (core.stable() && core.log().HasTermAt(core.stable())) {
-    CallDurable(node, {core.log().TermAt(core.stable()), core.stable()});
+    RecordDurable(node, {core.log().TermAt(core.stable()), core.stable()});
   }
   CheckConfiguration(node, core);
   CheckRole(node, core);
@@ -177,15 +179,14 @@ void SafetyChecker::OnStep(int place, const RaftCore& core) {
     node.quorum_configs.erase(node.quorum_configs.begin(), node.quorum_configs.end() - 1);
 }
 
-// Updates the recorded terms to match the node's log, which may have been truncated and extended since the last step.
-// Entries with the same index and term are equal, and so are all entries before them (§5.3). So the unchanged part ends
-// at the last index with equal terms.
+// Updates the checker's copy of the node's log, which may have been truncated and extended since the last step. By Log
+// Matching (§5.3), the copy is still correct up to the last index at which the terms agree.
 void SafetyChecker::FollowLog(Node& node, const Log& log) {
   const uint64_t last = log.last().index.value;
   const LogPosition base = log.base();
   if (!node.Holds(base)) {
-    // The node discarded its log because it conflicts with a snapshot (Figure 13, rule 7). The entries after
-    // the snapshot also conflict with the committed log, so no node relies on them.
+    // The node installed a snapshot that its log did not match, and discarded the whole log (Figure 13, rule 7). This
+    // is safe: none of the discarded entries beyond the snapshot can have been committed.
     CutTo(node, 0);
     node.durable = base;
     if (!BeginWith(node, base)) return;
@@ -240,8 +241,8 @@ void SafetyChecker::CheckConfiguration(Node& node, const RaftCore& core) {
                                "}, but the latest one in its log is {", ToString(ConfigurationOf(node)), "}"));
 }
 
-// Records a log that starts after `base`, where a snapshot ends. The snapshot contains only committed entries, so
-// `base` must match the committed log.
+// Fills the checker's copy of the node's log up to `base`, the last entry of the node's snapshot. Reports a violation
+// and returns false if `base` is not a committed entry.
 bool SafetyChecker::BeginWith(Node& node, LogPosition base) {
   const uint64_t index = base.index.value;
   if (index > committed_.size() || (index > 0 && committed_[index - 1].term != base.term)) {
@@ -348,8 +349,8 @@ std::string SafetyChecker::NamesOf(NodeSet nodes) const {
   return names;
 }
 
-void SafetyChecker::OnApplied(int place, const Entry& entry, uint64_t state_hash) {
-  Node& node = nodes_[place];
+void SafetyChecker::OnApplied(int node_index, const Entry& entry, uint64_t state_hash) {
+  Node& node = nodes_[node_index];
   const uint64_t index = entry.index.value;
   if (index != node.applied.value + 1) {
     return ReportViolation(
@@ -374,8 +375,8 @@ void SafetyChecker::OnApplied(int place, const Entry& entry, uint64_t state_hash
   }
 }
 
-void SafetyChecker::OnStateLoaded(int place, LogPosition at, uint64_t state_hash) {
-  Node& node = nodes_[place];
+void SafetyChecker::OnStateLoaded(int node_index, LogPosition at, uint64_t state_hash) {
+  Node& node = nodes_[node_index];
   const uint64_t index = at.index.value;
   if (index <= node.applied.value && index > 0 && node.applied) {
     return ReportViolation(absl::StrCat("applied in order: ", node.id, " loaded the snapshot at index ", index,

@@ -32,28 +32,30 @@ namespace raftly {
 
 class SafetyChecker {
  public:
-  // The first `members` of the nodes form the initial configuration. The other nodes count for no quorum until a
-  // configuration in the log contains them.
+  // `members` is the size of the initial configuration, which consists of the first elements of `nodes`. The remaining
+  // nodes do not count towards a quorum until a membership change adds them.
   SafetyChecker(SimScheduler& scheduler, std::vector<NodeId> nodes, size_t members);
   SafetyChecker(SimScheduler& scheduler, const std::vector<NodeId>& members)
       : SafetyChecker(scheduler, members, members.size()) {}
 
-  // ---- Called by a node's observer. Nodes are identified by their index in `nodes`.
-  // `first` is the configuration that the node uses until its log contains one.
-  void OnRecovered(int place, const Wal::OpenResult& opened, const Configuration& first);
-  void OnTruncated(int place, Index from);
-  void OnStep(int place, const RaftCore& core);
-  void OnApplied(int place, const Entry& entry, uint64_t state_hash);
+  // ---- Called by a node's observer. `node_index` is a position in the constructor's `nodes`.
+
+  // Checks what a starting node found on its disk. `first` is the configuration that the node uses until its log
+  // contains a configuration entry.
+  void OnRecovered(int node_index, const Wal::OpenResult& opened, const Configuration& first);
+  void OnTruncated(int node_index, Index from);
+  void OnStep(int node_index, const RaftCore& core);
+  void OnApplied(int node_index, const Entry& entry, uint64_t state_hash);
   // Call this after a node has loaded its state from a snapshot. `at` is the last log position in the snapshot.
-  void OnStateLoaded(int place, LogPosition at, uint64_t state_hash);
+  void OnStateLoaded(int node_index, LogPosition at, uint64_t state_hash);
   // ---- Called by a node's transport, for votes and acknowledgements that the node sends
-  void OnVote(int place, Term term, const NodeId& candidate);
-  void OnAppendAcknowledged(int place, LogPosition up_to);
+  void OnVote(int node_index, Term term, const NodeId& candidate);
+  void OnAppendAcknowledged(int node_index, LogPosition up_to);
   // ---- Called by clients and by the simulator
   void OnClientAcknowledged(LogPosition at, const std::string& command);
-  void OnDirectoryLost(int place);
+  void OnDirectoryLost(int node_index);
   // Call this after a removed node's data directory was deleted. A later node with the same name counts as a new one.
-  void OnRetired(int place);
+  void OnRetired(int node_index);
   void OnVoteRegained(int node) { nodes_[node].lost_data = false; }
   // Records a violation that another checker has found, and stops the scheduler.
   void ReportViolation(std::string violation);
@@ -72,14 +74,14 @@ class SafetyChecker {
     NodeId id;
     Configuration first;              // initial configuration, used until the log contains one
     std::vector<Index> changes = {};  // indexes of the configuration entries in the log
-    // Configurations that were in effect since the last step. The last one is the current one.
+    // Every configuration that the node has used since the previous OnStep, ending with the current one.
     std::vector<QuorumConfig> quorum_configs = {};
     std::vector<Term> terms;       // terms of the log entries, starting at index 1
     LogPosition durable;           // highest entry that the node reported as durable; kept across restarts
     std::map<Term, NodeId> votes;  // votes that the node sent, by term; kept across restarts
-    Term promised_term;  // latest term in `votes`; kept across restarts, reset when the data directory is lost
-    // Set while the node may not vote because it lost its data directory; kept across restarts. During this time the
-    // checker treats its old entries as present, because a leader may have counted its acknowledgements.
+    Term last_vote_term;           // survives restarts, but not the loss of the data directory
+    // True from the loss of the node's data directory until it may vote again, even across restarts. Meanwhile the
+    // checker assumes that the node has every entry, because a leader may still count its earlier acknowledgements.
     bool lost_data = false;
     Index commit;
     Index applied;
@@ -110,11 +112,10 @@ class SafetyChecker {
   void Push(Node& node, Term term);
   void CutTo(Node& node, size_t entries);
   const Configuration& ConfigurationOf(const Node& node) const;
-  void CountBy(Node& node);
   void CheckConfiguration(Node& node, const RaftCore& core);
   bool BeginWith(Node& node, LogPosition base);
   void CheckEntry(const Node& node, const Entry& entry, Term previous);
-  void CallDurable(Node& node, LogPosition position);
+  void RecordDurable(Node& node, LogPosition position);
   void CheckRole(Node& node, const RaftCore& core);
   void CheckLeader(Node& node, const RaftCore& core);
   void CheckCommit(Node& node, const RaftCore& core);
@@ -132,11 +133,11 @@ class SafetyChecker {
   std::vector<Node> nodes_;
   MembershipChecker members_;
   std::map<Term, int> leaders_;
-  std::map<std::pair<Term, NodeId>, NodeSet> granted_;  // the nodes that voted for this candidate in this term
-  // All entries that were ever in a log, by index. The first element belongs to index 1.
+  std::map<std::pair<Term, NodeId>, NodeSet> granted_;  // (term, candidate) -> the nodes that voted for it
+  // Element i lists every entry that any node has ever had at log index i + 1.
   std::vector<std::vector<Known>> known_;
   std::vector<Committed> committed_;    // committed entries; the first element belongs to index 1
-  std::vector<uint64_t> state_hashes_;  // hash of the state after each index; the first element belongs to index 1
+  std::vector<uint64_t> state_hashes_;  // element i is the hash of the state machine after applying index i + 1
   std::string violation_;
 };
 

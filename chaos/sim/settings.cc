@@ -71,8 +71,8 @@ void ChooseFaults(Settings& settings, Random& random) {
   if (random.Chance(300)) settings.links.late_permille = static_cast<uint32_t>(random.Below(50));
   settings.chaos_duration = random.Between(10s, 30s);
   settings.cut_leader_inbound = settings.nodes >= 3 && random.Chance(150);
-  // Nodes that lose elections wait longer before each new attempt. So make the quiet phase longer, to notice repeated
-  // elections.
+  // A node that receives no messages keeps starting elections, at growing intervals. Run long enough to see whether
+  // these elections disrupt the cluster.
   if (settings.cut_leader_inbound) settings.quiet_duration = 24s;
 }
 
@@ -96,7 +96,7 @@ void ChooseSnapshots(Settings& settings, Random& random) {
   settings.segment_bytes = static_cast<uint64_t>(random.Between(int64_t{500}, int64_t{7000}));
 }
 
-// Limits the log that is kept in memory, often so strongly that most entries must be read from disk.
+// Chooses the size of the in-memory log cache. It is often so small that most entries must be read from disk.
 void ChooseMemory(Settings& settings, Random& random) {
   constexpr std::array<size_t, 4> kBytes = {0, 1100, 7000, size_t{64} << 20};
   settings.limits.bytes_in_memory = kBytes[random.Below(kBytes.size())];
@@ -104,20 +104,21 @@ void ChooseMemory(Settings& settings, Random& random) {
   settings.limits.bytes_per_read = random.Chance(500) ? 700 : size_t{1} << 20;
 }
 
-// Turns some of the writes into appends and additions, because their results show whether they were applied twice. This
-// function and the following ones each have their own random stream, so that they do not change each other's choices.
-void ChooseVerbs(Settings& settings, Random random) {
+// Turns some writes into appends and additions, because their results reveal a write that was applied twice.
+//
+// Each Choose function from here on gets its own generator, so that changing one does not affect the others' choices.
+void ChooseWriteKinds(Settings& settings, Random random) {
   if (!random.Chance(250)) return;
   settings.append_permille = static_cast<uint32_t>(random.Between(int64_t{200}, int64_t{900}));
   settings.add_permille = static_cast<uint32_t>(random.Below(100));
 }
 
 void ChooseSessions(Settings& settings, Random random) {
-  // No retries if a sync takes longer than a client's timeout: they would fill the disks' queues.
+  // Do not let clients retry writes in runs with very slow disks, because the retries would pile up in the disk queues.
   settings.sessions = random.Chance(250) && settings.disks.sync_low < 50ms;
 }
 
-void ChooseBuilders(Settings& settings, Random random) {
+void ChooseFullApiClients(Settings& settings, Random random) {
   if (!random.Chance(400) || settings.disks.sync_low >= 50ms) return;
   settings.full_api_clients = static_cast<int>(random.Between(int64_t{1}, int64_t{settings.clients}));
   settings.condition_permille = static_cast<uint32_t>(random.Between(int64_t{100}, int64_t{500}));
@@ -129,7 +130,8 @@ void ChooseBuilders(Settings& settings, Random random) {
   settings.answers.ttl_ms = static_cast<uint64_t>((settings.client_timeout + random.Between(2s, 5s)) / 1ms);
 }
 
-// Increases the snapshot sizes if responses are kept for retries, because these make up most of a snapshot.
+// Scales up the snapshot threshold and chunk sizes if clients use Idempotency-Keys, because the stored responses make
+// snapshots much larger.
 void WidenSnapshots(Settings& settings) {
   if (!settings.sessions && settings.full_api_clients == 0) return;
   settings.snapshots.log_bytes *= 3;
@@ -143,7 +145,7 @@ void ChooseDiskTimeout(Settings& settings, Random random) {
 
 void ChooseForwarding(Settings& settings, Random random) { settings.forward = random.Chance(600); }
 
-void ChooseEvidence(Settings& settings, Random random) {
+void ChooseFalsePeerFailures(Settings& settings, Random random) {
   if (random.Chance(350)) settings.faults.push_back(Fault::kFalsePeerFailure);
 }
 
@@ -178,12 +180,12 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing) {
   settings.members_may_change = settings.has_cluster_id = true;
   ChooseSnapshots(settings, random);
   ChooseMemory(settings, random);
-  ChooseVerbs(settings, Random(Mix64(seed ^ 0xadd0a99e)));
+  ChooseWriteKinds(settings, Random(Mix64(seed ^ 0xadd0a99e)));
   ChooseSessions(settings, Random(Mix64(seed ^ 0x5e5510)));
-  ChooseBuilders(settings, Random(Mix64(seed ^ 0xb011de5)));
+  ChooseFullApiClients(settings, Random(Mix64(seed ^ 0xb011de5)));
   WidenSnapshots(settings);
   ChooseDiskTimeout(settings, Random(Mix64(seed ^ 0xd15cfa7)));
-  ChooseEvidence(settings, Random(Mix64(seed ^ 0xfa15e)));
+  ChooseFalsePeerFailures(settings, Random(Mix64(seed ^ 0xfa15e)));
   ChooseForwarding(settings, Random(Mix64(seed ^ 0xf0a3a2d)));
   ChooseTransfers(settings, Random(Mix64(seed ^ 0x4a4d0e)));
   ChooseMembers(settings, Random(Mix64(seed ^ 0x3e3be25)), changing);

@@ -59,10 +59,10 @@ std::string ToString(Fault fault);
 
 struct Settings {
   int nodes = 3;
-  int non_members = 0;  // additional nodes that know the members, but are not members
-  int spares = 0;       // additional nodes that can be added as members; members can then also be removed
-  // Allows membership changes even if there are no spares. They then happen only if a test or experiment asks for one,
-  // or to replace a member that lost its data directory.
+  int non_members = 0;  // extra nodes that list the members as their peers but are not in the cluster configuration
+  int spares = 0;       // extra nodes that may join later; a value above 0 enables random membership changes
+  // Allows membership changes even if `spares` is 0. The simulator then makes no random changes: it only performs
+  // requested ones and replaces members that lost their data directory.
   bool members_may_change = false;
   bool has_cluster_id = false;                              // the leader proposes a cluster id, as in production
   Duration change_every = std::chrono::milliseconds(1500);  // average time between membership changes
@@ -74,8 +74,9 @@ struct Settings {
   WakeupLatency wakeup_latency;
   DiskSettings disks;
   uint64_t wal_reserve = 16 << 10;
-  Duration clock_offset = std::chrono::hours(1);  // maximum initial lead of a node's clock over simulated time
-  int64_t clock_drift_ppm = 0;                    // maximum error of the speed of a node's clock
+  // Each node's clock starts ahead of simulated time by a random amount up to this limit.
+  Duration clock_offset = std::chrono::hours(1);
+  int64_t clock_drift_ppm = 0;  // each node's clock runs fast or slow by up to this many parts per million
   uint64_t segment_bytes = 1 << 20;
   SnapshotPolicy snapshots;  // by default, nodes take no snapshots
 
@@ -88,24 +89,27 @@ struct Settings {
   uint32_t append_permille = 0;  // share of the puts that become appends
   // Share of the puts that become additions to the key "sum". No effect if append_permille is 0.
   uint32_t add_permille = 0;
-  bool forward = false;             // followers serve clients by contacting the leader; otherwise they reject requests
-  bool sessions = false;            // writes have an Idempotency-Key, and clients retry them if they get no response
-  int full_api_clients = 0;         // number of clients that use sessions and the whole API (OperationGenerator)
-  uint32_t condition_permille = 0;  // share of writes with a condition, among the writes of full_api_clients
-  uint32_t transaction_permille = 0;  // share of transactions, among the writes of full_api_clients
-  Duration clock_every{};             // how often the leader advances the cluster clock; 0: never
-  // Limits how many responses to writes are kept for retries, and for how long. The cluster clock measures this time.
+  bool forward = false;   // followers serve clients by contacting the leader; otherwise they reject requests
+  bool sessions = false;  // writes have an Idempotency-Key, and clients retry them if they get no response
+  // How many of the clients also send conditional writes and transactions (OperationGenerator). These clients always
+  // use Idempotency-Keys.
+  int full_api_clients = 0;
+  uint32_t condition_permille = 0;    // share of conditional writes, for the clients counted in full_api_clients
+  uint32_t transaction_permille = 0;  // share of transactions, for the clients counted in full_api_clients
+  // How often the leader writes the current time to the log, which lets Idempotency-Keys expire. 0 means never.
+  Duration clock_every{};
+  // Limits how many responses the state machine keeps for answering retried writes, and for how long.
   IdempotencyTable::Limits answers;
 
   std::vector<Fault> faults;          // kinds of faults that may occur, each with the same probability
-  std::set<uint64_t> skipped_faults;  // numbers of the faults that are not injected
+  std::set<uint64_t> skipped_faults;  // sequence numbers of random faults to skip, for minimizing a failing run
   Duration fault_interval = std::chrono::milliseconds(1000);  // average time between faults
   Duration fault_duration = std::chrono::milliseconds(1000);
   Duration chaos_duration = std::chrono::seconds(20);  // after this time all faults end
   // Length of the quiet phase after the faults, in which the cluster must make progress.
   Duration quiet_duration = std::chrono::seconds(8);
-  // During the quiet phase, the leader can send messages but receives none, as in Cloudflare's outage of November 2020.
-  // The nodes that can communicate must still elect a leader and keep it.
+  // If true, the leader can send messages but receives none after all other faults have ended. The other nodes must
+  // still elect a stable leader. Modelled on Cloudflare's outage of November 2020.
   bool cut_leader_inbound = false;
 };
 

@@ -36,7 +36,7 @@ SimCluster::SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, c
       settings_(settings),
       seed_(seed),
       trace_(std::move(trace)),
-      evidence_(Mix64(seed ^ 0xe71de7ce)),
+      failure_report_random_(Mix64(seed ^ 0xe71de7ce)),
       ids_(Ids(settings.nodes + settings.non_members + settings.spares)),
       links_(ids_.size() * ids_.size(), settings.links),
       network_([this](const NodeId& from, const NodeId& to, Task deliver) { Carry(from, to, std::move(deliver)); }) {
@@ -72,8 +72,8 @@ NodeConfig SimCluster::ConfigOf(int node) const {
   config.core.self = ids_[node];
   const Machine& machine = *machines_[node];
   config.members_may_change = settings_.members_may_change || settings_.spares > 0;
-  // A node with a new data directory starts like a server with -join. A membership change then replaces the old member
-  // (MembershipNemesis::Reconcile).
+  // A node with an empty data directory starts without peers, like a server with the -join flag. It waits until a
+  // membership change adds it to the cluster.
   config.core.joins = machine.joins || machine.lost_directory;
   for (int i = 0; i < settings_.nodes && !config.core.joins; ++i) {
     if (i != node) config.core.peers.push_back(ids_[i]);
@@ -118,7 +118,7 @@ void SimCluster::Start(int node) {
   Machine& machine = *machines_[node];
   machine.paused = false;
   Disturb(node);
-  if (machine.given_up) WipeDataDirectory(node);
+  if (machine.repair_failed) WipeDataDirectory(node);
   for (int attempt = 0; attempt < 3; ++attempt) {
     machine.run = StartRun(node);
     const absl::Status started = machine.run->node->Start();
@@ -150,9 +150,9 @@ void SimCluster::Crash(int node, SimDisk::Crash crash) {
 }
 
 const Configuration* SimCluster::StableConfiguration() const {
-  const auto in_force = safety_checker_.ActiveConfigurations();
-  const Configuration& committed = in_force.front()->configuration;
-  return in_force.size() == 1 && !committed.joint() ? &committed : nullptr;
+  const auto active_configs = safety_checker_.ActiveConfigurations();
+  const Configuration& committed = active_configs.front()->configuration;
+  return active_configs.size() == 1 && !committed.joint() ? &committed : nullptr;
 }
 
 void SimCluster::CrashDuringWrite(int node) {
@@ -174,22 +174,24 @@ void SimCluster::EndRun(int node, SimDisk::Crash crash, bool in_a_write) {
     run.snapshots.RunPendingTask();
   }
   machine.disk.Fail(crash);
-  machine.rejects = scheduler_.random().Chance(500);
-  run.TakeApart();
+  machine.refuses_connections = scheduler_.random().Chance(500);
+  run.TearDown();
   ended_runs_.push_back(std::move(machine.run));
   dying_ = -1;
-  // If only the process died, its machine still answers, and may refuse new connections. Then the other nodes notice
-  // the failure.
-  if (crash != SimDisk::Crash::kProcess || !machine.rejects) return;
+  // When only the process dies, its machine may refuse connections, which tells the peers about the failure. After a
+  // power failure the machine is silent, so the peers get no report.
+  if (crash != SimDisk::Crash::kProcess || !machine.refuses_connections) return;
   for (int i = 0; i < size(); ++i) {
-    if (i != node) SchedulePeerFailureReport(i, node, evidence_.Between(Duration(0), 2 * link(node, i).latency_high));
+    if (i != node)
+      SchedulePeerFailureReport(i, node, failure_report_random_.Between(Duration(0), 2 * link(node, i).latency_high));
   }
 }
 
-// Tells `node` that the process of `gone` seems to be dead. The report is lost if the link is cut.
-void SimCluster::SchedulePeerFailureReport(int node, int gone, Duration after) {
-  scheduler_.At(scheduler_.now() + after, LinkActor(gone, node), [this, node, gone] {
-    if (!link(gone, node).cut && !link(node, gone).cut) network_.ReportPeerFailure(ids_[node], ids_[gone]);
+// Tells `node` that the process of `failed_peer` seems to be dead. The report is lost if the link is cut.
+void SimCluster::SchedulePeerFailureReport(int node, int failed_peer, Duration after) {
+  scheduler_.At(scheduler_.now() + after, LinkActor(failed_peer, node), [this, node, failed_peer] {
+    if (!link(failed_peer, node).cut && !link(node, failed_peer).cut)
+      network_.ReportPeerFailure(ids_[node], ids_[failed_peer]);
   });
 }
 
@@ -198,7 +200,7 @@ void SimCluster::OnFatal(NodeRun& run, const absl::Status& why) {
   NotifyProcessEvent(run.index, SimObserver::Process::kAborted, std::string(why.message()));
   LogTrace(absl::StrCat(ids_[run.index], " aborts: ", why.ToString()));
   Machine& machine = *machines_[run.index];
-  machine.given_up = absl::IsDataLoss(why) && machine.damaged && run.node->status().repairing;
+  machine.repair_failed = absl::IsDataLoss(why) && machine.damaged && run.node->status().repairing;
   scheduler_.At(scheduler_.now() + std::chrono::milliseconds(1), 0, [this, &run] {
     if (!run.alive) return;
     Crash(run.index, SimDisk::Crash::kPower);
@@ -206,21 +208,21 @@ void SimCluster::OnFatal(NodeRun& run, const absl::Status& why) {
   });
 }
 
-void SimCluster::OnRepair(NodeRun& run, const RepairEvent& news) {
+void SimCluster::OnRepair(NodeRun& run, const RepairEvent& event) {
   if (!run.alive) return;
   Machine& machine = *machines_[run.index];
   const NodeId& id = ids_[run.index];
-  switch (news.what) {
+  switch (event.what) {
     case RepairEvent::Phase::kBegun:
-      LogTrace(absl::StrCat(id, " repairs its log: ", news.text));
+      LogTrace(absl::StrCat(id, " repairs its log: ", event.text));
       if (!machine.damaged)
         safety_checker_.ReportViolation(
-            absl::StrCat("recovery: a log is corrupt, although no fault corrupted it: ", news.text));
+            absl::StrCat("recovery: a log is corrupt, although no fault corrupted it: ", event.text));
       return;
     case RepairEvent::Phase::kWaits:
-      return LogTrace(absl::StrCat(id, " cannot repair its log yet: ", news.text));
+      return LogTrace(absl::StrCat(id, " cannot repair its log yet: ", event.text));
     case RepairEvent::Phase::kFetched:
-      return LogTrace(absl::StrCat(id, " fetched ", news.entries, " missing entries from ", news.peer));
+      return LogTrace(absl::StrCat(id, " fetched ", event.entries, " missing entries from ", event.peer));
     case RepairEvent::Phase::kDone:
       LogTrace(absl::StrCat(id, " has repaired its log"));
       machine.damaged = false;
@@ -272,7 +274,8 @@ bool SimCluster::CorruptLog(int node) {
   uint64_t at = 0;
   // Find the part of the log that was certainly synced: each marker record in it states up to which offset the file was
   // synced. Stop at the first invalid record.
-  for (auto frame = wal::ReadFrame(bytes, at); frame && wal::ChecksumHolds(*frame); frame = wal::ReadFrame(bytes, at)) {
+  for (auto frame = wal::ReadFrame(bytes, at); frame && wal::ChecksumMatches(*frame);
+       frame = wal::ReadFrame(bytes, at)) {
     const auto record = wal::Parse(frame->data);
     const auto* marker = record ? std::get_if<wal::Marker>(&*record) : nullptr;
     if (marker != nullptr && marker->offset == at) provable = marker->synced_to;
@@ -369,9 +372,9 @@ void SimCluster::NotifyProcessEvent(int node, SimObserver::Process what, const s
 
 // Assigns a number to a message and reports it to the observer. The returned task also reports its delivery.
 Task SimCluster::TrackDelivery(int from, int to, Task deliver) {
-  // If no node is sending a message now, the network itself reports that a node is down.
-  SimObserver::Message message = leaving_.has_value()
-                                     ? *std::exchange(leaving_, std::nullopt)
+  // If `sending_` is empty, no node sent this message: it is the network's error reply to a request for a stopped node.
+  SimObserver::Message message = sending_.has_value()
+                                     ? *std::exchange(sending_, std::nullopt)
                                      : SimObserver::Message{.answers = arriving_, .content = DownError()};
   message.number = ++messages_;
   message.from = from;
@@ -392,7 +395,7 @@ Task SimCluster::TrackDelivery(int from, int to, Task deliver) {
 void SimCluster::Carry(const NodeId& from, const NodeId& to, Task deliver) {
   const int source = IndexOf(from), target = IndexOf(to);
   if (source < 0 || target < 0 || source == dying_) return;
-  if (!up(source) && !machines_[source]->rejects) return;
+  if (!up(source) && !machines_[source]->refuses_connections) return;
   if (observer_ != nullptr) deliver = TrackDelivery(source, target, std::move(deliver));
   const auto lose = [this, number = messages_](SimObserver::Lost why) {
     if (observer_ != nullptr) observer_->OnLost(number, why);
@@ -406,7 +409,7 @@ void SimCluster::Carry(const NodeId& from, const NodeId& to, Task deliver) {
       way.cut ? lose(SimObserver::Lost::kCut) : deliver();
     };
   }
-  if (scheduler_.random().Chance(way.duplicate_permille) && !comes_once_) {
+  if (scheduler_.random().Chance(way.duplicate_permille) && !suppress_duplicate_) {
     auto shared = std::make_shared<Task>(std::move(deliver));
     scheduler_.At(scheduler_.now() + Latency(way), LinkActor(source, target), [shared] { (*shared)(); });
     deliver = [shared] { (*shared)(); };
@@ -416,15 +419,15 @@ void SimCluster::Carry(const NodeId& from, const NodeId& to, Task deliver) {
 
 // ---- Clients -------------------------------------------------------------------------------------------------------
 
-void SimCluster::Propose(int node, const std::string& asked, Duration timeout, ProposeCallback done) {
+void SimCluster::Propose(int node, const std::string& requested, Duration timeout, ProposeCallback done) {
   NodeRun& run = *machines_[node]->run;
-  std::string command = asked;
+  std::string command = requested;
   if (!settings_.protections.evaluate_conditions_on_apply) {
-    const auto decided = DecideNow(asked, run.machine);
+    const auto decided = DecideNow(requested, run.machine);
     if (const auto* outcome = std::get_if<WriteOutcome>(&decided)) return done(*outcome);
     command = std::get<std::string>(decided);
   }
-  auto told = [this, &run, command, done = std::move(done)](absl::StatusOr<Applied> applied) mutable {
+  auto on_response = [this, &run, command, done = std::move(done)](absl::StatusOr<Applied> applied) mutable {
     if (!run.alive) return;
     if (!applied.ok()) return done(applied.status());
     safety_checker_.OnClientAcknowledged(applied->at, command);
@@ -434,7 +437,7 @@ void SimCluster::Propose(int node, const std::string& asked, Duration timeout, P
     exactly_once_checker_.OnResponse(command, *outcome);
     done(*outcome);
   };
-  run.node->Propose(command, run.loop.Now() + timeout, std::move(told));
+  run.node->Propose(command, run.loop.Now() + timeout, std::move(on_response));
 }
 
 void SimCluster::Get(int node, const std::string& key, Duration timeout, ReadCallback done) {

@@ -42,14 +42,14 @@ class SimCluster {
   using Changed = std::function<void(const absl::StatusOr<Applied>&)>;
   using ReadCallback = absl::AnyInvocable<void(absl::StatusOr<std::optional<VersionedValue>>)>;
 
-  // `trace` may be null.
+  // `trace` receives a line of text for each notable event. It may be null.
   SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, const Settings& settings, uint64_t seed,
              Trace trace);
   ~SimCluster();
 
   static std::vector<NodeId> Ids(int nodes);
   int size() const { return static_cast<int>(machines_.size()); }
-  // Number of initial members. They have the lowest indexes.
+  // The size of the initial configuration, which consists of nodes 0 to members() - 1.
   int members() const { return settings_.nodes; }
   // Whether the node is in use: it is or was a member, or is about to become one. HealAll starts only such nodes.
   bool is_deployed(int node) const { return machines_[node]->is_deployed; }
@@ -60,12 +60,14 @@ class SimCluster {
   int IndexOf(const NodeId& id) const;
 
   // ---- Processes
-  // Starts a node that is down. If the node rejects its log as corrupt, it gets a new data directory, provided that a
-  // fault corrupted the log. Otherwise the rejection is a safety violation.
+
+  // Starts a node that is down. If it cannot start because an injected fault corrupted its log, it gets an empty data
+  // directory. A corrupt log without such a fault is reported as a safety violation.
   void Start(int node);
   void Crash(int node, SimDisk::Crash crash);
-  // ---- Membership (Settings::spares)
-  // Starts a node with an empty data directory, which waits until a leader adds it. The node must not be in use.
+  // ---- Membership
+
+  // Starts an unused node with an empty data directory. The node then waits for a leader to add it to the cluster.
   void Join(int node);
   // Deletes the data directory of a node that is down.
   void LoseDirectory(int node);
@@ -79,9 +81,9 @@ class SimCluster {
   const Configuration* StableConfiguration() const;
   const SafetyChecker& safety_checker() const { return safety_checker_; }
 
-  // After the time `after`, tells `node` that the process of `gone` seems to be dead. Real nodes notice this by a
-  // broken connection. If a process is killed, the cluster sends such reports itself.
-  void SchedulePeerFailureReport(int node, int gone, Duration after);
+  // Tells `node`, after a delay, that `failed_peer` seems to have died. This simulates a broken connection. Crash
+  // schedules such reports itself when it kills a process.
+  void SchedulePeerFailureReport(int node, int failed_peer, Duration after);
   // Cuts the node's power while its disk is writing, so that the end of the last write is missing. Requires up(node).
   void CrashDuringWrite(int node);
   void Pause(int node);
@@ -99,11 +101,11 @@ class SimCluster {
   // Flips a random bit in a part of the node's log or snapshots that is certainly durable. Returns false if there is no
   // such part yet.
   bool CorruptLog(int node);
-  // Flips a bit in the last byte of the last occurrence of `text` in each durable file of the node. Returns false if no
-  // file contains it. `text` must not be empty.
+  // Corrupts each file of the node whose durable contents include `text`, by flipping one bit in the last occurrence.
+  // Returns false if there is no such file. `text` must not be empty.
   bool CorruptText(int node, const std::string& text);
-  // Counts the nodes that may not vote yet because they lost their data directory, and the nodes with corrupt files. If
-  // corrupt files cannot be repaired, the node loses its directory too.
+  // Counts the nodes that cannot be relied on to vote: those that lost their data directory and may not vote yet, and
+  // those with corrupt files, which may still lose it.
   int CountNodesWithoutVote() const;
   NetworkRules& rules(int node) { return machines_[node]->rules; }
   LinkSettings& link(int from, int to) {
@@ -112,7 +114,8 @@ class SimCluster {
   void HealLinks();
   // Heals all links and disks, resumes paused nodes, and starts nodes that are down.
   void HealAll();
-  // Drops the message with this number when it is sent (see SimObserver::Message). Requires an observer.
+  // Drops the n-th message of the run, where n is `number`. Requires SetObserver, because messages are only counted
+  // with an observer.
   void DropMessage(uint64_t number) { to_drop_.insert(number); }
 
   // ---- Health
@@ -120,23 +123,24 @@ class SimCluster {
   bool IsHealthy(int node) const;
   // Whether all messages from `from` to `to` arrive, without unusual delay.
   bool IsLinkHealthy(int from, int to) const;
-  // Records that a fault, even a very short one, affects the node now.
+  // Records that a fault has just affected the node, so that the liveness checker restarts its timeout.
   void Disturb(int node) { machines_[node]->disturbed_at = scheduler_.now(); }
   Time disturbed_at(int node) const { return machines_[node]->disturbed_at; }
 
   // ---- Clients. `done` does not run if the node dies first.
-  // `command` is a command of server/kv. `done` receives the state machine's outcome, whether or not the write had an
-  // effect.
+
+  // Proposes an encoded key-value command at `node`. `done` receives the state machine's result, even if the command
+  // changed nothing.
   void Propose(int node, const std::string& command, Duration timeout, ProposeCallback done);
   void Get(int node, const std::string& key, Duration timeout, ReadCallback done);
 
-  // Checks the final value of `key` against all additions in `history`, on a node that has applied all committed
-  // entries.
+  // Checks that the final value of the counter `key` matches the additions in `history`. Reads the value from a node
+  // that has applied all committed entries.
   void CheckCounter(const History& history, const std::string& key);
-  // Reports an invalid response to a client as a safety violation.
+  // Fails the run with a safety violation. Clients call this when they receive a malformed response.
   void ReportViolation(std::string violation) { safety_checker_.ReportViolation(std::move(violation)); }
 
-  // Requires up(node).
+  // The node must be running.
   NodeStatus status(int node) const;
   uint64_t repaired() const { return repaired_; }
   RaftNode& node(int node);
@@ -162,13 +166,13 @@ class SimCluster {
     SimExecutor::ClockError clock;
     std::unique_ptr<NodeRun> run;  // null while the node is down
     bool paused = false;
-    // While the node is down: true if its machine refuses connections, false if the machine does not answer at all.
-    bool rejects = true;
+    // Decides how calls to the node fail while it is down: with an error if true, by timing out if false.
+    bool refuses_connections = true;
     bool damaged = false;
-    bool given_up = false;        // its log could not be repaired from peers; the next start uses a new data directory
-    bool lost_directory = false;  // its data directory is new, and it may not vote yet
+    bool repair_failed = false;   // if true, the node's next start uses an empty data directory
+    bool lost_directory = false;  // the node lost its data directory and may not vote yet
     bool is_deployed = false;
-    bool joins = false;  // it was added by Join, so it starts without a cluster configuration
+    bool joins = false;  // the node was started by Join, so it has no initial cluster configuration
     Time disturbed_at{};
   };
 
@@ -178,7 +182,7 @@ class SimCluster {
   std::unique_ptr<NodeRun> StartRun(int node);
   void EndRun(int node, SimDisk::Crash crash, bool in_a_write = false);
   void OnFatal(NodeRun& run, const absl::Status& why);
-  void OnRepair(NodeRun& run, const RepairEvent& news);
+  void OnRepair(NodeRun& run, const RepairEvent& event);
   void WipeDataDirectory(int node);
   void Carry(const NodeId& from, const NodeId& to, Task deliver);
   Task TrackDelivery(int from, int to, Task deliver);
@@ -192,25 +196,25 @@ class SimCluster {
   const Settings settings_;
   const uint64_t seed_;
   const Trace trace_;
-  Random evidence_;  // draws the times of peer failure reports
+  Random failure_report_random_;  // draws the times of peer failure reports
   const std::vector<NodeId> ids_;
   std::vector<LinkSettings> links_;
   InMemNetwork network_;
   std::vector<std::unique_ptr<Machine>> machines_;
-  // Earlier runs of the nodes. They are kept because pending timers and callbacks may still refer to them.
+  // Node processes that have ended. They are kept because pending timers and callbacks may still refer to them.
   std::vector<std::unique_ptr<NodeRun>> ended_runs_;
   std::function<void(int)> ended_;
-  std::string cluster_id_;  // as reported by the first node that learned it
+  std::string cluster_id_;  // the first cluster id that any node reported; all nodes must report the same
   uint64_t runs_ = 0;
   uint64_t repaired_ = 0;
   int dying_ = -1;  // the node whose process is ending; its messages are dropped
 
   SimObserver* observer_ = nullptr;
-  // The message that is being sent now. Only set with an observer.
-  std::optional<SimObserver::Message> leaving_;
+  // The message that a node is sending right now, kept so that TrackDelivery can report it. Unset without an observer.
+  std::optional<SimObserver::Message> sending_;
   // Set while a forwarded command is being sent. The link must not duplicate this message, because the command would be
   // applied twice.
-  bool comes_once_ = false;
+  bool suppress_duplicate_ = false;
   uint64_t arriving_ = 0;  // number of the message that is being delivered now; 0: none
   uint64_t messages_ = 0;
   std::set<uint64_t> to_drop_;

@@ -186,7 +186,8 @@ absl::Status SimDisk::ReplaceAtomically(const std::string& path, std::string_vie
   return absl::OkStatus();
 }
 
-// All files are in one directory. A sync of its parent directory has no effect.
+// Makes all directory entries durable, since a simulated disk has only one directory. Does nothing for any other path,
+// such as the parent directory.
 absl::Status SimDisk::SyncDirectory(const std::string& path) {
   if (dying_) return DeadError(path);
   if (!directories_.contains(path)) return absl::OkStatus();
@@ -247,14 +248,14 @@ void SimDisk::SurviveInPart(std::string& image, const Change& change) {
   }
   for (uint64_t at = change.offset; at < change.offset + change.data.size();) {
     const uint64_t end = std::min((at / kSector + 1) * kSector, change.offset + change.data.size());
-    Change piece{.offset = at, .data = change.data.substr(at - change.offset, end - at)};
+    Change part{.offset = at, .data = change.data.substr(at - change.offset, end - at)};
     at = end;
     if (random_.Chance(settings_.lost_permille)) continue;
     if (random_.Chance(settings_.damaged_permille)) {
       const auto bit = static_cast<char>(1 << random_.Below(8));
-      piece.data[random_.Below(piece.data.size())] ^= bit;
+      part.data[random_.Below(part.data.size())] ^= bit;
     }
-    Apply(image, piece);
+    Apply(image, part);
   }
 }
 
@@ -302,7 +303,7 @@ absl::Status SimDisk::SyncInode(const std::string& path, Inode& inode) {
 }
 
 absl::Status SimDisk::Broken(const std::string& path, const char* call) {
-  if (which_error_.Chance(333)) {
+  if (error_random_.Chance(333)) {
     return absl::ResourceExhaustedError(absl::StrCat(path, ": ", call, ": No space left on device"));
   }
   return absl::InternalError(absl::StrCat(path, ": ", call, ": Input/output error"));

@@ -31,18 +31,18 @@ struct DiskSettings {
   uint32_t slow_permille = 5;  // share of the syncs that take up to `slow` longer
   Duration slow = std::chrono::milliseconds(60);
   uint32_t lost_permille = 500;     // share of the unsynced data that a power failure loses
-  uint32_t damaged_permille = 100;  // share of the other unsynced data that a power failure corrupts
+  uint32_t damaged_permille = 100;  // of the unsynced data that survives a power failure, the share that is corrupted
 };
 
 class SimDisk : public FileSystem {
  public:
-  // kProcess: the process dies, and its unsynced writes stay in the page cache until a later sync. After a failed sync,
-  // they become durable only if the program writes them again (Rebello et al., ATC'20).
-  // kPower: the machine loses power, and only synced data is certain to survive.
+  // With kProcess, only the process dies, so its unsynced writes stay in the page cache and a later sync makes them
+  // durable. Writes whose sync has already failed are an exception (Rebello et al., ATC'20).
+  // With kPower, the machine loses power, and only synced data is certain to survive.
   enum class Crash { kProcess, kPower };
 
   SimDisk(DiskSettings settings, uint64_t seed)
-      : settings_(settings), random_(seed), which_error_(Mix64(seed ^ 0xE7707)) {}
+      : settings_(settings), random_(seed), error_random_(Mix64(seed ^ 0xE7707)) {}
 
   absl::Status CreateDirectory(const std::string& path) override;
   absl::StatusOr<std::string> Read(const std::string& path) override;
@@ -55,7 +55,8 @@ class SimDisk : public FileSystem {
   absl::Status SyncDirectory(const std::string& path) override;
   absl::StatusOr<std::unique_ptr<FileLock>> Lock(const std::string& path) override;
 
-  // The file system for one process. All its calls fail after the next Fail or Wipe. The disk must outlive it.
+  // Returns a view of the disk for one process. After the next crash (Fail) or Wipe, all calls on the view fail. The
+  // disk must outlive the view.
   std::unique_ptr<FileSystem> OpenForProcess();
 
   // Returns the duration of the next task that writes and syncs.
@@ -67,7 +68,7 @@ class SimDisk : public FileSystem {
   // Deletes all files. No file may be open.
   void Wipe();
 
-  // ---- Faults. Each lasts until it is reset or has occurred.
+  // ---- Faults. The FailNext functions affect one call; SetFull and SetExtraLatency last until they are reset.
   void SetFull(bool full) { full_ = full; }
   void FailNextWrite() { fail_next_write_ = true; }
   void FailNextSync() { fail_next_sync_ = true; }
@@ -83,8 +84,8 @@ class SimDisk : public FileSystem {
   void TearLastWrites() { tears_ = true; }
   void FlipBit(const std::string& path, uint64_t offset, int bit);
 
-  // Tells the observer how written bytes ended: a sync made them durable, a sync failed, or the power failed before a
-  // sync.
+  // What happened to unsynced bytes, as reported to the observer: they were synced, their sync failed, or the power
+  // failed first.
   enum class Seen { kSynced, kSyncFailed, kFoundUnsynced };
   void SetObserver(std::function<void(Seen, uint64_t bytes)> watch) { watch_ = std::move(watch); }
 
@@ -111,7 +112,7 @@ class SimDisk : public FileSystem {
   static void Record(Inode& inode, Change change);
   void NotifyObserver(Seen what, const Inode& inode) const;
   absl::Status SyncInode(const std::string& path, Inode& inode);
-  // Returns the error of a failed write or sync, at random: an I/O error, or no space although space was preallocated.
+  // Picks the error for a failed write or sync at random: either an I/O error or "No space left on device".
   absl::Status Broken(const std::string& path, const char* call);
   void LosePower(Inode& inode);
   void SurviveInPart(std::string& image, const Change& change);
@@ -122,13 +123,13 @@ class SimDisk : public FileSystem {
 
   DiskSettings settings_;
   Random random_;
-  Random which_error_;  // chooses the errors; separate, so that the other random choices stay the same
+  Random error_random_;  // a separate generator, so that picking an error does not shift the sequence of random_
   Names files_;
   Names listed_;                                       // durable directory entries
   std::vector<std::function<void(Names&)>> unlisted_;  // unsynced changes of directory entries
   std::set<std::string> directories_;
   std::set<std::string> locks_;
-  uint64_t run_ = 0;  // number of the current process; files and locks of earlier processes are invalid
+  uint64_t run_ = 0;  // incremented by each crash or wipe, which invalidates all open files and locks
   bool dying_ = false;
   bool full_ = false;
   bool fail_next_write_ = false;

@@ -9,7 +9,7 @@ namespace {
 // Wall-clock time at the start of a simulation, in milliseconds since 1970.
 constexpr uint64_t kBeginningMs = 1'700'000'000'000;
 
-std::string Place(const LogPosition& position) {
+std::string PositionText(const LogPosition& position) {
   return absl::StrCat("at index ", position.index.value, " of term ", position.term.value);
 }
 
@@ -51,8 +51,8 @@ std::string Describe(const NodeEvent& event) {
     }
     std::string operator()(const VoteRejected& e) const {
       return absl::StrCat("denies ", e.candidate, e.pre_vote ? " a pre-vote" : " its vote", " in term ", e.term.value,
-                          ": ", std::string(ToString(e.why)), " (the log ends ", Place(e.theirs),
-                          " on the candidate and ", Place(e.ours), " on this node",
+                          ": ", std::string(ToString(e.why)), " (the log ends ", PositionText(e.theirs),
+                          " on the candidate and ", PositionText(e.ours), " on this node",
                           e.voted_for.empty() ? std::string() : absl::StrCat("; voted for ", e.voted_for), ")");
     }
     std::string operator()(const SnapshotTransferEvent& e) const {
@@ -60,7 +60,7 @@ std::string Describe(const NodeEvent& event) {
       const char* what = e.what == Phase::kBegun  ? "starts sending "
                          : e.what == Phase::kDone ? "has sent "
                                                   : "aborts sending ";
-      return absl::StrCat(what, e.peer, " its snapshot ", Place(e.last_included));
+      return absl::StrCat(what, e.peer, " its snapshot ", PositionText(e.last_included));
     }
     std::string operator()(const ConfigurationChanged& e) const {
       return absl::StrCat("uses the configuration of entry ", e.at.value, ": ", ToString(e.configuration));
@@ -69,7 +69,7 @@ std::string Describe(const NodeEvent& event) {
       return absl::StrCat(std::string(ToString(e.what)), " ", e.to);
     }
     std::string operator()(const SnapshotInstalled& e) const {
-      return absl::StrCat("installs the snapshot ", Place(e.last_included), " from ", e.leader);
+      return absl::StrCat("installs the snapshot ", PositionText(e.last_included), " from ", e.leader);
     }
   };
   return std::visit(Visitor(), event);
@@ -99,7 +99,8 @@ void SimCluster::Observer::OnEvent(Time, const NodeEvent& event) {
 
 void SimCluster::Observer::OnStep(Time, const RaftCore& core) {
   if (!run_.alive) return;
-  // The node counts as a voter again once its right to vote is durable. Before that, a crash would revoke the right.
+  // A node that lost its data directory counts as recovered only when its regained right to vote is on disk. Until
+  // then, a crash would take that right away again.
   if (core.may_vote() && !core.HasUnsyncedHardState()) cluster_.machines_[run_.index]->lost_directory = false;
   cluster_.safety_checker_.OnStep(run_.index, core);
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnStep(run_.index, core);
@@ -134,13 +135,13 @@ void SimCluster::Observer::OnClusterKnown(const Identity& identity) {
   }
 }
 
-void SimCluster::Observer::OnRepair(const RepairEvent& news) { cluster_.OnRepair(run_, news); }
+void SimCluster::Observer::OnRepair(const RepairEvent& event) { cluster_.OnRepair(run_, event); }
 
 void SimCluster::Observer::OnFatal(const absl::Status& why) { cluster_.OnFatal(run_, why); }
 
 // ---- Tap -----------------------------------------------------------------------------------------------------------
 
-SimCluster::Tap::Promise SimCluster::Tap::PromiseOf(const Request& request) {
+SimCluster::Tap::VoteOrAck SimCluster::Tap::VoteOrAckFor(const Request& request) {
   if (const auto* vote = std::get_if<VoteRequest>(&request)) {
     return {.is_vote = true, .binds = !vote->pre_vote, .term = vote->term, .candidate = vote->candidate, .up_to = {}};
   }
@@ -154,44 +155,44 @@ SimCluster::Tap::Promise SimCluster::Tap::PromiseOf(const Request& request) {
           .up_to = append.entries.empty() ? append.prev : append.entries.back().position()};
 }
 
-void SimCluster::Tap::Check(const Promise& promise, const Reply& reply) {
-  if (!run_.alive || !promise.binds) return;
-  if (promise.is_vote) {
+void SimCluster::Tap::Check(const VoteOrAck& vote_or_ack, const Reply& reply) {
+  if (!run_.alive || !vote_or_ack.binds) return;
+  if (vote_or_ack.is_vote) {
     const auto* vote = std::get_if<VoteReply>(&reply);
-    if (vote != nullptr && vote->granted) cluster_.safety_checker_.OnVote(run_.index, promise.term, promise.candidate);
+    if (vote != nullptr && vote->granted)
+      cluster_.safety_checker_.OnVote(run_.index, vote_or_ack.term, vote_or_ack.candidate);
   } else {
     const auto* append = std::get_if<AppendReply>(&reply);
     const auto* chunk = std::get_if<InstallSnapshotReply>(&reply);
     const bool holds = (append != nullptr && append->success) || (chunk != nullptr && chunk->installed);
-    if (holds) cluster_.safety_checker_.OnAppendAcknowledged(run_.index, promise.up_to);
+    if (holds) cluster_.safety_checker_.OnAppendAcknowledged(run_.index, vote_or_ack.up_to);
   }
 }
 
 absl::Status SimCluster::Tap::Start(Handler handler) {
   return inner_.Start([this, handler = std::move(handler)](Request&& request, ReplyFn&& reply) {
-    Promise promise = PromiseOf(request);
-    handler(std::move(request), [this, promise = std::move(promise), request_number = cluster_.arriving_,
+    VoteOrAck vote_or_ack = VoteOrAckFor(request);
+    handler(std::move(request), [this, vote_or_ack = std::move(vote_or_ack), request_number = cluster_.arriving_,
                                  reply = std::move(reply)](absl::StatusOr<Reply>&& result) mutable {
-      if (result.ok()) Check(promise, *result);
-      if (cluster_.observer_ != nullptr) cluster_.leaving_ = {.answers = request_number, .content = result};
+      if (result.ok()) Check(vote_or_ack, *result);
+      if (cluster_.observer_ != nullptr) cluster_.sending_ = {.answers = request_number, .content = result};
       reply(std::move(result));
-      cluster_.leaving_.reset();
+      cluster_.sending_.reset();
     });
   });
 }
 
 void SimCluster::Tap::Call(const NodeId& to, Request request, Duration timeout, ReplyFn done) {
   const auto* vote = std::get_if<VoteRequest>(&request);
-  // A candidate sends no message for its vote for itself. So record this vote when the candidate asks others for
-  // theirs.
+  // A candidate's vote for itself never appears as a reply, so record it when the candidate sends a vote request.
   if (vote != nullptr && !vote->pre_vote && run_.alive) {
     cluster_.safety_checker_.OnVote(run_.index, vote->term, vote->candidate);
   }
-  if (cluster_.observer_ != nullptr) cluster_.leaving_ = {.content = request};
-  cluster_.comes_once_ = std::holds_alternative<ForwardRequest>(request);
+  if (cluster_.observer_ != nullptr) cluster_.sending_ = {.content = request};
+  cluster_.suppress_duplicate_ = std::holds_alternative<ForwardRequest>(request);
   inner_.Call(to, std::move(request), timeout, std::move(done));
-  cluster_.comes_once_ = false;
-  cluster_.leaving_.reset();
+  cluster_.suppress_duplicate_ = false;
+  cluster_.sending_.reset();
 }
 
 // ---- One run of a node ----------------------------------------------------------------------------------------------
@@ -243,7 +244,7 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
   clock->Start();
 }
 
-void SimCluster::NodeRun::TakeApart() {
+void SimCluster::NodeRun::TearDown() {
   clock = nullptr;
   node->Stop([] {});
   bool busy = true;

@@ -28,7 +28,7 @@ class SimCluster::Observer : public NodeObserver {
   void OnStateLoaded(LogPosition at) override;
   void OnSnapshotDamaged(const absl::Status& why) override;
   void OnClusterKnown(const Identity& identity) override;
-  void OnRepair(const RepairEvent& news) override;
+  void OnRepair(const RepairEvent& event) override;
   void OnFatal(const absl::Status& why) override;
 
  private:
@@ -36,29 +36,31 @@ class SimCluster::Observer : public NodeObserver {
   NodeRun& run_;
 };
 
-// Observes the messages that a node sends. A vote or an acknowledgement is binding once it was sent, even if the node
-// crashes afterwards.
+// Wraps a node's transport and reports outgoing votes and acknowledgements to the safety checker. Once they are sent,
+// the node must honor them even after a crash.
 class SimCluster::Tap : public Transport {
  public:
   Tap(Transport& inner, SimCluster& cluster, NodeRun& run) : inner_(inner), cluster_(cluster), run_(run) {}
 
   void SetPeers(const std::map<NodeId, std::string>& addresses) override { inner_.SetPeers(addresses); }
-  void OnPeerFailureSuspected(PeerFailureFn gone) override { inner_.OnPeerFailureSuspected(std::move(gone)); }
+  void OnPeerFailureSuspected(PeerFailureFn on_peer_failure) override {
+    inner_.OnPeerFailureSuspected(std::move(on_peer_failure));
+  }
   absl::Status Start(Handler handler) override;
   void Call(const NodeId& to, Request request, Duration timeout, ReplyFn done) override;
   void Stop() override { inner_.Stop(); }
 
  private:
-  // A promise in a positive reply: a vote for `candidate`, or to keep all entries up to `up_to`.
-  struct Promise {
+  // What a node commits to if it accepts a request: a vote for `candidate`, or keeping all entries up to `up_to`.
+  struct VoteOrAck {
     bool is_vote = false;
-    bool binds = true;  // false if the reply promises nothing, as for a pre-vote
+    bool binds = true;  // false if accepting the request commits the node to nothing, as with a pre-vote
     Term term;
     NodeId candidate;
     LogPosition up_to;
   };
-  static Promise PromiseOf(const Request& request);
-  void Check(const Promise& promise, const Reply& reply);
+  static VoteOrAck VoteOrAckFor(const Request& request);
+  void Check(const VoteOrAck& vote_or_ack, const Reply& reply);
 
   Transport& inner_;
   SimCluster& cluster_;
@@ -73,7 +75,7 @@ struct SimCluster::NodeRun {
   std::array<SimExecutor*, 4> executors() { return {&loop, &disk, &snapshots, &apply}; }
   // Runs the remaining tasks of a dead node, so that its pending requests complete, and destroys the RaftNode. Keeps
   // the rest of this object, because pending timers refer to it.
-  void TakeApart();
+  void TearDown();
 
   const int index;
   bool alive = true;
@@ -88,7 +90,8 @@ struct SimCluster::NodeRun {
   NetworkProxy proxy;
   Tap tap;
   std::unique_ptr<RaftNode> node;
-  // These objects advance the cluster clock, as in the server. Both are null if Settings::clock_every is 0.
+  // As in the server, these two objects periodically write the current time to the log. Both are null if
+  // Settings::clock_every is 0.
   std::unique_ptr<RaftConsensus> consensus;
   std::unique_ptr<ClusterClock> clock;
 };

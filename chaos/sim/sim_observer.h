@@ -54,7 +54,9 @@ class SimObserver {
   virtual void OnDisk(int /*node*/, SimDisk::Seen, uint64_t /*bytes*/) {}
 
   // ---- Random clients (Workload) and faults (Nemesis)
-  // Faults are numbered from 1. Number 0 reports details and the end of faults.
+
+  // OnFault receives a fault's sequence number, starting at 1, when the fault begins. Follow-up reports, such as the
+  // end of a fault, have the number 0.
   virtual void OnCall(int /*node*/, const Operation&) {}
   virtual void OnAnswer(const Operation&) {}
   virtual void OnFault(uint64_t /*number*/, const std::string& /*what*/) {}

@@ -16,12 +16,12 @@ struct SimOptions {
   uint64_t last_seed = 100;
   bool trace = false;
   bool hashes = false;         // print the hash of all events of each run
-  uint64_t minutes = 0;        // run seeds from first_seed on for this long, in real time; 0: stop after last_seed
+  uint64_t minutes = 0;        // if not 0, ignore last_seed and keep running seeds for this many real minutes
   uint64_t threads = 0;        // number of seeds that run in parallel; 0: one per core
-  uint64_t verify_every = 16;  // run every n-th seed twice and compare the results; 0: never
-  Protections protections;     // all on, except those named by --without
+  uint64_t verify_every = 16;  // check determinism by running every n-th seed twice; 0: never
+  Protections protections;     // all protections are enabled, except those named by --without
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
-  bool experiment = false;  // print first_seed as an experiment for raftly-lab, without running it
+  bool experiment = false;  // do not run first_seed; print it as a JSON input for raftly-lab
   std::string pages;        // directory for HTML pages of the seeds that fail; empty: none
   bool help = false;
 };

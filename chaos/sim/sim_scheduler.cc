@@ -141,7 +141,8 @@ Time SimExecutor::Local(Time time) const {
 Time SimExecutor::Virtual(Time local) const {
   const int64_t elapsed = (local.time_since_epoch() - clock_.offset).count();
   const int64_t rate = 1'000'000 + clock_.drift_ppm;
-  // Converts whole and fractional parts separately, to avoid overflow. Rounds up, because a timer must not fire early.
+  // Computes elapsed * 1,000,000 / rate in two parts to avoid overflow. The loop below rounds up, because a timer must
+  // not fire early.
   Time time{Duration(elapsed / rate * 1'000'000 + elapsed % rate * 1'000'000 / rate)};
   while (Local(time) < local) time += Duration(1);
   return time;

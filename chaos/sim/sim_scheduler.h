@@ -34,7 +34,8 @@ class SimScheduler {
   Time now() const { return now_; }
 
   void At(Time time, Actor actor, Task task) { Add(time, actor, nullptr, std::move(task)); }
-  // Delivers `task` to `target` at `time`. An empty task makes `target` run the tasks in its backlog.
+  // Schedules `task` to run on the executor `target` at `time`. A null task only wakes the executor, so that it
+  // continues with its queued tasks.
   void Add(Time time, Actor actor, SimExecutor* target, Task task);
 
   // Runs all events up to and including `until`, and advances the time to `until`. Returns early if Stop is called.
@@ -42,8 +43,8 @@ class SimScheduler {
   // Makes RunUntil return after the current event. No further events run.
   void Stop() { stopped_ = true; }
   bool stopped() const { return stopped_; }
-  // Runs `action` after `events` more events. If an event is running now, it counts as the first of them. A new call
-  // replaces the previous one; 0 events cancel it.
+  // Runs `action` after `events` more events, counting the one that is running now. Only one action can be pending, so
+  // each call replaces the previous action. Pass 0 to cancel.
   void AfterEvents(uint64_t events, std::function<void()> action);
   // Discards all events and accepts no new ones. Call this before destroying objects that the tasks refer to.
   void Close();
@@ -73,7 +74,7 @@ class SimScheduler {
   Time now_{};
   Random random_;
   std::vector<Event> heap_;
-  std::vector<Task> slots_;  // tasks are stored here, so that sorting the heap does not move them
+  std::vector<Task> slots_;  // the events' tasks, kept outside heap_ so that heap operations do not move them
   std::vector<uint32_t> free_slots_;
   uint64_t sequence_ = 0;
   uint64_t events_ = 0;
@@ -84,7 +85,8 @@ class SimScheduler {
   bool closed_ = false;
 };
 
-// The delay before a task that was posted to another thread starts. Rarely, it is much longer.
+// The simulated delay before a task that was posted to another thread starts. It is usually between `low` and `high`,
+// and occasionally as long as `spike`.
 struct WakeupLatency {
   Duration low = std::chrono::microseconds(5);
   Duration high = std::chrono::microseconds(60);
@@ -126,9 +128,8 @@ class SimExecutor : public EventLoop {
   void Pause() { paused_ = true; }
   void Resume();
 
-  // Call this when the process dies: no event runs on this executor any more. Tasks that are in the backlog, or are
-  // posted from now on, run only through RunPendingTask. Timers are dropped, and so are tasks that have not reached the
-  // backlog.
+  // Stops the executor because its process has died. Timers and tasks that the scheduler has not delivered yet are
+  // dropped. Tasks that are already queued here, or are posted later, run only through RunPendingTask.
   void Die() { dying_ = true; }
   // Runs the first task of the backlog. Returns false if there is none. Used to shut down the objects of a dead
   // process.
@@ -139,7 +140,7 @@ class SimExecutor : public EventLoop {
  private:
   friend class SimScheduler;
 
-  // Called by the scheduler when a task is due. An empty task makes the executor run the tasks in its backlog.
+  // Called by the scheduler when a task is due. A null task only wakes the executor to run its next queued task.
   void Deliver(Task task);
   Task TakePendingTask();
   void WakeAt(Time time);
@@ -157,7 +158,7 @@ class SimExecutor : public EventLoop {
   bool dying_ = false;
   bool discarded_ = false;
   bool wake_posted_ = false;
-  Time last_ready_{};  // start time of the last posted task; no later task starts before it
+  Time last_ready_{};  // when the most recently posted task is due; keeps tasks in order despite random latencies
   std::vector<Task> backlog_;
   size_t backlog_head_ = 0;  // index of the first pending task in `backlog_`
 };

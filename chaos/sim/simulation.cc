@@ -17,9 +17,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Maximum number of elections in the second half of the quiet phase. Split votes can cause a few.
-constexpr size_t kElectionsInPeace = 4;
-// Maximum number of times that the simulation waits for lagging nodes.
+// How many leader changes are tolerated once all faults have ended and the cluster has had time to recover.
+constexpr size_t kMaxQuietElections = 4;
+// Limits how often the end of a run is postponed because lagging nodes are still catching up.
 constexpr int kRounds = 1000;
 
 class SimulationRun {
@@ -33,7 +33,7 @@ class SimulationRun {
         workload_(scheduler_, cluster_, settings, options.seed),
         nemesis_(scheduler_, cluster_, settings, options.seed),
         progress_(scheduler_, cluster_, settings, [this](std::string violation) {
-          Fail(Verdict::kLiveness, std::move(violation) + Standing());
+          Fail(Verdict::kLiveness, std::move(violation) + DescribeNodes());
           scheduler_.Stop();
         }) {}
 
@@ -75,16 +75,17 @@ class SimulationRun {
     // elect a new leader.
     const Configuration* members = cluster_.StableConfiguration();
     const int size = members == nullptr ? 0 : static_cast<int>(members->voters.size());
-    const bool bearable = size - cluster_.CountNodesWithoutVote() - 1 > size / 2;
-    if (settings_.cut_leader_inbound && bearable && cluster_.leader() >= 0) CutInboundLinks(cluster_.leader());
+    const bool others_form_majority = size - cluster_.CountNodesWithoutVote() - 1 > size / 2;
+    if (settings_.cut_leader_inbound && others_form_majority && cluster_.leader() >= 0)
+      CutInboundLinks(cluster_.leader());
     scheduler_.RunUntil(half);
     const size_t leaderships = safety_checker_.leaderships();
     scheduler_.RunUntil(half + settings_.quiet_duration / 2);
     workload_.End();
-    if (safety_checker_.leaderships() > leaderships + kElectionsInPeace) {
+    if (safety_checker_.leaderships() > leaderships + kMaxQuietElections) {
       return Fail(Verdict::kLiveness,
                   absl::StrCat("liveness: ", safety_checker_.leaderships() - leaderships, " elections in ",
-                               settings_.quiet_duration / 2 / 1ms, " ms without any new fault", Standing()));
+                               settings_.quiet_duration / 2 / 1ms, " ms without any new fault", DescribeNodes()));
     }
     const int acknowledged = workload_.AcknowledgedSince(half);
     scheduler_.RunUntil(scheduler_.now() + settings_.client_timeout + 1s);
@@ -92,7 +93,7 @@ class SimulationRun {
     if (acknowledged == 0)
       return Fail(Verdict::kLiveness,
                   absl::StrCat("liveness: no write succeeded in the last ", settings_.quiet_duration / 2 / 1ms, " ms, ",
-                               settings_.quiet_duration / 2 / 1ms, " ms after all faults had ended", Standing()));
+                               settings_.quiet_duration / 2 / 1ms, " ms after all faults had ended", DescribeNodes()));
     for (int round = 0; round < kRounds && !scheduler_.stopped() && CatchingUp(); ++round) {
     }
     if (!scheduler_.stopped()) CheckAgreement();
@@ -104,8 +105,8 @@ class SimulationRun {
     for (int i = 0; i < cluster_.size(); ++i) cluster_.link(i, node).loss_permille = 1000;
   }
 
-  // The members of the last committed configuration, including learners, except the leader whose inbound links were
-  // cut.
+  // Returns the voters and learners of the last committed configuration. Leaves out the node that CutInboundLinks cut
+  // off, because it cannot catch up.
   std::vector<int> Members() const {
     std::vector<int> members;
     for (int i = 0; i < cluster_.size(); ++i) {
@@ -114,8 +115,8 @@ class SimulationRun {
     return members;
   }
 
-  // Returns whether the cluster needs more time: if a node lags, runs the cluster a little longer and checks for
-  // progress. There is no time limit, because catching up over slow links takes long.
+  // If a node lags or a membership change is unfinished, runs the cluster a little longer. Returns true if nodes
+  // applied more entries in that time. A fixed deadline would not work, because catching up over slow links takes long.
   bool CatchingUp() {
     const auto applied = [this] {
       uint64_t sum = 0;
@@ -135,18 +136,18 @@ class SimulationRun {
 
   void CheckAgreement() {
     if (cluster_.StableConfiguration() == nullptr) {
-      return Fail(Verdict::kLiveness, "liveness: a membership change did not complete" + Standing());
+      return Fail(Verdict::kLiveness, "liveness: a membership change did not complete" + DescribeNodes());
     }
     for (const int i : Members()) {
       if (!cluster_.up(i)) return Fail(Verdict::kLiveness, absl::StrCat("liveness: ", cluster_.id(i), " is down"));
       if (cluster_.status(i).last_applied == safety_checker_.highest_commit()) continue;
-      return Fail(Verdict::kLiveness,
-                  absl::StrCat("liveness: ", cluster_.id(i), " did not catch up to index ",
-                               safety_checker_.highest_commit().value, " although all faults had ended", Standing()));
+      return Fail(Verdict::kLiveness, absl::StrCat("liveness: ", cluster_.id(i), " did not catch up to index ",
+                                                   safety_checker_.highest_commit().value,
+                                                   " although all faults had ended", DescribeNodes()));
     }
   }
 
-  std::string Standing() const {
+  std::string DescribeNodes() const {
     std::string text;
     for (int i = 0; i < cluster_.size(); ++i) {
       if (!cluster_.is_deployed(i)) continue;

@@ -18,7 +18,7 @@ namespace raftly {
 
 struct SimulationOptions {
   uint64_t seed = 1;
-  // Mutation tests switch protections off, to prove that the simulator finds the resulting failures.
+  // The safeguards that the nodes use. Tests switch some off, to prove that the simulator finds the resulting failures.
   Protections protections;
   bool trace = false;
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
@@ -46,8 +46,8 @@ struct SimulationResult {
 uint64_t ClusterSeedOf(uint64_t seed);
 
 SimulationResult RunSimulation(const SimulationOptions& options);
-// Runs the seed with `settings` instead of the settings that the seed determines. The protections are those in
-// `options`.
+// Like the overload above, but uses `settings` instead of deriving them from the seed. `options.protections` overrides
+// `settings.protections`.
 SimulationResult RunSimulation(const SimulationOptions& options, const Settings& settings);
 
 }  // namespace raftly

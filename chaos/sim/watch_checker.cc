@@ -5,29 +5,29 @@
 namespace raftly {
 namespace {
 
-constexpr int kStay = 50;  // the client switches to another node after this many entries
-// The client also switches if its node applies nothing while other nodes apply this many entries.
+constexpr int kEntriesPerNode = 50;  // the simulated watch client switches nodes after this many entries
+// The simulated watch client leaves a node that applies nothing while other nodes apply this many entries.
 constexpr int kMaxLag = 200;
-// The client's copy is compared with the state of its node at every kCompare-th log index.
-constexpr uint64_t kCompare = 8;
+// The watch client's copy of the keys is compared with the node's state once per this many log entries.
+constexpr uint64_t kCompareEvery = 8;
 
 }  // namespace
 
-bool WatchChecker::GoesOn(int place) {
-  if (place == at_) {
-    passed_ = 0;
-    --stays_;
+bool WatchChecker::FollowsNode(int node_index) {
+  if (node_index == followed_node_) {
+    lag_ = 0;
+    --entries_until_switch_;
     return true;
   }
-  if (stays_ > 0 && ++passed_ < kMaxLag) return false;
-  at_ = place;
-  stays_ = kStay;
-  passed_ = 0;
+  if (entries_until_switch_ > 0 && ++lag_ < kMaxLag) return false;
+  followed_node_ = node_index;
+  entries_until_switch_ = kEntriesPerNode;
+  lag_ = 0;
   return true;
 }
 
-void WatchChecker::OnApplied(int place, const Entry& entry, const KvMachine& machine) {
-  if (!GoesOn(place)) return;
+void WatchChecker::OnApplied(int node_index, const Entry& entry, const KvMachine& machine) {
+  if (!FollowsNode(node_index)) return;
   const ChangePosition end{entry.index + 1};
   const ChangeLog::Batch run = machine.store().changes().Read(next_, end, "", SIZE_MAX, SIZE_MAX);
   if (run.gone) {
@@ -35,18 +35,18 @@ void WatchChecker::OnApplied(int place, const Entry& entry, const KvMachine& mac
     next_ = end;
     return;
   }
-  for (const Change& change : run.changes) Hear(change);
+  for (const Change& change : run.changes) Receive(change);
   next_ = run.next;
-  // The two can be compared only if the client has received all changes up to this entry.
-  if (next_ != end || entry.index.value % kCompare != 0 || copy_ == ListOf(machine)) return;
+  // Compare the client's copy with the node's state only if the client has received all changes up to this entry.
+  if (next_ != end || entry.index.value % kCompareEvery != 0 || copy_ == ListOf(machine)) return;
   report_violation_(
       absl::StrCat("watch: after index ", entry.index.value,
                    " a client that follows all changes has other keys, values or versions than the node"));
   copy_ = ListOf(machine);
 }
 
-void WatchChecker::Hear(const Change& change) {
-  ++heard_;
+void WatchChecker::Receive(const Change& change) {
+  ++changes_received_;
   if (PositionBefore(change) < next_) {
     report_violation_(absl::StrCat("watch: a change of ", change.key, " at index ", change.index.value,
                                    " was delivered twice or out of order"));

@@ -21,24 +21,24 @@ class WatchChecker {
   explicit WatchChecker(std::function<void(std::string)> report_violation)
       : report_violation_(std::move(report_violation)) {}
 
-  // Call this after the node with index `place` has applied `entry`. `machine` is the state machine of this node.
-  void OnApplied(int place, const Entry& entry, const KvMachine& machine);
-  uint64_t heard() const { return heard_; }
+  // Call this after a node has applied `entry` to its state machine, `machine`.
+  void OnApplied(int node_index, const Entry& entry, const KvMachine& machine);
+  uint64_t changes_received() const { return changes_received_; }
 
  private:
   using Copy = std::map<std::string, std::pair<std::string, Index>>;  // key -> value and version
 
   static Copy ListOf(const KvMachine& machine);
-  void Hear(const Change& change);
-  bool GoesOn(int place);
+  void Receive(const Change& change);
+  bool FollowsNode(int node_index);
 
   const std::function<void(std::string)> report_violation_;
   ChangePosition next_{Index{1}};
   Copy copy_;
-  uint64_t heard_ = 0;  // number of changes received
-  int at_ = -1;         // the node that the client follows
-  int stays_ = 0;       // number of entries after which the client switches to another node
-  int passed_ = 0;      // number of entries that other nodes have applied since the client's node last applied one
+  uint64_t changes_received_ = 0;
+  int followed_node_ = -1;
+  int entries_until_switch_ = 0;
+  int lag_ = 0;  // entries applied by other nodes since followed_node_ last applied one
 };
 
 }  // namespace raftly

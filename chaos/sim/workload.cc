@@ -13,7 +13,8 @@ namespace {
 using namespace std::chrono_literals;
 using Kind = Operation::Kind;
 
-// Maximum number of additions of unknown outcome. The checker has to try each of them with and without its effect.
+// Clients stop sending additions once this many have an unknown outcome, because each one can double the work of the
+// linearizability checker.
 constexpr int kUnknownAdds = 6;
 
 }  // namespace
@@ -27,9 +28,9 @@ class Workload::Client {
 
   void Think() {
     const Duration think = workload_.settings_.think;
-    After(random().Between(think / 5, think * 9 / 5), [this] { Ask(); });
+    After(random().Between(think / 5, think * 9 / 5), [this] { StartOperation(); });
   }
-  const Operation* open() const { return asking_ ? &operation_ : nullptr; }
+  const Operation* open() const { return in_progress_ ? &operation_ : nullptr; }
 
  private:
   Random& random() { return workload_.scheduler_.random(); }
@@ -39,11 +40,11 @@ class Workload::Client {
   // Runs `task` after the network delay between client and node.
   void Travel(Task task) { After(random().Between(50us, 1ms), std::move(task)); }
 
-  void Ask();
+  void StartOperation();
   void ChooseWrite();
-  bool builds() const { return number_ < workload_.settings_.full_api_clients; }
+  bool uses_full_api() const { return number_ < workload_.settings_.full_api_clients; }
   // Whether the client retries writes of unknown outcome. This is safe because they have an Idempotency-Key.
-  bool asks_again() const { return workload_.settings_.sessions || builds(); }
+  bool retries_writes() const { return workload_.settings_.sessions || uses_full_api(); }
   Duration Timeout() const;
   void Try();
   void Arrive(uint64_t attempt);
@@ -60,16 +61,16 @@ class Workload::Client {
   const int number_;
   OperationGenerator operations_;
   Operation operation_;
-  std::string command_;  // the current write, encoded as a command of the server
-  uint64_t asked_ = 0;   // number of operations so far
+  std::string command_;  // the current write, encoded as a state machine command
+  uint64_t operation_count_ = 0;
   bool uncertain_ = false;
-  bool asking_ = false;
+  bool in_progress_ = false;
   int node_ = 0;
   Time deadline_{};
   uint64_t attempt_ = 0;  // number of the current attempt; responses to earlier attempts are ignored
 };
 
-void Workload::Client::Ask() {
+void Workload::Client::StartOperation() {
   if (workload_.ending_) return;
   const Settings& settings = workload_.settings_;
   operation_ = {.client = number_, .key = {}, .value = {}, .invoked = now()};
@@ -85,15 +86,16 @@ void Workload::Client::Ask() {
   } else {
     ChooseWrite();
   }
-  if (builds()) {
+  if (uses_full_api()) {
     operations_.Change(operation_, ++workload_.values_, workload_.unknown_adds_ < kUnknownAdds);
   }
-  ++asked_;
-  const std::string idempotency_key = asks_again() ? absl::StrCat("c", number_, ".", asked_) : std::string();
+  ++operation_count_;
+  const std::string idempotency_key =
+      retries_writes() ? absl::StrCat("c", number_, ".", operation_count_) : std::string();
   if (operation_.kind != Kind::kGet) command_ = CommandOf(operation_, idempotency_key);
   uncertain_ = false;
-  operation_.number = ++workload_.asked_;
-  asking_ = true;
+  operation_.number = ++workload_.operation_count_;
+  in_progress_ = true;
   deadline_ = now() + settings.client_timeout;
   // Sometimes switch to a random node, so that deposed leaders also receive requests.
   if (random().Chance(150)) node_ = static_cast<int>(random().Below(static_cast<uint64_t>(cluster().size())));
@@ -121,7 +123,7 @@ void Workload::Client::ChooseWrite() {
 Duration Workload::Client::Timeout() const {
   const Duration left = deadline_ - now();
   const Settings& settings = workload_.settings_;
-  return std::max(asks_again() ? std::min(left, settings.client_timeout / 3) : left, Duration(1ms));
+  return std::max(retries_writes() ? std::min(left, settings.client_timeout / 3) : left, Duration(1ms));
 }
 
 void Workload::Client::Try() {
@@ -131,7 +133,7 @@ void Workload::Client::Try() {
 }
 
 void Workload::Client::Arrive(uint64_t attempt) {
-  if (attempt != attempt_ || !asking_) return;
+  if (attempt != attempt_ || !in_progress_) return;
   if (!cluster().up(node_)) return Travel([this, attempt] { OnProposed(attempt, NotLeaderError("")); });
   const Duration left = Timeout();
   if (operation_.kind == Kind::kGet) {
@@ -139,17 +141,17 @@ void Workload::Client::Arrive(uint64_t attempt) {
       Travel([this, attempt, found = std::move(found)] { OnRead(attempt, found); });
     });
   }
-  auto told = [this, attempt](absl::StatusOr<WriteOutcome> outcome) {
+  auto on_response = [this, attempt](absl::StatusOr<WriteOutcome> outcome) {
     Travel([this, attempt, outcome = std::move(outcome)] { OnProposed(attempt, outcome); });
   };
-  cluster().Propose(node_, command_, left, std::move(told));
+  cluster().Propose(node_, command_, left, std::move(on_response));
 }
 
 void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<WriteOutcome>& outcome) {
-  if (attempt != attempt_ || !asking_) return;
+  if (attempt != attempt_ || !in_progress_) return;
   if (outcome.ok()) {
-    if (const absl::Status understood = TakeAnswer(*outcome, operation_); !understood.ok()) {
-      return cluster().ReportViolation(absl::StrCat("responses: ", std::string(understood.message())));
+    if (const absl::Status parsed = TakeAnswer(*outcome, operation_); !parsed.ok()) {
+      return cluster().ReportViolation(absl::StrCat("responses: ", std::string(parsed.message())));
     }
     return Finish(operation_.outcome);
   }
@@ -164,12 +166,12 @@ void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<WriteOu
 // any other write could be applied twice.
 void Workload::Client::Uncertain() {
   uncertain_ = true;
-  if (asks_again() && now() < deadline_) return TryElsewhere({});
+  if (retries_writes() && now() < deadline_) return TryElsewhere({});
   Finish(Operation::Outcome::kUnknown);
 }
 
 void Workload::Client::OnRead(uint64_t attempt, const absl::StatusOr<std::optional<VersionedValue>>& found) {
-  if (attempt != attempt_ || !asking_) return;
+  if (attempt != attempt_ || !in_progress_) return;
   if (!found.ok()) return TryElsewhere(LeaderHint(found.status()));
   operation_.version = 0;
   if (found->has_value()) {
@@ -180,7 +182,7 @@ void Workload::Client::OnRead(uint64_t attempt, const absl::StatusOr<std::option
 }
 
 void Workload::Client::OnTimeout(uint64_t attempt) {
-  if (attempt != attempt_ || !asking_) return;
+  if (attempt != attempt_ || !in_progress_) return;
   node_ = static_cast<int>(random().Below(static_cast<uint64_t>(cluster().size())));
   Uncertain();
 }
@@ -190,14 +192,14 @@ void Workload::Client::TryElsewhere(const NodeId& hint) {
   node_ = hinted >= 0 ? hinted : static_cast<int>(random().Below(static_cast<uint64_t>(cluster().size())));
   const uint64_t attempt = ++attempt_;
   After(random().Between(2ms, 60ms), [this, attempt] {
-    if (attempt != attempt_ || !asking_) return;
+    if (attempt != attempt_ || !in_progress_) return;
     if (now() >= deadline_) return Finish(uncertain_ ? Operation::Outcome::kUnknown : Operation::Outcome::kFailed);
     Try();
   });
 }
 
 void Workload::Client::Finish(Operation::Outcome outcome) {
-  asking_ = false;
+  in_progress_ = false;
   operation_.outcome = outcome;
   operation_.returned = now();
   operations_.Learn(operation_);

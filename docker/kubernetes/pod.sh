@@ -19,31 +19,31 @@ cluster() {
   curl "${options[@]}" -H @- "$JOIN$2" <<<"$token" 2>&1
 }
 
-# kubernetes METHOD PATH [JSON] sends a request to the Kubernetes API server and prints the response. of_namespace API
-# RESOURCE prints the path of a resource in this namespace.
+# kubernetes METHOD PATH [JSON] sends a request to the Kubernetes API server and prints the response.
 kubernetes() {
   local options=(-sS --max-time 10 --fail -X "$1")
   [[ ! -e $ACCOUNT/ca.crt ]] || options+=(--cacert "$ACCOUNT/ca.crt")
   [[ $# -lt 3 ]] || options+=(-H 'Content-Type: application/merge-patch+json' -d "$3")
   curl "${options[@]}" -H @- "$KUBERNETES$2" <<<"Authorization: Bearer $(<"$ACCOUNT/token")"
 }
-of_namespace() { echo "/$1/namespaces/$NAMESPACE/$2"; }
 
-# insist WHAT METHOD PATH [JSON] repeats a request to the cluster until it succeeds. It can fail for a while because
-# there is no leader, or because another membership change is in progress.
-insist() {
-  local what=$1 answer said=
+# namespaced_path API RESOURCE prints the Kubernetes API path of a resource in this namespace.
+namespaced_path() { echo "/$1/namespaces/$NAMESPACE/$2"; }
+
+# retry_request WHAT METHOD PATH [JSON] repeats a request to the cluster until it succeeds. Requests fail while there is
+# no leader or another membership change is in progress. WHAT describes the request in the log.
+retry_request() {
+  local what=$1 answer last_logged=
   shift
   until answer=$(cluster "$@"); do
-    [[ $answer == "$said" ]] || say "$what: $answer"
-    said=$answer
+    [[ $answer == "$last_logged" ]] || say "$what: $answer"
+    last_logged=$answer
     sleep 1
   done
   say "$what: done"
 }
 
-# Prints the cluster's members, or the error. Fails if no node responds, or if the responding node belongs to no
-# cluster, which means that it reports no cluster id.
+# Prints the cluster's members, or the error. Fails if no node responds or the response contains no cluster id.
 members() {
   local answer status=0
   answer=$(cluster GET /api/cluster/members) || status=$?
@@ -54,16 +54,17 @@ lists_us() { [[ $1 == *"\"id\":\"$ID\""* ]]; }
 
 # ---- start -----------------------------------------------------------------------------------------------------------
 
-# A ConfigMap records whether a cluster was ever created. Without it, pod 0 could not distinguish a new cluster from one
-# that is unreachable after pod 0 has lost its volume. It would then create a second cluster.
-marker=$(of_namespace api/v1 "configmaps/$set_name-cluster")
+# This ConfigMap records whether the cluster was ever created. Without it, pod 0 would create a second cluster if it
+# lost its volume while the other nodes were unreachable.
+marker=$(namespaced_path api/v1 "configmaps/$set_name-cluster")
 begun() {
   local answer
   answer=$(kubernetes GET "$marker") || { say 'cannot read from Kubernetes whether a cluster already exists'; exit 1; }
   [[ $answer =~ \"begun\":\ *\" ]]
 }
 
-# Marks the volume before the ConfigMap: if the pod dies in between, it creates the cluster at the next start.
+# Records that this pod creates the cluster, first on its volume and then in the ConfigMap. With this order, a pod that
+# dies between the two steps still creates the cluster at its next start.
 begin() {
   touch "$DATA/begins"
   sync "$DATA/begins" "$DATA"
@@ -71,23 +72,23 @@ begin() {
   say 'creating a new cluster'
 }
 
-# Adds this node to the cluster. The members use the pods' DNS names, because their IP addresses change. If the cluster
-# already lists this node but its volume is empty, the old volume was lost, and the node must be replaced under its id.
+# Adds this node to the cluster under its DNS name, because the IP addresses of pods change. If the node is already a
+# member but its volume is empty, it has lost its data, and joins as a replacement for the old member with the same id.
 enrol() {
-  local ours answer said=
+  local ours answer last_logged=
   ours="{\"id\":\"$ID\",\"grpc\":\"${GRPC//@/$ordinal}\",\"http\":\"${HTTP//@/$ordinal}\"}"
   until answer=$(members); do
-    # A node with data starts immediately, because the others may need its vote to elect a leader.
+    # A node that has data does not wait for the cluster, because its peers may need its vote to elect a leader.
     [[ ! -e $DATA/identity ]] || return 0
-    [[ $answer == "$said" ]] || say "waiting for a cluster at $JOIN: $answer"
-    said=$answer
+    [[ $answer == "$last_logged" ]] || say "waiting for a cluster at $JOIN: $answer"
+    last_logged=$answer
     sleep 1
   done
   if ! lists_us "$answer"; then
-    insist 'join the cluster' POST /api/cluster/members "$ours"
+    retry_request 'join the cluster' POST /api/cluster/members "$ours"
   elif [[ ! -e $DATA/identity ]]; then
     say 'the cluster lists this node, but its volume is empty: replacing the lost node'
-    insist 'replace the lost node' POST "/api/cluster/members/$ID/replace" "$ours"
+    retry_request 'replace the lost node' POST "/api/cluster/members/$ID/replace" "$ours"
   fi
 }
 
@@ -95,7 +96,7 @@ start() {
   local mode=(-join="$JOIN" ${TOKEN:+-join-token-file="$TOKEN"})
   if [[ ! -e $DATA/identity && ! -e $DATA/begins && $ordinal == 0 ]] && ! members >/dev/null && ! begun; then begin; fi
   if [[ -e $DATA/begins ]]; then mode=(); else enrol; fi
-  # shellcheck disable=SC2086  # flags are words
+  # shellcheck disable=SC2086  # FLAGS is unquoted on purpose, to split it into arguments
   exec raftly-server -id="$ID" -grpc-addr="${LISTEN_GRPC:-:7001}" -http-addr="${LISTEN_HTTP:-:8001}" -data-dir="$DATA" \
     -http-peers="$ID=${HTTP//@/$ordinal}" -allowed-hosts="${HOSTS:-}" -election-timeout=500 -heartbeat=100 \
     ${FLAGS:-} "${mode[@]}"
@@ -107,17 +108,18 @@ start() {
 # which Kubernetes omits from the response.
 replicas() {
   local answer
-  answer=$(kubernetes GET "$(of_namespace apis/apps/v1 "statefulsets/$set_name/scale")" | tr -d ' \n') || return 0
+  answer=$(kubernetes GET "$(namespaced_path apis/apps/v1 "statefulsets/$set_name/scale")" | tr -d ' \n') || return 0
   [[ ! $answer =~ \"spec\":\{\"replicas\":([0-9]+)\} ]] || echo "${BASH_REMATCH[1]}"
 }
 
 # If the StatefulSet was scaled down below this pod, removes the node from the cluster before it gets SIGTERM. Waits
 # until the new configuration is in effect, because the node's vote may be needed until then.
 stop() {
-  local wanted answer
-  wanted=$(replicas)
-  [[ -n $wanted && $wanted -gt 0 && $ordinal -ge $wanted ]] || { say "remains a member (replicas: ${wanted:-unknown})"; return; }
-  say "leaving the cluster (replicas: $wanted)"
+  local replica_count answer
+  replica_count=$(replicas)
+  [[ -n $replica_count && $replica_count -gt 0 && $ordinal -ge $replica_count ]] ||
+    { say "remains a member (replicas: ${replica_count:-unknown})"; return; }
+  say "leaving the cluster (replicas: $replica_count)"
   until answer=$(members) && ! lists_us "$answer"; do
     [[ $answer == *'"joint":true'* ]] || cluster DELETE "/api/cluster/members/$ID" >/dev/null || true
     sleep 0.5

@@ -150,8 +150,8 @@ spec:
             - { name: DATA, value: /data }
             - { name: KUBERNETES, value: "https://kubernetes.default.svc" }
             - { name: ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount }
-            # More flags for raftly-server. secure/ sets the flags for certificates and tokens here. It also sets TOKEN
-            # and CA, which name the files with the token and the certificate authorities that pod.sh uses.
+            # Additional flags for raftly-server. The overlay in secure/ sets the TLS and token flags here. It also sets
+            # TOKEN and CA, the paths of the access token and the CA certificates that pod.sh uses.
             - { name: FLAGS, value: "" }
           command: [pod.sh, start]
           # Removes the node from the cluster if the StatefulSet was scaled down. Kubernetes discards the output of

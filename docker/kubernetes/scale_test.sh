@@ -38,7 +38,7 @@ kubernetes=$!
 
 # ---- actions ---------------------------------------------------------------------------------------------------------
 
-pod() {  # COMMAND ORDINAL
+pod() {  # pod start|stop ORDINAL: runs pod.sh with the environment of the given pod
   if [[ $scheme == https ]]; then
     export CA=$tls/ca.crt TOKEN=$tls/pods.token
     export FLAGS="-tls-cert=$tls/raftly-$2.crt -tls-key=$tls/raftly-$2.key -tls-ca=$CA
@@ -48,12 +48,14 @@ pod() {  # COMMAND ORDINAL
     JOIN=$scheme://127.0.0.1:$service GRPC=127.0.0.1:$((grpc / 10))@ HTTP=127.0.0.1:$((http / 10))@ \
     LISTEN_GRPC=127.0.0.1:$((grpc + $2)) LISTEN_HTTP=127.0.0.1:$((http + $2)) exec ./pod.sh "$1"
 }
-begin_pod() {  # ORDINAL
+# begin_pod ORDINAL: starts a pod as a background process.
+begin_pod() {
   mkdir -p "$home/raftly-$1"
   (pod start "$1") >>"$home/raftly-$1.log" 2>&1 &
   pods[$1]=$!
 }
-end_pod() {  # ORDINAL: like Kubernetes, runs the preStop hook before it ends the process
+# end_pod ORDINAL: stops a pod as Kubernetes does, by running the preStop hook and then sending SIGTERM.
+end_pod() {
   (pod stop "$1") >>"$home/raftly-$1.log" 2>&1
   kill "${pods[$1]}" && wait "${pods[$1]}"
   unset "pods[$1]"
@@ -70,7 +72,8 @@ import json, sys
 known = json.load(sys.stdin)
 print("joint" if known["joint"] else " ".join(m["id"][7:] + m["role"].replace("voter", "") for m in known["members"]))'
 }
-has_members() { [[ $(members "$1" 2>&1) == "$2" ]]; }  # ASKED "ORDINALS"
+# has_members ORDINAL "0 1 2": succeeds if the pod ORDINAL reports exactly the listed pods as members.
+has_members() { [[ $(members "$1" 2>&1) == "$2" ]]; }
 is_ready() { ask "$1" /readyz -f -o /dev/null; }
 logged() { grep -q "$2" "$home/raftly-$1.log"; }
 await() {

@@ -10,8 +10,8 @@ groups:
         expr: avg by (job) (up{job="raftly"})
       - record: raftly:leader_changes:increase10m
         expr: max by (job) (increase(raftly_leader_changes_total[10m]))
-      # Only the leader observes the lag. The series of a former leader do not change, so this expression is NaN for
-      # them, and no alert fires.
+      # Mean replication lag over one minute. Only the leader measures it. On a former leader the expression is 0/0 =
+      # NaN, so no alert fires there.
       - record: raftly:replication_lag:mean1m
         expr: >-
           rate(raftly_replication_lag_sum[1m]) / rate(raftly_replication_lag_count[1m])
@@ -28,9 +28,9 @@ groups:
 
   - name: raftly-alerts
     rules:
-      # Age of the last snapshot if the log exceeds the limit for the next one, else 0. If the snapshot is older than the
-      # process, the age counts from the start of the process. This rule is in the same group as its alert, because
-      # Prometheus evaluates the rules of a group in order, so the alert always sees the current value.
+      # If a node's log is large enough that a snapshot is due, this is the time since its last snapshot or restart.
+      # Otherwise it is 0. The rule is in the same group as its alert, so that the alert sees the current value:
+      # Prometheus evaluates the rules of a group in order.
       - record: raftly:snapshot_overdue:seconds
         expr: >-
           (time() - (raftly_snapshot_timestamp_seconds > process_start_time_seconds or process_start_time_seconds))

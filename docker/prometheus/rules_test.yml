@@ -73,7 +73,7 @@ tests:
       - { series: 'raftly_proposals_total{job="raftly",node="node1",outcome="timed_out"}', values: '0x240' }
     alert_rule_test: *all_silent
 
-  # -- No leader: an election of ten seconds fires no alert, 30 seconds without a leader do. --
+  # -- A 10-second election fires no alert, but 30 seconds without a leader do. --
   - name: no leader
     interval: 5s
     input_series:
@@ -93,7 +93,7 @@ tests:
                 An election normally takes less than a second. Check that a majority of the nodes is running and that
                 they can reach each other. GET /api/cluster/chaos/state shows whether injected faults are the cause.
 
-  # -- No node can be scraped, so the series end, but the alerts must still fire. A second cluster is healthy. --
+  # -- The alerts must fire even if no node can be scraped and all metrics disappear. A second cluster stays healthy. --
   - name: everything down
     interval: 5s
     input_series:
@@ -137,7 +137,8 @@ tests:
                 The cluster keeps working while a majority of its nodes is running. If this node has lost its data
                 directory, replace it as a member.
 
-  # -- One of three nodes is down: RaftlyNodeDown fires, but not RaftlyQuorumLost. A restart of ten seconds fires no alert. --
+  # -- If one of three nodes is down, RaftlyNodeDown fires but RaftlyQuorumLost does not. A 10-second restart fires no
+  # alert. --
   - name: one node down
     interval: 5s
     input_series:
@@ -153,7 +154,7 @@ tests:
       - { eval_time: 3m, alertname: RaftlyQuorumLost }
       - { eval_time: 3m, alertname: RaftlyNoLeader }
 
-  # -- Two leaders: ten seconds are normal after a partition, a minute fires the alert. --
+  # -- Two nodes claim to be leader. This is normal for 10 seconds after a partition, but a minute fires the alert. --
   - name: two leaders
     interval: 5s
     input_series:
@@ -207,7 +208,7 @@ tests:
               summary: "node3 is 2000 entries behind node1"
               description: "If another node fails, writes may have to wait until this one has caught up."
 
-  # -- 2 % of the syncs of node1 take 51 to 102 ms, but only 0.5 % of those of node2. --
+  # -- Some syncs are slow (51 to 102 ms): 2% of them on node1, but only 0.5% on node2. --
   - name: slow syncs
     interval: 5s
     input_series:
@@ -286,8 +287,8 @@ tests:
           - exp_labels: { job: raftly, node: node1, severity: warning }
             exp_annotations: { summary: "node1 started 5 times in 15 minutes" }
 
-  # -- All logs exceed the limit. The alert fires only for node1, which cannot take snapshots: they are disabled on node2,
-  #    node3 took one half an hour ago, and node4 has just started. --
+  # -- All nodes have large logs, but the alert fires only for node1, which fails to take a snapshot. node2 has
+  # snapshots disabled, node3 took one half an hour ago, and node4 has just started. --
   - name: snapshot overdue
     interval: 1m
     input_series:

@@ -14,8 +14,8 @@ namespace raftly {
 struct Environment {
   EventLoop& loop;  // runs the Raft protocol
   Executor& disk;   // writes the log
-  // Reads and writes snapshot files, which takes long but is not urgent. This may be the same executor as `disk`, but
-  // then writes to the log wait for snapshots.
+  // Runs the slow reads and writes of snapshot files. If this is the same executor as `disk`, writes to the log have to
+  // wait for them.
   Executor& snapshots;
   Executor& apply;  // runs the state machine
   FileSystem& files;

@@ -20,8 +20,8 @@
 
 namespace raftly {
 
-// For errors that a retry cannot fix, even if the disk has space again. Callers retry only after ResourceExhausted, so
-// this function turns it into Internal.
+// Turns a "disk full" error (ResourceExhausted) into Internal, so that callers do not retry. Use it for failures that a
+// retry cannot fix even after space has been freed.
 inline absl::Status PermanentError(const absl::Status& status) {
   return absl::IsResourceExhausted(status) ? absl::InternalError(status.message()) : status;
 }
@@ -30,8 +30,8 @@ inline absl::Status PermanentError(const absl::Status& status) {
 class File {
  public:
   virtual ~File() = default;
-  // Writes all of `data`, which is durable only after Sync. Callers must not retry after an error of WriteAt or Sync,
-  // so neither function returns ResourceExhausted, even if the disk is full.
+  // Writes all of `data`, which is durable only after Sync. A failed WriteAt or Sync must not be retried, so both
+  // report a full disk as Internal instead of the retryable ResourceExhausted.
   virtual absl::Status WriteAt(uint64_t offset, std::string_view data) = 0;
   // Allocates disk space for the range [from, to), so that later writes there cannot fail because the disk is full. The
   // range then reads as zeros. If there is no space, returns ResourceExhausted and leaves the size of the file
@@ -55,8 +55,8 @@ class FileSystem {
  public:
   virtual ~FileSystem() = default;
 
-  // Creates a directory and its missing parents, durably. If the directory exists, makes its name durable, because the
-  // process that created it may have crashed before doing so.
+  // Creates a directory and its missing parents, durably. If the directory already exists, its parent is still synced,
+  // because the process that created it may have crashed before syncing.
   virtual absl::Status CreateDirectory(const std::string& path) = 0;
   virtual absl::StatusOr<std::string> Read(const std::string& path) = 0;
   // Returns `size` bytes of a file, beginning at `offset`. Returns fewer bytes, or none, at the end of the file.

@@ -1,5 +1,5 @@
 // A mutex that works with clang's thread safety analysis (-Wthread-safety) and with ThreadSanitizer. absl::Mutex is not
-// used, because it causes false reports of ThreadSanitizer.
+// used, because it causes false positives in ThreadSanitizer.
 #pragma once
 
 #include <chrono>
@@ -31,8 +31,7 @@ class ABSL_SCOPED_LOCKABLE MutexLock {
   Mutex& mutex_;
 };
 
-// A condition variable. Wait can return although no Notify function was called, so call it in a loop that checks the
-// condition.
+// A condition variable. Wait can wake up spuriously, so call it in a loop that checks the condition.
 class CondVar {
  public:
   void Wait(Mutex& mutex) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {

@@ -35,16 +35,16 @@ absl::StatusCode CodeOf(int error) {
       return absl::StatusCode::kPermissionDenied;
     case ENOSPC:
     case EDQUOT:
-    case EFBIG:  // the file must not grow: for the caller this is the same as a full disk
+    case EFBIG:  // the file size limit was reached, which callers handle like a full disk
       return absl::StatusCode::kResourceExhausted;
     default:
       return absl::StatusCode::kInternal;
   }
 }
 
-absl::Status ErrorAt(const std::string& path, const char* doing, int error = errno) {
+absl::Status ErrorAt(const std::string& path, const char* operation, int error = errno) {
   // Do not use strerror: it is not thread-safe.
-  return absl::Status(CodeOf(error), absl::StrCat(path, ": ", doing, ": ", std::generic_category().message(error)));
+  return absl::Status(CodeOf(error), absl::StrCat(path, ": ", operation, ": ", std::generic_category().message(error)));
 }
 
 class Descriptor {
@@ -112,7 +112,7 @@ class PosixFile : public File {
     if (fstat(fd_.get(), &info) != 0) return ErrorAt(path_, "stat");
     absl::Status status = Allocate(from, to);
     if (status.ok() || !absl::IsResourceExhausted(status)) return status;
-    // If the disk has too little space for the whole range, release the allocated part, because other files may need
+    // The failed allocation may have grown the file part of the way. Give that space back, because other files may need
     // it.
     const auto before = static_cast<uint64_t>(info.st_size);
     if (fstat(fd_.get(), &info) == 0 && static_cast<uint64_t>(info.st_size) == before) return status;
@@ -134,8 +134,8 @@ class PosixFile : public File {
                           SYNC_FILE_RANGE_WRITE);
   }
 
-  // Uses fdatasync, which is faster, unless the size of the file has changed: fdatasync may not make a smaller size
-  // durable.
+  // Normally uses the faster fdatasync. After Truncate it uses fsync, because fdatasync may not make a smaller file
+  // size durable.
   absl::Status Sync() override {
     const bool resized = std::exchange(resized_, false);
     if ((resized ? fsync(fd_.get()) : fdatasync(fd_.get())) != 0) return PermanentError(ErrorAt(path_, "sync"));
@@ -169,8 +169,8 @@ class PosixFile : public File {
     return absl::OkStatus();
   }
 
-  // Writes a few zeros after `end`, where the next data will go. Without them, the next sync would be about a third
-  // slower.
+  // Fills a block of the preallocated space after `end` with zeros. Syncing data into space that has never been written
+  // is about a third slower.
   void ZeroAhead(uint64_t end) {
     zeroed_ = std::max(zeroed_, end);
     if (zeroed_ - end >= kZeroBlock || zeroed_ >= allocated_) return;
@@ -181,7 +181,7 @@ class PosixFile : public File {
 
   const std::string path_;
   const Descriptor fd_;
-  bool resized_ = false;  // the size of the file has changed since the last Sync
+  bool resized_ = false;  // whether Truncate was called since the last Sync
   // Everything before this offset has been written, with data or zeros, or existed when the file was opened.
   uint64_t zeroed_;
   uint64_t allocated_ = 0;  // end of the space that Reserve has allocated
@@ -213,8 +213,8 @@ class PosixFileSystem : public FileSystem {
   absl::Status CreateDirectory(const std::string& path) override {
     const std::string parent = ParentOf(path);
     if (IsDirectory(path)) {
-      // Without permission to open the parent directory, this process cannot have created `path` in it. So the name
-      // needs no sync.
+      // Sync the parent, in case an earlier run created `path` and then crashed. PermissionDenied is harmless, because
+      // we cannot have created `path` in a directory that we may not open.
       absl::Status synced = SyncDirectory(parent);
       return absl::IsPermissionDenied(synced) ? absl::OkStatus() : synced;
     }

@@ -42,9 +42,9 @@ class StateMachine {
  public:
   virtual ~StateMachine() = default;
 
-  // Applies an entry, and returns the result for the client that proposed it. Called exactly once for each entry after
-  // the loaded state, in log order, including configuration entries and the empty entries with which leaders begin
-  // their terms. Must be deterministic. A command that the machine does not understand must leave the state unchanged.
+  // Applies an entry and returns the result for the client that proposed it. Must be deterministic, and must leave the
+  // state unchanged if it does not understand the command. The node calls it once for every entry after the loaded
+  // snapshot, in log order, including configuration entries and no-ops.
   virtual std::string Apply(const Entry& entry) = 0;
 
   // Identifies the format of saved states, so that a machine never loads the state of another application.
@@ -55,8 +55,8 @@ class StateMachine {
   virtual Format format() const = 0;
   // Returns a reader for the current state. Must return quickly, however large the state is.
   virtual std::unique_ptr<StateExporter> Save() = 0;
-  // Returns a writer that replaces the state. The new state was saved after the entry `at` had been applied, by this or
-  // another node. `version` is the version of its format, which is never newer than our own.
+  // Returns an importer that replaces the current state with the state from a snapshot. `at` is the last index that the
+  // snapshot covers. `version` is the snapshot's format version, which is never higher than format().version.
   virtual std::unique_ptr<StateImporter> Load(uint32_t version, Index at) = 0;
 };
 

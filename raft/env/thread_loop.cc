@@ -29,8 +29,8 @@ struct Timer {
 
 bool Later(const Timer& a, const Timer& b) { return a.time != b.time ? a.time > b.time : a.sequence > b.sequence; }
 
-// The ThreadLoop whose task is running on this thread, or null. Thread ids would not be reliable, because the system
-// reuses those of ended threads.
+// The ThreadLoop whose task is running on this thread, or null. Comparing thread ids instead would be unreliable,
+// because the system reuses the id of a thread that has exited.
 thread_local const void* running_here = nullptr;
 
 }  // namespace
@@ -51,9 +51,9 @@ class ThreadLoop::Impl {
         inbox_.tasks.push_back(std::move(task));
         return;
       }
-      if (SteadyNow() >= looks_again_) {
-        // A timer may be due, so let the loop's own thread look first. Otherwise many short tasks on other threads
-        // could delay it indefinitely.
+      if (SteadyNow() >= next_wakeup_) {
+        // A timer may be due, so leave the task to the loop's own thread, which also runs the timers. Otherwise a
+        // stream of tasks on other threads could starve the timers.
         inbox_.tasks.push_back(std::move(task));
         wake_.NotifyOne();
         return;
@@ -76,7 +76,7 @@ class ThreadLoop::Impl {
       MutexLock lock(mutex_);
       if (stopped_) return;
       inbox_.tasks.push_back(std::move(task));
-      if (busy_) return;  // the thread that is busy looks for new tasks when it has finished
+      if (busy_) return;  // no wake-up is needed: the queue is checked when the running task ends
     }
     wake_.NotifyOne();
   }
@@ -86,8 +86,8 @@ class ThreadLoop::Impl {
       MutexLock lock(mutex_);
       if (stopped_) return;
       inbox_.timers.push_back({time, next_sequence_++, std::move(task)});
-      if (time >= looks_again_) return;
-      looks_again_ = time;
+      if (time >= next_wakeup_) return;
+      next_wakeup_ = time;
     }
     wake_.NotifyOne();
   }
@@ -126,8 +126,8 @@ class ThreadLoop::Impl {
     }
   }
 
-  // Waits until a task or a timer is due, and then takes all queued tasks at once, so that they need the lock only
-  // once. Returns true if the loop was stopped and these are the last tasks.
+  // Waits until a task or a timer is due, then moves everything that is queued into `batch`. Returns true if the loop
+  // was stopped and this is the last batch.
   bool TakeBatch(Inbox& batch, Time deadline) {
     MutexLock lock(mutex_);
     busy_ = false;
@@ -135,21 +135,21 @@ class ThreadLoop::Impl {
       for (const Timer& timer : inbox_.timers) deadline = std::min(deadline, timer.time);
       due_ = !inbox_.tasks.empty() || stopped_ || SteadyNow() >= deadline;
       if (due_ && !busy_) break;
-      looks_again_ = due_ ? Time::min() : deadline;
+      next_wakeup_ = due_ ? Time::min() : deadline;
       if (due_ || deadline == kNever) {
         wake_.Wait(mutex_);  // wait for a new task, or until another thread has finished the current one
       } else {
         wake_.WaitUntil(mutex_, SteadyTime(deadline.time_since_epoch()));
       }
     }
-    looks_again_ = Time::min();
+    next_wakeup_ = Time::min();
     busy_ = true;
     due_ = false;
     std::swap(batch, inbox_);
     return stopped_;
   }
 
-  // Runs a task and then destroys it, with everything that it holds, before the next one runs.
+  // Runs a task and destroys it immediately, so that its captures are released before the next task runs.
   static void RunOnce(Task& posted) {
     Task task = std::move(posted);
     task();
@@ -172,11 +172,13 @@ class ThreadLoop::Impl {
   CondVar wake_;
   Inbox inbox_ ABSL_GUARDED_BY(mutex_);
   bool busy_ ABSL_GUARDED_BY(mutex_) = true;  // a task is running, or the loop's own thread is about to look for one
-  bool due_ ABSL_GUARDED_BY(mutex_) = false;  // the loop's own thread has work and waits until busy_ is false
-  // When the loop's own thread will wake. A time in the past means that it checks all timers before it waits again.
-  Time looks_again_ ABSL_GUARDED_BY(mutex_) = Time::min();
+  // Whether the loop's own thread has work to do but must wait for a task that is running on another thread.
+  bool due_ ABSL_GUARDED_BY(mutex_) = false;
+  // When the loop's own thread will next wake up to check the timers. Time::min() if it will check them anyway before
+  // it sleeps again.
+  Time next_wakeup_ ABSL_GUARDED_BY(mutex_) = Time::min();
   uint64_t next_sequence_ ABSL_GUARDED_BY(mutex_) = 0;
-  bool stopped_ ABSL_GUARDED_BY(mutex_) = false;  // new tasks are destroyed without running
+  bool stopped_ ABSL_GUARDED_BY(mutex_) = false;  // once set, new tasks are destroyed without running
   std::once_flag joined_;
   std::thread thread_;
 };

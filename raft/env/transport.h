@@ -28,7 +28,7 @@ class Transport {
 
   // Sets the function to call when a peer's process has probably died. Call this once, before Start. A transport that
   // cannot detect dead processes never calls the function.
-  virtual void OnPeerFailureSuspected(PeerFailureFn gone) = 0;
+  virtual void OnPeerFailureSuspected(PeerFailureFn on_failure) = 0;
 
   // Sets the addresses of the other nodes. If an address is empty, the transport keeps the previous one. Calls to nodes
   // that are not listed fail. May be called from any thread.

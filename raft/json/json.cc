@@ -14,8 +14,8 @@ namespace raftly {
 namespace {
 
 constexpr std::string_view kSpaces = " \t\r\n";
-// The characters that JSON can write as a backslash and a second character (RFC 8259, section 7). kLetters contains
-// these second characters, in the same order.
+// The characters that have a short escape such as \n (RFC 8259, section 7). kEscaped[i] is written as a backslash
+// followed by kLetters[i].
 constexpr std::string_view kEscaped = "\"\\/\b\f\n\r\t";
 constexpr std::string_view kLetters = "\"\\/bfnrt";
 
@@ -23,8 +23,8 @@ absl::string_view View(std::string_view text) { return {text.data(), text.size()
 
 bool NeedsEscape(char c) { return c == '"' || c == '\\' || static_cast<uint8_t>(c) < 0x20; }
 
-// Returns how many bytes at the front need no escape. Must be fast, because each value of the key-value store passes
-// through here several times.
+// Returns the length of the longest prefix of `text` that needs no escaping. This is a hot path, because every value of
+// the key-value store passes through it several times.
 size_t PlainPrefix(std::string_view text) {
   const size_t plain =
       SkipBlocks(text, [](ByteBlock block) { return (block < 0x20) | (block == '"') | (block == '\\'); });
@@ -161,7 +161,8 @@ class JsonDocument::FlatReader {
  public:
   explicit FlatReader(JsonDocument& document) : document_(document), rest_(document.text_) {}
 
-  // Returns false if the document has another form or is invalid. Then the normal parser must read it.
+  // Parses the document. Returns false if it is invalid or too complex for this fast path, in which case the caller
+  // falls back to the full parser.
   bool Run() {
     std::vector<Value>& values = document_.values_;
     values.reserve(kMaxFields + 1);
@@ -280,7 +281,7 @@ bool JsonDocument::Read(Value& value, T& out) {
   } else {
     if (!is(value.kind == Kind::kArray, " must be a list")) return false;
     for (Value* item = &value + 1; item < &value + value.size; item += item->size) {
-      // An item that cannot be read becomes an empty value, so that the others keep their places.
+      // An invalid list item becomes an empty value, so that later items keep their indexes.
       Read(*item, out.emplace_back());
     }
   }

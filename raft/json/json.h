@@ -56,8 +56,8 @@ class JsonDocument {
   JsonDocument(const JsonDocument&) = delete;
   JsonDocument& operator=(const JsonDocument&) = delete;
 
-  // Whether `text` is an object that contains only a few strings and integers. Such a document is read about ten times
-  // as fast.
+  // Whether `text` is an object whose few fields are all strings or integers. Such documents take a fast path that
+  // parses them about ten times faster.
   static bool IsFlat(std::string_view text);
 
   JsonObject object();
@@ -78,7 +78,9 @@ class JsonDocument {
     std::string_view name;  // name of the field that contains this value
     std::string_view text;  // contents of a string; numbers and booleans as written in the document
     size_t begin = 0;       // offset of the value in the document
-    size_t size = 1;        // number of values in this one, including itself; nested values directly follow it
+    // How many elements of `values_` this value occupies: itself and all nested values, which are stored right after
+    // it.
+    size_t size = 1;
   };
 
   JsonDocument() = default;
@@ -115,7 +117,7 @@ class JsonObject {
   template <class T>
   T Get(std::string_view name) const {
     std::optional<T> found = Find<T>(name);
-    if (!found) Fail(name, "is missing");  // reports nothing if Find has already reported a wrong type
+    if (!found) Fail(name, "is missing");  // has no effect if Find has already reported a wrong type
     return std::move(found).value_or(T());
   }
   // Reads an optional field that has a default value.
@@ -134,8 +136,8 @@ class JsonObject {
 
   bool Has(std::string_view name) const { return FindValue(name) != nullptr; }
   bool HasList(std::string_view name) const;
-  // Returns the names and values of all fields, in order. Numbers are as written in the document; lists and objects are
-  // empty.
+  // Returns the name and the value of each field as text, in document order. The value of a list or an object is an
+  // empty string.
   std::vector<std::pair<std::string_view, std::string_view>> fields() const;
 
   // Reports an error in a field, for example "must be shorter than the election timeout". If `name` is empty, the error

@@ -43,7 +43,7 @@ size_t SequenceLength(std::string_view text) {
 bool IsUtf8(std::string_view text) {
   while (true) {
     text.remove_prefix(SkipBlocks(text, [](ByteBlock block) { return block >= 0x80; }));
-    // The next block may contain other characters than ASCII. Check them one by one, and then skip whole blocks again.
+    // The next 16 bytes may contain non-ASCII characters, so validate them one character at a time.
     for (const size_t end = text.size() - std::min(text.size(), sizeof(ByteBlock)); text.size() > end;) {
       const size_t length = SequenceLength(text);
       if (length == 0) return false;

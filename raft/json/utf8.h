@@ -11,11 +11,11 @@ namespace raftly {
 
 bool IsUtf8(std::string_view text);
 
-// Sixteen bytes that the processor compares at once. This is a compiler extension that works on every processor.
+// A SIMD vector of 16 bytes. vector_size is a GCC and clang extension that works on every processor.
 using ByteBlock = uint8_t __attribute__((vector_size(16)));
 
-// Returns how many bytes at the front of `text` can be skipped. Checks whole blocks: `stops_at` returns a value other
-// than 0 for each byte of a block at which to stop.
+// Scans `text` in blocks of 16 bytes, and returns the number of bytes before the first block that is incomplete or
+// contains a match. `stops_at` returns a mask that is non-zero for each matching byte of a block.
 template <class Predicate>
 size_t SkipBlocks(std::string_view text, const Predicate& stops_at) {
   size_t skipped = 0;

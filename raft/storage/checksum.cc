@@ -5,8 +5,8 @@
 
 namespace raftly {
 
-// Uses ISA-L, which computes the same checksum as zlib's crc32, but ten times as fast. With zlib, a node would spend
-// most of its start on checksums.
+// Uses Intel's ISA-L library, which computes the same CRC-32 as zlib ten times faster. With zlib, checksums would
+// dominate a node's startup time.
 uint32_t Checksum(std::string_view data, uint32_t before) {
   return crc32_gzip_refl(before, reinterpret_cast<const unsigned char*>(data.data()), data.size());
 }

@@ -38,7 +38,7 @@ absl::Status ReadLog(FileSystem& files, const std::string& directory, DirectoryR
 }
 
 absl::Status ReadSnapshots(FileSystem& files, const std::string& directory, DirectoryReport& report) {
-  const bool log_says = report.members_in_log.has_value();
+  const bool log_has_members = report.members_in_log.has_value();
   SnapshotStore store(files, directory);
   if (absl::Status status = store.List(); !status.ok()) return status;
   for (const Index index : store.indexes()) {
@@ -46,7 +46,7 @@ absl::Status ReadSnapshots(FileSystem& files, const std::string& directory, Dire
     const auto header = store.Read(
         index, [](std::string_view) { return absl::OkStatus(); }, &snapshot.bytes);
     if (header.ok()) snapshot.last_included = header->last_included;
-    if (header.ok() && !log_says) {
+    if (header.ok() && !log_has_members) {
       if (auto members = DecodeMembers(header->configuration)) report.members_in_log = std::move(members);
     }
     snapshot.status = header.status();
@@ -71,9 +71,9 @@ absl::StatusOr<DirectoryReport> InspectDataDirectory(FileSystem& files, const st
   }
   if (absl::Status status = ReadLog(files, directory, report); !status.ok()) return status;
   if (absl::Status status = ReadSnapshots(files, directory, report); !status.ok()) return status;
-  const bool anything =
+  const bool has_data =
       report.identity || !report.identity_status.ok() || report.file_bytes != 0 || !report.log_status.ok();
-  if (!anything)
+  if (!has_data)
     return absl::NotFoundError(
         absl::StrCat(directory, ": contains neither an identity file nor a log; is this the right directory?"));
   return report;

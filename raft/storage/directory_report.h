@@ -32,7 +32,8 @@ struct DirectoryReport {
   uint64_t log_bytes = 0;   // total size of the log's records
   // DataLoss if the log is corrupt. Then the other fields about the log are empty.
   absl::Status log_status;
-  // If the log is corrupt, the entries that peers must send to repair it, or an error if it cannot be repaired.
+  // For a corrupt log, describes which entries must be fetched from peers. Holds an error if peers cannot repair the
+  // log.
   absl::StatusOr<std::string> repair = std::string();
   HardState hard_state;
   LogPosition base;  // position before the first entry in `entries`
@@ -40,7 +41,7 @@ struct DirectoryReport {
   std::vector<SnapshotReport> snapshots;  // oldest first
   std::optional<TornTail> torn_tail;
   std::optional<std::string> cluster_id_in_log;
-  // The members according to the last log entry that contains them, or else according to the newest snapshot.
+  // The latest cluster membership in the log. If the log contains none, it comes from the newest intact snapshot.
   std::optional<Members> members_in_log = {};
 
   bool lost_log() const { return identity.has_value() && !has_log && log_status.ok(); }

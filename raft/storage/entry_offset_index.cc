@@ -25,7 +25,7 @@ void EntryOffsetIndex::DropBefore(uint64_t sequence) {
 
 std::optional<EntryOffsetIndex::LocationRange> EntryOffsetIndex::Find(Index index) const {
   const auto after = std::upper_bound(locations_.begin(), locations_.end(), index,
-                                      [](Index wanted, const Location& place) { return wanted < place.index; });
+                                      [](Index wanted, const Location& location) { return wanted < location.index; });
   if (after == locations_.begin()) return std::nullopt;
   LocationRange range{*std::prev(after), std::nullopt};
   if (after != locations_.end()) range.end = *after;

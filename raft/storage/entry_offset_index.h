@@ -1,5 +1,5 @@
-// Finds the place in the log files where an entry is stored. To stay small, it remembers a location only about every 64
-// KiB, and wherever entries were replaced. A reader starts at a location and reads on until it finds the entry.
+// A sparse index from log index to file offset. It stores the location of one entry about every 64 KiB, and of each
+// entry that overwrote another. A reader starts at the nearest earlier location and scans forward.
 #pragma once
 
 #include <cstdint>
@@ -19,9 +19,9 @@ class EntryOffsetIndex {
 
     bool operator==(const Location&) const = default;
   };
-  // The part of the log files between two locations. It contains all entries from `begin.index` to just before
-  // `end->index`, or to the end of the log if there is no `end`. It may also contain later entries, which were replaced
-  // and must be ignored.
+  // A byte range of the log files. It contains the entries from `begin.index` up to but not including `end->index`, or
+  // to the end of the log if `end` is not set. Any entries in it with higher indexes have been overwritten and must be
+  // ignored.
   struct LocationRange {
     Location begin;
     std::optional<Location> end;
@@ -29,8 +29,8 @@ class EntryOffsetIndex {
 
   // Must be called when the log continues in another segment. Later calls of Add refer to that segment.
   void StartSegment(uint64_t sequence) { sequence_ = sequence; }
-  // Remembers the location of an entry. If there was an entry at this index, it is replaced, and all later ones are
-  // removed.
+  // Records that the entry `index` is stored at `offset`. If the entry overwrites an existing one, the old locations
+  // from `index` on are discarded.
   void Add(Index index, uint64_t offset);
   void DropBefore(uint64_t sequence);
   void Clear() { locations_.clear(); }
@@ -40,7 +40,7 @@ class EntryOffsetIndex {
   std::optional<LocationRange> Find(Index index) const;
 
  private:
-  std::deque<Location> locations_;  // sorted by index, and so also by sequence and offset
+  std::deque<Location> locations_;  // sorted by log index, which is also their order on disk
   uint64_t sequence_ = 0;
   Index last_;
 };

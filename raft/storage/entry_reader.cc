@@ -14,15 +14,15 @@ absl::Status DurableDataLossError(const std::string& path, const std::string& wh
 
 absl::Status EntryReader::ReadEntries(const std::shared_ptr<const std::string>& bytes, Index end,
                                       const std::string& path, uint64_t offset) {
-  const auto damaged = [&](uint64_t at) {
+  const auto corruption_error = [&](uint64_t at) {
     return DurableDataLossError(path, absl::StrCat("has a corrupt record at offset ", offset + at));
   };
   uint64_t at = 0;
   while (at < bytes->size() && next_ < end && !full_) {
     const auto frame = ReadFrame(*bytes, at);
-    if (!frame || (verify_checksums_ && !ChecksumHolds(*frame))) return damaged(at);
+    if (!frame || (verify_checksums_ && !ChecksumMatches(*frame))) return corruption_error(at);
     const auto record = Parse(frame->data);
-    if (!record) return damaged(at);
+    if (!record) return corruption_error(at);
     at += frame->size;
     const auto* entry = std::get_if<EntryView>(&*record);
     if (entry == nullptr || entry->index != next_) continue;

@@ -10,8 +10,7 @@
 
 namespace raftly::wal {
 
-// Returns the error for a log file that no longer contains its durable records. The message contains `path`, followed
-// by `what`.
+// Returns a DataLoss error for a log file that has lost data after it was synced. `what` describes the problem.
 absl::Status DurableDataLossError(const std::string& path, const std::string& what);
 
 class EntryReader {

@@ -20,9 +20,9 @@
 namespace raftly {
 
 struct Identity {
-  std::string cluster_id;  // a UniqueId; empty until the node knows its cluster
+  std::string cluster_id;  // 32 hexadecimal digits; empty until the node learns its cluster's id
   NodeId node_id;
-  std::string incarnation;  // id of the data directory, a UniqueId
+  std::string incarnation;  // random id of this data directory, 32 hexadecimal digits
 
   bool operator==(const Identity&) const = default;
 };
@@ -41,13 +41,13 @@ absl::StatusOr<Identity> DecodeIdentity(std::string_view text, const std::string
 absl::StatusOr<std::optional<Identity>> ReadIdentity(FileSystem& files, const std::string& directory);
 absl::Status WriteIdentity(FileSystem& files, const std::string& directory, const Identity& identity);
 
-// Returns the command for a configuration entry. It can contain the id of the cluster, the features that all nodes
-// support (CoreConfig::features), and the members (the result of EncodeMembers). Empty values and 0 are left out.
+// Returns the JSON payload of a configuration entry. `features` is the bit mask of optional features that all nodes
+// support, and `members` is the result of EncodeMembers. Arguments that are empty or 0 are omitted.
 std::string EncodeConfiguration(const std::string& cluster_id, uint32_t features, const std::string& members = {});
 inline std::string EncodeClusterId(const std::string& cluster_id) { return EncodeConfiguration(cluster_id, 0); }
 // Returns the cluster id in a configuration entry, or nullopt if the entry contains no valid one.
 std::optional<std::string> DecodeClusterId(const Entry& entry);
-// Returns the features in a configuration entry, or 0 if it contains none.
+// Returns the bit mask of optional features that a configuration entry enables, or 0 if it enables none.
 uint32_t DecodeFeatures(const Entry& entry);
 
 }  // namespace raftly

@@ -70,8 +70,8 @@ LogRepair::LogRepair(FileSystem& files, std::string directory, WalOptions option
       lock_(std::move(lock)),
       found_(std::move(found)),
       first_(last_before().index + 1),
-      whole_(found_.contents.follows_base) {
-  if (!whole_) first_ = std::min(first_, anchor().index);
+      complete_(found_.contents.follows_base) {
+  if (!complete_) first_ = std::min(first_, anchor().index);
 }
 
 LogPosition LogRepair::last_before() const {
@@ -84,7 +84,7 @@ std::string LogRepair::Describe() const {
     absl::StrAppend(&text, text.empty() ? "" : ", and ", FormatLocation(corrupt_range),
                     " is corrupt, although it was durable");
   }
-  if (whole_) return text;
+  if (complete_) return text;
   if (first_ == anchor().index) {
     return absl::StrCat(text, "; it may have replaced entries before index ", first_.value);
   }
@@ -93,12 +93,12 @@ std::string LogRepair::Describe() const {
 
 void LogRepair::StartFromSnapshot(LogPosition snapshot) {
   wal::WalContents& contents = found_.contents;
-  if (whole_) return;
-  const bool reaches = snapshot.index >= anchor().index;
-  if (!reaches && snapshot.index < first_) return;  // no missing entry is in this snapshot
+  if (complete_) return;
+  const bool covers_anchor = snapshot.index >= anchor().index;
+  if (!covers_anchor && snapshot.index < first_) return;  // the snapshot covers no missing entry
   // If the log contains the snapshot's last entry, keep the entries after it. Otherwise discard the whole log (Figure
   // 13, rules 6 and 7).
-  if (reaches) {
+  if (covers_anchor) {
     Entries& entries_after = contents.entries;
     const uint64_t covered = snapshot.index - anchor().index + 1;
     const bool follows = covered <= entries_after.size() && entries_after[covered - 1].term == snapshot.term;
@@ -108,7 +108,7 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
     }
     entries_after.erase(entries_after.begin(),
                         follows ? entries_after.begin() + static_cast<std::ptrdiff_t>(covered) : entries_after.end());
-    whole_ = contents.follows_base = true;
+    complete_ = contents.follows_base = true;
   }
   contents.entries_before.clear();
   contents.base = snapshot;
@@ -116,7 +116,7 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
 }
 
 absl::Status LogRepair::AddEntries(AnchorStatus anchor_status, LogPosition previous, const Entries& entries) {
-  RAFTLY_CHECK(!whole_, "a complete log must not be repaired");
+  RAFTLY_CHECK(!complete_, "a complete log must not be repaired");
   const Index end = anchor_status == AnchorStatus::kReplaced ? anchor().index + 1 : anchor().index;
   const Index last = entries.empty() ? previous.index : entries.back().index;
   if (previous.index + 1 != first_ || last >= end || !IsContinuation(previous, entries)) {
@@ -141,7 +141,7 @@ absl::Status LogRepair::AddEntries(AnchorStatus anchor_status, LogPosition previ
   match_index_ = std::min(match_index_, previous.index);
   entries_before.resize(kept);
   entries_before.insert(entries_before.end(), entries.begin(), entries.end());
-  taken_ += entries.size();
+  entries_fetched_ += entries.size();
   first_ = last + 1;
   if (first_ != end) return absl::OkStatus();
   Entries& entries_after = found_.contents.entries;
@@ -152,12 +152,12 @@ absl::Status LogRepair::AddEntries(AnchorStatus anchor_status, LogPosition previ
     replaced_ = entries_after.size();
   }
   entries_after = std::exchange(entries_before, {});
-  whole_ = found_.contents.follows_base = true;
+  complete_ = found_.contents.follows_base = true;
   return absl::OkStatus();
 }
 
 absl::Status LogRepair::Finish() {
-  RAFTLY_CHECK(whole_, "an incomplete log must not be written");
+  RAFTLY_CHECK(complete_, "an incomplete log must not be written");
   // Write the repaired log as one new segment. Its header says that it replaces the whole log, so the next start
   // deletes all older segments.
   const std::string path = wal::SegmentPath(directory_, base().index + 1);
@@ -180,9 +180,9 @@ absl::Status LogRepair::Write(const std::string& path, const wal::SegmentHeader&
   wal::SegmentWriter log(*std::move(file), options_, wal::SegmentEnd{}, 0);
   wal::EntryOffsetIndex entry_offsets;
   const Entries& entries = entries_after();
-  const auto write = [&](absl::Span<const Entry> some) -> absl::Status {
-    if (absl::Status status = log.Reserve(Wal::MaxEncodedSize(std::nullopt, some)); !status.ok()) return status;
-    if (absl::Status status = log.Append(std::nullopt, some, entry_offsets); !status.ok()) return status;
+  const auto write = [&](absl::Span<const Entry> batch) -> absl::Status {
+    if (absl::Status status = log.Reserve(Wal::MaxEncodedSize(std::nullopt, batch)); !status.ok()) return status;
+    if (absl::Status status = log.Append(std::nullopt, batch, entry_offsets); !status.ok()) return status;
     return log.Sync();
   };
   absl::Status begun = log.Reserve(wal::kSegmentRecordBytes + Wal::MaxEncodedSize(hard_state, {}));

@@ -59,34 +59,37 @@ class LogRepair {
   static absl::StatusOr<std::unique_ptr<LogRepair>> Open(FileSystem& files, const std::string& directory,
                                                          WalOptions options);
 
-  // Opens the log in a directory without locking it, and returns the result of Describe().
+  // Describes which records of the log in `directory` are corrupt and which entries are missing. Does not lock the
+  // directory.
   static absl::StatusOr<std::string> Inspect(FileSystem& files, const std::string& directory);
 
   const std::vector<wal::CorruptRange>& corrupt_ranges() const { return found_.contents.corrupt_ranges; }
   LogPosition base() const { return found_.contents.base; }
-  // Returns a text for messages that says which records are corrupt and which entries are missing.
+  // Returns a readable description of the corrupt records and the missing entries.
   std::string Describe() const;
 
   // Whether the log has all its entries again. If not, the entries from first() to just before anchor() are missing.
   // anchor() is the first intact entry after the corrupt part.
-  bool complete() const { return whole_; }
+  bool complete() const { return complete_; }
   Index first() const { return first_; }
   LogPosition anchor() const { return found_.contents.entries.front().position(); }
   // The intact entries before and after the corrupt part of the log.
   const Entries& entries_before() const { return found_.contents.entries_before; }
   const Entries& entries_after() const { return found_.contents.entries; }
 
-  // If a durable snapshot on this node contains missing entries, peers need not send these: the repaired log then
-  // begins after the snapshot.
+  // Makes the repaired log start after `snapshot`, so that the missing entries which it covers need not be fetched.
+  // Does nothing if it covers none of them. Requires: the snapshot is durable on this node.
   void StartFromSnapshot(LogPosition snapshot);
-  // Adds entries that a peer has sent. They must begin at first(), and `previous` is the position before them. If
-  // `anchor` is kReplaced, they may include the peer's entry at anchor().index. Returns InvalidArgument if other
-  // entries were requested. Until complete() is true, request more entries from first(), which may be lower than
-  // before.
+  // Adds entries fetched from a peer. They must start at first(), directly after `previous`. `anchor` tells whether the
+  // peer has our first intact entry after the corrupt range (kHeld) or has committed a different one (kReplaced). Only
+  // with kReplaced may `entries` include that index. Returns InvalidArgument if they are not the requested entries.
+  //
+  // Keep fetching from first() until complete() is true. first() moves back if the peer's log diverges from ours
+  // earlier.
   absl::Status AddEntries(AnchorStatus anchor, LogPosition previous, const Entries& entries);
-  uint64_t entries_fetched() const { return taken_; }
-  // The first index at which intact entries of this node were discarded, because a peer's entries or a snapshot replace
-  // them. 0: none were discarded.
+  uint64_t entries_fetched() const { return entries_fetched_; }
+  // The index from which the repair replaced intact local entries with a peer's entries or a snapshot. 0 if it replaced
+  // none.
   Index replaced_from() const { return replaced_from_; }
   uint64_t replaced() const { return replaced_; }  // number of intact entries that were discarded
 
@@ -108,10 +111,12 @@ class LogRepair {
   std::unique_ptr<FileLock> lock_;
   wal::RecoveredLog found_;
   Index first_;
-  Index step_{1};  // by how much first_ moves back if a peer's log differs there; doubles each time
-  bool whole_ = false;
-  Index match_index_{kMaxIndex};  // up to here, entries_before() are the same as in the peers' logs
-  uint64_t taken_ = 0;
+  // How many entries further back the next fetch starts if the peer's log conflicts with ours. Doubles after each
+  // conflict.
+  Index step_{1};
+  bool complete_ = false;
+  Index match_index_{kMaxIndex};  // our intact entries up to this index are known to match the peer's log
+  uint64_t entries_fetched_ = 0;
   Index replaced_from_;
   uint64_t replaced_ = 0;
 };

@@ -18,13 +18,13 @@
 
 namespace raftly {
 
-// Maximum number of members. More might not fit into the header of a snapshot.
+// Limits the size of the cluster, so that the member list fits into a snapshot header.
 inline constexpr size_t kMaxMembers = 100;
 
 struct Member {
-  std::string peer_address = {};    // host:port at which the other nodes reach it
-  std::string client_address = {};  // host:port at which clients reach it
-  std::string incarnation = {};     // id of its data directory; empty: not known yet
+  std::string peer_address = {};    // host:port at which other nodes reach this member
+  std::string client_address = {};  // host:port at which clients reach this member
+  std::string incarnation = {};     // id of the member's data directory; empty if not known yet
   bool promote = false;             // this learner becomes a voter once it has caught up
   NodeId replaces = {};             // the voter that this learner will replace; empty: none
 
@@ -34,8 +34,8 @@ struct Member {
 struct Members {
   Configuration configuration;
   std::map<NodeId, Member> nodes;  // details of each node in `configuration`
-  // New nodes that replace members with the same ids. They join only after those members are removed. Otherwise two
-  // data directories would count as one member.
+  // Replacement nodes that reuse the id of a current member. Each waits here until the old member has been removed, so
+  // that two data directories never count as the same member.
   std::map<NodeId, Member> joining = {};
 
   bool operator==(const Members&) const = default;
@@ -48,7 +48,8 @@ std::string EncodeMembers(const Members& members);
 // Reads the members from a configuration entry or from the header of a snapshot. Returns nullopt if there are none, or
 // if they are invalid.
 std::optional<Members> DecodeMembers(std::string_view configuration);
-// Returns the voters and learners in a configuration entry. The core calls it as CoreConfig::parse_configuration.
+// Returns the voters and learners in a configuration entry, or nullopt if it contains none. The Raft core uses this
+// function through CoreConfig::parse_configuration.
 std::optional<Configuration> DecodeConfiguration(const Entry& entry);
 
 }  // namespace raftly

@@ -11,10 +11,10 @@ namespace raftly::wal {
 namespace {
 
 // The write buffer is freed after use if it is larger than this.
-constexpr size_t kBufferKept = size_t{4} << 20;
+constexpr size_t kMaxRetainedBufferBytes = size_t{4} << 20;
 
-// Writes the node's voting right just before its term and vote. So a reader that finds the vote after a corrupt part of
-// the log has found the voting right, too.
+// Writes the may_vote record before the term and vote. In this order, a recovery that finds the term and vote after a
+// corrupt range has also found may_vote.
 void AppendHardState(std::string& out, const HardState& hard_state) {
   AppendMayVote(out, hard_state.may_vote);
   AppendState(out, hard_state);
@@ -28,17 +28,18 @@ absl::Status SegmentWriter::Reserve(uint64_t bytes) {
   if (!status_.ok() || !options_.preallocate_log) return status_;
   const uint64_t reserved = reserved_;
   const uint64_t need = end_ + buffer_.size() + bytes;
-  const uint64_t least = need + options_.low_water_bytes;
-  const uint64_t kept_back = options_.delete_reserve_bytes;
-  const uint64_t want = least + kept_back;
+  const uint64_t with_low_water = need + options_.low_water_bytes;
+  const uint64_t delete_reserve = options_.delete_reserve_bytes;
+  const uint64_t want = with_low_water + delete_reserve;
   const auto left = [&](uint64_t size) {
-    return want <= size ? DiskSpace::kAvailable : least <= size ? DiskSpace::kReserve : DiskSpace::kNone;
+    return want <= size ? DiskSpace::kAvailable : with_low_water <= size ? DiskSpace::kReserve : DiskSpace::kNone;
   };
   space_ = left(reserved);
   if (space_ == DiskSpace::kAvailable) return absl::OkStatus();
   absl::Status full;
-  for (const uint64_t size : {reserved + RoundUp(want - reserved, options_.reserve_bytes), want, least + kept_back / 2,
-                              least + kept_back / 4, least, need}) {
+  for (const uint64_t size :
+       {reserved + RoundUp(want - reserved, options_.reserve_bytes), want, with_low_water + delete_reserve / 2,
+        with_low_water + delete_reserve / 4, with_low_water, need}) {
     if (size <= reserved) break;
     absl::Status status = file_->Reserve(reserved, size);
     if (status.ok()) {
@@ -79,7 +80,7 @@ absl::Status SegmentWriter::Append(const std::optional<HardState>& hard_state, a
   return absl::OkStatus();
 }
 
-// Returns an error if a record is so large that it would seem corrupt when the log is read again.
+// Rejects records larger than kMaxRecordBytes, because recovery would treat them as corrupt.
 absl::Status SegmentWriter::CheckSizes(const std::optional<HardState>& hard_state,
                                        absl::Span<const Entry> entries) const {
   if (hard_state && hard_state->voted_for.size() > kMaxRecordBytes - kStateBytes) {
@@ -103,8 +104,8 @@ absl::Status SegmentWriter::Sync() {
   if (buffer_.empty()) return absl::OkStatus();
   if (absl::Status status = WriteBuffer(); !status.ok()) return status;
   sealed_ = false;
-  // If the lab has switched off syncs, do not count these records as durable. Then the node can start even if a crash
-  // has lost them, and the experiment shows the effect.
+  // Lab experiments can disable syncing. The records are then not marked as durable, so that losing them in a crash is
+  // not reported as corruption and the node can restart.
   return options_.sync ? SyncFile() : absl::OkStatus();
 }
 
@@ -152,7 +153,7 @@ absl::Status SegmentWriter::WriteBuffer() {
   end_ += buffer_.size();
   if (reserved_ < end_) reserved_ = end_.load();
   buffer_.clear();
-  if (buffer_.capacity() > kBufferKept) buffer_ = std::string();
+  if (buffer_.capacity() > kMaxRetainedBufferBytes) buffer_ = std::string();
   return absl::OkStatus();
 }
 

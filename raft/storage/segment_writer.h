@@ -18,11 +18,12 @@
 
 namespace raftly::wal {
 
-// Writes one segment of the log. Functions with the same names as in class Wal behave in the same way. Only end() and
-// reserved() may be called while another thread uses this object.
+// Writes one file of the log. Methods that also exist in Wal (wal.h) have the same contract. Not thread-safe, except
+// for end() and reserved().
 class SegmentWriter {
  public:
-  // `size` is the size of the file, and `found` describes the records in it, which must be durable.
+  // Continues writing to `file`, which is `size` bytes long. `found` tells where its existing records end. Requires:
+  // those records are durable.
   SegmentWriter(std::unique_ptr<File> file, const WalOptions& options, const SegmentEnd& found, uint64_t size)
       : options_(options),
         file_(std::move(file)),
@@ -31,8 +32,8 @@ class SegmentWriter {
         end_(found.end),
         reserved_(size) {}
 
-  // Writes and syncs the first marker of an empty file. It must be durable before other records are written. Otherwise
-  // a crash could leave only those on the disk, and the first record would seem to be corrupt.
+  // If the file is empty, writes and syncs the marker record that every log file starts with. The marker needs its own
+  // sync. Otherwise a crash could keep later records but lose the marker, which recovery would mistake for corruption.
   absl::Status WriteFirstMarker() { return end_ > 0 ? absl::OkStatus() : WriteMarker(); }
 
   absl::Status Reserve(uint64_t bytes);
@@ -44,8 +45,8 @@ class SegmentWriter {
   absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries,
                       EntryOffsetIndex& entry_offsets);
   absl::Status Sync();
-  // Writes a marker, which proves that all earlier records are durable. If `repeat` is set, writes this hard state
-  // again before the marker, so that a restart finds it even if the earlier records are corrupt.
+  // Appends a marker record, which tells recovery that all earlier records were durable. If `repeat` is set, also
+  // writes another copy of that term and vote, so that they survive corruption of earlier records.
   absl::Status Seal(const HardState* repeat = nullptr);
   // Frees the preallocated space. Requires: all appended records were written by Sync or Seal.
   absl::Status ReleasePreallocation();
@@ -67,7 +68,7 @@ class SegmentWriter {
   const std::unique_ptr<File> file_;
   absl::Status status_;  // the first error; all later calls return it
   std::string buffer_;   // records that are not written to the file yet
-  bool sealed_;          // there is no record after the last marker
+  bool sealed_;          // whether the last record is a marker, which proves that the earlier records were durable
   DiskSpace space_ = DiskSpace::kAvailable;
   uint64_t durable_;  // everything before this offset is durable
   // The following two fields may be read from any thread.

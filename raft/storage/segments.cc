@@ -25,8 +25,8 @@ bool IsIndexedSegment(std::string_view name) {
 
 bool IsTemporary(std::string_view name) {
   if (!name.ends_with(kTemporarySuffix)) return false;
-  const std::string_view made = name.substr(0, name.size() - kTemporarySuffix.size());
-  return made == kFirst || IsIndexedSegment(made);
+  const std::string_view final_name = name.substr(0, name.size() - kTemporarySuffix.size());
+  return final_name == kFirst || IsIndexedSegment(final_name);
 }
 
 struct SegmentFile {
@@ -34,7 +34,7 @@ struct SegmentFile {
   SegmentHeader header;  // the default values if the file is raft.wal, which has no header
 };
 
-// Size of the marker and the segment header at the beginning of a file.
+// Total size of the two records that start a segment file: a marker and the segment header.
 constexpr uint64_t kHeaderBytes = kMarkerRecordBytes + kSegmentRecordBytes;
 
 absl::Status CorruptionError(const std::string& path, std::string_view what) {
@@ -55,7 +55,8 @@ absl::StatusOr<std::vector<SegmentFile>> ListSegments(FileSystem& files, const s
     if (name != kFirst) {
       const auto beginning = files.ReadPart(file.path, 0, kHeaderBytes);
       if (!beginning.ok()) return beginning.status();
-      // The first records of a segment were durable before its file got this name, so they must be intact.
+      // A segment file is renamed to its final name only after its header is durable. An unreadable header therefore
+      // means corruption, not an interrupted write.
       const auto header = ReadSegmentHeader(*beginning);
       if (!header) return CorruptionError(file.path, "its first records are corrupt, although they were durable");
       file.header = *header;
@@ -71,13 +72,13 @@ absl::StatusOr<std::vector<SegmentFile>> ListSegments(FileSystem& files, const s
   return segments;
 }
 
-// Skips segments that belong to an older log, which was discarded. A crash may have prevented their deletion, so add
-// them to the obsolete files.
+// A segment with `discarded_log` set replaces all earlier segments. If a crash left any of those on disk, moves them
+// from `files` to `found.obsolete_files`.
 void SkipDiscardedSegments(std::vector<SegmentFile>& files, RecoveredLog& found) {
-  const auto anew =
+  const auto last_reset =
       std::find_if(files.rbegin(), files.rend(), [](const SegmentFile& file) { return file.header.discarded_log; });
-  if (anew == files.rend()) return;
-  const auto first = std::prev(anew.base());
+  if (last_reset == files.rend()) return;
+  const auto first = std::prev(last_reset.base());
   for (auto file = files.begin(); file != first; ++file) found.obsolete_files.push_back(file->path);
   files.erase(files.begin(), first);
 }

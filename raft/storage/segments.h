@@ -15,8 +15,8 @@ namespace raftly::wal {
 
 struct RecoveredSegment {
   std::string path;
-  uint64_t sequence = 0;  // sequence number; 0 for raft.wal
-  Index last;             // index of the last entry in this segment and all earlier ones
+  uint64_t sequence = 0;  // orders the segments; 0 for the first file, raft.wal
+  Index last;             // the log's last index at the end of this segment
   uint64_t size = 0;      // size of the file, including preallocated space
   SegmentEnd recovery;
 };
@@ -25,7 +25,8 @@ struct RecoveredLog {
   WalContents contents;
   std::vector<RecoveredSegment> segments;  // the log's files, in order; at least one
   std::string last_bytes;                  // contents of the last segment's file
-  // Files that a crash has left and that may be deleted: incomplete segments, and segments of a discarded log.
+  // Files left over from a crash, which the caller may delete. They are temporary segments, or segments of a log that
+  // was discarded.
   std::vector<std::string> obsolete_files;
   bool exists = false;  // there is at least one segment file, even if it is empty
 };

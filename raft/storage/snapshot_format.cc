@@ -88,22 +88,22 @@ void SnapshotEncoder::End(std::string& out) const {
 
 absl::Status SnapshotDecoder::Feed(std::string_view bytes, OnBlock on_block) {
   if (!status_.ok()) return status_;
-  // If the previous call ended in the middle of a part, complete that part first. All further parts are decoded without
-  // copying them.
-  while (!kept_.empty() && !bytes.empty() && status_.ok()) {
-    const size_t more = std::min(needed_ - kept_.size(), bytes.size());
-    kept_.append(bytes.substr(0, more));
+  // If the previous call ended in the middle of a header, block or trailer, complete that one in the buffer first. The
+  // rest of `bytes` is decoded without copying.
+  while (!partial_.empty() && !bytes.empty() && status_.ok()) {
+    const size_t more = std::min(needed_ - partial_.size(), bytes.size());
+    partial_.append(bytes.substr(0, more));
     bytes.remove_prefix(more);
-    if (const size_t taken = TakePart(kept_, on_block)) {
+    if (const size_t taken = TakePart(partial_, on_block)) {
       offset_ += taken;
-      kept_.clear();
+      partial_.clear();
     }
   }
   while (const size_t taken = TakePart(bytes, on_block)) {
     bytes.remove_prefix(taken);
     offset_ += taken;
   }
-  kept_.append(bytes);
+  partial_.append(bytes);
   return status_;
 }
 
@@ -129,7 +129,8 @@ size_t SnapshotDecoder::TakeHeader(std::string_view bytes) {
   return ParseFields(fields) ? whole : 0;
 }
 
-// Parses the header. The format version comes first, so that an unsupported version can be reported as such.
+// Parses the header fields. Checks the format version first, so that an unsupported format is not reported as
+// corruption.
 bool SnapshotDecoder::ParseFields(std::string_view fields) {
   FieldReader reader(fields);
   if (const auto format = reader.Number<uint32_t>(); format != kSnapshotFormat && fields.size() >= sizeof format) {
@@ -164,20 +165,21 @@ size_t SnapshotDecoder::TakeBlock(std::string_view bytes, OnBlock on_block) {
 }
 
 size_t SnapshotDecoder::TakeEnd(std::string_view bytes) {
-  constexpr size_t kWhole = kSizeBytes + kEndFields + kCrcBytes;
-  if (bytes.size() < kWhole) return NeedMore(kWhole);
+  constexpr size_t kTotalBytes = kSizeBytes + kEndFields + kCrcBytes;
+  if (bytes.size() < kTotalBytes) return NeedMore(kTotalBytes);
   const std::string_view fields = bytes.substr(kSizeBytes, kEndFields);
-  if (GetBigEndian<uint32_t>(bytes, kWhole - kCrcBytes) != Checksum(fields)) return Fail("the end part is corrupt");
-  const bool ours = GetBigEndian<uint64_t>(fields, 0) == blocks_ && GetBigEndian<uint64_t>(fields, 8) == bytes_ &&
-                    GetBigEndian<uint32_t>(fields, 16) == total_checksum_;
-  if (!ours) return Fail("the end part does not match the blocks");
+  if (GetBigEndian<uint32_t>(bytes, kTotalBytes - kCrcBytes) != Checksum(fields))
+    return Fail("the end part is corrupt");
+  const bool matches = GetBigEndian<uint64_t>(fields, 0) == blocks_ && GetBigEndian<uint64_t>(fields, 8) == bytes_ &&
+                       GetBigEndian<uint32_t>(fields, 16) == total_checksum_;
+  if (!matches) return Fail("the end part does not match the blocks");
   ended_ = true;
-  return kWhole;
+  return kTotalBytes;
 }
 
 absl::Status SnapshotDecoder::Finish() const {
   if (!status_.ok() || ended_) return status_;
-  return absl::DataLossError(absl::StrCat(source_, ": ends at offset ", offset_ + kept_.size(),
+  return absl::DataLossError(absl::StrCat(source_, ": ends at offset ", offset_ + partial_.size(),
                                           ": the snapshot is incomplete, its end part is missing"));
 }
 

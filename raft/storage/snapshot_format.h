@@ -23,7 +23,7 @@
 
 namespace raftly {
 
-// Random bytes at the beginning of a file, which show that it is a snapshot.
+// Magic number at the start of every snapshot file.
 inline constexpr std::string_view kSnapshotMagic{"\xd1\x83\x1f\x6e\x52\x53\x6e\x61\x70\x9c\x07\xb4\xe8\x2a\x65\xf3",
                                                  16};
 inline constexpr uint32_t kSnapshotFormat = 1;
@@ -33,7 +33,8 @@ inline constexpr uint32_t kMaxSnapshotFieldBytes = uint32_t{1} << 20;
 
 struct SnapshotHeader {
   LogPosition last_included;  // position of the last entry that the snapshot contains
-  Index configuration_index;  // index of the log entry with this configuration; 0: the configuration of the first start
+  // Index of the log entry that `configuration` comes from, or 0 for the initial configuration.
+  Index configuration_index;
   std::string configuration;
   std::string machine;           // name of the state machine that wrote the state
   uint32_t machine_version = 0;  // version of the state machine's format
@@ -44,10 +45,9 @@ struct SnapshotHeader {
 // Encodes a snapshot. Call Header once, then Block any number of times, then End.
 class SnapshotEncoder {
  public:
-  // Each function appends its part of the file to `out`. Requires: the header fields have at most
-  // kMaxSnapshotFieldBytes.
+  // Appends the file header to `out`. Requires: its encoded fields take at most kMaxSnapshotFieldBytes.
   void Header(const SnapshotHeader& header, std::string& out);
-  // Requires: `data` has 1 to kMaxSnapshotBlockBytes bytes.
+  // Appends one data block to `out`. Requires: `data` is 1 to kMaxSnapshotBlockBytes bytes long.
   void Block(std::string_view data, std::string& out);
   void End(std::string& out) const;
 
@@ -80,8 +80,8 @@ class SnapshotDecoder {
   uint64_t offset() const { return offset_; }  // everything before this offset is verified
 
  private:
-  // Decodes the header, a block or the end part at the front of `bytes`. Returns its size, or 0 if it is incomplete or
-  // corrupt.
+  // Decodes the next part of the file (header, block or trailer) from the start of `bytes`. Returns the number of bytes
+  // consumed, or 0 if the part is incomplete or corrupt.
   size_t TakePart(std::string_view bytes, OnBlock on_block);
   size_t TakeHeader(std::string_view bytes);
   size_t TakeBlock(std::string_view bytes, OnBlock on_block);
@@ -92,8 +92,8 @@ class SnapshotDecoder {
 
   std::string source_;
   absl::Status status_;
-  std::string kept_;   // the first bytes of a part that is not complete yet
-  size_t needed_ = 0;  // minimum size of the part in `kept_`
+  std::string partial_;  // the start of a header, block or trailer that has not fully arrived
+  size_t needed_ = 0;    // size that `partial_` must reach before decoding can continue
   SnapshotHeader header_;
   bool has_header_ = false;
   bool ended_ = false;

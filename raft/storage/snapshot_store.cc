@@ -14,16 +14,16 @@ namespace {
 constexpr std::string_view kPrefix = "snapshot-";
 constexpr std::string_view kSuffix = ".snap";
 constexpr std::string_view kTemporarySuffix = ".tmp";
-constexpr std::string_view kDamaged = ".damaged";
+constexpr std::string_view kQuarantineSuffix = ".damaged";
 constexpr size_t kDigits = 20;
 
-// While this node writes a snapshot of its own, it syncs the file after this many bytes. Each sync must be short,
-// because syncs of the log have to wait for it.
+// A snapshot that this node takes is synced each time this many bytes have been written. One large sync at the end
+// would stall the syncs of the log.
 constexpr uint64_t kSyncEvery = uint64_t{1} << 20;
-// While a snapshot arrives from another node, the kernel is asked after this many bytes to begin writing them to the
-// disk. The file is synced only at the end.
+// While a snapshot is being received, background writeback is started each time this many bytes have arrived. The file
+// is synced only at the end.
 constexpr uint64_t kBeginSyncEvery = uint64_t{8} << 20;
-constexpr uint64_t kReadAtOnce = uint64_t{1} << 20;
+constexpr uint64_t kReadChunkBytes = uint64_t{1} << 20;
 
 constexpr uint64_t kHeaderBytes = kSnapshotMagic.size() + kMaxSnapshotFieldBytes + 8;
 
@@ -93,8 +93,8 @@ absl::StatusOr<std::unique_ptr<SnapshotStore::Receiver>> SnapshotStore::Receive(
 absl::Status SnapshotStore::RenameIntoPlace(const std::string& temporary, Index index) {
   if (absl::Status status = files_.Rename(temporary, PathOf(index)); !status.ok()) return status;
   if (absl::Status status = files_.SyncDirectory(directory_); !status.ok()) return status;
-  const auto place = std::lower_bound(indexes_.begin(), indexes_.end(), index);
-  if (place == indexes_.end() || *place != index) indexes_.insert(place, index);
+  const auto position = std::lower_bound(indexes_.begin(), indexes_.end(), index);
+  if (position == indexes_.end() || *position != index) indexes_.insert(position, index);
   return absl::OkStatus();
 }
 
@@ -119,7 +119,7 @@ std::optional<SnapshotHeader> SnapshotStore::NewestHeader() const {
   if (!names.ok()) return newest;
   for (const std::string& name : *names) {
     std::string_view listed = name;
-    if (listed.ends_with(kDamaged)) listed.remove_suffix(kDamaged.size());
+    if (listed.ends_with(kQuarantineSuffix)) listed.remove_suffix(kQuarantineSuffix.size());
     const std::optional<Index> index = IndexOf(listed);
     if (!index || (newest && newest->last_included.index > *index)) continue;
     const std::string path = absl::StrCat(directory_, "/", name);
@@ -135,7 +135,7 @@ std::optional<SnapshotHeader> SnapshotStore::NewestHeader() const {
 absl::Status SnapshotStore::ReadAllBytes(Index index, uint64_t offset,
                                          absl::FunctionRef<absl::Status(std::string_view)> on_bytes) const {
   while (true) {
-    const absl::StatusOr<std::string> bytes = ReadBytes(index, offset, kReadAtOnce);
+    const absl::StatusOr<std::string> bytes = ReadBytes(index, offset, kReadChunkBytes);
     if (!bytes.ok()) return bytes.status();
     if (bytes->empty()) return absl::OkStatus();
     if (absl::Status status = on_bytes(*bytes); !status.ok()) return status;
@@ -167,7 +167,7 @@ absl::Status SnapshotStore::Prune(const std::set<Index>& needed) {
 
 absl::Status SnapshotStore::Quarantine(Index index) {
   std::erase(indexes_, index);
-  absl::Status status = files_.Rename(PathOf(index), absl::StrCat(PathOf(index), std::string(kDamaged)));
+  absl::Status status = files_.Rename(PathOf(index), absl::StrCat(PathOf(index), std::string(kQuarantineSuffix)));
   return status.ok() ? files_.SyncDirectory(directory_) : status;
 }
 
@@ -181,7 +181,7 @@ SnapshotStore::Writer::Writer(SnapshotStore& store, const SnapshotHeader& header
 
 SnapshotStore::Writer::~Writer() {
   file_.reset();
-  // Ignore errors: the next start deletes the file.
+  // If the removal fails, the temporary file is deleted at the next startup.
   if (!committed_) store_.files_.Remove(path_).IgnoreError();
 }
 

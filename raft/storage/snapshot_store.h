@@ -28,16 +28,17 @@ namespace raftly {
 
 class SnapshotStore {
  public:
-  // Writes a snapshot of this node's state. Deletes the file if it is destroyed before Commit.
+  // Writes a snapshot of this node's state. Destroying a Writer before Commit deletes its file.
   class Writer;
-  // Receives a snapshot from another node, chunk by chunk. Deletes the file if it is destroyed before Commit.
+  // Receives a snapshot from another node, chunk by chunk. Destroying a Receiver before Commit deletes its file.
   class Receiver;
 
   // How many snapshots are kept. If the newest one is corrupt, the node loads the previous one and applies the later
   // log entries.
   static constexpr size_t kRetainedSnapshots = 2;
 
-  // `files` must outlive the store. `sync` is false if the lab has switched off Protections::sync_before_rename.
+  // `files` must outlive the store. If `sync` is false, snapshots are not synced before they are renamed, which is
+  // unsafe and meant only for lab experiments.
   SnapshotStore(FileSystem& files, std::string directory, bool sync = true)
       : files_(files), directory_(std::move(directory)), sync_(sync) {}
 
@@ -56,19 +57,20 @@ class SnapshotStore {
   // Reads a snapshot, and calls `on_block` for each block. If this returns an error, the snapshot is missing or
   // corrupt, and the caller must discard the blocks that it got. `size` receives the size of the file.
   absl::StatusOr<SnapshotHeader> Read(Index index, SnapshotDecoder::OnBlock on_block, uint64_t* size = nullptr) const;
-  // Returns the header of the newest snapshot, even if the rest of it is corrupt. Returns nullopt if no header is
-  // intact. A repair finds the members of the cluster in it.
+  // Returns the newest intact snapshot header, even if the rest of its file is corrupt, or nullopt if there is none. A
+  // node that repairs its data uses the header to find its peers.
   std::optional<SnapshotHeader> NewestHeader() const;
-  // Reads a snapshot's file as it is, from `offset` to the end, and passes it on in several chunks.
+  // Passes the raw bytes of a snapshot file to `on_bytes` in chunks, from `offset` to the end.
   absl::Status ReadAllBytes(Index index, uint64_t offset,
                             absl::FunctionRef<absl::Status(std::string_view)> on_bytes) const;
   absl::StatusOr<std::string> ReadBytes(Index index, uint64_t offset, uint64_t size) const;
-  // Reads a part of a snapshot that is still being received. Returns NotFound once it is complete.
+  // Reads bytes from the temporary file of a snapshot that is being received. Returns NotFound after Receiver::Commit
+  // has renamed the file.
   absl::StatusOr<std::string> ReadReceived(Index index, uint64_t offset, uint64_t size) const;
 
   // Deletes old snapshots. Keeps the newest kRetainedSnapshots and those in `needed`.
   absl::Status Prune(const std::set<Index>& needed = {});
-  // Sets a corrupt snapshot aside: renames its file, so that it is not used again but can be examined later.
+  // Renames the file of a corrupt snapshot, so that it is not loaded again but can still be examined.
   absl::Status Quarantine(Index index);
 
  private:

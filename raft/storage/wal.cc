@@ -16,7 +16,7 @@
 namespace raftly {
 namespace {
 
-// How many markers one batch of records may need: one at the beginning of a new file, one before the batch, and one
+// Writing one batch adds at most three marker records (wal_record.h): at the start of a new file, before the batch, and
 // after it.
 constexpr uint64_t kMarkersPerBatch = 3;
 
@@ -98,15 +98,15 @@ class SegmentedWal : public Wal {
 };
 
 void SegmentedWal::UpdateStats() {
-  uint64_t past = 0;
-  for (const ClosedSegment& segment : closed_segments_) past += segment.bytes;
-  end_ = past + file_->end();
-  reserved_ = past + file_->reserved();
+  uint64_t closed = 0;
+  for (const ClosedSegment& segment : closed_segments_) closed += segment.bytes;
+  end_ = closed + file_->end();
+  reserved_ = closed + file_->reserved();
   segments_ = closed_segments_.size() + 1;
 }
 
-// Reserves disk space, in a new segment if the current one is long enough. If the disk has no space for a new segment,
-// continues in the current one.
+// Starts a new segment if the current one has reached its size limit, and then reserves `bytes`. If the disk has no
+// room for a new segment, keeps using the current one.
 absl::Status SegmentedWal::Reserve(uint64_t bytes) {
   if (ShouldStartSegment()) {
     const absl::Status status = StartSegment({.sequence = sequence_ + 1, .previous = last_});
@@ -126,7 +126,8 @@ absl::Status SegmentedWal::Append(const std::optional<HardState>& hard_state, ab
 }
 
 absl::Status SegmentedWal::Close() {
-  // If the disk is too full for the last marker, go on without it. The next start then treats the log as after a crash.
+  // Closing succeeds even if the disk is too full for Seal. The next startup then recovers the log as it would after a
+  // crash.
   if (absl::Status status = Seal(); !status.ok() && !absl::IsResourceExhausted(status)) return status;
   if (!file_->status().ok()) return file_->status();
   if (file_->space() == DiskSpace::kAvailable) {
@@ -138,14 +139,13 @@ absl::Status SegmentedWal::Close() {
 
 // ---- Segments ------------------------------------------------------------------------------------------------------
 
-// Whether the next entry should begin a new segment: the current one is long enough, and the new file name is free. The
-// name contains the segment's first index, so it can be taken if the log was truncated and has reached the same index
-// again.
+// Whether the current segment has reached its size limit and the next segment's file name is unused. Files are named
+// after their first index, so the name may already exist if the log was truncated and has grown back to that index.
 bool SegmentedWal::ShouldStartSegment() const {
   if (file_->end() < options_.segment_bytes || !file_->status().ok()) return false;
   const std::string path = wal::SegmentPath(directory_, last_.index + 1);
-  const auto has_it = [&](const ClosedSegment& segment) { return segment.path == path; };
-  return path != path_ && std::none_of(closed_segments_.begin(), closed_segments_.end(), has_it);
+  const auto has_path = [&](const ClosedSegment& segment) { return segment.path == path; };
+  return path != path_ && std::none_of(closed_segments_.begin(), closed_segments_.end(), has_path);
 }
 
 // Begins a new segment. The file gets its final name only when it and all earlier segments are durable, so a crash at
@@ -154,18 +154,18 @@ absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
   if (absl::Status status = file_->Seal(); !status.ok()) return status;
   const std::string path = wal::SegmentPath(directory_, segment.previous.index + 1);
   const std::string temporary_path = absl::StrCat(path, std::string(wal::kTemporarySuffix));
-  auto begun = Begin(temporary_path, segment);
-  if (!begun.ok()) {
-    files_.Remove(temporary_path).IgnoreError();  // ignore errors: the next start deletes the file
-    return absl::IsResourceExhausted(begun.status()) ? begun.status() : file_->Fail(begun.status());
+  auto writer = Begin(temporary_path, segment);
+  if (!writer.ok()) {
+    files_.Remove(temporary_path).IgnoreError();  // a leftover file is deleted at the next startup
+    return absl::IsResourceExhausted(writer.status()) ? writer.status() : file_->Fail(writer.status());
   }
-  absl::Status named = files_.Rename(temporary_path, path);
-  if (named.ok()) named = files_.SyncDirectory(directory_);
-  if (!named.ok()) return file_->Fail(std::move(named));
+  absl::Status renamed = files_.Rename(temporary_path, path);
+  if (renamed.ok()) renamed = files_.SyncDirectory(directory_);
+  if (!renamed.ok()) return file_->Fail(std::move(renamed));
 
   std::vector<std::string> discarded_log;
   if (segment.discarded_log) {
-    for (const ClosedSegment& past : closed_segments_) discarded_log.push_back(past.path);
+    for (const ClosedSegment& closed : closed_segments_) discarded_log.push_back(closed.path);
     discarded_log.push_back(path_);
     std::erase(discarded_log, path);  // do not delete this file: the new segment has the same name
     closed_segments_.clear();
@@ -175,7 +175,7 @@ absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
     closed_segments_.push_back({sequence_, path_, last_.index, file_->end()});
   }
   entry_offsets_.StartSegment(segment.sequence);
-  file_ = *std::move(begun);
+  file_ = *std::move(writer);
   path_ = path;
   sequence_ = segment.sequence;
   last_ = segment.previous;
@@ -188,15 +188,15 @@ absl::StatusOr<std::unique_ptr<wal::SegmentWriter>> SegmentedWal::Begin(const st
   if (absl::Status status = files_.Remove(path); !status.ok()) return status;
   absl::StatusOr<std::unique_ptr<File>> file = files_.Open(path);
   if (!file.ok()) return file.status();
-  auto begun = std::make_unique<wal::SegmentWriter>(*std::move(file), options_, wal::SegmentEnd{}, 0);
-  if (absl::Status status = begun->Reserve(wal::kSegmentRecordBytes + MaxEncodedSize(hard_state_, {})); !status.ok())
+  auto writer = std::make_unique<wal::SegmentWriter>(*std::move(file), options_, wal::SegmentEnd{}, 0);
+  if (absl::Status status = writer->Reserve(wal::kSegmentRecordBytes + MaxEncodedSize(hard_state_, {})); !status.ok())
     return status;
-  // Stay in the old segment if the new one has less free space, that is, a greater DiskSpace value. Otherwise the old
-  // segment's preallocated space would be lost.
-  if (begun->space() > file_->space())
+  // On a nearly full disk, the new segment may get less preallocated space than the current one (a greater DiskSpace
+  // value means less space). Keep the current segment then, because switching would give up its space.
+  if (writer->space() > file_->space())
     return absl::ResourceExhaustedError(absl::StrCat(path, ": not enough disk space for a new segment"));
-  if (absl::Status status = begun->Begin(segment, hard_state_); !status.ok()) return status;
-  return begun;
+  if (absl::Status status = writer->Begin(segment, hard_state_); !status.ok()) return status;
+  return writer;
 }
 
 absl::Status SegmentedWal::ResetTo(LogPosition base) {
@@ -239,30 +239,31 @@ absl::StatusOr<Entries> SegmentedWal::Read(Index from, size_t max_entries, size_
   return reader.TakeEntries();
 }
 
-// Reads entries from one part of a log file. All of them were written there, so if one is missing, the file is corrupt.
+// Passes the entries in `range` to `reader`. Returns DataLoss if an entry that was written to this range is missing or
+// corrupt.
 absl::Status SegmentedWal::ReadRange(const wal::EntryOffsetIndex::LocationRange& range,
                                      wal::EntryReader& reader) const {
   const wal::EntryOffsetIndex::Location& begin = range.begin;
   const std::optional<wal::EntryOffsetIndex::Location>& end = range.end;
-  const auto past = std::find_if(closed_segments_.begin(), closed_segments_.end(),
-                                 [&](const ClosedSegment& segment) { return segment.sequence == begin.sequence; });
-  const std::string& path = past == closed_segments_.end() ? path_ : past->path;
-  uint64_t to = past == closed_segments_.end() ? file_->end() : past->bytes;
+  const auto closed = std::find_if(closed_segments_.begin(), closed_segments_.end(),
+                                   [&](const ClosedSegment& segment) { return segment.sequence == begin.sequence; });
+  const std::string& path = closed == closed_segments_.end() ? path_ : closed->path;
+  uint64_t to = closed == closed_segments_.end() ? file_->end() : closed->bytes;
   if (end && end->sequence == begin.sequence) to = std::min(to, end->offset);
   absl::StatusOr<std::string> bytes = files_.ReadPart(path, begin.offset, to - begin.offset);
   if (absl::IsNotFound(bytes.status())) return wal::DurableDataLossError(path, "is missing");
   if (!bytes.ok()) return bytes.status();
   const Index until = end ? std::min(end->index, written_ + 1) : written_ + 1;
-  absl::Status taken =
+  absl::Status read_status =
       reader.ReadEntries(std::make_shared<const std::string>(*std::move(bytes)), until, path, begin.offset);
-  if (!taken.ok() || reader.full() || reader.next() == until) return taken;
+  if (!read_status.ok() || reader.full() || reader.next() == until) return read_status;
   return wal::DurableDataLossError(path, absl::StrCat("the entry at index ", reader.next().value, " is missing"));
 }
 
 // ---- Opening -------------------------------------------------------------------------------------------------------
 
-// Opens the last log file when the node starts, and makes all its records durable. First writes those again that may
-// not be durable: if an earlier sync has failed, the kernel may have lost their data, and another sync would not help.
+// Opens the last log file at startup and makes all its records durable. Records that are not known to be durable are
+// rewritten first, because after a failed sync the kernel may consider their pages clean and never write them.
 absl::StatusOr<std::unique_ptr<File>> OpenForAppend(FileSystem& files, const std::string& directory,
                                                     const std::string& path, std::string_view bytes,
                                                     const wal::SegmentEnd& found) {
@@ -303,7 +304,7 @@ absl::StatusOr<Wal::OpenResult> Wal::Open(FileSystem& files, const std::string& 
   const uint64_t size = last.recovery.torn_tail ? last.recovery.end : last.size;
   auto segment = std::make_unique<wal::SegmentWriter>(*std::move(file), options, last.recovery, size);
   auto log = std::make_unique<SegmentedWal>(files, directory, options, *std::move(lock), std::move(segment), *found);
-  // A full disk does not prevent the start. The marker is then written later, before the first records.
+  // The node may start on a full disk. The file's initial marker record is then written by the first append.
   if (absl::Status status = log->WriteFirstMarker(); !status.ok() && !absl::IsResourceExhausted(status)) return status;
   return OpenResult{.log = std::move(log),
                     .hard_state = std::move(found->contents.hard_state),

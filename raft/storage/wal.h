@@ -6,7 +6,7 @@
 //   wal->log->Sync();                         // now votes and acknowledgements may be sent
 //
 // Not thread-safe. After a failed write or sync, all later calls return the same error, because the kernel may have
-// lost the data. A full disk is no such failure if Reserve detects it, before anything is written.
+// lost the data. A full disk is recoverable if Reserve detects it before anything is written.
 #pragma once
 
 #include <cstdint>
@@ -25,22 +25,22 @@ namespace raftly {
 struct WalOptions {
   // How much space is preallocated at a time for the log file. Preallocation makes syncs about a third faster.
   uint64_t reserve_bytes = uint64_t{4} << 20;
-  // Space that is kept free at the end of the log file while the disk is not full. When the disk becomes full, requests
-  // in progress can still be written there.
+  // How much preallocated space the log tries to keep after its last record. When the disk fills up, requests in
+  // progress can still be written there.
   uint64_t low_water_bytes = uint64_t{4} << 20;
-  // Additional space that is kept free for commands that delete data. They use it when the disk is full.
+  // Extra preallocated space that only deletes may use, so that clients can still free space when the disk is full.
   uint64_t delete_reserve_bytes = 0;
   // When a log file has reached this size, the log continues in a new one. The old one can be deleted once a snapshot
   // contains its entries.
   uint64_t segment_bytes = uint64_t{16} << 20;
-  // The next four fields are false only in lab experiments (Protections in raft/core/config.h).
+  // The next four fields enable safety measures. Only lab experiments turn them off, to show what goes wrong.
   bool verify_checksums = true;
   bool truncate_torn_tail = true;
   bool sync_failure_is_fatal = true;
   bool preallocate_log = true;
   bool sync = true;  // if false, Sync writes the records but does not make them durable
-  // If true, Open returns DataLoss if there is no log. Set this if the directory has an identity file, because that is
-  // written only after the log.
+  // If true, Open treats a missing log as DataLoss. Set it if the directory has an identity file, which proves that a
+  // log once existed.
   bool must_exist = false;
 };
 
@@ -70,19 +70,20 @@ class Wal {
   // delete_reserve_bytes free after them. If the disk is too full for the records, returns ResourceExhausted and
   // changes nothing.
   virtual absl::Status Reserve(uint64_t bytes) = 0;
-  // The free space after the last Reserve. kAvailable: at least low_water_bytes + delete_reserve_bytes. kReserve: less
-  // than that, but at least low_water_bytes. kNone: less than low_water_bytes.
+  // How much preallocated space was left after the last Reserve. The result is kNone below low_water_bytes, kReserve
+  // below low_water_bytes + delete_reserve_bytes, and otherwise kAvailable.
   virtual DiskSpace space() const = 0;
-  // Returns how many bytes Reserve must provide before these records are appended.
+  // Returns an upper bound for the size of these records on disk. Pass it to Reserve before appending them.
   static uint64_t MaxEncodedSize(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries);
 
-  // Appends records, which are durable only after Sync. Call Reserve first. An entry may replace an existing one, and
-  // all later ones are then removed, but it must not leave a gap.
+  // Appends records, which are durable only after Sync. Call Reserve first. An entry with an existing index overwrites
+  // that entry and truncates the log after it. Entries must not leave a gap.
   virtual absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries) = 0;
   // Makes all appended records durable.
   virtual absl::Status Sync() = 0;
-  // Writes a marker at the end of the log, which proves that all earlier records are durable. Call this when nothing
-  // was written for a while. If the disk is full, returns ResourceExhausted, but the log stays usable.
+  // Appends a marker record, which tells recovery that all earlier records were durable. Without it, corruption of the
+  // last write would look like an interrupted write. Call this when the log is idle. If the disk is full, returns
+  // ResourceExhausted, but the log stays usable.
   virtual absl::Status Seal() = 0;
   // Discards the whole log, durably. The next entry follows `base` (Figure 13, rule 7). Requires: there is a durable
   // snapshot that ends at `base`.
@@ -93,8 +94,8 @@ class Wal {
   // Reads entries, beginning with index `from`, until one of the limits is reached, but at least one. Returns NotFound
   // if the log files do not contain `from`, or DataLoss if they are corrupt there.
   virtual absl::StatusOr<Entries> Read(Index from, size_t max_entries, size_t max_bytes) = 0;
-  // Writes a last marker and frees the preallocated space. If the disk is full, keeps that space, because the next
-  // start might not get it again. Must be the last call.
+  // Calls Seal and frees the preallocated space. If the disk is full, the space is kept, because the node might not get
+  // it back after a restart. Must be the last call.
   virtual absl::Status Close() = 0;
 
   // Returns the sizes of the log. May be called from any thread.

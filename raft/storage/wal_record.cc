@@ -107,7 +107,7 @@ std::optional<Frame> ReadFrame(std::string_view bytes, uint64_t offset) {
                kFrameBytes + length};
 }
 
-bool ChecksumHolds(const Frame& frame) { return Checksum(frame.data) == frame.crc; }
+bool ChecksumMatches(const Frame& frame) { return Checksum(frame.data) == frame.crc; }
 
 std::optional<Record> Parse(std::string_view data) {
   switch (static_cast<RecordType>(data.front())) {

@@ -38,10 +38,11 @@ namespace raftly::wal {
 
 enum class RecordType : uint8_t { kState = 1, kEntry = 2, kMarker = 3, kMayVote = 4, kSegment = 5 };
 
-// Random bytes by which a reader finds markers. They are unlikely to occur in a command.
+// Every marker record contains these bytes, so that recovery can search for markers after a corrupt record. They are
+// unlikely to occur in a command.
 inline constexpr std::string_view kMagic{"\xe6\x1d\x52\x61\x66\x74\x6c\x79\x9b\xf0\x3c\xa7\x88\xd4\x5e\xc1", 16};
 
-inline constexpr uint64_t kFrameBytes = 4 + 4;  // length and checksum of a record
+inline constexpr uint64_t kFrameBytes = 4 + 4;  // bytes that a record's length and checksum fields take
 // Size of a state record's data without voted_for: type, term and length of voted_for.
 inline constexpr uint64_t kStateBytes = 1 + 8 + 4;
 // Size of an entry record's data without the command: type, index, term, entry type and length of the command.
@@ -49,7 +50,7 @@ inline constexpr uint64_t kEntryBytes = 1 + 8 + 8 + 1 + 4;
 inline constexpr uint64_t kMarkerRecordBytes = kFrameBytes + 1 + 16 + 8 + 8;
 inline constexpr uint64_t kMayVoteRecordBytes = kFrameBytes + 2;
 inline constexpr uint64_t kSegmentRecordBytes = kFrameBytes + 1 + 8 + 8 + 8 + 1;
-inline constexpr uint64_t kMagicInMarkerRecord = 4 + 1;  // where the magic bytes begin in the record
+inline constexpr uint64_t kMagicInMarkerRecord = 4 + 1;  // offset of kMagic within a marker record
 
 // Maximum size of a record: twice the size of the largest message from a peer. Longer records count as corrupt.
 inline constexpr uint64_t kMaxRecordBytes = uint64_t{128} << 20;
@@ -96,7 +97,7 @@ struct Frame {
 };
 // Returns the record at `offset`, or nullopt if there is no complete record.
 std::optional<Frame> ReadFrame(std::string_view bytes, uint64_t offset);
-bool ChecksumHolds(const Frame& frame);
+bool ChecksumMatches(const Frame& frame);
 
 // Parses the data of a record. Returns nullopt if the data is invalid. The result points into `data`.
 std::optional<Record> Parse(std::string_view data);

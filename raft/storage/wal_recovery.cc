@@ -30,15 +30,15 @@ struct Checked {
 uint64_t IntactUpTo(std::string_view bytes, uint64_t from, uint64_t to) {
   while (from < to) {
     const auto frame = ReadFrame(bytes, from);
-    if (!frame || !ChecksumHolds(*frame)) break;
+    if (!frame || !ChecksumMatches(*frame)) break;
     from += frame->size;
   }
   return from;
 }
 
 Checked CheckRecords(std::string_view bytes) {
-  // Find out where the records begin, using only their lengths. If a length is corrupt, the checksum there will not
-  // match either.
+  // Split the file at record boundaries by following the length fields. A corrupt length is caught later, because that
+  // record's checksum will not match.
   Checked checked;
   std::vector<uint64_t> cuts{0};
   uint64_t end = 0;
@@ -61,14 +61,19 @@ class Reader {
  public:
   Reader(std::string_view bytes, const std::string& path, const WalOptions& options, bool last, WalContents& contents,
          OnCorruption on_corruption)
-      : bytes_(bytes), path_(path), options_(options), last_(last), contents_(contents), on_rot_(on_corruption) {}
+      : bytes_(bytes),
+        path_(path),
+        options_(options),
+        last_(last),
+        contents_(contents),
+        on_corruption_(on_corruption) {}
 
   absl::StatusOr<SegmentEnd> Run() {
     const Checked checked = CheckRecords(bytes_);
     contents_.entries.reserve(contents_.entries.size() + checked.records);
     do {
       if (absl::Status status = TakeRecords(checked.end); !status.ok()) return status;
-    } while (on_rot_ == OnCorruption::kCollect && SkipCorruptRange());
+    } while (on_corruption_ == OnCorruption::kCollect && SkipCorruptRange());
     return Finish();
   }
 
@@ -76,7 +81,7 @@ class Reader {
   // Processes the records from offset_ up to the first corrupt one.
   absl::Status TakeRecords(uint64_t checked) {
     while (const auto frame = ReadFrame(bytes_, offset_)) {
-      const bool intact = offset_ < checked || ChecksumHolds(*frame);
+      const bool intact = offset_ < checked || ChecksumMatches(*frame);
       if (!intact && options_.verify_checksums) break;
       if (const char* error = ApplyRecord(frame->data)) {
         // The checksum is valid, so an interrupted write is not the cause. Do not cut the log off here: later records
@@ -103,7 +108,7 @@ class Reader {
     return {chunk_, std::string_view(*chunk_).substr(at)};
   }
 
-  // Processes a record. Returns nullptr, or the reason why the record is invalid at this place.
+  // Adds a record to the recovered state. Returns nullptr on success, otherwise the reason why the record is invalid.
   const char* ApplyRecord(std::string_view data) {
     const auto record = Parse(data);
     if (!record) return "is malformed";
@@ -126,15 +131,15 @@ class Reader {
     Entries& entries = contents_.entries;
     // After a corrupt range, the first entry may have any index. Later entries may begin again at a lower index, if the
     // log was truncated.
-    const bool anywhere = !contents_.follows_base && (entries.empty() || entry.index < entries.front().index);
-    if (!entry.index || entry.index > kMaxIndex || (!anywhere && entry.index > contents_.last().index + 1)) {
+    const bool any_index_allowed = !contents_.follows_base && (entries.empty() || entry.index < entries.front().index);
+    if (!entry.index || entry.index > kMaxIndex || (!any_index_allowed && entry.index > contents_.last().index + 1)) {
       return "leaves a gap in the log's indexes";
     }
     if (!entry.term) return "contains an entry without a term";
     if (entry.term > kMaxTerm) return kImpossibleTerm;
     if (entry.index <= contents_.base.index) {
-      // This entry replaces one from an earlier segment. That segment was deleted because a snapshot contains its
-      // entries, so the snapshot contains this entry, too.
+      // This entry overwrites one in a segment that has since been compacted. A snapshot therefore covers its index,
+      // and the recovered log starts after it.
       entries.clear();
       contents_.entries_before.clear();
       contents_.follows_base = true;
@@ -142,12 +147,12 @@ class Reader {
       contents_.entry_offsets.Clear();
       return nullptr;
     }
-    const Index first = anywhere                 ? entry.index
+    const Index first = any_index_allowed        ? entry.index
                         : contents_.follows_base ? contents_.base.index + 1
                                                  : entries.front().index;
     const uint64_t entries_before = entry.index - first;
-    const Term root = contents_.follows_base ? contents_.base.term : Term{};
-    const Term previous = entries_before > 0 ? entries[entries_before - 1].term : root;
+    const Term base_term = contents_.follows_base ? contents_.base.term : Term{};
+    const Term previous = entries_before > 0 ? entries[entries_before - 1].term : base_term;
     if (entry.term < previous) return "contains a lower term than the previous entry";
     entries.resize(entries_before);
     entries.push_back({entry.index, entry.term, entry.type, Copy(entry.command)});
@@ -164,7 +169,7 @@ class Reader {
     contents_.hard_state.may_vote = may_vote.value;
     return nullptr;
   }
-  // Checks only the values. The caller checks whether the segment follows the previous one.
+  // Validates a segment header on its own. RecoverLog checks that the segment connects to the previous one.
   const char* Apply(const SegmentHeader& segment) const {
     if (records_ > 1) return "is a segment header in the middle of a segment";
     if (segment.previous.index > kMaxIndex || segment.previous.term > kMaxTerm) return kImpossibleTerm;
@@ -178,8 +183,8 @@ class Reader {
     if (last == std::string_view::npos || last < offset_) return found_;  // the rest is preallocated space
     if (!last_) return CorruptionError("is corrupt, but the log continues in a later segment");
     if (!options_.truncate_torn_tail) {
-      // In the lab, the interrupted write can stay in the file. New records are then written after it, and the next
-      // start does not find them.
+      // A lab experiment has disabled the removal of interrupted writes. New records are appended after the incomplete
+      // one, where the next recovery will not find them.
       found_.end = bytes_.size();
       return found_;
     }
@@ -188,8 +193,8 @@ class Reader {
     return found_;
   }
 
-  // If the corrupt bytes at offset_ were once durable, returns the evidence for that, as text for an error message.
-  // Otherwise they count as an interrupted write, which was never acknowledged.
+  // Looks for proof that the unreadable bytes at offset_ were once durable, and returns it as text for an error
+  // message. Without such proof, the bytes count as an interrupted write that was never acknowledged.
   std::optional<std::string> EvidenceOfCorruption() const {
     for (auto marker = NextMarker(offset_ + 1); marker; marker = NextMarker(marker->offset + 1)) {
       if (marker->synced_to <= offset_) continue;
@@ -205,12 +210,12 @@ class Reader {
     return std::nullopt;
   }
 
-  // Skips corrupt records that were once durable, up to the next marker: only there is it certain that a record begins.
-  // Returns false if there is nothing to skip, or if no marker shows where the log continues.
+  // Records the corrupt range at offset_ and skips to the next marker record, the next reliable record boundary.
+  // Returns false if no durable data is corrupt, or if it is unknown where the log continues.
   bool SkipCorruptRange() {
     const size_t last = bytes_.find_last_not_of('\0');
-    const bool anything = last != std::string_view::npos && last >= offset_;
-    if (!anything || (last_ && !EvidenceOfCorruption())) return false;
+    const bool has_data = last != std::string_view::npos && last >= offset_;
+    if (!has_data || (last_ && !EvidenceOfCorruption())) return false;
     const auto marker = NextMarker(offset_ + 1);
     if (!marker && last_) return false;
     const uint64_t end = marker ? marker->offset : bytes_.size();
@@ -232,7 +237,7 @@ class Reader {
 
   std::optional<Marker> MarkerAt(uint64_t offset) const {
     const auto frame = ReadFrame(bytes_, offset);
-    if (!frame || !ChecksumHolds(*frame)) return std::nullopt;
+    if (!frame || !ChecksumMatches(*frame)) return std::nullopt;
     const auto record = Parse(frame->data);
     const Marker* marker = record ? std::get_if<Marker>(&*record) : nullptr;
     if (marker == nullptr || marker->offset != offset) return std::nullopt;
@@ -248,10 +253,11 @@ class Reader {
   const WalOptions& options_;
   const bool last_;
   WalContents& contents_;
-  const OnCorruption on_rot_;
+  const OnCorruption on_corruption_;
   uint64_t offset_ = 0;  // all records before this offset were processed or skipped
   uint64_t records_ = 0;
-  std::shared_ptr<std::string> chunk_;  // memory for commands; never moved, because they point into it
+  // The current block of memory for commands. It must never be reallocated, because entries point into it.
+  std::shared_ptr<std::string> chunk_;
   SegmentEnd found_;
 };
 
@@ -261,7 +267,7 @@ std::optional<SegmentHeader> ReadSegmentHeader(std::string_view bytes) {
   uint64_t offset = 0;
   for (int record = 0; record < 2; ++record) {
     const auto frame = ReadFrame(bytes, offset);
-    if (!frame || !ChecksumHolds(*frame)) return std::nullopt;
+    if (!frame || !ChecksumMatches(*frame)) return std::nullopt;
     const auto parsed = Parse(frame->data);
     if (!parsed) return std::nullopt;
     if (const auto* segment = std::get_if<SegmentHeader>(&*parsed)) return *segment;

@@ -21,39 +21,43 @@ struct CorruptRange {
   std::string path;
   uint64_t offset = 0;
   uint64_t end = 0;
-  // Number of the first corrupt record in the file, beginning with 1. Records in earlier corrupt ranges are not
+  // Ordinal of the range's first record within the file, counting from 1. Records in earlier corrupt ranges are not
   // counted.
   uint64_t record = 0;
 
   bool operator==(const CorruptRange&) const = default;
 };
 
-// kFail: return an error if a durable record is corrupt. kCollect: continue after it, and list the corrupt ranges for a
-// repair (log_repair.h).
+// What recovery does when a durable record is corrupt. kFail returns an error. kCollect skips the corrupt range and
+// records it for a later repair (log_repair.h).
 enum class OnCorruption { kFail, kCollect };
 
 // The contents of all log files that were read so far.
 struct WalContents {
   HardState hard_state;
   LogPosition base;  // position before the first entry
-  Entries entries;   // without gaps
+  Entries entries;   // consecutive entries
   EntryOffsetIndex entry_offsets;
 
   // The corrupt parts of the log; empty unless OnCorruption is kCollect.
   std::vector<CorruptRange> corrupt_ranges;
-  bool follows_base = true;    // if false, `entries` contains only the entries after the last corrupt range
-  Entries entries_before;      // if follows_base is false: the entries before the first corrupt range
-  bool has_hard_state = true;  // if false, a corrupt range may have contained the latest vote
+  // Whether `entries` starts directly after `base`. If false, it holds only the entries after the last corrupt range.
+  bool follows_base = true;
+  // The entries before the first corrupt range. Used only if follows_base is false.
+  Entries entries_before;
+  // False if no term and vote were found after the last corrupt range, so that the latest vote may be lost.
+  bool has_hard_state = true;
 
   LogPosition last() const { return entries.empty() ? base : entries.back().position(); }
-  // Whether the next log file may continue after `previous`. If not, a file before it is missing.
+  // Whether the log read so far can end at `previous`, the position after which the next segment starts. If not, a
+  // segment in between is missing.
   bool MayEndAt(LogPosition previous) const { return (!follows_base && entries.empty()) || previous == last(); }
 };
 
 struct SegmentEnd {
   uint64_t end = 0;        // where the next record will be written
-  uint64_t synced_to = 0;  // a marker proves that everything before this offset was durable
-  bool sealed = true;      // there is no record after the last marker
+  uint64_t synced_to = 0;  // everything before this offset is known to have been synced
+  bool sealed = true;      // whether the last record is a marker, which proves that the earlier records were durable
   std::optional<TornTail> torn_tail;
 };
 
@@ -61,11 +65,12 @@ struct SegmentEnd {
 // corrupt.
 std::optional<SegmentHeader> ReadSegmentHeader(std::string_view bytes);
 
-// Adds the records of a log file to `contents`. Only the last file of a log may end with an interrupted write, so
-// `last` must be true for that one. Error messages contain `path`. Returns DataLoss if a durable record is corrupt, or
-// if a record has a valid checksum but invalid contents.
+// Adds the records of one log file to `contents`. `last` tells whether this is the log's last file, the only one that
+// may end with an interrupted write. `path` is used in error messages. Returns DataLoss if a durable record is corrupt,
+// or if a record has a valid checksum but invalid contents.
 //
-// With kCollect, corrupt records are an error only if nothing shows where the log continues.
+// With kCollect, corrupt records are skipped instead, provided that a later marker or segment shows where the log
+// continues.
 absl::StatusOr<SegmentEnd> Recover(std::string_view bytes, const std::string& path, const WalOptions& options,
                                    bool last, WalContents& contents, OnCorruption on_corruption = OnCorruption::kFail);
 

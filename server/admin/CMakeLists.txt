@@ -1,4 +1,4 @@
-# Layer 6: start-up, configuration, offline tools, logging, metrics.
+# The server's start-up, configuration, offline tools, logging and metrics.
 add_library(raftly_server_lib STATIC
   file_watch.cc health_check.cc cluster_joiner.cc logging/log_rate_limiter.cc logging/log.cc logging/log_writer.cc logging/node_logger.cc
   metrics/http_metrics.cc metrics/metrics.cc metrics/node_metrics.cc metrics/process_metrics.cc metrics/prometheus_helpers.cc
@@ -9,7 +9,7 @@ target_compile_definitions(raftly_server_lib PRIVATE RAFTLY_VERSION="${PROJECT_V
 
 add_executable(raftly-server main.cc)
 if(NOT RAFTLY_SANITIZE)
-  # Linked first, so that all libraries use its malloc. The sanitizers have their own. See raft/README.md, Decisions.
+  # Link mimalloc first, so that all libraries use it as their malloc. Sanitizers bring their own allocator.
   target_link_libraries(raftly-server PRIVATE mimalloc)
 endif()
 target_link_libraries(raftly-server PRIVATE raftly_server_lib)

@@ -42,16 +42,15 @@ ClusterJoiner::ClusterJoiner(const Options& options, std::string incarnation, st
 }
 
 void ClusterJoiner::TryJoin() {
-  const absl::Status asked = SendJoinRequest();
-  if (!asked.ok() && !absl::IsUnavailable(asked)) return dependencies_.on_rejected(asked);
-  const std::string complaint =
-      asked.ok() ? "join request accepted, waiting for the leader" : std::string(asked.message());
-  if (complaint != last_error_) {
-    log_.Warn("not a member of the cluster yet: retrying to join",
-              {{"cluster", ToString(url_)}, {"reason", complaint}});
+  const absl::Status status = SendJoinRequest();
+  if (!status.ok() && !absl::IsUnavailable(status)) return dependencies_.on_rejected(status);
+  const std::string reason =
+      status.ok() ? "join request accepted, waiting for the leader" : std::string(status.message());
+  if (reason != last_error_) {
+    log_.Warn("not a member of the cluster yet: retrying to join", {{"cluster", ToString(url_)}, {"reason", reason}});
   }
-  last_error_ = complaint;
-  ScheduleRetry(asked.ok() ? kLongPause : kPause);
+  last_error_ = reason;
+  ScheduleRetry(status.ok() ? kLongPause : kPause);
 }
 
 void ClusterJoiner::ScheduleRetry(Duration pause) {
@@ -61,9 +60,9 @@ void ClusterJoiner::ScheduleRetry(Duration pause) {
 }
 
 absl::Status ClusterJoiner::SendJoinRequest() const {
-  const auto made = NewHttpClient(url_.address, url_.secure ? dependencies_.tls.get() : nullptr);
-  if (!made.ok()) return made.status();
-  httplib::Client& client = **made;
+  const auto created = NewHttpClient(url_.address, url_.secure ? dependencies_.tls.get() : nullptr);
+  if (!created.ok()) return created.status();
+  httplib::Client& client = **created;
   client.set_connection_timeout(kTimeout);
   client.set_read_timeout(kTimeout);
   httplib::Headers headers;
@@ -75,13 +74,13 @@ absl::Status ClusterJoiner::SendJoinRequest() const {
                                                  : DescribeConnectError(url_.address, std::chrono::seconds(1)));
   }
   if (answer->status == 200) return absl::OkStatus();
-  // 409 may be temporary: another membership change is in progress, or an operator is about to replace the member with
-  // this id.
-  const bool passes = answer->status >= 500 || answer->status == 429 || answer->status == 409;
+  // Status 409 (Conflict) is worth a retry. Another membership change may be in progress, or an operator may be about
+  // to replace the old member that has this node's id.
+  const bool retryable = answer->status >= 500 || answer->status == 429 || answer->status == 409;
   const std::string error = ParseErrorMessage(answer->body);
   const std::string why =
       absl::StrCat(ToString(url_), ": ", error.empty() ? absl::StrCat("HTTP status ", answer->status) : error);
-  return passes ? absl::UnavailableError(why) : absl::FailedPreconditionError(why);
+  return retryable ? absl::UnavailableError(why) : absl::FailedPreconditionError(why);
 }
 
 }  // namespace raftly

@@ -19,7 +19,7 @@ class ClusterJoiner {
   struct Dependencies {
     // Whether this node, with its present data directory, is a member of the cluster.
     std::function<bool()> is_member;
-    // This node's certificate for HTTPS, and additional authorities to trust; null: use plain HTTP.
+    // This node's HTTPS certificate and the additional certificate authorities that it trusts. Null for plain HTTP.
     std::shared_ptr<const TlsMaterial> tls;
     // Called once, on the joiner's thread, if the cluster has rejected the join request and a retry cannot succeed.
     std::function<void(const absl::Status& why)> on_rejected;
@@ -35,8 +35,8 @@ class ClusterJoiner {
  private:
   void TryJoin();
   void ScheduleRetry(Duration pause);
-  // Sends the join request once. OK: the cluster has accepted it and is adding this node. Unavailable: a retry may
-  // succeed. Other errors are permanent.
+  // Sends the join request once. Returns OK if the cluster has accepted it, and Unavailable if a retry may succeed.
+  // Other errors are permanent.
   absl::Status SendJoinRequest() const;
 
   const ServerUrl url_;

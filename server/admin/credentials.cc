@@ -40,9 +40,9 @@ absl::Status Credentials::ReadPeers() {
   auto material = ReadTlsFiles(options_.tls);
   if (!material.ok()) return material.status();
   peer_material_ = *std::move(material);
-  auto made = PeerCredentials::Create(peer_material_);
-  if (!made.ok()) return made.status();
-  peers_ = *std::move(made);
+  auto created = PeerCredentials::Create(peer_material_);
+  if (!created.ok()) return created.status();
+  peers_ = *std::move(created);
   return absl::OkStatus();
 }
 
@@ -66,9 +66,9 @@ absl::Status Credentials::ReadHttp() {
   auto material = ReadTlsFiles(options_.http_tls);
   if (!material.ok()) return material.status();
   http_material_ = *std::move(material);
-  auto made = TlsContext::Create(options_.http_tls, http_material_, peer_material_.ca_certificates);
-  if (!made.ok()) return made.status();
-  http_ = *std::move(made);
+  auto created = TlsContext::Create(options_.http_tls, http_material_, peer_material_.ca_certificates);
+  if (!created.ok()) return created.status();
+  http_ = *std::move(created);
   MutexLock lock(mutex_);
   peer_http_tls_ = std::make_shared<const TlsMaterial>(peer_material_);
   return absl::OkStatus();

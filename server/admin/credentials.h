@@ -58,13 +58,16 @@ class Credentials {
   const Options& options_;
   const Logger& log_;
   absl::Status status_;
-  TlsMaterial peer_material_;  // contents of the -tls-* files; after Watch, only the FileWatch uses them
+  // Contents of the -tls-* files. Once Watch has been called, only the file-watching thread uses this field.
+  TlsMaterial peer_material_;
   std::shared_ptr<PeerCredentials> peers_;
-  TlsMaterial http_material_;  // contents of the -http-tls-* files; after Watch, only the FileWatch uses them
+  // Contents of the -http-tls-* files. Once Watch has been called, only the file-watching thread uses this field.
+  TlsMaterial http_material_;
   std::unique_ptr<TlsContext> http_;
   mutable Mutex mutex_;
   std::shared_ptr<const TlsMaterial> peer_http_tls_ ABSL_GUARDED_BY(mutex_);
-  std::string token_text_;  // contents of the -tokens file; after Watch, only the FileWatch uses them
+  // Contents of the -tokens file. Once Watch has been called, only the file-watching thread uses this field.
+  std::string token_text_;
   std::shared_ptr<const TokenTable> tokens_;
   std::function<void(std::shared_ptr<const TokenTable>)> on_tokens_;
   std::unique_ptr<FileWatch> watch_;

@@ -10,8 +10,8 @@ namespace raftly {
 namespace {
 
 constexpr const char* kLostLog = "there is an identity file but no log: its votes and entries are lost";
-// The repair commands contain the node's addresses. -inspect and -recover do not know these, so they refer to the
-// server.
+// -inspect and -recover cannot print the commands that replace a node's data, because they do not know its addresses.
+// They print this hint instead.
 constexpr const char* kSeeServer = "start raftly-server with this directory to see the commands that replace the data";
 
 std::string TextOrNone(const std::string& text) { return text.empty() ? "none" : text; }
@@ -85,7 +85,7 @@ class Recovery {
     return absl::OkStatus();
   }
 
-  bool Agreed(const std::string& change) {
+  bool ConfirmChange(const std::string& change) {
     dependencies_.print(change + "\n");
     const bool yes = dependencies_.confirm("Type yes to do it: ");
     if (!yes) dependencies_.print("Nothing was changed.\n");
@@ -106,8 +106,8 @@ class Recovery {
     return std::nullopt;
   }
 
-  // Returns the incarnation (the id of a node's data directory) that the cluster configuration in the log names for
-  // `node`. The other members reject any other. If the log names none, returns a new one.
+  // Returns the data directory id (incarnation) that the cluster configuration records for `node`, because peers accept
+  // only that id. Generates a new id if none is recorded.
   std::string IncarnationOf(const NodeId& node) const {
     if (report_.members_in_log) {
       const auto known = report_.members_in_log->nodes.find(node);
@@ -126,7 +126,7 @@ class Recovery {
     }
     const Identity identity{
         .cluster_id = report_.cluster_id_in_log.value_or(""), .node_id = node, .incarnation = IncarnationOf(node)};
-    if (!Agreed(
+    if (!ConfirmChange(
             absl::StrCat(reason, "\nChange: it becomes the data directory of ", node, ", cluster ",
                          identity.cluster_id.empty() ? "not known yet" : identity.cluster_id, ", incarnation ",
                          identity.incarnation, ".\nThe votes and entries in the log are kept. Do this only if ", node,
@@ -149,7 +149,7 @@ class Recovery {
 Inspection Inspect(const DirectoryReport& report, const std::string& directory) {
   Inspection inspection;
   std::string& text = inspection.text;
-  const auto wrong = [&](const std::string& why) {
+  const auto report_problem = [&](const std::string& why) {
     inspection.healthy = false;
     AppendLine(text, "wrong", why);
   };
@@ -166,12 +166,12 @@ Inspection Inspect(const DirectoryReport& report, const std::string& directory) 
     if (snapshot.status.ok()) {
       AppendLine(text, "snapshot", absl::StrCat(PositionText(snapshot.last_included), ", ", snapshot.bytes, " bytes"));
     } else {
-      wrong(std::string(snapshot.status.message()));
+      report_problem(std::string(snapshot.status.message()));
     }
   }
-  if (!report.identity_status.ok()) wrong(std::string(report.identity_status.message()));
+  if (!report.identity_status.ok()) report_problem(std::string(report.identity_status.message()));
   if (!report.log_status.ok()) {
-    wrong(std::string(report.log_status.message()));
+    report_problem(std::string(report.log_status.message()));
     AppendLine(text, "repair",
                report.repair.ok()
                    ? absl::StrCat("the next start gets it back from peers that hold it: ", *report.repair)
@@ -179,9 +179,9 @@ Inspection Inspect(const DirectoryReport& report, const std::string& directory) 
                                   kSeeServer));
   }
   if (report.lost_log()) {
-    wrong(absl::StrCat(kLostLog, "; ", kSeeServer));
+    report_problem(absl::StrCat(kLostLog, "; ", kSeeServer));
   }
-  if (OtherCluster(report)) wrong("the identity file and the log belong to different clusters");
+  if (OtherCluster(report)) report_problem("the identity file and the log belong to different clusters");
   return inspection;
 }
 

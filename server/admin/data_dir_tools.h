@@ -13,10 +13,10 @@
 
 namespace raftly {
 
-// The output of -inspect: one line "name  value" for each fact, and one line "wrong  …" for each problem.
+// The report that -inspect prints. Each line has a label and a value. Lines about problems have the label "wrong".
 struct Inspection {
   std::string text;
-  bool healthy = true;  // false if there is a line "wrong  …"
+  bool healthy = true;  // false if any problem was found
 };
 Inspection Inspect(const DirectoryReport& report, const std::string& directory);
 
@@ -28,9 +28,8 @@ struct RecoverDependencies {
   std::function<std::string()> new_incarnation;
 };
 // Repairs the identity file of the data directory, after describing the change and asking the operator. `self` is the
-// node that the directory belongs to; empty: the node named in the identity file.
-// Returns FailedPrecondition if a server is using the directory. Returns DataLoss if the log is corrupt or missing,
-// which this tool cannot repair; the message says what to do.
+// node that should own the directory, or empty to keep the current owner. Returns FailedPrecondition if a server is
+// using the directory. Returns DataLoss, with advice in the message, if the log is corrupt or missing.
 absl::Status Recover(const RecoverDependencies& dependencies, const std::string& directory, const NodeId& self);
 
 }  // namespace raftly

@@ -10,7 +10,7 @@
 namespace raftly {
 namespace {
 
-constexpr Duration kEvery = std::chrono::seconds(1);
+constexpr Duration kCheckInterval = std::chrono::seconds(1);
 
 // Returns a text that changes whenever one of the files is written or replaced. If a path is a symbolic link, examines
 // its target, because Kubernetes replaces files by changing a link.
@@ -35,18 +35,18 @@ FileWatch::FileWatch(std::vector<Files> files, const Logger& log) : log_(log) {
 }
 
 void FileWatch::Start() {
-  if (!watched_.empty()) loop_.PostAt(loop_.Now() + kEvery, [this] { CheckForChanges(); });
+  if (!watched_.empty()) loop_.PostAt(loop_.Now() + kCheckInterval, [this] { CheckForChanges(); });
 }
 
 void FileWatch::CheckForChanges() {
   for (Watched& watched : watched_) {
     const std::string fingerprint = Fingerprint(watched.files.paths);
-    // A certificate and its key are replaced one after the other, and do not match in between. So read them only when
-    // two checks in a row have found the same files.
+    // Reload only after the files have stayed unchanged between two checks. A certificate and its key are replaced one
+    // after the other, and do not match in between.
     if (fingerprint != watched.read && fingerprint == watched.seen) Read(watched);
     watched.seen = fingerprint;
   }
-  loop_.PostAt(loop_.Now() + kEvery, [this] { CheckForChanges(); });
+  loop_.PostAt(loop_.Now() + kCheckInterval, [this] { CheckForChanges(); });
 }
 
 void FileWatch::ReadNow() {

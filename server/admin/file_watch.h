@@ -20,7 +20,7 @@ namespace raftly {
 class FileWatch {
  public:
   struct Files {
-    std::string description;  // for log lines
+    std::string description;  // names these files in log messages
     std::vector<std::string> paths;
     // Reads the files. Returns whether their contents have changed, or an error if they are invalid. Runs on the thread
     // that watches the files.
@@ -42,8 +42,10 @@ class FileWatch {
  private:
   struct Watched {
     Files files;
-    std::string read;  // state of the files when they were last read (see Fingerprint)
-    std::string seen;  // state of the files at the last check for changes
+    // Fingerprint (inode, size, modification time) of the files when they were last loaded.
+    std::string read;
+    // Fingerprint of the files when they were last checked for changes.
+    std::string seen;
   };
 
   void CheckForChanges();

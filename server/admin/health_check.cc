@@ -23,9 +23,9 @@ absl::Status CheckHealth(const std::string& url, const TlsFile& ca_certificates)
   }
   const auto trust = ReadTlsFiles({.ca_certificates = ca_certificates});
   if (!trust.ok()) return trust.status();
-  const auto made = NewHttpClient(where->address, where->secure ? &*trust : nullptr);
-  if (!made.ok()) return made.status();
-  httplib::Client& client = **made;
+  const auto created = NewHttpClient(where->address, where->secure ? &*trust : nullptr);
+  if (!created.ok()) return created.status();
+  httplib::Client& client = **created;
   client.set_connection_timeout(kTimeoutSeconds);
   client.set_read_timeout(kTimeoutSeconds);
   client.set_url_encode(false);

@@ -9,7 +9,7 @@
 namespace raftly {
 
 // Returns OK if a GET request for `url` ("http://host:port/path", or https) gets status 200 within a few seconds.
-// `ca_certificates` is a file with additional authorities to trust; empty: none.
+// `ca_certificates` optionally names a file with additional certificate authorities to trust.
 absl::Status CheckHealth(const std::string& url, const TlsFile& ca_certificates = {});
 
 }  // namespace raftly

@@ -11,8 +11,8 @@ namespace raftly {
 // True for "localhost", "::1" and 127.0.0.0/8.
 bool IsLoopback(const std::string& host);
 
-// Whether `peer` is the address that this node listens on. Does not look up host names, so it may miss one. In that
-// case the node notices later that it receives its own messages (raft/node/node_identity.h).
+// Whether `peer` is the address that this node listens on. Host names are not resolved, so an alias of this machine
+// goes undetected until the node receives its own messages (raft/node/node_identity.h).
 bool IsOwnAddress(const Address& listen, const Address& peer);
 
 }  // namespace raftly

@@ -79,8 +79,8 @@ sigset_t BlockSignals() {
   // Ignore the signal that is sent when a file reaches the size limit (ulimit -f). The write then fails with an error,
   // which the Raft log handles like a full disk.
   std::signal(SIGXFSZ, SIG_IGN);
-  // A failed RAFTLY_CHECK aborts the process. Wait a moment first, so that the lines that explain the cause are
-  // written.
+  // Delay an abort, for example from a failed RAFTLY_CHECK, by 100 ms. This gives the logging thread time to write the
+  // lines that explain the cause.
   std::signal(SIGABRT, [](int) { poll(nullptr, 0, 100); });
   return stop;
 }
@@ -89,13 +89,13 @@ sigset_t BlockSignals() {
 // acknowledged write is lost, because all of them are on disk.
 void ExitOnSecondSignal(sigset_t stop) {
   std::thread([stop] {
-    const auto give_up = std::chrono::steady_clock::now() + kStopTimeout;
+    const auto deadline = std::chrono::steady_clock::now() + kStopTimeout;
     // EINTR does not mean a second signal: the wait is also interrupted when the process is suspended or a debugger
     // attaches.
     for (auto left = kStopTimeout; left.count() > 0;) {
       const timespec timeout{.tv_sec = left.count() / 1'000'000'000, .tv_nsec = left.count() % 1'000'000'000};
       if (sigtimedwait(&stop, nullptr, &timeout) != -1 || errno != EINTR) break;
-      left = give_up - std::chrono::steady_clock::now();
+      left = deadline - std::chrono::steady_clock::now();
     }
     std::_Exit(1);
   }).detach();
@@ -172,8 +172,8 @@ int RecoverDirectory(const std::string& directory, const NodeId& self) {
 }
 
 int PrintNewToken(const Options& options) {
-  const NewToken made = MakeToken(options.token_name, options.token_roles, NewUniqueId() + NewUniqueId());
-  std::printf("%s\n%s\n", made.token.c_str(), made.line.c_str());
+  const NewToken created = MakeToken(options.token_name, options.token_roles, NewUniqueId() + NewUniqueId());
+  std::printf("%s\n%s\n", created.token.c_str(), created.line.c_str());
   return 0;
 }
 

@@ -166,7 +166,8 @@ absl::Status SetHealthCheck(Options& options, const std::string& value) {
   return value.empty() ? FlagError("health-check", value, "the URL is empty") : absl::OkStatus();
 }
 
-absl::Status SetOffline(std::string_view flag, const std::string& value, Options::Action action, Options& options) {
+absl::Status SetDirectoryAction(std::string_view flag, const std::string& value, Options::Action action,
+                                Options& options) {
   options.action = action;
   options.directory = value;
   return value.empty() ? FlagError(flag, value, "the directory is empty") : absl::OkStatus();
@@ -226,8 +227,10 @@ const std::map<std::string, Flag>& Flags() {
       {"http-client-ca", {false, [](Options& o, V v) { return SetFile(o.http_tls.ca_certificates, v); }}},
       {"tokens", {false, [](Options& o, V v) { return SetFile(o.tokens, v); }}},
       {"health-check", {false, SetHealthCheck}},
-      {"inspect", {false, [](Options& o, V v) { return SetOffline("inspect", v, Options::Action::kInspect, o); }}},
-      {"recover", {false, [](Options& o, V v) { return SetOffline("recover", v, Options::Action::kRecover, o); }}},
+      {"inspect",
+       {false, [](Options& o, V v) { return SetDirectoryAction("inspect", v, Options::Action::kInspect, o); }}},
+      {"recover",
+       {false, [](Options& o, V v) { return SetDirectoryAction("recover", v, Options::Action::kRecover, o); }}},
   };
   return kFlags;
 }
@@ -263,8 +266,8 @@ void WarnIfUnprotected(Options& options) {
     options.warnings.push_back(absl::StrCat("other machines can reach this node, but it runs without ",
                                             absl::StrJoin(missing, ", "), ": anyone in the network can use it"));
   }
-  const bool proven = options.tls.configured() && options.http_tls.configured();
-  if (!options.tokens.path.empty() && !options.peers.empty() && !proven) {
+  const bool peers_authenticated = options.tls.configured() && options.http_tls.configured();
+  if (!options.tokens.path.empty() && !options.peers.empty() && !peers_authenticated) {
     options.warnings.push_back(
         "flag -tokens: nodes reject HTTP requests from each other, such as those of /api/cluster, unless -tls-cert and "
         "-http-tls-cert are set");
@@ -281,8 +284,8 @@ absl::Status CheckJoin(const Options& options) {
     return FlagError("join", url, "-join finds out the members from the cluster: remove -peers");
   if (!options.restore.empty())
     return FlagError("join", url, "-restore starts a new cluster: use either -join or -restore");
-  // Without a certificate authority, this node cannot use HTTPS, and would send the join request and its token
-  // unencrypted.
+  // The join request can use HTTPS only if this node is configured for HTTPS itself. Otherwise the request and its
+  // token would be sent unencrypted.
   if (options.join->secure && !options.http_tls.configured())
     return FlagError("join", url, "HTTPS needs -http-tls-cert, -http-tls-key and -tls-ca on this node as well");
   return absl::OkStatus();

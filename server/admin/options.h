@@ -43,20 +43,21 @@ struct Options {
   int snapshot_log_mib = 64;  // log size that triggers a snapshot; 0: no automatic snapshots
   int keep_log_mib = 16;
   int log_cache_mib = 64;
-  int watch_cache_mib = 32;  // memory for recent changes, from which watches can continue
+  int watch_cache_mib = 32;  // size of the cache of recent key changes, which lets watchers resume
   uint64_t idempotency_keys = 100'000;
   uint64_t idempotency_minutes = 60;
   int snapshot_rate_mib = 0;  // maximum speed of sending snapshots to a peer, in MiB/s; 0: unlimited
   LogLevel log_level = LogLevel::kInfo;
   bool chaos = true;
   std::vector<std::string> allowed_hosts;  // host names to accept in addition to DefaultAllowedHosts
-  TlsFiles tls = {.certificate = {"tls-cert"}, .key = {"tls-key"}, .ca_certificates = {"tls-ca"}};  // between nodes
+  // The files for TLS between nodes.
+  TlsFiles tls = {.certificate = {"tls-cert"}, .key = {"tls-key"}, .ca_certificates = {"tls-ca"}};
   TlsFiles http_tls = {
       .certificate = {"http-tls-cert"}, .key = {"http-tls-key"}, .ca_certificates = {"http-client-ca"}};
 
   TlsFile tokens = {"tokens"};
 
-  std::vector<std::string> warnings;  // logged at the start, one line each
+  std::vector<std::string> warnings;  // warnings about the flags, which the server logs at startup
 };
 
 // `arguments` is the command line without the program's name. Returns InvalidArgument with a one-line message that

@@ -6,10 +6,11 @@
 
 namespace raftly {
 
-// Returns a seed for the random number generator of a node. With equal seeds, nodes would have equal election timeouts.
+// Returns a seed for a node's random number generator. Nodes need different seeds, or they would all pick the same
+// election timeouts.
 uint64_t RandomSeed();
 
-// Returns a new UniqueId (raft/storage/identity.h). All 128 bits come from the operating system.
+// Returns a random 128-bit id as 32 hexadecimal digits.
 std::string NewUniqueId();
 
 }  // namespace raftly

@@ -21,14 +21,14 @@ std::string Quoted(const std::string& argument) {
 
 // Returns this server's command line without the flags that name its cluster, such as -peers and -join.
 std::string StartWithoutCluster(const std::vector<std::string>& arguments) {
-  const std::set<std::string> of_the_cluster = {"peers", "http-peers", "join", "join-token-file", "restore"};
+  const std::set<std::string> cluster_flags = {"peers", "http-peers", "join", "join-token-file", "restore"};
   std::string command = "raftly-server";
   for (size_t i = 0; i < arguments.size(); ++i) {
     // Only words that begin with a dash are flags. Other words are values, even if they equal the name of a flag.
     std::string name;
     if (arguments[i].starts_with('-')) name = arguments[i].substr(arguments[i].starts_with("--") ? 2 : 1);
     const size_t equals = name.find('=');
-    if (!of_the_cluster.contains(name.substr(0, equals))) {
+    if (!cluster_flags.contains(name.substr(0, equals))) {
       absl::StrAppend(&command, " ", Quoted(arguments[i]));
     } else if (equals == std::string::npos) {
       ++i;  // skips the flag's value as well

@@ -10,8 +10,8 @@
 
 namespace raftly {
 
-// Returns shell commands with explanations, one per line; empty if `why` is not DataLoss. `arguments` is the command
-// line of this server. The operator only has to replace words in capital letters, such as BACKUP.
+// Returns repair instructions with shell commands, or an empty string unless `why` is DataLoss. `arguments` is this
+// server's command line. Words in capitals, such as BACKUP, are placeholders for the operator to fill in.
 std::string RemedyFor(const absl::Status& why, FileSystem& files, const Options& options,
                       const std::vector<std::string>& arguments);
 

@@ -6,7 +6,8 @@
 
 namespace raftly {
 
-// Each call generates new random ids. The node uses them only if its data directory is new.
+// Each call generates new random ids for the cluster and the data directory. The node uses them only if its data
+// directory is new.
 KvReplicaConfig ReplicaConfig(const Options& options);
 
 }  // namespace raftly

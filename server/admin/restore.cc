@@ -12,13 +12,13 @@
 namespace raftly {
 namespace {
 
-constexpr uint64_t kReadAtOnce = uint64_t{1} << 20;
+constexpr uint64_t kReadChunkBytes = uint64_t{1} << 20;
 
-// Reads a backup and passes each block of it to `on_block`. Before the first block, `decoder` has read the header.
+// Decodes the file `backup` with `decoder`, passes each data block to `on_block`, and returns the snapshot header.
 absl::StatusOr<SnapshotHeader> ReadBackup(FileSystem& files, const std::string& backup, SnapshotDecoder& decoder,
                                           SnapshotDecoder::OnBlock on_block) {
   for (uint64_t offset = 0;;) {
-    const auto bytes = files.ReadPart(backup, offset, kReadAtOnce);
+    const auto bytes = files.ReadPart(backup, offset, kReadChunkBytes);
     if (!bytes.ok()) return bytes.status();
     if (bytes->empty()) break;
     if (absl::Status status = decoder.Feed(*bytes, on_block); !status.ok()) return status;
@@ -61,9 +61,9 @@ absl::Status RestoreBackup(FileSystem& files, const std::string& backup, const s
   if (absl::Status status = store.Open(); !status.ok()) return status;
   auto writer = store.Create(*header);
   if (!writer.ok()) return writer.status();
-  SnapshotDecoder again(backup);
+  SnapshotDecoder decoder(backup);
   const auto copied =
-      ReadBackup(files, backup, again, [&](std::string_view block) { return (*writer)->Append(block); });
+      ReadBackup(files, backup, decoder, [&](std::string_view block) { return (*writer)->Append(block); });
   if (!copied.ok()) return copied.status();
   if (absl::Status status = (*writer)->Commit(); !status.ok()) return status;
   if (absl::Status status = log.ResetTo(header->last_included); !status.ok()) return status;

@@ -24,11 +24,11 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// How long each step may take when the server stops. The sum must stay below 5 s, because the process exits then.
-constexpr milliseconds kDrain{2000};                    // when stopping: for the requests in progress
-constexpr milliseconds kFinalDrainTimeout{500};         // when stopping: for the last responses
-constexpr milliseconds kForwardedGracePeriod{50};       // when stopping: for commands that other nodes still forward
-constexpr milliseconds kShutdownTransferTimeout{1500};  // when stopping: for the leadership transfer
+// Time limits for the steps of a shutdown. Their sum must stay below the 5 s after which main.cc forces an exit.
+constexpr milliseconds kDrain{2000};               // how long a shutdown waits for requests in progress
+constexpr milliseconds kFinalDrainTimeout{500};    // how long a shutdown waits to send the last responses
+constexpr milliseconds kForwardedGracePeriod{50};  // minimum time that a stopping leader waits for forwarded commands
+constexpr milliseconds kShutdownTransferTimeout{1500};  // how long a shutdown waits for the leadership transfer
 // How long a starting server waits for a leader before it accepts clients. An election usually takes less time.
 constexpr milliseconds kStartupLeaderTimeout{500};
 
@@ -41,7 +41,7 @@ class FatalObserver : public NodeObserver {
   const std::function<void(const absl::Status&)> on_fatal_;
 };
 
-ApiConfig ApiConfigOf(const Options& options, const Credentials& secrets) {
+ApiConfig ApiConfigOf(const Options& options, const Credentials& credentials) {
   ApiConfig config{.version = RAFTLY_VERSION,
                    .self = options.id,
                    .http_addresses = options.http_peers,
@@ -49,7 +49,7 @@ ApiConfig ApiConfigOf(const Options& options, const Credentials& secrets) {
                    .timings = options.timings,
                    .hosts = AllowedHosts(DefaultAllowedHosts(options), options.allowed_hosts),
                    .chaos = options.chaos,
-                   .tls = [&secrets] { return secrets.peer_http_tls(); },
+                   .tls = [&credentials] { return credentials.peer_http_tls(); },
                    .new_unique_id = NewUniqueId};
   for (const auto& [id, address] : options.peers) config.others.push_back(id);
   return config;
@@ -57,7 +57,7 @@ ApiConfig ApiConfigOf(const Options& options, const Credentials& secrets) {
 
 }  // namespace
 
-// Creates all parts of a server, and passes to each one the others that it needs.
+// Owns all components of a server and wires them together.
 class Server::Impl {
  public:
   Impl(const Options& options, const Logger& log, std::function<void(const absl::Status&)> on_fatal)
@@ -75,7 +75,8 @@ class Server::Impl {
         fatal_(std::move(on_fatal)),
         http_({.listen = options_.http, .headers = {{"Raftly-Node", options_.id}}, .tls = credentials_.http()},
               api_.application()) {
-    replica_.AddObserver(fatal_);  // added last, so that the reason is logged before the process exits
+    // This observer exits the process on a fatal error. Add it last, so that the other observers log the error first.
+    replica_.AddObserver(fatal_);
     api_.SetTokens(credentials_.tokens());
   }
 
@@ -124,7 +125,7 @@ class Server::Impl {
  private:
   ApiConfig WithLogs(ApiConfig config) {
     config.on_request_completed = [this](const CompletedRequest& served) { telemetry_.OnRequestCompleted(served); };
-    config.on_rejected = [this](const HttpRequest& request, int status) { telemetry_.OnRefused(request, status); };
+    config.on_rejected = [this](const HttpRequest& request, int status) { telemetry_.OnRejected(request, status); };
     return config;
   }
 
@@ -144,8 +145,8 @@ class Server::Impl {
         absl::StrCat("flag -join-token-file: \"", options_.join_token.path, "\": the file is empty"));
   }
 
-  // A restarted node refuses connections until it knows a leader, so that clients use other nodes in the meantime.
-  // After kStartupLeaderTimeout it accepts them even without a leader, because operators need to see its status.
+  // Delays serving clients after a restart until this node knows a leader, so that they use other nodes meanwhile.
+  // Gives up after kStartupLeaderTimeout, because operators need to see the status even without a leader.
   void AwaitLeader() {
     const auto can_answer = [this] {
       const NodeStatus now = status();
@@ -190,8 +191,8 @@ class Server::Impl {
     return leader.ok();
   }
 
-  // After a leadership transfer, other nodes still forward commands to this node until they know the new leader. Waits
-  // until these are answered. Otherwise their clients would not learn the outcome.
+  // Waits until the commands that followers have forwarded to this node are answered, so that their clients learn the
+  // outcome. After a leadership transfer, followers keep forwarding here until they hear of the new leader.
   void AwaitForwarded(Time deadline) {
     const Time earliest = Now() + kForwardedGracePeriod;
     while (Now() < deadline && (Now() < earliest || status().open_proposals > 0)) Pause();

@@ -51,12 +51,12 @@ Telemetry::Telemetry(const Options& options, const Logger& log, KvReplica& repli
 void Telemetry::OnRequestCompleted(const CompletedRequest& served) {
   metrics_.http().OnRequestCompleted(served.route, served.method, served.status, served.took);
   WriteAccessLog(log_, served);
-  const bool refused = served.status == 401 || served.status == 403 || served.status == 429;
-  if (served.changes_cluster && !refused)
+  const bool rejected = served.status == 401 || served.status == 403 || served.status == 429;
+  if (served.changes_cluster && !rejected)
     WriteAuditLine(log_, "administrative request", *served.request, served.status);
 }
 
-void Telemetry::OnRefused(const HttpRequest& request, int status) const {
+void Telemetry::OnRejected(const HttpRequest& request, int status) const {
   WriteAuditLine(log_, "request rejected", request, status);
 }
 

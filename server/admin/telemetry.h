@@ -23,7 +23,7 @@ class Telemetry {
   // Counts and logs a response of the HTTP API. Callable from any thread.
   void OnRequestCompleted(const CompletedRequest& served);
   // Logs a request that was rejected by the RequestFilter. OnRequestCompleted is called for it as well.
-  void OnRefused(const HttpRequest& request, int status) const;
+  void OnRejected(const HttpRequest& request, int status) const;
   // Logs that a message names `node` as its sender, but the sender's certificate names another node. Call it on the
   // node's event loop.
   void OnPeerIdentityMismatch(const NodeId& node, const std::string& why, Time now);

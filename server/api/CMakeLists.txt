@@ -3,7 +3,7 @@ file(GLOB_RECURSE dashboard CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/web/dist/*)
 raftly_embed(${CMAKE_CURRENT_BINARY_DIR}/assets_data.cc HEADER server/api/assets.h FUNCTION EmbeddedAssets
              ROOT ${PROJECT_SOURCE_DIR}/web/dist FILES ${dashboard} ${CMAKE_CURRENT_SOURCE_DIR}/openapi.yaml)
 
-# Layer 5: request handlers, access control, events, the view of the cluster.
+# The HTTP API: request handlers, access control, the event stream and the cluster status.
 add_library(raftly_api STATIC
   ${CMAKE_CURRENT_BINARY_DIR}/assets_data.cc
   access/access_control.cc access/allowed_hosts.cc access/request_filter.cc access/rate_limiter.cc access/roles.cc access/sessions.cc

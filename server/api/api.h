@@ -45,8 +45,8 @@ struct ApiConfig {
   Timings timings;
   AllowedHosts hosts;
   bool chaos = true;                           // whether fault injection is allowed
-  PeerClient::Tls tls;                         // for requests to other nodes
-  std::function<std::string()> new_unique_id;  // 128 random bits
+  PeerClient::Tls tls;                         // provides the certificates for HTTPS requests to other nodes
+  std::function<std::string()> new_unique_id;  // returns 128 random bits as text, for session ids
   // Callbacks for metrics and logs. They run on the threads of the HTTP server.
   RequestFilter::RequestObserver on_request_completed;
   std::function<void(const HttpRequest& request, int status)> on_rejected;

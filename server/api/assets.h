@@ -18,7 +18,7 @@ struct Asset {
 const std::vector<Asset>& EmbeddedAssets();
 
 void RegisterAssets(Router& router);
-// Registers all files except the dashboard, and serves the lab at "/" as well.
+// Like RegisterAssets, but serves the failure lab's page at "/" instead of the dashboard.
 void RegisterLabAssets(Router& router);
 
 }  // namespace raftly

@@ -1,4 +1,4 @@
-// /api/chaos injects faults into this node's network. /api/cluster/chaos does so on all nodes that a fault concerns.
+// /api/chaos injects network faults on this node. /api/cluster/chaos installs a fault on all nodes that it involves.
 #pragma once
 
 #include <functional>
@@ -15,8 +15,8 @@ namespace raftly {
 
 class ChaosApi {
  public:
-  // `rules` must outlive this object. `nodes` returns the nodes that a rule may name. `links` returns the traffic on
-  // each link.
+  // `rules` holds the active network faults and must outlive this object. `nodes` returns the node ids that a fault
+  // rule may refer to. `links` returns the message counters between this node and its peers.
   ChaosApi(NodeId self, std::function<std::vector<NodeId>()> nodes, NetworkRules& rules,
            std::function<std::vector<LinkTraffic>()> links);
 

@@ -74,9 +74,9 @@ absl::StatusOr<std::vector<Rule>> ParseRules(const std::string& body, absl::Span
 }
 
 Delay ReadDelay(const JsonObject& object) {
-  const double most = DoubleMs(kMaxRuleDelay).count();
-  const DoubleMs delay(object.GetInRange<double>("delay_ms", 0, most)),
-      jitter(object.GetInRange<double>("jitter_ms", 0, most, 0));
+  const double max_ms = DoubleMs(kMaxRuleDelay).count();
+  const DoubleMs delay(object.GetInRange<double>("delay_ms", 0, max_ms)),
+      jitter(object.GetInRange<double>("jitter_ms", 0, max_ms, 0));
   return {.delay = std::chrono::duration_cast<Duration>(delay), .jitter = std::chrono::duration_cast<Duration>(jitter)};
 }
 

@@ -15,8 +15,8 @@ using std::chrono::milliseconds;
 
 }  // namespace
 
-ConfigApi::ConfigApi(NodeId self, Timings now, std::function<void(Timings)> apply, FanOut& fan_out)
-    : self_(std::move(self)), apply_(std::move(apply)), fan_out_(fan_out), timings_(now) {}
+ConfigApi::ConfigApi(NodeId self, Timings current, std::function<void(Timings)> apply, FanOut& fan_out)
+    : self_(std::move(self)), apply_(std::move(apply)), fan_out_(fan_out), timings_(current) {}
 
 void ConfigApi::Register(Router& router) {
   router.Add("GET", "/api/config", NonBlocking([this](const HttpRequest&) { return Describe(); }));
@@ -29,21 +29,22 @@ void ConfigApi::Register(Router& router) {
              Blocking([this](const HttpRequest& request) { return ChangeAll(request); }));
 }
 
-absl::StatusOr<Timings> ConfigApi::Parse(const std::string& body, Timings now) {
+absl::StatusOr<Timings> ConfigApi::Parse(const std::string& body, Timings current) {
   JsonDocument document(body);
   const JsonObject object = document.object();
   // An absent value or 0 leaves the timing unchanged.
   const auto take = [&object](const char* name, int64_t low, int64_t high, Duration& timing) {
     if (object.Get<int64_t>(name, 0) != 0) timing = milliseconds(object.GetInRange<int64_t>(name, low, high));
   };
-  take("election_timeout_ms", 50, kMaxLiveElectionTimeoutMs, now.election_timeout);
-  take("heartbeat_ms", 10, 500, now.heartbeat);
-  if (now.heartbeat >= now.election_timeout) {
-    object.Fail("heartbeat_ms", absl::StrCat("must be below election_timeout_ms, but ", now.heartbeat / milliseconds(1),
-                                             " is not below ", now.election_timeout / milliseconds(1)));
+  take("election_timeout_ms", 50, kMaxLiveElectionTimeoutMs, current.election_timeout);
+  take("heartbeat_ms", 10, 500, current.heartbeat);
+  if (current.heartbeat >= current.election_timeout) {
+    object.Fail("heartbeat_ms",
+                absl::StrCat("must be below election_timeout_ms, but ", current.heartbeat / milliseconds(1),
+                             " is not below ", current.election_timeout / milliseconds(1)));
   }
   if (!document.ok()) return document.status();
-  return now;
+  return current;
 }
 
 HttpResponse ConfigApi::Describe() const {

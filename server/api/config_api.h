@@ -17,9 +17,9 @@ inline constexpr int kMaxLiveElectionTimeoutMs = 2000;
 
 class ConfigApi {
  public:
-  // `now` contains the initial timings of this node. `apply` changes them; no other code may do so. `fan_out` must
-  // outlive this object.
-  ConfigApi(NodeId self, Timings now, std::function<void(Timings)> apply, FanOut& fan_out);
+  // `current` holds this node's timings at startup. `apply` sets new timings on the node, and no other code may change
+  // them. `fan_out` must outlive this object.
+  ConfigApi(NodeId self, Timings current, std::function<void(Timings)> apply, FanOut& fan_out);
 
   // This object must outlive all requests to `router`.
   void Register(Router& router);
@@ -28,8 +28,8 @@ class ConfigApi {
   HttpResponse Describe() const;
   HttpResponse Change(const HttpRequest& request);
   HttpResponse ChangeAll(const HttpRequest& request);
-  // Reads timings from `body`. Missing ones are taken from `now`.
-  static absl::StatusOr<Timings> Parse(const std::string& body, Timings now);
+  // Parses the timings in `body`. Timings that it omits keep their values from `current`.
+  static absl::StatusOr<Timings> Parse(const std::string& body, Timings current);
 
   const NodeId self_;
   const std::function<void(Timings)> apply_;

@@ -18,9 +18,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// If there is no event for this long, the stream sends a comment, so that proxies keep the connection open. The API
-// promises a comment every 5 s. This time is shorter, because the server may ask the stream for data up to a second
-// late.
+// An idle stream sends a keep-alive comment after this time, so that proxies keep the connection open. The API promises
+// one every 5 s, and the HTTP server may be up to a second late.
 constexpr milliseconds kEventKeepAlive{4'000};
 
 // Parses the query parameter `include`: any of "chaos,log,links,members", in any order.

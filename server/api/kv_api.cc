@@ -17,16 +17,16 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr Duration kRequestDeadline = milliseconds(5000);  // documented in docs/api.md
-constexpr size_t kListedUsually = 100;
+constexpr Duration kRequestDeadline = milliseconds(5000);  // time limit for a key-value request (docs/api.md)
+constexpr size_t kDefaultListLimit = 100;
 constexpr size_t kMaxListedKeys = 1000;
-constexpr size_t kMaxListedBytes = size_t{4} << 20;  // total size of the keys and values in one response
+constexpr size_t kMaxListedBytes = size_t{4} << 20;  // limit for the keys and values in one response
 
 // The parameters of GET /keys.
 struct ListRequest {
   std::string prefix;
   std::string after;
-  size_t limit = kListedUsually;
+  size_t limit = kDefaultListLimit;
   bool values = true;
   bool stale = false;
 };
@@ -98,7 +98,8 @@ Time KvApi::DeadlineOf(const HttpRequest& request) const {
 // Tries to handle the request without blocking. If that is impossible, for example because there is no leader, a worker
 // thread retries until the deadline.
 void KvApi::Handle(const HttpRequest& request, HttpResponder reply) {
-  if (IsSlowToParse(request)) {  // parse it on a worker thread, so that the poller's other connections need not wait
+  // Parse large requests on a worker thread, so that they do not delay the other connections of this I/O thread.
+  if (IsSlowToParse(request)) {
     return reply.RunOnWorker([this, &request] {
       const auto kv_request = ParseKvRequest(request);
       return kv_request.ok() ? Run(request, *kv_request) : ToHttpResponse(kv_request.status());

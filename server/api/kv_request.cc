@@ -15,8 +15,9 @@
 namespace raftly {
 namespace {
 
-// Larger bodies take more than about a millisecond to parse, unless they are flat JSON (JsonDocument::IsFlat).
-constexpr size_t kLongToParse = size_t{64} << 10;
+// Bodies above this size are parsed on a worker thread, because that takes more than about a millisecond. Simple
+// objects that take the parser's fast path are exempt.
+constexpr size_t kMaxInlineParseBytes = size_t{64} << 10;
 constexpr char kIdempotencyKey[] = "Idempotency-Key";
 constexpr size_t kMaxIdempotencyKeyBytes = 64;
 
@@ -133,7 +134,7 @@ absl::StatusOr<KvRequest> ParseWithoutIdempotencyKey(const HttpRequest& request)
 }  // namespace
 
 bool IsSlowToParse(const HttpRequest& request) {
-  return request.body.size() > kLongToParse && !JsonDocument::IsFlat(request.body);
+  return request.body.size() > kMaxInlineParseBytes && !JsonDocument::IsFlat(request.body);
 }
 
 absl::StatusOr<bool> IsStaleRead(const HttpRequest& request) {
@@ -158,8 +159,8 @@ absl::StatusOr<KvRequest> ParseKvRequest(const HttpRequest& request) {
   return kv_request;
 }
 
-HttpResponse ToHttpResponse(const absl::Status& wrong) {
-  return absl::IsOutOfRange(wrong) ? ErrorResponse(413, std::string(wrong.message())) : BadRequest(wrong);
+HttpResponse ToHttpResponse(const absl::Status& error) {
+  return absl::IsOutOfRange(error) ? ErrorResponse(413, std::string(error.message())) : BadRequest(error);
 }
 
 HttpResponse ToErrorResponse(const KvResult& result) {

@@ -20,7 +20,7 @@ struct KvRequest {
   std::string key;
   KvWrite write = {};  // set if `kind` is kWrite
   enum class ResponseBody { kEmpty, kValue, kJson };
-  ResponseBody response_body = ResponseBody::kEmpty;  // used if `kind` is kWrite
+  ResponseBody response_body = ResponseBody::kEmpty;  // what the response to a successful write contains
 
   bool is_read() const { return kind != Kind::kWrite; }
 };
@@ -29,10 +29,11 @@ struct KvRequest {
 bool IsSlowToParse(const HttpRequest& request);
 // Returns InvalidArgument or OutOfRange if the request is invalid.
 absl::StatusOr<KvRequest> ParseKvRequest(const HttpRequest& request);
-// Whether the request accepts this node's own state, which may be stale.
+// Whether the request has consistency=stale, which lets this node answer from its local state without asking the
+// leader.
 absl::StatusOr<bool> IsStaleRead(const HttpRequest& request);
 // The response to an invalid request: 413 for OutOfRange, otherwise 400.
-HttpResponse ToHttpResponse(const absl::Status& wrong);
+HttpResponse ToHttpResponse(const absl::Status& error);
 HttpResponse ToHttpResponse(const KvRequest& kv_request, const KvResult& result);
 // The response to a request that failed. Requires: `result.code` is not kOk.
 HttpResponse ToErrorResponse(const KvResult& result);

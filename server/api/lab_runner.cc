@@ -25,7 +25,8 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
-// The process is killed after this time. Its own time limit is shorter, but it may have to wait for a CPU.
+// The lab process is killed after this time. This is longer than the limit that the process enforces itself, because it
+// may have to wait for a CPU.
 constexpr auto kLabTimeout = std::chrono::seconds(kLabSeconds + 2);
 constexpr size_t kMaxOutputBytes = size_t{80} << 20;
 constexpr int kRejected = 2, kOutOfMemory = 3;  // exit codes of raftly-lab
@@ -47,7 +48,7 @@ absl::Status ErrorOf(const char* call) {
   return absl::InternalError(absl::StrCat("cannot start the lab: ", call, ": ", strerror(errno)));
 }
 
-// A connection to the lab's process: this process's end and the child's end.
+// The two ends of a socket that connects this server to the lab's child process.
 struct SocketPair {
   Descriptor parent;
   Descriptor child;
@@ -95,12 +96,12 @@ class ProcessIo {
     if (n > 0) rest_.remove_prefix(static_cast<size_t>(n));
     if (n <= 0 || rest_.empty()) in_.parent.Close();
   }
-  static void ReadOutput(SocketPair& way, std::string& into) {
+  static void ReadOutput(SocketPair& sockets, std::string& into) {
     std::array<char, 65536> buffer;
-    const ssize_t n = recv(way.parent.fd, buffer.data(), buffer.size(), MSG_DONTWAIT);
+    const ssize_t n = recv(sockets.parent.fd, buffer.data(), buffer.size(), MSG_DONTWAIT);
     if (n < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (n > 0) into.append(buffer.data(), static_cast<size_t>(n));
-    if (n <= 0) way.parent.Close();
+    if (n <= 0) sockets.parent.Close();
   }
 
   SocketPair& in_;
@@ -164,19 +165,19 @@ absl::StatusOr<std::string> LabRunner::Run(const std::vector<std::string>& argum
         absl::StrCat("the lab is busy: it runs at most ", kMaxConcurrentLabs, " experiments at a time, retry later"));
   }
   SocketPair in, out, error;
-  for (SocketPair* way : {&in, &out, &error}) {
-    if (absl::Status status = way->Open(); !status.ok()) return status;
+  for (SocketPair* sockets : {&in, &out, &error}) {
+    if (absl::Status status = sockets->Open(); !status.ok()) return status;
   }
   const absl::StatusOr<pid_t> pid = Spawn(program_, arguments, in, out, error);
   if (!pid.ok()) return pid.status();
-  for (SocketPair* way : {&in, &out, &error}) way->child.Close();
-  ProcessIo conversation(in, out, error, input);
-  const bool ended = conversation.Run(SteadyClock::now() + kLabTimeout);
+  for (SocketPair* sockets : {&in, &out, &error}) sockets->child.Close();
+  ProcessIo io(in, out, error, input);
+  const bool ended = io.Run(SteadyClock::now() + kLabTimeout);
   if (!ended) kill(*pid, SIGKILL);
   int status = 0;
   while (waitpid(*pid, &status, 0) < 0 && errno == EINTR) {
   }
-  std::string_view error_text = conversation.error_text;
+  std::string_view error_text = io.error_text;
   while (!error_text.empty() && error_text.back() == '\n') error_text.remove_suffix(1);
   if (constexpr std::string_view kName = "raftly-lab: "; error_text.substr(0, kName.size()) == kName) {
     error_text.remove_prefix(kName.size());
@@ -187,7 +188,7 @@ absl::StatusOr<std::string> LabRunner::Run(const std::vector<std::string>& argum
         absl::StrCat("the experiment needs more than ", kLabSeconds, " s or ", kLabMib, " MiB of memory"));
   }
   if (WIFEXITED(status) && WEXITSTATUS(status) == kRejected) return absl::InvalidArgumentError(std::string(error_text));
-  if (WIFEXITED(status) && WEXITSTATUS(status) < kRejected) return std::move(conversation.output);
+  if (WIFEXITED(status) && WEXITSTATUS(status) < kRejected) return std::move(io.output);
   return absl::InternalError(absl::StrCat("the lab failed: ", std::string(error_text)));
 }
 

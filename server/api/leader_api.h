@@ -10,8 +10,8 @@
 
 namespace raftly {
 
-// `transfer` blocks until the transfer has ended (see NodeOperations::TransferLeadership). It is called if this node is
-// the leader. `leader_proxy` must outlive the router.
+// Registers the route. On the leader, the handler calls `transfer`, which must block until the leadership transfer has
+// ended. `leader_proxy` must outlive the router.
 void RegisterLeaderApi(Router& router, const LeaderProxy& leader_proxy,
                        std::function<absl::StatusOr<NodeId>(const NodeId& to)> transfer);
 

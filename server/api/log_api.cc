@@ -20,8 +20,7 @@ std::string Shown(const std::string& value) {
   return value.substr(0, end) + "…";
 }
 
-// Returns a readable text for an entry. An entry with a cluster configuration already contains text, which is only
-// shortened.
+// Returns an entry as readable text. Configuration entries are already JSON, so they are only truncated.
 std::string Rendered(const Entry& entry) {
   if (entry.type == EntryType::kNormal) return DescribeCommand(entry.data.view());
   const std::string_view data = entry.data.view();

@@ -12,7 +12,7 @@
 
 namespace raftly {
 
-// Returns the last entries of the log, and a node status that is at least as recent. Returns no entries if the node is
+// Returns the last entries of the log, and the node's status read after them. Returns no entries if the node is
 // stopping or does not answer in time.
 using TailFn = std::function<std::pair<Entries, NodeStatus>(size_t entries)>;
 

@@ -90,8 +90,8 @@ std::string ReadAddress(const JsonObject& body, std::string_view name, const Htt
   body.Fail(name, address.status());
   if (text.size() > kMaxAddressLength) body.Fail(name, absl::StrCat("must have at most ", kMaxAddressLength, " bytes"));
   if (!address.ok()) return {};
-  const bool everything = address->host.empty() || address->host == "0.0.0.0" || address->host == "::";
-  if (everything) address->host = request.client == nullptr ? "localhost" : request.client->address;
+  const bool wildcard = address->host.empty() || address->host == "0.0.0.0" || address->host == "::";
+  if (wildcard) address->host = request.client == nullptr ? "localhost" : request.client->address;
   return ToString(*address);
 }
 
@@ -114,8 +114,8 @@ absl::StatusOr<MembershipRequest> ParseMembershipRequest(const HttpRequest& requ
   return change;
 }
 
-// Returns the request to forward to the leader. It contains complete addresses, because the leader does not see the
-// client's IP address.
+// Rewrites the request body with the host filled in for each address. The leader could not fill it in for a forwarded
+// request, because it does not see the client's IP address.
 HttpRequest WithAddresses(HttpRequest request, const MembershipRequest& change) {
   request.body = absl::StrCat("{\"id\":", JsonString(change.id), ",\"grpc\":", JsonString(change.member.peer_address),
                               ",\"http\":", JsonString(change.member.client_address),
@@ -140,8 +140,8 @@ HttpResponse NoSuchPath(const HttpRequest& request) {
 
 // ---- Checks and errors ----------------------------------------------------------------------------------------------
 
-// Checks that a majority of the future voters responds to this leader. Returns OutOfRange if it does not. Returns
-// Aborted if the leader is so new that some voters may still respond; the caller then tries again.
+// Checks that this leader can reach a majority of the voters in `next`, and returns OutOfRange if it cannot. Returns
+// Aborted, which the caller retries, if a new leader is still waiting for their first replies.
 absl::Status CheckMajorityReachable(const Members& next, const NodeStatus& status) {
   const auto majority = [&](const auto& counts) {
     return HasQuorum(Configuration{.voters = next.configuration.voters}, [&](const NodeId& node) {
@@ -196,8 +196,8 @@ HttpResponse MembersApi::List(const HttpRequest& request) const {
   const auto own = [this]() -> std::optional<HttpResponse> {
     return Describe(dependencies_.status(), dependencies_.version);
   };
-  const bool led = !dependencies_.status().leader.empty();
-  if (!led || !request.header(kForwardedHeader).empty()) return *own();
+  const bool has_leader = !dependencies_.status().leader.empty();
+  if (!has_leader || !request.header(kForwardedHeader).empty()) return *own();
   HttpResponse answer = dependencies_.leader_proxy.Run(request, own);
   return answer.status == 200 ? std::move(answer) : *own();
 }
@@ -222,8 +222,8 @@ HttpResponse MembersApi::ReplaceOrPromote(const HttpRequest& request) const {
   if (!change.ok()) return BadRequest(change.status());
   return Change(WithAddresses(request, *change), change->force, [this, id = id, change = *change](const Members& now) {
     Member member = change.member;
-    // If the leader is replaced by itself, only its addresses change. It keeps its data directory, so also keep the
-    // directory's id.
+    // Replacing the leader with its own id only changes its addresses. It keeps its data directory, so it must keep
+    // that directory's id (the incarnation).
     if (const NodeStatus status = dependencies_.status(); id == change.id && id == status.id) {
       member.incarnation = status.incarnation;
     }
@@ -247,10 +247,12 @@ HttpResponse MembersApi::Change(const HttpRequest& request, bool force,
     const auto done = dependencies_.change([this, force, &change](const Members& now) -> absl::StatusOr<Members> {
       auto next = change(now);
       if (!next.ok() || force) return next;
-      if (absl::Status there = CheckMajorityReachable(*next, dependencies_.status()); !there.ok()) return there;
+      if (absl::Status reachable = CheckMajorityReachable(*next, dependencies_.status()); !reachable.ok())
+        return reachable;
       return next;
     });
-    // This node is not the leader, or cannot decide yet. Let LeaderProxy try again.
+    // This node has lost leadership, or was elected too recently to make the change. Returning nullopt makes
+    // LeaderProxy retry.
     if (absl::IsFailedPrecondition(done.status()) || absl::IsAborted(done.status())) return std::nullopt;
     if (!done.ok()) return MembershipError(done.status());
     return Describe(dependencies_.status(), dependencies_.version);

@@ -16,7 +16,7 @@ constexpr milliseconds kChangeTimeout{5000};
 }  // namespace
 
 std::pair<Entries, NodeStatus> NodeOperations::Tail(size_t n) const {
-  // Shared, because the node may still answer after the timeout.
+  // The callback shares ownership of the promise, because it may run after this function has timed out.
   const auto answer = std::make_shared<std::promise<Entries>>();
   auto future = answer->get_future();
   replica_.node().Tail(n, [answer](Entries entries) { answer->set_value(std::move(entries)); });
@@ -32,8 +32,8 @@ absl::StatusOr<Applied> NodeOperations::ChangeMembers(RaftNode::MembersChange ch
   replica_.node().ChangeMembers(std::move(change), deadline,
                                 [&done](absl::StatusOr<Applied> applied) { done.set_value(std::move(applied)); });
   absl::StatusOr<Applied> begun = done.get_future().get();
-  // During a change of the configuration, the cluster may still need the removed voters. Wait until the change is
-  // complete, because the caller may be about to stop one of them.
+  // A joint configuration may still need the removed voters for a quorum. Wait until it has ended, because the caller
+  // may be about to stop one of them.
   const LeaderTracker& leaders = replica_.leaders();
   const auto joint = [this] { return status().members->configuration.joint(); };
   while (begun.ok() && joint() && loop.Now() < deadline) {

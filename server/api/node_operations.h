@@ -27,10 +27,10 @@ class NodeOperations {
       : replica_(replica), environment_(environment), data_dir_(std::move(data_dir)) {}
 
   NodeStatus status() const { return replica_.node().status(); }
-  // Returns the last `n` log entries, and a node status that is at least as recent. Returns no entries if the node is
-  // stopping or has not answered after a second.
+  // Returns the last `n` log entries, and the node's status read after them. Returns no entries if the node is stopping
+  // or has not answered within a second.
   std::pair<Entries, NodeStatus> Tail(size_t n) const;
-  // Starts a membership change. Returns when the cluster no longer needs the removed voters, or after 5 s.
+  // Starts a membership change, and waits up to 5 s for the cluster to leave the joint configuration.
   absl::StatusOr<Applied> ChangeMembers(RaftNode::MembersChange change) const;
   // Transfers leadership to `to` and returns the new leader. If `to` is empty, the leader chooses a reachable voter,
   // preferably one with free disk space and a complete log.

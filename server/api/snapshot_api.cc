@@ -60,21 +60,22 @@ HttpResponse SnapshotApi::Backup(const HttpRequest& request) {
     return BadRequest(absl::InvalidArgumentError("offset: also give the index of the snapshot"));
   }
   uint64_t from = offset->value_or(0);
-  Index which{index->value_or(0)};
+  Index snapshot_index{index->value_or(0)};
   if (!index->has_value()) {
     // The backup must contain all writes that were acknowledged before the request.
     const KvResult caught_up = dependencies_.service.ReadBarrier(dependencies_.service.Now() + kPeerTimeout);
     if (caught_up.code != KvResult::Code::kOk) return ToErrorResponse(caught_up);
     const auto taken = dependencies_.take_snapshot();
     if (!taken.ok()) return SnapshotError(taken.status());
-    which = taken->last_included.index;
+    snapshot_index = taken->last_included.index;
   }
   // Read and check the snapshot's header first: the HTTP headers need its index and term.
   SnapshotDecoder decoder("the snapshot");
-  const auto beginning = dependencies_.read_snapshot(which, 0, kChunkBytes);
+  const auto beginning = dependencies_.read_snapshot(snapshot_index, 0, kChunkBytes);
   if (!beginning.ok()) {
-    return ErrorResponse(absl::IsNotFound(beginning.status()) ? 404 : 500,
-                         absl::StrCat("cannot read the snapshot of index ", which.value, ": it may have been deleted"));
+    return ErrorResponse(
+        absl::IsNotFound(beginning.status()) ? 404 : 500,
+        absl::StrCat("cannot read the snapshot of index ", snapshot_index.value, ": it may have been deleted"));
   }
   const auto ignore = [](std::string_view) { return absl::OkStatus(); };
   if (auto status = decoder.Feed(*beginning, ignore); !status.ok()) {
@@ -86,11 +87,11 @@ HttpResponse SnapshotApi::Backup(const HttpRequest& request) {
   response.headers = {{"Raftly-Index", std::to_string(at.index.value)},
                       {"Raftly-Term", std::to_string(at.term.value)},
                       {"Raftly-Cluster", dependencies_.cluster_id()}};
-  // If reading fails, the stream ends early. The file then lacks its end, so no reader accepts it as complete.
-  response.stream = ReadAhead([read_snapshot = dependencies_.read_snapshot, which, from]() mutable {
-    auto piece = read_snapshot(which, from, kChunkBytes);
-    if (piece.ok()) from += piece->size();
-    return piece;
+  // If a read fails, the download ends early. The backup then lacks its trailer, so a restore rejects it as incomplete.
+  response.stream = ReadAhead([read_snapshot = dependencies_.read_snapshot, snapshot_index, from]() mutable {
+    auto chunk = read_snapshot(snapshot_index, from, kChunkBytes);
+    if (chunk.ok()) from += chunk->size();
+    return chunk;
   });
   return response;
 }

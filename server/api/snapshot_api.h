@@ -11,7 +11,7 @@
 
 namespace raftly {
 
-// The functions of the node that the API uses; tests replace them. Blocking, thread-safe.
+// The node operations that SnapshotApi needs, which tests can replace. They may block and must be thread-safe.
 struct SnapshotApiDependencies {
   NodeId self;
   KvService& service;

@@ -13,7 +13,7 @@ namespace {
 HttpResponse Ok() { return {.body = R"({"status":"ok"})"}; }
 
 // Returns the optional fields of /status. Each is present only if it has something to report.
-std::string Others(const NodeStatus& status) {
+std::string OptionalFieldsJson(const NodeStatus& status) {
   std::string json = SnapshotTransfersJson(status.snapshot_transfers);
   if (status.repairing) json += ",\"repairing\":true";
   if (!status.error.empty()) absl::StrAppend(&json, ",\"error\":", JsonString(status.error));
@@ -30,7 +30,7 @@ HttpResponse Describe(const NodeStatus& status, Index oldest_change) {
                                ",\"first_index\":", status.first_index.value,        //
                                ",\"snapshot_index\":", status.snapshot_index.value,  //
                                ",\"log_bytes\":", status.log_bytes,                  //
-                               ",\"oldest_change\":", oldest_change.value, Others(status), "}")};
+                               ",\"oldest_change\":", oldest_change.value, OptionalFieldsJson(status), "}")};
 }
 
 }  // namespace

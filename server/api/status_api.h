@@ -8,7 +8,8 @@
 
 namespace raftly {
 
-// Both functions must be thread-safe. `oldest_change` returns the earliest log index at which a watch can start.
+// `status` and `oldest_change` must be thread-safe. `oldest_change` returns the earliest log index from which a client
+// can still watch keys.
 void RegisterStatusApi(Router& router, const std::function<NodeStatus()>& status,
                        const std::function<Index()>& oldest_change);
 

@@ -15,8 +15,8 @@
 namespace raftly {
 namespace {
 
-// After this time without an event, the stream sends its current position. Proxies then keep the connection open, and a
-// client that reconnects later does not ask for changes that are no longer stored.
+// An idle stream sends its current position after this time. This stops proxies from closing the connection. It also
+// lets a client reconnect from a recent position, whose changes are still stored.
 constexpr std::chrono::seconds kWatchKeepAlive{15};
 
 // Wakes a stream when watched keys have changed. Does nothing before the stream begins and after it is destroyed.
@@ -51,7 +51,7 @@ class WatchStream : public ResponseStream {
     const bool first = last_written_ == Time();
     if (first) out = "retry: 1000\n";
     if (first || now >= next_wakeup()) {
-      // Send an event id without data: clients remember the id, but report no event.
+      // Send an event id without data. The client remembers the id for reconnecting, but does not dispatch an event.
       absl::StrAppend(&out, "id: ", ToEventId(watcher_->position()), "\n\n");
       last_written_ = now;
       return ReadResult::kData;

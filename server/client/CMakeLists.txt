@@ -1,4 +1,4 @@
-# Layer 5: the client library. It does not depend on the Raft code.
+# The client library. It does not depend on the Raft code.
 add_library(raftly_client STATIC responses.cc endpoints.cc raftly_client.cc watch.cc sse_parser.cc)
 target_link_libraries(raftly_client PUBLIC absl::status absl::statusor
                                         PRIVATE raftly_http raftly_json absl::cord absl::strings Threads::Threads)
@@ -9,6 +9,6 @@ add_library(raftly::client ALIAS raftly_client)
 add_library(raftly_client_cli STATIC backup.cc command_line.cc commands.cc members.cc)
 target_link_libraries(raftly_client_cli PUBLIC raftly::client raftly_http raftly_storage PRIVATE raftly_json absl::strings)
 
-# Layer 6.
+# The command-line client (layer 6).
 add_executable(raftly-client main.cc)
 target_link_libraries(raftly-client PRIVATE raftly_client_cli)

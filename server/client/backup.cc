@@ -22,7 +22,7 @@ namespace {
 constexpr int kConnectSeconds = 3;
 // How long to wait for the first byte of a backup. The server may have to create a large snapshot first.
 constexpr int kAnswerSeconds = 120;
-constexpr size_t kReadAtOnce = size_t{1} << 20;
+constexpr size_t kReadBufferBytes = size_t{1} << 20;
 
 absl::Status Ignore(std::string_view) { return absl::OkStatus(); }
 
@@ -34,7 +34,7 @@ absl::Status FileError(const std::string& path, const char* what) {
 absl::Status FeedFile(const std::string& path, SnapshotDecoder& decoder, uint64_t& bytes) {
   std::ifstream file(path, std::ios::binary);
   if (!file) return FileError(path, "cannot be read");
-  std::string buffer(kReadAtOnce, '\0');
+  std::string buffer(kReadBufferBytes, '\0');
   while (file.read(buffer.data(), static_cast<std::streamsize>(buffer.size())), file.gcount() > 0) {
     const auto read = static_cast<size_t>(file.gcount());
     if (absl::Status status = decoder.Feed(std::string_view(buffer).substr(0, read), Ignore); !status.ok())
@@ -59,8 +59,8 @@ class Download {
   // Continues an interrupted download, if its partial file exists and is intact.
   void Resume() {
     std::error_code error;
-    const uint64_t there = std::filesystem::file_size(path_, error);
-    if (error || there == 0) return;
+    const uint64_t existing_bytes = std::filesystem::file_size(path_, error);
+    if (error || existing_bytes == 0) return;
     if (!FeedFile(path_, decoder_, bytes_).ok() || !decoder_.has_header()) return Restart();
     resumed_at_ = bytes_;
   }

@@ -21,7 +21,7 @@ struct BackupReport {
   SnapshotHeader header;
   std::string cluster_id;  // empty if the snapshot contains none
   uint64_t bytes = 0;
-  uint64_t resumed_at = 0;  // size of the earlier, interrupted download that this call continued; 0: a new download
+  uint64_t resumed_at = 0;  // byte offset at which an interrupted download was resumed; 0 for a new download
 };
 
 // Downloads a snapshot from `server` to the file `path`, and checks it. Incomplete data is kept in "<path>.part", so

@@ -20,14 +20,14 @@ namespace {
 
 using Verb = ClientCommand::Verb;
 
-struct VerbWords {
+struct VerbSpec {
   Verb verb;
-  size_t least;  // minimum number of arguments that the command needs
-  size_t most;
+  size_t min_operands;
+  size_t max_operands;
 };
 
-const std::map<std::string, VerbWords>& Verbs() {
-  static const std::map<std::string, VerbWords> verbs = {
+const std::map<std::string, VerbSpec>& Verbs() {
+  static const std::map<std::string, VerbSpec> verbs = {
       {"put", {Verb::kPut, 2, 2}},       {"get", {Verb::kGet, 1, 1}},         {"delete", {Verb::kDelete, 1, 1}},
       {"add", {Verb::kAdd, 1, 2}},       {"append", {Verb::kAppend, 2, 2}},   {"list", {Verb::kList, 0, 1}},
       {"watch", {Verb::kWatch, 0, 1}},   {"txn", {Verb::kTransaction, 0, 1}}, {"status", {Verb::kStatus, 0, 0}},
@@ -36,9 +36,9 @@ const std::map<std::string, VerbWords>& Verbs() {
   return verbs;
 }
 
-// The words that can follow "member", such as "list", with their commands.
-const std::map<std::string, VerbWords>& MemberVerbs() {
-  static const std::map<std::string, VerbWords> verbs = {
+// The subcommands of `member`, by name.
+const std::map<std::string, VerbSpec>& MemberVerbs() {
+  static const std::map<std::string, VerbSpec> verbs = {
       {"list", {Verb::kMemberList, 0, 0}},       {"add", {Verb::kMemberAdd, 3, 3}},
       {"replace", {Verb::kMemberReplace, 4, 4}}, {"remove", {Verb::kMemberRemove, 1, 1}},
       {"promote", {Verb::kMemberPromote, 1, 1}},
@@ -49,8 +49,9 @@ const std::map<std::string, VerbWords>& MemberVerbs() {
 // Stores the value of a flag in `command`. If the value is invalid, returns an error that lists the valid ones.
 using FlagSetter = std::function<absl::Status(ClientCommand& command, const std::string& value)>;
 struct Flag {
-  std::vector<Verb> verbs;  // commands that accept the flag; empty: all, even before the address
-  bool boolean;             // the flag is true or false; without a value, it is true
+  // The commands that accept the flag. Empty for a global flag, which may also come before the server address.
+  std::vector<Verb> verbs;
+  bool boolean;  // whether the flag is a switch that needs no value, such as -json
   FlagSetter set;
 };
 
@@ -72,11 +73,11 @@ FlagSetter Boolean(bool ClientCommand::*field) {
   };
 }
 
-FlagSetter Number(std::optional<uint64_t> ClientCommand::*field, uint64_t least) {
-  return [field, least](ClientCommand& command, const std::string& value) {
+FlagSetter Number(std::optional<uint64_t> ClientCommand::*field, uint64_t minimum) {
+  return [field, minimum](ClientCommand& command, const std::string& value) {
     uint64_t number = 0;
-    if (!absl::SimpleAtoi(value, &number) || number < least)
-      return ExpectedError(absl::StrCat("a number of at least ", least));
+    if (!absl::SimpleAtoi(value, &number) || number < minimum)
+      return ExpectedError(absl::StrCat("a number of at least ", minimum));
     command.*field = number;
     return absl::OkStatus();
   };
@@ -142,8 +143,8 @@ class ArgumentReader {
     return absl::OkStatus();
   }
 
-  // Reads the rest of the command line. Stores the flags of the command `verb`, and returns all other words. Words such
-  // as -5, and all words after "--", are not flags.
+  // Parses the rest of the command line. Stores the flags that `verb` accepts, and returns all other words as operands.
+  // Negative numbers such as -5, and all words after "--", are operands.
   absl::StatusOr<std::vector<std::string>> TakeOperands(Verb verb) {
     std::vector<std::string> operands;
     while (at_ < words_.size()) {
@@ -152,9 +153,9 @@ class ArgumentReader {
         break;
       }
       const Flag* flag = FlagOf(words_[at_]);
-      const bool meant =
+      const bool accepted =
           flag != nullptr && (flag->verbs.empty() || std::count(flag->verbs.begin(), flag->verbs.end(), verb) > 0);
-      if (!meant) {
+      if (!accepted) {
         operands.push_back(words_[at_++]);
       } else if (absl::Status status = TakeFlag(*flag); !status.ok()) {
         return status;
@@ -299,28 +300,28 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
   if (absl::Status status = words.TakeLeadingFlags(); !status.ok()) return status;
   if (words.left() == 0) return absl::InvalidArgumentError("expected a command");
   std::string word = words.Take();
-  const bool of_members = word == "member";
-  if (of_members) {
+  const bool is_member_command = word == "member";
+  if (is_member_command) {
     if (absl::Status status = words.TakeLeadingFlags(); !status.ok()) return status;
     if (words.left() == 0) {
       return absl::InvalidArgumentError("\"member\" must be followed by list, add, replace, remove or promote");
     }
     word = words.Take();
   }
-  const auto& verbs = of_members ? MemberVerbs() : Verbs();
+  const auto& verbs = is_member_command ? MemberVerbs() : Verbs();
   const auto verb = verbs.find(word);
-  if (of_members) word = "member " + word;
+  if (is_member_command) word = "member " + word;
   if (verb == verbs.end()) return absl::InvalidArgumentError(absl::StrCat("unknown command \"", word, "\""));
   command.verb = verb->second.verb;
   const auto operands = words.TakeOperands(command.verb);
   if (!operands.ok()) return operands.status();
-  // Check the addresses again, because flags that follow them, such as -ca, can make them valid or invalid.
+  // Check the addresses again, because a -ca flag may have followed them, and -ca requires https:// addresses.
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
-  const auto& [_, least, most] = verb->second;
-  if (operands->size() < least || operands->size() > most) {
-    return absl::InvalidArgumentError(absl::StrCat("\"", word, "\" takes ", least,
-                                                   least == most ? "" : absl::StrCat(" to ", most), " arguments, not ",
-                                                   operands->size()));
+  const auto& [_, min_operands, max_operands] = verb->second;
+  if (operands->size() < min_operands || operands->size() > max_operands) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "\"", word, "\" takes ", min_operands, min_operands == max_operands ? "" : absl::StrCat(" to ", max_operands),
+        " arguments, not ", operands->size()));
   }
   if (absl::Status status = SetOperands(*operands, command); !status.ok()) return status;
   return command;

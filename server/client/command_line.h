@@ -34,7 +34,7 @@ struct ClientCommand {
 
   std::vector<std::string> endpoints = {};
   Verb verb = Verb::kStatus;
-  std::string key = {};    // for list and watch: only keys with this prefix
+  std::string key = {};    // the key, or the key prefix for list and watch
   std::string value = {};  // for put: the new value; for append: the text to append
   int64_t delta = 0;       // for add: the number to add
   std::string file = {};   // path of the file for backup, verify and txn ("-": standard input)
@@ -55,8 +55,8 @@ struct ClientCommand {
   std::optional<uint64_t> from = {};
   std::string last_id = {};
 
-  // For member commands: id of the member. For the command `leader`: id of the next leader; if empty, the current
-  // leader chooses one.
+  // The node that a `member` command acts on, or the transfer target of the `leader` command. If the transfer target is
+  // empty, the current leader chooses one.
   std::string member = {};
   std::string replacement = {};  // id of the node that replaces `member`
   std::string grpc = {};         // gRPC address of the new member

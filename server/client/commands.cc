@@ -155,7 +155,7 @@ class Runner {
         return Transact(client, write);
       case Verb::kStatus:
         return Status(client);
-      default:  // handled before the client was opened
+      default:  // backup, verify and the membership commands never get here
         break;
     }
     return absl::OkStatus();
@@ -233,9 +233,9 @@ class Runner {
   absl::StatusOr<std::unique_ptr<client::Endpoints>> OpenEndpoints(const std::string& token) const {
     auto trust = ReadTlsFiles({.ca_certificates = {"ca", command_.ca_certificates}});
     if (!trust.ok()) return trust.status();
-    std::vector<client::Endpoint> places;
-    for (const std::string& text : command_.endpoints) places.push_back(*client::ParseEndpoint(text));
-    return std::make_unique<client::Endpoints>(std::move(places), *std::move(trust), token);
+    std::vector<client::Endpoint> parsed;
+    for (const std::string& text : command_.endpoints) parsed.push_back(*client::ParseEndpoint(text));
+    return std::make_unique<client::Endpoints>(std::move(parsed), *std::move(trust), token);
   }
 
   absl::Status Members(const std::string& token) {
@@ -243,8 +243,7 @@ class Runner {
     if (!endpoints.ok()) return endpoints.status();
     const auto answer = (*endpoints)->Send(MembersRequest(command_), client::Clock::now() + command_.deadline);
     if (!answer.ok()) return answer.status();
-    // Report a failed condition (412) here, because the function Rejected would interpret it as a wrong version of a
-    // key.
+    // Handle status 412 here, because client::Rejected would report it as a version conflict on a key.
     if (answer->status == 412) return absl::FailedPreconditionError(client::Describe(*answer));
     if (answer->status != 200) return client::Rejected(*answer);
     const auto read = FormatMembersResponse(command_, answer->body);

@@ -17,28 +17,28 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// Maximum time for one request to one server. Servers respond within five seconds; the sixth is for the network.
+// Timeout for one attempt at one server: the server's own deadline of five seconds, plus one second for the network.
 constexpr milliseconds kMaxAttemptTimeout{6'000};
 constexpr milliseconds kMinAttemptTimeout{50};
 constexpr seconds kConnectTimeout{3};
-// Time limit for connecting to a server if there are others. It is short, so that the next one is tried soon.
+// A shorter connect timeout for clients with several endpoints, so that they fail over quickly.
 constexpr seconds kConnectTimeoutWithAlternatives{1};
 constexpr milliseconds kInitialBackoff{25};
 constexpr milliseconds kMaxBackoff{1'000};
 constexpr int kMaxDoublings = 6;
 constexpr seconds kMaxRetryAfter{3'600};
-// How long to repeat a request that the cluster does not support (501). Soon after its start, a cluster rejects new
-// kinds of requests until the leader knows which features all members support.
-constexpr seconds kUnknownAnswerTimeout{2};
-// Reuse only connections that were idle for less than this time. The server closes them after a minute. If that
-// happened while a request is being sent, it would be unknown whether the request was executed.
+// How long to keep retrying after "501 Not Implemented". A cluster that has just started answers 501 until the leader
+// has learned which features all members support.
+constexpr seconds kUnsupportedRetryTimeout{2};
+// Connections that have been idle for longer are not reused. The server closes idle connections after a minute, and a
+// request that raced with the close would have an unknown outcome.
 constexpr seconds kReuseWithin{20};
 constexpr size_t kMaxIdle = 64;
 
 Clock::duration RetryAfter(const httplib::Response& response) {
-  uint32_t asked = 0;
-  if (!absl::SimpleAtoi(response.get_header_value("Retry-After"), &asked)) return {};
-  return std::min<Clock::duration>(seconds(asked), kMaxRetryAfter);
+  uint32_t delay_seconds = 0;
+  if (!absl::SimpleAtoi(response.get_header_value("Retry-After"), &delay_seconds)) return {};
+  return std::min<Clock::duration>(seconds(delay_seconds), kMaxRetryAfter);
 }
 
 httplib::Request ToHttplib(const Request& request, Clock::time_point end) {
@@ -49,8 +49,8 @@ httplib::Request ToHttplib(const Request& request, Clock::time_point end) {
   if (!request.idempotency_key.empty()) out.set_header("Idempotency-Key", request.idempotency_key);
   if (!request.body.empty()) out.set_header("Content-Type", "application/json");
   out.body = request.body;
-  // Limits the time for the whole response. The timeouts of httplib apply to each read separately, so a response in
-  // many small pieces could take much longer.
+  // Limit the time for the whole response. httplib's timeouts apply to each read separately, so a response that
+  // trickles in could take much longer.
   out.progress = [end](uint64_t, uint64_t) { return Clock::now() < end; };
   return out;
 }
@@ -95,7 +95,7 @@ struct Endpoints::Connection {
 };
 
 struct Endpoints::EndpointState {
-  Endpoint place;
+  Endpoint endpoint;
   int failures = 0;  // number of failed attempts since the last success
   Clock::time_point ready = {};
   std::vector<Connection> idle = {};
@@ -103,18 +103,18 @@ struct Endpoints::EndpointState {
 
 Endpoints::Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token)
     : trust_(std::move(trust)), token_(std::move(token)), random_(std::random_device{}()) {
-  for (Endpoint& endpoint : endpoints) endpoints_.push_back({.place = std::move(endpoint)});
+  for (Endpoint& endpoint : endpoints) endpoints_.push_back({.endpoint = std::move(endpoint)});
 }
 
 Endpoints::~Endpoints() = default;
 
 size_t Endpoints::size() const { return endpoints_.size(); }
-const Endpoint& Endpoints::at(size_t index) const { return endpoints_[index].place; }
+const Endpoint& Endpoints::at(size_t index) const { return endpoints_[index].endpoint; }
 
 absl::StatusOr<Response> Endpoints::Send(Request request, Clock::time_point deadline) {
   using Verdict = Attempt::Verdict;
   const Clock::time_point begin = Clock::now();
-  const bool read = request.idempotency_key.empty() && !request.once;
+  const bool read = request.idempotency_key.empty() && !request.at_most_once;
   bool unknown = false;  // whether a server may have executed the request in an earlier attempt
   size_t distrusted = 0;
   std::string why = "every endpoint is in back-off until after the deadline";
@@ -122,13 +122,13 @@ absl::StatusOr<Response> Endpoints::Send(Request request, Clock::time_point dead
     auto timeout = deadline - Clock::now();
     // If there are other endpoints, leave time to try one of them.
     if (size() > 1) timeout /= 2;
-    Attempt tried =
+    Attempt attempt =
         TryEndpoint(*index, request, std::clamp<Clock::duration>(timeout, kMinAttemptTimeout, kMaxAttemptTimeout));
-    why = std::move(tried.why);
-    switch (tried.verdict) {
+    why = std::move(attempt.why);
+    switch (attempt.verdict) {
       case Verdict::kFinal:
         ReportSuccess(*index);
-        return std::move(tried.answer);
+        return std::move(attempt.answer);
       case Verdict::kNotDone:
         break;
       case Verdict::kUnknown:
@@ -137,20 +137,20 @@ absl::StatusOr<Response> Endpoints::Send(Request request, Clock::time_point dead
         if (request.idempotency_key.empty()) return Unknown(why);
         break;
       case Verdict::kUnsupported:
-        // If a server has executed an earlier attempt, the cluster supports the request, and only this server does not
-        // know that yet. So try another one.
+        // An earlier attempt may have been executed, so we can neither report "unsupported" nor drop the idempotency
+        // key. This server may just be behind, so keep retrying.
         if (unknown) break;
         if (request.key_optional && !request.idempotency_key.empty()) {
           request.idempotency_key.clear();
           continue;
         }
-        if (Clock::now() > begin + kUnknownAnswerTimeout) return std::move(tried.answer);
+        if (Clock::now() > begin + kUnsupportedRetryTimeout) return std::move(attempt.answer);
         break;
       case Verdict::kNotTrusted:
         if (++distrusted == size()) return NotDone(why);
         break;
     }
-    ReportFailure(*index, tried.backoff);
+    ReportFailure(*index, attempt.backoff);
   }
   return unknown ? Unknown(why) : NotDone(why);
 }
@@ -158,9 +158,9 @@ absl::StatusOr<Response> Endpoints::Send(Request request, Clock::time_point dead
 absl::StatusOr<Response> Endpoints::TryEachOnce(const Request& request, Clock::duration timeout) {
   std::string why;
   for (size_t index = 0; index < size(); ++index) {
-    Attempt tried = TryEndpoint(index, request, timeout);
-    if (tried.answer.status != 0) return std::move(tried.answer);
-    why = std::move(tried.why);
+    Attempt attempt = TryEndpoint(index, request, timeout);
+    if (attempt.answer.status != 0) return std::move(attempt.answer);
+    why = std::move(attempt.why);
   }
   return NotDone(why);
 }
@@ -193,18 +193,17 @@ void Endpoints::ReportSuccess(size_t index) {
 
 void Endpoints::ReportFailure(size_t index, Clock::duration backoff) {
   MutexLock lock(mutex_);
-  EndpointState& known = endpoints_[index];
-  known.idle.clear();
+  EndpointState& state = endpoints_[index];
+  state.idle.clear();
   if (preferred_ == index) preferred_ = (index + 1) % size();
   const Clock::time_point now = Clock::now();
-  // Requests that run at the same time often fail for the same reason. So during the pause after a failure, ignore
-  // further failures of this endpoint.
-  if (known.ready > now) return;
-  const auto whole =
-      std::min<Clock::duration>(kInitialBackoff * (1 << std::min(known.failures, kMaxDoublings)), kMaxBackoff);
-  ++known.failures;
-  const auto half = std::uniform_int_distribution<int64_t>(0, (whole / 2).count())(random_);
-  known.ready = now + std::max(whole / 2 + Clock::duration(half), backoff);
+  // Concurrent requests often fail for the same reason. So a failure does not extend a backoff that is already running.
+  if (state.ready > now) return;
+  const auto full_backoff =
+      std::min<Clock::duration>(kInitialBackoff * (1 << std::min(state.failures, kMaxDoublings)), kMaxBackoff);
+  ++state.failures;
+  const auto jitter = std::uniform_int_distribution<int64_t>(0, (full_backoff / 2).count())(random_);
+  state.ready = now + std::max(full_backoff / 2 + Clock::duration(jitter), backoff);
 }
 
 // ---- One attempt ---------------------------------------------------------------------------------------------------
@@ -226,33 +225,33 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
             .why = Explain(index, result.error())};
   }
   Release(index, std::move(client));
-  Attempt tried{.verdict = Verdict::kFinal,
-                .answer = {result->status, std::move(result->body), result->get_header_value("ETag")},
-                .backoff = RetryAfter(*result)};
-  tried.why = Describe(tried.answer);
-  switch (tried.answer.status) {
+  Attempt attempt{.verdict = Verdict::kFinal,
+                  .answer = {result->status, std::move(result->body), result->get_header_value("ETag")},
+                  .backoff = RetryAfter(*result)};
+  attempt.why = Describe(attempt.answer);
+  switch (attempt.answer.status) {
     case 429:
     case 503:
-      tried.verdict = Verdict::kNotDone;
+      attempt.verdict = Verdict::kNotDone;
       break;
     case 501:
-      tried.verdict = Verdict::kUnsupported;
+      attempt.verdict = Verdict::kUnsupported;
       break;
     case 500:
-    case 502:  // 502 and 504 are sent by proxies
+    case 502:  // sent by a proxy, which may already have forwarded the request
     case 504:
-      tried.verdict = Verdict::kUnknown;
+      attempt.verdict = Verdict::kUnknown;
       break;
     default:
       break;
   }
-  return tried;
+  return attempt;
 }
 
 std::unique_ptr<httplib::Client> Endpoints::Connect(size_t index) const {
-  const Endpoint& place = at(index);
-  auto made = NewHttpClient(place.address, place.tls ? &trust_ : nullptr);
-  auto client = *std::move(made);  // cannot fail, because the certificates were checked when they were read
+  const Endpoint& endpoint = at(index);
+  auto created = NewHttpClient(endpoint.address, endpoint.tls ? &trust_ : nullptr);
+  auto client = *std::move(created);  // cannot fail, because the certificates were checked when they were read
   client->set_keep_alive(true);
   client->set_tcp_nodelay(true);
   client->set_url_encode(false);  // the request targets are already encoded

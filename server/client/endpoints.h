@@ -1,12 +1,11 @@
-// Sends HTTP requests to a cluster. Tries one node after another until one gives a final response.
+// Sends HTTP requests to a cluster, and retries them on other nodes after connection failures and temporary errors.
 //
 //   const auto answer = endpoints.Send({.method = "GET", .target = "/keys/k"}, Clock::now() + 10s);
 //   if (!answer.ok()) return answer.status();   // Unavailable or DeadlineExceeded
 //   if (answer->status == 404) ...
 //
-// After a failure, an endpoint is not used for a while: at first for 25 ms, and twice as long after each further
-// failure, up to a second. A random part of up to half is subtracted, so that clients do not all return at the same
-// time. If the server sends Retry-After, the pause is at least that long.
+// A failed endpoint is avoided with exponential backoff, from 25 ms up to one second. Random jitter shortens the
+// backoff by up to half, so that clients do not all retry at once. A Retry-After header sets the minimum backoff.
 #pragma once
 
 #include <chrono>
@@ -49,11 +48,11 @@ struct Request {
   std::string target = {};
   std::string body = {};  // JSON
   std::vector<std::pair<std::string, std::string>> headers = {};
-  std::string idempotency_key = {};  // value of the Idempotency-Key header; empty: none, for example for reads
-  // If the cluster does not support Idempotency-Key, the request is sent without the key.
+  std::string idempotency_key = {};  // value of the Idempotency-Key header; empty to omit the header
+  // Whether the request may be resent without its Idempotency-Key if the cluster does not support that header.
   bool key_optional = false;
-  // For a write without idempotency key: do not send it again if a server may have received it.
-  bool once = false;
+  // Set for writes without an idempotency key. Such a request is not retried once a server may have executed it.
+  bool at_most_once = false;
 };
 
 struct Response {
@@ -71,9 +70,8 @@ class Endpoints {
   Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token);
   ~Endpoints();
 
-  // Sends the request until a server gives a final response, which may be an HTTP error. If there is none before
-  // `deadline`, returns Unavailable if the request was certainly not executed, and DeadlineExceeded if it may have
-  // been.
+  // Retries the request until a server responds with success or a permanent HTTP error. If `deadline` passes first,
+  // returns Unavailable if the request was certainly not executed, or DeadlineExceeded if its outcome is unknown.
   absl::StatusOr<Response> Send(Request request, Clock::time_point deadline);
   // Sends the request to one endpoint after another, until one responds. Tries each endpoint only once.
   absl::StatusOr<Response> TryEachOnce(const Request& request, Clock::duration timeout);
@@ -82,10 +80,10 @@ class Endpoints {
 
   size_t size() const;
   const Endpoint& at(size_t index) const;
-  // Waits until an endpoint is not in a pause after a failure, and returns its index. Returns nullopt at `deadline`, or
-  // when `stop` is requested.
+  // Returns the index of the endpoint to try next, waiting if all are backing off after failures. Returns nullopt if
+  // none becomes available before `deadline`, or if `stop` is requested.
   std::optional<size_t> Next(Clock::time_point deadline, const std::stop_token& stop = {});
-  // Opens a connection to the endpoint with this index, for the caller alone.
+  // Creates a dedicated HTTP client for the endpoint at `index`, outside the connection pool.
   std::unique_ptr<httplib::Client> Connect(size_t index) const;
   void ReportSuccess(size_t index);
   void ReportFailure(size_t index, Clock::duration backoff = {});
@@ -111,7 +109,8 @@ class Endpoints {
   Mutex mutex_;
   size_t preferred_ ABSL_GUARDED_BY(mutex_) = 0;
   std::mt19937_64 random_ ABSL_GUARDED_BY(mutex_);
-  // The number of endpoints and their addresses never change. `mutex_` protects all other fields of the elements.
+  // The size of this vector and the addresses in it never change. `mutex_` guards each element's backoff state and idle
+  // connections.
   std::vector<EndpointState> endpoints_;
 };
 

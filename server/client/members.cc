@@ -63,14 +63,14 @@ std::string Aligned(const std::vector<std::vector<std::string>>& lines) {
   return out;
 }
 
-std::string Shown(const std::string& text) { return text.empty() ? "-" : text; }
+std::string OrDash(const std::string& text) { return text.empty() ? "-" : text; }
 
 std::string Table(const std::vector<MemberRow>& rows) {
   std::vector<std::vector<std::string>> lines = {
       {"ID", "ROLE", "GRPC", "HTTP", "MATCH", "PROGRESS", "VERSION", "NOTES"}};
   for (const MemberRow& row : rows) {
-    lines.push_back({row.id, row.role, Shown(row.grpc), Shown(row.http), row.match ? absl::StrCat(*row.match) : "-",
-                     Shown(row.progress), Shown(row.version), absl::StrJoin(row.notes, "; ")});
+    lines.push_back({row.id, row.role, OrDash(row.grpc), OrDash(row.http), row.match ? absl::StrCat(*row.match) : "-",
+                     OrDash(row.progress), OrDash(row.version), absl::StrJoin(row.notes, "; ")});
   }
   return Aligned(lines);
 }
@@ -96,30 +96,33 @@ std::string ToText(const ClientCommand& command, const std::vector<MemberRow>& r
 
 }  // namespace
 
-// In the enum, the `member` and `leader` commands come last, and kMemberList is the first of them.
+// Relies on the order of the Verb enum, which ends with the `member` and `leader` commands.
 bool IsMembershipCommand(Verb verb) { return verb >= Verb::kMemberList; }
 
 client::Request MembersRequest(const ClientCommand& command) {
-  const std::string of_one = absl::StrCat(kBase, "/", PercentEncode(command.member));
-  const auto newcomer = [&](const std::string& id) {
+  const std::string member_path = absl::StrCat(kBase, "/", PercentEncode(command.member));
+  const auto new_member_json = [&](const std::string& id) {
     return absl::StrCat("{\"id\":", JsonString(id), ",\"grpc\":", JsonString(command.grpc),
                         ",\"http\":", JsonString(command.http), command.learner ? ",\"learner\":true" : "",
                         command.force ? ",\"force\":true" : "", "}");
   };
   switch (command.verb) {
     case Verb::kMemberAdd:
-      return {.method = "POST", .target = kBase, .body = newcomer(command.member), .once = true};
+      return {.method = "POST", .target = kBase, .body = new_member_json(command.member), .at_most_once = true};
     case Verb::kMemberReplace:
-      return {.method = "POST", .target = of_one + "/replace", .body = newcomer(command.replacement), .once = true};
+      return {.method = "POST",
+              .target = member_path + "/replace",
+              .body = new_member_json(command.replacement),
+              .at_most_once = true};
     case Verb::kMemberRemove:
-      return {.method = "DELETE", .target = of_one + (command.force ? "?force=true" : ""), .once = true};
+      return {.method = "DELETE", .target = member_path + (command.force ? "?force=true" : ""), .at_most_once = true};
     case Verb::kMemberPromote:
-      return {.method = "POST", .target = of_one + "/promote", .once = true};
+      return {.method = "POST", .target = member_path + "/promote", .at_most_once = true};
     case Verb::kLeader:
       return {.method = "POST",
               .target = "/api/cluster/leader",
               .body = absl::StrCat("{\"id\":", JsonString(command.member), "}"),
-              .once = true};
+              .at_most_once = true};
     default:
       return {.target = kBase};
   }

@@ -18,8 +18,8 @@ struct MembersOutput {
   std::string hint = {};  // additional information for the user; may be empty
 };
 
-// `body` is the JSON body of a successful response. Returns InvalidArgument if a field is missing or invalid; the error
-// names the field.
+// Formats `body`, the JSON of a successful response, as text for the user. Returns InvalidArgument, naming the field,
+// if a field is missing or invalid.
 absl::StatusOr<MembersOutput> FormatMembersResponse(const ClientCommand& command, const std::string& body);
 
 }  // namespace raftly

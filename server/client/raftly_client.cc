@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::chrono::seconds kStatusTimeout{5};
 
-// Returns 128 random bits from the operating system. A generator with a 32-bit seed could return the same key in two
-// clients.
+// Returns 128 random bits from the operating system, in hex. A pseudo-random generator with a 32-bit seed could give
+// two clients the same key.
 std::string NewIdempotencyKey() {
   std::random_device device;
   std::string key;
@@ -47,12 +47,12 @@ absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const Wr
   return answer;
 }
 
-absl::StatusOr<uint64_t> MadeVersion(const absl::StatusOr<Response>& answer) {
+absl::StatusOr<uint64_t> VersionFromResponse(const absl::StatusOr<Response>& answer) {
   if (!answer.ok()) return answer.status();
   return ParseETag(answer->etag);
 }
 
-absl::StatusOr<VersionedValue> MadeValue(const absl::StatusOr<Response>& answer) {
+absl::StatusOr<VersionedValue> ValueFromResponse(const absl::StatusOr<Response>& answer) {
   if (!answer.ok()) return answer.status();
   return ReadValue(*answer);
 }
@@ -61,21 +61,21 @@ absl::StatusOr<VersionedValue> MadeValue(const absl::StatusOr<Response>& answer)
 
 absl::StatusOr<std::unique_ptr<Client>> Client::Open(ClientOptions options) {
   if (options.endpoints.empty()) return absl::InvalidArgumentError("no server address is given");
-  std::vector<Endpoint> places;
+  std::vector<Endpoint> parsed;
   for (const std::string& text : options.endpoints) {
-    auto place = ParseEndpoint(text);
-    if (!place.ok()) {
+    auto endpoint = ParseEndpoint(text);
+    if (!endpoint.ok()) {
       return absl::InvalidArgumentError(
-          absl::StrCat("address \"", text, "\": ", std::string(place.status().message())));
+          absl::StrCat("address \"", text, "\": ", std::string(endpoint.status().message())));
     }
-    if (!place->tls && !options.ca_certificates.empty()) {
+    if (!endpoint->tls && !options.ca_certificates.empty()) {
       return absl::InvalidArgumentError(absl::StrCat("-ca: \"", text, "\" does not begin with https://"));
     }
-    places.push_back(*std::move(place));
+    parsed.push_back(*std::move(endpoint));
   }
   auto trust = ReadTlsFiles({.ca_certificates = {"ca", options.ca_certificates}});
   if (!trust.ok()) return trust.status();
-  auto endpoints = std::make_unique<Endpoints>(std::move(places), *std::move(trust), std::move(options.token));
+  auto endpoints = std::make_unique<Endpoints>(std::move(parsed), *std::move(trust), std::move(options.token));
   return std::unique_ptr<Client>(new Client(std::move(endpoints), options.deadline));
 }
 
@@ -97,24 +97,24 @@ absl::StatusOr<VersionedValue> Client::Get(const std::string& key, const ReadOpt
 absl::StatusOr<uint64_t> Client::Put(const std::string& key, const std::string& value, const WriteOptions& options) {
   Request request = Write("PUT", key, absl::StrCat("{\"value\":", JsonString(value), "}"), options);
   request.key_optional = !options.if_version;
-  return MadeVersion(Perform(*endpoints_, std::move(request), options, deadline_));
+  return VersionFromResponse(Perform(*endpoints_, std::move(request), options, deadline_));
 }
 
 absl::StatusOr<uint64_t> Client::Delete(const std::string& key, const WriteOptions& options) {
   Request request = Write("DELETE", key, "", options);
   request.key_optional = !options.if_version;
-  return MadeVersion(Perform(*endpoints_, std::move(request), options, deadline_));
+  return VersionFromResponse(Perform(*endpoints_, std::move(request), options, deadline_));
 }
 
 absl::StatusOr<VersionedValue> Client::Add(const std::string& key, int64_t delta, const WriteOptions& options) {
-  return MadeValue(
+  return ValueFromResponse(
       Perform(*endpoints_, Write("POST", key, absl::StrCat("{\"add\":", delta, "}"), options), options, deadline_));
 }
 
 absl::StatusOr<VersionedValue> Client::Append(const std::string& key, const std::string& text,
                                               const WriteOptions& options) {
   const std::string body = absl::StrCat("{\"append\":", JsonString(text), "}");
-  return MadeValue(Perform(*endpoints_, Write("POST", key, body, options), options, deadline_));
+  return ValueFromResponse(Perform(*endpoints_, Write("POST", key, body, options), options, deadline_));
 }
 
 absl::StatusOr<Page> Client::List(const ListOptions& options) {

@@ -12,14 +12,13 @@
 //   const auto result = (*client)->Put("colour", "red", {.if_version = *version});
 //   if (const auto other = rc::ConflictingVersion(result.status())) std::cout << "the version is now " << *other;
 //
-// Every write has its own Idempotency-Key, 128 random bits. The cluster stores its first response to the key and
-// repeats it. So if a request gets no response, the client sends it again to the next node, until the call's deadline.
-// By default, the cluster stores the responses to its last 100,000 writes with a key, but none older than an hour, so
-// choose a deadline that is much shorter.
+// Every write carries a random 128-bit Idempotency-Key. The cluster remembers the response for each key, and returns it
+// again for a retry. So if a request gets no response, the client can safely resend it to the next node until the
+// call's deadline. By default, the cluster remembers the last 100,000 keys for up to an hour, so choose a much shorter
+// deadline.
 //
-// All nodes in `endpoints` must run a version that supports Idempotency-Key. If the cluster responds that one of its
-// members does not (501), the client sends plain puts and deletes without a key. It does not retry these once a node
-// may have executed them.
+// All nodes in `endpoints` must support Idempotency-Key. If another member of the cluster does not (status 501), the
+// client sends unconditional puts and deletes without a key, and never retries one that may have been executed.
 //
 // Errors, as absl::StatusCode:
 //   kUnavailable        no node executed the request before the deadline; it certainly had no effect
@@ -31,7 +30,7 @@
 //   kInvalidArgument    the request is invalid; the message names the field
 //   kUnauthenticated, kPermissionDenied   the token is missing or unknown, or its role does not permit the request
 //   kAlreadyExists      the Idempotency-Key was used for a different request
-//   kOutOfRange         Watch: the requested changes are no longer stored; the message names the oldest that are
+//   kOutOfRange         Watch: the requested changes are no longer stored; the message names the oldest index
 //   kResourceExhausted  the leader's disk is full; the request had no effect
 //   kUnimplemented      a member of the cluster runs a version that does not support the request
 //   kCancelled          the stop token was used
@@ -65,10 +64,10 @@ struct ClientOptions {
 };
 
 struct WriteOptions {
-  // Write only if this is the key's current version; 0: only if the key does not exist.
+  // Write only if the key currently has this version. Version 0 means that the key must not exist.
   std::optional<uint64_t> if_version = {};
-  // The Idempotency-Key of the write: 1 to 64 bytes; empty: the client generates one. Set it if another process may
-  // have to repeat the write.
+  // The Idempotency-Key of the write, up to 64 bytes. If it is empty, the client generates one. Set it if another
+  // process may have to retry the write.
   std::string idempotency_key = {};
 };
 
@@ -85,7 +84,7 @@ struct VersionedValue {
 
 struct ListOptions {
   std::string prefix = {};
-  std::string after = {};  // list only keys after this one: Page::next of the previous page
+  std::string after = {};  // list only keys after this one; pass Page::next to get the next page
   int limit = 100;         // maximum number of keys in the page: 1 to 1000
   bool values = true;
   bool stale = false;
@@ -100,7 +99,7 @@ struct KeyValue {
 struct Page {
   std::vector<KeyValue> keys = {};       // keys in byte order, all read at the same moment
   std::optional<std::string> next = {};  // use it as ListOptions::after for the next page; nullopt: no more pages
-  uint64_t index = 0;                    // log index of the last change that this page can contain
+  uint64_t index = 0;                    // the server's applied log index when it read this page
 };
 
 struct Step {
@@ -137,10 +136,9 @@ struct TransactionResult {
 
 struct WatchOptions {
   std::string prefix = {};
-  // Report the changes from this log index on (at least 1). nullopt: only changes after the start of the watch.
+  // The first log index (at least 1) whose changes are reported. If unset, only new changes are reported.
   std::optional<uint64_t> from = {};
-  // Continue after the change with this Change::id, the last one that an earlier watch reported. `from` is then
-  // ignored.
+  // To resume an earlier watch, set this to the Change::id of the last change that it reported. Overrides `from`.
   std::string last_id = {};
 };
 
@@ -177,7 +175,7 @@ class Client {
   absl::StatusOr<Page> List(const ListOptions& options);
   // Executes a transaction. Ignores WriteOptions::if_version.
   absl::StatusOr<TransactionResult> Transact(const Transaction& transaction, const WriteOptions& options = {});
-  // Like Transact, but with the JSON of POST /api/txn for the transaction and the result.
+  // Like Transact, but takes and returns raw JSON in the format of POST /api/txn.
   absl::StatusOr<std::string> TransactJson(const std::string& json, const WriteOptions& options = {});
   // Returns the JSON of GET /status from the first node that responds. Tries each endpoint once.
   absl::StatusOr<std::string> ServerStatus();

@@ -10,17 +10,17 @@
 namespace raftly::client {
 namespace {
 
-// The names under which an absl::Status carries additional data: a key's version, and the Idempotency-Key.
+// Names of the absl::Status payloads that carry a key's current version and a write's Idempotency-Key.
 constexpr char kVersionPayload[] = "raftly/version";
 constexpr char kKeyPayload[] = "raftly/idempotency-key";
 
 // The names of the operations in JSON, in the order of Step::Op.
 constexpr std::string_view kOps[] = {"get", "put", "delete", "add", "append"};
 
-// `read` is a result that was read from the JSON `document`. Returns it, or an Internal error if the JSON is invalid.
+// Returns `parsed`, or an Internal error if `document` was malformed or had a missing or invalid field.
 template <class T>
-absl::StatusOr<T> Checked(const JsonDocument& document, T&& read) {
-  if (document.ok()) return std::forward<T>(read);
+absl::StatusOr<T> Checked(const JsonDocument& document, T&& parsed) {
+  if (document.ok()) return std::forward<T>(parsed);
   return absl::InternalError(absl::StrCat("invalid response from the server: ", document.status().message()));
 }
 

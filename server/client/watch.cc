@@ -18,12 +18,12 @@ namespace {
 using std::chrono::seconds;
 
 // If nothing arrives for this long, the connection counts as broken. Servers send something at least every 15 seconds.
-constexpr seconds kSilence{30};
+constexpr seconds kReadTimeout{30};
 constexpr size_t kMaxErrorBytes = 4096;
 
 class Stream {
  public:
-  // `last_id` is the id of the last change received. Run updates it, so that another Stream can continue there.
+  // Run keeps `last_id` set to the id of the last event received, so that the watch can resume on a new connection.
   Stream(std::string& last_id, const std::function<bool(const Change&)>& on_change)
       : last_id_(last_id), on_change_(on_change) {}
 
@@ -62,7 +62,7 @@ class Stream {
 
   absl::Status Take(const StreamEvent& event) {
     if (finished_) return absl::OkStatus();
-    // This client was too slow, and the server has deleted the next changes. Another server may still have them.
+    // The server no longer stores the changes that this client needs next. Another server may still have them.
     if (event.name == "gone") return absl::UnavailableError("the server ended the stream: " + event.data);
     if (!event.data.empty()) {
       const auto change = ReadChange(event.id, event.data);
@@ -70,7 +70,7 @@ class Stream {
       received_changes_ = true;
       finished_ = !on_change_(*change);
     }
-    // An event without data reports only the current position in the stream, and no change.
+    // Remember where to resume. The server also sends events without data, only to advance this position.
     if (!event.id.empty()) last_id_ = event.id;
     return absl::OkStatus();
   }
@@ -92,12 +92,12 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
   if (options.from) absl::StrAppend(&target, "&from=", *options.from);
   std::string last_id = options.last_id;
   std::string why = "no endpoint is ready";
-  size_t gone = 0;  // how many endpoints in a row have already deleted the next change
+  size_t gone = 0;  // number of consecutive endpoints that no longer store the changes we need
   Clock::time_point give_up = Clock::now() + deadline_;
   while (const auto index = endpoints_->Next(give_up, stop)) {
     const auto connection = endpoints_->Connect(*index);
     connection->set_connection_timeout(std::chrono::duration_cast<std::chrono::microseconds>(deadline_) / 2);
-    connection->set_read_timeout(kSilence);
+    connection->set_read_timeout(kReadTimeout);
     Stream stream(last_id, on_change);
     const absl::Status end = stream.Run(*connection, target, stop);
     gone = absl::IsOutOfRange(end) ? gone + 1 : 0;

@@ -9,14 +9,16 @@
 namespace raftly {
 
 struct Address {
-  std::string host;  // an IPv6 address has no brackets; empty: all interfaces (to listen), localhost (to connect)
+  // Host name or IP address, without the brackets of IPv6. An empty host means all interfaces when listening, and
+  // localhost when connecting.
+  std::string host;
   int port = 0;
 
   bool operator==(const Address&) const = default;
 };
 
-// Parses an address with a port from 1 to 65535. The InvalidArgument error says what is wrong, without repeating
-// `text`.
+// Parses an address with a port from 1 to 65535. Returns InvalidArgument if it is malformed. The error message does not
+// quote `text`, so the caller can add it.
 absl::StatusOr<Address> ParseAddress(std::string_view text);
 
 // Returns "host:port", with an IPv6 address in brackets.

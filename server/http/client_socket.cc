@@ -45,12 +45,12 @@ std::string ClientSocket::Address() const {
     inet_ntop(AF_INET, &reinterpret_cast<const sockaddr_in&>(address).sin_addr, text, sizeof text);
     return text;
   }
-  const in6_addr& six = reinterpret_cast<const sockaddr_in6&>(address).sin6_addr;
+  const in6_addr& ipv6 = reinterpret_cast<const sockaddr_in6&>(address).sin6_addr;
   // A socket for both IPv4 and IPv6 reports an IPv4 client with an address such as ::ffff:10.0.0.1.
-  if (IN6_IS_ADDR_V4MAPPED(&six)) {
-    inet_ntop(AF_INET, &six.s6_addr[12], text, sizeof text);
+  if (IN6_IS_ADDR_V4MAPPED(&ipv6)) {
+    inet_ntop(AF_INET, &ipv6.s6_addr[12], text, sizeof text);
   } else {
-    inet_ntop(AF_INET6, &six, text, sizeof text);
+    inet_ntop(AF_INET6, &ipv6, text, sizeof text);
   }
   return text;
 }

@@ -18,7 +18,7 @@ class ClientSocket {
   enum class IoStatus {
     kReady,       // another call may transfer more immediately
     kWouldBlock,  // nothing more can be transferred until the poller reports an event
-    kClosed,      // the client is gone or, from Receive, has closed its sending side
+    kClosed,      // the client has disconnected, or Receive has reached the end of the input
   };
   struct IoResult {
     size_t bytes = 0;
@@ -40,13 +40,13 @@ class ClientSocket {
   // Whether the socket is ready for HTTP. With TLS, the handshake must finish first; Receive performs it.
   virtual bool handshake_done() const { return true; }
   virtual bool encrypted() const { return false; }
-  // The node ids in the client's certificate. Empty unless the authority that certifies servers has signed it (see
-  // TlsContext). Requires: handshake_done.
+  // Returns the node ids in the client's TLS certificate if the client is another Raftly server, which means that a
+  // peer CA signed the certificate. Returns an empty list for ordinary clients. Requires: handshake_done().
   virtual std::vector<std::string> PeerNames() const { return {}; }
   // The client's IP address; empty if the client has disconnected.
   std::string Address() const;
-  // Makes the kernel's send buffer small. Otherwise a client that does not read an endless response would occupy much
-  // memory.
+  // Shrinks the kernel's send buffer. Otherwise a client that stops reading a streamed response would tie up a lot of
+  // kernel memory.
   void LimitSendBuffer() const;
 
  private:

@@ -19,10 +19,10 @@ namespace {
 using std::chrono::milliseconds;
 
 // Returns 0 if the connection succeeded, otherwise the errno.
-int TryToConnect(const addrinfo& place, milliseconds timeout) {
-  const int fd = socket(place.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+int TryToConnect(const addrinfo& address, milliseconds timeout) {
+  const int fd = socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   if (fd < 0) return errno;
-  int error = connect(fd, place.ai_addr, place.ai_addrlen) == 0 ? 0 : errno;
+  int error = connect(fd, address.ai_addr, address.ai_addrlen) == 0 ? 0 : errno;
   if (error == EINPROGRESS) {
     pollfd one{.fd = fd, .events = POLLOUT, .revents = 0};
     socklen_t size = sizeof error;

@@ -25,7 +25,8 @@ bool Connections::Add(int fd, std::shared_ptr<HttpConnection> connection) {
 }
 
 void Connections::Remove(int fd) {
-  State removed;  // destroyed after the lock is released; this may close the descriptor
+  // Declared before the lock, so that the connection is destroyed and its socket closed after the lock is released.
+  State removed;
   MutexLock lock(mutex_);
   const auto found = all_.find(fd);
   removed = std::move(found->second);
@@ -39,9 +40,9 @@ size_t Connections::size() const {
   return all_.size();
 }
 
-void Connections::WaitUntilFewerThan(size_t so_many, Time deadline) const {
+void Connections::WaitUntilFewerThan(size_t limit, Time deadline) const {
   MutexLock lock(mutex_);
-  while (all_.size() >= so_many && changed_.WaitUntil(mutex_, Until(deadline))) continue;
+  while (all_.size() >= limit && changed_.WaitUntil(mutex_, Until(deadline))) continue;
 }
 
 void Connections::Set(int fd, WaitingFor waiting_for, Time since, Time until) {
@@ -140,8 +141,8 @@ void Connections::Clear() {
     all.swap(all_);
     busy_ = 0;
   }
-  // Other threads may still hold a connection for a moment, for example within ResponseSink::Wake. Release its response
-  // stream now, because the stream's data source may be destroyed before these threads have finished.
+  // Destroy the response streams now. Another thread may keep a connection alive a little longer, for example in
+  // ResponseSink::Wake, and the connection's stream must not outlive the object that it reads from.
   for (auto& [fd, state] : all) state.connection->DropStream();
 }
 

@@ -1,5 +1,5 @@
-// The table of all open connections of a server: what each one waits for, since when, and until when. Decides which
-// ones are closed on a timeout or to make room.
+// Tracks the server's open connections and their timeouts. Closes connections that time out, and evicts idle or slow
+// ones when the server runs short of connections or memory.
 #pragma once
 
 #include <cstddef>
@@ -17,36 +17,40 @@ class HttpConnection;
 // because the system may reuse the number for a new connection.
 class Connections {
  public:
-  // The event that a connection waits for. It counts as idle in the states kHandshake and kRequest, otherwise as busy.
+  // What a connection is waiting for. In the states kHandshake and kRequest it counts as idle, otherwise as busy.
   enum class WaitingFor {
-    kHandshake,   // the TLS handshake; on timeout, the server stops reading
-    kRequest,     // the next request, or the end of the connection; on timeout, the server stops reading
-    kResponse,    // the response of a handler, or more data of a stream; on timeout, the stream is asked for data again
-    kClientRead,  // the client, which must accept more of the response; on timeout, the client is disconnected
+    // The TLS handshake is in progress. A timeout closes the connection.
+    kHandshake,
+    // Waiting for the client to send a request or to disconnect. A timeout closes the connection.
+    kRequest,
+    // Waiting for a handler's response, or for more data from a response stream. A timeout polls the stream again.
+    kResponse,
+    // Waiting for the client to read more of the response. A timeout disconnects the client.
+    kClientRead,
   };
 
   // Adds a connection, which counts as busy at first. Returns false if the server is stopping.
   bool Add(int fd, std::shared_ptr<HttpConnection> connection);
   void Remove(int fd);
   size_t size() const;
-  // Blocks until fewer than `so_many` connections are open, or until `deadline` (steady clock).
-  void WaitUntilFewerThan(size_t so_many, Time deadline) const;
+  // Blocks until fewer than `limit` connections are open, or until `deadline` (steady clock).
+  void WaitUntilFewerThan(size_t limit, Time deadline) const;
 
   void Set(int fd, WaitingFor waiting_for, Time since, Time until);
-  // Whether this table has closed the connection, because of a timeout or to make room for others.
+  // Whether the server closed the connection because it timed out or was evicted.
   bool WasClosedByServer(int fd) const;
-  // Closes the connection that has been in the state `waiting_for` for longest, to make room for others. Considers only
-  // connections that entered this state earlier than `before`. Returns false if there is none.
+  // Closes the connection that has spent the longest time in the state `waiting_for`, if it entered that state before
+  // the time `before`. Returns false if there is no such connection.
   bool CloseLongestWaiting(WaitingFor waiting_for, Time before);
-  // Closes one connection that has been idle since before the time `before`: the one with the oldest TLS handshake, or
-  // if there is no handshake, the one that has waited longest for a request.
+  // Closes the oldest connection that became idle before the time `before`. Connections that are still in their TLS
+  // handshake are closed first. Returns false if there is none to close.
   bool CloseIdle(Time before) {
     return CloseLongestWaiting(WaitingFor::kHandshake, before) || CloseLongestWaiting(WaitingFor::kRequest, before);
   }
   void OnTick(Time now);
 
-  // From now on, each connection closes after its next response. Idle connections stay open until then, because a
-  // request may be on its way.
+  // Makes every connection close after its next response. Idle connections are not closed immediately, because the
+  // client may already have sent a request.
   void DisableKeepAlive();
   bool keep_alive_disabled() const;
   // Stops reading requests: idle connections close now, busy ones after their current response.

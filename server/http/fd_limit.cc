@@ -7,8 +7,8 @@
 namespace raftly {
 namespace {
 
-// The number of file descriptors that the node needs for itself, for example for the log, snapshots and other nodes.
-constexpr size_t kOwn = 512;
+// Number of file descriptors reserved for the node's log, snapshots and connections to peers.
+constexpr size_t kNodeDescriptors = 512;
 constexpr size_t kMinDescriptors = 16;
 constexpr size_t kMaxDescriptors = size_t{1} << 16;
 
@@ -26,9 +26,9 @@ size_t DescriptorsForConnections(size_t spare) {
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return kMinDescriptors;
   const size_t all =
       limit.rlim_cur == RLIM_INFINITY ? kMaxDescriptors : std::min<size_t>(limit.rlim_cur, kMaxDescriptors);
-  // If the limit is low, the node reserves only half of the descriptors for itself.
-  const size_t own = std::min(kOwn, all / 2) + spare;
-  return all > own + kMinDescriptors ? all - own : kMinDescriptors;
+  // Reserve at most half of the descriptors for the node, so that a low limit still leaves some for clients.
+  const size_t reserved = std::min(kNodeDescriptors, all / 2) + spare;
+  return all > reserved + kMinDescriptors ? all - reserved : kMinDescriptors;
 }
 
 }  // namespace raftly

@@ -5,12 +5,12 @@
 
 namespace raftly {
 
-// Raises this process's limit as far as the system allows, because the usual limit of 1024 is too low for a server.
-// Ignores errors.
+// Raises the limit on open file descriptors as far as the system allows, because the usual limit of 1024 is too low for
+// a server. Ignores errors.
 void RaiseDescriptorLimit();
 
-// Returns how many descriptors client connections may use: at least 16 and fewer than 65,536. The rest is for the node
-// itself (log, peers, snapshots) and for `spare` reserved connections.
+// Returns how many file descriptors are available for client connections: at least 16 and fewer than 65,536. The result
+// excludes `spare` descriptors and those that the node needs for its log, snapshots and peers.
 size_t DescriptorsForConnections(size_t spare);
 
 }  // namespace raftly

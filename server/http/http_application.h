@@ -1,5 +1,5 @@
-// The interface between the HTTP server and the program that answers its requests. This folder includes no other folder
-// of server/.
+// The interface between the HTTP server and the application that answers requests. It keeps the HTTP code independent
+// of the rest of the server.
 #pragma once
 
 #include <memory>
@@ -24,15 +24,15 @@ class HttpApplication {
   virtual bool IsNonBlocking(const HttpRequest& request) const = 0;
   // Called after a group of requests was passed to Handle, so that the application can process them together.
   virtual void EndBatch() const {}
-  // Can replace or wrap `stream`, the response stream that a handler returned for `request`. The client gets the
-  // result.
+  // Lets the application wrap or replace the response stream that a handler returned for `request`. Returns the stream
+  // to send to the client.
   virtual std::shared_ptr<ResponseStream> WrapStream(const HttpRequest& /*request*/,
                                                      std::shared_ptr<ResponseStream> stream) const {
     return stream;
   }
 
-  // Reports a response, for metrics and logs. `took` is the time from the arrival of the request until the response was
-  // ready to send. For a stream, it ends when the stream begins.
+  // Reports a response for metrics and logs. `took` is the time from the arrival of the request until the response was
+  // ready to send. It does not include the time spent streaming.
   virtual void OnResponse(const HttpRequest& /*request*/, int /*status*/, Duration /*took*/) const {}
   // Called when the HTTP server itself has rejected a request, for example because it is not valid HTTP.
   virtual void OnRejected(int /*status*/) const {}

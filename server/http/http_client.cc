@@ -8,9 +8,9 @@
 namespace raftly {
 
 absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& server, const TlsMaterial* tls) {
-  const Address place{server.host.empty() ? "localhost" : server.host, server.port};
-  if (tls == nullptr) return std::make_unique<httplib::Client>(place.host, place.port);
-  auto client = std::make_unique<httplib::Client>(absl::StrCat("https://", ToString(place)));
+  const Address address{server.host.empty() ? "localhost" : server.host, server.port};
+  if (tls == nullptr) return std::make_unique<httplib::Client>(address.host, address.port);
+  auto client = std::make_unique<httplib::Client>(absl::StrCat("https://", ToString(address)));
   client->enable_server_certificate_verification(true);
   if (auto status = ConfigureSslContext(client->ssl_context(), *tls, {}); !status.ok()) return status;
   return client;
@@ -34,8 +34,8 @@ const char* TlsErrorMessage(httplib::Error error) {
   }
 }
 
-// httplib reports the error Write only if the kernel did not accept the end of the request. So the server cannot have
-// received the whole request.
+// Error::Write counts as not sent: httplib reports it only if part of the request could not be written to the socket,
+// so the server cannot have received all of it.
 bool CertainlyNotSent(httplib::Error error) {
   return error == httplib::Error::Connection || error == httplib::Error::ConnectionTimeout ||
          error == httplib::Error::BindIPAddress || error == httplib::Error::Write || TlsErrorMessage(error) != nullptr;

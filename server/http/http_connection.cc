@@ -14,25 +14,24 @@ namespace {
 using WaitingFor = Connections::WaitingFor;
 
 constexpr size_t kReadBytes = size_t{64} << 10;
-// After this many reads, a connection lets the poller serve others.
+// After this many consecutive socket reads, a connection lets the event loop serve other connections.
 constexpr int kReadsPerTurn = 4;
-// After asking its response stream for data this many times, a connection lets the poller serve others.
+// After sending this many chunks of a streamed response, a connection lets the event loop serve other connections.
 constexpr int kMaxChunksPerTurn = 4;
 // A request up to this size is accepted even if all requests together exceed max_buffered_bytes.
-constexpr size_t kSmall = size_t{4} << 10;
-// If the server holds too much unsent data, it may disconnect a client that has accepted nothing for this long.
-constexpr std::chrono::milliseconds kMayTakeNothing{1000};
-// After the last response, the server reads and discards data for at most this long (see Finish).
+constexpr size_t kSmallRequestBytes = size_t{4} << 10;
+// A client that has read nothing for this long may be disconnected when the server's response buffers are full.
+constexpr std::chrono::milliseconds kStalledClientTimeout{1000};
+// How long a closing connection keeps discarding input. Closing with unread input would cause a TCP reset.
 constexpr std::chrono::milliseconds kLinger{1000};
-// After the last response, the server reads and discards at most this much data (see Finish).
+// A closing connection discards at most this much input while it waits for the client to disconnect.
 constexpr size_t kMaxDiscardedBytes = size_t{16} << 20;
 
-// Sets the number of bytes that one connection uses (`part`) to `bytes`, and adjusts the total of all connections
-// (`all`). Returns the new total.
-size_t Charge(std::atomic<size_t>& all, size_t& part, size_t bytes) {
+// Sets one connection's memory usage (`share`) to `bytes`, and updates the server-wide `total`. Returns the new total.
+size_t Charge(std::atomic<size_t>& total, size_t& share, size_t bytes) {
   // If the size decreases, the unsigned difference wraps around. The addition below is still correct.
-  const size_t more = bytes - std::exchange(part, bytes);
-  return more == 0 ? all.load() : all.fetch_add(more) + more;
+  const size_t delta = bytes - std::exchange(share, bytes);
+  return delta == 0 ? total.load() : total.fetch_add(delta) + delta;
 }
 
 }  // namespace
@@ -50,8 +49,8 @@ void HttpConnection::Begin() {
   socket_->handshake_done() ? WaitForNextRequest() : AwaitHandshake();
 }
 
-// Sets the time limit for the TLS handshake. If there are too many handshakes, closes the oldest one, so that they
-// never displace other connections.
+// Starts the timeout for the TLS handshake. If too many handshakes are in progress, closes the oldest, so that a flood
+// of handshakes cannot crowd out established connections.
 void HttpConnection::AwaitHandshake() {
   in_handshake_ = true;
   const Time now = SteadyNow();
@@ -85,8 +84,7 @@ void HttpConnection::Read() {
     const auto [bytes, status] = socket_->Receive(buffer.data(), buffer.size());
     if (in_handshake_ && socket_->handshake_done()) OnHandshakeDone();
     if (status == ClientSocket::IoStatus::kClosed) return OnEnd();
-    // If the client closed its sending side right after these bytes, the poller will not report that again. So read
-    // once more.
+    // If the client has hung up, no further event will arrive. Keep reading until Receive reports the end of the input.
     readable_ = status == ClientSocket::IoStatus::kReady || (hung_up_ && bytes > 0);
     if (bytes > 0 && !ProcessBytes({buffer.data(), bytes})) return;
   }
@@ -128,13 +126,13 @@ bool HttpConnection::OnPartialRequest() {
   const size_t buffered_request_bytes = reader_.held_bytes();
   if (Charge(shared_.buffered_request_bytes, buffered_request_bytes_, buffered_request_bytes) >
           shared_.config.max_buffered_bytes &&
-      buffered_request_bytes > kSmall) {
+      buffered_request_bytes > kSmallRequestBytes) {
     Reject({503, "request buffers are full, retry later"});
     return false;
   }
   if (!reader_.TakeExpectation()) return true;
-  constexpr std::string_view kGoOn = "HTTP/1.1 100 Continue\r\n\r\n";
-  if (socket_->Send(kGoOn).bytes == kGoOn.size()) return true;
+  constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
+  if (socket_->Send(kContinue).bytes == kContinue.size()) return true;
   Remove();
   return false;
 }
@@ -174,10 +172,10 @@ void HttpConnection::Respond(ResponseFactory make_response) {
 
 void HttpConnection::RespondFromWorker(ResponseFactory make_response) {
   const auto self = shared_from_this();
-  const bool taken = SubmitBlocking([self, make_response = std::move(make_response)]() mutable {
+  const bool submitted = SubmitBlocking([self, make_response = std::move(make_response)]() mutable {
     self->Respond([response = make_response()]() mutable { return std::move(response); });
   });
-  if (!taken) poller_.Post([self] { self->Reject({503, "too many requests"}); });
+  if (!submitted) poller_.Post([self] { self->Reject({503, "too many requests"}); });
 }
 
 void HttpConnection::Wake() {
@@ -244,12 +242,11 @@ void HttpConnection::Write() {
   Wake();
 }
 
-// Called if the server holds too much unsent response data. Disconnects the client that has accepted nothing for
-// longest, if that is more than a second. Then pauses this connection's stream until the next tick, when the memory is
-// free.
+// Called when the server's response buffers are full. Pauses this connection's stream until the next timer tick. To
+// free memory, disconnects the client that has been stalled longest, if it has read nothing for kStalledClientTimeout.
 void HttpConnection::WaitForBufferSpace() {
   const Time now = SteadyNow();
-  shared_.connections.CloseLongestWaiting(WaitingFor::kClientRead, now - kMayTakeNothing);
+  shared_.connections.CloseLongestWaiting(WaitingFor::kClientRead, now - kStalledClientTimeout);
   shared_.connections.Set(fd(), WaitingFor::kResponse, Time(), now);
 }
 
@@ -275,15 +272,15 @@ bool HttpConnection::Flush() {
   return true;
 }
 
-// Records how much data the client has not accepted yet. If all clients together exceed the limit, disconnects the one
-// that has accepted nothing for longest.
+// Records how many response bytes are still buffered for this client. If the total for all clients exceeds
+// max_unsent_bytes, disconnects the client that has gone longest without reading.
 void HttpConnection::NoteUnsent(bool progress) {
-  const size_t all = Charge(shared_.unsent_bytes, unsent_bytes_, out_.size() - sent_);
+  const size_t total = Charge(shared_.unsent_bytes, unsent_bytes_, out_.size() - sent_);
   const bool first = !std::exchange(blocked_, true);
   const Time now = SteadyNow();
   if (first || progress)
     shared_.connections.Set(fd(), WaitingFor::kClientRead, now, now + shared_.config.write_timeout);
-  if (first && all > shared_.config.max_unsent_bytes)
+  if (first && total > shared_.config.max_unsent_bytes)
     shared_.connections.CloseLongestWaiting(WaitingFor::kClientRead, Time::max());
 }
 

@@ -35,11 +35,11 @@ class HttpConnection : public Poller::EventHandler,
     WorkerPool& pool;
     std::atomic<size_t> buffered_request_bytes{0};  // bytes of requests that are being received or answered
     std::atomic<size_t> handshakes{0};              // connections in a TLS handshake
-    std::atomic<size_t> unsent_bytes{0};            // bytes of responses that clients have not accepted yet
+    std::atomic<size_t> unsent_bytes{0};            // response bytes that are buffered for slow clients
   };
 
-  // `poller` and `shared` must outlive the connection. `priority_only`: the server has too many connections, so this
-  // one serves only requests that never block (HttpApplication::IsNonBlocking). Other requests get 503.
+  // `poller` and `shared` must outlive the connection. Set `priority_only` if the server is at its connection limit.
+  // The connection then serves only non-blocking requests, such as health checks, and answers all others with 503.
   HttpConnection(std::unique_ptr<ClientSocket> socket, bool priority_only, Poller& poller, ServerState& shared);
 
   int fd() const { return socket_->fd(); }
@@ -57,10 +57,10 @@ class HttpConnection : public Poller::EventHandler,
 
  private:
   enum class Phase {
-    kReading,    // waits for a request, or receives it
-    kAnswering,  // a handler processes the request
-    kWriting,    // sends the response, including its stream
-    kLingering,  // the last response is sent; data that still arrives is discarded
+    kReading,    // waiting for a request, or receiving it
+    kAnswering,  // a handler is processing the request
+    kWriting,    // sending the response
+    kLingering,  // the final response was sent; further input is discarded until the connection closes
     kRemoved,
   };
 
@@ -100,15 +100,15 @@ class HttpConnection : public Poller::EventHandler,
   bool hung_up_ = false;   // the client has closed its sending side, or is gone
   RequestReader reader_;
   bool in_handshake_ = false;
-  std::shared_ptr<const ClientInfo> client_;  // created with the first request
+  std::shared_ptr<const ClientInfo> client_;  // the client's address and TLS identity; null until the first request
   bool request_started_ = false;              // part of a request has arrived
   std::string pipelined_;                     // bytes received after the request that is being answered
   std::string out_;                           // response data; its first `sent_` bytes were already sent
   size_t sent_ = 0;
-  bool blocked_ = false;                    // the client does not accept more data at the moment
+  bool blocked_ = false;                    // the socket's send buffer is full
   bool close_after_response_ = false;       // this response is the last one on the connection
-  std::shared_ptr<ResponseStream> stream_;  // produces the rest of the response after out_; null if there is none
-  size_t dropped_ = 0;                      // number of bytes discarded in phase kLingering
+  std::shared_ptr<ResponseStream> stream_;  // source of a streamed response; null if nothing is being streamed
+  size_t dropped_ = 0;                      // bytes received and discarded after the final response
   size_t buffered_request_bytes_ = 0;       // this connection's share of ServerState::buffered_request_bytes
   size_t unsent_bytes_ = 0;                 // this connection's share of ServerState::unsent_bytes
 

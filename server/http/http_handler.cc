@@ -5,7 +5,7 @@
 namespace raftly {
 namespace {
 
-// Passes the response to a thread that waits for it. That thread also builds the response.
+// Lets a caller inside this process wait for a handler's response. The response is built on the waiting thread.
 class BlockingSink : public ResponseSink {
  public:
   void Respond(ResponseFactory make_response) override { answer_.set_value(std::move(make_response)); }

@@ -17,7 +17,7 @@
 
 namespace raftly {
 
-// Builds the response. The node's own threads never run this function, so they spend no time on formatting.
+// Builds a response. The HTTP server calls it on its own threads, so the Raft threads spend no time on formatting.
 using ResponseFactory = absl::AnyInvocable<HttpResponse()>;
 
 // Receives the response to one request, and passes it to the client or to a caller within this process. Thread-safe.
@@ -29,8 +29,8 @@ class ResponseSink {
   // Like Respond, but `make_response` may block: it runs on a worker thread.
   virtual void RespondFromWorker(ResponseFactory make_response) = 0;
 
-  // Announces that a ResponseStream has new data, so that its Next is called again. May be called at any time, even
-  // from within Next.
+  // Signals that the response stream has new data, so that the server calls ResponseStream::Next again. May be called
+  // at any time, even from within Next.
   virtual void Wake() = 0;
   // Runs `task`, which may block, on a worker thread. Returns false without running it if the queue is full or the
   // server is stopping.
@@ -59,13 +59,14 @@ using HttpHandler = std::function<void(const HttpRequest& request, HttpResponder
 // A function that returns the response instead of passing it to a callback.
 using SyncHttpHandler = std::function<HttpResponse(const HttpRequest& request)>;
 
-// Converts a function to a handler. The function may only read memory and take at most a millisecond.
+// Creates a handler that runs `function` on the event loop. The function may only read memory, and must return within a
+// millisecond.
 HttpHandler NonBlocking(SyncHttpHandler function);
 // Converts a function to a handler. The function may block, for example on the disk or on other nodes: it runs on a
 // worker thread.
 HttpHandler Blocking(SyncHttpHandler function);
-// Call it within a function that was passed to Blocking. Returns the caller of the request that is being handled, or
-// null if there is none. Requests to other nodes are sent on behalf of this caller.
+// Returns the identity of the client whose request this thread is handling, so that requests to other nodes can be sent
+// on its behalf. Returns null if the client is unidentified, or outside a handler created with Blocking().
 std::shared_ptr<const Caller> CurrentCaller();
 
 // Runs the handler and waits for its response. Work that may block runs on the calling thread.

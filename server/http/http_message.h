@@ -21,8 +21,7 @@ std::string_view FindHeader(const HttpHeaders& headers, std::string_view name);
 struct ClientInfo {
   std::string address = {};  // IP address
   bool encrypted = false;    // whether the connection uses TLS
-  // Node ids from the client's certificate. Empty unless the authority that certifies servers has signed it (see
-  // TlsContext).
+  // If the client is another Raftly server, the node ids in its TLS certificate. Empty for ordinary clients.
   std::vector<std::string> peer_names = {};
 };
 
@@ -33,9 +32,11 @@ struct HttpRequest {
   std::string target = {};  // path and query as the client sent them, still percent-encoded
   HttpHeaders headers = {};
   std::string body = {};
-  Time received = {};                             // arrival time on the steady clock; 0: now
+  // When the request arrived (steady clock). If unset, handlers use the current time.
+  Time received = {};
   std::shared_ptr<const ClientInfo> client = {};  // null: the request comes from this process
-  std::shared_ptr<const Caller> caller = {};      // may be set by HttpApplication::Handle; null: no identified caller
+  // Who sent the request. Null unless HttpApplication::Handle has identified the sender.
+  std::shared_ptr<const Caller> caller = {};
 
   std::string_view path() const;
   std::string_view query() const;  // the part of `target` after the '?'
@@ -49,7 +50,7 @@ struct HttpResponse {
   std::string body = {};
   std::string content_type = "application/json";  // sent only with a body or a stream
   HttpHeaders headers = {};
-  // Produces the data of the response; `body` is then not used. The connection closes at the end of the stream.
+  // If set, the response body is streamed from here instead of `body`. The connection closes when the stream ends.
   std::shared_ptr<ResponseStream> stream = {};
 };
 

@@ -20,15 +20,15 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// To make room, the server closes only connections that have been idle for this long. A client that has just received a
-// response is likely to send another request.
-constexpr milliseconds kMayBeEnded{1000};
+// A connection must be idle for this long before it may be closed to make room for a new one, because a client that has
+// just received a response is likely to send another request.
+constexpr milliseconds kMinIdleBeforeEviction{1000};
 constexpr int kNoDescriptorsPauseMs = 10;
 // How often a server with too many connections looks for idle ones to close.
-constexpr milliseconds kLooksForRoom{100};
-// How long Drain keeps idle connections open. An active client sends another request within this time and learns from
-// the response that the connection closes.
-constexpr milliseconds kLastRequests{100};
+constexpr milliseconds kEvictionInterval{100};
+// How long idle connections stay open during a graceful shutdown. This lets an active client send one more request and
+// get a response with "Connection: close".
+constexpr milliseconds kDrainGracePeriod{100};
 
 size_t PollersFor(size_t configured) {
   return configured > 0 ? configured : std::clamp<size_t>(std::thread::hardware_concurrency() / 2, 1, 4);
@@ -66,7 +66,8 @@ absl::Status HttpServer::Start() {
 void HttpServer::Accept() {
   while (true) {
     pollfd waiting{.fd = listen_fd_, .events = POLLIN, .revents = 0};
-    poll(&waiting, 1, -1);  // wait for a client first, so that no connection is closed without need
+    // Wait for a new client first, because WaitForCapacity may close an idle connection to make room for it.
+    poll(&waiting, 1, -1);
     const Capacity room = WaitForCapacity();
     if (room == Capacity::kNone) return;
     const int fd = accept4(listen_fd_, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
@@ -86,9 +87,9 @@ HttpServer::Capacity HttpServer::WaitForCapacity() {
   while (accepting_) {
     const size_t open = connections_.size();
     if (open < config_.max_connections) return Capacity::kNormal;
-    if (connections_.CloseIdle(SteadyNow() - kMayBeEnded)) return Capacity::kNormal;
+    if (connections_.CloseIdle(SteadyNow() - kMinIdleBeforeEviction)) return Capacity::kNormal;
     if (open < config_.max_connections + config_.reserved_connections) return Capacity::kReservedOnly;
-    connections_.WaitUntilFewerThan(open, SteadyNow() + kLooksForRoom);
+    connections_.WaitUntilFewerThan(open, SteadyNow() + kEvictionInterval);
   }
   return Capacity::kNone;
 }
@@ -112,11 +113,11 @@ void HttpServer::StopAccepting() {
 
 bool HttpServer::Drain(Time deadline) {
   StopAccepting();
-  // Keep idle connections open for a moment. If one closed while a request is on its way, the client could not know
-  // whether that request was executed.
+  // Keep idle connections open briefly. If we closed one while a request is in flight, the client could not tell
+  // whether the request was executed.
   if (!connections_.stopping()) {
     connections_.DisableKeepAlive();
-    connections_.WaitUntilFewerThan(1, std::min<Time>(deadline, SteadyNow() + kLastRequests));
+    connections_.WaitUntilFewerThan(1, std::min<Time>(deadline, SteadyNow() + kDrainGracePeriod));
   }
   connections_.BeginStop();
   return connections_.WaitUntilIdle(deadline);

@@ -35,26 +35,32 @@ class TlsContext;
 
 struct HttpServerConfig {
   Address listen;
-  HttpHeaders headers = {};    // added to every response that has no header of that name
-  TlsContext* tls = nullptr;   // outlives the server; null: plain HTTP
-  size_t max_connections = 0;  // if exceeded, new clients wait; 0: as many as the limit on file descriptors allows
-  size_t reserved_connections = 32;    // additional connections for requests that never block; others get 503
-  size_t max_handshakes = 1024;        // simultaneous TLS handshakes; if exceeded, the oldest one is closed
-  size_t max_threads = 512;            // maximum number of threads for handlers that block
-  size_t max_queued_requests = 16384;  // requests that wait for a thread; if exceeded: 503, and the connection closes
-  size_t pollers = 0;                  // event loop threads; 0: one for every two processors, from 1 to 4
-  size_t max_body_bytes = size_t{8} << 20;   // enough for a value of 1 MiB with JSON escapes; if exceeded: 413
-  size_t max_line_bytes = size_t{64} << 10;  // length of the request line; if exceeded: 414
-  size_t max_head_bytes = size_t{64} << 10;  // size of all headers; if exceeded: 431
-  // Total size of the requests that are being received or answered. If it is exceeded, a request that is still arriving
-  // gets 503 once it is larger than 4 KiB.
+  HttpHeaders headers = {};   // added to every response that has no header of that name
+  TlsContext* tls = nullptr;  // must outlive the server; null means plain HTTP
+  // Maximum number of regular client connections. 0 means as many as the file descriptor limit allows.
+  size_t max_connections = 0;
+  // Extra connections beyond max_connections. They serve only non-blocking requests, such as health checks.
+  size_t reserved_connections = 32;
+  // Maximum number of concurrent TLS handshakes. Beyond it, the oldest handshake is aborted.
+  size_t max_handshakes = 1024;
+  size_t max_threads = 512;  // maximum number of threads for handlers that block
+  // Maximum number of requests waiting for a worker thread. Further requests get 503, and their connections are closed.
+  size_t max_queued_requests = 16384;
+  // Number of event loop threads. 0 means half the number of processors, but at least 1 and at most 4.
+  size_t pollers = 0;
+  // A larger request body is rejected with 413. The default fits a 1 MiB value even if JSON escapes every byte.
+  size_t max_body_bytes = size_t{8} << 20;
+  size_t max_line_bytes = size_t{64} << 10;  // a longer request line is rejected with 414
+  size_t max_head_bytes = size_t{64} << 10;  // a larger header section is rejected with 431
+  // Memory limit for all requests that are being received or handled. While it is exceeded, partially received requests
+  // larger than 4 KiB are rejected with 503.
   size_t max_buffered_bytes = size_t{256} << 20;
-  // Total size of the response data that clients have not accepted yet. If it is exceeded, the slowest client is
+  // Memory limit for all response data that is waiting to be sent. If it is exceeded, the slowest client is
   // disconnected.
   size_t max_unsent_bytes = size_t{512} << 20;
   std::chrono::milliseconds idle_timeout{60'000};     // how long a connection may stay open without a request
-  std::chrono::milliseconds request_timeout{30'000};  // how long a request may take to arrive; then 408
-  std::chrono::milliseconds write_timeout{10'000};    // how long a client may accept no data before it is disconnected
+  std::chrono::milliseconds request_timeout{30'000};  // a request that takes longer to arrive gets 408
+  std::chrono::milliseconds write_timeout{10'000};    // a client that reads nothing for this long is disconnected
 };
 
 class HttpServer {
@@ -64,8 +70,8 @@ class HttpServer {
   HttpServer(HttpServerConfig config, const HttpApplication& application);
   ~HttpServer() { Stop(); }
 
-  // Binds the port, but does not listen yet: clients that connect are refused, and try another node. Returns
-  // Unavailable if the port cannot be bound, and ResourceExhausted if no file descriptors are left. Call once.
+  // Binds the port without listening yet, so clients are refused until Start. Returns Unavailable if the port cannot be
+  // bound, and ResourceExhausted if no file descriptors are left. Call once.
   absl::Status Bind();
   int port() const { return port_; }
   size_t max_connections() const { return config_.max_connections; }
@@ -73,9 +79,9 @@ class HttpServer {
   // after Bind.
   absl::Status Start();
 
-  // Accepts no new connections, and closes the existing ones: busy ones after their next response, idle ones after a
-  // moment. Waits for requests in progress until `deadline` (steady clock). Returns false if some are still unanswered
-  // then. Idempotent.
+  // Shuts down gracefully: stops accepting connections, and waits until `deadline` (steady clock) for the requests in
+  // progress. Busy connections close after their response, idle ones after a short grace period. Returns false if
+  // requests are still unanswered at the deadline. Idempotent.
   bool Drain(Time deadline);
   // Closes all connections, even those whose request has not been answered. Waits until all running and queued handlers
   // have finished. Idempotent.
@@ -99,7 +105,7 @@ class HttpServer {
   std::atomic<bool> accepting_ = true;
   int port_ = 0;
   std::vector<std::unique_ptr<Poller>> pollers_;
-  size_t next_poller_ = 0;  // used only by the thread that accepts connections
+  size_t next_poller_ = 0;  // index for assigning new connections to pollers in turn; used only by acceptor_
   std::thread acceptor_;
 };
 

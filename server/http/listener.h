@@ -11,7 +11,7 @@ namespace raftly {
 // empty host means all interfaces, IPv6 and IPv4. Error messages contain the address and the cause.
 absl::StatusOr<int> BindTo(const Address& address);
 
-// Starts to listen. Fails if another process has bound the same port and was faster to listen.
+// Starts listening. Fails if another process bound the same port and started listening first.
 absl::Status Listen(int fd, const Address& address);
 
 // Returns the port that the socket is bound to, or 0 on an error.

@@ -67,13 +67,13 @@ void Poller::Post(Task task) {
     if (!std::exchange(asleep_, false)) return;
     wake = wake_;
   }
-  // Wake the thread after the lock is released, because it needs the lock immediately. The poller may be destroyed by
-  // now, so use a copy of `wake_`.
+  // Wake the poller's thread only after unlocking, or it would block on the mutex right away. Use the local copy of
+  // `wake_`, because the poller may have been destroyed by now.
   eventfd_write(*wake, 1);
 }
 
 void Poller::Stop() {
-  // Destroyed after the lock is released, because the destructor of a task may call Post.
+  // The discarded tasks are destroyed after the lock is released, because a task's destructor may call Post.
   std::vector<Task> dropped;
   {
     MutexLock lock(mutex_);

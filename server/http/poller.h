@@ -19,8 +19,8 @@ class Poller : public Executor {
   class EventHandler {
    public:
     virtual ~EventHandler() = default;
-    // Called on the poller's thread when the descriptor has become readable or writable. `hung_up`: the other side
-    // sends no more data or is gone, or this process has shut the socket down.
+    // Called on the poller's thread when the descriptor becomes readable or writable. `hung_up` is true if the remote
+    // side has closed its end of the connection, or this process has shut the socket down.
     virtual void OnEvent(bool hung_up) = 0;
   };
   struct Handlers {
@@ -32,9 +32,9 @@ class Poller : public Executor {
   static absl::StatusOr<std::unique_ptr<Poller>> Start(const std::string& thread_name, Handlers handlers);
   ~Poller() override;
 
-  // Starts to report the events of `fd` to `handler`. Call it on the poller's thread. Each event is reported only once,
-  // so the handler must continue until the socket would block, or post a task that continues later. Returns false if
-  // the kernel cannot watch another descriptor.
+  // Reports the events of `fd` to `handler` from now on. Events are edge-triggered, so the handler must read or write
+  // until the socket would block, or post a task to continue later. Returns false if the kernel cannot watch another
+  // descriptor. Call it on the poller's thread.
   bool Watch(int fd, EventHandler& handler) const;
   // Stops reporting the events of `fd`. Call it on the poller's thread before closing `fd`. Closing alone is not
   // enough: a child process that is just starting may hold a copy of the descriptor, and events would continue.
@@ -53,8 +53,8 @@ class Poller : public Executor {
 
   const Handlers handlers_;
   const int epoll_;
-  // Writing to this eventfd wakes the poller's thread. Shared, because another thread within Post may still write to it
-  // after the poller is destroyed.
+  // Writing to this eventfd wakes the poller's thread. It is a shared_ptr because a concurrent Post may still write to
+  // it after the poller is destroyed.
   const std::shared_ptr<const int> wake_;
   Mutex mutex_;
   std::vector<Task> posted_ ABSL_GUARDED_BY(mutex_);

@@ -40,8 +40,8 @@ constexpr Characters kHost = LettersDigitsAnd("-._~%!$&'()*+,;=");
 constexpr Characters kAddress = LettersDigitsAnd("-._~%!$&'()*+,;=:");
 // The characters of a header value. Tabs and bytes from 0x80 up are allowed (RFC 9110, section 5.5).
 constexpr Characters kValue([](char c) { return c == '\t' || !IsControl(c); });
-// The characters of a request target. Bytes from 0x80 up are invalid in a URI but accepted here, because some clients
-// do not encode the keys that they send. A fragment ('#') is rejected: it should never be sent to a server.
+// The characters allowed in the URL of a request. Non-ASCII bytes are accepted although the standard forbids them,
+// because some clients do not percent-encode keys. '#' is rejected, because clients must not send fragments.
 constexpr Characters kTarget([](char c) { return c != ' ' && c != '#' && !IsControl(c); });
 
 template <class Predicate>
@@ -83,7 +83,7 @@ OptionalError ParseVersion(std::string_view version, RequestHead& head) {
 }
 
 // Returns the first header with this name, or null if there is none. Sets `count` to the number of such headers.
-const std::string* Only(const HttpHeaders& headers, std::string_view name, size_t& count) {
+const std::string* FindAndCount(const HttpHeaders& headers, std::string_view name, size_t& count) {
   const std::string* found = nullptr;
   count = 0;
   for (const auto& [key, value] : headers) {
@@ -92,7 +92,7 @@ const std::string* Only(const HttpHeaders& headers, std::string_view name, size_
   return found;
 }
 
-// Calls `item` for each element of a comma-separated list. Several headers with the same name form one list.
+// Calls `item` for each comma-separated value in all headers called `name`.
 template <class Function>
 void ForEachItem(const HttpHeaders& headers, std::string_view name, const Function& item) {
   for (const auto& [key, value] : headers) {
@@ -127,7 +127,7 @@ OptionalError TakeAbsoluteTarget(HttpRequest& request) {
 
 OptionalError CheckHost(RequestHead& head) {
   size_t hosts = 0;
-  const std::string* host = Only(head.request.headers, "Host", hosts);
+  const std::string* host = FindAndCount(head.request.headers, "Host", hosts);
   if (hosts > 1) return HttpError{400, "more than one Host header"};
   if (hosts == 0 && !head.http_1_0) return HttpError{400, "the header Host is missing"};
   if (host != nullptr && !IsAuthority(*host)) return HttpError{400, "malformed Host header"};
@@ -144,10 +144,10 @@ OptionalError CheckTransferEncoding(RequestHead& head) {
     ++codings;
   });
   size_t headers = 0;
-  Only(head.request.headers, "Transfer-Encoding", headers);
+  FindAndCount(head.request.headers, "Transfer-Encoding", headers);
   if (headers == 0) return std::nullopt;
-  // RFC 9112, section 6.1: HTTP/1.0 does not know Transfer-Encoding. A proxy may have forwarded the header without
-  // understanding it.
+  // HTTP/1.0 has no Transfer-Encoding, so a proxy may have forwarded the header without decoding the body. The body
+  // length is then ambiguous (RFC 9112, section 6.1).
   if (head.http_1_0) return HttpError{400, "Transfer-Encoding is not allowed in HTTP/1.0"};
   if (headers > 1 || !EqualsIgnoreCase(final_coding, "chunked"))
     return HttpError{400, "the body's length is unknown, use a single Transfer-Encoding: chunked"};
@@ -159,7 +159,7 @@ OptionalError CheckTransferEncoding(RequestHead& head) {
 // Rejects a request if the length of its body is ambiguous (RFC 9112, section 6).
 OptionalError CheckLength(RequestHead& head, size_t max_body_bytes) {
   size_t lengths = 0;
-  const std::string* length = Only(head.request.headers, "Content-Length", lengths);
+  const std::string* length = FindAndCount(head.request.headers, "Content-Length", lengths);
   if (length == nullptr) return std::nullopt;
   if (head.chunked || lengths > 1) return HttpError{400, "the request has more than one body length"};
   if (length->empty() || !AllOf(*length, IsDigit)) return HttpError{400, "malformed Content-Length"};

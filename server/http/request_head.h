@@ -11,8 +11,8 @@
 
 namespace raftly {
 
-// The error response to a request that the HTTP server itself rejects. The connection then closes, because the start of
-// the next request may be unknown.
+// The status and message with which the HTTP server rejects a request. The server then closes the connection, because
+// it may not know where the next request begins.
 struct HttpError {
   int status = 400;
   const char* why = "malformed request";
@@ -30,9 +30,10 @@ struct RequestHead {
 
 // Parses a request line without its line ending. Returns an error if the line is invalid.
 std::optional<HttpError> ParseRequestLine(std::string_view line, RequestHead& head);
-// Parses one header, or one of the fields that may follow a chunked body. Returns an error if it is invalid.
+// Parses one header or trailer line and adds it to `headers`. Returns an error if the line is invalid.
 std::optional<HttpError> ParseFieldLine(std::string_view line, HttpHeaders& headers);
-// Call it after the last header. Checks the headers as a whole, and sets the fields of `head` that depend on them.
+// Checks that the headers are consistent, and stores the body length and the connection options in `head`. Call it
+// after the last header was parsed.
 std::optional<HttpError> ValidateHeaders(RequestHead& head, size_t max_body_bytes);
 
 // Whether `c` is allowed in a method or a header name.

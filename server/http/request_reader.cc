@@ -9,8 +9,9 @@ namespace {
 
 // The maximum memory to reserve before a body arrives. A client may announce a large body and never send it.
 constexpr size_t kMaxReservedBytes = size_t{1} << 20;
-constexpr size_t kMaxChunkLineLength = 4096;  // including chunk extensions, which are ignored
-// Limits the memory, because a short header needs much more memory than its own size.
+// Maximum length of the line that gives a chunk's size in a chunked body, including any chunk extensions.
+constexpr size_t kMaxChunkLineLength = 4096;
+// Maximum number of headers per request. A byte limit alone is not enough, because each header has a memory overhead.
 constexpr size_t kMaxFields = 1000;
 
 }  // namespace
@@ -56,8 +57,8 @@ std::optional<std::string_view> RequestReader::TakeLine(std::string_view& data) 
       if (stage_ == Stage::kRequestLine && line_.front() != '\r' && !IsTokenChar(line_.front())) Fail({});
       return std::nullopt;
     }
-    taken_ = std::exchange(line_, {});
-    line = taken_;
+    joined_line_ = std::exchange(line_, {});
+    line = joined_line_;
   }
   // RFC 9112, section 2.2 allows servers to accept a lone line feed. We reject it, because a proxy may interpret the
   // request differently.
@@ -107,7 +108,7 @@ void RequestReader::OnLine(std::string_view line) {
       if (!line.empty()) return Fail({400, "a chunk is longer than its announced size"});
       stage_ = Stage::kChunkSize;
       return;
-    default: {  // the trailer is checked and ignored
+    default: {  // trailer fields after a chunked body are validated, then discarded
       HttpHeaders dropped;
       field_bytes_ += line.size();
       if (line.empty()) {

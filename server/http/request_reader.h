@@ -17,15 +17,15 @@ namespace raftly {
 class RequestReader {
  public:
   struct Limits {
-    size_t line_bytes = size_t{64} << 10;  // length of the request line; if exceeded: 414
-    size_t head_bytes = size_t{64} << 10;  // size of all header lines, and of all trailer lines; if exceeded: 431
-    size_t body_bytes = size_t{8} << 20;   // size of the body; if exceeded: 413
+    size_t line_bytes = size_t{64} << 10;  // a longer request line is rejected with 414
+    size_t head_bytes = size_t{64} << 10;  // a larger header or trailer section is rejected with 431
+    size_t body_bytes = size_t{8} << 20;   // a larger body is rejected with 413
   };
   enum class State {
     kEmpty,     // no part of a request has arrived
     kPartial,   // the request is incomplete
-    kComplete,  // see request(); call Reset before the next Read
-    kRejected,  // see rejection(); the connection cannot be used for another request
+    kComplete,  // request() holds a complete request; call Reset before the next Read
+    kRejected,  // the request is invalid (see rejection()), and the connection must be closed
   };
 
   explicit RequestReader(Limits limits) : limits_(limits) {}
@@ -42,7 +42,7 @@ class RequestReader {
   bool close_connection() const { return head_.close_connection; }
   // Whether the client waits for "100 Continue" before it sends the body. Returns true only once per request.
   bool TakeExpectation();
-  // The size of the request as far as it has arrived.
+  // Number of bytes of the current request that have been received so far.
   size_t held_bytes() const { return head_bytes_ + head_.request.body.size(); }
 
  private:
@@ -54,7 +54,8 @@ class RequestReader {
   void OnLine(std::string_view line);
   void OnChunkSize(std::string_view line);
   void EndHead();
-  // Whether a line of this length is allowed in the current stage. If not, rejects the request.
+  // Checks a line's length against the limit for the part of the request being parsed. If the line is too long, rejects
+  // the request and returns false.
   bool CheckLength(size_t line_bytes);
   bool Check(const std::optional<HttpError>& rejection);
   void Fail(HttpError rejection);
@@ -63,11 +64,11 @@ class RequestReader {
   Stage stage_ = Stage::kRequestLine;
   RequestHead head_;
   HttpError rejection_;
-  std::string line_;        // the beginning of an incomplete line
-  std::string taken_;       // the line that TakeLine returned last, if it arrived in parts
-  size_t head_bytes_ = 0;   // size of the request line and the headers
-  size_t field_bytes_ = 0;  // size of the headers, or of the fields after a chunked body
-  size_t left_ = 0;         // missing bytes of the body or of the current chunk
+  std::string line_;         // the beginning of an incomplete line
+  std::string joined_line_;  // storage for the last complete line, if it arrived in several parts
+  size_t head_bytes_ = 0;    // size of the request line and the headers
+  size_t field_bytes_ = 0;   // bytes of header or trailer lines read so far
+  size_t left_ = 0;          // bytes of the body, or of the current chunk, that have yet to arrive
   bool begun_ = false;
 };
 

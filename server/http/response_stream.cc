@@ -8,7 +8,7 @@
 namespace raftly {
 namespace {
 
-// Reads the data on worker threads. The stream is not destroyed while a thread is reading.
+// A stream that prefetches its next chunk on a worker thread. A read in progress keeps the stream alive.
 class ReadAheadStream : public ResponseStream, public std::enable_shared_from_this<ReadAheadStream> {
  public:
   explicit ReadAheadStream(std::function<absl::StatusOr<std::string>()> read) : read_(std::move(read)) {}
@@ -45,7 +45,7 @@ class ReadAheadStream : public ResponseStream, public std::enable_shared_from_th
   const std::function<absl::StatusOr<std::string>()> read_;
   std::weak_ptr<ResponseSink> sink_;
   Mutex mutex_;
-  // The next data to send. Empty string: the end of the stream. nullopt: a worker thread is still reading the data.
+  // The next chunk to send, or nullopt while a worker thread is still reading it. An empty chunk ends the stream.
   std::optional<std::string> chunk_ ABSL_GUARDED_BY(mutex_);
 };
 

@@ -1,5 +1,5 @@
-// A response of unknown length, such as a stream of events. The connection asks for more data whenever the client has
-// accepted the previous data. Asking never blocks, so thousands of streams need no threads of their own.
+// A response of unknown length, such as a stream of events. The connection pulls the next chunk once the previous one
+// has been sent. Pulling never blocks, so a stream needs no thread of its own.
 #pragma once
 
 #include <cstddef>
@@ -13,13 +13,15 @@
 
 namespace raftly {
 
-// Produces the data of a response. Used by one thread at a time. Destroyed after its end, or when the client is gone.
+// Produces the body of a streamed response. Used by one thread at a time. The connection releases the stream when it
+// ends or the client disconnects.
 class ResponseStream {
  public:
   enum class ReadResult {
-    kData,     // `out` holds the next data, if any; ask again for more
-    kPending,  // no data at the moment; ask again after ResponseSink::Wake or at next_wakeup()
-    kEnd,      // no more data; after an error, the data itself must show that it is incomplete
+    kData,     // Next produced a chunk, which may be empty; call Next again for more
+    kPending,  // no data yet; call Next again after ResponseSink::Wake or at next_wakeup()
+    // The stream has finished or failed. The client must be able to detect truncation from the data itself.
+    kEnd,
   };
 
   virtual ~ResponseStream() = default;
@@ -27,15 +29,17 @@ class ResponseStream {
   virtual void Begin(std::weak_ptr<ResponseSink> sink) = 0;
   // Stores the next data in `out`, which is empty. Must not block.
   virtual ReadResult Next(std::string& out) = 0;
-  // If Next returned kPending: when to call it again even without a Wake (steady clock, accurate to about a second).
+  // When to call Next again after it returned kPending, even if nothing wakes the stream. The time is on the steady
+  // clock, and the call may be about a second late.
   virtual Time next_wakeup() const { return Time::max(); }
-  // Whether the stream ends when the client closes its sending side. True for endless streams, because their clients
-  // disconnect that way.
+  // Whether to end the stream when the client closes its sending side. Endless streams need this to notice that the
+  // client has disconnected.
   virtual bool ends_on_half_close() const { return true; }
 };
 
-// Returns a stream of the strings that `read` returns. An empty string or an error ends the stream. `read` may block:
-// it runs on worker threads, one string ahead of the client. If their queue is full, the stream ends, too.
+// Returns a stream that gets its chunks from `read`. `read` may block, because it runs on a worker thread while the
+// previous chunk is being sent. The stream ends if `read` returns an empty string or an error, or if the worker queue
+// is full.
 std::shared_ptr<ResponseStream> ReadAhead(std::function<absl::StatusOr<std::string>()> read);
 
 }  // namespace raftly

@@ -31,7 +31,7 @@ const char* Reason(int status) {
     case 507:
       return "Insufficient Storage";
     default:
-      return "";  // the text is optional, and clients ignore it (RFC 9112, section 4)
+      return "";  // the reason phrase is optional, and clients ignore it (RFC 9112, section 4)
   }
 }
 

@@ -10,13 +10,13 @@ namespace raftly {
 
 // The parts of a response that depend on the connection and the request, not on the handler.
 struct Framing {
-  const HttpHeaders& headers;          // added unless the response has a header of that name; outlives the call
-  std::chrono::seconds keep_alive{0};  // 0: the connection closes after this response
+  const HttpHeaders& headers;          // default headers, which the response's own headers override
+  std::chrono::seconds keep_alive{0};  // idle timeout to announce; 0 sends "Connection: close" instead
   bool head_only = false;              // the request was HEAD: the headers describe the body, but it is not sent
 };
 
-// Returns the complete response. If a stream follows, returns only the status line and the headers. Adds a newline
-// after JSON, for readability in a terminal.
+// Returns the bytes to send for `response`. For a streamed response, these are only the status line and the headers. A
+// JSON body gets a trailing newline, for readability in a terminal.
 std::string SerializeResponse(const HttpResponse& response, const Framing& framing);
 
 }  // namespace raftly

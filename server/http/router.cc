@@ -76,7 +76,9 @@ void Router::Dispatch(const HttpRequest& request, HttpResponder reply) const {
 }
 
 HttpResponse Router::HandleLocally(const HttpRequest& request) const {
-  return Await([this](const HttpRequest& asked, HttpResponder reply) { Dispatch(asked, std::move(reply)); }, request);
+  return Await(
+      [this](const HttpRequest& local_request, HttpResponder reply) { Dispatch(local_request, std::move(reply)); },
+      request);
 }
 
 }  // namespace raftly

@@ -18,7 +18,8 @@ bool RouteMatches(std::string_view route, std::string_view path);
 // Add all routes before the server starts. After that, the router does not change and is thread-safe.
 class Router : public HttpApplication {
  public:
-  // Adds a handler. `path` is a route as described at RouteMatches. A GET handler also serves HEAD.
+  // Adds a handler. A `path` ending in '/', except "/" itself, matches all paths below it. A GET handler also serves
+  // HEAD.
   void Add(std::string_view method, std::string_view path, HttpHandler handler);
   // Adds a handler for health checks, status or metrics. Such requests are answered even if there are too many
   // connections. `function` must not block (see NonBlocking).

@@ -17,8 +17,8 @@ struct ServerUrl {
   bool operator==(const ServerUrl&) const = default;
 };
 
-// Parses a URL; without a scheme, it means http. The InvalidArgument error says what is wrong, without repeating
-// `text`.
+// Parses a URL, whose scheme defaults to http. Returns InvalidArgument if it is malformed. The error message does not
+// quote `text`, so the caller can add it.
 absl::StatusOr<ServerUrl> ParseServerUrl(std::string_view text);
 std::string ToString(const ServerUrl& url);
 

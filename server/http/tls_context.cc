@@ -29,8 +29,8 @@ int SelectProtocol(SSL*, const unsigned char** out, unsigned char* out_size, con
 
 void Configure(SSL_CTX* context) {
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_IGNORE_UNEXPECTED_EOF);
-  // ACCEPT_MOVING_WRITE_BUFFER: when a write is repeated, the data may be at another address. RELEASE_BUFFERS: idle
-  // connections hold no buffers. Read-ahead: one system call reads all available data.
+  // Allow partial writes, and let a retried write use a different buffer address. Free the buffers of idle connections.
+  // Read ahead, so that one system call fetches all available data.
   SSL_CTX_set_mode(context,
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_read_ahead(context, 1);
@@ -46,39 +46,39 @@ void Configure(SSL_CTX* context) {
 
 absl::StatusOr<std::unique_ptr<TlsContext>> TlsContext::Create(TlsFiles files, const TlsMaterial& material,
                                                                const std::string& peer_ca_certificates) {
-  auto made = absl::WrapUnique(new TlsContext(std::move(files)));
-  if (auto status = made->Replace(material, peer_ca_certificates); !status.ok()) return status;
-  return made;
+  auto created = absl::WrapUnique(new TlsContext(std::move(files)));
+  if (auto status = created->Replace(material, peer_ca_certificates); !status.ok()) return status;
+  return created;
 }
 
 absl::Status TlsContext::Replace(const TlsMaterial& material, const std::string& peer_ca_certificates) {
-  TlsMaterial believed = material;
+  TlsMaterial trusted = material;
   TlsFiles files = files_;
   SslContext peers;
   if (!peer_ca_certificates.empty()) {
-    const TlsFiles only{.ca_certificates = {"tls-ca", "-"}};
-    auto made = NewSslContext({.ca_certificates = peer_ca_certificates}, only, false);
-    if (!made.ok()) return made.status();
-    peers = *std::move(made);
-    absl::StrAppend(&believed.ca_certificates, "\n", peer_ca_certificates);
-    if (files.ca_certificates.path.empty()) files.ca_certificates = only.ca_certificates;
+    const TlsFiles peer_files{.ca_certificates = {"tls-ca", "-"}};
+    auto created = NewSslContext({.ca_certificates = peer_ca_certificates}, peer_files, false);
+    if (!created.ok()) return created.status();
+    peers = *std::move(created);
+    absl::StrAppend(&trusted.ca_certificates, "\n", peer_ca_certificates);
+    if (files.ca_certificates.path.empty()) files.ca_certificates = peer_files.ca_certificates;
   }
-  auto made = NewSslContext(believed, files, true);
-  if (!made.ok()) return made.status();
-  SSL_CTX* const context = made->get();
+  auto created = NewSslContext(trusted, files, true);
+  if (!created.ok()) return created.status();
+  SSL_CTX* const context = created->get();
   Configure(context);
   if (!files.ca_certificates.path.empty()) {
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
     // Tell clients which authorities are accepted. Browsers then ask the user for a certificate only if there is a
     // suitable one.
-    STACK_OF(X509_OBJECT)* believes = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context));
-    for (int i = 0; i < sk_X509_OBJECT_num(believes); ++i) {
-      X509* const one = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(believes, i));
+    STACK_OF(X509_OBJECT)* trusted_objects = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context));
+    for (int i = 0; i < sk_X509_OBJECT_num(trusted_objects); ++i) {
+      X509* const one = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(trusted_objects, i));
       if (one != nullptr) SSL_CTX_add_client_CA(context, one);
     }
   }
   MutexLock lock(mutex_);
-  context_ = *std::move(made);
+  context_ = *std::move(created);
   peers_ = std::move(peers);
   return absl::OkStatus();
 }

@@ -1,4 +1,4 @@
-// TLS for client connections (docs/security.md): the certificate of a listener and the authorities that it trusts.
+// The TLS configuration of the HTTP server: its certificate and the CAs that it trusts (see docs/security.md).
 //
 //   auto tls = TlsContext::Create(files, material, "");
 //   std::unique_ptr<ClientSocket> socket = (*tls)->Accept(fd);
@@ -16,9 +16,9 @@ namespace raftly {
 
 class TlsContext {
  public:
-  // `material` is the content of `files`: the server's certificate, and the authorities for client certificates.
-  // Clients need no certificate, but an invalid one is rejected. `peer_ca_certificates` (PEM, may be empty) are the
-  // authorities for the certificates of other servers, which ClientInfo::peer_names recognizes.
+  // Creates a context from `material`, which was read from `files` and holds the server certificate and the CAs for
+  // client certificates. A client certificate is optional, but an invalid one is rejected. A client whose certificate
+  // is signed by one of `peer_ca_certificates` (PEM, may be empty) is recognized as another Raftly server.
   static absl::StatusOr<std::unique_ptr<TlsContext>> Create(TlsFiles files, const TlsMaterial& material,
                                                             const std::string& peer_ca_certificates);
 
@@ -33,7 +33,8 @@ class TlsContext {
   const TlsFiles files_;
   Mutex mutex_;
   SslContext context_ ABSL_GUARDED_BY(mutex_);
-  // Trusts only the authorities of other servers, to recognize these. Null if there are none.
+  // Trusts only the CAs that sign the certificates of Raftly servers, and is used to tell peers from ordinary clients.
+  // Null if no such CA is configured.
   SslContext peers_ ABSL_GUARDED_BY(mutex_);
 };
 

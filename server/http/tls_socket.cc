@@ -11,10 +11,10 @@ namespace {
 
 // The reply to a client that uses HTTP instead of HTTPS. It is sent unencrypted, because such a client does not
 // understand TLS.
-constexpr std::string_view kSpeakTls =
+constexpr std::string_view kUseHttpsResponse =
     "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: 45\r\nConnection: close\r\n\r\n"
     "{\"error\":\"this port speaks https, not http\"}\n";
-static_assert(kSpeakTls.size() - kSpeakTls.find("\r\n\r\n") - 4 == 45);
+static_assert(kUseHttpsResponse.size() - kUseHttpsResponse.find("\r\n\r\n") - 4 == 45);
 
 }  // namespace
 
@@ -40,8 +40,8 @@ TlsSocket::TlsSocket(int fd, const SslContext& context, SslContext peers)
 
 TlsSocket::~TlsSocket() { SSL_free(ssl_); }
 
-// OpenSSL calls this function to read from the socket. If a read returns less than requested, no more data has arrived.
-// `drained_` remembers that, to save a system call.
+// OpenSSL calls this function to read from the socket. After a short read it assumes that the socket is empty
+// (`drained_`), which saves a system call.
 int TlsSocket::ReadWire(BIO* bio, char* buffer, int size) {
   auto& self = *static_cast<TlsSocket*>(BIO_get_data(bio));
   BIO_clear_retry_flags(bio);
@@ -49,7 +49,7 @@ int TlsSocket::ReadWire(BIO* bio, char* buffer, int size) {
     const IoResult progress = self.ClientSocket::Receive(buffer, static_cast<size_t>(size));
     self.drained_ = progress.status == IoStatus::kWouldBlock;
     self.ended_ = progress.status == IoStatus::kClosed;
-    self.guessed_ = self.drained_ && progress.bytes > 0;
+    self.drain_assumed_ = self.drained_ && progress.bytes > 0;
     if (progress.bytes > 0) return static_cast<int>(progress.bytes);
   }
   if (self.ended_) return 0;
@@ -83,7 +83,7 @@ ClientSocket::IoStatus TlsSocket::IoStatusFromError(int result) {
   }
   if (error != SSL_ERROR_ZERO_RETURN) {
     const bool plain = !handshake_done_ && ERR_GET_REASON(ERR_peek_error()) == SSL_R_HTTP_REQUEST;
-    if (plain) ClientSocket::Send(kSpeakTls);
+    if (plain) ClientSocket::Send(kUseHttpsResponse);
     failed_ = true;
   }
   ERR_clear_error();
@@ -93,13 +93,13 @@ ClientSocket::IoStatus TlsSocket::IoStatusFromError(int result) {
 ClientSocket::IoResult TlsSocket::Receive(char* buffer, size_t size) {
   if (failed_) return {0, IoStatus::kClosed};
   ERR_clear_error();
-  const int most = static_cast<int>(std::min<size_t>(size, INT_MAX));
-  int got = SSL_read(ssl_, buffer, most);
-  // The data received so far ends within a TLS record. Read once more: if the client closed its sending side right
-  // after this data, the poller will not report that again.
-  while (got <= 0 && guessed_ && SSL_get_error(ssl_, got) == SSL_ERROR_WANT_READ) {
-    drained_ = guessed_ = false;
-    got = SSL_read(ssl_, buffer, most);
+  const int max_bytes = static_cast<int>(std::min<size_t>(size, INT_MAX));
+  int got = SSL_read(ssl_, buffer, max_bytes);
+  // OpenSSL needs more data, and we only assumed that the socket is empty. Read again to be sure: the client may have
+  // closed the connection, and the poller would not report that a second time.
+  while (got <= 0 && drain_assumed_ && SSL_get_error(ssl_, got) == SSL_ERROR_WANT_READ) {
+    drained_ = drain_assumed_ = false;
+    got = SSL_read(ssl_, buffer, max_bytes);
   }
   if (!handshake_done_ && SSL_is_init_finished(ssl_) != 0) handshake_done_ = true;
   if (got <= 0) return {0, IoStatusFromError(got)};
@@ -124,18 +124,19 @@ void TlsSocket::ShutdownWrite() {
   ClientSocket::ShutdownWrite();
 }
 
-// The handshake accepts certificates from clients and from other servers. Only the latter identify a peer, so verify
-// the certificate again, with the authorities of the servers alone.
+// The handshake accepts the certificates of both ordinary clients and peer servers. To find out whether this client is
+// a peer, verify its certificate again against the peer CAs only.
 std::vector<std::string> TlsSocket::PeerNames() const {
-  const std::unique_ptr<X509, decltype(&X509_free)> shown(SSL_get1_peer_certificate(ssl_), X509_free);
-  if (shown == nullptr || peers_ == nullptr) return {};
+  const std::unique_ptr<X509, decltype(&X509_free)> certificate(SSL_get1_peer_certificate(ssl_), X509_free);
+  if (certificate == nullptr || peers_ == nullptr) return {};
   const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> check(X509_STORE_CTX_new(),
                                                                               X509_STORE_CTX_free);
-  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(peers_.get()), shown.get(), SSL_get_peer_cert_chain(ssl_));
+  X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(peers_.get()), certificate.get(),
+                      SSL_get_peer_cert_chain(ssl_));
   X509_STORE_CTX_set_default(check.get(), "ssl_client");
-  const bool ours = X509_verify_cert(check.get()) == 1;
+  const bool is_peer = X509_verify_cert(check.get()) == 1;
   ERR_clear_error();
-  return ours ? NodeIdsFromCertificate(shown.get()) : std::vector<std::string>{};
+  return is_peer ? NodeIdsFromCertificate(certificate.get()) : std::vector<std::string>{};
 }
 
 }  // namespace raftly

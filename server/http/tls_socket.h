@@ -14,7 +14,7 @@ namespace raftly {
 
 class TlsSocket : public ClientSocket {
  public:
-  // Owns `fd`. `peers` trusts only the authorities that certify other servers; null: none.
+  // Takes ownership of `fd`. `peers` holds the CAs that sign the certificates of other Raftly servers, and may be null.
   TlsSocket(int fd, const SslContext& context, SslContext peers);
   ~TlsSocket() override;
 
@@ -38,10 +38,10 @@ class TlsSocket : public ClientSocket {
   SSL* const ssl_;
   const SslContext peers_;
   bool handshake_done_ = false;
-  bool failed_ = false;   // TLS has failed: nothing more can be sent or received
-  bool drained_ = false;  // the kernel has no more data until the poller reports an event
-  bool guessed_ = false;  // whether `drained_` is only assumed, because a read returned less than requested
-  bool ended_ = false;    // the client has closed its sending side
+  bool failed_ = false;         // TLS has failed: nothing more can be sent or received
+  bool drained_ = false;        // the kernel has no more data until the poller reports an event
+  bool drain_assumed_ = false;  // `drained_` was inferred from a short read, not confirmed by EWOULDBLOCK
+  bool ended_ = false;          // the client has closed its sending side
 };
 
 }  // namespace raftly

@@ -6,7 +6,7 @@
 namespace raftly {
 
 WorkerPool::SubmitResult WorkerPool::Submit(Task task) {
-  SubmitResult place = SubmitResult::kStarted;
+  SubmitResult result = SubmitResult::kStarted;
   Threads ended;
   {
     MutexLock lock(mutex_);
@@ -16,17 +16,18 @@ WorkerPool::SubmitResult WorkerPool::Submit(Task task) {
     const size_t spare = threads_.size() - running_;
     const bool free = waiting_.size() < spare;
     const bool grow = !free && threads_.size() < max_threads_;
-    if (!free && !grow) place = waiting_.size() - spare < max_queued_ ? SubmitResult::kQueued : SubmitResult::kRejected;
-    if (stopping_) place = SubmitResult::kRejected;
-    if (grow && !AddThread()) place = threads_.empty() ? SubmitResult::kRejected : SubmitResult::kQueued;
-    if (place != SubmitResult::kRejected) waiting_.push_back(std::move(task));
+    if (!free && !grow)
+      result = waiting_.size() - spare < max_queued_ ? SubmitResult::kQueued : SubmitResult::kRejected;
+    if (stopping_) result = SubmitResult::kRejected;
+    if (grow && !AddThread()) result = threads_.empty() ? SubmitResult::kRejected : SubmitResult::kQueued;
+    if (result != SubmitResult::kRejected) waiting_.push_back(std::move(task));
   }
   ready_.NotifyOne();
   for (std::thread& thread : ended) thread.join();
-  return place;
+  return result;
 }
 
-// Returns false if the system cannot start another thread. The existing threads then run the task.
+// Starts another worker thread. Returns false if the operating system cannot create one.
 bool WorkerPool::AddThread() {
   const auto self = threads_.emplace(threads_.end());
   try {

@@ -35,7 +35,8 @@ class WorkerPool {
 
   bool AddThread() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Work(Threads::iterator self);
-  // Waits for a task. Returns false if the thread should end, because there is no task.
+  // Waits for a task. Returns false if the thread should exit, because it was idle for too long or the pool is
+  // stopping.
   bool WaitForTask(Task& task) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   const size_t max_threads_;

@@ -1,4 +1,4 @@
-# Layer 4: the key-value store on top of the Raft library. Contains no HTTP.
+# The key-value store on top of the Raft library. It does not depend on HTTP.
 add_library(raftly_kv STATIC
   change_log.cc cluster_clock.cc command.cc kv_replica.cc kv_service.cc kv_state.cc kv_store.cc leader_tracker.cc idempotency_table.cc outcome.cc
   transaction.cc watch_hub.cc apply_command.cc)

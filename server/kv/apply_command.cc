@@ -12,9 +12,9 @@ namespace {
 using Step = Transaction::Step;
 
 // Executes the steps of one transaction. Later steps see the changes of earlier ones.
-class Run {
+class TransactionRunner {
  public:
-  Run(Index at, const std::function<const VersionedValue*(std::string_view)>& before, Changes& changes)
+  TransactionRunner(Index at, const std::function<const VersionedValue*(std::string_view)>& before, Changes& changes)
       : at_(at), before_(before), changes_(changes) {}
 
   const VersionedValue* FindCurrent(const std::string& key) const {
@@ -23,13 +23,13 @@ class Run {
     return changed->second ? &*changed->second : nullptr;
   }
 
-  // Executes a step and appends its result to the JSON array "results". Returns kDone, or why the step is impossible.
+  // Executes a step and appends its result to `results_` as JSON. Returns kDone, or the reason why the step failed.
   WriteOutcome::Kind ApplyStep(const Step& step) {
-    const VersionedValue* const now = FindCurrent(step.key);
+    const VersionedValue* const current = FindCurrent(step.key);
     if (!results_.empty()) results_ += ',';
     absl::StrAppend(&results_, "{\"op\":\"", std::string(ToString(step.op)), "\",\"key\":");
     AppendJsonString(results_, step.key);
-    if (step.op == Step::Op::kGet) return AppendResult(now);
+    if (step.op == Step::Op::kGet) return AppendResult(current);
     if (step.op == Step::Op::kDelete) {
       changes_[step.key] = std::nullopt;
       return AppendResult(nullptr);
@@ -40,21 +40,21 @@ class Run {
                     .key = step.key,
                     .value = step.value,
                     .delta = step.delta};
-    const WriteOutcome rejected = EvaluateCommand(command, now);
-    if (rejected.kind != WriteOutcome::Kind::kDone) return rejected.kind;
+    const WriteOutcome outcome = EvaluateCommand(command, current);
+    if (outcome.kind != WriteOutcome::Kind::kDone) return outcome.kind;
     changes_[step.key] = VersionedValue{Bytes(std::move(command.value)), at_};
     return AppendResult(&*changes_[step.key], step.op != Step::Op::kPut);
   }
   const std::string& results() const { return results_; }
 
  private:
-  // Appends the result of a step: the key's version and, if `value` is true, its value. `now` is null if the key does
-  // not exist.
-  WriteOutcome::Kind AppendResult(const VersionedValue* now, bool value = true) {
-    absl::StrAppend(&results_, ",\"version\":", now == nullptr ? 0 : now->version.value);
-    if (now != nullptr && value) {
+  // Appends the key's version to the step's JSON result, and also its value if `value` is true. `current` is null if
+  // the key does not exist.
+  WriteOutcome::Kind AppendResult(const VersionedValue* current, bool value = true) {
+    absl::StrAppend(&results_, ",\"version\":", current == nullptr ? 0 : current->version.value);
+    if (current != nullptr && value) {
       results_ += ",\"value\":";
-      AppendJsonString(results_, now->value.view());
+      AppendJsonString(results_, current->value.view());
     }
     results_ += '}';
     return results_.size() > kMaxResultBytes ? WriteOutcome::Kind::kTooLong : WriteOutcome::Kind::kDone;
@@ -68,13 +68,13 @@ class Run {
 
 }  // namespace
 
-WriteOutcome EvaluateCommand(Command& command, const VersionedValue* now) {
+WriteOutcome EvaluateCommand(Command& command, const VersionedValue* current) {
   using Kind = WriteOutcome::Kind;
-  const Index version = now == nullptr ? Index{} : now->version;
+  const Index version = current == nullptr ? Index{} : current->version;
   if (command.if_version && Index{*command.if_version} != version) return {Kind::kPreconditionFailed, version};
-  const std::string_view before = now == nullptr ? std::string_view() : now->value.view();
+  const std::string_view before = current == nullptr ? std::string_view() : current->value.view();
   if (command.op == Command::Op::kAdd) {
-    const auto number = now == nullptr ? std::optional<int64_t>(0) : ParseNumber<int64_t>(before);
+    const auto number = current == nullptr ? std::optional<int64_t>(0) : ParseNumber<int64_t>(before);
     int64_t sum = 0;
     if (!number || __builtin_add_overflow(*number, command.delta, &sum)) return {Kind::kNotNumber, version};
     command.value = std::to_string(sum);
@@ -85,28 +85,28 @@ WriteOutcome EvaluateCommand(Command& command, const VersionedValue* now) {
   return {};
 }
 
-std::string EncodeResult(const Command& command, const WriteOutcome& rejected, Index at) {
-  if (rejected.kind != WriteOutcome::Kind::kDone) return EncodeOutcome(rejected);
-  const bool tells = command.op == Command::Op::kAdd || command.op == Command::Op::kAppend;
-  return tells ? EncodeOutcome({.kind = rejected.kind, .version = at, .value = command.value}) : std::string();
+std::string EncodeResult(const Command& command, const WriteOutcome& outcome, Index at) {
+  if (outcome.kind != WriteOutcome::Kind::kDone) return EncodeOutcome(outcome);
+  const bool returns_value = command.op == Command::Op::kAdd || command.op == Command::Op::kAppend;
+  return returns_value ? EncodeOutcome({.kind = outcome.kind, .version = at, .value = command.value}) : std::string();
 }
 
 std::string RunTransaction(const Transaction& transaction, Index at,
-                           const std::function<const VersionedValue*(std::string_view)>& now, Changes& changes) {
+                           const std::function<const VersionedValue*(std::string_view)>& current, Changes& changes) {
   bool holds = true;
   for (const Transaction::Check& check : transaction.checks) {
-    const VersionedValue* const found = now(check.key);
+    const VersionedValue* const found = current(check.key);
     holds = holds && (found == nullptr ? Index{} : found->version) == Index{check.version};
   }
-  Run run(at, now, changes);
+  TransactionRunner runner(at, current, changes);
   for (const Step& step : holds ? transaction.then : transaction.otherwise) {
-    const WriteOutcome::Kind kind = run.ApplyStep(step);
+    const WriteOutcome::Kind kind = runner.ApplyStep(step);
     if (kind == WriteOutcome::Kind::kDone) continue;
-    changes.clear();  // a step was impossible, so the whole transaction changes nothing
+    changes.clear();  // a step failed, so the whole transaction has no effect
     return EncodeOutcome({.kind = kind, .version = {}, .value = step.key});
   }
   std::string json = absl::StrCat("{\"succeeded\":", holds ? "true" : "false", ",\"index\":", at.value,
-                                  ",\"results\":[", run.results(), "]}");
+                                  ",\"results\":[", runner.results(), "]}");
   return EncodeOutcome({.kind = WriteOutcome::Kind::kDone, .version = at, .value = std::move(json)});
 }
 

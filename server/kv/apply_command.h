@@ -17,20 +17,21 @@ namespace raftly {
 
 struct VersionedValue {
   Bytes value;    // the key's value; copies share the bytes
-  Index version;  // index of the entry that last changed the key
+  Index version;  // index of the log entry that last changed the key
 };
 
-// Checks the command's condition and calculates the new value, which it stores in `command.value`. `now` is the key's
-// current value, or null if the key does not exist. Returns kDone, or why the command has no effect.
-WriteOutcome EvaluateCommand(Command& command, const VersionedValue* now);
-// Encodes the outcome of a command that was applied at index `at`. `rejected` is what EvaluateCommand returned: kDone,
-// or why the command had no effect. For a successful put or delete, returns an empty string to save space.
-std::string EncodeResult(const Command& command, const WriteOutcome& rejected, Index at);
+// Checks the command's condition and calculates the new value, which it stores in `command.value`. `current` is the
+// key's current value, or null if the key does not exist. Returns kDone, or why the command has no effect.
+WriteOutcome EvaluateCommand(Command& command, const VersionedValue* current);
+// Encodes the result of a command that was applied at log index `at`. `outcome` is what EvaluateCommand returned. A
+// successful put or delete is encoded as an empty string to save space.
+std::string EncodeResult(const Command& command, const WriteOutcome& outcome, Index at);
 
-using Changes = std::map<std::string, std::optional<VersionedValue>>;  // nullopt: the key is deleted
+// The new value of each key that a transaction changes, or nullopt if it deletes the key.
+using Changes = std::map<std::string, std::optional<VersionedValue>>;
 // Evaluates a transaction that is applied at index `at`. Returns the encoded outcome, and adds the changed keys to
-// `changes`. `now` returns a key's value before the transaction, or null if the key does not exist.
+// `changes`. `current` returns a key's value before the transaction, or null if the key does not exist.
 std::string RunTransaction(const Transaction& transaction, Index at,
-                           const std::function<const VersionedValue*(std::string_view)>& now, Changes& changes);
+                           const std::function<const VersionedValue*(std::string_view)>& current, Changes& changes);
 
 }  // namespace raftly

@@ -87,7 +87,7 @@ ChangeLog::Bounds ChangeLog::bounds() const {
   return bounds_;
 }
 
-ChangeLog::Batch ChangeLog::Read(ChangePosition from, ChangePosition until, std::string_view prefix, size_t most,
+ChangeLog::Batch ChangeLog::Read(ChangePosition from, ChangePosition until, std::string_view prefix, size_t max_changes,
                                  size_t bytes) const {
   Batch batch{.next = from};
   size_t found = 0;
@@ -100,7 +100,7 @@ ChangeLog::Batch ChangeLog::Read(ChangePosition from, ChangePosition until, std:
   auto next = std::partition_point(changes_.begin(), changes_.end(),
                                    [from](const Change& change) { return PositionBefore(change) < from; });
   for (; next != changes_.end() && PositionBefore(*next) < until; ++next) {
-    if (most-- == 0 || found >= bytes) return batch;
+    if (max_changes-- == 0 || found >= bytes) return batch;
     batch.next = PositionAfter(*next);
     if (!next->key.starts_with(prefix)) continue;
     found += SizeOf(*next) - kOverhead;

@@ -24,14 +24,14 @@ namespace raftly {
 struct Change {
   std::string key = {};
   std::optional<Bytes> value = {};  // nullopt: the key was deleted
-  // Index of the log entry. ChangeLog::Append sets this and the following fields.
+  // Index of the log entry that made the change. ChangeLog::Append fills in `index`, `sub_index` and `last`.
   Index index = {};
   uint32_t sub_index = 0;  // position of this change among all changes of the same entry
   bool last = true;        // whether this is the entry's last change
 };
 
-// A position between two changes. All changes of entries before `index` are before it, and so are the first `sub_index`
-// changes of the entry at `index`. Positions are the same on all nodes.
+// A cursor in the sequence of changes. It points just before change number `sub_index` (counted from 0) of the log
+// entry at `index`. A position means the same on all nodes.
 struct ChangePosition {
   Index index;
   uint32_t sub_index = 0;
@@ -41,8 +41,8 @@ struct ChangePosition {
 ChangePosition PositionBefore(const Change& change);
 ChangePosition PositionAfter(const Change& change);
 
-// Returns the event id of the last change before `position`. "17" stands for the last change of entry 17, and "17.2"
-// for its second change.
+// Returns the event id with which a client can resume a watch at `position`. "17" means after all changes of log entry
+// 17, and "17.2" means after its first two changes.
 std::string ToEventId(ChangePosition position);
 // Returns the position after the change with this event id, or InvalidArgument if `id` is malformed.
 absl::StatusOr<ChangePosition> ParseEventId(std::string_view id);
@@ -52,32 +52,33 @@ class ChangeLog {
   // Deletes the oldest changes when the total size exceeds `max_bytes`, but never those of the latest entry.
   explicit ChangeLog(size_t max_bytes) : max_bytes_(max_bytes) {}
 
-  // Adds the changes of the log entry at index `at`, in byte order of the keys, and moves their contents out of
-  // `changes`. Call this on the apply executor for every applied entry, even if it changes no key.
+  // Records the changes made by the log entry at index `at`. `changes` must be sorted by key, and its elements are
+  // moved from. Call this on the apply executor for every applied entry, even one that changes no key.
   void Append(Index at, std::span<Change> changes);
   // Call this when a snapshot has replaced the state. `at` is the index of the snapshot's last entry. Deletes all
   // changes, because those between the old state and the snapshot are unknown.
   void Reset(Index at);
-  // Sets a function that runs on the apply executor after every Append and Reset. `appended` is the total size of all
-  // changes so far (Bounds::appended). Call this before the first Append.
+  // Sets a callback that runs on the apply executor after every Append and Reset. It receives the total size in bytes
+  // of all changes ever appended. Call this before the first Append.
   void Listen(std::function<void(uint64_t appended)> listener) { listener_ = std::move(listener); }
 
   struct Bounds {
     ChangePosition begin;   // the earliest position from which a watcher can still get all changes
     ChangePosition end;     // the position after the last applied entry
-    uint64_t appended = 0;  // total size of all changes so far, including those that were deleted
+    uint64_t appended = 0;  // total size in bytes of all changes ever appended, including evicted ones
   };
   Bounds bounds() const;
   size_t max_bytes() const { return max_bytes_; }
 
   struct Batch {
-    bool gone = false;    // the log no longer contains all changes after `from`, so nothing was read
+    bool gone = false;    // some of the requested changes were already evicted, so nothing was read
     ChangePosition next;  // the position from which the next call should read
     std::vector<Change> changes;
   };
-  // Returns the changes between `from` and `until` of keys that begin with `prefix`. May return only the first of them:
-  // it examines at most `most` changes, and stops when the keys and values reach `bytes`. Thread-safe.
-  Batch Read(ChangePosition from, ChangePosition until, std::string_view prefix, size_t most, size_t bytes) const;
+  // Returns the changes between `from` and `until` whose keys begin with `prefix`. Stops early after examining
+  // `max_changes` changes or collecting `bytes` bytes of keys and values. Thread-safe.
+  Batch Read(ChangePosition from, ChangePosition until, std::string_view prefix, size_t max_changes,
+             size_t bytes) const;
 
  private:
   void EvictOldest() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);

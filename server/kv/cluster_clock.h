@@ -1,5 +1,5 @@
-// Advances the replicated clock that determines when idempotency keys expire (IdempotencyTable). While this node is the
-// leader and the table has keys, it regularly proposes the current time.
+// Advances the replicated clock by which idempotency keys expire. While this node is the leader and any idempotency
+// keys are stored, it periodically proposes a log entry with the current time.
 #pragma once
 
 #include <chrono>
@@ -14,13 +14,13 @@ namespace raftly {
 
 class ClusterClock {
  public:
-  // Interval between two proposals of the time. Because of it, an idempotency key may be deleted up to two intervals
-  // after its time to live has passed.
-  static constexpr Duration kEvery = std::chrono::seconds(30);
+  // How often the leader proposes the current time. An idempotency key may outlive its time to live by up to twice this
+  // interval.
+  static constexpr Duration kDefaultInterval = std::chrono::seconds(30);
 
   // All references must outlive the clock. `wall_clock_ms` returns the milliseconds since 1970.
   ClusterClock(Consensus& consensus, const KvStore& store, EventLoop& loop, std::function<uint64_t()> wall_clock_ms,
-               IdempotencyTable::Limits limits, Duration every = kEvery);
+               IdempotencyTable::Limits limits, Duration interval = kDefaultInterval);
   ~ClusterClock();
 
   void Start();

@@ -90,8 +90,8 @@ std::string_view WithoutIdempotencyKey(std::string_view command, std::string_vie
   return command.substr(0, command.size() - field.size());
 }
 
-// All nodes must interpret an entry in the same way, even if they run different versions. So the rules for valid
-// commands, including the limits in raft/json/json.h, may change only together with a feature bit.
+// All nodes must decode an entry in the same way, even if they run different versions. So any change to what counts as
+// a valid command, including the limits in raft/json/json.h, needs a new feature bit that all nodes must support.
 Command DecodeCommand(std::string_view data) {
   if (data.empty()) return {};  // a new leader appends an empty entry, which changes nothing
   JsonDocument document(data);

@@ -42,7 +42,7 @@ struct Command {
   std::shared_ptr<const Transaction> transaction = {};
   std::string idempotency_key = {};      // the request's Idempotency-Key; empty: none
   uint64_t now_ms = 0;                   // for kClock: the new time, in milliseconds since 1970
-  IdempotencyTable::Limits limits = {};  // for kClock: which idempotency keys to delete
+  IdempotencyTable::Limits limits = {};  // for kClock: the maximum number and age of idempotency keys
 
   bool operator==(const Command&) const = default;
 };
@@ -52,7 +52,7 @@ struct Command {
 absl::Status CheckKey(std::string_view key);
 absl::Status CheckValue(std::string_view value);
 
-// The version that a key must have for a write to take effect (Command::if_version); nullopt: any.
+// The version that a key must have for a write to take effect. nullopt makes the write unconditional.
 using Condition = std::optional<uint64_t>;
 // The following functions encode commands. Keys and values must be valid UTF-8. The result is OutOfRange if the encoded
 // command exceeds kMaxCommandBytes.
@@ -63,8 +63,8 @@ std::string EncodeDelete(std::string_view key, Condition condition = {});
 std::string EncodeClock(uint64_t now_ms, IdempotencyTable::Limits limits);
 // Adds an idempotency key to an encoded command.
 std::string WithIdempotencyKey(std::string command, std::string_view key);
-// Returns an encoded command without its idempotency key and closing brace. Two requests contain the same command if
-// these texts are equal.
+// Strips the trailing idempotency key field and closing brace from an encoded command. The rest is used to check that a
+// retry carries the same command as the original request.
 std::string_view WithoutIdempotencyKey(std::string_view command, std::string_view key);
 
 // Decodes a command. Returns kNoOp if the data is invalid, so that every node ignores such an entry.

@@ -1,4 +1,4 @@
-// The part of a node that the key-value service uses. Production uses a RaftNode, tests use a fake.
+// The Raft operations that the key-value service needs. Production code uses a RaftNode, and tests use a fake.
 #pragma once
 
 #include <string>

@@ -8,22 +8,21 @@
 namespace raftly {
 namespace {
 
-size_t BytesOf(const IdempotencyTable::Record& kept) { return kept.key.size() + kept.answer.size(); }
+size_t BytesOf(const IdempotencyTable::Record& record) { return record.key.size() + record.answer.size(); }
 
 // Format of the serialized table (all integers are big-endian):
 //
 //   table  = head record*
 //   head   = clock:8  keys:8  ttl:8
 //   record = key_size:4  key  request:8  at:8  answer_size:4  answer
-void AppendKept(std::string& out, const IdempotencyTable::Record& kept) {
-  PutString(out, kept.key);
-  PutBigEndian(out, kept.request);
-  PutBigEndian(out, kept.at_ms);
-  PutString(out, kept.answer);
+void SerializeRecord(std::string& out, const IdempotencyTable::Record& record) {
+  PutString(out, record.key);
+  PutBigEndian(out, record.request);
+  PutBigEndian(out, record.at_ms);
+  PutString(out, record.answer);
 }
 
-// Reads integers and texts from the beginning of a serialized table. Its functions return false if too few bytes are
-// left.
+// Reads integers and strings from a serialized table, front to back. Take returns false if too few bytes are left.
 class Parser {
  public:
   explicit Parser(std::string_view bytes) : bytes_(bytes) {}
@@ -50,9 +49,9 @@ class Parser {
 }  // namespace
 
 // Returns the FNV-1a hash of the request and the key.
-uint64_t IdempotencyTable::DigestOf(const Record& kept) {
-  uint64_t hash = 0xcbf29ce484222325ULL ^ kept.request;
-  for (const char c : kept.key) hash = (hash ^ static_cast<uint8_t>(c)) * 0x100000001b3ULL;
+uint64_t IdempotencyTable::DigestOf(const Record& record) {
+  uint64_t hash = 0xcbf29ce484222325ULL ^ record.request;
+  for (const char c : record.key) hash = (hash ^ static_cast<uint8_t>(c)) * 0x100000001b3ULL;
   return hash;
 }
 
@@ -62,49 +61,49 @@ const IdempotencyTable::Record* IdempotencyTable::Find(std::string_view key) con
 }
 
 void IdempotencyTable::Insert(std::string key, uint64_t request, std::string answer) {
-  Record kept{std::move(key), request, std::move(answer)};
-  if (BytesOf(kept) > kMaxBytes) return;
-  Append(std::move(kept));
+  Record record{std::move(key), request, std::move(answer)};
+  if (BytesOf(record) > kMaxBytes) return;
+  Append(std::move(record));
   Trim();
 }
 
-void IdempotencyTable::Append(Record kept) {
-  if (chunks_.empty() || chunks_.back()->size() == kChunk) {
+void IdempotencyTable::Append(Record record) {
+  if (chunks_.empty() || chunks_.back()->size() == kRecordsPerChunk) {
     chunks_.push_back(std::make_shared<std::vector<Record>>());
-    chunks_.back()->reserve(kChunk);
+    chunks_.back()->reserve(kRecordsPerChunk);
   }
-  bytes_ += BytesOf(kept);
-  digest_ += DigestOf(kept);
-  by_key_[kept.key] = end_++;
-  chunks_.back()->push_back(std::move(kept));
+  bytes_ += BytesOf(record);
+  digest_ += DigestOf(record);
+  by_key_[record.key] = end_++;
+  chunks_.back()->push_back(std::move(record));
 }
 
 void IdempotencyTable::SetClock(uint64_t now_ms, Limits limits) {
   clock_ms_ = std::max(clock_ms_, now_ms);
   limits_ = limits;
   for (; first_untimed_ < end_; ++first_untimed_)
-    CopyIfShared(first_untimed_)[(first_untimed_ - base_) % kChunk].at_ms = clock_ms_;
+    CopyIfShared(first_untimed_)[(first_untimed_ - base_) % kRecordsPerChunk].at_ms = clock_ms_;
   Trim();
 }
 
-// Returns the chunk that contains this record, so that the caller can modify it. If readers share the chunk, replaces
-// it by a copy first.
+// Returns a writable reference to the chunk that holds the record with sequence number `number`. Copies the chunk first
+// if a snapshot reader shares it.
 std::vector<IdempotencyTable::Record>& IdempotencyTable::CopyIfShared(uint64_t number) {
-  auto& chunk = chunks_[(number - base_) / kChunk];
+  auto& chunk = chunks_[(number - base_) / kRecordsPerChunk];
   if (chunk.use_count() > 1) {
     const auto shared = std::exchange(chunk, std::make_shared<std::vector<Record>>());
-    chunk->reserve(kChunk);
+    chunk->reserve(kRecordsPerChunk);
     chunk->assign(shared->begin(), shared->end());
   }
   return *chunk;
 }
 
 void IdempotencyTable::Trim() {
-  const auto overdue = [this] {
+  const auto expired = [this] {
     const uint64_t at_ms = At(begin_).at_ms;
-    return at_ms != kNotYet && clock_ms_ - at_ms >= limits_.ttl_ms;
+    return at_ms != kUntimed && clock_ms_ - at_ms >= limits_.ttl_ms;
   };
-  while (begin_ < end_ && (size() > limits_.keys || bytes_ > kMaxBytes || overdue())) DropOldest();
+  while (begin_ < end_ && (size() > limits_.keys || bytes_ > kMaxBytes || expired())) DropOldest();
 }
 
 void IdempotencyTable::DropOldest() {
@@ -113,9 +112,9 @@ void IdempotencyTable::DropOldest() {
   digest_ -= DigestOf(oldest);
   by_key_.erase(oldest.key);
   first_untimed_ = std::max(first_untimed_, ++begin_);
-  if (begin_ - base_ < kChunk) return;
+  if (begin_ - base_ < kRecordsPerChunk) return;
   chunks_.pop_front();
-  base_ += kChunk;
+  base_ += kRecordsPerChunk;
 }
 
 // ---- Snapshots -----------------------------------------------------------------------------------------------------
@@ -131,7 +130,7 @@ bool IdempotencyTable::Reader::Read(size_t bytes, std::string& out) {
   const size_t enough = out.size() + bytes;
   out.append(std::exchange(head_, {}));
   for (; next_ < end_ && out.size() < enough; ++next_) {
-    AppendKept(out, (*chunks_[(next_ - base_) / kChunk])[(next_ - base_) % kChunk]);
+    SerializeRecord(out, (*chunks_[(next_ - base_) / kRecordsPerChunk])[(next_ - base_) % kRecordsPerChunk]);
   }
   return next_ < end_;
 }
@@ -143,14 +142,15 @@ absl::Status IdempotencyTable::Load(std::string_view bytes, IdempotencyTable& ta
     return absl::DataLossError("the state ends at the beginning of the idempotency table");
   }
   while (!parser.done()) {
-    Record kept;
-    if (!parser.Take(kept.key) || !parser.Take(kept.request) || !parser.Take(kept.at_ms) || !parser.Take(kept.answer)) {
+    Record record;
+    if (!parser.Take(record.key) || !parser.Take(record.request) || !parser.Take(record.at_ms) ||
+        !parser.Take(record.answer)) {
       return absl::DataLossError("the state ends in the middle of an idempotency record");
     }
-    if (loaded.Find(kept.key) != nullptr) return absl::DataLossError("the state contains an idempotency key twice");
-    const bool timeless = kept.at_ms == kNotYet;
-    loaded.Append(std::move(kept));
-    if (!timeless) loaded.first_untimed_ = loaded.end_;
+    if (loaded.Find(record.key) != nullptr) return absl::DataLossError("the state contains an idempotency key twice");
+    const bool untimed = record.at_ms == kUntimed;
+    loaded.Append(std::move(record));
+    if (!untimed) loaded.first_untimed_ = loaded.end_;
   }
   table = std::move(loaded);
   return absl::OkStatus();

@@ -3,8 +3,8 @@
 //
 // The oldest results are deleted when the table has too many keys or bytes, or when their time to live has passed.
 // Nodes must agree on the time, so it comes from a replicated clock that advances through log entries (ClusterClock).
-// This clock stops while the table is empty, and may be late when a result is inserted. So the time to live begins only
-// when the clock advances next.
+// The clock does not advance while the table is empty, so it may be far behind when a result is inserted. A result's
+// time to live therefore starts at the next clock update.
 #pragma once
 
 #include <cstddef>
@@ -22,12 +22,13 @@ namespace raftly {
 
 class IdempotencyTable {
  public:
-  static constexpr uint64_t kNotYet = UINT64_MAX;
+  static constexpr uint64_t kUntimed = UINT64_MAX;
   struct Record {
     std::string key;
-    uint64_t request = 0;  // hash of the command that was sent with the key
+    uint64_t request = 0;  // hash of the original command, to detect reuse of the key for a different one
     std::string answer;
-    uint64_t at_ms = kNotYet;  // when the time to live began: the first clock time after the insertion
+    // When the record's time to live started. kUntimed until the first clock update after the record was inserted.
+    uint64_t at_ms = kUntimed;
   };
   struct Limits {
     uint64_t keys = 100'000;
@@ -43,8 +44,8 @@ class IdempotencyTable {
   const Record* Find(std::string_view key) const;
   // Stores the result of a write. The table must not contain the key yet.
   void Insert(std::string key, uint64_t request, std::string answer);
-  // Sets the clock to `now_ms`, unless that is earlier than its current time. Then deletes the results that exceed
-  // `limits`.
+  // Advances the table's clock to `now_ms`, but never moves it back. Then deletes the oldest results until the count
+  // and age `limits` are met.
   void SetClock(uint64_t now_ms, Limits limits);
 
   size_t size() const { return by_key_.size(); }
@@ -72,22 +73,24 @@ class IdempotencyTable {
   static absl::Status Load(std::string_view bytes, IdempotencyTable& table);
 
  private:
-  static constexpr uint64_t kChunk = 256;
+  static constexpr uint64_t kRecordsPerChunk = 256;
 
-  static uint64_t DigestOf(const Record& kept);
-  const Record& At(uint64_t number) const { return (*chunks_[(number - base_) / kChunk])[(number - base_) % kChunk]; }
+  static uint64_t DigestOf(const Record& record);
+  const Record& At(uint64_t number) const {
+    return (*chunks_[(number - base_) / kRecordsPerChunk])[(number - base_) % kRecordsPerChunk];
+  }
   std::vector<Record>& CopyIfShared(uint64_t number);
-  void Append(Record kept);
+  void Append(Record record);
   void DropOldest();
   void Trim();
 
-  // The records in the order of insertion, in chunks that are shared with readers. New records may be appended to a
-  // shared chunk, because its readers ignore them. Before any other change, a shared chunk is copied.
+  // The records in insertion order, in copy-on-write chunks that snapshot readers share. Appending needs no copy,
+  // because a reader ignores records that were added after it was created.
   std::deque<std::shared_ptr<std::vector<Record>>> chunks_;
-  uint64_t base_ = 0;   // number of the first record in chunks_; the record that was inserted first has number 0
-  uint64_t begin_ = 0;  // number of the oldest record that was not deleted
+  uint64_t base_ = 0;   // sequence number of the first record in chunks_; records are numbered in insertion order
+  uint64_t begin_ = 0;  // sequence number of the oldest record that has not been deleted
   uint64_t end_ = 0;
-  uint64_t first_untimed_ = 0;  // number of the first record whose time to live has not begun (`at_ms` is kNotYet)
+  uint64_t first_untimed_ = 0;  // sequence number of the first record inserted since the last clock update
   absl::flat_hash_map<std::string, uint64_t> by_key_;
   size_t bytes_ = 0;
   uint64_t digest_ = 0;

@@ -28,8 +28,8 @@ struct KvReplicaConfig {
 
 class KvReplica {
  public:
-  // `environment` and `watch_loop` must outlive the replica, but must run no more tasks when it is destroyed.
-  // `watch_loop` runs the WatchHub, which notifies clients of changes.
+  // `watch_loop` is the event loop that notifies watchers of changes. It and `environment` must outlive the replica,
+  // but must have stopped running tasks before the replica is destroyed.
   KvReplica(KvReplicaConfig config, const Environment& environment, EventLoop& watch_loop);
 
   // Call this before Start. `observer` must outlive the replica.

@@ -20,8 +20,8 @@ constexpr Duration kRetryPause = milliseconds(20);
 // How long a write waits for another leader if this node's disk is full. (This node cannot become the leader without
 // free disk space.)
 constexpr Duration kFullDiskTimeout = milliseconds(1000);
-// The node should complete every request by its deadline. If it does not, the client gets a timeout after this
-// additional time.
+// How long to keep waiting after a request's deadline before reporting a timeout. This is only a safety net, because
+// the Raft node normally completes every request by its deadline.
 constexpr Duration kGrace = milliseconds(1000);
 
 KvResult Failure(KvResult::Code code, std::string message) { return {code, {}, {}, std::move(message)}; }

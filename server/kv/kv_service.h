@@ -2,9 +2,9 @@
 //
 //   KvResult result = service.Write(*MakePut("greeting", "hello"), service.Now() + 5s);
 //
-// Write, Get and ReadBarrier block. They retry until the deadline if a request was certainly not applied. TryWrite,
-// TryGet and TryReadBarrier do not block, and do not retry. Their requests may wait until RaftNode::EndBatch is called.
-// All functions may be called from any thread.
+// Write, Get and ReadBarrier block. They retry until the deadline if a request was certainly not applied. The Try
+// variants neither block nor retry. They batch their requests, so call RaftNode::EndBatch afterwards. All functions are
+// thread-safe.
 #pragma once
 
 #include <functional>
@@ -26,12 +26,12 @@ namespace raftly {
 
 struct KvResult {
   enum class Code {
-    kOk,        // a write: committed and applied; a read: `value` and `version` are set
-    kNotFound,  // a read: the key does not exist
+    kOk,        // the write was committed and applied, or the read succeeded
+    kNotFound,  // the key to read does not exist
     // A write whose condition does not hold; `version` is the key's version, or 0 if there is no such key.
     kPreconditionFailed,
     kIdempotencyKeyReused,  // the Idempotency-Key was used before, for another request
-    kConflict,              // an add: the value is not an integer, or the sum would overflow
+    kConflict,              // an add failed, because the value is not an integer or the sum would overflow
     kUnavailable,           // certainly not applied: no leader, no majority, overload, or the node is stopping
     kUnknown,               // a write whose outcome is unknown: it may have been applied, or may still be applied later
     kDiskFull,              // certainly not applied: the disk is full
@@ -42,10 +42,10 @@ struct KvResult {
   };
 
   Code code = Code::kUnavailable;
-  Bytes value = {};          // a read: the value; an add or append: the new value
-  NodeId leader = {};        // the leader that applied a write which this node forwarded; empty if this node applied it
+  Bytes value = {};          // the value that was read, or the new value after an add or append
+  NodeId leader = {};        // the leader to which the write was forwarded; empty if it was not forwarded
   std::string message = {};  // error message; empty if the result is kOk
-  Index version = {};        // the key's version; 0: unknown, or no such key
+  Index version = {};        // the key's version; 0 if it is unknown or the key does not exist
 };
 
 // An encoded command for KvService::Write and TryWrite.
@@ -97,16 +97,17 @@ class KvService {
  private:
   enum class Kind { kWrite, kRead };
 
-  // Repeats `attempt` until it succeeds or fails for good, or the deadline has passed. Waits while there is no leader.
+  // Repeats `attempt` until it succeeds, fails permanently, or the deadline passes. Waits while there is no leader.
   KvResult RetryUntilDecided(Kind kind, Time deadline, const std::function<absl::StatusOr<Applied>()>& attempt) const;
   KvResult Lookup(std::string_view key) const;
   bool HasLeader() const;
-  // Converts the result of an attempt. Returns nullopt if the request was certainly not applied and should be retried.
+  // Converts the Raft node's reply into the result for the client. Returns nullopt if the request was certainly not
+  // applied and should be retried.
   static std::optional<KvResult> Outcome(Kind kind, const absl::Status& status);
   static std::optional<KvResult> Outcome(const absl::StatusOr<Applied>& applied);
-  // Waits until the leader changes or the deadline has passed. `seen` is the LeaderTracker::View::version that the
-  // caller has seen. Returns false if a write should fail with kDiskFull: this node's disk is full, and no other node
-  // becomes the leader.
+  // Waits until the leader changes or the deadline passes. `seen` is the last LeaderTracker::View::version that the
+  // caller read. Returns false if a write should give up, because this node's disk is full and no leader appeared
+  // within kFullDiskTimeout.
   bool AwaitLeader(uint64_t seen, Kind kind, Time deadline) const;
 
   Consensus& consensus_;

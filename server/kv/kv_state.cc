@@ -11,8 +11,8 @@ namespace {
 constexpr size_t kSize = sizeof(uint32_t);
 constexpr size_t kVersion = sizeof(uint64_t);
 
-// Returns the size of the first pair in `bytes`. If `bytes` ends before this size is known, returns a number that is
-// greater than the size of `bytes`, but not greater than that of the pair.
+// Returns the encoded size of the first key-value pair in `bytes`. If a length field is cut off, returns the number of
+// bytes needed to read that field instead.
 size_t PairSize(std::string_view bytes) {
   size_t size = 0;
   for (int strings = 0; strings < 2; ++strings) {
@@ -38,8 +38,8 @@ KvPair TakePair(std::string_view& bytes) {
   return {std::move(key), std::move(value), version};
 }
 
-// Four of these bytes mark the end of the pairs. A reader cannot mistake them for the size of a key, because no key is
-// that long.
+// Four of these bytes separate the key-value pairs from the idempotency table in a snapshot. They cannot be mistaken
+// for a key length, because no key is that long.
 constexpr char kMark = '\xFF';
 
 }  // namespace
@@ -52,41 +52,41 @@ void AppendPair(std::string& out, std::string_view key, std::string_view value, 
   PutBigEndian(out, version.value);
 }
 
-// Returns whether the next bytes are the mark that ends the pairs. If a chunk ended inside the mark, `kept_` contains
-// the mark's first bytes.
+// Returns whether the next four bytes are the separator after the last key-value pair. The separator may be split
+// across two chunks, with its first bytes in `partial_`.
 bool KvPairReader::AtMark() const {
-  if (kept_.size() >= kSize || kept_.size() + rest_.size() < kSize) return false;
+  if (partial_.size() >= kSize || partial_.size() + rest_.size() < kSize) return false;
   const auto all = [](std::string_view bytes) {
     return std::all_of(bytes.begin(), bytes.end(), [](char c) { return c == kMark; });
   };
-  return all(kept_) && all(rest_.substr(0, kSize - kept_.size()));
+  return all(partial_) && all(rest_.substr(0, kSize - partial_.size()));
 }
 
 // Parses complete pairs directly from the chunk. Only incomplete pairs are copied.
 std::optional<KvPair> KvPairReader::Next() {
-  if (!answers_ && AtMark()) {
-    rest_.remove_prefix(kSize - kept_.size());
-    kept_.clear();
-    answers_.emplace();
+  if (!table_bytes_ && AtMark()) {
+    rest_.remove_prefix(kSize - partial_.size());
+    partial_.clear();
+    table_bytes_.emplace();
   }
-  if (answers_) {
-    answers_->append(std::exchange(rest_, {}));
+  if (table_bytes_) {
+    table_bytes_->append(std::exchange(rest_, {}));
     return std::nullopt;
   }
-  if (kept_.empty() && PairSize(rest_) <= rest_.size()) return TakePair(rest_);
-  // Copy an incomplete pair until it is complete. Its size becomes known in steps: first the size of the key, then that
-  // of the value.
-  size_t size = PairSize(kept_);
-  while (size > kept_.size() && !rest_.empty()) {
-    const size_t more = std::min(size - kept_.size(), rest_.size());
-    kept_.append(rest_.substr(0, more));
+  if (partial_.empty() && PairSize(rest_) <= rest_.size()) return TakePair(rest_);
+  // The pair spans several chunks, so collect it in `partial_`. Recompute its size after each copy, because the new
+  // bytes may contain the length of the key or value.
+  size_t size = PairSize(partial_);
+  while (size > partial_.size() && !rest_.empty()) {
+    const size_t more = std::min(size - partial_.size(), rest_.size());
+    partial_.append(rest_.substr(0, more));
     rest_.remove_prefix(more);
-    size = PairSize(kept_);
+    size = PairSize(partial_);
   }
-  if (size > kept_.size()) return std::nullopt;
-  std::string_view whole = kept_;
+  if (size > partial_.size()) return std::nullopt;
+  std::string_view whole = partial_;
   KvPair pair = TakePair(whole);
-  kept_.clear();
+  partial_.clear();
   return pair;
 }
 

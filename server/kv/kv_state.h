@@ -30,8 +30,8 @@ struct KvPair {
 void AppendMark(std::string& out);
 void AppendPair(std::string& out, std::string_view key, std::string_view value, Index version);
 
-// Parses a state that arrives in chunks of any size. Does not check for invalid sizes, because snapshots have
-// checksums.
+// Parses the key-value pairs of a snapshot that arrives in chunks of any size. Length fields are trusted, because
+// checksums protect the snapshot.
 class KvPairReader {
  public:
   // Adds the next chunk. Call this only when Next has returned nullopt. `bytes` must stay valid until Next returns
@@ -40,17 +40,17 @@ class KvPairReader {
   // Returns the next complete pair, or nullopt if more bytes are needed.
   std::optional<KvPair> Next();
   // Returns whether all bytes were parsed, so that no incomplete pair is left.
-  bool done() const { return kept_.empty() && rest_.empty(); }
+  bool done() const { return partial_.empty() && rest_.empty(); }
   // Returns the bytes of the serialized idempotency table that were read so far, or nullopt if the table has not begun
   // yet.
-  const std::optional<std::string>& answers() const { return answers_; }
+  const std::optional<std::string>& table_bytes() const { return table_bytes_; }
 
  private:
   bool AtMark() const;
 
   std::string_view rest_;
-  std::optional<std::string> answers_;
-  std::string kept_;  // the beginning of an incomplete pair
+  std::optional<std::string> table_bytes_;
+  std::string partial_;  // the first bytes of a key-value pair that continues in the next chunk
 };
 
 }  // namespace raftly

@@ -26,15 +26,15 @@ uint64_t PairHash(std::string_view key, std::string_view value) {
 
 // ---- Snapshots -----------------------------------------------------------------------------------------------------
 
-// Reads the state as it was when the reader was created, while the store continues to change. The reader goes through
-// the keys in byte order. Before the store changes a key that was not read yet, it passes the old value to
-// SaveOldValue. This costs little memory, because the values themselves are shared.
+// Serializes a point-in-time view of the store for a snapshot, in key order, while writes continue. Before the store
+// changes a key, it calls SaveOldValue, which keeps the old value if the key has not been serialized yet. This costs
+// little memory, because values are reference-counted.
 class KvStore::Reader : public StateExporter {
  public:
-  explicit Reader(KvStore& store) : store_(store), values_(store.values_), answers_(*store.idempotency_table_) {
+  explicit Reader(KvStore& store) : store_(store), values_(store.values_), table_reader_(*store.idempotency_table_) {
     store_.readers_.push_back(this);
-    has_answers_ = store.answers_in_snapshots_ &&
-                   (store.idempotency_table_->size() > 0 || store.idempotency_table_->clock_ms() > 0);
+    has_table_ =
+        store.table_in_snapshots_ && (store.idempotency_table_->size() > 0 || store.idempotency_table_->clock_ms() > 0);
   }
   ~Reader() override { std::erase(store_.readers_, this); }
 
@@ -42,33 +42,34 @@ class KvStore::Reader : public StateExporter {
     const size_t enough = out.size() + bytes;
     const auto end = values_->in_order.end();
     auto live = begun_ ? values_->in_order.upper_bound(cursor_) : values_->in_order.begin();
-    auto old = kept_.begin();
-    while (out.size() < enough && (live != end || old != kept_.end())) {
-      if (old == kept_.end() || (live != end && live->first < old->first)) {
-        Give(live->first, *live->second, out);
+    auto old = old_values_.begin();
+    while (out.size() < enough && (live != end || old != old_values_.end())) {
+      if (old == old_values_.end() || (live != end && live->first < old->first)) {
+        Emit(live->first, *live->second, out);
         ++live;
         continue;
       }
       if (live != end && live->first == old->first) ++live;
-      if (old->second) Give(old->first, *old->second, out);
+      if (old->second) Emit(old->first, *old->second, out);
       MoveTo(old->first);
-      old = kept_.erase(old);
+      old = old_values_.erase(old);
     }
-    if (live != end || old != kept_.end()) return true;
-    return has_answers_ && ReadAnswers(bytes, out);
+    if (live != end || old != old_values_.end()) return true;
+    return has_table_ && ReadTable(bytes, out);
   }
 
-  // Called before `key` changes. `now` is its current value, or nullopt if the key does not exist.
-  void SaveOldValue(const std::string& key, const std::optional<Value>& now) {
-    if (!begun_ || key > cursor_) kept_.try_emplace(key, now);
+  // Called before the store changes `key`. Keeps its `current` value (nullopt if absent) if the snapshot still needs
+  // it.
+  void SaveOldValue(const std::string& key, const std::optional<Value>& current) {
+    if (!begun_ || key > cursor_) old_values_.try_emplace(key, current);
   }
 
  private:
-  bool ReadAnswers(size_t bytes, std::string& out) {
+  bool ReadTable(size_t bytes, std::string& out) {
     if (!std::exchange(marked_, true)) AppendMark(out);
-    return answers_.Read(bytes, out);
+    return table_reader_.Read(bytes, out);
   }
-  void Give(std::string_view key, const Value& value, std::string& out) {
+  void Emit(std::string_view key, const Value& value, std::string& out) {
     AppendPair(out, key, value.value.view(), value.version);
     MoveTo(key);
   }
@@ -78,11 +79,12 @@ class KvStore::Reader : public StateExporter {
   }
 
   KvStore& store_;
-  // The keys and values of the store. The store continues to change them until it loads a snapshot.
+  // The store's live map, not a copy. Shared ownership keeps it valid if the store replaces it by loading a snapshot.
   const std::shared_ptr<const Values> values_;
-  absl::btree_map<std::string, std::optional<Value>> kept_;  // old values of keys that changed before they were read
-  IdempotencyTable::Reader answers_;
-  bool has_answers_ = false;
+  // The original values of keys that have changed since the snapshot began and are not serialized yet.
+  absl::btree_map<std::string, std::optional<Value>> old_values_;
+  IdempotencyTable::Reader table_reader_;
+  bool has_table_ = false;
   bool marked_ = false;
   bool begun_ = false;
   std::string cursor_;  // the last key that was read or skipped
@@ -107,11 +109,11 @@ class KvStore::Writer : public StateImporter {
 
   absl::Status Finish() override {
     if (!pairs_.done()) return absl::DataLossError("the state ends in the middle of a pair");
-    auto once = std::make_shared<IdempotencyTable>();
-    if (pairs_.answers()) {
-      if (absl::Status status = IdempotencyTable::Load(*pairs_.answers(), *once); !status.ok()) return status;
+    auto table = std::make_shared<IdempotencyTable>();
+    if (pairs_.table_bytes()) {
+      if (absl::Status status = IdempotencyTable::Load(*pairs_.table_bytes(), *table); !status.ok()) return status;
     }
-    store_.Replace(std::move(values_), std::move(once), at_);
+    store_.Replace(std::move(values_), std::move(table), at_);
     return absl::OkStatus();
   }
 
@@ -128,12 +130,13 @@ std::unique_ptr<StateExporter> KvStore::Save() { return std::make_unique<Reader>
 
 std::unique_ptr<StateImporter> KvStore::Load(uint32_t, Index at) { return std::make_unique<Writer>(*this, at); }
 
-void KvStore::Replace(std::shared_ptr<Values> values, std::shared_ptr<IdempotencyTable> once, Index applied) {
-  readers_.clear();  // existing readers share ownership of the old values, and continue to read them
+void KvStore::Replace(std::shared_ptr<Values> values, std::shared_ptr<IdempotencyTable> table, Index applied) {
+  // Snapshot readers keep the old map alive. It no longer changes, so they need no more notifications of writes.
+  readers_.clear();
   {
     MutexLock lock(mutex_);
     values_.swap(values);
-    idempotency_table_.swap(once);
+    idempotency_table_.swap(table);
     idempotency_table_size_ = idempotency_table_->size();
     applied_ = applied;
   }
@@ -145,7 +148,7 @@ void KvStore::Replace(std::shared_ptr<Values> values, std::shared_ptr<Idempotenc
 KvStore::KvStore(const Protections& protections, size_t change_bytes)
     : changes_(change_bytes),
       deduplication_(protections.deduplication),
-      answers_in_snapshots_(protections.idempotency_table_in_snapshots),
+      table_in_snapshots_(protections.idempotency_table_in_snapshots),
       values_(std::make_shared<Values>()),
       idempotency_table_(std::make_shared<IdempotencyTable>()) {}
 KvStore::~KvStore() = default;
@@ -174,28 +177,28 @@ std::string KvStore::Apply(const Entry& entry) {
     ApplyCommand(command, entry.index);
     return answer;
   }
-  std::string once = std::move(command.idempotency_key);
+  std::string idempotency_key = std::move(command.idempotency_key);
   std::string outcome = ApplyCommand(command, entry.index);
-  // An empty outcome stands for success, with the index of the log entry as the version. But a retry is another log
-  // entry and must return the original version. So store the version explicitly.
+  // An empty outcome means success, with the entry's own index as the version. A retry has a different index but must
+  // return the original version, so store the version explicitly.
   if (outcome.empty()) outcome = EncodeOutcome({.kind = WriteOutcome::Kind::kDone, .version = entry.index});
-  idempotency_table_->Insert(std::move(once), request, outcome);
+  idempotency_table_->Insert(std::move(idempotency_key), request, outcome);
   idempotency_table_size_ = idempotency_table_->size();
   return outcome;
 }
 
 std::string KvStore::ApplyCommand(Command& command, Index at) {
   if (command.op == Command::Op::kTransaction) return Transact(*command.transaction, at);
-  const WriteOutcome rejected = EvaluateCommand(command, FindCurrent(command.key));
-  std::string outcome = EncodeResult(command, rejected, at);
+  const WriteOutcome evaluated = EvaluateCommand(command, FindCurrent(command.key));
+  std::string outcome = EncodeResult(command, evaluated, at);
   const bool changes = command.op != Command::Op::kNoOp && command.op != Command::Op::kClock &&
-                       rejected.kind == WriteOutcome::Kind::kDone;
+                       evaluated.kind == WriteOutcome::Kind::kDone;
   std::optional<Value> value;
   // Reads must wait while the lock is held. So allocate the new value before locking, and free the old value after
   // unlocking.
   if (command.op != Command::Op::kDelete) value = Value{Bytes(std::move(command.value)), at};
   Change change;
-  // The deletion of a key that does not exist is no change, so watchers are not notified.
+  // Deleting a key that does not exist changes nothing, so watchers are not notified.
   const bool seen = changes && (value || FindCurrent(command.key) != nullptr);
   if (seen) change = {.key = command.key, .value = value ? std::optional(value->value) : std::nullopt};
   {
@@ -283,9 +286,9 @@ size_t KvStore::size() const {
   return values_->by_key.size();
 }
 
-void KvStore::ForEach(absl::FunctionRef<void(std::string_view, const VersionedValue&)> see) const {
+void KvStore::ForEach(absl::FunctionRef<void(std::string_view, const VersionedValue&)> visit) const {
   MutexLock lock(mutex_);
-  for (const auto& [key, found] : values_->in_order) see(key, *found);
+  for (const auto& [key, found] : values_->in_order) visit(key, *found);
 }
 
 KvStore::Digest KvStore::digest() const {

@@ -36,12 +36,13 @@ class KvStore : public StateMachine {
 
   static constexpr size_t kDefaultChangeLogBytes = size_t{32} << 20;
 
-  // `protections` contains safety mechanisms that the lab can switch off. `change_bytes` limits the size of the change
-  // log.
+  // `protections` lets failure experiments switch off the deduplication of retried writes. `change_bytes` limits the
+  // memory for recent changes, which are kept for watchers.
   explicit KvStore(const Protections& protections = {}, size_t change_bytes = kDefaultChangeLogBytes);
   ~KvStore() override;
 
-  // The functions of StateMachine, which the node calls on the apply executor. Apply returns an encoded WriteOutcome.
+  // Implements StateMachine. The node calls these functions on the apply executor. Apply returns an encoded
+  // WriteOutcome.
   std::string Apply(const Entry& entry) override;
   Format format() const override;
   std::unique_ptr<StateExporter> Save() override;
@@ -64,8 +65,8 @@ class KvStore : public StateMachine {
   // stops when the returned keys and values have reached `bytes`.
   Page List(std::string_view prefix, std::string_view after, size_t limit, size_t bytes) const;
   size_t size() const;
-  // Calls `see` for each key, in byte order. Holds the lock, so the store does not change meanwhile.
-  void ForEach(absl::FunctionRef<void(std::string_view key, const VersionedValue&)> see) const;
+  // Calls `visit` for each key, in byte order. Holds the lock, so the store does not change meanwhile.
+  void ForEach(absl::FunctionRef<void(std::string_view key, const VersionedValue&)> visit) const;
   // Returns the results of writes that had an Idempotency-Key. Call this only on the apply executor. The reference is
   // valid until a snapshot is loaded.
   const IdempotencyTable& idempotency_table() const { return *idempotency_table_; }
@@ -96,14 +97,14 @@ class KvStore : public StateMachine {
   std::string Transact(const Transaction& transaction, Index at);
   const VersionedValue* FindCurrent(std::string_view key) const;
   void Set(std::string key, std::optional<Value>& value) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  void Replace(std::shared_ptr<Values> values, std::shared_ptr<IdempotencyTable> once, Index applied);
+  void Replace(std::shared_ptr<Values> values, std::shared_ptr<IdempotencyTable> table, Index applied);
 
   ChangeLog changes_;
   const bool deduplication_;
-  const bool answers_in_snapshots_;
+  const bool table_in_snapshots_;
   mutable Mutex mutex_;
-  // Only the apply executor changes the values, while it holds the lock. It may read them without the lock; all other
-  // threads need it.
+  // Only the apply executor modifies the values, and it holds `mutex_` to do so. It may read them without the lock, but
+  // all other threads must lock.
   std::shared_ptr<Values> values_;
   Index applied_ ABSL_GUARDED_BY(mutex_);
   std::shared_ptr<IdempotencyTable> idempotency_table_;  // used only on the apply executor

@@ -22,8 +22,8 @@ class LeaderTracker : public NodeObserver {
 
   // Returns the current leader. Thread-safe.
   View view() const;
-  // Waits until View::version differs from `seen`, and returns the current leader. Returns earlier if `deadline` (a
-  // time of ThreadLoop::Now) has passed or Stop is called. Thread-safe.
+  // Blocks until the leader changes, which means that View::version differs from `seen`. Also returns at `deadline`
+  // (steady clock) or after Stop. Returns the current view. Thread-safe.
   View Await(uint64_t seen, Time deadline) const;
   // Makes all current and later calls of Await return immediately.
   void Stop();

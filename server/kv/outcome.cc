@@ -8,7 +8,8 @@
 namespace raftly {
 namespace {
 
-constexpr std::string_view kLetters = "denlo";  // the letter of each WriteOutcome::Kind, in the order of the enum
+// The letter that encodes each WriteOutcome::Kind, in the order of the enum.
+constexpr std::string_view kLetters = "denlo";
 
 }  // namespace
 

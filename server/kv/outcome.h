@@ -20,18 +20,17 @@ struct WriteOutcome {
 
   Kind kind = Kind::kDone;
   Index version;
-  // If an add or append succeeded: the new value. If a transaction succeeded: its results as JSON. If a transaction
-  // failed: the key of the step that failed.
+  // The new value after an add or append, or the JSON results of a transaction. If a step of a transaction failed, this
+  // is the key of that step.
   std::string value = {};
 
   bool operator==(const WriteOutcome&) const = default;
 };
 
-// Encodes the outcome as a letter for its kind, the version, a colon and the value. (For a successful put or delete,
-// Apply returns an empty text instead.)
+// Encodes the outcome as "<letter for its kind><version>:<value>", for example "d17:42".
 std::string EncodeOutcome(const WriteOutcome& outcome);
-// Decodes the outcome of the entry at index `at`. An empty text means kDone with `at` as the version. Returns DataLoss
-// if `text` is malformed.
+// Decodes what KvStore::Apply returned for the log entry at index `at`. An empty string means success, with `at` as the
+// key's version. Returns DataLoss if `text` is malformed.
 absl::StatusOr<WriteOutcome> DecodeOutcome(std::string_view text, Index at);
 
 }  // namespace raftly

@@ -3,7 +3,7 @@
 //   {"op":"txn","if":[{"key":K,"version":N}…],"then":[{"op":"put","key":K,"value":V}…],"else":[…]}
 //
 // If every key in `if` has the given version (0: no such key), the steps in `then` are executed, otherwise those in
-// `else`. A step sees the changes of earlier steps. If one step is impossible, no step has any effect.
+// `else`. A step sees the changes of earlier steps. If one step fails, no step has any effect.
 #pragma once
 
 #include <cstddef>
@@ -47,8 +47,8 @@ struct Transaction {
 
 std::string_view ToString(Transaction::Step::Op op);
 
-// Parses a JSON object with the fields `if`, `then` and `else` (see above). Returns InvalidArgument with the name of
-// the invalid field, or OutOfRange if a text or list is too long.
+// Parses a transaction from a JSON object with the fields `if`, `then` and `else`. Returns InvalidArgument with the
+// name of the invalid field, or OutOfRange if a string or list is too long.
 absl::StatusOr<Transaction> ParseTransaction(std::string_view text);
 // Encodes the transaction as a command for the log. Returns OutOfRange if it exceeds kMaxCommandBytes.
 absl::StatusOr<std::string> EncodeTransaction(const Transaction& transaction);

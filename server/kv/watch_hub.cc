@@ -11,15 +11,15 @@ namespace raftly {
 namespace {
 
 // Maximum number of changes that are processed while the lock is held.
-constexpr size_t kChangesAtOnce = 512;
-constexpr size_t kBytesAtOnce = size_t{64} << 10;
+constexpr size_t kMaxBatchChanges = 512;
+constexpr size_t kMaxBatchBytes = size_t{64} << 10;
 
-// The hub should use at most about 1/16 of the time of one processor core. So the pause after a round is 16 times as
-// long as the estimated cost of the round.
-constexpr int kShare = 16;
+// After publishing changes, the hub pauses for this multiple of the estimated CPU time that it spent. This limits the
+// hub to about 1/16 of one core.
+constexpr int kPauseFactor = 16;
 constexpr Duration kChangeCost = std::chrono::microseconds(1);
 constexpr Duration kWakeCost = std::chrono::microseconds(20);
-// Minimum pause between rounds, so that a round handles several changes if there are many writes.
+// Minimum pause after publishing changes, so that changes are batched when writes are frequent.
 constexpr Duration kMinDelay = std::chrono::milliseconds(1);
 
 std::string EncodeEvent(const Change& change) {
@@ -34,7 +34,7 @@ std::string EncodeEvent(const Change& change) {
   return text;
 }
 
-std::string WhyNotAvailable(ChangePosition begin) {
+std::string EvictedMessage(ChangePosition begin) {
   return absl::StrCat("changes before index ", begin.index.value, " are no longer available");
 }
 
@@ -43,16 +43,16 @@ std::string WhyNotAvailable(ChangePosition begin) {
 struct WatchHub::Subscriber {
   std::shared_ptr<Group> group;
   std::function<void()> wake;
-  size_t place = 0;  // index of this object in Group::subscribers
+  size_t index = 0;  // index of this object in Group::subscribers
 };
 
 // All watchers of the same prefix, and the encoded changes for them. Protected by the hub's lock.
 struct WatchHub::Group {
   std::string prefix;
   std::vector<std::shared_ptr<Subscriber>> subscribers;
-  ChangePosition complete_from;  // `frames` contains all changes from this position to published_
+  ChangePosition complete_from;  // `frames` caches all of this group's published changes from this position on
   std::deque<Frame> frames;
-  bool touched = false;  // whether this round has encoded new changes for the group
+  bool touched = false;  // whether the current publishing round must wake this group's watchers
 };
 
 WatchHub::WatchHub(ChangeLog& changes, EventLoop& loop) : changes_(changes), loop_(loop) {
@@ -69,11 +69,13 @@ absl::StatusOr<std::unique_ptr<WatchHub::Watcher>> WatchHub::Watch(std::string p
   MutexLock lock(mutex_);
   if (stopped_) return absl::UnavailableError("the node is stopping");
   const bool first = groups_.empty();
-  ++watchers_;  // increase this before reading the bounds, so that every later change starts a round
+  // Count the watcher before reading the bounds. OnAppended ignores changes while the count is 0, so the watcher could
+  // otherwise miss a notification.
+  ++watchers_;
   const ChangeLog::Bounds bounds = changes_.bounds();
   if (from && *from < bounds.begin) {
     --watchers_;
-    return absl::OutOfRangeError(WhyNotAvailable(bounds.begin));
+    return absl::OutOfRangeError(EvictedMessage(bounds.begin));
   }
   if (first) {
     published_ = bounds.end;
@@ -90,8 +92,8 @@ void WatchHub::Unsubscribe(const std::shared_ptr<Subscriber>& subscriber) {
   MutexLock lock(mutex_);
   --watchers_;
   auto& subscribers = subscriber->group->subscribers;
-  subscribers.back()->place = subscriber->place;
-  std::swap(subscribers[subscriber->place], subscribers.back());
+  subscribers.back()->index = subscriber->index;
+  std::swap(subscribers[subscriber->index], subscribers.back());
   subscribers.pop_back();
   if (!subscribers.empty()) return;
   const std::string& prefix = subscriber->group->prefix;
@@ -115,19 +117,20 @@ void WatchHub::Stop() {
 
 // ---- Rounds --------------------------------------------------------------------------------------------------------
 
-// Called after each change. If there are watchers, makes sure that a round will publish the change.
+// Called whenever the change log is updated. If there are watchers, schedules the publishing of the new changes.
 void WatchHub::OnAppended(uint64_t appended) {
   if (watchers_ == 0) return;
   if (!scheduled_.exchange(true)) return loop_.Post([this] { RoundWhenDue(); });
-  // A round is scheduled already. But if very many changes are waiting, start an urgent round now, before the change
-  // log deletes unpublished changes.
+  // Publishing is already scheduled. But if unpublished changes fill three quarters of the change log, publish them
+  // immediately, before they are evicted.
   if (appended - published_bytes_ < changes_.max_bytes() / 4 * 3 || urgent_.exchange(true)) return;
   loop_.Post([this] { Round(); });
 }
 
 void WatchHub::RoundWhenDue() {
   if (loop_.Now() >= next_round_) return Round();
-  // If an urgent round has run in the meantime, skip this one, so that the full pause follows the urgent round.
+  // Skip the scheduled publishing round if another one runs before the timer fires, so that the pause after that round
+  // is not cut short.
   loop_.PostAt(next_round_, [this, after = rounds_] {
     if (rounds_ == after) Round();
   });
@@ -137,14 +140,14 @@ void WatchHub::Round() {
   scheduled_ = urgent_ = false;
   ++rounds_;
   const ChangeLog::Bounds bounds = changes_.bounds();
-  // Set this before publishing. Otherwise OnAppended would count the changes of this round as still waiting, and might
-  // start an urgent round.
+  // Reset the backlog before publishing. Otherwise OnAppended would still count the changes that are being published,
+  // and might schedule an unnecessary early round.
   published_bytes_ = bounds.appended;
   {
     MutexLock lock(mutex_);
     if (stopped_) return;
-    // Keep only the encoded changes (frames) of the previous round. Slow watchers can still read older changes from the
-    // change log.
+    // Free the cached events that are older than the previous publishing round. Slow watchers can still read those
+    // changes from the change log.
     for (const auto& group : groups_with_frames_) {
       while (!group->frames.empty() && group->frames.front().at < last_begin_) {
         group->complete_from = group->frames.front().after;
@@ -170,7 +173,7 @@ void WatchHub::Round() {
     woken += subscribers.size();
   }
   groups_with_frames_.insert(groups_with_frames_.end(), touched.begin(), touched.end());
-  next_round_ = loop_.Now() + std::max<Duration>(kMinDelay, (changes * kChangeCost + woken * kWakeCost) * kShare);
+  next_round_ = loop_.Now() + std::max<Duration>(kMinDelay, (changes * kChangeCost + woken * kWakeCost) * kPauseFactor);
 }
 
 // Publishes some of the changes before `until` to the watchers. Returns false if there are no more changes to publish.
@@ -180,10 +183,11 @@ bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
     MutexLock lock(mutex_);
     from = published_;
   }
-  const ChangeLog::Batch batch = changes_.Read(from, until, "", kChangesAtOnce, kBytesAtOnce);
+  const ChangeLog::Batch batch = changes_.Read(from, until, "", kMaxBatchChanges, kMaxBatchBytes);
   const ChangePosition begin = changes_.bounds().begin;
   MutexLock lock(mutex_);
-  if (published_ != from) return true;  // the first watcher was added meanwhile; it does not need these changes
+  // While the lock was released, Watch added a first watcher and moved `published_` ahead. Retry from there.
+  if (published_ != from) return true;
   if (batch.gone) {
     SkipTo(begin, touched);
     return begin < until;
@@ -207,8 +211,8 @@ void WatchHub::Dispatch(const Change& change, Groups& touched) {
   }
 }
 
-// Called if the change log deleted changes before they were published. Continues at `begin`, its oldest position.
-// Watchers notice the gap when they read the change log.
+// Skips ahead to `begin`, the oldest position in the change log, after changes were evicted before they could be
+// published. Watchers detect the gap on their next read.
 void WatchHub::SkipTo(ChangePosition begin, Groups& touched) {
   published_ = begin;
   for (const auto& [length, groups] : groups_) {
@@ -237,7 +241,7 @@ WatchHub::ReadResult WatchHub::Watcher::Next(std::string& out) {
       auto frame = std::partition_point(group.frames.begin(), group.frames.end(),
                                         [this](const Frame& one) { return one.at < next_; });
       size_t bytes = 0;
-      for (; frame != group.frames.end() && bytes < kBytesAtOnce; ++frame) {
+      for (; frame != group.frames.end() && bytes < kMaxBatchBytes; ++frame) {
         bytes += frame->text->size();
         texts.push_back(frame->text);
         next_ = frame->after;
@@ -252,11 +256,11 @@ WatchHub::ReadResult WatchHub::Watcher::Next(std::string& out) {
 
 WatchHub::ReadResult WatchHub::Watcher::ReadLog(ChangePosition until, std::string& out) {
   const ChangeLog::Batch batch =
-      hub_.changes_.Read(next_, until, subscriber_->group->prefix, kChangesAtOnce, kBytesAtOnce);
+      hub_.changes_.Read(next_, until, subscriber_->group->prefix, kMaxBatchChanges, kMaxBatchBytes);
   if (batch.gone) {
     gone_ = true;
     const ChangePosition begin = hub_.changes_.bounds().begin;
-    absl::StrAppend(&out, "event: gone\ndata: {\"error\":", JsonString(WhyNotAvailable(begin)),
+    absl::StrAppend(&out, "event: gone\ndata: {\"error\":", JsonString(EvictedMessage(begin)),
                     ",\"oldest\":", begin.index.value, "}\n\n");
     return ReadResult::kData;
   }

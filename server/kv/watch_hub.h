@@ -4,10 +4,9 @@
 //   std::string text;
 //   while (watcher->Next(text) == WatchHub::ReadResult::kData) Send(text);
 //
-// The hub works in rounds. Each round encodes the changes since the last round, and wakes the watchers whose prefix
-// matches. Waking thousands of watchers takes time, so the pause after a round is longer if the round was expensive.
-// This limits how much watchers slow down writes. With many watchers, changes arrive later instead. A slow watcher does
-// not delay others.
+// The hub publishes changes in rounds. Each round encodes the changes since the previous round, and wakes the watchers
+// whose prefix matches. The more work a round did, the longer the hub pauses after it. So a large number of watchers
+// delays notifications rather than writes. A slow watcher does not delay other watchers.
 #pragma once
 
 #include <atomic>
@@ -34,19 +33,20 @@ namespace raftly {
 class WatchHub {
  public:
   enum class ReadResult {
-    kData,     // text was appended (it may be empty), and there may be more changes
-    kPending,  // there are no new changes; call Next again after `wake` was called
+    kData,     // Next appended zero or more events; call it again for more
+    kPending,  // no new changes; call Next again after the watcher's `wake` callback has run
     kEnd,      // the watch has ended, and Next will never return more text
   };
   class Watcher;
 
-  // `changes` and `loop` must outlive the hub. `loop` runs the rounds (see above); stop it before you destroy the hub.
+  // The hub publishes changes to watchers on `loop`. `changes` and `loop` must outlive the hub, and `loop` must be
+  // stopped before the hub is destroyed.
   WatchHub(ChangeLog& changes, EventLoop& loop);
   ~WatchHub();
 
-  // Returns a watcher for the changes of keys that begin with `prefix`, starting at position `from`, which may be in
-  // the future (nullopt: now). `wake` is called on any thread when Next may return more. Returns OutOfRange if the
-  // change log no longer contains the changes after `from`, and Unavailable after Stop. Thread-safe.
+  // Starts watching the keys that begin with `prefix`. The watch starts at `from`, which may be in the future, or now
+  // if `from` is nullopt. `wake` is called, on any thread, when the watcher may have new data. Returns OutOfRange if
+  // changes after `from` were already evicted, and Unavailable after Stop. Thread-safe.
   absl::StatusOr<std::unique_ptr<Watcher>> Watch(std::string prefix, std::optional<ChangePosition> from,
                                                  std::function<void()> wake);
   size_t watchers() const { return watchers_; }
@@ -76,18 +76,22 @@ class WatchHub {
 
   std::atomic<size_t> watchers_{0};
   std::atomic<bool> scheduled_{false};
-  std::atomic<bool> urgent_{false};           // an urgent round was scheduled, which runs before next_round_
-  std::atomic<uint64_t> published_bytes_{0};  // value of ChangeLog::Bounds::appended at the beginning of the last round
-  Time next_round_ = {};                      // earliest time of the next round; used only on loop_
-  uint64_t rounds_ = 0;                       // number of rounds so far; used only on loop_
-  ChangePosition last_begin_;                 // value of published_ before the last round; used only on loop_
-  Groups groups_with_frames_;                 // groups whose old frames the next round deletes; used only on loop_
+  // Whether publishing was scheduled early, because the change log is close to evicting unpublished changes.
+  std::atomic<bool> urgent_{false};
+  // Total bytes that had been appended to the change log when publishing last started. Used to measure the backlog.
+  std::atomic<uint64_t> published_bytes_{0};
+  Time next_round_ = {};  // earliest time to publish changes again; used only on loop_
+  uint64_t rounds_ = 0;   // how many times Round has run; used only on loop_
+  // The position at which the last publishing round started. Older cached events can be freed. Used only on loop_.
+  ChangePosition last_begin_;
+  // The watcher groups that hold cached events, which a later publishing round must free. Used only on loop_.
+  Groups groups_with_frames_;
 
   mutable Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
   ChangePosition published_ ABSL_GUARDED_BY(mutex_);  // watchers can read the changes before this position
-  // The groups by the length of their prefix, then by the prefix. To find all groups of a key, look up its first bytes
-  // for each length.
+  // The watchers, grouped by the prefix that they watch. The outer map is keyed by prefix length, so finding all
+  // watchers of a key takes one hash lookup per length.
   std::map<size_t, absl::flat_hash_map<std::string, std::shared_ptr<Group>>> groups_ ABSL_GUARDED_BY(mutex_);
 };
 

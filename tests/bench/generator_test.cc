@@ -93,8 +93,8 @@ TEST(Generator, ServerStallCountsInLatencyOfAllOperationsDueDuringIt) {
   });
   const Result result = Measured(HundredPuts({server.address()}));
   EXPECT_EQ(result.puts.count(), 100u);
-  EXPECT_GE(result.puts.Quantile(0),
-            milliseconds(100));  // the last request was due after 99 ms, but the server responded only after 200 ms
+  // Even the fastest write waited 100 ms, because the last one was due at 99 ms and the server stalled until 200 ms.
+  EXPECT_GE(result.puts.Quantile(0), milliseconds(100));
 }
 
 TEST(Generator, RejectedAndBrokenOperationsAreCounted) {

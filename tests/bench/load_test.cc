@@ -58,12 +58,12 @@ TEST(Histogram, NegativeAndHugeDurationsAreClamped) {
   EXPECT_EQ(sum.Quantile(0.5), nanoseconds(3));
 }
 
-// Feeds `bytes` to a parser in pieces of `piece` bytes. Returns the status of each response, or {-1} if one is invalid.
-std::vector<int> Statuses(const std::string& bytes, size_t piece) {
+// Feeds `bytes` to a parser in chunks. Returns the status of each response, or {-1} if a response is invalid.
+std::vector<int> Statuses(const std::string& bytes, size_t chunk_size) {
   ResponseParser parser;
   std::vector<int> statuses;
-  for (size_t begin = 0; begin < bytes.size(); begin += piece) {
-    std::string_view data = std::string_view(bytes).substr(begin, piece);
+  for (size_t begin = 0; begin < bytes.size(); begin += chunk_size) {
+    std::string_view data = std::string_view(bytes).substr(begin, chunk_size);
     while (!data.empty()) {
       const auto state = parser.Feed(data);
       if (state == ResponseParser::State::kBroken) return {-1};
@@ -79,8 +79,8 @@ TEST(ResponseParser, ParsesResponsesSplitAtAnyByte) {
       "HTTP/1.1 404 Not Found\r\ncontent-length:0\r\nX: y\r\n\r\n"
       "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n10;x=1\r\n0123456789abcdef\r\n0\r\n\r\n"
       "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 2\r\n\r\n{}";
-  for (size_t piece = 1; piece <= all.size(); ++piece) {
-    EXPECT_EQ(Statuses(all, piece), (std::vector<int>{200, 404, 200, 503})) << piece;
+  for (size_t chunk_size = 1; chunk_size <= all.size(); ++chunk_size) {
+    EXPECT_EQ(Statuses(all, chunk_size), (std::vector<int>{200, 404, 200, 503})) << chunk_size;
   }
 }
 

@@ -191,7 +191,8 @@ TEST(Checker, AcceptsRandomHistoriesOfARealRegisterButNoStaleRead) {
       history.push_back(operation);
     }
     ExpectHolds(history);
-    // A write of unknown outcome could explain the stale read, so all operations get a known outcome.
+    // Mark all operations as successful. Otherwise a write with an unknown outcome could take effect late, and the
+    // stale read that is added below would be valid.
     for (Operation& operation : history) operation.outcome = Outcome::kOk;
     history.push_back(Put("last", 10000, 10001));
     history.push_back(Get(value, 10002, 10003));

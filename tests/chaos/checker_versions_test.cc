@@ -44,8 +44,8 @@ Operation Unknown(Operation operation) { return As(Outcome::kUnknown, std::move(
 Operation Rejected(uint64_t version, Operation operation) {
   return As(Outcome::kRejected, At(version, std::move(operation)));
 }
-// A transaction that puts `word` into the keys a and b if k has version `if_version`. Otherwise it reads a and deletes
-// k.
+// Returns a transaction. If key k has version `if_version`, it writes `word` to keys a and b. Otherwise it reads key a
+// and deletes key k.
 Operation Both(uint64_t if_version, const std::string& word, int from, int to) {
   auto transaction = std::make_shared<Transaction>();
   transaction->checks = {{"k", if_version}};
@@ -125,7 +125,8 @@ TEST(LinearizabilityOfVersions, ReadsThatShowHalfOfATransactionAreRejected) {
 
 TEST(LinearizabilityOfVersions, OnlyOneBranchOfATransactionIsExecuted) {
   const Operation first = At(3, Put("x", 0, 1));
-  const Operation lost = Unknown(Both(3, "w", 2, 3));  // deletes k if its version is not 3
+  // This transaction deletes key k unless k has version 3. The client never learns its outcome.
+  const Operation lost = Unknown(Both(3, "w", 2, 3));
   ExpectHolds({first, lost, At(3, Get("x", 4, 5)), WithKey("a", Get("w", 6, 7))});
   ExpectHolds({first, At(4, Put("y", 2, 3)), lost, At(0, Get({}, 4, 5))});
   ExpectViolated({first, lost, WithKey("a", Get("w", 4, 5)), At(0, Get({}, 6, 7))});
@@ -135,7 +136,8 @@ TEST(LinearizabilityOfVersions, OnlyOneBranchOfATransactionIsExecuted) {
 TEST(LinearizabilityOfVersions, SearchStaysShortWithManyWritesOfUnknownOutcome) {
   History history;
   for (int i = 0; i < 40; ++i) history.push_back(Unknown(Put("lost" + std::to_string(i), i, i)));
-  history.push_back(Rejected(2, If(1, Put("", 40, 41))));  // any write of unknown outcome explains version 2
+  // This write is rejected because the key has version 2. Any of the 40 writes above could have created that version.
+  history.push_back(Rejected(2, If(1, Put("", 40, 41))));
   for (int i = 1; i < 60; ++i) history.push_back(At(static_cast<uint64_t>(i * 10), Put("w", 40 + i * 2, 41 + i * 2)));
   EXPECT_EQ(CheckLinearizable(history, 100'000).result, Linearizability::kHolds);
   history.push_back(At(1, Get("w", 500, 501)));

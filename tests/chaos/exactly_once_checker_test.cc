@@ -18,7 +18,8 @@ class Writes : public ::testing::Test {
     checker_.OnApplied(entry, machine_);
     return last_;
   }
-  void Tell(const std::string& command, uint64_t version, WriteOutcome::Kind kind = WriteOutcome::Kind::kDone) {
+  void ReportOutcome(const std::string& command, uint64_t version,
+                     WriteOutcome::Kind kind = WriteOutcome::Kind::kDone) {
     checker_.OnResponse(command, {.kind = kind, .version = Index{version}});
   }
 
@@ -43,8 +44,8 @@ TEST_F(Writes, ThatAreRetriedButAppliedOnceAreAccepted) {
   Apply(kAdd);
   Apply(WithIdempotencyKey(EncodeAdd("n", 2), "c1.2"));
   Apply(kAdd);
-  Tell(kAdd, 1);
-  Tell(kAdd, 1);
+  ReportOutcome(kAdd, 1);
+  ReportOutcome(kAdd, 1);
   Apply(PutCommand("n", "word"));
   Apply(EncodeAdd("n", 2));
   Apply(EncodeAdd("m", 2));
@@ -64,13 +65,13 @@ TEST_F(Writes, WithAWrongVersionInTheResponseAreReported) {
   Apply(kAdd);
   Apply(put);
   Apply(put);
-  Tell(put, 2);
+  ReportOutcome(put, 2);
   EXPECT_THAT(violations_, IsEmpty());
-  Tell(put, 1);
-  Tell(put, 9);
-  Tell(put, 0);
-  Tell(put, 3);
-  Tell(put, 0, WriteOutcome::Kind::kIdempotencyKeyReused);
+  ReportOutcome(put, 1);
+  ReportOutcome(put, 9);
+  ReportOutcome(put, 0);
+  ReportOutcome(put, 3);
+  ReportOutcome(put, 0, WriteOutcome::Kind::kIdempotencyKeyReused);
   ASSERT_EQ(violations_.size(), 5u);
   for (size_t i = 0; i < 3; ++i) EXPECT_THAT(violations_[i], HasSubstr("versions: ")) << i;
   EXPECT_THAT(violations_[3], HasSubstr("exactly once: "));

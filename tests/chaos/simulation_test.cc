@@ -43,8 +43,8 @@ TEST(Simulation, Seeds1To100Pass) {
   EXPECT_EQ(sizes, (std::set<int>{1, 2, 3, 4, 5, 7}));
 }
 
-// With these seeds the random clients only read for a long time. The simulator must not report this as missing
-// progress.
+// With these seeds the simulated clients send no writes for a long time, so nothing is committed. The simulator must
+// not report that as a liveness violation.
 TEST(Simulation, ClientsThatOnlyReadCauseNoLivenessViolation) {
   for (const uint64_t seed : {922780, 926251}) {
     const SimulationResult result = RunSimulation({.seed = seed, .protections = {}});
@@ -67,19 +67,20 @@ struct Idle {
     settings.protections = protections;
     return settings;
   }
-  // Applies the fault `wrong` to a new cluster and simulates it for a minute. Returns the violation that
+  // Calls `inject_fault` on a new cluster and simulates the cluster for a minute. Returns the violation that
   // LivenessChecker reports, or an empty string.
-  std::string Verdict(const std::function<void(SimCluster&)>& wrong) {
+  std::string Verdict(const std::function<void(SimCluster&)>& inject_fault) {
     SimScheduler scheduler(1);
     SafetyChecker checkers(scheduler, SimCluster::Ids(3));
     SimCluster cluster(scheduler, checkers, settings, 1, nullptr);
-    std::string said;
-    LivenessChecker progress(scheduler, cluster, settings, [&](std::string violation) { said = std::move(violation); });
+    std::string reported;
+    LivenessChecker progress(scheduler, cluster, settings,
+                             [&](std::string violation) { reported = std::move(violation); });
     for (int node = 0; node < 3; ++node) cluster.Start(node);
-    wrong(cluster);
+    inject_fault(cluster);
     progress.Begin();
     scheduler.RunUntil(Time(std::chrono::minutes(1)));
-    return said;
+    return reported;
   }
   const Settings settings;
 };
@@ -93,7 +94,7 @@ TEST(LivenessChecker, ReportsAHealthyMajorityThatMakesNoProgress) {
 
 TEST(LivenessChecker, ReportsNothingIfEveryMajorityHasAFault) {
   using std::chrono::milliseconds;
-  const std::vector<std::function<void(SimCluster&, int)>> wrongs = {
+  const std::vector<std::function<void(SimCluster&, int)>> faults = {
       [](SimCluster& cluster, int node) { cluster.Crash(node, SimDisk::Crash::kProcess); },
       [](SimCluster& cluster, int node) { cluster.Pause(node); },
       [](SimCluster& cluster, int node) { cluster.disk(node).SetExtraLatency(milliseconds(1)); },
@@ -103,15 +104,15 @@ TEST(LivenessChecker, ReportsNothingIfEveryMajorityHasAFault) {
         ASSERT_TRUE(cluster.rules(node).Install({.from_node = "n3", .to_node = cluster.id(node)}).ok());
       },
   };
-  for (size_t i = 0; i < wrongs.size(); ++i) {
-    // Two of the three nodes get the fault, so no majority is healthy. Some of the faults affect only the links to the
-    // third node, so the link between the first two gets a fault as well.
-    const std::string said = Idle().Verdict([&](SimCluster& cluster) {
-      wrongs[i](cluster, 0);
-      wrongs[i](cluster, 1);
+  for (size_t i = 0; i < faults.size(); ++i) {
+    // Inject the fault into nodes 0 and 1, so that no two of the three nodes form a healthy majority. Some faults leave
+    // the link between nodes 0 and 1 intact, so also make that link lose messages.
+    const std::string reported = Idle().Verdict([&](SimCluster& cluster) {
+      faults[i](cluster, 0);
+      faults[i](cluster, 1);
       cluster.link(0, 1).loss_permille = 1;
     });
-    EXPECT_EQ(said, "") << "fault " << i;
+    EXPECT_EQ(reported, "") << "fault " << i;
   }
 }
 

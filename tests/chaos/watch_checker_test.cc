@@ -1,4 +1,4 @@
-// Tests that WatchChecker reports nodes whose changes differ, and accepts correct clusters.
+// Tests that WatchChecker reports nodes that disagree about the changes to keys, and accepts correct clusters.
 #include "chaos/sim/watch_checker.h"
 
 #include <gmock/gmock.h>
@@ -18,9 +18,9 @@ class Watches : public ::testing::Test {
   static Entry At(uint64_t index, const std::string& command) {
     return {.index = Index{index}, .term = Term{1}, .data = Bytes(command)};
   }
-  void Apply(int place, KvMachine& machine, const Entry& entry) {
+  void Apply(int node_index, KvMachine& machine, const Entry& entry) {
     machine.Apply(entry);
-    checker_.OnApplied(place, entry, machine);
+    checker_.OnApplied(node_index, entry, machine);
   }
   static std::string Put(uint64_t index, const std::string& value = "v") {
     return PutCommand("key" + std::to_string(index % 5), value + std::to_string(index));
@@ -38,7 +38,7 @@ TEST_F(Watches, SwitchingBetweenEqualNodesIsNoViolation) {
     Apply(1, b_, entry);
   }
   EXPECT_THAT(violations_, IsEmpty());
-  EXPECT_GT(checker_.heard(), 300u) << "too few changes were checked";
+  EXPECT_GT(checker_.changes_received(), 300u) << "too few changes were checked";
 }
 
 TEST_F(Watches, ANodeWithDifferentChangesIsReported) {
@@ -66,7 +66,7 @@ TEST_F(Watches, AClientListsAllKeysAgainAtANodeThatLoadedASnapshot) {
   ASSERT_TRUE(writer->Write(state).ok() && writer->Finish().ok());
   for (uint64_t index = 81; index <= 400; ++index) Apply(1, b_, At(index, Put(index)));
   EXPECT_THAT(violations_, IsEmpty());
-  EXPECT_GT(checker_.heard(), 100u);
+  EXPECT_GT(checker_.changes_received(), 100u);
 }
 
 }  // namespace

@@ -4,7 +4,7 @@ target_link_libraries(test_cluster PUBLIC raftly_options PRIVATE PkgConfig::http
                                                                  Threads::Threads)
 target_compile_definitions(test_cluster PRIVATE RAFTLY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 
-# Only the tests parse the OpenAPI document of the HTTP API, which is YAML.
+# The tests need yaml-cpp to parse the OpenAPI description of the HTTP API.
 find_package(yaml-cpp CONFIG REQUIRED)
 
 raftly_test(cluster_test SOURCES api_test.cc conditions_test.cc flags_test.cc leadership_transfer_test.cc isolation_test.cc resources_test.cc non_member_test.cc watch_test.cc event_stream.cc

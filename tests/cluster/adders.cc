@@ -55,12 +55,12 @@ int Adder::Add(const std::string& key) {
       ++unknown_;
       idempotency_key = client::IdempotencyKeyOf(sum.status());
     } else {
-      // These errors mean that the add was not applied. Nodes return Unimplemented until all nodes have reported that
-      // they support adds.
-      const bool understood = absl::IsUnavailable(sum.status()) || absl::IsUnimplemented(sum.status());
-      EXPECT_TRUE(understood) << sum.status();
+      // These errors mean that the counter was not incremented. A node returns Unimplemented until all nodes have
+      // reported that they support the add command.
+      const bool not_applied = absl::IsUnavailable(sum.status()) || absl::IsUnimplemented(sum.status());
+      EXPECT_TRUE(not_applied) << sum.status();
       ++failed_;
-      if (!understood) return 0;
+      if (!not_applied) return 0;
     }
   }
 }
@@ -93,8 +93,8 @@ std::string StopAndCheck(const Adders& adders, client::Client& client) {
                           own.ok() ? own->value : own.status().ToString());
     }
   }
-  // Every add returned the new sum, so the sums show the order of the adds. They must be 1, 2, 3 and so on. Each add
-  // must return after all adds with lower sums have begun.
+  // Each increment returned the counter's new value, so the sorted values must be 1, 2, 3 and so on. Linearizability
+  // also requires that no increment returned before one with a lower value had started.
   std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.sum < b.sum; });
   steady_clock::time_point latest_begin{};
   for (size_t i = 0; i < all.size(); ++i) {

@@ -28,7 +28,7 @@ std::unique_ptr<client::Client> ClientOf(const TestCluster& cluster, int first_n
 // outcome of an add is unknown, it repeats the request with the same idempotency key until the outcome is known.
 class Adder {
  public:
-  // A completed add to the shared counter.
+  // A completed increment of the counter that all adders share.
   struct Done {
     std::chrono::steady_clock::time_point invoked;
     std::chrono::steady_clock::time_point returned;
@@ -43,10 +43,13 @@ class Adder {
   void Stop();
 
   const std::string& own() const { return own_; }
-  int added() const { return added_; }      // number of completed adds to each of its two counters
-  int unknown() const { return unknown_; }  // number of requests with an unknown outcome, which were repeated
-  int failed() const { return failed_; }    // number of requests that failed even after the client's own retries
-  // Returns the completed adds to the shared counter. Call it after Stop.
+  // Returns how often this client has incremented both its own counter and the shared counter.
+  int added() const { return added_; }
+  // Returns how many requests had to be repeated because their outcome was unknown.
+  int unknown() const { return unknown_; }
+  // Returns how many requests failed even after the client library had retried them.
+  int failed() const { return failed_; }
+  // Returns this client's completed increments of the shared counter. Call Stop first.
   const std::vector<Done>& done() const { return done_; }
 
  private:
@@ -66,7 +69,7 @@ class Adder {
 using Adders = std::vector<std::unique_ptr<Adder>>;
 
 Adders StartAdders(const TestCluster& cluster, int count);
-// Waits until each adder has completed `more` further adds.
+// Waits until each client has incremented its counters another `more` times.
 bool AllAddMore(const Adders& adders, int more);
 // Stops the adders and compares their results with each other and with the counters in the cluster. Returns the first
 // linearizability violation or lost or duplicate add, or "" if there is none.

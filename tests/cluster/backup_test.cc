@@ -85,8 +85,8 @@ TEST_F(Backups, InterruptedBackupIsResumed) {
   EXPECT_EQ(resumed.exit, 0) << resumed.err;
   EXPECT_THAT(resumed.out, HasSubstr("resumed at"));
   EXPECT_EQ(ReadFile(Path("again")), whole);
-  // The other node may have a different snapshot, so that it cannot continue this partial backup. The result must be
-  // complete anyway.
+  // Resume from node 2 a backup that was started on node 1. The backup must be valid even if the two nodes have
+  // different snapshots.
   WriteFile(Path("other.part"), whole.substr(0, whole.size() / 2));
   EXPECT_EQ(Backup(2, Path("other")).exit, 0);
   EXPECT_EQ(Client({"verify", Path("other")}).exit, 0);
@@ -111,7 +111,8 @@ TEST_F(Backups, CorruptOrTruncatedBackupIsRejectedWithoutCreatingData) {
   }
 }
 
-// The node receives a snapshot instead of the log entry that contains the cluster id. It must learn the id anyway.
+// A node normally learns the cluster id from a log entry. Here that entry is compacted, so the node must learn the id
+// although it only receives a snapshot.
 TEST(Snapshots, NodeWithLostDirectoryInstallsSnapshotAndLearnsClusterId) {
   TestCluster cluster(3,
                       {"-election-timeout", "400", "-heartbeat", "80", "-snapshot-log-mib", "1", "-keep-log-mib", "0"});

@@ -46,7 +46,7 @@ class ChaosEffect : public ::testing::Test {
   void Remove(int node, const std::string& id) {
     ASSERT_EQ(Ask(cluster_.http_port(node), "DELETE", "/api/chaos/rules/" + id).status, 200);
   }
-  // Applies a fault to the whole cluster, with a request to node `through`.
+  // Asks node `through` to apply the fault `action` to the whole cluster.
   void Everywhere(int through, const std::string& action, const Json& body) {
     const Answer answer = Ask(cluster_.http_port(through), "POST", "/api/cluster/chaos/" + action, body.dump());
     ASSERT_EQ(answer.status, 200) << answer.body;
@@ -86,7 +86,7 @@ class ChaosEffect : public ::testing::Test {
 
   TestCluster cluster_;
   int leader_ = 0;
-  int follower_ = 0;  // the follower that most faults affect
+  int follower_ = 0;  // the follower into which most tests inject their fault
   int other_ = 0;
   uint64_t term_ = 0;
 };
@@ -156,7 +156,8 @@ TEST_F(ChaosEffect, FollowerWithLostRepliesReplicatesButDoesNotCountForQuorum) {
   EXPECT_GT(Losses(leader_, follower_, leader_), 0u);
   ExpectNothingChanged();
 
-  // Isolate the other follower. The leader now needs the lost replies for a majority, so writes must fail.
+  // The replies of one follower are already being dropped. Isolate the other follower too, so that the leader has no
+  // majority and writes must fail.
   Everywhere(leader_, "isolate", {{"node", Name(other_)}});
   const Answer rejected = cluster_.Put(leader_, "alone", "x");
   EXPECT_GE(rejected.status, 503) << rejected.body;

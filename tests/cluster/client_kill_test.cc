@@ -18,7 +18,7 @@ TEST(ClientLibrary, AddsApplyOnceAndWatchSeesEachOnceWhileNodesAreKilled) {
   TestCluster cluster(3);
   cluster.StartAll();
   Adders adders;
-  // The last two adders give up so soon that the outcomes of their requests are often unknown.
+  // The last two clients have a deadline of only 150 ms, so their requests often end with an unknown outcome.
   for (int i = 0; i < 6; ++i)
     adders.push_back(std::make_unique<Adder>(cluster, i, i < 4 ? kTimeout : milliseconds(150)));
   std::atomic<int> last{0};
@@ -56,12 +56,12 @@ TEST(ClientLibrary, AddsApplyOnceAndWatchSeesEachOnceWhileNodesAreKilled) {
   EXPECT_EQ(seen, each);
 }
 
-// This client does not repeat an add if its outcome is unknown. Such an add must be applied at most once.
+// The test does not repeat an increment whose outcome is unknown. Such an increment must be applied at most once.
 TEST(ClientLibrary, AddWithUnknownOutcomeAppliesAtMostOnce) {
   TestCluster cluster(3);
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader());
-  // Nodes reject adds until every node has reported that it supports them. Wait for that before a node is killed.
+  // The add command is rejected until every node has reported that it supports it. Wait for that before killing a node.
   ASSERT_TRUE(Eventually([&] { return ClientOf(cluster, 1)->Add("k", 0).ok(); }));
   const auto client = ClientOf(cluster, 1, milliseconds(300));
   int acknowledged = 0, unknown = 0;
@@ -124,7 +124,8 @@ TEST(ClientLibrary, ConditionsListsAndTransactions) {
   EXPECT_FALSE(not_done->succeeded);
   EXPECT_EQ(not_done->results.at(0).value, "v");
 
-  // A watch can end between two changes of one transaction. The next watch must continue from there.
+  // A client may stop watching after it has received only part of a transaction's changes. When it resumes the watch,
+  // it must receive the remaining changes.
   std::vector<std::string> changes;
   std::string last_id;
   const auto one = [&](const client::Change& change) {

@@ -146,17 +146,18 @@ TEST_F(Client, WatchesUntilItIsStopped) {
   const std::string address = "127.0.0.1:" + std::to_string(cluster_.http_port(1));
   Process words({ClientBinary(), address, "watch", "w/", "-from", "1"}, directory.path() + "/words");
   Process json({ClientBinary(), address, "watch", "-json"}, directory.path() + "/json");
-  // Without -from, a watch reports only changes after its start. So write until it reports one.
+  // Without the flag -from, a watch misses writes that happen before it is connected. Keep writing until it prints a
+  // change.
   ASSERT_TRUE(Eventually([&] {
     return Call({"put", "w/k", "v"}).exit == 0 && !ReadFile(directory.path() + "/json.out").empty();
   }));
   ASSERT_EQ(Call({"delete", "w/k"}).exit, 0);
-  const auto said = [&](const char* what, const char* text) {
+  const auto has_printed = [&](const char* what, const char* text) {
     return Eventually([&] { return ReadFile(directory.path() + what).find(text) != std::string::npos; });
   };
-  EXPECT_TRUE(said("/words.out", " put w/k = v\n"));
-  EXPECT_TRUE(said("/words.out", " delete w/k\n"));
-  EXPECT_TRUE(said("/json.out", R"("op":"delete","key":"w/k","version":)"));
+  EXPECT_TRUE(has_printed("/words.out", " put w/k = v\n"));
+  EXPECT_TRUE(has_printed("/words.out", " delete w/k\n"));
+  EXPECT_TRUE(has_printed("/json.out", R"("op":"delete","key":"w/k","version":)"));
   EXPECT_TRUE(words.running());
 }
 
@@ -176,14 +177,14 @@ TEST_F(Client, ChangesMembersAndLeader) {
   const std::vector<int> ports = FreePorts(6);
   const TemporaryDirectory directory;
   std::vector<std::unique_ptr<Process>> joined;
-  const auto place = [](int port) { return "127.0.0.1:" + std::to_string(port); };
+  const auto address_of = [](int port) { return "127.0.0.1:" + std::to_string(port); };
   const auto id = [](size_t i) { return "other" + std::to_string(i); };
   for (size_t i = 0; i < 3; ++i) {
     const std::string data = directory.path() + "/" + id(i);
     joined.push_back(std::make_unique<Process>(
-        std::vector<std::string>{ServerBinary(), "-id", id(i), "-grpc-addr", place(ports[2 * i]), "-http-addr",
-                                 place(ports[2 * i + 1]), "-data-dir", data, "-join",
-                                 "http://" + place(cluster_.http_port(1))},
+        std::vector<std::string>{ServerBinary(), "-id", id(i), "-grpc-addr", address_of(ports[2 * i]), "-http-addr",
+                                 address_of(ports[2 * i + 1]), "-data-dir", data, "-join",
+                                 "http://" + address_of(cluster_.http_port(1))},
         data));
   }
   const auto listed = [&](const std::string& line) {
@@ -201,7 +202,7 @@ TEST_F(Client, ChangesMembersAndLeader) {
   EXPECT_TRUE(Eventually([&] { return Call({"member", "list"}).out.find("other1") == std::string::npos; }));
   EXPECT_THAT(Call({"member", "remove", "other1"}).err, HasSubstr("404: other1 is not a member"));
   EXPECT_EQ(Call({"member", "promote", "other2"}).out, "OK: other2 is a voter\n");
-  const RunResult twice = Call({"member", "add", "other3", place(ports[0]), ":1"});
+  const RunResult twice = Call({"member", "add", "other3", address_of(ports[0]), ":1"});
   EXPECT_EQ(twice.exit, 1);
   EXPECT_THAT(twice.err, HasSubstr("is the address of other0"));
   const RunResult learner = Call({"member", "add", "replica", "127.0.0.1:1", "127.0.0.1:2", "-learner"});

@@ -18,7 +18,7 @@ class Conditions : public ::testing::Test {
   void SetUp() override {
     cluster_.StartAll();
     ASSERT_TRUE(cluster_.WaitForLeader());
-    // Nodes reject adds until every node has reported that it supports them.
+    // Wait until the cluster accepts the add command, which requires every node to have reported support for it.
     ASSERT_TRUE(Eventually([&] { return Change(1, "begin", R"({"add":1})").status == 200; }));
   }
   Answer Change(int node, const std::string& key, const std::string& body) const {

@@ -7,7 +7,7 @@
 # all logs are equal. The script removes its faults in any case.
 set -euo pipefail
 
-limit=60 # seconds until each wait_for fails
+limit=60 # timeout of each wait_for call, in seconds
 
 (($# == 3)) || { echo "usage: $0 HOST:PORT HOST:PORT HOST:PORT" >&2; exit 1; }
 nodes=("$@")
@@ -63,7 +63,7 @@ say "isolating the leader, $leader, through $through"
 isolated=$(post "$through" /api/cluster/chaos/isolate "{\"node\":\"$leader\"}") || fail "the isolate request failed"
 [[ $isolated != *'"error"'* ]] || fail "not every node installed the rules: $isolated"
 
-# {"type":"leader_change",…,"node_id":"node2","data":{"from":"node1","to":"node2"}}
+# The event looks like {"type":"leader_change",…,"node_id":"node2","data":{"from":"node1","to":"node2"}}
 new_leader() {
   successor=$(grep '"type":"leader_change"' "$events" | grep -v "\"to\":\"$leader\"" | field to) && [[ -n $successor ]]
 }
@@ -77,7 +77,7 @@ wait_for "a write is accepted again" accepted
 post "$through" /api/cluster/chaos/heal '' >/dev/null || fail "the heal request failed"
 say "healed"
 
-# {"nodes":[{"id":"node1","state":"Follower",…},…],"leader_id":…}
+# The response looks like {"nodes":[{"id":"node1","state":"Follower",…},…],"leader_id":…}
 one_leader() {
   local cluster
   cluster=$(get "$through" /api/cluster) || return 1

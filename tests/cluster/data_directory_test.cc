@@ -122,7 +122,7 @@ TEST(Corruption, BitFlipIsDetectedAfterKill) {
   EXPECT_TRUE(ReadFile(cluster.Wal(1)) == log);
 }
 
-void DamageValue(const TestCluster& cluster, int node, const std::string& value) {
+void CorruptValue(const TestCluster& cluster, int node, const std::string& value) {
   std::string log = ReadFile(cluster.Wal(node));
   const size_t at = log.rfind(value);
   ASSERT_NE(at, std::string::npos);
@@ -146,13 +146,13 @@ TEST(Corruption, NodeRestoresCorruptEntriesFromPeers) {
     ASSERT_EQ(cluster.Put(1, "key" + std::to_string(i), "value" + std::to_string(i) + ".").status, 200);
   }
   ASSERT_TRUE(cluster.WaitForAgreement());
-  // This later entry proves that the entry that will be corrupted was durable.
+  // Write one more entry. A corrupt record at the very end of the log could be mistaken for an interrupted write.
   ASSERT_EQ(cluster.Put(1, "behind", "x").status, 200);
   ASSERT_TRUE(cluster.WaitForAgreement());
   const int damaged = cluster.Leader() == 3 ? 2 : 3;
   const int other = 5 - damaged;
   ASSERT_EQ(cluster.Terminate(damaged), 0);
-  DamageValue(cluster, damaged, "value7.");
+  CorruptValue(cluster, damaged, "value7.");
   ASSERT_EQ(cluster.Put(1, "meanwhile", "x").status, 200);
 
   cluster.Start(damaged);
@@ -193,7 +193,7 @@ TEST(Corruption, JoinedNodeRepairsItsLogFromMembersNamedInTheLog) {
   ASSERT_EQ(cluster.Put(1, "behind", "x").status, 200);
   ASSERT_TRUE(cluster.WaitForAgreement());
   ASSERT_EQ(cluster.Terminate(3), 0);
-  DamageValue(cluster, 3, "value7.");
+  CorruptValue(cluster, 3, "value7.");
 
   cluster.StartToJoin(3, 1);
   ASSERT_TRUE(Eventually([&] { return cluster.GetStale(3, "behind").status == 200; })) << cluster.ErrorOutput(3);
@@ -215,7 +215,7 @@ TEST(Corruption, NodeIsNotReadyUntilAPeerCanRepairItsLog) {
   ASSERT_EQ(cluster.Put(1, "behind", "x").status, 200);
   ASSERT_TRUE(cluster.WaitForAgreement());
   for (int node = 1; node <= 3; ++node) ASSERT_EQ(cluster.Terminate(node), 0);
-  DamageValue(cluster, 3, "value2.");
+  CorruptValue(cluster, 3, "value2.");
   cluster.Start(3);
   ASSERT_TRUE(Eventually([&] { return cluster.ErrorOutput(3).find("repair is waiting") != std::string::npos; }));
   EXPECT_EQ(cluster.Status(3).Field("repairing"), "true");

@@ -36,7 +36,7 @@ TEST(FullDisk, RejectsWritesUntilSpaceReturns) {
   WriteFile(ballast, std::string(size_t{16} << 20, 'b'));
 
   TestCluster cluster(1);
-  cluster.PlaceData(1, disk.path() + "/data");
+  cluster.SetDataDirectory(1, disk.path() + "/data");
   cluster.Start(1);
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
   const std::string value(size_t{1} << 20, 'v');
@@ -67,7 +67,7 @@ TEST(FullDisk, OnOneNodeDoesNotBlockWrites) {
   SmallDisk disk("24m");
   if (!disk.ok()) GTEST_SKIP() << "mounting a tmpfs is not permitted here: run as root to test a full disk";
   TestCluster cluster(3);
-  cluster.PlaceData(1, disk.path() + "/data");
+  cluster.SetDataDirectory(1, disk.path() + "/data");
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
   const std::string value(size_t{1} << 20, 'v');
@@ -84,9 +84,9 @@ TEST(FullDisk, OnAllNodesAllowsElectionsReadsAndDeletes) {
   SmallDisk one("24m"), two("24m"), three("24m");
   if (!one.ok()) GTEST_SKIP() << "mounting a tmpfs is not permitted here: run as root to test a full disk";
   TestCluster cluster(3, {"-election-timeout", "400", "-heartbeat", "80", "-reserve-mib", "4"});
-  cluster.PlaceData(1, one.path() + "/data");
-  cluster.PlaceData(2, two.path() + "/data");
-  cluster.PlaceData(3, three.path() + "/data");
+  cluster.SetDataDirectory(1, one.path() + "/data");
+  cluster.SetDataDirectory(2, two.path() + "/data");
+  cluster.SetDataDirectory(3, three.path() + "/data");
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader());
   const std::string value(size_t{1} << 20, 'v');

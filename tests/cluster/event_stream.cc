@@ -63,7 +63,8 @@ std::optional<EventStream::Frame> EventStream::Next(milliseconds limit) {
       if (line.rfind("id: ", 0) == 0) frame.id = line.substr(4);
       if (line.rfind("data: ", 0) == 0) frame.event = nlohmann::json::parse(line.substr(6), nullptr, false);
     }
-    if (!frame.event.is_null()) return frame;  // comments have no event and are skipped
+    // Skip frames without data, such as the comment lines of the server-sent events protocol.
+    if (!frame.event.is_null()) return frame;
   }
   return std::nullopt;
 }

@@ -152,7 +152,7 @@ TEST(Startup, TwoServersDoNotShareAPort) {
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
   const TemporaryDirectory directory;
   TestCluster other(1);
-  other.PlaceData(1, directory.path() + "/other");
+  other.SetDataDirectory(1, directory.path() + "/other");
   for (const auto& [flag, port] :
        {std::pair{"-http-addr", cluster.http_port(1)}, std::pair{"-grpc-addr", cluster.grpc_port(1)}}) {
     const RunResult result = StartWith(other, flag, "127.0.0.1:" + std::to_string(port));
@@ -172,7 +172,7 @@ TEST(Startup, ASecondProcessOnTheSameDirectoryIsRejected) {
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
   TestCluster second(1);
-  second.PlaceData(1, cluster.DataDirectory(1));
+  second.SetDataDirectory(1, cluster.DataDirectory(1));
   const RunResult result = RunToEnd(second.Arguments(1));
   EXPECT_EQ(result.exit, 1);
   EXPECT_THAT(LastLine(result.err), HasSubstr(cluster.DataDirectory(1))) << result.err;

@@ -25,7 +25,7 @@ class HttpsCluster : public ::testing::Test {
       const std::string name = cluster_.Name(node);
       files_.Write(name, files_.ours.Sign({.names = CertificateFiles::NamesOf(name)}));
     }
-    cluster_.SpeakAs({.ca_certificates = files_.Path("ca.crt")});
+    cluster_.SetAccess({.ca_certificates = files_.Path("ca.crt")});
   }
   void StartAll() {
     for (int node = 1; node <= 3; ++node) {

@@ -91,7 +91,7 @@ TEST(IdentityOfCluster, SwappedPeerAddressesAreReported) {
   EXPECT_EQ(cluster.Put(2, "k", "v").status, 200);
 }
 
-// A new cluster starts with a wrong -peers flag, which contains the address of another cluster's node.
+// By mistake, the -peers flag of a new cluster contains the address of a node that belongs to another cluster.
 TEST(IdentityOfCluster, PeerAddressOfAnotherClusterDisturbsNeitherCluster) {
   TestCluster ours(3);
   TestCluster theirs(2);

@@ -24,8 +24,8 @@ class TransferLeadership : public ::testing::Test {
   Answer Ask(int node, const std::string& to) {
     return cluster_.Ask(node, "POST", "/api/cluster/leader", "{\"id\":\"" + to + "\"}");
   }
-  // Repeats the request while the status is 503: a new leader cannot transfer leadership to a node that has not
-  // responded to it yet.
+  // Asks `node` to transfer leadership to `to`. Retries on status 503, which a new leader returns until the transfer
+  // target has responded to it.
   Answer AskUntilDone(int node, const std::string& to) {
     Answer answer;
     Eventually([&] { return (answer = Ask(node, to)).status != 503; });

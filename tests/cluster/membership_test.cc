@@ -79,7 +79,7 @@ class Membership : public ::testing::Test {
 TEST_F(Membership, ClusterGrowsFromOneToThreeAndNewNodesLearnAllMembers) {
   Grow(2);
   ASSERT_EQ(cluster_.Put(2, "key", "value").status, 200);
-  cluster_.StartToJoin(3, 2);  // also works if node 2 is a follower
+  cluster_.StartToJoin(3, 2);  // node 3 joins through node 2, which need not be the leader
   WaitForVoters(3, {1, 2, 3});
   EXPECT_EQ(cluster_.Get(3, "key").Field("value"), "value");
   const Json members = MembersAt(2);
@@ -104,8 +104,8 @@ TEST_F(Membership, ClusterGrowsFromOneToThreeAndNewNodesLearnAllMembers) {
 
 TEST_F(Membership, LearnerServesReadsAndVotesOnlyAfterPromotion) {
   Grow(2);
-  const std::string place = cluster_.MemberJson(3);
-  EXPECT_EQ(Change(1, "POST", "", place.substr(0, place.size() - 1) + ",\"learner\":true}").status, 200);
+  const std::string member_json = cluster_.MemberJson(3);
+  EXPECT_EQ(Change(1, "POST", "", member_json.substr(0, member_json.size() - 1) + ",\"learner\":true}").status, 200);
   cluster_.StartToJoin(3, 1);
   EXPECT_TRUE(Eventually([&] { return cluster_.Put(1, "key", "value").status == 200; }));
   EXPECT_TRUE(Eventually([&] { return cluster_.Get(3, "key").Field("value") == "value"; }));
@@ -230,7 +230,7 @@ TEST_F(Membership, NoWriteIsLostOrFailsWhileAllNodesAreReplaced) {
   for (int old = 1; old <= 3; ++old) {
     const int node = 5 + old;
     const int asked = *voters.rbegin() == old ? *voters.begin() : *voters.rbegin();
-    if (old == 2) cluster_.Kill(old);  // also replace a node that is down
+    if (old == 2) cluster_.Kill(old);  // node 2 covers the case that the replaced node is down
     EXPECT_EQ(Change(asked, "POST", "/" + cluster_.Name(old) + "/replace", cluster_.MemberJson(node)).status, 200);
     cluster_.StartToJoin(node, asked);
     voters.erase(old);

@@ -95,9 +95,9 @@ OpenApiSpec::Operation OpenApiSpec::MakeOperation(const std::string& path, const
       if (!parameter.contains("example")) continue;
       const std::string value = TextOf(parameter["example"]);
       const std::string name = "{" + TextOf(parameter["name"]) + "}";
-      const size_t place = operation.target.find(name);
-      if (place != std::string::npos) {
-        operation.target.replace(place, name.size(), value);
+      const size_t location = operation.target.find(name);
+      if (location != std::string::npos) {
+        operation.target.replace(location, name.size(), value);
       } else {
         query += (query.empty() ? "?" : "&") + TextOf(parameter["name"]) + "=" + value;
       }
@@ -194,14 +194,14 @@ std::string OpenApiSpec::CheckObject(const Json& schema, const Json& value, cons
   const Json properties = schema.value("properties", Json::object());
   const Json others = schema.value("additionalProperties", Json(true));
   for (const auto& [name, member] : value.items()) {
-    const std::string place = where + "." + name;
+    const std::string location = where + "." + name;
     std::string wrong;
     if (properties.contains(name)) {
-      wrong = Check(properties[name], member, place);
+      wrong = Check(properties[name], member, location);
     } else if (others.is_object()) {
-      wrong = Check(others, member, place);
+      wrong = Check(others, member, location);
     } else if (others == false) {
-      wrong = place + " is not described";
+      wrong = location + " is not described";
     }
     if (!wrong.empty()) return wrong;
   }

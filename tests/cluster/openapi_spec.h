@@ -23,9 +23,9 @@ class OpenApiSpec {
   struct Operation {
     std::string method;
     std::string path;    // for example "/keys/{key}"
-    std::string target;  // path and query with the example values
+    std::string target;  // request path and query, filled in with the document's example values
     std::string body;    // example body as JSON; empty if the operation has no body
-    Json security;       // the operation's `security` field, unchanged
+    Json security;       // the operation's `security` field in the OpenAPI document
     Json responses;      // documented responses by status, with all references resolved
 
     bool Describes(int status) const { return responses.contains(std::to_string(status)); }
@@ -40,7 +40,8 @@ class OpenApiSpec {
   // Returns the documented paths that a route of the server handles. For example, the route "/keys/" handles
   // "/keys/{key}".
   std::set<std::string> PathsOf(const std::string& route) const;
-  // Returns all documented methods for the server's route of `path`. The header Allow must list them.
+  // Returns the HTTP methods that the document lists for all paths that share a route with `path`. The server's Allow
+  // header must list these methods.
   std::set<std::string> MethodsOf(const std::string& path) const;
 
   // Returns how a response deviates from the OpenAPI document, or "" if it conforms. An undocumented status is a

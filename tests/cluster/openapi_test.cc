@@ -36,10 +36,11 @@ class OpenApi : public ::testing::Test {
     delete cluster_;
     cluster_ = nullptr;
   }
-  void SetUp() override { Calm(); }
+  void SetUp() override { ResetCluster(); }
 
-  // Removes all faults, waits for a leader, and creates the key, the rule and the member that the examples refer to.
-  static void Calm() {
+  // Resets the cluster: removes all faults and waits for a leader. Then creates the key, the network rule and the
+  // member that the examples in the OpenAPI document refer to.
+  static void ResetCluster() {
     ASSERT_EQ(AskNode("POST", "/api/cluster/chaos/heal").status, 200);
     ASSERT_TRUE(cluster_->WaitForLeader()) << cluster_->ErrorOutput(1);
     for (const Operation& operation : ServerApiSpec().operations()) {
@@ -82,7 +83,7 @@ TestCluster* OpenApi::cluster_ = nullptr;
 TEST_F(OpenApi, EveryExampleReturns200AndMatchesTheSpec) {
   for (const Operation& operation : ServerApiSpec().operations()) {
     if (IsStream(operation.path)) continue;
-    Calm();
+    ResetCluster();
     Expect(200, operation, TargetOf(operation), operation.body);
   }
 }
@@ -174,7 +175,7 @@ TEST_F(OpenApi, UndocumentedMethodsAre405) {
     for (const char* method : {"GET", "PUT", "POST", "DELETE", "PATCH", "OPTIONS"}) {
       if (described.contains(method)) continue;
       const Answer answer = AskNode(method, With("x", path));
-      if (answer.status == 404) continue;  // the path names an object that does not exist
+      if (answer.status == 404) continue;  // the placeholder "x" in the path names no existing resource
       EXPECT_EQ(answer.status, 405) << method << " " << path;
       std::set<std::string> allowed;
       std::istringstream list(answer.Header("allow"));

@@ -37,7 +37,7 @@ class PeerTls : public ::testing::Test {
     EXPECT_EQ(cluster_.GetStale(3, "k").status, 404);
     EXPECT_EQ(cluster_.Status(3).Field("last_applied"), "0");
   }
-  bool Says(int node, const std::string& text) const {
+  bool WaitForLogLine(int node, const std::string& text) const {
     return Eventually([&] { return cluster_.ErrorOutput(node).find(text) != std::string::npos; });
   }
 
@@ -50,7 +50,7 @@ TEST_F(PeerTls, ClusterElectsLeaderAndReplicatesOverTls) {
   Start(3);
   ASSERT_TRUE(cluster_.WaitForAgreement()) << cluster_.ErrorOutput(3);
   EXPECT_EQ(cluster_.GetStale(3, "k").Field("value"), "v");
-  // A follower must forward writes to the leader, and must detect when the leader's process dies.
+  // Forwarding a write from a follower and replacing a dead leader must also work over TLS.
   const int leader = *cluster_.Leader();
   EXPECT_EQ(cluster_.Put(leader % 3 + 1, "k", "w").status, 200);
   cluster_.Kill(leader);
@@ -84,13 +84,13 @@ TEST_F(PeerTls, NodeWhoseCertificateNamesAnotherNodeIsRejected) {
   files_.Write("node3", files_.ours.Sign({.names = CertificateFiles::NamesOf("node9")}));
   Start(3);
   ExpectThirdLeftOut();
-  const int told =
+  const int reporting_node =
       cluster_.ErrorOutput(1).find("the sender's certificate names another node") != std::string::npos ? 1 : 2;
-  ASSERT_TRUE(Says(told, "the sender's certificate names another node"))
+  ASSERT_TRUE(WaitForLogLine(reporting_node, "the sender's certificate names another node"))
       << cluster_.ErrorOutput(1) << cluster_.ErrorOutput(2);
-  EXPECT_THAT(cluster_.ErrorOutput(told), HasSubstr("peer=node3"));
-  EXPECT_THAT(cluster_.ErrorOutput(told), HasSubstr("raftly:node9"));
-  EXPECT_TRUE(Says(3, "raftly:node9")) << cluster_.ErrorOutput(3);
+  EXPECT_THAT(cluster_.ErrorOutput(reporting_node), HasSubstr("peer=node3"));
+  EXPECT_THAT(cluster_.ErrorOutput(reporting_node), HasSubstr("raftly:node9"));
+  EXPECT_TRUE(WaitForLogLine(3, "raftly:node9")) << cluster_.ErrorOutput(3);
 }
 
 TEST_F(PeerTls, ChangedCaFileIsReloadedWithoutRestart) {
@@ -101,8 +101,8 @@ TEST_F(PeerTls, ChangedCaFileIsReloadedWithoutRestart) {
   cluster_.Start(3, files_.PeerFlags("node3", "both"));
   ExpectThirdLeftOut();
   files_.Write("ca.crt", files_.ours.certificate() + files_.foreign.certificate());
-  ASSERT_TRUE(Says(1, "files reloaded"));
-  ASSERT_TRUE(Says(2, "files reloaded"));
+  ASSERT_TRUE(WaitForLogLine(1, "files reloaded"));
+  ASSERT_TRUE(WaitForLogLine(2, "files reloaded"));
   ASSERT_TRUE(cluster_.WaitForAgreement()) << cluster_.ErrorOutput(3);
 }
 
@@ -111,13 +111,13 @@ TEST_F(PeerTls, SighupReloadsFilesAndInvalidKeyIsIgnored) {
   const std::string good = ReadFile(files_.Path("node1.key"));
   files_.Write("node1.key", "nonsense");
   cluster_.Signal(1, SIGHUP);
-  ASSERT_TRUE(Says(1, "cannot use changed files"));
+  ASSERT_TRUE(WaitForLogLine(1, "cannot use changed files"));
   EXPECT_THAT(cluster_.ErrorOutput(1), HasSubstr("flag -tls-key"));
   Start(3);
   ASSERT_TRUE(cluster_.WaitForAgreement()) << cluster_.ErrorOutput(3);
   Renew(1);
   cluster_.Signal(1, SIGHUP);
-  EXPECT_TRUE(Says(1, "files reloaded"));
+  EXPECT_TRUE(WaitForLogLine(1, "files reloaded"));
 }
 
 TEST_F(PeerTls, InvalidTlsFlagsAndFilesPreventStart) {

@@ -1,4 +1,5 @@
-// If a server cannot repair its corrupt data, it prints commands that help. These tests run exactly those commands.
+// A server that cannot repair its corrupt data prints recovery commands for the operator. These tests run those
+// commands.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -23,7 +24,7 @@ class Remedy : public ::testing::Test {
     EXPECT_EQ(cluster.process(node).WaitForExit(kTimeout), 1);
     return cluster.ErrorOutput(node).substr(before.size());
   }
-  // Returns the commands that a message suggests. They are its indented lines.
+  // Returns the shell commands that an error message suggests, which are the indented lines of `text`.
   static std::vector<std::string> CommandsIn(const std::string& text) {
     std::vector<std::string> commands;
     std::istringstream lines(text);
@@ -56,7 +57,7 @@ class Remedy : public ::testing::Test {
 };
 
 // Corrupts the last entry of a log. Peers cannot repair it, because no later entry proves what it contained.
-void DamageLastEntry(const std::string& path) {
+void CorruptLastEntry(const std::string& path) {
   std::string log = ReadFile(path);
   size_t last = 0;
   uint64_t at = 0;
@@ -81,7 +82,7 @@ TEST_F(Remedy, PrintedCommandsReplaceMemberWhileMajorityRuns) {
   for (const bool lost : {false, true}) {
     const int node = lost ? 2 : 3;
     ASSERT_EQ(cluster.Terminate(node), 0);
-    lost ? void(std::filesystem::remove(cluster.Wal(node))) : DamageLastEntry(cluster.Wal(node));
+    lost ? void(std::filesystem::remove(cluster.Wal(node))) : CorruptLastEntry(cluster.Wal(node));
     const std::string printed = PrintedBy(cluster, node);
     EXPECT_THAT(printed, HasSubstr("majority of the voters is running"));
     const std::vector<std::string> commands = CommandsIn(printed);
@@ -110,7 +111,7 @@ TEST_F(Remedy, PrintedCommandsStartNewClusterFromBackupWithoutMajority) {
   ASSERT_TRUE(cluster.WaitForAgreement());
   const std::string backup = Backup(cluster, 1);
   for (int node = 1; node <= 3; ++node) ASSERT_EQ(cluster.Terminate(node), 0);
-  DamageLastEntry(cluster.Wal(1));
+  CorruptLastEntry(cluster.Wal(1));
   const std::vector<std::string> commands = CommandsIn(PrintedBy(cluster, 1));
   ASSERT_THAT(commands, SizeIs(4));
   Run(commands[0]);
@@ -125,7 +126,7 @@ TEST_F(Remedy, PrintedCommandsRestoreSingleNodeClusterFromBackup) {
   ASSERT_EQ(cluster.Put(1, "k", "last value").status, 200);
   const std::string backup = Backup(cluster, 1);
   ASSERT_EQ(cluster.Terminate(1), 0);
-  DamageLastEntry(cluster.Wal(1));
+  CorruptLastEntry(cluster.Wal(1));
   const std::vector<std::string> commands = CommandsIn(PrintedBy(cluster, 1));
   ASSERT_THAT(commands, SizeIs(2));
   Run(commands[0]);

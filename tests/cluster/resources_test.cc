@@ -53,9 +53,10 @@ TEST_F(Alone, ExitsWithErrorWhenItCannotStartThreads) {
     Process server(limited, output);
     const bool serves = Eventually([&] { return !server.running() || Put(0).status != 0; }) && server.running();
     if (serves) break;
-    const std::string said = ReadFile(output + ".err");
-    EXPECT_THAT(said, ::testing::Not(HasSubstr("terminate called"))) << megabytes;
-    seen = seen || (server.WaitForExit(kTimeout) == 1 && said.find("cannot start a thread") != said.npos);
+    const std::string error_output = ReadFile(output + ".err");
+    EXPECT_THAT(error_output, ::testing::Not(HasSubstr("terminate called"))) << megabytes;
+    seen =
+        seen || (server.WaitForExit(kTimeout) == 1 && error_output.find("cannot start a thread") != error_output.npos);
   }
   EXPECT_TRUE(seen);
 }

@@ -196,7 +196,7 @@ TEST_F(RolesTest, RequestsToOtherNodesUseTheCallersRole) {
                   files.PeerFlags(name) + files.HttpFlags(name) + std::vector<std::string>{"-tokens", tokens_.path()});
   }
   const auto as = [&](const std::string& role) {
-    cluster.SpeakAs({.ca_certificates = files.Path("ca.crt"), .token = tokens_.Of(role)});
+    cluster.SetAccess({.ca_certificates = files.Path("ca.crt"), .token = tokens_.Of(role)});
   };
   as("read");
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
@@ -207,7 +207,7 @@ TEST_F(RolesTest, RequestsToOtherNodesUseTheCallersRole) {
   EXPECT_THAT(cluster.Ask(1, "POST", "/api/cluster/config", change).body, Not(HasSubstr("error")));
   as("write");
   for (int node = 1; node <= 3; ++node) EXPECT_EQ(cluster.Put(node, "k", "v").status, 200);
-  // The request to node 1 also changed the other nodes. Each of them must log the name of the token.
+  // Node 1 forwarded the configuration request to its peers, so every node must log the name of the caller's token.
   for (int node = 1; node <= 3; ++node) {
     EXPECT_TRUE(Eventually([&] {
       return cluster.ErrorOutput(node).find("administrative request name=operate") != std::string::npos;

@@ -17,7 +17,8 @@ class SlowDisks : public ::testing::Test {
  protected:
   SlowDisks() {
 #ifdef __SANITIZE_ADDRESS__
-    skipped_ = true;  // AddressSanitizer must be the first library, so no other can be preloaded
+    // AddressSanitizer does not allow preloading the library that slows down syncs.
+    skipped_ = true;
 #endif
     setenv("SLOW_SYNC_FILE", (directory_.path() + "/sync").c_str(), 1);
     setenv("LD_PRELOAD", RAFTLY_SLOW_SYNC, 1);

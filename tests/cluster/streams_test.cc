@@ -16,8 +16,8 @@ namespace {
 
 constexpr int kStreams = 50;
 constexpr int kRounds = 10;
-// The numbers of threads and connections may differ by this much without a leak, because the server also talks to other
-// nodes.
+// How many additional threads or file descriptors are not considered a leak. The counts vary because the server also
+// talks to other nodes.
 constexpr int kSlack = 8;
 
 struct Footprint {
@@ -56,8 +56,8 @@ TEST(EventStreams, ClosedStreamsLeakNoThreadsOrDescriptors) {
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
   const pid_t pid = cluster.process(1).pid();
-  // The first streams also make the server connect to the other nodes and start threads for that. These connections and
-  // threads remain, so count them after the first streams.
+  // The first event streams make the server open permanent connections to its peers and start threads for them. These
+  // are not leaks, so open some streams before measuring the baseline.
   const Footprint idle = Measure(pid);
   OpenAndDrop(cluster.http_port(1));
   Footprint before;

@@ -119,8 +119,8 @@ TestCluster::TestCluster(int nodes, std::vector<std::string> flags)
     : nodes_(nodes), flags_(std::move(flags)), ports_(FreePorts(static_cast<size_t>(2 * nodes + 1))) {}
 
 std::string TestCluster::DataDirectory(int node) const {
-  const auto placed = data_.find(node);
-  return placed == data_.end() ? directory_.path() + "/" + Name(node) : placed->second;
+  const auto custom = data_.find(node);
+  return custom == data_.end() ? directory_.path() + "/" + Name(node) : custom->second;
 }
 
 std::vector<std::string> TestCluster::OwnArguments(int node, const std::vector<std::string>& more) const {
@@ -149,7 +149,7 @@ std::vector<std::string> TestCluster::Arguments(int node, const std::vector<std:
 void TestCluster::Run(int node, const std::vector<std::string>& arguments) {
   processes_[node].reset();
   processes_[node] = std::make_unique<Process>(arguments, directory_.path() + "/" + Name(node));
-  unheard_.insert(node);
+  starting_.insert(node);
 }
 
 void TestCluster::Start(int node, const std::vector<std::string>& more) { Run(node, Arguments(node, more)); }
@@ -220,9 +220,9 @@ bool TestCluster::WaitForLeader() const {
     if (!leader) return false;
     for (int node = 1; node <= nodes_; ++node) {
       const Answer status = Status(node);
-      if (status.status != 0) unheard_.erase(node);
+      if (status.status != 0) starting_.erase(node);
       // Wait for a node that was started but does not respond yet. Ignore nodes that have exited or were paused.
-      if (unheard_.contains(node) && processes_.at(node)->running()) return false;
+      if (starting_.contains(node) && processes_.at(node)->running()) return false;
       if (status.status != 0 && status.Field("leader_id") != Name(*leader)) return false;
     }
     return true;

@@ -38,7 +38,7 @@ bool Eventually(const std::function<bool()>& condition, milliseconds limit = kTi
 struct Answer {
   int status = 0;
   std::string body;
-  std::multimap<std::string, std::string> headers;  // names in lower case
+  std::multimap<std::string, std::string> headers;  // header names are in lower case
 
   std::string Header(const std::string& lower_case_name) const;
   // Returns a field of the JSON body: a string without quotes, any other value as JSON, "" if the field is missing.
@@ -52,7 +52,7 @@ struct Access {
   std::string ca_certificates;
   std::string token;
   std::string certificate;  // path of the client certificate
-  std::string key;          // path of its private key
+  std::string key;          // path of the client's private key
   std::string host = "127.0.0.1";
 };
 
@@ -78,7 +78,7 @@ class TestCluster {
   explicit TestCluster(int nodes, std::vector<std::string> flags = {"-election-timeout", "400", "-heartbeat", "80"});
 
   // Sets the credentials for all requests that this class sends.
-  void SpeakAs(Access access) { access_ = std::move(access); }
+  void SetAccess(Access access) { access_ = std::move(access); }
   const Access& access() const { return access_; }
 
   int nodes() const { return nodes_; }
@@ -88,7 +88,7 @@ class TestCluster {
   std::string DataDirectory(int node) const;
   std::string Wal(int node) const { return DataDirectory(node) + "/raft.wal"; }
   // Sets another data directory for a node. Call it before Start.
-  void PlaceData(int node, const std::string& directory) { data_[node] = directory; }
+  void SetDataDirectory(int node, const std::string& directory) { data_[node] = directory; }
 
   // Returns the command line that Start uses, beginning with the binary.
   std::vector<std::string> Arguments(int node, const std::vector<std::string>& more = {}) const;
@@ -97,10 +97,10 @@ class TestCluster {
   // with the thread that started it.
   void Start(int node, const std::vector<std::string>& more = {});
   void StartAll();
-  // Starts a node without the flag -peers. With an empty data directory, it forms a new cluster. Otherwise it continues
-  // in the cluster that its data names.
+  // Starts a node without the flag -peers. With an empty data directory, the node forms a new cluster. Otherwise it
+  // rejoins the cluster that is recorded in the directory.
   void StartAlone(int node);
-  // Starts a node with -join. It asks node `through` to add it to the cluster.
+  // Starts `node` with the flag -join, so that it asks node `through` to be added to the cluster.
   void StartToJoin(int node, int through);
   void Kill(int node);  // sends SIGKILL and waits for the exit
   std::optional<int> Terminate(int node, milliseconds limit = kTimeout);
@@ -125,8 +125,8 @@ class TestCluster {
   bool WaitForMembers() const;
   // Returns the node's id and addresses as a request body for /api/cluster/members.
   std::string MemberJson(int node) const;
-  // Call this after `node` has been restarted with a new data directory or address. It asks the node `asked` to replace
-  // the old member, and retries until the request is accepted.
+  // Asks node `asked` to replace the member `node`, and retries until the request is accepted. Use it after restarting
+  // `node` with a new data directory or address.
   bool Replace(int asked, int node) const;
   // Waits until all nodes have the same commit index and have applied everything up to it.
   bool WaitForAgreement() const;
@@ -139,12 +139,12 @@ class TestCluster {
   int nodes_;
   std::vector<std::string> flags_;
   TemporaryDirectory directory_;
-  // The HTTP ports of nodes 1, 2, ... are at the indexes 1, 2, ...; the gRPC ports follow. Index 0 is unused.
+  // The HTTP port of node n is at index n, so index 0 is unused. The gRPC ports follow the HTTP ports.
   std::vector<int> ports_;
   Access access_;
   std::map<int, std::string> data_;
   std::map<int, std::unique_ptr<Process>> processes_;
-  mutable std::set<int> unheard_;  // nodes that have not responded since they were started
+  mutable std::set<int> starting_;  // nodes that have not responded since they were started
 };
 
 }  // namespace raftly::test

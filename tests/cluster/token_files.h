@@ -8,7 +8,7 @@
 
 namespace raftly::test {
 
-// Holds one token for each role, and one that has both the roles read and write.
+// Holds one access token for each role, plus a token that has both the read and the write role.
 class TokenFiles {
  public:
   TokenFiles() {

@@ -71,39 +71,41 @@ TEST_F(Watch, NoChangeIsMissedOrRepeatedWhileNodesAreKilled) {
     }
   });
 
-  std::vector<std::string> heard;
+  std::vector<std::string> received;
   std::string last_id;
   auto stream = From(1, "?prefix=w/&from=1");
-  const auto hear = [&](int events) {
+  const auto receive = [&](int events) {
     for (int node = 1; events > 0; node = node % 3 + 1) {
       std::optional<EventStream::Frame> frame;
       while (events > 0 && stream->status() == 200 && (frame = stream->Next(milliseconds(3000)))) {
         EXPECT_LT(last_id.empty() ? 0 : std::stoull(last_id), std::stoull(frame->id))
             << "changes must arrive in order and only once";
         last_id = frame->id;
-        heard.push_back(frame->event["value"]);
+        received.push_back(frame->event["value"]);
         --events;
       }
       if (events > 0) stream = From(node, "?prefix=w/&from=1", last_id);
     }
   };
   for (int i = 0; i < kKills; ++i) {
-    hear(20);
+    receive(20);
     cluster_.Kill(i % 3 + 1);
-    hear(20);
+    receive(20);
     cluster_.Start(i % 3 + 1);
   }
   stop = true;
   writer.join();
   ASSERT_TRUE(cluster_.WaitForLeader());
   ASSERT_EQ(cluster_.Put(1, "w/end", "end").status, 200);
-  while (heard.back() != "end") hear(1);
+  while (received.back() != "end") receive(1);
 
-  // `heard` may contain more values than `acknowledged`, because writes without a response may have been applied, too.
+  // The watch may report more values than were acknowledged, because a write can be applied although its response is
+  // lost.
   size_t found = 0;
-  for (const std::string& value : heard) found += found < acknowledged.size() && value == acknowledged[found] ? 1 : 0;
+  for (const std::string& value : received)
+    found += found < acknowledged.size() && value == acknowledged[found] ? 1 : 0;
   EXPECT_EQ(found, acknowledged.size()) << "first missing write: " << acknowledged[found];
-  EXPECT_GE(heard.size(), static_cast<size_t>(kKills * 40));
+  EXPECT_GE(received.size(), static_cast<size_t>(kKills * 40));
 }
 
 TEST_F(Watch, WatchFromDiscardedIndexIs410) {

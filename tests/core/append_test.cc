@@ -122,8 +122,8 @@ TEST(Commit, CommitIndexNeverDecreases) {
   EXPECT_EQ(b.core().commit(), Index{3});
 }
 
-// The follower has entries 2 and 3 from an old leader. The new leader's heartbeat proves only that entry 1 is correct,
-// so the follower may commit only entry 1.
+// The follower has entries 2 and 3 from an old leader. The new leader's heartbeat confirms only that entry 1 matches
+// its log, so the follower may commit only entry 1.
 TEST(Commit, FollowerCommitsOnlyEntriesThatTheAppendProves) {
   const auto heartbeat = Append({.term = 2, .prev = "1:1", .commit = 3});
   auto b = Follower({.log = "1:1 1:2 1:3"});

@@ -79,8 +79,8 @@ TEST(Election, Figure2_ItsOwnVoteCountsOnlyOnceItIsOnDisk) {
   EXPECT_EQ(a.core().role(), Role::kLeader);
 }
 
-// A candidate sends its vote requests when its own vote is on disk, a moment before the core gets WriteDone. So votes
-// may arrive before WriteDone.
+// A candidate's vote requests are sent as soon as its own vote is on disk. The core learns of the finished write
+// (WriteDone) slightly later, so votes from peers can arrive first.
 TEST(Election, Figure2_VotesThatArriveBeforeWriteDoneCountOnceItArrives) {
   auto a = Candidate({.log = "1:1"});
   a.StoreWrite();
@@ -91,8 +91,8 @@ TEST(Election, Figure2_VotesThatArriveBeforeWriteDoneCountOnceItArrives) {
   EXPECT_EQ(a.core().role(), Role::kLeader);
 }
 
-// A candidate may count its own vote only once this vote is on disk. The WriteDone of an earlier write does not prove
-// that.
+// A candidate may count its own vote only once that vote is on disk. It must not mistake the completed disk write of an
+// earlier election for the current one.
 TEST(Election, Figure2_TheWriteOfAnEarlierElectionIsNotAVoteInThisOne) {
   auto a = Follower({.protections = Without(&Protections::pre_vote, &Protections::sync_before_send)});
   a.TimeOut();
@@ -216,8 +216,8 @@ TEST(Timings, NewTimingsApplyImmediately) {
   EXPECT_LE(leader.until_deadline(), 10ms);
 }
 
-// When the election timeout is shortened, the last replies to the leader may already be older than the new timeout. The
-// leader must stay in office all the same.
+// Right after the election timeout is shortened, the followers' last replies may be older than the new timeout. The
+// leader must not step down because of that.
 TEST(Timings, AShorterElectionTimeoutDoesNotDeposeALeaderInContactWithAQuorum) {
   auto a = Leader({.timings = {.election_timeout = 2000ms, .heartbeat = 500ms}});
   a.AnswerFrom("b", Accept(1));

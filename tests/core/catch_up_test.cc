@@ -28,7 +28,7 @@ TEST(Delivery, BatchesAreLimitedInBytes) {
   a.FinishWrites();
   const size_t before = a.committed.size();
   for (int i = 0; i < 4; ++i) a.Propose(std::string(6, 'x'));
-  a.Step(WriteDone{WriteId{1000}});  // also completes all earlier writes
+  a.Step(WriteDone{WriteId{1000}});  // reports all writes with an id up to 1000 as durable
   EXPECT_EQ(a.committed.size(), before + 1);
   a.Step(TimePassed{});
   EXPECT_EQ(a.committed.size(), before + 2);

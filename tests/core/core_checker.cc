@@ -11,7 +11,7 @@ void CoreChecker::OnCrash() {
   committed_.clear();
   leaders_.clear();
   commit_ = core().commit();
-  taken_up_ = core().applying_index();
+  snapshot_index_ = core().applying_index();
   Require(votes_.empty() || core().term() >= votes_.rbegin()->first, "the node forgot a term in which it had voted");
   term_ = core().term();
   voted_for_ = core().voted_for();
@@ -86,20 +86,20 @@ void CoreChecker::CheckProgress() {
   }
 }
 
-// Checks that committed entries are delivered in order and only once, and that they never change.
+// Checks that committed entries reach the state machine in order and only once, and that they never change.
 void CoreChecker::CheckCommitted() {
   for (const LogPosition& at : std::exchange(node_.loads, {})) {
-    Require(at.index > taken_up_ + committed_.size(), "loaded a snapshot that is older than the applied state");
-    taken_up_ = at.index;
+    Require(at.index > snapshot_index_ + committed_.size(), "loaded a snapshot that is older than the applied state");
+    snapshot_index_ = at.index;
     committed_.clear();
   }
   for (Entry& entry : node_.committed) {
-    Require(entry.index == taken_up_ + committed_.size() + 1, "delivered out of order");
+    Require(entry.index == snapshot_index_ + committed_.size() + 1, "delivered out of order");
     committed_.push_back(std::move(entry));
     ++tally_.committed;
   }
   node_.committed.clear();
-  Require(taken_up_ + committed_.size() == core().applying_index(),
+  Require(snapshot_index_ + committed_.size() == core().applying_index(),
           "applying_index() differs from the last delivered entry");
   Require(core().applying_index() == core().commit() || !node_.reads.empty(), "committed entries were not delivered");
   if (committed_.empty() || !violation_.empty()) return;
@@ -128,8 +128,8 @@ void CoreChecker::CheckMessages() {
   }
   node_.outbox.clear();
   if (node_.disk_is_busy() || !node_.chunks.empty()) return;
-  // When the disk is idle, no request may be without a reply. The exception is a ReadIndex request to a leader, which
-  // must first wait for replies to its heartbeats.
+  // Once all disk writes are complete, the node must have answered every request. Only a leader may still hold
+  // ReadIndex requests, because they wait for a heartbeat round.
   const bool leads = core().role() == Role::kLeader;
   Require(std::all_of(asked_.begin(), asked_.end(),
                       [&](const auto& open) { return leads && std::holds_alternative<ReadIndexRequest>(open.second); }),
@@ -150,10 +150,10 @@ void CoreChecker::CheckAnswer(const Answer& answer) {
   const bool to_take_over = std::holds_alternative<TimeoutNowRequest>(request);
   Require(to_take_over == std::holds_alternative<TimeoutNowReply>(*answer.reply), "the reply does not fit the request");
   if (to_take_over) return;
-  const bool to_piece = std::holds_alternative<InstallSnapshotRequest>(request);
-  Require(to_piece == std::holds_alternative<InstallSnapshotReply>(*answer.reply),
+  const bool to_chunk = std::holds_alternative<InstallSnapshotRequest>(request);
+  Require(to_chunk == std::holds_alternative<InstallSnapshotReply>(*answer.reply),
           "the reply does not fit the request");
-  if (to_piece) return;
+  if (to_chunk) return;
   if (vote == nullptr) {
     tally_.accepted += std::get<AppendReply>(*answer.reply).success ? 1 : 0;
   } else if (std::get<VoteReply>(*answer.reply).granted && !vote->pre_vote) {

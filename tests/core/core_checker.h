@@ -22,7 +22,7 @@ class CoreChecker {
   struct Tally {
     uint64_t accepted = 0;              // number of appends that the node has accepted
     uint64_t rejected = 0;              // number of messages that the node has rejected as invalid
-    uint64_t committed = 0;             // number of committed entries that the node has delivered
+    uint64_t committed = 0;             // number of committed entries that were passed to the state machine
     uint64_t truncated = 0;             // how often the node has truncated its log
     uint64_t led = 0;                   // number of terms in which the node was leader
     uint64_t installed = 0;             // number of snapshots that the node has installed from a leader
@@ -35,7 +35,7 @@ class CoreChecker {
     for (size_t i = 1; i < servers; ++i) peers_.emplace_back(1, static_cast<char>('a' + i));
   }
 
-  // Call this before the node receives the request.
+  // Records a request, so that its reply can be checked. Call this before the node receives the request.
   void OnRequest(CallId call, const Request& request) { asked_.emplace(call, request); }
   // Call this after each step. Checks the messages, events and entries that the step has produced, and then clears
   // them.
@@ -46,7 +46,7 @@ class CoreChecker {
   // Describes the first violation; empty if there was none.
   const std::string& violation() const { return violation_; }
   const std::vector<NodeId>& peers() const { return peers_; }
-  // The newest calls to peers that have no reply yet. The caller may remove calls from the list.
+  // Returns the node's most recent unanswered calls to peers. The caller may remove calls from the list.
   std::deque<Call>& open_calls() { return open_calls_; }
   const Tally& tally() const { return tally_; }
 
@@ -64,8 +64,8 @@ class CoreChecker {
   void Require(bool holds, const char* what) {
     if (!holds && violation_.empty()) violation_ = what;
   }
-  // Returns a number below `n`: the position of an entry to check. It varies, so that in time all entries are checked.
-  uint64_t Any(uint64_t n) { return (looked_ += 0x9E3779B97F4A7C15) % n; }
+  // Returns a pseudo-random number below `n`. It selects the entry for a spot check.
+  uint64_t Any(uint64_t n) { return (sample_state_ += 0x9E3779B97F4A7C15) % n; }
 
   const RaftCore& core() const { return node_.core(); }
 
@@ -73,15 +73,17 @@ class CoreChecker {
   std::vector<NodeId> peers_;
   std::deque<Call> open_calls_;
   std::map<CallId, Request> asked_;  // requests that the node has not answered yet
-  std::map<Term, NodeId> votes_;     // votes that the node has granted, also before a restart
-  std::map<Term, NodeId> leaders_;   // leaders that the node has known since its last restart
-  Index taken_up_;     // index of the last entry in the snapshot that the node has loaded; committed_ begins after it
-  Entries committed_;  // entries that the node has delivered since its last restart or loaded snapshot
+  std::map<Term, NodeId> votes_;     // the candidate that the node voted for in each term; kept across restarts
+  std::map<Term, NodeId> leaders_;   // the leader that the node saw in each term since its last restart
+  // Last index of the snapshot that the node has loaded. committed_ starts at the next index.
+  Index snapshot_index_;
+  // Entries that were passed to the state machine since the node last restarted or loaded a snapshot.
+  Entries committed_;
   // The node's term, vote and commit index at the last check.
   Term term_;
   NodeId voted_for_;
   Index commit_;
-  uint64_t looked_ = 0;
+  uint64_t sample_state_ = 0;
   std::string violation_;
   Tally tally_;
 };

@@ -25,7 +25,7 @@ struct NodeSetup {
   NodeId self = "a";
   size_t servers = 3;
   std::string_view log = "";
-  uint64_t term = 0;  // if 0, the term of the log's last entry
+  uint64_t term = 0;  // the node's initial term; 0 selects the term of the last log entry
   NodeId voted_for = {};
   bool joins = false;
   uint64_t seed = 1;
@@ -46,22 +46,23 @@ class DrivenNode {
   std::optional<Reply> Ask(const Request& request);
   void Answer(const Call& call, std::optional<Reply> reply);
   void AnswerFrom(const NodeId& peer, std::optional<Reply> reply);  // replies to all open calls to the peer
-  // Stores the oldest write on disk, and sends the messages that waited for it. The core does not get WriteDone yet.
+  // Makes the oldest pending write durable and sends the messages that waited for it, but does not notify the core yet.
   void StoreWrite();
   void FinishWrite();                    // completes the oldest disk write, and reports it to the core
   void FinishWrites();                   // completes all disk writes, and all reads of the log from disk
   void FinishRead();                     // completes the oldest read of the log from disk
-  void Wait(Duration duration);          // advances the clock, and calls Step(TimePassed) at every deadline
-  void TimeOut();                        // advances the clock to the next deadline, and calls Step(TimePassed)
-  void AdvanceClock(Duration duration);  // advances the clock without calling Step
+  void Wait(Duration duration);          // advances the clock and fires every timer that becomes due
+  void TimeOut();                        // advances the clock to the core's next timer and fires it
+  void AdvanceClock(Duration duration);  // advances the clock without firing timers
   RequestId Propose(std::string data = "x");
-  RequestId ProposeMembers(std::string_view members);  // `members` has the format of MembersOf, for example "abd/abc+e"
+  // Proposes a configuration. For example, "abd/abc+e" means new voters a, b, d, old voters a, b, c, and learner e.
+  RequestId ProposeMembers(std::string_view members);
   RequestId TransferLeadership(const NodeId& to = {});
   RequestId Read(bool ask_leader = false);
   // Takes a snapshot of the state up to `index`, and removes the entries up to `drop_through` from the log.
   void TakeSnapshot(uint64_t index, uint64_t drop_through);
-  // Tells the core that the oldest of `chunks` is stored. Now `offset` bytes of the snapshot are on disk. If `complete`
-  // is true, that is the whole snapshot.
+  // Tells the core that the oldest pending snapshot chunk is stored. `offset` is the number of snapshot bytes that are
+  // now on disk, and `complete` says whether they are the whole snapshot.
   void StoreChunk(uint64_t offset, bool complete = true);
   void Crash();                    // restarts the node; only the data on its disk remains
   void LoseDirectory(bool joins);  // restarts the node with an empty disk
@@ -81,7 +82,7 @@ class DrivenNode {
   Entries committed;
   std::vector<SnapshotChunk> chunks;
   std::vector<LogReadRequest> reads;
-  std::vector<LogPosition> loads;  // for each snapshot that the state machine had to load, its last entry
+  std::vector<LogPosition> loads;  // last included entry of each snapshot that the state machine had to load
   std::vector<RequestOutcome> outcomes;
   std::vector<NodeEvent> events;
 
@@ -93,14 +94,16 @@ class DrivenNode {
   Time now_{};
   RecoveredState disk_;
   std::deque<Write> writes_;
-  size_t stored_ = 0;  // number of writes in writes_ that are on disk, but for which the core has not got WriteDone
+  // Number of writes in writes_ that are durable but have not been reported to the core yet.
+  size_t stored_ = 0;
   std::optional<RaftCore> core_;
   uint64_t last_request_ = 0;
   uint64_t last_call_ = 1000;
 };
 
 DrivenNode Follower(const NodeSetup& start = {});
-DrivenNode Leader(const NodeSetup& start = {});  // the first entry of its term is sent, but not on its disk yet
+// Returns a newly elected leader. It has sent its no-op entry to its peers, but has not written it to disk yet.
+DrivenNode Leader(const NodeSetup& start = {});
 
 template <class Event>
 std::vector<Event> EventsOfType(const std::vector<NodeEvent>& events) {
@@ -119,8 +122,8 @@ std::vector<Message> MessagesAfterWrite(const Output& output);
 const AppendRequest& AppendIn(const Call& call);
 const VoteRequest& VoteIn(const Call& call);
 
-// Returns protections of which the given ones are off. The others are on, except those that a mutation test switches
-// off.
+// Returns the default protections (switchable safety rules) with the given ones disabled. A mutation test may disable
+// more.
 template <class... Switches>
 Protections Without(Switches... switches) {
   Protections protections = ProtectionsUnderTest();

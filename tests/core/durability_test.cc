@@ -1,4 +1,4 @@
-// Tests that a node sends votes and acknowledgements only after the disk has stored what they confirm.
+// Tests that a node makes its vote or new entries durable before it grants the vote or acknowledges the entries.
 #include <gtest/gtest.h>
 
 #include "tests/core/driver.h"

@@ -1,6 +1,6 @@
-// Tests what a follower does when it is told that its leader's process is probably dead (PeerFailureSuspected). It
-// starts a pre-vote immediately, and grants votes even if it has just heard from the leader. A leader that is alive
-// must stay in office.
+// Tests a follower that suspects that its leader's process has died (PeerFailureSuspected). It starts a pre-vote
+// without waiting for its election timeout, and grants votes despite recent contact with the leader. A false suspicion
+// must not depose a live leader.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -65,16 +65,16 @@ TEST(Evidence, EvidenceAboutANodeOtherThanTheLeaderIsIgnored) {
 }
 
 TEST(Evidence, OnlyANodeWithEvidenceGrantsVotesDespiteARecentHeartbeat) {
-  auto knows = FollowerOfB(), hears = FollowerOfB();
-  knows.Step(PeerFailureSuspected{"b"});
-  EXPECT_EQ(knows.Ask(RequestPreVote({.term = 2, .candidate = "c"})), Granted(1));
-  EXPECT_EQ(knows.Ask(RequestVote({.term = 2, .candidate = "c"})), Granted(2));
-  EXPECT_EQ(hears.Ask(RequestPreVote({.term = 2, .candidate = "c"})), Denied(1));
-  EXPECT_EQ(hears.Ask(RequestVote({.term = 2, .candidate = "c"})), Denied(1));
+  auto suspecting = FollowerOfB(), unsuspecting = FollowerOfB();
+  suspecting.Step(PeerFailureSuspected{"b"});
+  EXPECT_EQ(suspecting.Ask(RequestPreVote({.term = 2, .candidate = "c"})), Granted(1));
+  EXPECT_EQ(suspecting.Ask(RequestVote({.term = 2, .candidate = "c"})), Granted(2));
+  EXPECT_EQ(unsuspecting.Ask(RequestPreVote({.term = 2, .candidate = "c"})), Denied(1));
+  EXPECT_EQ(unsuspecting.Ask(RequestVote({.term = 2, .candidate = "c"})), Denied(1));
 }
 
-// Node c denies a's pre-vote request, because c does not suspect the leader yet. When c later asks for a pre-vote, a
-// must still grant it.
+// Node a suspects that the leader is dead, but loses its pre-vote because node c does not suspect that yet. When c
+// later starts its own pre-vote, a must still grant it.
 TEST(Evidence, ANodeThatLostAPreVoteStillGrantsOneToAnother) {
   auto a = FollowerOfB();
   a.Step(PeerFailureSuspected{"b"});

@@ -321,8 +321,8 @@ TEST(LeadershipTransfer, LeadershipMovesWithoutAnElectionTimeout) {
   for (const NodeId node : {"a", "b", "c"}) EXPECT_EQ(cluster[node].core().commit(), Index{4}) << node;
 }
 
-// A leader that a membership change removes transfers its leadership. The new leader sends it no messages, so it learns
-// of the higher term only from a reply.
+// A leader that is removed from the cluster transfers leadership. The new leader sends no requests to the removed node,
+// so that node can learn of the new term only from a reply.
 TEST(LeadershipTransfer, Sec6_ARemovedLeaderTransfersLeadershipOnceItsWholeLogIsCommitted) {
   auto a = Leader({.log = "1:1=bc/abc"});
   a.FinishWrites();
@@ -332,10 +332,10 @@ TEST(LeadershipTransfer, Sec6_ARemovedLeaderTransfersLeadershipOnceItsWholeLogIs
   const std::vector<Call> end = a.TakeCalls();
   a.Propose();
   a.FinishWrites();
-  const std::vector<Call> behind_it = a.TakeCalls();
+  const std::vector<Call> later_calls = a.TakeCalls();
   for (const Call& call : end) a.Answer(call, Accept(2));
   ASSERT_TRUE(a.core().transferring_leadership());
-  for (const Call& call : behind_it) {
+  for (const Call& call : later_calls) {
     EXPECT_TRUE(TakeTimeoutNowCalls(a).empty()) << "the client of an uncommitted write would never get a response";
     a.Answer(call, Accept(2));
   }
@@ -378,7 +378,8 @@ TEST(LeadershipTransfer, ALeaderWhoseDiskLagsBehindTheCommitIndexTransfersLeader
   a.Propose();
   a.Propose();
   LeadFor(a, 900ms);
-  a.FinishWrite();  // one committed entry is still missing on the disk, after almost a second
+  // Complete only one of the two writes, so that the leader's disk still lacks a committed entry.
+  a.FinishWrite();
   LeadFor(a, 900ms);
   EXPECT_FALSE(a.core().transferring_leadership());
   LeadFor(a, 200ms);

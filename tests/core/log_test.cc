@@ -123,9 +123,9 @@ TEST(Log, BehavesLikeASimpleModel) {
         ASSERT_EQ(log.TermAt(Index{index}), expected) << "seed " << seed << ", index " << index;
         ASSERT_EQ(log.IsInMemory(Index{index}), Index{index} > evicted && index > model.begin()->first);
         const auto same = [term = expected](const auto& one) { return one.second == term; };
-        const auto behind = std::next(model.begin());
+        const auto first_entry = std::next(model.begin());
         if (index > model.begin()->first) {
-          ASSERT_EQ(log.FirstIndexOfTermAt(Index{index}).value, std::find_if(behind, model.end(), same)->first);
+          ASSERT_EQ(log.FirstIndexOfTermAt(Index{index}).value, std::find_if(first_entry, model.end(), same)->first);
         }
         ASSERT_EQ(log.LastIndexOf(expected).value, std::find_if(model.rbegin(), model.rend(), same)->first);
       }

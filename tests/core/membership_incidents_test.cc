@@ -11,8 +11,8 @@ using std::chrono::milliseconds;
 
 // ---- Ongaro, raft-dev, July 2015 ------------------------------------------------------------------------------------
 
-// A Raft variant without joint configurations, which changes one server at a time. Node a leads {a, b, c, d} and adds
-// e, but the others do not learn of e, because a is cut off from them. They elect b, which then removes a.
+// Tests single-server membership changes, without joint consensus. Node a leads {a, b, c, d} and adds e while it is cut
+// off from b, c and d. These three elect b, which then removes a.
 class SingleServerChanges : public testing::TestWithParam<bool> {
  protected:
   SingleServerChanges() : cluster_(Common()) {
@@ -71,8 +71,8 @@ INSTANTIATE_TEST_SUITE_P(RuleOnAndOff, SingleServerChanges, testing::Bool(),
 
 // ---- RethinkDB, 2016: a node that lost its data directory -----------------------------------------------------------
 
-// Sends d only the first entries of the log, from a time when d's lost data directory was the only voter. Later entries
-// have removed that directory, but d does not get them yet.
+// Node d has lost its data directory and is catching up. Sends it only the start of the log, which ends with an
+// outdated configuration in which d is the only voter.
 void SendTheBeginning(DrivenNode& d) {
   d.Ask(Append({.leader = "a", .entries = "1:1 1:2=d/a 1:3=d", .commit = 3, .leader_last = 9}));
   ASSERT_EQ(d.core().configuration(), MembersOf("d"));

@@ -296,8 +296,8 @@ TEST(Membership, ALearnerDoesNotCampaign) {
   EXPECT_EQ(a.core().role(), Role::kFollower);
 }
 
-// Only a has the last entry of the membership change, the one that removes a. So no other node can win the election,
-// and a must campaign. The simulator found this case.
+// Only node a has the configuration entry that removes a. No other node's log is up to date enough to win an election,
+// so a must still campaign. The simulator found this case.
 TEST(Membership, Thesis4_2_2_ARemovedNodeCampaignsUntilItsRemovalIsCommittedButDoesNotCount) {
   auto a = Follower({.servers = 2, .log = "1:1 1:2=b/ab 1:3=b"});
   a.TimeOut();
@@ -322,8 +322,8 @@ TEST(Membership, LearnersAreNotAskedForVotes) {
   EXPECT_EQ(a.TakeCallsTo("b").size(), 1u);
 }
 
-// A voter may not have the entry yet that added the candidate to the cluster. So it must not check whether the
-// candidate is a member, only whether the candidate's log is up to date.
+// A voter may not yet have received the entry that added the candidate to the cluster. So it must vote for a candidate
+// with an up-to-date log even if it does not know the candidate as a member.
 TEST(Membership, Sec4_1_AVoterAcceptsACandidateThatIsNotInItsConfiguration) {
   auto a = Follower({.log = "1:1 1:2=abd/abc"});
   EXPECT_EQ(a.Ask(RequestVote({.term = 2, .candidate = "e", .last = "1:3"})), Granted(2));
@@ -358,14 +358,14 @@ TEST(Membership, ASnapshotSetsTheConfiguration) {
                      .configuration = MembersOf("abd+e")});
   EXPECT_EQ(a.core().configuration(), MembersOf("abd+e"));
   EXPECT_EQ(a.core().configuration_index(), Index{9});
-  // Entry 10 changes the configuration, and is then replaced. So the configuration from the snapshot is valid again.
+  // Entry 10 changes the configuration, but a new leader overwrites it. The node must fall back to the snapshot's
+  // configuration.
   a.Ask(Append({.term = 2, .leader = "b", .prev = "2:9", .entries = "2:10=abf/abd"}));
   a.Ask(Append({.term = 3, .leader = "d", .prev = "2:9", .entries = "3:10"}));
   EXPECT_EQ(a.core().configuration(), MembersOf("abd+e"));
 }
 
-// The snapshot replaces a log with an uncommitted membership change. After that, the change must not be in effect any
-// more.
+// Installing the snapshot discards a log that contains an uncommitted membership change, so the change must be undone.
 TEST(Membership, ASnapshotWithoutAConfigurationRestoresTheInitialOne) {
   auto a = Follower({.log = "1:1 1:2=abd/abc"});
   ASSERT_EQ(a.core().configuration_index(), Index{2});
@@ -380,8 +380,8 @@ TEST(Membership, ASnapshotWithoutAConfigurationRestoresTheInitialOne) {
 
 // ---- A new data directory under an old name -------------------------------------------------------------------------
 
-// This node has lost its data directory, and with it the record of its votes. The log may still list the node as a
-// voter, but with its old directory. It may vote and campaign only after the configuration names the new one.
+// A node that has lost its data directory has forgotten its votes, although the log may still list it as a voter. It
+// may vote and campaign only after the cluster configuration contains the id of its new directory.
 TEST(Membership, ANewDirectoryVotesOnlyAfterTheConfigurationNamesIt) {
   auto c = Follower({.self = "c", .servers = 1, .joins = true});
   c.Ask(Append({.entries = "1:1=abc 1:2=ab/abc 1:3=ab 1:4=ab+c", .commit = 4}));

@@ -23,7 +23,7 @@ DrivenNode LeaderWithoutMemory(const Limits& limits = kNothingInMemory) {
   return a;
 }
 
-// Lets node b reply that its log is empty.
+// Simulates a reply from follower b which tells the leader that b's log is empty.
 void FindEmpty(DrivenNode& node) {
   node.AdvanceClock(50ms);
   node.Step(TimePassed{});
@@ -65,7 +65,8 @@ TEST(LogInMemory, ShrinksToAQuarterOfTheLimitOnceAllPeersHaveTheEntries) {
   a.FinishWrites();
   a.AnswerFrom("c", Accept(2));
   EXPECT_EQ(a.core().log().first_in_memory(), Index{2}) << "b has not replied";
-  a.FinishWrites();  // also reads entry 1 from disk, because it is no longer in memory
+  // FinishWrites also completes log reads. The leader is reading entry 1, which it has evicted from memory.
+  a.FinishWrites();
   a.AnswerFrom("b", Accept(2));
   EXPECT_EQ(a.core().log().first_in_memory(), Index{5});
 }
@@ -129,8 +130,8 @@ TEST(LogInMemory, EntriesReadFromDiskRespectTheLimitsOfAnAppend) {
   EXPECT_TRUE(a.reads.empty());
 }
 
-// While a leader reads entries from disk to send them, a new leader may replace them in the log. Then they must not be
-// sent.
+// While a leader reads entries from disk for a follower, a newer leader may overwrite them. The outdated entries must
+// not be sent.
 TEST(LogInMemory, EntriesReadFromDiskThatAreNoLongerInTheLogAreNotSent) {
   auto a = LeaderWithoutMemory();
   FindEmpty(a);
@@ -171,12 +172,12 @@ TEST(LogInMemory, EntriesToApplyAreReadFromDiskInOrder) {
   a.Receive(AppendRequest{.term = {1}, .leader = "b", .prev = PositionOf("1:5"), .commit = {5}, .leader_last = {5}});
   EXPECT_EQ(a.core().commit(), Index{5});
   EXPECT_TRUE(a.committed.empty());
-  EXPECT_FALSE(a.core().HasCommittedEntries());  // the next entry must be read from disk first
+  EXPECT_FALSE(a.core().HasCommittedEntries());  // entry 1 cannot be applied until it has been read from disk
   ASSERT_EQ(a.reads.size(), 1u);
   EXPECT_EQ(a.reads[0].reader, "");
   a.FinishRead();
   EXPECT_EQ(Text(a.committed), "1:1 1:2");
-  EXPECT_EQ(a.reads.size(), 1u);  // while the node applies these entries, it already reads the next ones
+  EXPECT_EQ(a.reads.size(), 1u);  // the node prefetches the next entries while it applies entries 1 and 2
   a.FinishRead();
   EXPECT_EQ(Text(a.committed), "1:1 1:2 1:3 1:4");
   a.FinishRead();

@@ -21,8 +21,7 @@ NodeSetup AnyStart(uint64_t seed) {
   return start;
 }
 
-// Returns the command of the entry at this position. It is always the same, so different messages usually agree about
-// an entry.
+// Derives an entry's command from its term and index, so that different messages usually agree about the entry.
 std::string Command(Term term, Index index) { return std::to_string(term.value) + "." + std::to_string(index.value); }
 
 }  // namespace
@@ -37,7 +36,8 @@ MessageFuzzer::MessageFuzzer(uint64_t seed, bool tracing)
 std::string MessageFuzzer::Run(int steps) {
   for (int i = 0; i < steps && checker_.violation().empty(); ++i) {
     Step();
-    // A real node calls Step until all committed entries are delivered, so do the same. This event has no other effect.
+    // Like a real node, call Step until the core has delivered all committed entries. The LogReadDone input is only a
+    // dummy.
     while (core().HasCommittedEntries()) node_.Step(LogReadDone{.reader = "nobody", .entries = {}});
     if (tracing_) NoteEvents();
     checker_.Check();
@@ -81,7 +81,7 @@ void MessageFuzzer::Step() {
 
 void MessageFuzzer::SendRequest() {
   Request request = Chance(200)   ? AnyVote()
-                    : Chance(150) ? AnyPiece()
+                    : Chance(150) ? AnyChunk()
                     : Chance(20)  ? AnyReadIndex()
                     : Chance(20)  ? AnyTimeoutNow()
                                   : AnyAppend();
@@ -151,14 +151,14 @@ void MessageFuzzer::Crash() {
 
 Request MessageFuzzer::AnyVote() {
   const Term term = AnyTerm();
-  VoteRequest request{.term = term, .candidate = AnySender(), .last_log = AnyPlace(), .pre_vote = Chance(400)};
+  VoteRequest request{.term = term, .candidate = AnySender(), .last_log = AnyPosition(), .pre_vote = Chance(400)};
   request.leadership_transfer = Chance(200);
   if (Chance(700)) request.last_log = std::max(request.last_log, core().log().last());
   return request;
 }
 
 Request MessageFuzzer::AnyAppend() {
-  AppendRequest request{.term = AnyTerm(), .leader = AnySender(), .prev = AnyPlace()};
+  AppendRequest request{.term = AnyTerm(), .leader = AnySender(), .prev = AnyPosition()};
   if (Chance(600) && !core().leader().empty()) request.leader = core().leader();
   const uint64_t count = Below(4);
   Index index = request.prev.index;
@@ -174,8 +174,8 @@ Request MessageFuzzer::AnyAppend() {
   return request;
 }
 
-Request MessageFuzzer::AnyPiece() {
-  InstallSnapshotRequest request{.term = AnyTerm(), .leader = AnySender(), .last_included = AnyPlace(), .size = 100};
+Request MessageFuzzer::AnyChunk() {
+  InstallSnapshotRequest request{.term = AnyTerm(), .leader = AnySender(), .last_included = AnyPosition(), .size = 100};
   if (Chance(800) && !core().leader().empty()) request.leader = core().leader();
   if (Chance(500)) request.last_included.index = request.last_included.index + Below(3);
   request.offset = Below(3) * 50;
@@ -231,7 +231,7 @@ Reply MessageFuzzer::AnySnapshotReply() {
 Reply MessageFuzzer::AnyReadIndexReply() {
   ReadIndexReply reply{.term = TermOfAReply(), .commit = {}};
   if (Chance(800)) reply.commit = AnyIndex();
-  tally_.response += reply.commit ? 1 : 0;
+  tally_.read_index_replies += reply.commit ? 1 : 0;
   return reply;
 }
 
@@ -248,7 +248,8 @@ uint64_t MessageFuzzer::Near(uint64_t value) {
 
 Term MessageFuzzer::AnyTerm() {
   if (Chance(600)) return core().term();
-  if (Chance(1) && Chance(200)) return kMaxTerm;  // valid, but rare: no election is possible after it
+  // Return the highest valid term only rarely, because no further election is possible once the node adopts it.
+  if (Chance(1) && Chance(200)) return kMaxTerm;
   return {Near(core().term().value)};
 }
 
@@ -265,7 +266,7 @@ Index MessageFuzzer::AnyIndex() {
   }
 }
 
-LogPosition MessageFuzzer::AnyPlace() {
+LogPosition MessageFuzzer::AnyPosition() {
   const Index index = AnyIndex();
   if (Chance(900) && core().log().HasTermAt(index)) return {core().log().TermAt(index), index};
   return {AnyTerm(), index};

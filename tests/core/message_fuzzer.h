@@ -23,9 +23,9 @@ class MessageFuzzer {
   const std::vector<std::string>& trace() const { return trace_; }
   // Counts events, so that a test can check that the random messages reach all parts of the protocol.
   struct Tally : CoreChecker::Tally {
-    uint64_t messages = 0;  // number of requests and replies that were sent to the core
-    uint64_t read = 0;      // how often the core has read log entries from disk
-    uint64_t response = 0;  // number of replies to ReadIndex requests that contain a commit index
+    uint64_t messages = 0;            // number of requests and replies that were sent to the core
+    uint64_t read = 0;                // how often the core has read log entries from disk
+    uint64_t read_index_replies = 0;  // number of replies to ReadIndex requests that contain a commit index
   };
   Tally tally() const;
 
@@ -41,7 +41,7 @@ class MessageFuzzer {
   void Crash();
   Request AnyVote();
   Request AnyAppend();
-  Request AnyPiece();
+  Request AnyChunk();
   Request AnyReadIndex() { return ReadIndexRequest{.from = AnySender(), .term = AnyTerm()}; }
   Request AnyTimeoutNow();
   Entry AnyEntry(Index index, Term at_least);
@@ -58,7 +58,7 @@ class MessageFuzzer {
   Term AnyTerm();
   Term TermOfAReply() { return Chance(calm_ ? 995 : 900) ? core().term() : AnyTerm(); }
   Index AnyIndex();
-  LogPosition AnyPlace();
+  LogPosition AnyPosition();
   NodeId AnySender();
 
   void NoteEvents();

@@ -25,25 +25,25 @@ uint64_t FromEnvironment(const char* name, uint64_t otherwise) {
   return text != nullptr && absl::SimpleAtoi(text, &value) ? value : otherwise;
 }
 
-// A text that says how to repeat the current episode. It is printed if the core aborts the process.
+// Message that explains how to rerun the current fuzzing episode. A signal handler prints it if the core aborts.
 char episode_line[64];
-void SayWhichEpisode(int) { [[maybe_unused]] const ssize_t written = write(2, episode_line, sizeof(episode_line)); }
+void PrintEpisode(int) { [[maybe_unused]] const ssize_t written = write(2, episode_line, sizeof(episode_line)); }
 
 std::string Trace(uint64_t episode) {
-  MessageFuzzer world(episode, /*tracing=*/true);
-  const std::string violation = world.Run(kStepsPerEpisode);
-  return absl::StrCat(absl::StrJoin(world.trace(), "\n"), "\n", violation);
+  MessageFuzzer fuzzer(episode, /*tracing=*/true);
+  const std::string violation = fuzzer.Run(kStepsPerEpisode);
+  return absl::StrCat(absl::StrJoin(fuzzer.trace(), "\n"), "\n", violation);
 }
 
 uint64_t RunEpisode(uint64_t episode) {
   snprintf(episode_line, sizeof(episode_line), "RAFTLY_FUZZ_EPISODE=%llu\n", static_cast<unsigned long long>(episode));
-  MessageFuzzer world(episode);
-  EXPECT_EQ(world.Run(kStepsPerEpisode), "") << "episode " << episode << ":\n" << Trace(episode);
-  return world.tally().messages;
+  MessageFuzzer fuzzer(episode);
+  EXPECT_EQ(fuzzer.Run(kStepsPerEpisode), "") << "episode " << episode << ":\n" << Trace(episode);
+  return fuzzer.tally().messages;
 }
 
 TEST(Fuzz, RandomMessagesViolateNoInvariant) {
-  const auto before = std::signal(SIGABRT, SayWhichEpisode);
+  const auto before = std::signal(SIGABRT, PrintEpisode);
   const uint64_t wanted = FromEnvironment("RAFTLY_FUZZ_MESSAGES", kMessages);
   const uint64_t only = FromEnvironment("RAFTLY_FUZZ_EPISODE", 0);
   uint64_t messages = 0;
@@ -57,21 +57,21 @@ TEST(Fuzz, RandomMessagesViolateNoInvariant) {
 TEST(Fuzz, RandomMessagesReachAllPartsOfTheProtocol) {
   MessageFuzzer::Tally sum;
   for (uint64_t episode = 1; episode <= 150; ++episode) {
-    MessageFuzzer world(episode);
-    ASSERT_EQ(world.Run(kStepsPerEpisode), "");
-    sum.accepted += world.tally().accepted;
-    sum.rejected += world.tally().rejected;
-    sum.committed += world.tally().committed;
-    sum.truncated += world.tally().truncated;
-    sum.led += world.tally().led;
-    sum.installed += world.tally().installed;
-    sum.sent += world.tally().sent;
-    sum.read += world.tally().read;
-    sum.response += world.tally().response;
-    sum.leadership_transfers += world.tally().leadership_transfers;
+    MessageFuzzer fuzzer(episode);
+    ASSERT_EQ(fuzzer.Run(kStepsPerEpisode), "");
+    sum.accepted += fuzzer.tally().accepted;
+    sum.rejected += fuzzer.tally().rejected;
+    sum.committed += fuzzer.tally().committed;
+    sum.truncated += fuzzer.tally().truncated;
+    sum.led += fuzzer.tally().led;
+    sum.installed += fuzzer.tally().installed;
+    sum.sent += fuzzer.tally().sent;
+    sum.read += fuzzer.tally().read;
+    sum.read_index_replies += fuzzer.tally().read_index_replies;
+    sum.leadership_transfers += fuzzer.tally().leadership_transfers;
   }
   EXPECT_GT(sum.accepted, 1000u);
-  EXPECT_GT(sum.response, 100u);
+  EXPECT_GT(sum.read_index_replies, 100u);
   EXPECT_GT(sum.leadership_transfers, 30u);
   EXPECT_GT(sum.rejected, 1000u);
   EXPECT_GT(sum.committed, 300u);

@@ -73,7 +73,7 @@ TEST(InvalidMessages, ASecondLeaderInOneTermIsRejected) {
   auto a = Follower({.term = 3});
   EXPECT_EQ(a.Ask(Append({.term = 3, .leader = "b"})), Accept(3));
   ExpectRejected(a, Append({.term = 3, .leader = "c"}), InvalidMessage::kSecondLeader);
-  a.TimeOut();  // the election timeout passes, so a no longer follows b
+  a.TimeOut();  // after its election timeout, node a forgets that b is the leader
   ASSERT_EQ(a.core().leader(), "");
   ExpectRejected(a, Append({.term = 3, .leader = "c"}), InvalidMessage::kSecondLeader);
   EXPECT_EQ(a.Ask(Append({.term = 3, .leader = "b"})), Accept(3));
@@ -179,8 +179,8 @@ TEST(InvalidMessages, ANodeInTheLastPossibleTermDoesNotCampaign) {
   EXPECT_EQ(a.Ask(Append({.term = kMaxTerm.value, .entries = "1:1"})), Accept(kMaxTerm.value));
 }
 
-// When a corrupt log is repaired, it can get entries of a later term than the node has stored. The node may already
-// have voted in that term, so it must not vote in it again.
+// Repairing a corrupt log can add entries whose term is higher than the node's stored term. The node may already have
+// voted in that higher term, so it must not vote in it again.
 TEST(InvalidMessages, ALogWithALaterTermRaisesTheTermAndUsesUpItsVote) {
   auto a = Follower({.log = "1:1 5:2", .term = 3});
   EXPECT_EQ(a.core().term(), Term{5});

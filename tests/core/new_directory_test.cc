@@ -1,5 +1,5 @@
-// Tests that a node with a new data directory may not vote until the cluster configuration names the directory. The
-// node may have voted before, but the record of that was in its previous directory.
+// Tests that a node with a new data directory may not vote until the cluster configuration contains the directory's id.
+// The node has lost the record of its earlier votes, so it could otherwise vote twice in a term.
 #include <gtest/gtest.h>
 
 #include <chrono>

@@ -16,9 +16,12 @@
 namespace raftly {
 
 Entries EntriesOf(std::string_view log);
-Configuration MembersOf(std::string_view members);               // "abd/abc+e": voters/outgoing voters+learners
-std::optional<Configuration> DecodeMembers(const Entry& entry);  // parses the entry's data with MembersOf
-LogPosition PositionOf(std::string_view position);  // "1:2" is term 1, index 2; "" is before the first entry
+// Parses a configuration. For example, "abd/abc+e" means new voters a, b, d, old voters a, b, c, and learner e.
+Configuration MembersOf(std::string_view members);
+// Parses the configuration in an entry's data, which is written in the notation of MembersOf.
+std::optional<Configuration> DecodeMembers(const Entry& entry);
+// Parses "term:index", for example "1:2". An empty string means the position before the first entry.
+LogPosition PositionOf(std::string_view position);
 
 struct AppendSpec {
   uint64_t term = 1;
@@ -26,7 +29,8 @@ struct AppendSpec {
   std::string_view prev = "";
   std::string_view entries = "";
   uint64_t commit = 0;
-  std::optional<uint64_t> leader_last = {};  // by default, the last index that the message covers
+  // The leader's last log index. Defaults to the last index that this append covers.
+  std::optional<uint64_t> leader_last = {};
 };
 Request Append(const AppendSpec& spec);
 

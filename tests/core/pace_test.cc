@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Returns a leader that knows how long the logs of b and c are. All its appends are answered.
+// Returns a leader that knows the match index of followers b and c and has no appends in flight.
 DrivenNode AgreedLeader(const NodeSetup& start = {}) {
   auto a = Leader(start);
   a.FinishWrites();
@@ -142,7 +142,8 @@ struct Traffic {
   size_t with_entries = 0;
 };
 
-// Lets a leader replicate many proposals for five seconds. `answer_of_c` must answer each call to c.
+// Makes leader `a` replicate many proposals for five seconds, and returns its traffic to peer c. `answer_of_c` handles
+// each call to c.
 Traffic FiveSeconds(DrivenNode& a, const std::function<void(const Call&)>& answer_of_c) {
   Traffic to_c;
   for (int i = 0; i < 500; ++i) {
@@ -232,8 +233,8 @@ TEST(FlowControl, ALostFirstAppendIsRepeatedWithoutTheWholeLog) {
   }
 }
 
-// For each read, the leader asks its peers for a heartbeat reply. A peer that never replies must not get one heartbeat
-// per read, because the unanswered calls would pile up.
+// A leader confirms reads with a round of heartbeats. It must not send a dead peer one heartbeat per read, because the
+// unanswered calls would pile up.
 TEST(FlowControl, ADeadPeerDoesNotGetAHeartbeatForEachRead) {
   auto a = AgreedLeader();
   a.TakeCalls();

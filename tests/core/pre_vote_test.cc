@@ -56,7 +56,7 @@ TEST(PreVote, GrantedPreVotesAreNotVotes) {
   a.TimeOut();
   a.AnswerFrom("b", Granted(1));
   a.FinishWrites();
-  a.AnswerFrom("c", Denied(1));  // answers both the pre-vote and the vote request
+  a.AnswerFrom("c", Denied(1));  // c rejects both of a's pending requests, the pre-vote and the vote
   EXPECT_EQ(a.core().role(), Role::kCandidate);
 }
 
@@ -98,7 +98,8 @@ TEST(PreVote, ANodeThatWasCutOffDoesNotDeposeTheLeader) {
   for (const bool pre_vote : {true, false}) {
     Protections protections;
     protections.pre_vote = pre_vote;
-    protections.stickiness = false;  // switched off, because it would protect the leader even without pre-votes
+    // Disable leader stickiness, because it would keep the leader in office even without pre-vote.
+    protections.stickiness = false;
     VirtualCluster cluster({.protections = protections});
     cluster.Elect("a");
     cluster.Isolate("c");

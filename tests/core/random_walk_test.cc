@@ -70,7 +70,7 @@ class RandomWalk {
       if (queued > 0) cluster_.Repeat(Pick(queued));
     } else if (dice < 760) {
       DrivenNode& node = cluster_[AnyNode()];
-      // Sometimes a write is on disk, and the messages that waited for it are sent, before the core gets WriteDone.
+      // Sometimes make a write durable and send the messages that waited for it, but notify the core only later.
       if (node.disk_is_busy() && Pick(4) == 0) {
         node.StoreWrite();
       } else if (node.disk_is_busy()) {
@@ -99,7 +99,7 @@ class RandomWalk {
     while (cluster_.network().size() > 60) cluster_.Drop(0);
   }
 
-  void Complain(const std::string& what) {
+  void RecordViolation(const std::string& what) {
     if (violation_.empty()) violation_ = what;
   }
 
@@ -109,7 +109,7 @@ class RandomWalk {
       CheckLeader(name, node.core());
       CheckCommitted(name, node);
       if (node.core().stable() > node.core().log().last().index)
-        Complain(name + ": an index after the end of its log is marked as durable");
+        RecordViolation(name + ": an index after the end of its log is marked as durable");
     }
     if (++checks_ % 16 == 0) CheckLogs();
   }
@@ -119,13 +119,13 @@ class RandomWalk {
   void CheckLeader(const NodeId& name, const RaftCore& core) {
     if (core.role() != Role::kLeader) return;
     const auto [known, is_new] = leaders_.emplace(core.term(), name);
-    if (known->second != name) Complain("two leaders in term " + std::to_string(core.term().value));
+    if (known->second != name) RecordViolation("two leaders in term " + std::to_string(core.term().value));
     if (!is_new) return;
     for (const auto& [index, entry] : committed_) {
       const Log& log = core.log();
       if (!log.Contains(index) || log.TermAt(index) != entry.term ||
           (log.IsInMemory(index) && log.At(index) != entry)) {
-        Complain(name + " leads without committed entry " + std::to_string(index.value));
+        RecordViolation(name + " leads without committed entry " + std::to_string(index.value));
       }
     }
   }
@@ -134,9 +134,9 @@ class RandomWalk {
   void CheckCommitted(const NodeId& name, const DrivenNode& node) {
     for (size_t i = 0; i < node.committed.size(); ++i) {
       const Entry& entry = node.committed[i];
-      if (entry.index.value != i + 1) Complain(name + ": delivered out of order");
+      if (entry.index.value != i + 1) RecordViolation(name + ": delivered out of order");
       const auto [known, unused] = committed_.emplace(entry.index, entry);
-      if (known->second != entry) Complain(name + ": another entry was committed at " + std::to_string(i + 1));
+      if (known->second != entry) RecordViolation(name + ": another entry was committed at " + std::to_string(i + 1));
     }
   }
 
@@ -149,9 +149,10 @@ class RandomWalk {
         bool must_match = false;
         for (Index index = std::min(one.last().index, other.last().index); index; index = index - 1) {
           must_match = must_match || one.TermAt(index) == other.TermAt(index);
-          if (must_match && one.TermAt(index) != other.TermAt(index)) Complain(a + " and " + b + ": logs do not match");
+          if (must_match && one.TermAt(index) != other.TermAt(index))
+            RecordViolation(a + " and " + b + ": logs do not match");
           if (!one.IsInMemory(index) || !other.IsInMemory(index)) continue;
-          if (must_match && one.At(index) != other.At(index)) Complain(a + " and " + b + ": logs do not match");
+          if (must_match && one.At(index) != other.At(index)) RecordViolation(a + " and " + b + ": logs do not match");
         }
       }
     }

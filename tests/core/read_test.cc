@@ -45,7 +45,8 @@ TEST(Read, Thesis6_4_WaitsUntilAnEntryOfTheLeadersTermIsCommitted) {
   auto a = Leader({.log = "1:1 1:2"});
   const RequestId read = a.Read();
   a.Wait(50ms);
-  const auto calls = a.TakeCallsTo("b");  // the append with the first entry of term 2, and heartbeats
+  // These calls are the append with the leader's no-op entry and the heartbeats after it.
+  const auto calls = a.TakeCallsTo("b");
   for (const Call& call : calls) {
     if (AppendIn(call).entries.empty()) a.Answer(call, Accept(2));
   }

@@ -16,7 +16,8 @@ int RoundTrips(DrivenNode& leader, DrivenNode& follower) {
   int trips = 0;
   for (; follower.log() != leader.log() && trips < 100; ++trips) {
     const auto calls = leader.TakeCallsTo("b");
-    if (calls.size() != 1) return -1;  // error: as long as the logs differ, the leader must send one append at a time
+    // Return -1 if the leader breaks the rule that it sends exactly one append at a time while the logs differ.
+    if (calls.size() != 1) return -1;
     leader.Answer(calls[0], follower.Ask(calls[0].request));
   }
   return trips;
@@ -36,7 +37,8 @@ TEST(Repair, Sec5_3_AShorterLogTakesTwoRoundTrips) {
   EXPECT_EQ(RoundTrips(a, b), 2);
 }
 
-// The follower has all entries of two terms that no other node has, like follower (f) in Figure 7 of the Raft paper.
+// The follower has uncommitted entries from two terms that the leader's log lacks, like follower (f) in Figure 7 of the
+// Raft paper.
 TEST(Repair, Sec5_3_EachConflictingTermTakesOneRoundTrip) {
   auto a = Leader({.log = "1:1 1:2 1:3 4:4 4:5 5:6 5:7 6:8 6:9 6:10", .term = 7});
   auto b = PeerB("1:1 1:2 1:3 2:4 2:5 2:6 3:7 3:8 3:9 3:10 3:11");
@@ -71,7 +73,8 @@ TEST(Repair, AnAppendThatArrivedTooEarlyIsSentAgain) {
   const auto calls = a.TakeCallsTo("b");
   ASSERT_EQ(calls.size(), 2u);
   a.Answer(calls[0], Accept(2));
-  a.Answer(calls[1], Reject({.term = 2, .retry_at = 3}));  // this append reached the peer before the other one
+  // The peer rejects the second append, because it arrived before the first.
+  a.Answer(calls[1], Reject({.term = 2, .retry_at = 3}));
   EXPECT_EQ(Text(a.TakeCallsTo("b").at(0).request), "Append term 2, after 2:3 [2:4], commit 0");
 }
 

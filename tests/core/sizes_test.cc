@@ -35,7 +35,7 @@ TEST_P(Sizes, SurviveTheLossOfAMinority) {
   std::vector<NodeId> nodes = cluster.names();
   std::partition(nodes.begin(), nodes.end(), [&](const NodeId& node) { return node == first; });
   nodes.resize((GetParam() - 1) / 2);
-  for (const NodeId& node : nodes) cluster.Isolate(node);  // the leader is one of them
+  for (const NodeId& node : nodes) cluster.Isolate(node);  // the isolated minority includes the leader
   cluster.Wait(2s);
   const NodeId second = cluster.leader();
   ASSERT_NE(second, "");

@@ -11,7 +11,7 @@ using std::chrono::milliseconds;
 DrivenNode SlowCandidate() {
   auto a = Follower();
   a.TimeOut();
-  a.AnswerFrom("b", Granted(0));  // answers the pre-vote request
+  a.AnswerFrom("b", Granted(0));  // b grants the pre-vote, so a becomes a candidate
   a.TakeCalls();
   return a;
 }
@@ -106,12 +106,12 @@ Limits WithDiskTimeout(Duration timeout) {
 
 // Lets node a lead for `duration`. Its peers accept every append, but refuse to take over leadership.
 void Lead(DrivenNode& a, Duration duration, DiskSpace others = DiskSpace::kAvailable) {
-  const AppendReply heard{.term = a.core().term(), .success = true, .space = others};
+  const AppendReply accepted{.term = a.core().term(), .success = true, .space = others};
   for (Duration passed{}; passed < duration && a.core().role() == Role::kLeader; passed += milliseconds(50)) {
     a.Wait(milliseconds(50));
     for (const Call& call : a.TakeCalls()) {
       const bool to_lead = std::holds_alternative<TimeoutNowRequest>(call.request);
-      to_lead ? a.Answer(call, TimeoutNowReply{a.core().term(), false}) : a.Answer(call, heard);
+      to_lead ? a.Answer(call, TimeoutNowReply{a.core().term(), false}) : a.Answer(call, accepted);
     }
   }
 }

@@ -17,7 +17,7 @@ using Distances = std::map<NodeId, Duration>;
 class SlowNetwork : public ::testing::Test {
  protected:
   // Advances the time by `duration`. Returns true if the leader has started to transfer its leadership.
-  bool HandsOver(const Distances& distances, Duration duration) {
+  bool StartsTransfer(const Distances& distances, Duration duration) {
     const size_t before = a_.events.size();
     for (const Time until = now_ + duration; now_ < until && a_.core().role() == Role::kLeader;) {
       a_.Wait(milliseconds(5));
@@ -58,37 +58,37 @@ constexpr milliseconds kNear{5};
 constexpr milliseconds kFar{60};
 
 TEST_F(SlowNetwork, ALeaderFarFromAllPeersTransfersLeadership) {
-  EXPECT_FALSE(HandsOver({{"b", kNear}, {"c", kNear}}, milliseconds(2000)));
-  EXPECT_FALSE(HandsOver({{"b", kFar}, {"c", kFar}}, milliseconds(900)));
-  EXPECT_TRUE(HandsOver({{"b", kFar}, {"c", kFar}}, milliseconds(400)));
+  EXPECT_FALSE(StartsTransfer({{"b", kNear}, {"c", kNear}}, milliseconds(2000)));
+  EXPECT_FALSE(StartsTransfer({{"b", kFar}, {"c", kFar}}, milliseconds(900)));
+  EXPECT_TRUE(StartsTransfer({{"b", kFar}, {"c", kFar}}, milliseconds(400)));
 }
 
 TEST_F(SlowNetwork, ALeaderWithOneNearPeerStaysInOffice) {
-  EXPECT_FALSE(HandsOver({{"b", kNear}, {"c", kNear}}, milliseconds(500)));
-  EXPECT_FALSE(HandsOver({{"b", kFar}, {"c", kNear}}, milliseconds(5000)));
+  EXPECT_FALSE(StartsTransfer({{"b", kNear}, {"c", kNear}}, milliseconds(500)));
+  EXPECT_FALSE(StartsTransfer({{"b", kFar}, {"c", kNear}}, milliseconds(5000)));
 }
 
 TEST_F(SlowNetwork, ALeaderWithOnlyOneReachablePeerStaysInOffice) {
-  EXPECT_FALSE(HandsOver({{"b", kNear}, {"c", kNear}}, milliseconds(500)));
-  EXPECT_FALSE(HandsOver({{"b", kFar}}, milliseconds(5000)));
+  EXPECT_FALSE(StartsTransfer({{"b", kNear}, {"c", kNear}}, milliseconds(500)));
+  EXPECT_FALSE(StartsTransfer({{"b", kFar}}, milliseconds(5000)));
 }
 
 TEST_F(SlowNetwork, ALeaderThatWasAlwaysFarAwayStaysInOffice) {
-  EXPECT_FALSE(HandsOver({{"b", kFar}, {"c", kFar}}, milliseconds(5000)));
+  EXPECT_FALSE(StartsTransfer({{"b", kFar}, {"c", kFar}}, milliseconds(5000)));
 }
 
 TEST_F(SlowNetwork, ShortDelaysAreIgnored) {
   for (int i = 0; i < 5; ++i) {
-    EXPECT_FALSE(HandsOver({{"b", kNear}, {"c", kNear}}, milliseconds(500)));
-    EXPECT_FALSE(HandsOver({{"b", kFar}, {"c", kFar}}, milliseconds(700)));
+    EXPECT_FALSE(StartsTransfer({{"b", kNear}, {"c", kNear}}, milliseconds(500)));
+    EXPECT_FALSE(StartsTransfer({{"b", kFar}, {"c", kFar}}, milliseconds(700)));
   }
 }
 
 TEST_F(SlowNetwork, FailedTransfersAreRepeatedAtGrowingIntervals) {
-  EXPECT_FALSE(HandsOver({{"b", kNear}, {"c", kNear}}, milliseconds(500)));
-  EXPECT_TRUE(HandsOver({{"b", kFar}, {"c", kFar}}, milliseconds(1500)));
-  EXPECT_FALSE(HandsOver({{"b", kFar}, {"c", kFar}}, milliseconds(1500)));
-  EXPECT_TRUE(HandsOver({{"b", kFar}, {"c", kFar}}, milliseconds(1500)));
+  EXPECT_FALSE(StartsTransfer({{"b", kNear}, {"c", kNear}}, milliseconds(500)));
+  EXPECT_TRUE(StartsTransfer({{"b", kFar}, {"c", kFar}}, milliseconds(1500)));
+  EXPECT_FALSE(StartsTransfer({{"b", kFar}, {"c", kFar}}, milliseconds(1500)));
+  EXPECT_TRUE(StartsTransfer({{"b", kFar}, {"c", kFar}}, milliseconds(1500)));
   EXPECT_EQ(a_.core().role(), Role::kLeader);
 }
 

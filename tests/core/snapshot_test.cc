@@ -44,14 +44,14 @@ std::vector<InstallSnapshotRequest> ChunksTo(DrivenNode& node, const NodeId& pee
   return chunks;
 }
 
-// Gives this reply to all snapshot chunks that the node has sent to the peer, but to no other calls.
+// Answers each pending InstallSnapshot call to `peer` with `reply`. Other calls get no reply.
 void AnswerChunks(DrivenNode& node, const NodeId& peer, std::optional<Reply> reply) {
   for (const Call& call : node.TakeCallsTo(peer)) {
     if (std::holds_alternative<InstallSnapshotRequest>(call.request)) node.Answer(call, reply);
   }
 }
 
-// Lets the peer reply that its log is empty.
+// Simulates a reply from `peer` which tells the leader that the peer's log is empty.
 void FindEmpty(DrivenNode& node, const NodeId& peer) {
   node.AdvanceClock(50ms);
   node.Step(TimePassed{});
@@ -63,7 +63,7 @@ void FindEmpty(DrivenNode& node, const NodeId& peer) {
   }
 }
 
-// Lets the leader send a heartbeat to each peer, to which only the given peers reply.
+// Makes the leader send a round of heartbeats. Only `peers` reply.
 void Beat(DrivenNode& node, std::initializer_list<const char*> peers) {
   node.AdvanceClock(50ms);
   node.Step(TimePassed{});
@@ -136,7 +136,7 @@ TEST(InstallSnapshot, ContinuesAtTheOffsetThatThePeerReports) {
   AnswerChunks(a, "b", Stored(2, 40));
   ASSERT_EQ(ChunksTo(a, "b").size(), 1u);
   EXPECT_EQ(ChunksTo(a, "b")[0].offset, 40u);
-  AnswerChunks(a, "b", Stored(2, 20));  // the peer has stored less than it acknowledged before
+  AnswerChunks(a, "b", Stored(2, 20));  // b now reports only 20 stored bytes, down from 40
   EXPECT_EQ(ChunksTo(a, "b").back().offset, 20u);
 }
 
@@ -218,7 +218,8 @@ TEST(InstallSnapshot, AStalledTransferIsAbortedAndItsLogIsCompacted) {
   ASSERT_EQ(EventsOf<SnapshotTransferEvent>(a).size(), 2u);
   EXPECT_EQ(EventsOf<SnapshotTransferEvent>(a)[1].what, Phase::kGivenUp);
   a.TakeCallsTo("b");
-  for (int i = 0; i < 4; ++i) {  // b replies from now on
+  // Peer b was silent so far, and now starts to reply.
+  for (int i = 0; i < 4; ++i) {
     Beat(a, {"c"});
     FindEmpty(a, "b");
   }
@@ -269,7 +270,7 @@ TEST(LoadSnapshot, EachReplyContainsTheOffsetOfTheNextChunk) {
 }
 
 // Returns a chunk of 10 bytes at `offset`, from a snapshot of 100 bytes.
-Request SmallPiece(uint64_t offset) {
+Request SmallChunk(uint64_t offset) {
   auto chunk = std::get<InstallSnapshotRequest>(ChunkOf("2:9", 3, offset));
   chunk.data = Bytes(std::string(10, 's'));
   return chunk;
@@ -287,15 +288,15 @@ std::vector<std::string> AnswersOf(DrivenNode& node) {
 // for only one chunk at a time.
 TEST(LoadSnapshot, AChunkThatFollowsTheStoredPartIsAcknowledgedBeforeItIsStored) {
   auto a = Follower({.log = "1:1"});
-  a.Receive(SmallPiece(0));
+  a.Receive(SmallChunk(0));
   a.FinishWrites();
   EXPECT_EQ(AnswersOf(a), std::vector<std::string>{})
       << "the node does not know yet what an earlier transfer has stored";
   a.StoreChunk(10, /*complete=*/false);
   EXPECT_EQ(AnswersOf(a), std::vector<std::string>{"stored up to 10, term 3"});
-  a.Receive(SmallPiece(10));
+  a.Receive(SmallChunk(10));
   EXPECT_EQ(AnswersOf(a), std::vector<std::string>{"stored up to 20, term 3"});
-  a.Receive(SmallPiece(20));
+  a.Receive(SmallChunk(20));
   EXPECT_EQ(AnswersOf(a), std::vector<std::string>{});
   a.StoreChunk(20, /*complete=*/false);
   EXPECT_EQ(AnswersOf(a), std::vector<std::string>{"stored up to 30, term 3"});
@@ -305,11 +306,11 @@ TEST(LoadSnapshot, AChunkThatFollowsTheStoredPartIsAcknowledgedBeforeItIsStored)
 
 TEST(LoadSnapshot, TheLastChunkIsAcknowledgedOnceItIsStored) {
   auto a = Follower({.log = "1:1"});
-  a.Receive(SmallPiece(0));
+  a.Receive(SmallChunk(0));
   a.FinishWrites();
   a.StoreChunk(90, /*complete=*/false);  // the first 90 bytes are on disk
   AnswersOf(a);
-  a.Receive(SmallPiece(90));
+  a.Receive(SmallChunk(90));
   EXPECT_EQ(AnswersOf(a), std::vector<std::string>{});
   a.StoreChunk(100);
   a.FinishWrites();
@@ -318,21 +319,22 @@ TEST(LoadSnapshot, TheLastChunkIsAcknowledgedOnceItIsStored) {
 
 TEST(LoadSnapshot, IfAChunkCannotBeStoredTheNextReplyReportsThat) {
   auto a = Follower({.log = "1:1"});
-  a.Receive(SmallPiece(0));
+  a.Receive(SmallChunk(0));
   a.FinishWrites();
   a.StoreChunk(10, /*complete=*/false);
-  a.Receive(SmallPiece(10));
+  a.Receive(SmallChunk(10));
   AnswersOf(a);
-  a.Receive(SmallPiece(20));
+  a.Receive(SmallChunk(20));
   const CallId failed = a.chunks.front().call;
   a.chunks.erase(a.chunks.begin());
   a.Step(ChunkStored{.call = failed, .failed = true});
   EXPECT_EQ(AnswersOf(a), std::vector<std::string>{});
-  a.StoreChunk(10, /*complete=*/false);  // only 10 bytes are on disk, so the chunk at offset 20 is lost
+  // The chunk at offset 10 was not stored, so the one at offset 20 is useless. The disk still has only 10 bytes.
+  a.StoreChunk(10, /*complete=*/false);
   EXPECT_EQ(AnswersOf(a), std::vector<std::string>{"stored up to 10, term 3"});
 }
 
-// Tests rule 7 of Figure 13 in the Raft paper.
+// Tests InstallSnapshot rule 7 in Figure 13 of the Raft paper: discard the entire log.
 TEST(LoadSnapshot, ALogThatEndsBeforeTheSnapshotIsDiscarded) {
   auto a = Follower({.log = "1:1 1:2"});
   a.Receive(ChunkOf("2:9", 3));
@@ -365,7 +367,8 @@ TEST(LoadSnapshot, AConflictingLogIsDiscardedEntirely) {
   EXPECT_EQ(a.core().commit(), Index{4});
 }
 
-// Tests rule 6 of Figure 13 in the Raft paper.
+// Tests InstallSnapshot rule 6 in Figure 13 of the Raft paper: if the log contains the snapshot's last entry, keep the
+// entries after it.
 TEST(LoadSnapshot, EntriesAfterTheSnapshotStayInAMatchingLog) {
   auto a = Follower({.log = "1:1 1:2 2:3 2:4 2:5"});
   a.Receive(ChunkOf("2:4", 2));

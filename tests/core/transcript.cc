@@ -77,8 +77,8 @@ class TranscriptRunner {
     for (const NodeId& node : words.empty() ? cluster().names() : words) cluster().FinishWrites(node);
   }
 
-  // Applies `move` (deliver or drop) to the messages that are in the network now: to all of them, or only to those from
-  // one node to another ("a->b").
+  // Delivers or drops messages in flight by calling `move` on each. An argument such as "a->b" in `words` selects only
+  // the messages from a to b.
   void Move(const Words& words, void (VirtualCluster::*move)(size_t)) {
     size_t position = 0;
     for (size_t left = cluster().network().size(); left > 0; --left) {

@@ -30,7 +30,7 @@ void VirtualCluster::Replace(const NodeId& node, const NodeSetup& start) {
   own.servers = start_.servers;
   nodes_.erase(node);
   nodes_.emplace(node, DrivenNode(own));
-  ++lives_[node];
+  ++restarts_[node];
   Collect();
 }
 
@@ -60,12 +60,13 @@ void VirtualCluster::CollectFrom(const NodeId& name, DrivenNode& node) {
   for (const RequestOutcome& outcome : std::exchange(node.outcomes, {})) Note(name, Text(outcome));
   for (Message& message : std::exchange(node.outbox, {})) {
     if (auto* call = std::get_if<Call>(&message)) {
-      network_.push_back({name, call->to, call->id, lives_[name], std::move(call->request)});
+      network_.push_back({name, call->to, call->id, restarts_[name], std::move(call->request)});
     } else {
       auto& answer = std::get<Answer>(message);
       const auto asked = asked_.find(answer.id);
       if (asked == asked_.end()) continue;
-      network_.push_back({name, asked->second.from, asked->second.call, asked->second.life, std::move(answer.reply)});
+      network_.push_back(
+          {name, asked->second.from, asked->second.call, asked->second.caller_restarts, std::move(answer.reply)});
       asked_.erase(asked);
     }
   }
@@ -81,9 +82,9 @@ void VirtualCluster::Deliver(size_t position) {
   DrivenNode& node = nodes_.at(envelope.to);
   if (const auto* request = std::get_if<Request>(&envelope.content)) {
     trace.push_back(Text(envelope));
-    asked_[++last_asked_] = {envelope.from, envelope.to, envelope.call, envelope.life};
+    asked_[++last_asked_] = {envelope.from, envelope.to, envelope.call, envelope.caller_restarts};
     node.Step(RequestReceived{last_asked_, *request});
-  } else if (envelope.life == lives_[envelope.to]) {
+  } else if (envelope.caller_restarts == restarts_[envelope.to]) {
     trace.push_back(Text(envelope));
     node.Step(CallDone{envelope.call, std::get<std::optional<Reply>>(envelope.content)});
   }
@@ -172,7 +173,7 @@ void VirtualCluster::TransferLeadership(const NodeId& node, const NodeId& to) {
 
 void VirtualCluster::Crash(const NodeId& node) {
   nodes_.at(node).Crash();
-  ++lives_[node];
+  ++restarts_[node];
   std::erase_if(asked_, [&](const auto& asked) { return asked.second.to == node; });
   Collect();
 }

@@ -24,8 +24,10 @@ namespace raftly {
 struct Envelope {
   NodeId from;
   NodeId to;
-  CallId call;        // id of the call at the node that sent the request
-  uint64_t life = 0;  // how often that node had restarted before the call; if it restarts again, the reply is lost
+  CallId call;  // the id that the calling node gave to the request
+  // How often the calling node had restarted when it sent the request. The reply is dropped if the node has restarted
+  // again since then.
+  uint64_t caller_restarts = 0;
   std::variant<Request, std::optional<Reply>> content;
 };
 
@@ -41,7 +43,7 @@ class VirtualCluster {
   const std::deque<Envelope>& network() const { return network_; }
   void Deliver(size_t position);
   void Drop(size_t position);
-  void Repeat(size_t position);  // delivers a copy of the message, which also stays in the network
+  void Repeat(size_t position);  // adds a duplicate of the message at `position` to the network
   void DeliverAll();             // delivers the messages that are in the network now, but not the replies to them
   void DropAll();
   void Isolate(const NodeId& node);  // cuts all connections of the node until Heal is called
@@ -76,15 +78,15 @@ class VirtualCluster {
     NodeId from;
     NodeId to;
     CallId call;
-    uint64_t life;
+    uint64_t caller_restarts;
   };
 
   NodeSetup start_;
   std::map<NodeId, DrivenNode> nodes_;
-  std::map<NodeId, uint64_t> lives_;
+  std::map<NodeId, uint64_t> restarts_;
   std::map<NodeId, size_t> noted_commits_;
   std::deque<Envelope> network_;
-  std::map<CallId, PendingRequest> asked_;  // requests without a reply, by the id that the receiver has given them
+  std::map<CallId, PendingRequest> asked_;  // unanswered requests, keyed by their call id at the receiving node
   CallId last_asked_;
   std::set<std::pair<NodeId, NodeId>> cuts_;
 };

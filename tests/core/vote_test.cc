@@ -82,12 +82,12 @@ TEST_P(UpToDate, Sec5_4_1_LaterTermThenLongerLogInBothPhases) {
 
 INSTANTIATE_TEST_SUITE_P(
     Logs, UpToDate,
-    testing::Values(LogPair{"1:1 2:2", "2:2", true},   //
+    testing::Values(LogPair{"1:1 2:2", "2:2", true},   // the logs are equal
                     LogPair{"1:1 2:2", "2:3", true},   // the candidate's log is longer
                     LogPair{"1:1 2:2", "2:1", false},  // the candidate's log is shorter
                     LogPair{"1:1 2:2", "3:1", true},   // the candidate's log is shorter, but its last term is higher
                     LogPair{"1:1 2:2", "1:9", false},  // the candidate's log is longer, but its last term is lower
-                    LogPair{"1:1 2:2", "", false},     //
+                    LogPair{"1:1 2:2", "", false},     // the candidate's log is empty
                     LogPair{"", "", true}));
 
 TEST(Vote, Figure2_TermAndVoteAreOnDiskBeforeTheVoteIsSent) {

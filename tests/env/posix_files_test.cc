@@ -86,7 +86,7 @@ TEST_F(PosixFiles, ReservedSpaceIsZeroAndAllocated) {
   EXPECT_GE(static_cast<uint64_t>(info.st_blocks) * 512, kSize);
 }
 
-// The test limits the size of files, which has the same effect as a full disk.
+// Simulates a full disk by limiting the file size with RLIMIT_FSIZE.
 TEST_F(PosixFiles, AFailedReservationKeepsTheSize) {
   auto file = Open("log");
   ASSERT_TRUE(file->WriteAt(0, "abc").ok());
@@ -115,8 +115,8 @@ TEST_F(PosixFiles, AWriteWithoutSpaceIsNotReportedAsRetryable) {
   EXPECT_TRUE(absl::IsInternal(status)) << status;
 }
 
-// The directory exists, but its name may not be durable yet: perhaps the process that created it crashed before the
-// sync.
+// An existing directory can still vanish in a power failure, if the process that created it crashed before syncing the
+// parent directory.
 TEST_F(PosixFiles, AnExistingDirectoryIsMadeDurableInItsParent) {
   std::filesystem::create_directories(Path("a/b"));
   synced_paths.clear();

@@ -133,7 +133,7 @@ TEST(ThreadLoop, ADueTimerIsNotStarvedByTasks) {
   loop.PostAt(due, [&] { timer_ran = true; });
   while (!timer_ran) {
     const bool is_due = loop.Now() >= due;
-    // A shared_ptr, because the task may run when this iteration of the `while` loop has already ended.
+    // The flag is in a shared_ptr because the posted task may outlive this iteration of the loop.
     const auto ran_before_it = std::make_shared<std::atomic<bool>>(false);
     loop.RunOrPost([&timer_ran, ran_before_it] { *ran_before_it = !timer_ran; });
     ASSERT_FALSE(is_due && *ran_before_it && !timer_ran) << "the due timer must run before this task";
@@ -172,7 +172,7 @@ TEST(ThreadLoop, ATaskPostedAfterStopIsDestroyedWithoutRunning) {
   EXPECT_EQ(held.use_count(), 1);
 }
 
-// The thread loop must not hold its lock while it destroys a task. Otherwise this test never ends.
+// This test deadlocks if ThreadLoop holds its lock while it destroys a task.
 TEST(ThreadLoop, ATaskMayPostWhileItIsDestroyed) {
   ThreadLoop loop("test");
   struct PostsOnDestruction {

@@ -95,7 +95,7 @@ void FuzzCommand(std::string_view input) {
   const size_t chunk = 1 + bytes.Byte();
   const uint64_t snapshot_at = chunk % kMaxCommands;
   KvStore store;
-  std::unique_ptr<KvStore> other;  // a second node, which loads a snapshot of the first
+  std::unique_ptr<KvStore> other;  // a replica that is restored from a snapshot of `store`
   for (uint64_t index = 1; index <= kMaxCommands; ++index) {
     const std::string data(bytes.Chunk());
     const Command command = DecodeCommand(data);
@@ -117,7 +117,8 @@ void FuzzCommand(std::string_view input) {
 
 std::vector<std::string> CommandSeeds() {
   const auto entries = [](const std::vector<std::string>& commands) {
-    std::string input(1, '\x09');  // selects chunks of 10 bytes, and a snapshot after the second command
+    // The first input byte configures FuzzCommand. The value 9 selects 10-byte chunks and a snapshot after command 2.
+    std::string input(1, '\x09');
     for (const std::string& command : commands) AppendChunk(input, command);
     return input;
   };

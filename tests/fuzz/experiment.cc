@@ -15,7 +15,8 @@
 namespace raftly::fuzz {
 namespace {
 
-// Running an experiment takes as long as parsing several hundred. So only one in kRunOneOf of the small ones is run.
+// Running an experiment costs as much as parsing several hundred, so the fuzzer runs only one in this many small
+// experiments.
 constexpr size_t kRunOneOf = 256;
 constexpr int kFewNodes = 3;
 constexpr size_t kMaxActions = 8;

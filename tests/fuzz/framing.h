@@ -16,9 +16,9 @@ inline void OverwriteBigEndian(std::string& bytes, size_t at, uint32_t value) {
   bytes.replace(at, four.size(), four);
 }
 
-// Writes the checksum of the `size` bytes at `at` into the four bytes after them, and returns it. Requires that these
-// four bytes exist.
-inline uint32_t MakeRight(std::string& bytes, size_t at, size_t size) {
+// Computes the checksum of the `size` bytes at offset `at`, stores it in the next four bytes, and returns it. `bytes`
+// must have room for the checksum.
+inline uint32_t FixChecksum(std::string& bytes, size_t at, size_t size) {
   const uint32_t checksum = Checksum(std::string_view(bytes).substr(at, size));
   OverwriteBigEndian(bytes, at + size, checksum);
   return checksum;

@@ -30,28 +30,28 @@ struct ParsedRequests {
 
 ParsedRequests ParseRequests(std::string_view bytes, size_t chunk) {
   RequestReader reader(kLimits);
-  ParsedRequests heard;
-  while (!bytes.empty() && heard.then != RequestReader::State::kRejected) {
+  ParsedRequests parsed;
+  while (!bytes.empty() && parsed.then != RequestReader::State::kRejected) {
     std::string_view data = bytes.substr(0, chunk);
     const size_t before = data.size();
-    heard.then = reader.Read(data);
+    parsed.then = reader.Read(data);
     bytes.remove_prefix(before - data.size());
     RAFTLY_CHECK(reader.held_bytes() <= kLimits.line_bytes + kLimits.head_bytes + kLimits.body_bytes,
                  "the parser buffers more than the limits allow");
-    if (heard.then == RequestReader::State::kComplete) {
-      heard.close_connection.push_back(reader.close_connection());
-      heard.requests.push_back(std::move(reader.request()));
+    if (parsed.then == RequestReader::State::kComplete) {
+      parsed.close_connection.push_back(reader.close_connection());
+      parsed.requests.push_back(std::move(reader.request()));
       reader.Reset();
     } else {
-      RAFTLY_CHECK(data.empty() || heard.then == RequestReader::State::kRejected,
+      RAFTLY_CHECK(data.empty() || parsed.then == RequestReader::State::kRejected,
                    "the parser stopped before the end of the data");
     }
   }
-  if (heard.then == RequestReader::State::kRejected) {
+  if (parsed.then == RequestReader::State::kRejected) {
     RAFTLY_CHECK(reader.rejection().status >= 400 && *reader.rejection().why != '\0',
                  "a rejection has no error status or no reason");
   }
-  return heard;
+  return parsed;
 }
 
 bool SameRequest(const HttpRequest& a, const HttpRequest& b) {
@@ -65,13 +65,13 @@ bool IsFraming(std::string_view name) {
          absl::EqualsIgnoreCase(header, "Expect");
 }
 
-// Writes a parsed request in the simplest form. Parsing that must give the same request.
+// Serializes a parsed request, parses it again, and checks that the result is the same request.
 void CheckRoundTrip(const HttpRequest& request) {
   HttpRequest plain = request;
   std::erase_if(plain.headers, [](const auto& header) { return IsFraming(header.first); });
   const bool has_host = std::any_of(plain.headers.begin(), plain.headers.end(),
                                     [](const auto& header) { return absl::EqualsIgnoreCase(header.first, "host"); });
-  // HTTP/1.0 requests may lack this header, but the new request is HTTP/1.1.
+  // The request is serialized as HTTP/1.1, which requires a Host header. An HTTP/1.0 original may not have one.
   if (!has_host) plain.headers.emplace_back("Host", "x");
   std::string bytes = plain.method + " " + plain.target + " HTTP/1.1\r\n";
   for (const auto& [name, value] : plain.headers) bytes += name + ":" + value + "\r\n";

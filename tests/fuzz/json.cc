@@ -22,8 +22,8 @@ bool IsText(const absl::Status& status) { return !status.message().empty() && Is
 
 using Fields = std::vector<std::pair<std::string_view, std::string_view>>;
 
-// JsonDocument has a fast path for simple documents. A field that is null forces it to use the general parser, which
-// must give the same result.
+// Checks that JsonDocument's fast parser for flat objects agrees with its general parser. Adding a null field to the
+// input forces the general parser.
 void CheckFastPath(const Fields& fields, std::string_view input) {
   const std::string text = "{\"added\":null," + std::string(input.substr(input.find('{') + 1));
   JsonDocument document(text);
@@ -63,8 +63,8 @@ class Nobody : public PeerClientInterface {
   }
 };
 
-// Sends the body to POST /api/config. If it is accepted, the response must itself be a valid request with the same
-// result.
+// Sends `body` to POST /api/config. If the server accepts it, posting the response body back must succeed and give the
+// same result.
 void CheckTimings(const std::string& body) {
   static Nobody peers;
   static FanOut alone(

@@ -19,7 +19,9 @@ namespace raftly::fuzz {
 namespace {
 
 constexpr int kMaxSteps = 64;
-constexpr uint8_t kAskedOnce = 84;  // steps 84 to 95 are TimeoutNow, FetchEntries and FetchSnapshot requests
+// Each input byte selects a fuzzing step. The values from this one to 95 send a TimeoutNow, FetchEntries or
+// FetchSnapshot request.
+constexpr uint8_t kFirstRareRequest = 84;
 
 // ---- Decoding of messages ------------------------------------------------------------------------------------------
 
@@ -49,7 +51,7 @@ std::optional<Variant> ReceivedAs(std::string_view bytes) {
 }
 
 std::optional<Request> RequestOf(uint8_t kind, std::string_view bytes) {
-  switch (kind < kAskedOnce ? kind % 6 : kind % 3 + 6) {
+  switch (kind < kFirstRareRequest ? kind % 6 : kind % 3 + 6) {
     case 0:
       return ReceivedAs<Request, pb::VoteRequest>(bytes);
     case 1:
@@ -109,8 +111,8 @@ class CoreFuzzer {
   }
 
  private:
-  // Performs the step that the byte `what` selects. For a message, the byte also selects the type, and the contents
-  // follow in the input.
+  // Performs the fuzzing step that the byte `what` selects. A step that delivers a message reads the message's contents
+  // from `input`.
   void Step(uint8_t what, Input& input) {
     if (what < 96) return Receive(what, input.Chunk());
     if (what < 160) return Answer(what, input.Chunk());
@@ -202,7 +204,7 @@ std::string OnStream(uint8_t what, const Message& message) {
   return step;
 }
 
-constexpr uint8_t kVote = 0, kPiece = 1, kReadIndex = 2, kAppend = 4, kAnswer = 97, kTimeoutNow = 84,
+constexpr uint8_t kVote = 0, kInstallSnapshotStep = 1, kReadIndex = 2, kAppend = 4, kAnswer = 97, kTimeoutNow = 84,
                   kFetchEntries = 85, kFetchSnapshot = 86;
 const std::string kDisk = "\xa1", kTimeout = "\xc9", kPropose = "\xe8", kRead = "\xf1", kSnapshot = "\xf8",
                   kCrash = "\xff", kTransferLeadership = "\xef";
@@ -237,7 +239,7 @@ std::vector<std::string> PeersSeeds() {
           Step(kAppend, AppendOf(2, {{1}, {1}}, {{2}}, 2)) + kDisk + kCrash +
           Step(kVote, VoteRequest{{3}, "c", {{2}, {2}}}) + kDisk,
       long_log + Step(kAppend, AppendOf(3, {{1}, {2}}, {{3}, {3}}, 3)) + kDisk + kSnapshot + kDisk +
-          Step(kPiece,
+          Step(kInstallSnapshotStep,
                InstallSnapshotRequest{
                    .term = {3}, .leader = "b", .last_included = {{3}, {9}}, .size = 4, .data = Bytes("snap")}) +
           kDisk + kDisk,

@@ -17,7 +17,8 @@
 
 #include "tests/fuzz/targets.h"
 
-#ifdef __SANITIZE_ADDRESS__  // only g++ defines this; builds with clang use libFuzzer instead
+// Only g++ defines this macro. Builds with clang use libFuzzer instead.
+#ifdef __SANITIZE_ADDRESS__
 extern "C" void __sanitizer_set_death_callback(void (*callback)());
 #endif
 
@@ -37,8 +38,8 @@ constexpr uintmax_t kMaxFileBytes = 1024;
 
 char running[512];
 
-void SayWhich() { [[maybe_unused]] const ssize_t written = write(2, running, std::strlen(running)); }
-void OnAbort(int) { SayWhich(); }
+void PrintRunningInput() { [[maybe_unused]] const ssize_t written = write(2, running, std::strlen(running)); }
+void OnAbort(int) { PrintRunningInput(); }
 
 void RunOne(const Target& target, const std::string& name, int mutation, std::string_view input) {
   std::snprintf(running, sizeof running, "fuzz_test: failed at target %s, input %s, mutation %d\n", target.name,
@@ -50,7 +51,7 @@ class Replay : public ::testing::TestWithParam<Target> {
  protected:
   Replay() : before_(std::signal(SIGABRT, OnAbort)) {
 #ifdef __SANITIZE_ADDRESS__
-    __sanitizer_set_death_callback(SayWhich);
+    __sanitizer_set_death_callback(PrintRunningInput);
 #endif
   }
   ~Replay() override { std::signal(SIGABRT, before_); }

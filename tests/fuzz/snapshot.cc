@@ -35,7 +35,7 @@ Decoded Decode(std::string_view bytes, size_t chunk) {
   return decoded;
 }
 
-// Corrects all checksums of a snapshot file, and the totals at its end. Finds them by following the length fields.
+// Walks through a fuzzed snapshot file and corrects its checksums and the totals at its end.
 std::string Repaired(std::string bytes) {
   constexpr size_t kFour = sizeof(uint32_t);
   constexpr size_t kEnd = 8 + 8 + 4;
@@ -54,7 +54,7 @@ std::string Repaired(std::string bytes) {
       break;
     }
     if (bytes.size() - at < kFour + size + kFour) break;
-    const uint32_t checksum = MakeRight(bytes, at + kFour, size);
+    const uint32_t checksum = FixChecksum(bytes, at + kFour, size);
     all = header ? checksum : CombinedChecksum(all, checksum, size);
     blocks += header ? 0 : 1;
     sum += header ? 0 : size;
@@ -93,8 +93,8 @@ bool Load(KvStore& store, const std::vector<std::string>& blocks) {
   return status.ok();
 }
 
-// Loads the state into a store. If the store accepts it, it must be possible to save and load it again without a
-// change.
+// Loads snapshot data into a store. If the data is accepted, checks that saving and reloading the store does not change
+// it.
 void CheckState(const std::vector<std::string>& blocks) {
   KvStore store;
   const Entry first{.index = {1}, .term = {1}, .data = Bytes(*EncodePut("before", "1"))};

@@ -26,12 +26,15 @@ constexpr WalOptions kOptions{.reserve_bytes = 64, .low_water_bytes = 64, .segme
 
 constexpr int kMaxFiles = 4;
 
-constexpr uint8_t kRightChecksums = 1;  // bit of the input's first byte: correct the checksums
-constexpr uint8_t kRightMarkers = 2;    // bit of the input's first byte: correct the marker records
-constexpr uint8_t kSegments = 4;        // bit of the input's first byte: write several segments instead of one file
+// The following flags are bits of the fuzzer's first input byte.
+// Correct the checksums of all records before recovery.
+constexpr uint8_t kRightChecksums = 1;
+// Correct the marker records, which state how much of the log was durable.
+constexpr uint8_t kRightMarkers = 2;
+// Write the log as several segment files instead of one file.
+constexpr uint8_t kSegments = 4;
 
-// Corrects the checksums and the marker records of a log, depending on `flags`. Finds them by following the length
-// fields.
+// Walks through a fuzzed log and corrects its checksums, its marker records, or both, as `flags` specifies.
 std::string Repaired(std::string bytes, uint8_t flags) {
   uint64_t offset = 0;
   while (const auto frame = wal::ReadFrame(bytes, offset)) {
@@ -42,7 +45,7 @@ std::string Repaired(std::string bytes, uint8_t flags) {
       wal::AppendMarker(record, {.offset = offset, .synced_to = std::min(synced_to, offset)});
       bytes.replace(offset, record.size(), record);
     } else if ((flags & kRightChecksums) != 0) {
-      MakeRight(bytes, offset + sizeof(uint32_t), frame->data.size());
+      FixChecksum(bytes, offset + sizeof(uint32_t), frame->data.size());
     }
     offset += frame->size;
   }
@@ -72,7 +75,7 @@ struct LogContents {
 };
 LogContents ContentsOf(const Wal::OpenResult& opened) { return {opened.hard_state, opened.base, opened.entries}; }
 
-void CheckLawful(const LogContents& log_contents) {
+void CheckLogIsValid(const LogContents& log_contents) {
   LogPosition before = log_contents.base;
   RAFTLY_CHECK(log_contents.hard_state.term <= kMaxTerm, "the current term is out of range");
   for (const Entry& entry : log_contents.entries) {
@@ -98,9 +101,8 @@ Wal::OpenResult MustOpen(FileSystem& files) {
   return *std::move(opened);
 }
 
-// Simulates an interrupted write, by cutting off the end of a valid log file. The rest must be a valid log. There is
-// one exception: if the data of a record looks like other records, recovery may report that synced records are missing.
-// No node writes such data.
+// Simulates an interrupted write by truncating a valid log file, and checks that recovery accepts the result. Recovery
+// may report corruption only if a record's payload itself looks like log records, which no real node writes.
 void CheckCut(std::string bytes, uint8_t cut) {
   wal::WalContents contents;
   const auto whole = wal::Recover(bytes, "raft.wal", kOptions, true, contents);
@@ -123,7 +125,7 @@ void CheckCut(std::string bytes, uint8_t cut) {
 }
 
 // Appends an entry, as a node would, and checks that it is still there after a restart.
-void CheckGoesOn(FileSystem& files, Wal::OpenResult opened) {
+void CheckAppendAfterRecovery(FileSystem& files, Wal::OpenResult opened) {
   LogContents expected = ContentsOf(opened);
   const LogPosition last = expected.entries.empty() ? expected.base : expected.entries.back().position();
   if (last.index >= kMaxIndex) return;
@@ -162,7 +164,7 @@ void FuzzWal(std::string_view input) {
     return;
   }
   const LogContents log_contents = ContentsOf(*opened);
-  CheckLawful(log_contents);
+  CheckLogIsValid(log_contents);
   CheckReadsBack(*opened->log, log_contents);
   if (report.ok()) {
     RAFTLY_CHECK(report->log_status.ok() && report->entries == log_contents.entries &&
@@ -173,7 +175,7 @@ void FuzzWal(std::string_view input) {
   opened->log.reset();
   Wal::OpenResult again = MustOpen(files);
   RAFTLY_CHECK(ContentsOf(again) == log_contents && !again.torn_tail, "a second start recovers a different log");
-  CheckGoesOn(files, std::move(again));
+  CheckAppendAfterRecovery(files, std::move(again));
 }
 
 std::vector<std::string> WalSeeds() {
@@ -204,14 +206,14 @@ std::vector<std::string> WalSeeds() {
   std::string several("\x80\x07", 2);
   AppendChunk(several, marked);
   AppendChunk(several, second);
-  std::string anew;
-  wal::AppendMarker(anew, {.offset = 0, .synced_to = 0});
-  wal::AppendSegmentHeader(anew, {.sequence = 2, .previous = {{4}, {9}}, .discarded_log = true});
-  std::string thrown("\xc0\x07", 2);
-  AppendChunk(thrown, second);
-  AppendChunk(thrown, anew);
+  std::string reset_segment;
+  wal::AppendMarker(reset_segment, {.offset = 0, .synced_to = 0});
+  wal::AppendSegmentHeader(reset_segment, {.sequence = 2, .previous = {{4}, {9}}, .discarded_log = true});
+  std::string discarded("\xc0\x07", 2);
+  AppendChunk(discarded, second);
+  AppendChunk(discarded, reset_segment);
   return {one_file(plain),           one_file(marked), one_file(marked + std::string(40, '\0')),
-          one_file(marked + "torn"), several,          thrown};
+          one_file(marked + "torn"), several,          discarded};
 }
 
 }  // namespace raftly::fuzz

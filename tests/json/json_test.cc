@@ -105,7 +105,7 @@ TEST(JsonDocument, RejectsDeepNestingAndTooManyValues) {
   EXPECT_THAT(ErrorOf(many + ",0]}"), HasSubstr("more than 200000 values"));
 }
 
-// Parses an object with these members. Returns the names and values of all texts in it, or "invalid".
+// Parses a JSON object with these members. Returns the names and values of its string fields, or "invalid".
 std::string Fields(const std::string& members) {
   const std::string text = "{" + members + "}";
   JsonDocument document(text);
@@ -116,37 +116,37 @@ std::string Fields(const std::string& members) {
   return document.ok() ? out : "invalid";
 }
 
-// A faster parser reads flat objects. With an additional null member, the general parser reads the same object. The
-// results must be equal.
+// JsonDocument has a fast parser for flat objects, which must agree with its general parser. The test forces the
+// general parser by adding a null member.
 TEST(JsonDocument, FlatObjectsAreReadExactlyAsByTheGeneralParser) {
-  static constexpr std::array<std::string_view, 34> kPieces{"\"a\"",   "\"value\"",
-                                                            ":",       ",",
-                                                            " ",       "\t",
-                                                            "\n",      "\"",
-                                                            "\\",      "\\n",
-                                                            "\\u0041", "\x01",
-                                                            "\x7F",    "\xC3\xA4",
-                                                            "\xC3",    "\xFF",
-                                                            "x",       "{",
-                                                            "}",       "1",
-                                                            "\\u00",   "\\uD83D",
-                                                            "\\uDE00", "\\uD83D\\uDE00",
-                                                            "\\u20ac", "\\u0000",
-                                                            "\\/",     "\\b\\f\\r\\t",
-                                                            "\\q",     "0",
-                                                            "-",       ".5",
-                                                            "e1",      "abcdefghijklmnopq\xC3\xA4"};
+  static constexpr std::array<std::string_view, 34> kFragments{"\"a\"",   "\"value\"",
+                                                               ":",       ",",
+                                                               " ",       "\t",
+                                                               "\n",      "\"",
+                                                               "\\",      "\\n",
+                                                               "\\u0041", "\x01",
+                                                               "\x7F",    "\xC3\xA4",
+                                                               "\xC3",    "\xFF",
+                                                               "x",       "{",
+                                                               "}",       "1",
+                                                               "\\u00",   "\\uD83D",
+                                                               "\\uDE00", "\\uD83D\\uDE00",
+                                                               "\\u20ac", "\\u0000",
+                                                               "\\/",     "\\b\\f\\r\\t",
+                                                               "\\q",     "0",
+                                                               "-",       ".5",
+                                                               "e1",      "abcdefghijklmnopq\xC3\xA4"};
   std::mt19937_64 random(7);
   int valid = 0;
   for (int i = 0; i < 100'000; ++i) {
-    // Begin with valid members. Usually insert or replace something at random, which may make them invalid.
+    // Start with valid JSON members. Most iterations then make random edits, which may break the syntax.
     std::string members = R"("key": "k\u00e9y" , "value":"v")";
     if (random() % 2 == 0) members = R"("key":"k","value":"v")";
     if (random() % 2 == 0) members += R"(,"i":-10)";
     for (uint64_t n = random() % 4; n > 0; --n) {
-      const std::string_view piece = kPieces.at(random() % kPieces.size());
+      const std::string_view fragment = kFragments.at(random() % kFragments.size());
       const size_t replaced = random() % 3;
-      members.replace(random() % members.size(), replaced, piece.data(), piece.size());
+      members.replace(random() % members.size(), replaced, fragment.data(), fragment.size());
     }
     const std::string fields = Fields(members);
     ASSERT_EQ(fields, Fields("\"n\":null," + members)) << members;

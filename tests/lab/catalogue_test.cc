@@ -34,16 +34,16 @@ TEST(Catalogue, EveryFileContainsACompleteIncidentWithTheNameOfTheFile) {
   }
 }
 
-// The lab covers a list of 21 incidents, numbered by Incident::row. A few of them cannot be run yet.
+// The catalogue must describe all 21 real-world incidents, which Incident::row numbers. At least 18 must be runnable.
 TEST(Catalogue, CoversAllIncidentsOfTheList) {
-  std::set<int> told, shown;
+  std::set<int> described, runnable;
   for (const Incident& incident : Incidents()) {
-    told.insert(incident.row);
-    if (incident.runs()) shown.insert(incident.row);
+    described.insert(incident.row);
+    if (incident.runs()) runnable.insert(incident.row);
   }
-  for (int row = 1; row <= 21; ++row) EXPECT_TRUE(told.contains(row)) << row;
-  shown.erase(0);
-  EXPECT_GE(shown.size(), 18u);
+  for (int row = 1; row <= 21; ++row) EXPECT_TRUE(described.contains(row)) << row;
+  runnable.erase(0);
+  EXPECT_GE(runnable.size(), 18u);
 }
 
 TEST(Catalogue, NoIncidentFailsWithItsProtectionsOn) {

@@ -70,8 +70,8 @@ TEST(Lab, EqualDocumentsGiveEqualTraces) {
   EXPECT_NE(RunExperiment(experiment).trace, RunExperiment(other).trace);
 }
 
-// The lab's page lets people change an action of an experiment and continue from there. So the events before that
-// action must stay the same.
+// In the lab's web page, users can edit an action of an experiment and resume the run from that point. This works only
+// if the events before the action stay the same.
 TEST(Lab, ChangingAnActionDoesNotChangeEarlierEvents) {
   const Experiment experiment = Parsed(kBusy);
   const std::string trace = RunExperiment(experiment).trace;

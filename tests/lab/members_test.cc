@@ -86,7 +86,7 @@ TEST(MembershipActions, AChangeThatNamesTheLeaderIsSkippedIfThereIsNone) {
   EXPECT_THAT(EventsOf(result, "change"), IsEmpty());
 }
 
-// At the end of a run, before the final checks, the runner starts all members.
+// The added nodes are down during the experiment. The final checks pass because the runner starts all members first.
 TEST(MembershipActions, AddingNodesThatAreNotRunningViolatesNoGuarantee) {
   const LabResult result = RunExperiment(
       Parsed(R"("nodes": 3, "spares": 2)", R"({"at_ms": 500, "do": "member", "node": "L", "learn": ["n4", "n5"]})"));
@@ -108,8 +108,8 @@ TEST(LoseDirectory, RestartsARunningNodeButNotAStoppedOne) {
       << "a node that was down must stay down";
 }
 
-// The cluster configuration names the incarnation of each node, that is, the id of its data directory. A node with a
-// new directory takes no part until a membership change replaces the old incarnation.
+// The cluster configuration records each node's incarnation (the id of its data directory). A node with a new directory
+// is excluded until a membership change records its new incarnation.
 TEST(LoseDirectory, ANewIncarnationJoinsThroughAMembershipChange) {
   const std::string lose = R"({"at_ms": 500, "do": "put", "node": "L", "key": "k", "value": "v"},
     {"at_ms": 800, "do": "lose_directory", "node": "F1"})";
@@ -153,9 +153,9 @@ TEST(MembershipActions, AreRepeatableAndDoNotChangeEarlierEvents) {
   EXPECT_FALSE(other.has_violation());
 }
 
-// Runs the incident with its protections on, except those that tests/mutations switches off. Returns how the result
-// differs from that of a run without a failure, or an empty string if it does not.
-std::string DamageOf(const char* incident) {
+// Runs the incident with all protections on, unless a mutation test disables some. Returns an empty string if the
+// failure was prevented, and otherwise a description of what went wrong.
+std::string AnomalyOfIncident(const char* incident) {
   Experiment experiment = FindIncident(incident)->experiment;
   const Protections protections = ProtectionsUnderTest();
   for (const NamedProtection& protection : AllProtections()) {
@@ -165,12 +165,14 @@ std::string DamageOf(const char* incident) {
 }
 
 TEST(MemberIncidents, MembershipChangesOfTwoLeadersViolateNoGuarantee) {
-  EXPECT_THAT(DamageOf("single-server-change"), IsEmpty());
+  EXPECT_THAT(AnomalyOfIncident("single-server-change"), IsEmpty());
 }
 TEST(MemberIncidents, NodesThatLostTheirDataDirectoryElectNoLeader) {
-  EXPECT_THAT(DamageOf("amnesiac-voter"), IsEmpty());
+  EXPECT_THAT(AnomalyOfIncident("amnesiac-voter"), IsEmpty());
 }
-TEST(MemberIncidents, ARemovedNodeDoesNotDeposeTheLeader) { EXPECT_THAT(DamageOf("removed-unaware"), IsEmpty()); }
+TEST(MemberIncidents, ARemovedNodeDoesNotDeposeTheLeader) {
+  EXPECT_THAT(AnomalyOfIncident("removed-unaware"), IsEmpty());
+}
 
 TEST(MemberIncidents, ShrinkToFewerActionsWithTheSameViolation) {
   for (const char* name : {"single-server-change", "amnesiac-voter"}) {

@@ -1,5 +1,5 @@
-// Tests experiments with a swarm, the random clients and faults of a simulator seed. They must fail in the same way as
-// the simulator.
+// Tests experiments that take their random clients and faults from a simulator seed (a "swarm"). The lab must find the
+// same violations as the simulator does with that seed.
 #include <gmock/gmock.h>
 #include <unistd.h>
 

@@ -1,4 +1,5 @@
-// `make mutants`: runs all mutations, and prints a table of what detected them and the line "N passed, N failed".
+// The program behind `make mutants`. It runs all mutation tests and prints which test or simulator check detected each
+// mutation.
 #include <cstdio>
 
 #include "absl/strings/str_cat.h"

@@ -4,7 +4,7 @@ namespace raftly {
 
 namespace {
 
-// Adds the mutations of protections that concern membership changes.
+// Returns `all` plus the mutations that disable the safety rules for membership changes.
 std::vector<Mutation> WithMembers(std::vector<Mutation> all) {
   const std::vector<Mutation> more = {
       {"joint_consensus", NamedTest{"core_test", "Membership.InvalidChangesAreRejected"}},
@@ -46,7 +46,8 @@ const std::vector<Mutation>& AllMutations() {
        NamedTest{"core_test", "RuleOnAndOff/Figure8.Sec5_4_2_AnEntryOfAnEarlierTermIsNotCommittedByCounting/On"}},
       {"log_matching", NamedTest{"core_test", "Replication.Sec5_3_FollowerRejectsAppendIfTheTermAtPrevDiffers"}},
       {"log_matching", Simulator{"log matching", 40}},
-      // Each of the next two protections alone prevents the failure, so the simulator can show it only with both off.
+      // Leader and follower both clamp the commit index, and either check is enough. So the simulator finds a violation
+      // only if both are off.
       {"clamp_commit_on_send", NamedTest{"core_test", "Commit.LeaderNeverSendsACommitIndexThatTheAppendDoesNotProve"}},
       {"clamp_commit_on_receive", NamedTest{"core_test", "Commit.FollowerCommitsOnlyEntriesThatTheAppendProves"}},
       {"clamp_commit_on_send,clamp_commit_on_receive", Simulator{"state machine safety", 20}},
@@ -55,7 +56,8 @@ const std::vector<Mutation>& AllMutations() {
       {"match_proposal_term", Simulator{"acknowledged write", 20}},
       {"lower_in_flight_writes", NamedTest{"core_test", "Truncation.ACompletedWriteDoesNotMakeRemovedEntriesStable"}},
       {"lower_in_flight_writes", Simulator{"durable on a quorum", 120}},
-      // Each of the next two protections alone prevents unnecessary elections, so the simulator runs with both off.
+      // Either pre-vote or leader stickiness is enough to prevent disruptive elections, so the simulator runs with both
+      // off.
       {"pre_vote", NamedTest{"core_test", "PreVote.DoesNotChangeTheCandidatesTermOrVote"}},
       {"stickiness", NamedTest{"core_test", "Stickiness.WithALiveLeaderNoVoteIsGrantedAndNoTermAdopted"}},
       {"pre_vote,stickiness", Simulator{"liveness", 100}},
@@ -75,7 +77,7 @@ const std::vector<Mutation>& AllMutations() {
       {"sync_before_send", NamedTest{"core_test", "Vote.Figure2_TermAndVoteAreOnDiskBeforeTheVoteIsSent"}},
       {"sync_before_send", NamedTest{"storage_test", "Wal.SyncedEntriesSurviveACrash"}},
       {"sync_before_send", Simulator{"durability", 10}},
-      // Only one simulator seed in a thousand has a log that extends beyond a snapshot and contradicts it. So a test
+      // Only about one simulator run in a thousand installs a snapshot over a longer, conflicting log. So a unit test
       // must detect this mutation.
       {"discard_conflicting_log", NamedTest{"core_test", "LoadSnapshot.AConflictingLogIsDiscardedEntirely"}},
       {"reject_stale_snapshot", NamedTest{"core_test", "LoadSnapshot.AnOutdatedSnapshotChangesNothing"}},

@@ -20,7 +20,7 @@
 namespace raftly {
 
 struct NamedTest {
-  std::string binary;   // such as "core_test"
+  std::string binary;   // name of the test program, such as "core_test"
   std::string test;     // the full name of one test, such as "Vote.Figure2_AVoteSurvivesACrash"
   bool aborts = false;  // whether the test aborts in a RAFTLY_CHECK instead of failing with an assertion
 };
@@ -39,7 +39,7 @@ const std::vector<Mutation>& AllMutations();
 
 struct MutationResult {
   bool caught = false;
-  std::string by;      // name of the test, or of the violated property
+  std::string by;      // the test or the simulator property that detects the mutation
   uint64_t seeds = 0;  // number of seeds that the simulator ran; 0 for a named test
   std::string why;     // the reason if the mutation was not caught
 };

@@ -74,7 +74,7 @@ TEST(RunMutation, ATestNameThatMatchesNotExactlyOneTestIsAnError) {
   EXPECT_FALSE(RunMutation({"one_vote_per_term", NamedTest{"no_such_test", "Vote.NoSuchTest"}}).caught);
 }
 
-// Every test aborts if the name of the disabled protection is unknown. This test uses that to cause an abort.
+// A test program aborts if it is asked to disable an unknown protection, so the name "misspelt" causes an abort.
 TEST(RunMutation, AnAbortCountsOnlyIfTheMutationExpectsIt) {
   EXPECT_FALSE(RunMutation({"misspelt", kTestOfOneVote}).caught);
   EXPECT_TRUE(RunMutation({"misspelt", NamedTest{kTestOfOneVote.binary, kTestOfOneVote.test, /*aborts=*/true}}).caught);

@@ -9,7 +9,8 @@
 namespace raftly {
 namespace {
 
-constexpr std::chrono::minutes kLimit{3};  // for one test or one seed; long enough for builds with sanitizers
+// Time limit for running one test or one simulator seed. It is long enough for builds with sanitizers.
+constexpr std::chrono::minutes kLimit{3};
 
 test::RunResult Run(const NamedTest& detector, const std::string& off) {
   // Unset GTEST_OUTPUT, because the expected failures must not appear in the test report.
@@ -51,8 +52,8 @@ test::RunResult Run(uint64_t seed, const std::string& off) {
   return test::RunToEnd(arguments, kLimit);
 }
 
-// With several protections off, some seeds may violate a property other than the expected one. These seeds do not
-// count.
+// Runs the simulator with the protections in `off` disabled, until a seed violates the expected property. Violations of
+// other properties do not count.
 MutationResult HuntWith(const Simulator& detector, const std::string& off) {
   MutationResult result{.by = detector.property};
   for (result.seeds = 1; result.seeds <= detector.seeds; ++result.seeds) {

@@ -55,7 +55,7 @@ struct Alone {
     return config;
   }
 
-  NodeCluster nobody{0};  // used only for its temporary directory
+  NodeCluster nobody{0};  // an empty cluster that only provides a temporary directory
   std::unique_ptr<FileSystem> files = NewPosixFileSystem();
   InMemNetwork network;
   ThreadLoop loop{"loop"}, disk{"disk"}, apply{"apply"};

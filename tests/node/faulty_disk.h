@@ -16,8 +16,8 @@ class FaultyDisk : public FileSystem {
   std::atomic<bool> full{false};  // if true, files cannot reserve more disk space
   std::atomic<bool> syncs_fail{false};
   std::atomic<bool> snapshots_fail{false};  // if true, writes to snapshot files fail
-  // The error code of failed syncs. Tests may set it to kResourceExhausted, although a file system must not return
-  // that.
+  // The error code that failed syncs return. Tests may set kResourceExhausted to simulate a file system that breaks its
+  // contract by reporting a failed sync as retryable.
   std::atomic<absl::StatusCode> sync_error{absl::StatusCode::kInternal};
 
   absl::Status CreateDirectory(const std::string& path) override { return real_->CreateDirectory(path); }

@@ -71,14 +71,14 @@ TEST_F(Forwarding, ManySimultaneousWritesEachGetTheirOwnResult) {
     node.Propose(absl::StrCat(i, std::string(i % 500 == 0 ? 900'000 : 10, 'x')), deadline,
                  [&promise = promises[i]](absl::StatusOr<Applied> applied) { promise.set_value(std::move(applied)); });
   }
-  std::set<Index> places;
+  std::set<Index> indexes;
   for (auto& promise : promises) {
     const auto applied = promise.get_future().get();
     ASSERT_TRUE(applied.ok()) << applied.status();
     EXPECT_EQ(applied->result, absl::StrCat(applied->at.index.value));
-    places.insert(applied->at.index);
+    indexes.insert(applied->at.index);
   }
-  EXPECT_EQ(places.size(), size_t{kMany});
+  EXPECT_EQ(indexes.size(), size_t{kMany});
 }
 
 TEST_F(Forwarding, AnErrorFromTheLeaderReachesTheClient) {

@@ -102,19 +102,19 @@ TEST(Directory, WithTheLogOfAnotherClusterIsRejected) {
 
 // ---- The cluster ----------------------------------------------------------------------------------------------------
 
-// A log can say that a newer version of the program is needed for its later entries. Then the node must not start with
-// it.
+// A log entry can declare that later entries need a newer version of Raftly. An older node must refuse to start with
+// such a log.
 TEST(ClusterOfNode, ALogThatNeedsANewerVersionIsRejected) {
   FaultyFiles files;
-  const auto says = [](uint32_t features) {
+  const auto features_entry = [](uint32_t features) {
     return Entry{
         .index = {1}, .term = {1}, .type = EntryType::kConfig, .data = Bytes(EncodeConfiguration({}, features))};
   };
   NodeIdentity identity(files, "d", "node1", {.incarnation = Id(1)}, /*supported=*/3);
-  EXPECT_TRUE(identity.OnCommitted(says(1)).ok());
-  EXPECT_TRUE(identity.OnCommitted(says(3)).ok());
+  EXPECT_TRUE(identity.OnCommitted(features_entry(1)).ok());
+  EXPECT_TRUE(identity.OnCommitted(features_entry(3)).ok());
   EXPECT_EQ(identity.features(), 3u);
-  const absl::Status rejected = identity.OnCommitted(says(7)).status();
+  const absl::Status rejected = identity.OnCommitted(features_entry(7)).status();
   EXPECT_TRUE(absl::IsFailedPrecondition(rejected));
   EXPECT_NE(std::string(rejected.message()).find("needs a newer version"), std::string::npos) << rejected;
   EXPECT_FALSE(identity.OnSnapshot(Index{1}, EncodeConfiguration(Id(7), 4)).ok());
@@ -196,8 +196,8 @@ TEST_F(PeerIdentity, WithoutAClusterIdAPeerMustBeAMemberWithTheExpectedIncarnati
 
 class IdentifiedCluster : public ::testing::Test {
  protected:
-  // Restarts all nodes. As in production, each gets new ids, which it uses only if it must create a data directory or a
-  // cluster.
+  // Restarts all nodes. As in production, each node is given a fresh data directory id and a fresh cluster id, which it
+  // uses only if it has to create a directory or a cluster.
   void Restart() {
     for (const NodeId& id : kIds) {
       if (cluster_.running(id)) cluster_.Stop(id);

@@ -31,8 +31,7 @@ class LeadershipTransfer : public ::testing::Test {
       if (id != leader_) follower_ = id;
       EXPECT_TRUE(Eventually([&] { return cluster_.at(id).node.status().leader == leader_; }));
     }
-    // The leader can transfer its leadership only to a node that has replied to it. Replicating this write causes such
-    // replies.
+    // Replicate one write first, because a leader transfers leadership only to a node that has replied to it.
     EXPECT_TRUE(cluster_.Propose(leader_, "first").ok());
   }
 
@@ -107,8 +106,8 @@ TEST_F(LeadershipTransfer, NoWriteIsLostOrAppliedTwiceDuringTransfers) {
       for (int i = 0; i < kWrites; ++i) {
         const std::string command = absl::StrCat(client, ".", i);
         absl::StatusOr<Applied> applied = cluster_.Propose(cluster_.ids()[client], command);
-        // These errors mean that the write was certainly not applied, because there was no leader for a moment. So
-        // repeat it.
+        // Retry after these errors. They mean that there was briefly no leader and that the write was certainly not
+        // applied.
         while (absl::IsFailedPrecondition(applied.status()) || absl::IsAborted(applied.status())) {
           std::this_thread::yield();
           applied = cluster_.Propose(cluster_.ids()[client], command);

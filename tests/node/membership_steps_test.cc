@@ -1,4 +1,4 @@
-// Tests into which steps a membership change is divided, and how a client's request starts one.
+// Tests how a client's request starts a membership change, and how the change is split into steps.
 #include "raft/node/membership_steps.h"
 
 #include <gmock/gmock.h>
@@ -106,7 +106,8 @@ TEST(ReplaceMember, ANewNodeReplacesTheOldOneInOneJointChange) {
               ::testing::ElementsAre("a,b,c, learners d", "a,b,d, outgoing a,b,c", "a,b,d"));
 }
 
-// The old and the new data directory must not be members at the same time. Otherwise the same server could vote twice.
+// When a member gets a new data directory, its old directory must leave the configuration first. Otherwise the same
+// server could vote twice.
 TEST(ReplaceMember, ANewDirectoryIsAddedOnlyAfterTheOldOneIsRemoved) {
   const auto members = ReplaceMember(Abc(), "c", "c", At("c"));
   ASSERT_EQ(Error(members), "none");
@@ -164,8 +165,8 @@ TEST(Changes, OfUnknownNodesAreRejected) {
   EXPECT_TRUE(absl::IsAlreadyExists(ReplaceMember(Abc(), "a", "b", At("b")).status()));
 }
 
-// The incarnation is the id of a member's data directory. The cluster must record the ids of all members at once.
-// Otherwise it would reject the directories whose ids are missing.
+// A new cluster must record the incarnations (data directory ids) of all members in one step. If it recorded only some,
+// it would reject the other members.
 TEST(NextMembershipStep, TheFirstIncarnationsAreRecordedAllTogether) {
   Members first = Abc();
   for (auto& [node, member] : first.nodes) member.incarnation.clear();

@@ -103,22 +103,22 @@ TEST_F(MembershipTest, ANodeThatLostItsDirectoryMayVoteAgainOnceItIsReplaced) {
   EXPECT_THAT(cluster_.WaitForAgreement(written_.size()), IsSupersetOf(written_));
 }
 
-// The leader sometimes starts a membership change itself. A client cannot foresee that, so its own change must wait
-// instead of failing.
+// The leader sometimes starts a membership change on its own. Clients cannot foresee that, so a change that a client
+// requests meanwhile must wait instead of failing.
 TEST_F(MembershipTest, AChangeWaitsUntilTheCurrentConfigurationIsCommitted) {
-  const auto taking_in = [](const std::string& node) {
+  const auto add_learner = [](const std::string& node) {
     return [node](Members now) {
       now.configuration.learners.insert(node);
       now.nodes[node] = {};
       return now;
     };
   };
-  cluster_.ChangeMembers(taking_in("learner"));
+  cluster_.ChangeMembers(add_learner("learner"));
   auto& leader = cluster_.at(cluster_.WaitForLeader());
   std::vector<std::promise<absl::Status>> done(3);
   for (size_t i = 0; i < done.size(); ++i) {
     leader.node.ChangeMembers(
-        taking_in("learner" + std::to_string(i)), leader.loop.Now() + std::chrono::minutes(1),
+        add_learner("learner" + std::to_string(i)), leader.loop.Now() + std::chrono::minutes(1),
         [&done, i](const absl::StatusOr<Applied>& applied) { done[i].set_value(applied.status()); });
   }
   for (auto& one : done) {

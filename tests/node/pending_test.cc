@@ -18,12 +18,12 @@ struct Client {
   std::optional<absl::Status> result;
 
   ProposalCompletion Proposal() {
-    return ProposalCompletion([this](absl::StatusOr<Applied> applied) { Tell(applied.status()); });
+    return ProposalCompletion([this](absl::StatusOr<Applied> applied) { SetResult(applied.status()); });
   }
   ReadCompletion Read() {
-    return ReadCompletion([this](absl::Status status) { Tell(std::move(status)); });
+    return ReadCompletion([this](absl::Status status) { SetResult(std::move(status)); });
   }
-  void Tell(absl::Status status) {
+  void SetResult(absl::Status status) {
     EXPECT_FALSE(result.has_value()) << "completed twice";
     result = std::move(status);
   }
@@ -86,19 +86,19 @@ TEST(PendingRequests, ProposalsOfTwoTermsMayWaitAtOneIndex) {
 
 TEST(PendingRequests, AnExpiredRequestHasAnUnknownOutcome) {
   Client hasty;
-  Client patient;
+  Client long_deadline;
   PendingRequests pending;
   pending.Accept(pending.AddProposal(kSoon, hasty.Proposal()), At(1, 1));
-  pending.AddRead(kLate, patient.Read());
+  pending.AddRead(kLate, long_deadline.Read());
   pending.Expire(kSoon - std::chrono::nanoseconds(1));
   EXPECT_FALSE(hasty.result);
   EXPECT_EQ(pending.next_deadline(), kSoon);
   pending.Expire(kSoon);
   EXPECT_TRUE(absl::IsDeadlineExceeded(*hasty.result));
-  EXPECT_FALSE(patient.result);
+  EXPECT_FALSE(long_deadline.result);
   EXPECT_TRUE(pending.Commit(Log(1, 1), true)[0].waiters.empty()) << "already completed";
   pending.FailAll(StoppingError());
-  EXPECT_TRUE(absl::IsUnavailable(*patient.result));
+  EXPECT_TRUE(absl::IsUnavailable(*long_deadline.result));
 }
 
 TEST(PendingRequests, DestroyingThemCompletesAllRequests) {

@@ -34,7 +34,7 @@ struct InlineExecutor : Executor {
 };
 
 TEST(RaftNode, TheStatusIncludesAWriteBeforeItsClientGetsTheResult) {
-  const NodeCluster nobody(0);  // used only for its temporary directory
+  const NodeCluster nobody(0);  // an empty cluster that only provides a temporary directory
   NodeConfig config;
   config.core.self = "alone";
   config.data_dir = nobody.directory("alone").string();
@@ -185,7 +185,7 @@ TEST(RaftNode, BatchedRequestsAreProcessedWithTheNextRequestOrAtTheEndOfTheBatch
   NodeCluster cluster(1);
   cluster.WaitForLeader();
   Server& server = cluster.at("node1");
-  server.node.EndBatch();  // must not fail, although there are no batched requests
+  server.node.EndBatch();  // ending an empty batch must be harmless
   std::atomic<int> done{0};
   const auto count = [&](const auto& completed) { done += completed.ok() ? 1 : 0; };
   const Time deadline = server.loop.Now() + kTimeout;
@@ -274,13 +274,13 @@ class FatalWatcher : public NodeObserver {
   std::atomic<int> fatal{0};
 };
 
-// If the disk has a quota, a node may find out only during a sync that no space is left. Such a node once continued to
-// run without an error, but did not vote or apply entries any more.
+// With a disk quota, a node may learn only during a sync that the disk is full. It must then stop with an error. A past
+// bug left it running, but unable to vote or apply entries.
 TEST(RaftNode, AFullDiskThatOnlyASyncDetectsStopsTheNodeAndIsReported) {
   InMemNetwork network;
   FaultyDisk disk;
   FatalWatcher watcher;
-  NodeCluster directory(1);  // used only for its data directory
+  NodeCluster directory(1);  // this cluster only provides a data directory for the server below
   directory.Stop("node1");
   Server server(network, disk, directory.config("node1"), 1, &watcher);
   disk.sync_error = absl::StatusCode::kResourceExhausted;
@@ -288,7 +288,8 @@ TEST(RaftNode, AFullDiskThatOnlyASyncDetectsStopsTheNodeAndIsReported) {
   disk.syncs_fail = true;
   EXPECT_TRUE(Eventually([&] { return watcher.fatal == 1; }));
   disk.syncs_fail = false;
-  // The observer learns of the failure before the event loop does. In between, requests fail with another error.
+  // Retry until requests fail with the expected error, because the event loop learns of the disk failure later than the
+  // observer.
   EXPECT_TRUE(Eventually([&] {
     std::promise<absl::Status> completed;
     server.node.Propose("x", server.loop.Now() + kTimeout,
@@ -312,7 +313,7 @@ class TurnWatcher : public NodeObserver {
   std::atomic<bool> overlapped{false};
 
  private:
-  // Takes a moment, and sets `overlapped` if another thread calls the observer meanwhile.
+  // Stays in the observer callback for a moment, and sets `overlapped` if a second thread enters it meanwhile.
   void Dwell() {
     if (inside_.exchange(true)) overlapped = true;
     for (int i = 0; i < 20; ++i) std::this_thread::yield();
@@ -325,11 +326,11 @@ TEST(RaftNode, FailedCallsAreReportedOneAtATimeWhereverTheyFail) {
   InMemNetwork network;
   FaultyDisk disk;
   TurnWatcher watcher;
-  NodeCluster directory(1);  // used only for its data directory
+  NodeCluster directory(1);  // this cluster only provides a data directory for the server below
   NodeConfig config = directory.config("node1");
   directory.Stop("node1");
   config.core.peers = {"nobody"};
-  // Without pre-votes, the disk thread sends the vote requests, and they fail on that thread.
+  // Disable pre-vote, so that the node sends real vote requests. These are sent, and fail, on the disk thread.
   config.core.protections.pre_vote = false;
   Server server(network, disk, config, 1, &watcher);
   ASSERT_TRUE(server.node.Start().ok());

@@ -29,7 +29,7 @@ void FlipAt(const std::filesystem::path& path, uint64_t offset) {
   file.put(byte);
 }
 
-// Finds a file that contains `text`, and flips a bit in the last occurrence there.
+// Finds a file in `directory` that contains `text`, and flips a bit in the last occurrence of `text`.
 void FlipIn(const std::filesystem::path& directory, const std::string& text, const std::string& end = ".wal") {
   for (const auto& file : std::filesystem::directory_iterator(directory)) {
     if (!file.path().string().ends_with(end)) continue;
@@ -45,9 +45,9 @@ void FlipIn(const std::filesystem::path& directory, const std::string& text, con
 
 class Witness : public NodeObserver {
  public:
-  void OnRepair(const RepairEvent& news) override {
+  void OnRepair(const RepairEvent& event) override {
     MutexLock lock(mutex_);
-    news_.push_back(news);
+    events_.push_back(event);
   }
   void OnFatal(const absl::Status& why) override {
     MutexLock lock(mutex_);
@@ -55,11 +55,11 @@ class Witness : public NodeObserver {
   }
   bool Saw(RepairEvent::Phase what) const {
     MutexLock lock(mutex_);
-    return std::any_of(news_.begin(), news_.end(), [&](const RepairEvent& one) { return one.what == what; });
+    return std::any_of(events_.begin(), events_.end(), [&](const RepairEvent& one) { return one.what == what; });
   }
   RepairEvent Last() const {
     MutexLock lock(mutex_);
-    return news_.back();
+    return events_.back();
   }
   absl::Status fatal() const {
     MutexLock lock(mutex_);
@@ -68,20 +68,20 @@ class Witness : public NodeObserver {
 
  private:
   mutable Mutex mutex_;
-  std::vector<RepairEvent> news_ ABSL_GUARDED_BY(mutex_);
+  std::vector<RepairEvent> events_ ABSL_GUARDED_BY(mutex_);
   absl::Status fatal_ ABSL_GUARDED_BY(mutex_);
 };
 
 class FakePeer {
  public:
-  using Says = std::function<absl::StatusOr<Reply>(const Request&)>;
-  FakePeer(InMemNetwork& network, const NodeId& id, Says says)
-      : loop_(id), transport_(network, id, loop_), says_(std::move(says)) {
+  using PeerHandler = std::function<absl::StatusOr<Reply>(const Request&)>;
+  FakePeer(InMemNetwork& network, const NodeId& id, PeerHandler handler)
+      : loop_(id), transport_(network, id, loop_), handler_(std::move(handler)) {
     EXPECT_TRUE(transport_
                     .Start([this](const Request& request, ReplyFn reply) {
                       MutexLock lock(mutex_);
                       if (const auto* entries = std::get_if<FetchEntriesRequest>(&request)) asked_.push_back(*entries);
-                      reply(says_(request));
+                      reply(handler_(request));
                     })
                     .ok());
   }
@@ -90,9 +90,9 @@ class FakePeer {
     loop_.Stop();
   }
 
-  void Say(Says says) {
+  void SetPeerHandler(PeerHandler handler) {
     MutexLock lock(mutex_);
-    says_ = std::move(says);
+    handler_ = std::move(handler);
   }
   std::vector<FetchEntriesRequest> asked() const {
     MutexLock lock(mutex_);
@@ -109,7 +109,7 @@ class FakePeer {
   ThreadLoop loop_;
   InMemTransport transport_;
   mutable Mutex mutex_;
-  Says says_ ABSL_GUARDED_BY(mutex_);
+  PeerHandler handler_ ABSL_GUARDED_BY(mutex_);
   std::vector<FetchEntriesRequest> asked_ ABSL_GUARDED_BY(mutex_);
 };
 
@@ -121,7 +121,7 @@ absl::StatusOr<Reply> Missing(const Request& request) {
 
 class DamagedNode : public ::testing::Test {
  protected:
-  // Creates a log with entries 1 to 5, of which entry 2 is corrupt. Each entry is in a batch of its own.
+  // Creates a log with entries 1 to 5, each synced separately, and corrupts entry 2.
   DamagedNode() : DamagedNode({{1}, {1}, EntryType::kNormal, Bytes("command 1")}) {}
   explicit DamagedNode(Entry first) {
     std::string path = (std::filesystem::temp_directory_path() / "raftly-repair-XXXXXX").string();
@@ -166,7 +166,7 @@ class DamagedNode : public ::testing::Test {
     node().Tail(100, [&](Entries entries) { tail.set_value(std::move(entries)); });
     return tail.get_future().get();
   }
-  FakePeer::Says Holding(const Entries& log) {
+  FakePeer::PeerHandler Holding(const Entries& log) {
     return [log](const Request& request) -> absl::StatusOr<Reply> {
       const auto* wanted = std::get_if<FetchEntriesRequest>(&request);
       if (wanted == nullptr) return NotThere(request);
@@ -221,7 +221,7 @@ TEST_F(DamagedNode, NeitherVotesNorAcceptsEntriesBeforeItIsRepaired) {
   std::promise<absl::Status> rejected;
   node().Propose("x", kNever, [&](const absl::StatusOr<Applied>& applied) { rejected.set_value(applied.status()); });
   EXPECT_TRUE(absl::IsFailedPrecondition(rejected.get_future().get()));
-  away.Say(Holding(log_));
+  away.SetPeerHandler(Holding(log_));
   ASSERT_TRUE(RepairedLog());
   EXPECT_EQ(LogOfNode(), log_);
 }
@@ -244,7 +244,7 @@ TEST_F(DamagedNode, AsksAgainIfAllPeersLackTheMissingEntriesForNow) {
   ASSERT_TRUE(Start().ok());
   ASSERT_TRUE(Eventually([&] { return witness_.Saw(RepairEvent::Phase::kWaits); }));
   const Entry theirs{{3}, {2}, EntryType::kNormal, Bytes("theirs")};
-  three.Say([&](const Request& request) -> absl::StatusOr<Reply> {
+  three.SetPeerHandler([&](const Request& request) -> absl::StatusOr<Reply> {
     if (!std::holds_alternative<FetchEntriesRequest>(request)) return NotThere(request);
     return Reply(FetchEntriesReply{
         .anchor = AnchorStatus::kReplaced, .previous = log_[0].position(), .entries = {log_[1], theirs}});
@@ -301,7 +301,7 @@ TEST_F(DamagedNodeThatJoined, AsksThePeersFromTheFlagsAsWell) {
   EXPECT_EQ(LogOfNode(), log_);
 }
 
-TEST(WhatDamageLeaves, NamesTheMembersOfTheConfigurationWithTheHighestIndex) {
+TEST(MembersOfCorruptDirectory, NamesTheMembersOfTheConfigurationWithTheHighestIndex) {
   DirectoryDamage damage;
   damage.CollectClusterInfo({Saying({3}, {"node1", "node2"}), Saying({7}, {"node1", "node3"})});
   damage.CollectClusterInfo(Saying({5}, {"node1", "node4"}));
@@ -326,7 +326,7 @@ class RepairFromPeers : public ::testing::Test {
   void Write(size_t count) {
     for (size_t i = 0; i < count; ++i) cluster_.ProposeUntilDone("command " + std::to_string(written_++) + ".");
   }
-  // Writes `count` commands in at least two batches. So even if the first batch gets corrupted, a valid one follows.
+  // Writes `count` commands with at least two syncs, so that intact records follow if a test corrupts the first ones.
   void WriteInBatches(size_t count) {
     Write(count - 1);
     cluster_.WaitForAgreement(written_);
@@ -418,7 +418,7 @@ TEST_F(RepairFromPeers, IfAllSnapshotsAreCorruptThatOfAPeerReplacesThem) {
   ExpectRepaired("node3");
 }
 
-// The names of the node's peers are only in its snapshots, which are corrupt.
+// The node needs its peers for the repair, but their names are stored only in its corrupt snapshots.
 TEST_F(RepairFromPeers, ANodeThatJoinedAsksTheMembersThatItsCorruptSnapshotsName) {
   NodeCluster cluster(3, nullptr, /*members_may_change=*/true);
   ASSERT_TRUE(cluster.StartToJoin("node4").ok());
@@ -438,8 +438,8 @@ TEST_F(RepairFromPeers, ANodeThatJoinedAsksTheMembersThatItsCorruptSnapshotsName
   for (const auto& file : std::filesystem::directory_iterator(cluster.directory("node4"))) {
     if (file.path().extension() == ".snap") FlipAt(file.path(), file.file_size() - 1);
   }
-  // Stop the node before a peer can help. It has renamed its corrupt snapshots by then. At the next start, it must
-  // still find its peers' names in them.
+  // Interrupt the repair after the node has quarantined (renamed) its corrupt snapshots. After the next start, the node
+  // must still find its peers' names in the renamed files.
   cluster.Isolate("node4");
   ASSERT_TRUE(cluster.Start("node4").ok());
   cluster.Stop("node4");

@@ -131,14 +131,15 @@ TEST_F(Compacting, ANodeThatLostItsDirectoryLearnsTheClusterIdFromTheSnapshot) {
   EXPECT_EQ(cluster_->at(wiped).node.status().cluster_id, cluster_id);
 }
 
-// The node must keep its previous snapshot and the whole log after it.
+// While new snapshots fail, the node must keep its last good snapshot and all log entries after it.
 TEST_F(Compacting, IfNoSnapshotCanBeTakenTheLogIsNotCompacted) {
   Begin(1, &disk_);
   for (const size_t snapshots : {0u, 2u}) {
     cluster_->Stop("node1");
     disk_.snapshots_fail = true;
     const auto files = Files("node1", ".snap");
-    ASSERT_GE(files.size(), snapshots);  // one more is possible, if the node stopped before it deleted the oldest one
+    // There may be one extra snapshot file, if the node stopped before it deleted the oldest one.
+    ASSERT_GE(files.size(), snapshots);
     ASSERT_TRUE(cluster_->Start("node1").ok());
     const Index before = SnapshotOf("node1");
     Write(200);

@@ -44,8 +44,8 @@ class AtOnce : public Executor {
   void Post(Task task) override { task(); }
 };
 
-// A state machine that needs a millisecond to save each part (slice) of its state. After each slice, it calls
-// `apply_one`, which can apply another entry.
+// A state machine that saves its state in slices of one millisecond each. After each slice it calls `apply_one`, with
+// which a test simulates a concurrent write.
 class Busy : public StateMachine {
  public:
   explicit Busy(ManualLoop& loop) : loop_(loop) {}
@@ -87,7 +87,7 @@ class Constant : public StateMachine {
   }
 };
 
-// Sends a snapshot of 1000 bytes of state to peers.
+// Fixture for sending a snapshot to peers. The snapshot contains 1000 bytes of state.
 class SnapshotsSent : public ::testing::Test {
  protected:
   void Begin(const SnapshotPolicy& policy) {
@@ -111,7 +111,7 @@ class SnapshotsSent : public ::testing::Test {
       ASSERT_TRUE(filled.ok()) << filled.status();
       sent_[to] += filled->data.size();
       times_[to].push_back(loop_.Now() - begin_);
-      loop_.Pass(takes_);
+      loop_.Pass(chunk_duration_);
       if (writes_) applier_->SetPosition({{1}, {applier_->applied().value + 1}});
       SendAll(to);
     });
@@ -124,8 +124,8 @@ class SnapshotsSent : public ::testing::Test {
     return times_[to];
   }
 
-  Duration takes_{};     // how long a peer needs to receive a chunk
-  bool writes_ = false;  // if true, entries are applied while a chunk is sent
+  Duration chunk_duration_{};  // how long a peer needs to receive a chunk
+  bool writes_ = false;        // if true, entries are applied while a chunk is sent
   ManualLoop loop_;
   AtOnce now_;
   FaultyFiles files_;
@@ -140,8 +140,8 @@ class SnapshotsSent : public ::testing::Test {
   std::map<NodeId, std::vector<Duration>> times_;
 };
 
-// Takes a snapshot in ten slices, and measures how long that takes.
-class SnapshotsMade : public ::testing::Test {
+// Fixture that measures how long it takes to write a snapshot whose state is saved in ten slices.
+class SnapshotsTaken : public ::testing::Test {
  protected:
   Duration Make(const SnapshotPolicy& policy, bool writes, bool hurry = false) {
     const Environment environment{loop_, now_, now_, now_, files_, transport_, 1};
@@ -172,21 +172,22 @@ class SnapshotsMade : public ::testing::Test {
   Busy machine_{loop_};
 };
 
-TEST_F(SnapshotsMade, DoesNotPauseWithoutWrites) { EXPECT_EQ(Make({}, /*writes=*/false), 10ms); }
+TEST_F(SnapshotsTaken, DoesNotPauseWithoutWrites) { EXPECT_EQ(Make({}, /*writes=*/false), 10ms); }
 
-// The node pauses for 20 ms after each slice. It works on two slices at a time, so their pauses overlap.
-TEST_F(SnapshotsMade, PausesWhileClientsWrite) {
+// The snapshot is saved in ten slices, each followed by a 20 ms pause. Two slices are in progress at a time, so the
+// total is about 100 ms.
+TEST_F(SnapshotsTaken, PausesWhileClientsWrite) {
   const Duration took = Make({.pause_factor = 20}, /*writes=*/true);
   EXPECT_GE(took, 80ms);
   EXPECT_LE(took, 120ms);
 }
 
-TEST_F(SnapshotsMade, APauseHasALimit) {
+TEST_F(SnapshotsTaken, APauseHasALimit) {
   machine_.slice_takes = 1s;
   EXPECT_LE(Make({.pause_factor = 20, .max_pause = 50ms}, /*writes=*/true), 10s + 5 * 50ms);
 }
 
-TEST_F(SnapshotsMade, DoesNotPauseIfTheLogGrowsTooLong) {
+TEST_F(SnapshotsTaken, DoesNotPauseIfTheLogGrowsTooLong) {
   EXPECT_LE(Make({.pause_factor = 20}, /*writes=*/true, /*hurry=*/true), 30ms);
 }
 
@@ -211,21 +212,21 @@ TEST_F(SnapshotsSent, RespectsTheRateLimit) {
 
 TEST_F(SnapshotsSent, PausesAfterEachChunkWhileClientsWrite) {
   Begin({.chunk_bytes = 300, .send_pause_factor = 2});
-  takes_ = 10ms;
+  chunk_duration_ = 10ms;
   writes_ = true;
   EXPECT_EQ(TimesOf("b"), (std::vector<Duration>{0ms, 30ms, 60ms, 90ms}));
 }
 
 TEST_F(SnapshotsSent, APauseHasALimit) {
   Begin({.max_pause = 5ms, .chunk_bytes = 300, .send_pause_factor = 2});
-  takes_ = 10ms;
+  chunk_duration_ = 10ms;
   writes_ = true;
   EXPECT_EQ(TimesOf("b"), (std::vector<Duration>{0ms, 15ms, 30ms, 45ms}));
 }
 
 TEST_F(SnapshotsSent, DoesNotPauseWithoutWrites) {
   Begin({.chunk_bytes = 300, .send_pause_factor = 2});
-  takes_ = 10ms;
+  chunk_duration_ = 10ms;
   EXPECT_EQ(TimesOf("b"), (std::vector<Duration>{0ms, 10ms, 20ms, 30ms}));
 }
 
@@ -237,7 +238,7 @@ TEST_F(SnapshotsSent, AChunkAfterTheEndIsAnError) {
   EXPECT_TRUE(absl::IsDataLoss(status)) << status;
 }
 
-// A state machine whose state is a text. `arrived` is the part of a snapshot that it has received.
+// A state machine whose state is one string. It collects the bytes of an incoming snapshot in `arrived`.
 class Letters : public StateMachine {
  public:
   explicit Letters(std::string letters = "") : state(std::move(letters)) {}

@@ -14,7 +14,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-template <class StageUnderTest>
+template <class HarnessUnderTest>
 class InjectorTest : public ::testing::Test {
  protected:
   InjectorTest()
@@ -45,22 +45,22 @@ class InjectorTest : public ::testing::Test {
   }
 
   Timeline timeline_;
-  StageUnderTest harness_;
-  raftly::Run run_;  // qualified, because GoogleTest also declares a Run
+  HarnessUnderTest harness_;
+  raftly::Run run_;  // the namespace avoids a clash with testing::Test::Run
   FaultInjector& inject_ = run_.inject;
   int leader_ = -1, follower_ = -1, other_ = -1;
   int values_ = 0;
 };
 
 using Stages = ::testing::Types<SimHarness, ThreadHarness>;
-class StageNames {
+class HarnessNames {
  public:
   template <class T>
   static std::string GetName(int) {
     return std::is_same_v<T, SimHarness> ? "Simulated" : "Threads";
   }
 };
-TYPED_TEST_SUITE(InjectorTest, Stages, StageNames);
+TYPED_TEST_SUITE(InjectorTest, Stages, HarnessNames);
 
 // ---- The network ---------------------------------------------------------------------------------------------------
 
@@ -160,8 +160,10 @@ TYPED_TEST(InjectorTest, ATornTailIsRemovedAndEarlierEntriesAreKept) {
 
 TYPED_TEST(InjectorTest, ANodeWithACorruptSealedLogRepairsUntilTheByteIsRestored) {
   EXPECT_TRUE(this->Put() && this->FollowerHasAll());
-  this->harness_.RunFor(500ms);                             // wait until the log contains proof that it is durable
-  auto isolation = this->inject_.Isolate(this->follower_);  // so that the follower cannot repair its log
+  // Wait until the idle follower seals its log, that is, appends a record that marks all earlier records as durable.
+  this->harness_.RunFor(500ms);
+  // Isolate the follower, so that it cannot repair its log from its peers.
+  auto isolation = this->inject_.Isolate(this->follower_);
   auto crash = this->inject_.Crash(this->follower_);
   auto flip = this->inject_.FlipByte(this->follower_, 60);
   EXPECT_TRUE(this->harness_.Start(this->follower_).ok());

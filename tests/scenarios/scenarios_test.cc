@@ -22,10 +22,10 @@ void ExpectShownBothWays(const std::string& name) {
   ASSERT_NE(scenario, nullptr);
   for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
     const Report report = Perform(*scenario, {.seed = seed});
-    EXPECT_TRUE(report.defended) << "with the protection on, seed " << seed << "\n" << report.text;
-    for (size_t i = 0; i < report.damaged.size(); ++i) {
-      EXPECT_TRUE(report.damaged[i]) << "incident " << scenario->incidents[i] << ", seed " << seed << "\n"
-                                     << report.text;
+    EXPECT_TRUE(report.safe_with_protections) << "with the protection on, seed " << seed << "\n" << report.text;
+    for (size_t i = 0; i < report.violation_found.size(); ++i) {
+      EXPECT_TRUE(report.violation_found[i]) << "incident " << scenario->incidents[i] << ", seed " << seed << "\n"
+                                             << report.text;
     }
     if (::testing::Test::HasFailure()) return;
   }
@@ -101,12 +101,13 @@ TEST(Scenarios, ReportsShowTheRunsWithAndWithoutTheProtection) {
   EXPECT_THAT(text, HasSubstr("put k1=old-1 was acknowledged by n"));
 }
 
-// The run without the protection must violate a guarantee. Otherwise the scenario does not reproduce its incident.
+// A scenario also runs with its protection (the rule that prevents the incident) disabled. If that run violates no
+// guarantee, the scenario has not reproduced its incident and must fail.
 TEST(Scenarios, AScenarioFailsIfTheRunWithoutTheProtectionViolatesNothing) {
   Scenario harmless = *FindScenario("split-brain-2011");
   harmless.script = [](raftly::Run& run) { run.Assemble(); };
   const Report report = Perform(harmless, {});
-  EXPECT_TRUE(report.defended);
+  EXPECT_TRUE(report.safe_with_protections);
   EXPECT_FALSE(report.passed);
   EXPECT_THAT(report.text, HasSubstr("FAIL: no violation found by the checker of durability"));
 }
@@ -115,7 +116,7 @@ TEST(Scenarios, AScenarioFailsIfTheRunWithTheProtectionViolatesAGuarantee) {
   Scenario unprotected = *FindScenario("split-brain-2011");
   unprotected.masks.emplace_back("quorum_commit");
   const Report report = Perform(unprotected, {});
-  EXPECT_FALSE(report.defended);
+  EXPECT_FALSE(report.safe_with_protections);
   EXPECT_THAT(report.text, StartsWith("=== TestChaosSplitBrain ===\nFAIL\n"));
 }
 

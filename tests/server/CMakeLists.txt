@@ -1,5 +1,5 @@
-# One test program per folder of server/, linked with that folder's library. So http_test also proves that the HTTP library does not depend on
-# the rest of the server.
+# Each folder of server/ has one test program, linked with that folder's library. So building http_test also proves that
+# the HTTP library does not depend on the rest of the server.
 raftly_test(http_test
   SOURCES http/connect_error_test.cc http/http_server_test.cc http/https_test.cc http/request_grammar_test.cc ../support/certificates.cc
   LIBS raftly_http absl::strings)

@@ -47,7 +47,7 @@ TEST(Identity, InvalidFileIsDataLossNamingFileAndField) {
   };
   const struct {
     std::string text;
-    std::string says;
+    std::string expected_error;
   } cases[] = {
       {"", "JSON"},
       {"[]", "object"},
@@ -67,12 +67,12 @@ TEST(Identity, InvalidFileIsDataLossNamingFileAndField) {
       {with(kIncarnation, kIncarnation + "0"), "incarnation"},
       {with(kIncarnation, ""), "incarnation"},
   };
-  for (const auto& [text, says] : cases) {
+  for (const auto& [text, expected_error] : cases) {
     FaultyFiles files;
     files.Put("d/identity", text);
     const absl::Status status = ReadIdentity(files, "d").status();
     EXPECT_TRUE(absl::IsDataLoss(status)) << text;
-    EXPECT_THAT(std::string(status.message()), AllOf(HasSubstr("d/identity"), HasSubstr(says))) << text;
+    EXPECT_THAT(std::string(status.message()), AllOf(HasSubstr("d/identity"), HasSubstr(expected_error))) << text;
   }
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// Writes each entry as a separate batch. Then calls Seal, as a node does when it is idle.
+// Writes and syncs each entry separately. Then marks the whole log as durable with Seal, as an idle node does.
 void Write(Wal& log, const Entries& entries) {
   for (const Entry& entry : entries) ASSERT_TRUE(Store(log, std::nullopt, {entry}).ok());
   ASSERT_TRUE(log.Seal().ok());
@@ -26,7 +26,7 @@ struct Peer {
   size_t at_once = 1000;
 
   LogPosition At(Index index) const { return index ? log[index.value - 1].position() : LogPosition{}; }
-  // Replies to the next request of the repair with the requested entries, or with an error if the peer lacks them.
+  // Gives `repair` the next entries that it needs. Returns an error if this peer does not have them.
   absl::Status Help(LogRepair& repair) const {
     const LogPosition anchor = repair.anchor();
     if (anchor.index.value > log.size()) return absl::NotFoundError("shorter");
@@ -47,8 +47,8 @@ struct Peer {
 
 class LogRepairTest : public ::testing::Test {
  protected:
-  // Flips a bit in the entry at this index. If the log contains several entries for the index, damages the last one.
-  void Damage(uint64_t index, const std::string& path = kLog) {
+  // Flips a bit in the entry at `index`. If that index was written several times, corrupts the newest record.
+  void CorruptEntry(uint64_t index, const std::string& path = kLog) {
     std::string bytes = files_.Contents(path);
     uint64_t at = 0, found = 0;
     for (auto frame = wal::ReadFrame(bytes, at); frame; frame = wal::ReadFrame(bytes, at)) {
@@ -91,7 +91,7 @@ class LogRepairTest : public ::testing::Test {
 
 TEST_F(LogRepairTest, Sec5_3_CorruptRangeIsRepairedFromLogWithTheEntryAfterIt) {
   WriteSix();
-  Damage(2);
+  CorruptEntry(2);
   auto repair = Repair();
   ASSERT_EQ(repair->corrupt_ranges().size(), 1u);
   EXPECT_EQ(repair->first(), Index{2});
@@ -110,8 +110,8 @@ TEST_F(LogRepairTest, Sec5_3_CorruptRangeIsRepairedFromLogWithTheEntryAfterIt) {
 
 TEST_F(LogRepairTest, EntriesBetweenTwoCorruptRangesAreFetchedToo) {
   WriteSix();
-  Damage(2);
-  Damage(4);
+  CorruptEntry(2);
+  CorruptEntry(4);
   auto repair = Repair();
   EXPECT_EQ(repair->corrupt_ranges().size(), 2u);
   EXPECT_EQ(repair->anchor().index, Index{5});
@@ -120,8 +120,8 @@ TEST_F(LogRepairTest, EntriesBetweenTwoCorruptRangesAreFetchedToo) {
   EXPECT_EQ(Open(files_).entries, six_);
 }
 
-// Entries 2 to 4 were replaced by new ones. The new entry 2 is corrupt, so the log does not show that the replacement
-// began there.
+// A new leader overwrote entries 2 to 4. The record of the new entry 2 is corrupt, so the file no longer shows that the
+// old entry 2 is obsolete.
 TEST_F(LogRepairTest, EntriesReplacedWithinCorruptRangeAreReplacedAgain) {
   Entries now{E(1, 1), E(2, 2, "b2"), E(3, 2, "b3"), E(4, 2, "b4"), E(5, 2, "b5")};
   {
@@ -133,7 +133,7 @@ TEST_F(LogRepairTest, EntriesReplacedWithinCorruptRangeAreReplacedAgain) {
     Write(*opened.log, {now[3], now[4]});
     ASSERT_TRUE(opened.log->Close().ok());
   }
-  Damage(2);
+  CorruptEntry(2);
   auto repair = Repair();
   EXPECT_EQ(repair->entries_before().size(), 4u);
   EXPECT_EQ(repair->first(), Index{4});
@@ -144,7 +144,7 @@ TEST_F(LogRepairTest, EntriesReplacedWithinCorruptRangeAreReplacedAgain) {
 
 TEST_F(LogRepairTest, Figure13_SnapshotCoveringCorruptRangeCompletesRepair) {
   WriteSix();
-  Damage(2);
+  CorruptEntry(2);
   auto repair = Repair();
   repair->StartFromSnapshot({{3}, {5}});
   ASSERT_TRUE(repair->complete());
@@ -158,7 +158,7 @@ TEST_F(LogRepairTest, Figure13_SnapshotCoveringCorruptRangeCompletesRepair) {
 
 TEST_F(LogRepairTest, Figure13_ConflictingSnapshotReplacesEntriesAfterCorruptRange) {
   WriteSix();
-  Damage(2);
+  CorruptEntry(2);
   for (const LogPosition snapshot : {LogPosition{{4}, {5}}, LogPosition{{4}, {9}}}) {
     auto repair = Repair();
     repair->StartFromSnapshot(snapshot);
@@ -171,8 +171,8 @@ TEST_F(LogRepairTest, Figure13_ConflictingSnapshotReplacesEntriesAfterCorruptRan
 
 TEST_F(LogRepairTest, SnapshotEndingWithinCorruptRangeLeavesRestToPeers) {
   WriteSix();
-  Damage(2);
-  Damage(4);
+  CorruptEntry(2);
+  CorruptEntry(4);
   auto repair = Repair();
   repair->StartFromSnapshot({{2}, {1}});  // has no effect, because this snapshot ends before the corrupt range
   EXPECT_EQ(repair->first(), Index{2});
@@ -188,7 +188,7 @@ TEST_F(LogRepairTest, SnapshotEndingWithinCorruptRangeLeavesRestToPeers) {
 
 TEST_F(LogRepairTest, Sec5_4_EntriesCommittedByPeerReplaceConflictingOnes) {
   WriteSix();
-  Damage(4);
+  CorruptEntry(4);
   Entries theirs{six_.begin(), six_.begin() + 2};
   for (uint64_t i = 3; i <= 7; ++i) theirs.push_back(E(i, 4, "theirs"));
   auto repair = Repair();
@@ -207,13 +207,13 @@ TEST_F(LogRepairTest, CorruptRangeWithoutLaterStateRecordIsRejected) {
     ASSERT_TRUE(Store(*opened.log, std::nullopt, {six_[1]}).ok());
     ASSERT_TRUE(Store(*opened.log, std::nullopt, {six_[2]}).ok());
   }
-  Damage(1);
+  CorruptEntry(1);
   EXPECT_THAT(Rejection(), HasSubstr("no later record contains the term and vote"));
 }
 
 TEST_F(LogRepairTest, CorruptRangeWithoutLaterEntryIsRejected) {
   WriteSix();
-  Damage(6);
+  CorruptEntry(6);
   EXPECT_THAT(Rejection(), HasSubstr("no entry follows it"));
 }
 
@@ -229,15 +229,15 @@ TEST_F(LogRepairTest, IntactRecordWithInvalidContentsIsRejected) {
 
 TEST_F(LogRepairTest, UnrequestedEntriesAreRejectedWithoutEffect) {
   WriteSix();
-  Damage(2);
-  Damage(4);
+  CorruptEntry(2);
+  CorruptEntry(4);
   auto repair = Repair();
   const LogPosition one = six_[0].position();
-  for (const Entries& wrong : {Entries{six_[2]},                             // does not begin with entry 2
+  for (const Entries& wrong : {Entries{six_[2]},                             // entry 2 is missing
                                Entries{six_[1], six_[3]},                    // entry 3 is missing
                                Entries{six_[1], E(3, 1)},                    // the term decreases
-                               Entries{six_[1], E(3, 0)},                    // an entry without a term
-                               Entries{six_[1], E(3, 9)},                    // a higher term than entry 5 has
+                               Entries{six_[1], E(3, 0)},                    // entry 3 has the invalid term 0
+                               Entries{six_[1], E(3, 9)},                    // entry 3 has a higher term than entry 5
                                Entries{six_[1], six_[2], six_[3], six_[4]},  // entry 5 was not requested
                                Entries{}}) {
     EXPECT_FALSE(repair->AddEntries(AnchorStatus::kHeld, one, wrong).ok());
@@ -251,7 +251,7 @@ TEST_F(LogRepairTest, UnrequestedEntriesAreRejectedWithoutEffect) {
 
 TEST_F(LogRepairTest, FinishCanBeRetriedAfterFullDisk) {
   WriteSix();
-  Damage(2);
+  CorruptEntry(2);
   auto repair = Repair();
   ASSERT_TRUE((Peer{six_}.HelpToTheEnd(*repair).ok()));
   files_.capacity = files_.Contents(kLog).size() + 10;
@@ -265,7 +265,7 @@ TEST_F(LogRepairTest, FinishCanBeRetriedAfterFullDisk) {
 
 TEST_F(LogRepairTest, CrashAtAnyStepLeavesCorruptOrRepairedLog) {
   WriteSix();
-  Damage(2);
+  CorruptEntry(2);
   const auto damaged = files_.Contents(kLog);
   std::mt19937_64 random(1);
   bool finished = false;
@@ -295,8 +295,7 @@ TEST_F(LogRepairTest, CrashAtAnyStepLeavesCorruptOrRepairedLog) {
 
 // ---- Corruption at every position -----------------------------------------------------------------------------------
 
-// Writes a log of several files, in which entries were replaced repeatedly. `all_` contains the entries that are still
-// valid.
+// Fixture that writes a log of several files and overwrites entries repeatedly. `all_` holds the resulting entries.
 class EveryBit : public LogRepairTest {
  protected:
   void WriteHistory() {

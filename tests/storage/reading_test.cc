@@ -43,7 +43,8 @@ TEST(EntryOffsetIndex, HasLocationWhereEntriesWereReplaced) {
 TEST(EntryOffsetIndex, HasOneLocationPer64KiBOfSmallEntries) {
   wal::EntryOffsetIndex entry_offsets;
   for (uint64_t index = 1; index <= 3000; ++index) entry_offsets.Add(Index{index}, index * 100);
-  EXPECT_EQ(entry_offsets.Find(Index{1})->end->index, Index{657});  // only one offset per 64 KiB is stored
+  // The index stores one file offset per 64 KiB. With 100-byte entries, the second offset is that of entry 657.
+  EXPECT_EQ(entry_offsets.Find(Index{1})->end->index, Index{657});
 }
 
 TEST(EntryOffsetIndex, DropsLocationsOfDeletedSegments) {

@@ -105,8 +105,8 @@ TEST(Segments, ResetLogContinuesAfterTheSnapshot) {
   }
 }
 
-// The name of a segment is its first index. After entries are replaced, a new segment may begin at the same index as an
-// existing one that is still needed. It must not overwrite that segment.
+// A segment file is named after its first index. After a truncation, a new segment may start at the same index as an
+// older segment that is still needed. The older file must not be overwritten.
 TEST(Segments, NewSegmentNeverReusesNameOfNeededOne) {
   FaultyFiles files;
   {
@@ -123,7 +123,7 @@ TEST(Segments, NewSegmentNeverReusesNameOfNeededOne) {
   EXPECT_EQ(opened.entries, wanted);
 }
 
-// Later segments replace entries of the first segment. Then compaction deletes the first segment.
+// The log must still open if it contains entries that overwrote entries of a segment that compaction has deleted.
 TEST(Segments, EntryThatReplacedOneInDeletedSegmentIsCoveredBySnapshot) {
   FaultyFiles files;
   {
@@ -164,7 +164,8 @@ TEST(Segments, CorruptByteInClosedSegmentIsDataLoss) {
       for (const auto& [name, contents] : healthy.Everything()) files.Put(name, contents);
       files.Put(path, bytes.substr(0, i));
       const auto opened = Wal::Open(files, kDirectory, Segmented());
-      // If only the marker record at the end is cut off, Wal::Open may succeed. But it must return all entries.
+      // Wal::Open may succeed if the segment lost only its final marker record, which holds no entry. It must then
+      // return all entries.
       if (opened.ok()) {
         EXPECT_EQ(opened->entries, all) << path << " " << i;
       }

@@ -32,15 +32,15 @@ struct Found {
   std::vector<std::string> blocks;
 };
 
-Found Read(std::string_view bytes, size_t piece = std::string_view::npos) {
+Found Read(std::string_view bytes, size_t chunk_size = std::string_view::npos) {
   SnapshotDecoder decoder("file");
   Found found;
   const auto take = [&](std::string_view data) {
     found.blocks.emplace_back(data);
     return absl::OkStatus();
   };
-  for (; !bytes.empty() && found.status.ok(); bytes.remove_prefix(std::min(piece, bytes.size()))) {
-    found.status = decoder.Feed(bytes.substr(0, piece), take);
+  for (; !bytes.empty() && found.status.ok(); bytes.remove_prefix(std::min(chunk_size, bytes.size()))) {
+    found.status = decoder.Feed(bytes.substr(0, chunk_size), take);
   }
   if (found.status.ok()) found.status = decoder.Finish();
   if (decoder.has_header()) found.header = decoder.header();
@@ -57,8 +57,8 @@ TEST(SnapshotFormat, MatchesGoldenBytes) {
 TEST(SnapshotFormat, IsDecodedFromChunksOfAnySize) {
   const std::vector<std::string> blocks = {std::string(1000, 'a'), "b", std::string(kMaxSnapshotBlockBytes, 'c')};
   const std::string bytes = Snapshot(kHeader, blocks);
-  for (const size_t piece : {7u, 4096u, 10'000'000u}) {
-    const Found found = Read(bytes, piece);
+  for (const size_t chunk_size : {7u, 4096u, 10'000'000u}) {
+    const Found found = Read(bytes, chunk_size);
     EXPECT_TRUE(found.status.ok()) << found.status;
     EXPECT_EQ(found.header, kHeader);
     EXPECT_EQ(found.blocks, blocks);
@@ -105,8 +105,8 @@ TEST(SnapshotFormat, HeaderOfAnotherSnapshotIsDetected) {
   other.last_included.index = {43};
   const std::string ours = Snapshot(kHeader, {"hello"});
   const std::string theirs = Snapshot(other, {"hello"});
-  constexpr size_t kBehindHeader = 8 + 5 + 28;
-  const std::string mixed = theirs.substr(0, theirs.size() - kBehindHeader) + ours.substr(ours.size() - kBehindHeader);
+  constexpr size_t kTailBytes = 8 + 5 + 28;
+  const std::string mixed = theirs.substr(0, theirs.size() - kTailBytes) + ours.substr(ours.size() - kTailBytes);
   EXPECT_TRUE(absl::IsDataLoss(Read(mixed).status));
 }
 

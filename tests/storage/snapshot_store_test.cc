@@ -53,9 +53,9 @@ TEST(SnapshotStore, StateWrittenInChunksIsReadBackAfterRestart) {
     SnapshotStore store = Opened(files);
     auto writer = store.Create(HeaderAt(42));
     for (size_t size = 1; size < (size_t{3} << 20); size = size * 3 + 1) {
-      const std::string piece(size, static_cast<char>('a' + size % 26));
-      ASSERT_TRUE((*writer)->Append(piece).ok());
-      state += piece;
+      const std::string chunk(size, static_cast<char>('a' + size % 26));
+      ASSERT_TRUE((*writer)->Append(chunk).ok());
+      state += chunk;
     }
     ASSERT_TRUE((*writer)->Commit().ok());
   }

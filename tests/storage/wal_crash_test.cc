@@ -32,8 +32,8 @@ class History {
   // Compares the two logs, but ignores compacted entries, because these may or may not still exist.
   bool Same(const Contents& wanted, const Contents& found) const {
     if (wanted.hard_state != found.hard_state || wanted.last() != found.last()) return false;
-    const Index from = std::max({let_go_, wanted.base.index, found.base.index});
-    if (found.base.index > std::max(let_go_, wanted.base.index)) return false;
+    const Index from = std::max({snapshot_index_, wanted.base.index, found.base.index});
+    if (found.base.index > std::max(snapshot_index_, wanted.base.index)) return false;
     return After(wanted, from) == After(found, from);
   }
   static Entries After(const Contents& contents, Index from) {
@@ -69,8 +69,8 @@ class History {
     }
   }
 
-  // Appends random records without a sync. A crash may preserve any number of them, so each record adds a possible
-  // state.
+  // Appends random records without syncing them. A crash may cut the log after any of them, so the state after each
+  // record is added to `possible_`.
   void Append() {
     std::optional<HardState> hard_state;
     Contents now = possible_.back();
@@ -87,7 +87,7 @@ class History {
     }
     Entries entries;
     // A node never replaces entries that a snapshot covers, so begin after them.
-    const uint64_t first = std::max(now.base.index, let_go_).value + 1;
+    const uint64_t first = std::max(now.base.index, snapshot_index_).value + 1;
     uint64_t index = now.last().index.value + 1;
     if (Below(4) == 0) index -= Below(index - first + 1);
     for (uint64_t n = Below(5); n > 0; --n, ++index) {
@@ -104,26 +104,26 @@ class History {
     ASSERT_TRUE(opened_->log->Sync().ok());
     Synced();
     const LogPosition last = possible_.back().last();
-    const uint64_t span = last.index.value - std::min(last.index, let_go_).value;
-    let_go_ = Index{std::min(last.index, let_go_).value + Below(span + 1)};
-    DieWithin(opened_->log->CompactTo(let_go_));
+    const uint64_t span = last.index.value - std::min(last.index, snapshot_index_).value;
+    snapshot_index_ = Index{std::min(last.index, snapshot_index_).value + Below(span + 1)};
+    CrashIfFailed(opened_->log->CompactTo(snapshot_index_));
   }
 
   void ResetTo() {
     Contents now = possible_.back();
     now.base = {{++term_}, now.last().index + Below(3)};
     if (Below(2) == 0 && !now.entries.empty()) now.base.index = now.entries[Below(now.entries.size())].index;
-    if (now.base.index <= let_go_) return;
+    if (now.base.index <= snapshot_index_) return;
     now.entries.clear();
     possible_.push_back(now);
     files_.operations_until_power_loss = Below(2) == 0 ? -1 : static_cast<int>(Below(12));
-    DieWithin(opened_->log->ResetTo(now.base));
+    CrashIfFailed(opened_->log->ResetTo(now.base));
     if (!::testing::Test::HasFailure() && possible_.size() > 1) Synced();
   }
 
-  // `status` is the result of an operation on the log. If the simulated power failed during it, crashes the node and
-  // reopens the log.
-  void DieWithin(const absl::Status& status) {
+  // Takes the result of a log operation. An error means that the simulated power failed, so the function then crashes
+  // the file system and reopens the log.
+  void CrashIfFailed(const absl::Status& status) {
     if (status.ok()) {
       files_.operations_until_power_loss = -1;
       return;
@@ -155,7 +155,7 @@ class History {
     ASSERT_TRUE(
         std::any_of(possible_.begin(), possible_.end(), [&](const Contents& wanted) { return Same(wanted, found); }));
     possible_ = {found};
-    let_go_ = std::max(let_go_, found.base.index);
+    snapshot_index_ = std::max(snapshot_index_, found.base.index);
   }
 
   std::mt19937_64 random_;
@@ -165,7 +165,7 @@ class History {
   // The possible states of the log after a crash: first the last synced state, then one more for each later record.
   std::vector<Contents> possible_ = {{}};
   uint64_t term_ = 0;
-  Index let_go_;  // index of the last entry that a snapshot covers
+  Index snapshot_index_;  // index of the last entry that a snapshot covers
 };
 
 TEST(WalCrash, SyncedRecordsSurviveRandomHistories) {
@@ -203,7 +203,7 @@ TEST(WalCrash, RecoveredUnsyncedVoteIsDurableAfterOpen) {
     auto opened = Open(files);
     ASSERT_TRUE(opened.log->Append(Vote(1, "node2"), {}).ok());
     files.fail_syncs = true;
-    (void)opened.log->Sync();  // fails, so the vote is in the kernel's memory, but not on the disk
+    (void)opened.log->Sync();  // the sync fails, so the vote is only in the page cache
     files.fail_syncs = false;
   }
   const HardState seen = Open(files).hard_state;

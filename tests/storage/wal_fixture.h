@@ -37,7 +37,7 @@ inline WalOptions Small() {
           .preallocate_log = protections.preallocate_log,
           .sync = protections.sync_before_send};
 }
-// Options for a log with several segments. By default, a segment has space for two of the entries in segments_test.cc.
+// Returns options that split the log into segments of about `bytes` bytes. The default size fits two test entries.
 inline WalOptions Segmented(uint64_t bytes = 300) {
   WalOptions options = Small();
   options.segment_bytes = bytes;

@@ -10,7 +10,7 @@ using ::testing::VariantWith;
 
 std::optional<wal::Record> ParseRecord(const std::string& bytes) {
   const auto frame = wal::ReadFrame(bytes, 0);
-  EXPECT_TRUE(frame && wal::ChecksumHolds(*frame) && frame->size == bytes.size());
+  EXPECT_TRUE(frame && wal::ChecksumMatches(*frame) && frame->size == bytes.size());
   return wal::Parse(frame->data);
 }
 

@@ -18,7 +18,7 @@ struct Contents {
   bool operator==(const Contents&) const = default;
 };
 
-// Returns the contents of the log after each of its records. The key is the offset of the record's end.
+// Maps the end offset of each record to the contents that the log has up to that offset.
 std::map<uint64_t, Contents> ContentsByEnd(const std::string& bytes) {
   std::map<uint64_t, Contents> by_end{{0, {}}};
   Contents contents;
@@ -77,7 +77,7 @@ void ExpectRejected(const std::string& damaged, uint64_t record_offset) {
   EXPECT_EQ(files.writes + files.syncs, 0);
 }
 
-// A marker record states up to which offset the log was durable. Returns the offset in the last marker.
+// Returns the offset up to which the log is known to be durable, according to its last marker record.
 uint64_t ProvenIn(const std::string& bytes, const std::map<uint64_t, Contents>& by_end) {
   const auto record = wal::Parse(wal::ReadFrame(bytes, std::prev(by_end.end(), 2)->first)->data);
   return std::get<wal::Marker>(*record).synced_to;
@@ -90,7 +90,8 @@ TEST(EveryByte, FileTruncatedThereKeepsCompleteRecordsBefore) {
     SCOPED_TRACE(cut);
     const uint64_t end = EndOfRecordsBefore(by_end, cut);
     ExpectCutAt(bytes.substr(0, cut), end, by_end.at(end));
-    ExpectCutAt(bytes.substr(0, cut) + std::string(100, '\0'), end, by_end.at(end));  // the zeros are unused space
+    // The result must be the same if zero-filled, preallocated space follows the cut.
+    ExpectCutAt(bytes.substr(0, cut) + std::string(100, '\0'), end, by_end.at(end));
   }
 }
 
@@ -121,7 +122,7 @@ TEST(EveryByte, ZeroedLengthThereIsRejected) {
     if (record >= synced_to) break;
     SCOPED_TRACE(record);
     std::string damaged = bytes;
-    damaged.replace(record, 4, 4, '\0');  // sets the length to 0, as at the end of the log
+    damaged.replace(record, 4, 4, '\0');  // a record length of 0 normally means the end of the log
     ExpectRejected(damaged, record);
   }
 }
@@ -144,8 +145,8 @@ TEST(WalRecovery, CorruptBatchWithoutProofOfSyncIsCutOff) {
   }
 }
 
-// The parts of a large log (1 MiB each) are checked at the same time. The error must name the first corrupt record,
-// even if a later one is found earlier.
+// Recovery checks a large log in parallel, in parts of 1 MiB. Its error must name the first corrupt record in the file,
+// whichever one it finds first.
 TEST(WalRecovery, FirstCorruptRecordOfLargeLogIsNamed) {
   FaultyFiles files;
   {
@@ -247,8 +248,8 @@ TEST(WalRecovery, CopiedMarkerIsNoProofOfSync) {
   EXPECT_EQ(files.Contents(kLog), good);
 }
 
-// The original Go program wrote logs without marker records. Such a log must be rejected. Even a very short one must
-// not be mistaken for an interrupted write and cut off.
+// Logs of the original Go implementation lack Raftly's marker records and must be rejected. Recovery must not mistake a
+// very short Go log for an interrupted write and truncate it.
 TEST(WalRecovery, LogWithoutMarkersIsRejectedAsAnotherProgramsLog) {
   const std::string bytes = Golden("go.wal.hex");
   uint64_t end = 0;
@@ -263,8 +264,8 @@ TEST(WalRecovery, LogWithoutMarkersIsRejectedAsAnotherProgramsLog) {
   }
 }
 
-// A log syncs its first marker record before it writes anything else. So if this marker is corrupt and other records
-// follow, the reason is not an interrupted write.
+// The first record of a log (a marker) is synced before anything else is written. If it is corrupt and more data
+// follows, the cause cannot be an interrupted write.
 TEST(WalRecovery, DamagedFirstMarkerIsNoTornTailIfAnythingFollows) {
   const std::string bytes = Golden("raftly.wal.hex").substr(0, wal::kMarkerRecordBytes);
   for (const std::string& rest : {std::string(), std::string("x")}) {
@@ -286,7 +287,7 @@ TEST(WalRecovery, EmptyOrZeroedFileIsAnEmptyLog) {
   }
 }
 
-// Returns a log without a marker record at its end. A bit in its last command is flipped.
+// Returns a log whose last command has a flipped bit. No marker record follows to prove that the command was durable.
 std::string WithDamagedCommand() {
   std::string log = Golden("raftly.wal.hex");
   log.resize(ProvenIn(log, ContentsByEnd(log)));

@@ -1,4 +1,4 @@
-// Tests the functions of an open log that wal.h describes.
+// Tests the operations on an open write-ahead log (raft/storage/wal.h).
 #include "tests/storage/wal_fixture.h"
 
 namespace raftly::testing {
@@ -6,8 +6,7 @@ namespace {
 
 using ::testing::IsEmpty;
 
-// Returns the types of all records in a file, one letter each: M for Marker, S for State, E for Entry, V for "may
-// Vote".
+// Returns one letter for each record in a log file: M (marker), S (hard state), E (entry) or V (permission to vote).
 std::string TypesIn(const std::string& bytes) {
   std::string types;
   uint64_t offset = 0;
@@ -227,7 +226,8 @@ TEST(Wal, SpaceIsPreallocatedInSteps) {
   const uint64_t end = opened.log->stats().end;
   ASSERT_TRUE(opened.log->Reserve(10).ok());
   EXPECT_EQ(opened.log->stats().reserved, end + 1000);
-  ASSERT_TRUE(opened.log->Reserve(900).ok());  // leaves 100 bytes free, exactly the minimum (low_water_bytes)
+  // This leaves exactly low_water_bytes (100) of preallocated space, so the file does not grow yet.
+  ASSERT_TRUE(opened.log->Reserve(900).ok());
   EXPECT_EQ(opened.log->stats().reserved, end + 1000);
   ASSERT_TRUE(opened.log->Reserve(901).ok());
   EXPECT_EQ(opened.log->stats().reserved, end + 2000);
@@ -245,10 +245,11 @@ TEST(Wal, SyncIntoPreallocatedSpaceDoesNotGrowTheFile) {
 
 TEST(Wal, FullDiskAcceptsOnlyRecordsThatFit) {
   FaultyFiles files;
-  auto opened = Open(files);  // writes the first marker record, which `capacity` must include
+  // Open writes one marker record. The disk then gets room for that record plus 300 bytes.
+  auto opened = Open(files);
   files.capacity = wal::kMarkerRecordBytes + 300;
   EXPECT_TRUE(opened.log->Reserve(200).ok());
-  // There is space for the 200 bytes, and for the 64 bytes that must stay free (low_water_bytes).
+  // 100 bytes remain free. The disk counts as full only below low_water_bytes (64).
   EXPECT_EQ(opened.log->space(), DiskSpace::kAvailable);
   EXPECT_TRUE(opened.log->Reserve(290).ok());
   EXPECT_EQ(opened.log->space(), DiskSpace::kNone);

@@ -20,7 +20,7 @@ size_t LineNumber(std::string_view text, size_t at) {
 
 bool IsBlank(std::string_view text) { return text.find_first_not_of(" \n") == std::string_view::npos; }
 
-// Whether a text may begin and end with this character. Hyphens are allowed because of flags, such as "-join".
+// Whether `c` is kept when punctuation is trimmed from the ends of a message. Hyphens are kept for flags like "-join".
 bool BelongsToText(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-'; }
 
 std::string WithoutPunctuation(const std::string& text) {

@@ -19,7 +19,7 @@ struct Message {
   std::string text;  // one string literal, without punctuation at its ends
 };
 
-// The events of all calls of Logger::Warn and Logger::Error. An event that is not a literal has the text "".
+// Returns the message of each call of Logger::Warn or Logger::Error. Its text is empty if it is not a string literal.
 std::vector<Message> LoggedEvents(const Source& source);
 
 // All string literals of at least three words, except raw strings and the texts of RAFTLY_CHECK.

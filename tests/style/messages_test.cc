@@ -15,7 +15,7 @@ namespace fs = std::filesystem;
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-// The files with the errors that an operator sees when a server cannot start or a node repairs its data.
+// The source files that contain the error messages for a failed server start or a data repair.
 constexpr const char* kFilesOfStartErrors[] = {
     "raft/node/node_identity.cc",      "raft/node/repair.cc",          "raft/node/snapshots.cc",
     "raft/node/state_loader.cc",       "raft/storage/entry_reader.cc", "raft/storage/identity.cc",
@@ -48,8 +48,8 @@ TEST(Messages, EveryWarningAndErrorOfTheLogIsDocumented) {
     const std::vector<Message> found = LoggedEvents(source);
     events += found.size();
     for (const Message& event : found) {
-      // Only main.cc logs events that are not literals: the warnings of options.cc. The next test checks these
-      // warnings.
+      // Only main.cc may log a message that is not a string literal. It logs the warnings from options.cc, which the
+      // next test checks.
       EXPECT_TRUE(!event.text.empty() || source.path == "server/admin/main.cc")
           << source.path << ":" << event.line << ": the event of a log line must be a string literal";
     }

@@ -70,7 +70,7 @@ std::string_view CommentMark(const std::string& path) {
   return has_hashes || extension == ".txt" || extension == ".cmake" ? "#" : "//";
 }
 
-// Returns the prose of each line, without code in backquotes. For a line without prose it is "".
+// Returns the comment or document text of each line, without code in backquotes. Lines without such text yield "".
 std::vector<std::string> ProseLines(const Source& source) {
   const std::string_view mark = CommentMark(source.path);
   std::vector<std::string> lines;
@@ -98,14 +98,14 @@ std::vector<std::string> ProseLines(const Source& source) {
   return lines;
 }
 
-// Whether a statement begins at `at`: the beginning of a paragraph, or after the end of a sentence.
+// Whether a sentence starts at offset `at` of the paragraph `text`.
 bool BeginsStatement(std::string_view text, size_t at) {
   const size_t last = at == 0 ? std::string_view::npos : text.find_last_not_of(" \n", at - 1);
   return last == std::string_view::npos || std::string_view(".!?:;|*").find(text[last]) != std::string_view::npos;
 }
 
-// Reports the first word of each statement in the paragraph that begins at line `begin`, if the word is one of
-// "Who", "Whoever", "Whom" and "What". Questions are fine.
+// Reports sentences that start with "Who", "Whoever", "Whom" or "What" and are not questions. `begin` is the line at
+// which the paragraph starts.
 void CheckOpenings(const Source& source, size_t begin, std::string_view paragraph, std::vector<Violation>& violations) {
   for (const std::string_view word : {"Who", "Whoever", "Whom", "What"}) {
     for (size_t at = paragraph.find(word); at != std::string_view::npos; at = paragraph.find(word, at + 1)) {

@@ -14,8 +14,8 @@ struct Layer {
   int layer;
 };
 
-// The layer of each folder. If several prefixes match a path, the longest one counts. So a main file can be in a higher
-// layer than its folder.
+// Assigns each path prefix to an architectural layer. The longest matching prefix wins, so a program's main file can be
+// in a higher layer than its folder.
 constexpr std::array kLayers = {Layer{"raft/core/", 0},
                                 Layer{"raft/env/", 1},
                                 Layer{"raft/json/", 1},
@@ -51,7 +51,7 @@ const std::map<std::string_view, std::vector<std::string_view>>& ServerParts() {
 }
 
 struct Ban {
-  std::string_view folder;  // prefix of the path; "" for all files
+  std::string_view folder;  // the ban applies to paths with this prefix; "" matches all files
   std::string_view word;    // a regular expression for whole words that code in this folder may not contain
   std::string_view why;
   std::vector<std::string_view> except = {};
@@ -260,7 +260,7 @@ std::string CodeOf(std::string_view text) {
         } else if (rest[0] == '"') {
           in = In::kString;
         } else if (rest[0] == '\'' && (i == 0 || std::isalnum(static_cast<unsigned char>(text[i - 1])) == 0)) {
-          in = In::kCharacter;  // not a digit separator, as in 1'000'000
+          in = In::kCharacter;  // the condition above excludes digit separators, as in 1'000'000
         }
         break;
       case In::kLineComment:

@@ -1,7 +1,7 @@
 // Checks the project's rules for source files: which layers a file may include, which identifiers a folder may use, how
 // long files and functions may be, and that headers begin with a comment.
 //
-//   for (const Violation& complaint : Check({.path = "raft/core/log.h", .text = "..."})) { ... }
+//   for (const Violation& violation : Check({.path = "raft/core/log.h", .text = "..."})) { ... }
 //
 // The checks use regular expressions instead of a C++ parser. They rely on the formatting of clang-format.
 #pragma once
@@ -14,19 +14,20 @@
 namespace raftly::style {
 
 struct Source {
-  std::string path;  // relative to the project's root: raft/core/log.h
+  std::string path;  // relative to the project's root, such as "raft/core/log.h"
   std::string text;
 };
 
 struct Violation {
   std::string path;
-  size_t line = 0;  // the first line is 1; 0: the whole file
+  size_t line = 0;  // counted from 1; 0 if the violation concerns the whole file
   std::string what;
 };
 
 inline constexpr size_t kMaxFileLines = 500;
 inline constexpr size_t kMaxFunctionLines = 80;
-inline constexpr size_t kMaxTestLines = 120;  // tests may be longer, because of their data and assertions
+// Tests may be longer than other functions, because they contain data and assertions.
+inline constexpr size_t kMaxTestLines = 120;
 
 // Returns the layer of a file, according to its path. Returns nullopt for generated code and third-party files.
 std::optional<int> LayerOf(std::string_view path);

@@ -1,5 +1,5 @@
-// The rules that need all source files at once (CheckTogether): unique type names, and no two random draws in one
-// expression.
+// Style rules that need all source files at once (CheckTogether). Type names must be unique, and no expression may
+// generate two random numbers in an unspecified order.
 #include <algorithm>
 #include <cctype>
 #include <map>
@@ -15,7 +15,7 @@ size_t LineAt(std::string_view code, size_t at) {
   return 1 + static_cast<size_t>(std::count(code.begin(), code.begin() + static_cast<std::ptrdiff_t>(at), '\n'));
 }
 
-// Like CodeOf, but also replaces preprocessor lines by spaces.
+// Returns the source text with comments, the contents of literals and preprocessor lines replaced by spaces.
 std::string ParsableCode(std::string_view text) {
   static const std::regex preprocessor(R"((^|\n)[ ]*#([^\n]*\\\n)*[^\n]*)");
   std::string code = CodeOf(text);
@@ -29,19 +29,21 @@ std::string ParsableCode(std::string_view text) {
 
 // ---- Type names ----------------------------------------------------------------------------------------------------
 
-struct Place {
+struct TypeDefinition {
   std::string path;
   size_t line;
 };
 
 // Adds all types that are defined directly in a named namespace. Types in anonymous namespaces may have the same name
 // as types in other files.
-void FindTypes(const std::string& path, std::string_view code, std::map<std::string, std::vector<Place>>& types) {
+void FindTypes(const std::string& path, std::string_view code,
+               std::map<std::string, std::vector<TypeDefinition>>& types) {
   static const std::regex opens_namespace(R"(\bnamespace\s+([\w:]+)\s*$)");
   static const std::regex opens_type(
       R"(\b(?:struct|class|union|enum)\s+(?:\w+(?:\([^)]*\))?\s+)*?(\w+)(?:\s+final)?\s*(?::[^:][^;]*)?$)");
-  std::vector<std::string> scopes;  // the open braces: the name of a namespace, or "" for any other brace
-  std::string head;                 // the code since the last brace or semicolon
+  // One element for each open brace. It is the namespace's name, or "" if the brace opens anything else.
+  std::vector<std::string> scopes;
+  std::string head;  // the code since the last brace or semicolon
   for (size_t at = 0; at < code.size(); ++at) {
     if (code[at] == '{') {
       std::smatch match;
@@ -65,11 +67,13 @@ void FindTypes(const std::string& path, std::string_view code, std::map<std::str
   }
 }
 
-void CheckTypeNames(const std::map<std::string, std::vector<Place>>& types, std::vector<Violation>& violations) {
-  for (const auto& [name, places] : types) {
-    for (size_t i = 1; i < places.size(); ++i) {
-      violations.push_back({places[i].path, places[i].line,
-                            name + " is also defined in " + places[0].path + ":" + std::to_string(places[0].line) +
+void CheckTypeNames(const std::map<std::string, std::vector<TypeDefinition>>& types,
+                    std::vector<Violation>& violations) {
+  for (const auto& [name, definitions] : types) {
+    for (size_t i = 1; i < definitions.size(); ++i) {
+      violations.push_back({definitions[i].path, definitions[i].line,
+                            name + " is also defined in " + definitions[0].path + ":" +
+                                std::to_string(definitions[0].line) +
                                 ", which is undefined behaviour once both are in one program"});
     }
   }
@@ -81,10 +85,11 @@ void CheckTypeNames(const std::map<std::string, std::vector<Place>>& types, std:
 // Random (chaos/sim/random.h), of a standard random engine, or of a function that itself draws.
 class DrawFinder {
  public:
-  // `drawing` contains the names of functions that draw random numbers. Find adds those that this code defines.
+  // `drawing` holds the names of functions that are known to generate random numbers. Find adds the ones that `code`
+  // defines.
   DrawFinder(std::string_view code, std::set<std::string>& drawing) : code_(code), drawing_(drawing) {}
 
-  // Returns the positions of all draws whose order relative to an earlier draw is undefined.
+  // Returns the offset of each random number call that may be evaluated either before or after another such call.
   std::vector<size_t> Find() {
     while (at_ < code_.size()) Scan('\0');
     return std::move(found_);
@@ -96,13 +101,16 @@ class DrawFinder {
     bool is_code = false;  // whether the brackets contain statements, not an initializer list
   };
 
-  // Finds the draws up to the closing bracket `close`, or up to the end of the code.
+  // Scans for calls that generate random numbers, up to the closing bracket `close` or the end of the code.
   Part Scan(char close) {
     Part part;
-    bool drawn = false;  // whether there was a draw since the last point that defines an order, such as a semicolon
-    // Whether only "." or "->" follows the last draw, as in Draw().Draw(). The order of these two draws is defined.
+    // Whether a random number was generated since the last sequence point, such as a semicolon.
+    bool drawn = false;
+    // Whether the next call is chained to the last random number call, as in Draw().Draw(). Chained calls have a
+    // defined order.
     bool object = false;
-    std::string function;  // the last function that was called or declared at this level
+    // Name of the function that was last called or declared directly inside the current brackets.
+    std::string function;
     const auto draw = [&](size_t at) {
       if (drawn && !object) found_.push_back(at);
       drawn = object = part.draws = true;
@@ -128,14 +136,15 @@ class DrawFinder {
         function.clear();
         if (Scan(c == '(' ? ')' : ']').draws) draw(begin);
       } else if (c == '{') {
-        const bool is_body = Previous(begin) == ')';  // a function body, even if it contains no statements
+        const bool is_body = Previous(begin) == ')';  // a brace after ')' opens a block of code, even if it is empty
         Part inside = Scan('}');
         inside.is_code |= is_body;
         if (!inside.is_code) {
           if (inside.draws) draw(begin);
           continue;
         }
-        if (close == ')') continue;  // a lambda in an argument draws only when it is called
+        // Ignore the body of a lambda that is passed as an argument. It does not run while the arguments are evaluated.
+        if (close == ')') continue;
         if (inside.draws && !function.empty()) drawing_.insert(function);
         part.draws |= inside.draws;
         part.is_code = true;
@@ -179,7 +188,7 @@ class DrawFinder {
   bool IsDraw(const std::string& word, size_t begin, bool has_arguments) const {
     const bool of_object = begin > 0 && (code_[begin - 1] == '.' || code_[begin - 1] == '>');
     if (of_object) return word == "Below" || word == "Between" || word == "Chance";
-    // random() is a call of a standard engine and draws. In random().Below(2), only Below draws.
+    // A plain random() calls a standard engine and generates a number. In random().Below(2), it is only an accessor.
     if (word == "random" || word == "random_") return !has_arguments && Next() != '.';
     return drawing_.contains(word);
   }
@@ -190,13 +199,13 @@ class DrawFinder {
   std::vector<size_t> found_;
 };
 
-// Returns the path without its extension. A header and its source file share one set of functions that draw random
-// numbers.
+// Returns the path without its extension, so that a header and its source file are analyzed as one unit.
 std::string UnitOf(const std::string& path) { return path.substr(0, path.rfind('.')); }
 
 void CheckDraws(const std::vector<std::pair<std::string, std::string>>& files, std::vector<Violation>& violations) {
   std::map<std::string, std::set<std::string>> drawing;
-  // Functions can draw through calls of other functions. So repeat the search until it finds no more.
+  // A function can generate random numbers indirectly, by calling another one. Repeat the search until it finds no new
+  // such functions.
   for (size_t before = 1, known = 0; before != known;) {
     before = known;
     known = 0;
@@ -215,10 +224,10 @@ void CheckDraws(const std::vector<std::pair<std::string, std::string>>& files, s
 }  // namespace
 
 std::vector<Violation> CheckTogether(const std::vector<Source>& sources) {
-  std::vector<std::pair<std::string, std::string>> files;  // path and code
+  std::vector<std::pair<std::string, std::string>> files;  // each file's path and its code
   for (const Source& source : sources) files.emplace_back(source.path, ParsableCode(source.text));
   std::vector<Violation> violations;
-  std::map<std::string, std::vector<Place>> types;
+  std::map<std::string, std::vector<TypeDefinition>> types;
   for (const auto& [path, code] : files) FindTypes(path, code, types);
   CheckTypeNames(types, violations);
   CheckDraws(files, violations);

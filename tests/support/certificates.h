@@ -19,7 +19,7 @@ class Authority {
   struct Options {
     std::string names = {};  // subject alternative names as in openssl.cnf: "DNS:node1,URI:raftly:node1,IP:127.0.0.1"
     std::string common_name = "raftly";
-    long valid_from = -3600;  // seconds from now
+    long valid_from = -3600;  // start of the validity period, in seconds from now
     long valid_until = 3600;
   };
 

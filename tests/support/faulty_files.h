@@ -20,17 +20,18 @@ namespace raftly::testing {
 
 class FaultyFiles : public FileSystem {
  public:
-  // ---- faults
+  // ---- Faults that tests can inject
   uint64_t capacity = std::numeric_limits<uint64_t>::max();  // maximum size of all files together, in bytes
   bool fail_writes = false;
   bool fail_syncs = false;
   bool fail_one_sync = false;  // fails the next sync only; a retry succeeds
-  // Writes fail with "no space left", although their space was reserved. If fail_syncs is set too, the syncs fail with
-  // this error instead.
+  // If true, writes fail with "no space left" even in reserved space. If fail_syncs is also true, syncs fail with that
+  // error instead.
   bool enospc_on_write = false;
-  // Number of modifying operations that still succeed before all of them fail; negative: no limit.
+  // The simulated power fails after this many modifying operations, and all later ones return errors. A negative value
+  // disables the failure.
   int operations_until_power_loss = -1;
-  // ---- what happened
+  // ---- Operation counters
   int writes = 0;
   int syncs = 0;
 
@@ -127,9 +128,9 @@ class FaultyFiles : public FileSystem {
 
  private:
   struct Node {
-    std::string current;  // what readers see
-    std::string durable;  // synced contents
-    std::string dirty;    // 1 for each byte of `current` that the next sync will make durable
+    std::string current;  // the file's contents, including unsynced writes
+    std::string durable;  // the contents that are certain to survive a crash
+    std::string dirty;    // one flag per byte of `current`; 1 means that the next sync writes the byte
   };
   using Names = std::map<std::string, std::shared_ptr<Node>>;
 

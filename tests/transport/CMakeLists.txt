@@ -2,7 +2,8 @@ raftly_test(transport_test
   SOURCES inmem_transport_test.cc network_proxy_test.cc network_rules_test.cc open_calls_test.cc
   LIBS raftly_transport)
 
-# A separate binary, because gRPC is not instrumented. Under ThreadSanitizer it needs this option in TSAN_OPTIONS.
+# The gRPC tests have their own binary, because they need a special ThreadSanitizer option (set below) that ignores the
+# uninstrumented gRPC library.
 raftly_test(grpc_test
   SOURCES grpc_peer_stream_test.cc grpc_tls_test.cc grpc_transport_test.cc grpc_resolver_test.cc wire_test.cc
           ../support/certificates.cc

@@ -166,8 +166,8 @@ TEST_F(PeerStreamTest, UnansweredRequestTimesOutAlone) {
   Send(AppendOf(1, {"x"}), 50ms);
   Send(AppendOf(2, {"y"}));
   EXPECT_EQ(NextCode(), std::make_pair(uint64_t{1}, kDeadlineExceeded));
-  // Reply to all requests up to the second one. The first request has timed out, so the reply to it has no effect. On a
-  // busy machine, it may not even arrive.
+  // Reply to the requests that arrive, until request 2 is answered. Request 1 has already timed out, so its reply is
+  // ignored. On a busy machine, request 1 may never arrive.
   for (uint64_t term = 0; term != 2;) {
     auto arrived = arrived_.Take();
     ASSERT_TRUE(arrived);
@@ -236,7 +236,7 @@ TEST_F(PeerStreamTest, DroppedRepliesDoNotBlockTheStream) {
   constexpr uint64_t kDropped = 600;
   for (uint64_t term = 1; term <= kDropped; ++term) {
     Send(AppendOf(term, {"x"}));
-    ASSERT_TRUE(arrived_.Take()) << term;  // destroys the ReplyFn, so that there is no reply
+    ASSERT_TRUE(arrived_.Take()) << term;  // discards the request without replying to it
   }
   Send(AppendOf(kDropped + 1, {"y"}));
   auto last = arrived_.Take();
@@ -265,7 +265,8 @@ struct LeaderAndFollower {
   std::optional<GrpcTransport> follower;
 };
 
-// Acts as the leader's stream to the follower, but the test can break it.
+// A Replicate stream to the follower that pretends to come from the leader. A test can break it while the leader keeps
+// running.
 struct Stream {
   explicit Stream(GrpcTransport& follower)
       : stub(pb::RaftService::NewStub(

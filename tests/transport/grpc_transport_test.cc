@@ -83,7 +83,8 @@ struct GrpcTransportTest : testing::Test {
     return answer ? answer->status().code() : absl::StatusCode::kUnknown;
   }
 
-  BlockingQueue<absl::StatusOr<Reply>> answers;  // declared first, because the nodes use it until they are destroyed
+  // Declared before the nodes, because they add results to this queue until they are destroyed.
+  BlockingQueue<absl::StatusOr<Reply>> answers;
   std::optional<Node> b, a;
 };
 
@@ -131,14 +132,14 @@ TEST_F(GrpcTransportTest, TransfersEveryRequestAndReplyUnchanged) {
   rejected.conflict_index = {2};
   ExpectRoundTrip(append, rejected);
   ExpectRoundTrip(append, Appended(true));
-  const InstallSnapshotRequest piece{.term = {3},
+  const InstallSnapshotRequest chunk{.term = {3},
                                      .leader = "a",
                                      .last_included = {.term = {2}, .index = {9}},
                                      .offset = 5,
                                      .size = 100,
                                      .data = Bytes(std::string("\0\xff", 2))};
-  ExpectRoundTrip(piece, InstallSnapshotReply{.term = {3}, .offset = 7, .installed = false});
-  ExpectRoundTrip(piece, InstallSnapshotReply{.term = {3}, .offset = 100, .installed = true});
+  ExpectRoundTrip(chunk, InstallSnapshotReply{.term = {3}, .offset = 7, .installed = false});
+  ExpectRoundTrip(chunk, InstallSnapshotReply{.term = {3}, .offset = 100, .installed = true});
 }
 
 TEST_F(GrpcTransportTest, CarriesMoreThanTheDefaultLimitOf4MiB) {
@@ -148,7 +149,7 @@ TEST_F(GrpcTransportTest, CarriesMoreThanTheDefaultLimitOf4MiB) {
         {.index = {index}, .term = {1}, .type = EntryType::kNormal, .data = Bytes(std::string(3 << 20, 'x'))});
   }
   ExpectRoundTrip(append, Appended(true));
-  append.entries.resize(1);  // one entry of 3 MiB
+  append.entries.resize(1);
   ExpectRoundTrip(append, Appended(true));
 }
 
@@ -224,7 +225,7 @@ TEST_F(GrpcTransportTest, PortInUseReturnsErrorWithAddress) {
   const absl::Status status = second.Start();
   EXPECT_EQ(status.code(), kUnavailable);
   EXPECT_THAT(std::string(status.message()), HasSubstr(b->address()));
-  ExpectRoundTrip(Vote("a"), Granted());  // node b, which uses this port, still works
+  ExpectRoundTrip(Vote("a"), Granted());  // node b, which already listens on the port, is unaffected
 }
 
 TEST(GrpcTransportAddress, MissingPortIsInvalid) {
@@ -256,7 +257,7 @@ TEST_F(GrpcTransportTest, UnansweredCallTimesOut) {
 
 TEST_F(GrpcTransportTest, CallTimesOutIfHandlerDropsItsReplyFn) {
   CallB(Vote("a"), 200ms);
-  b->requests.Take();  // destroys the ReplyFn without a reply
+  b->requests.Take();  // b discards the request without replying to it
   EXPECT_EQ(NextCode(), kDeadlineExceeded);
 }
 
@@ -373,7 +374,7 @@ struct PlainStubTest : testing::Test {
   grpc::ClientContext context;
 };
 
-// Sends the three kinds of requests of the original Go program, with only the fields that it uses.
+// Sends the three RPCs of the original Go implementation, with only the fields that the Go code sets.
 TEST_F(PlainStubTest, TheThreeUnaryRpcsAreServed) {
   pb::VoteRequest vote;
   vote.set_term(4);

@@ -39,7 +39,8 @@ struct InMemTransportTest : testing::Test {
     ASSERT_TRUE(b.Start().ok());
   }
 
-  Answers answers;  // declared first, because the nodes still add results to it when they are destroyed
+  // Declared before the nodes, because their destructors still add results to it.
+  Answers answers;
   ManualLoop loop;
   InMemNetwork network;
   ManualNode a{network, "a", loop};
@@ -104,7 +105,7 @@ TEST_F(InMemTransportTest, ReplyAfterDestructionHasNoEffect) {
 TEST_F(InMemTransportTest, NodeIdCanBeReusedAfterStop) {
   ManualNode second(network, "b", loop);
   EXPECT_EQ(second.Start().code(), absl::StatusCode::kAlreadyExists);
-  second.transport.Stop();  // must not disconnect the first node, which has the same id
+  second.transport.Stop();  // stopping the duplicate must not disconnect the original node b
   a.transport.Call("b", Vote("a"), 100ms, answers.Callback());
   EXPECT_EQ(b.requests.size(), 1u);
 
@@ -141,7 +142,8 @@ struct CarrierTest : testing::Test {
     ASSERT_TRUE(b.Start().ok());
   }
 
-  Answers answers;  // declared first, because the nodes still add results to it when they are destroyed
+  // Declared before the nodes, because their destructors still add results to it.
+  Answers answers;
   ManualLoop loop;
   Mailbag bag;
   InMemNetwork network{bag.carrier()};

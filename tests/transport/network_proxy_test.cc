@@ -60,15 +60,16 @@ struct NetworkProxyTest : testing::Test {
     EXPECT_EQ(answers.codes(), Codes{kDeadlineExceeded});
   }
 
-  Answers answers;  // declared first, because the nodes still add results to it when they are destroyed
+  // Declared before the nodes, because their destructors still add results to it.
+  Answers answers;
   ManualLoop loop;
   InMemNetwork network;
   Node a{network, "a", loop};
   Node b{network, "b", loop};
 };
 
-// The network reports to a node that a peer's process is probably dead. A node that is cut off from the peer could not
-// notice that. So a rule that drops messages in either direction must also drop the report.
+// The transport notifies a node when a peer's process seems to have died. A partitioned node could not detect that, so
+// a rule that drops messages in either direction must also suppress the notification.
 TEST_F(NetworkProxyTest, RulesApplyToPeerFailureReports) {
   Node c(network, "c", loop);
   std::vector<NodeId> gone;
@@ -112,7 +113,7 @@ TEST_F(NetworkProxyTest, DropsRequestAtReceiver) {
   ExpectBlackHole();
 }
 
-// Aborted means that the commands were certainly not sent. So the caller can report the failure to its clients
+// The status Aborted tells a follower that its forwarded commands were never sent, so it can fail its clients' requests
 // immediately.
 TEST_F(NetworkProxyTest, DroppedForwardRequestFailsWithAborted) {
   a.Install("a", "b", Drop{});
@@ -267,7 +268,8 @@ TEST_F(NetworkProxyTest, CountsTrafficPerDirectedLink) {
   CallB();
   a.Install("a", "b", Drop{});
   a.proxy.Call("b", Append("a"), 1s, answers.Callback());
-  b.proxy.Call("a", Vote("b"), 1s, answers.Callback());  // a's rule drops the reply to this request
+  // This request reaches a, but the drop rule from a to b discards the reply.
+  b.proxy.Call("a", Vote("b"), 1s, answers.Callback());
   EXPECT_THAT(a.proxy.traffic(), ElementsAre(LinkTraffic{.from = "a", .to = "b", .appends = 1, .votes = 1, .losses = 2},
                                              LinkTraffic{.from = "b", .to = "a", .votes = 1}));
 }

@@ -106,7 +106,8 @@ TEST_F(NetworkRulesTest, RejectsMoreRulesThanTheLimit) {
   EXPECT_EQ(rules.List().size(), kMaxRules);
 }
 
-// To process ten thousand rules takes a second. All messages of the node would have to wait for that.
+// The number of rules must be checked first. Processing ten thousand rules would block all of the node's messages for a
+// second.
 TEST_F(NetworkRulesTest, RejectsTooManyRulesBeforeProcessingThem) {
   EXPECT_EQ(rules.Install(std::vector<Rule>(kMaxRules + 1, LossRule(0.5))).status().code(),
             absl::StatusCode::kResourceExhausted);

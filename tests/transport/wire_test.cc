@@ -69,8 +69,8 @@ TEST(Wire, ReadIndex) {
   ExpectGolden<pb::ReadIndexResponse>(ReadIndexReply{.term = {3}, .commit = {}}, "08 03");
 }
 
-// The incarnation is the id of a node's data directory. A request can name the directory for which it is meant. A reply
-// can contain the receiver's own incarnation and its version.
+// Tests the fields that identify a peer. A request can carry the incarnation (data directory id) that it expects the
+// receiver to have. A reply can carry the receiver's actual incarnation and version.
 TEST(Wire, PeerInfo) {
   AppendRequest asks{.term = {3}, .leader = "n2"};
   asks.header.wants_peer_info = true;

@@ -53,8 +53,7 @@ beforeEach(async () => {
 });
 afterEach(() => context.close());
 
-// Returns a list to which the status of every later response for `path` is added, no matter which page sent the
-// request.
+// Starts recording the HTTP status of every response for `path`, on all pages. The returned array grows as they arrive.
 function answersFrom(path: string): number[] {
   const statuses: number[] = [];
   context.on("response", (response) => {

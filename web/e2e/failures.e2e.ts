@@ -103,7 +103,7 @@ describe("other sizes", () => {
       await expect.poll(() => dashboard.fits()).toBe(true);
       const column = dashboard.page.locator("#column-cluster");
       await expect.poll(() => column.evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
-      // Returns the text of every part of a node that extends beyond the drawing.
+      // Finds the node labels and circles that stick out of the topology drawing, and returns their text.
       const sticksOut = () =>
         dashboard.page.locator("[data-mark] text, [data-mark] circle:not(.ring)").evaluateAll((parts) =>
           parts

@@ -20,7 +20,7 @@ beforeEach(() => void (prefix = `test${++tests}/`));
 afterEach(() => dashboard.close());
 
 const pathOf = (key: string) => `/keys/${encodeURIComponent(prefix + key)}`;
-// Writes a key as another client would, through another node than the one that serves the page.
+// Writes a key as another client would. Uses node2, which is not the node that serves the page.
 const put = (key: string, value: string) => cluster.send("PUT", pathOf(key), { value }, "node2");
 const remove = (key: string) => cluster.send("DELETE", pathOf(key), undefined, "node2");
 const valueOf = async (key: string) => (await cluster.get<{ value?: string }>(pathOf(key))).value;
@@ -67,12 +67,12 @@ describe("changes by other clients", () => {
     await open();
     await waitForMode("watching");
     await expectShown("a", "b");
-    const placeOf = async (key: string) => (await row(key).boundingBox())?.y;
+    const topOf = async (key: string) => (await row(key).boundingBox())?.y;
     let before: number | undefined;
-    await expect.poll(async () => (before = await placeOf("b"))).toBeGreaterThan(0);
+    await expect.poll(async () => (before = await topOf("b"))).toBeGreaterThan(0);
     await put("a", "2");
     await row("a").locator("[data-changed]").waitFor();
-    await expect.poll(() => placeOf("b")).toBe(before);
+    await expect.poll(() => topOf("b")).toBe(before);
     await row("a").locator("[data-changed]").waitFor({ state: "detached" });
     await expect.poll(() => row("b").locator("[data-changed]").count()).toBe(0);
   });
@@ -201,11 +201,11 @@ describe("a write", () => {
     await open();
     await toggle("k");
     await press("Delete…", row("k"));
-    const sure = row("k").getByRole("button", { name: /^Delete version/ });
-    await sure.waitFor();
+    const confirmButton = row("k").getByRole("button", { name: /^Delete version/ });
+    await confirmButton.waitFor();
     const theirs = await put("k", "not seen");
     await row("k").getByText("not seen").first().waitFor();
-    await sure.click();
+    await confirmButton.click();
     await row("k").locator("[data-conflict]").getByText("not seen", { exact: true }).waitFor();
     await expect.poll(() => valueOf("k")).toBe("not seen");
     await press(`Delete version ${theirs}`, row("k"));
@@ -340,7 +340,7 @@ describe("unusual keys and values", () => {
     await row("k").getByRole("button", { expanded: false }).focus();
     await keyboard.press("Enter");
     await row("k").getByRole("button", { name: "Edit" }).waitFor();
-    // The first Tab moves the focus to the value, because it can be scrolled with the keyboard.
+    // Press Tab twice to reach the Edit button. The first press focuses the scrollable box that shows the value.
     await keyboard.press("Tab");
     await keyboard.press("Tab");
     await keyboard.press("Enter");

@@ -20,10 +20,10 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([cluster?.stop(), browser?.close()]));
 
-// Opens the lab without the tour. If `toured` is false, the tour appears, as at a first visit.
-const open = async (path: string, width = 1280, height = 720, toured = true) => {
+// Opens the lab page. If `tourSeen` is false, the introductory tour appears, as on a first visit.
+const open = async (path: string, width = 1280, height = 720, tourSeen = true) => {
   page = await browser.newPage({ viewport: { width, height } });
-  if (toured) await page.addInitScript(() => localStorage.setItem("raftly-lab-tour-seen", "yes"));
+  if (tourSeen) await page.addInitScript(() => localStorage.setItem("raftly-lab-tour-seen", "yes"));
   page.setDefaultTimeout(60_000);
   page.on("pageerror", (error) => pageErrors.push(error.message));
   page.on("console", (message) => {
@@ -114,8 +114,8 @@ it("drops a message in flight, and keeps everything before it", async () => {
   const diagram = diagrams().first();
   await diagram.focus();
   const lose = page.getByRole("button", { name: /^Drop message/ });
-  // A message is in flight for only about a millisecond. So go to a time with a leader, zoom in, and continue in small
-  // steps until there is a message.
+  // Find a message in flight, which lasts only about a millisecond. Move to a time when there is a leader, zoom in, and
+  // then step forward until a message appears.
   for (let i = 0; i < 20; i++) await diagram.press("ArrowRight");
   for (let i = 0; i < 22; i++) await diagram.press("+");
   const message = await eventually("a message in flight", async () => {
@@ -230,10 +230,10 @@ it.each([
   await open("/lab/ack-before-quorum", width, height);
   await expect.poll(() => diagrams().count()).toBe(2);
   await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
-  for (const place of [0, 1]) {
+  for (const diagramIndex of [0, 1]) {
     await expect
       .poll(async () => {
-        const box = (await diagrams().nth(place).boundingBox())!;
+        const box = (await diagrams().nth(diagramIndex).boundingBox())!;
         return box.x >= 0 && box.x + box.width <= width && box.height > 120;
       })
       .toBe(true);

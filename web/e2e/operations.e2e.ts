@@ -29,12 +29,12 @@ describe("KV ops", () => {
   };
 
   it("writes, reads and deletes through a follower, and shows which node handled it", async () => {
-    const asked = follower();
-    dashboard = await Dashboard.open(browser, cluster.url(asked), "#/kv/put");
+    const servingNode = follower();
+    dashboard = await Dashboard.open(browser, cluster.url(servingNode), "#/kv/put");
     await dashboard.field("Key").fill("a/b c/ä");
     await dashboard.field("Value").fill("some “value”");
     await dashboard.press("PUT");
-    await waitForResult(1, `Forwarded by ${asked} to the leader ${leader}`);
+    await waitForResult(1, `Forwarded by ${servingNode} to the leader ${leader}`);
     await expect
       .poll(() => cluster.get(`/keys/a/b%20c/${encodeURIComponent("ä")}`))
       .toEqual({
@@ -46,7 +46,7 @@ describe("KV ops", () => {
     await waitForResult(2, "some “value”");
     await dashboard.choose("Stale (from this node)");
     await dashboard.press("GET");
-    await waitForResult(3, `Answered by ${asked} from its own state`);
+    await waitForResult(3, `Answered by ${servingNode} from its own state`);
     await dashboard.choose("DELETE");
     await dashboard.press("DELETE");
     await waitForResult(4, "200");

@@ -1,4 +1,4 @@
-// Tests the page as a whole: the live cluster, all tabs, addresses, and windows of all sizes.
+// Tests the dashboard as a whole: the live view of the cluster, all tabs, URLs, and different window sizes.
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { TestCluster } from "./support/cluster";

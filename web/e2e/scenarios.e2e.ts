@@ -1,4 +1,4 @@
-// Runs every scenario on a real cluster until its verdict, and tests the ways in which a run can end early.
+// Runs each of the dashboard's scenarios to completion on a real cluster, and tests the ways a run can end early.
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { TestCluster } from "./support/cluster";
@@ -19,8 +19,8 @@ beforeEach(async () => {
 });
 afterEach(() => dashboard.close());
 
-// Opens the dashboard, and sets a longer time after which faults are healed. The scenarios need it, because the
-// election timeout of these servers is longer than usual.
+// Opens the dashboard on `node` and increases the auto-heal delay. Faults must last longer than usual here, because the
+// test servers have a long election timeout.
 async function openOn(node: string): Promise<void> {
   dashboard = await Dashboard.open(browser, cluster.url(node), "#/settings");
   await dashboard.field("Auto-heal delay").fill("8");
@@ -39,7 +39,7 @@ interface Verdict {
   facts: Record<string, string>;
 }
 
-// Waits for the verdict and returns it. The page never changes a verdict, so reading it once is enough.
+// Waits until the page shows the final result of scenario `id`, and returns it. The result never changes afterwards.
 const verdict = (id: string) =>
   eventually(`a verdict of ${id}`, () =>
     dashboard.page.locator(`[data-scenario="${id}"] [data-outcome]`).evaluateAll(([box]): Verdict | undefined => {

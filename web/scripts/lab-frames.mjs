@@ -12,7 +12,7 @@ const browser = await chromium.launch({ executablePath: process.env.RAFTLY_CHROM
 
 const linkOf = (experiment) => deflateRawSync(JSON.stringify(experiment)).toString("base64url");
 
-// Puts at a steady rate. Each of them causes several messages.
+// Returns an experiment that generates many messages, by writing a key every `every_ms`.
 const busy = (duration_ms, every_ms) => ({
   format: 1,
   nodes: 3,
@@ -35,7 +35,7 @@ const busy = (duration_ms, every_ms) => ({
   await page.getByRole("slider").nth(1).waitFor();
   const times = await page.evaluate(async () => {
     const incidents = (await (await fetch("/api/lab/incidents")).json()).filter(({ waits_for }) => !waits_for);
-    // The page shows the verdicts and diagrams of both runs at once, so wait until it is no longer busy.
+    // Resolves after the browser has painted the next frame.
     const drawn = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
     const times = [];
     for (const { name, title } of [...incidents.slice(1), incidents[0]]) {

@@ -1,5 +1,4 @@
-// Checks that the browser tests wait for values that appear later, and do not read them only once
-// (test/oneTimeReads.ts).
+// Lints the browser tests. They must poll for expected values, because reading a value only once makes a test flaky.
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { oneTimeReads } from "@/test/oneTimeReads";

@@ -4,14 +4,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
 const SOURCE = new URL("./", import.meta.url).pathname;
-const FLOORS = ["api", "state", "scenarios", "components", "features", "app"];
+const LAYERS = ["api", "state", "scenarios", "components", "features", "app"];
 
 const files = readdirSync(SOURCE, { recursive: true, encoding: "utf8" }).filter(
   (name) => /\.tsx?$/.test(name) && !/\.test\.|^test\/|^(main|lab)\.tsx$/.test(name),
 );
 const importsOf = (file: string) =>
   [...readFileSync(SOURCE + file, "utf8").matchAll(/(?:from |import\()"@\/([^"]+)"/g)].map(([, path]) => path!);
-const floorOf = (path: string) => FLOORS.indexOf(path.split("/")[0]!);
+const layerOf = (path: string) => LAYERS.indexOf(path.split("/")[0]!);
 const featureOf = (path: string) => (path.startsWith("features/") ? path.split("/")[1] : undefined);
 
 it("finds the files", () => expect(files.length).toBeGreaterThan(50));
@@ -19,7 +19,7 @@ it("finds the files", () => expect(files.length).toBeGreaterThan(50));
 it("no file imports from a layer above its own", () => {
   const wrong = files.flatMap((file) =>
     importsOf(file)
-      .filter((path) => floorOf(path) > floorOf(file))
+      .filter((path) => layerOf(path) > layerOf(file))
       .map((path) => `${file}: ${path}`),
   );
   expect(wrong).toEqual([]);

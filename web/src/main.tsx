@@ -15,8 +15,8 @@ const { state, interrupted } = restore();
 const store = createStore(reduce, state);
 persist(store);
 
-// Whether the event stream has been opened. If the node requires a login, the stream is opened only after the login,
-// because the server would reject it earlier.
+// Whether the event stream has been opened. It is opened only once the user is authorized, or the server would reject
+// it.
 let connected = false;
 const enter = () => {
   if (connected) return;

@@ -2,9 +2,9 @@
 #
 #   kubectl kustomize --load-restrictor=LoadRestrictionsNone . | kubectl apply -f -
 #
-# First install cert-manager, and create the tokens. Each call of -new-token prints a token, and then its entry for the
-# JSON array in tokens.json, which contains only the token's SHA-256. Write the token `pods`, with which pods join and
-# leave the cluster, to join.token.
+# First install cert-manager, and create the tokens with the commands below. Each -new-token call prints a token and a
+# JSON object with the token's SHA-256. Put these objects into an array in tokens.json. Save the token named `pods` in
+# join.token; the pods use it to join and leave the cluster.
 #
 #   raftly-server -new-token app read,write
 #   raftly-server -new-token pods read,operate

@@ -26,7 +26,7 @@ bool IsPlain(char c) { return c > ' ' && c != '"' && c != '=' && c != '\\' && c 
 
 // `text` begins with a non-ASCII byte. Returns the length of the first character if it can be logged as it is. Returns
 // 0 if it must be escaped: invalid UTF-8, control characters and line separators.
-size_t ShownBeyondAscii(std::string_view text) {
+size_t PrintableUtf8Length(std::string_view text) {
   const auto lead = static_cast<unsigned char>(text.front());
   const size_t size = lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4;
   const std::string_view character = text.substr(0, size);
@@ -44,13 +44,13 @@ std::string FormatLogField(const LogField& field) {
   bool plain = !value.empty();
   for (size_t i = 0; i < value.size(); ++i) {
     const char c = value[i];
-    const bool beyond_ascii = static_cast<unsigned char>(c) >= 0x80;
-    const size_t whole = beyond_ascii ? ShownBeyondAscii(value.substr(i)) : 0;
-    plain &= beyond_ascii ? whole > 0 : IsPlain(c);
-    if (whole > 0) {
-      shown += value.substr(i, whole);
-      i += whole - 1;
-    } else if (beyond_ascii || static_cast<unsigned char>(c) < ' ' || c == 0x7F) {
+    const bool non_ascii = static_cast<unsigned char>(c) >= 0x80;
+    const size_t length = non_ascii ? PrintableUtf8Length(value.substr(i)) : 0;
+    plain &= non_ascii ? length > 0 : IsPlain(c);
+    if (length > 0) {
+      shown += value.substr(i, length);
+      i += length - 1;
+    } else if (non_ascii || static_cast<unsigned char>(c) < ' ' || c == 0x7F) {
       shown += absl::StrFormat("\\x%02x", static_cast<unsigned char>(c));
     } else {
       if (c == '"' || c == '\\') shown.push_back('\\');

@@ -24,9 +24,9 @@ class Logger {
   // Writes to the file descriptor `fd`, by default stderr. Omits lines below `min_level`.
   explicit Logger(NodeId node, LogLevel min_level = LogLevel::kInfo, int fd = 2);
 
-  // Each of the next functions writes one line. They are callable from any thread and never block: if stderr is read
-  // too slowly, lines are dropped (see LogWriter). `message` says what happened, in constant words that can be
-  // searched. docs/messages.md explains every warning and error; a test checks that.
+  // Debug, Info, Warn and Error each write one line. They are thread-safe and never block, so lines are dropped if
+  // stderr is read too slowly. Keep `message` constant, so that it can be searched for, and put values in `fields`. A
+  // test checks that docs/messages.md explains every warning and error.
   void Debug(std::string_view message, const LogFields& fields = {}) const {
     WriteLine(LogLevel::kDebug, message, fields);
   }
@@ -41,7 +41,7 @@ class Logger {
   }
   // Whether lines of this level are written. If not, callers need not compute their fields.
   bool IsEnabled(LogLevel level) const { return level >= min_level_; }
-  // Waits until all lines are written, but at most for `timeout`. Call it before exiting without destructors.
+  // Waits up to `timeout` until all lines are written. Call it before an exit that skips destructors, such as _Exit.
   void Flush(Duration timeout) const { writer_.Flush(timeout); }
   uint64_t dropped() const { return writer_.dropped(); }
 

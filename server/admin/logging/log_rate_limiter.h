@@ -1,4 +1,4 @@
-// Limits log lines that peers or clients could cause without end. Per interval, only one line of each kind is logged,
+// Limits log lines that peers or clients could trigger endlessly. Per interval, only one line of each kind is logged,
 // together with the number of lines suppressed before it.
 //
 //   LogRateLimiter limit(std::chrono::minutes(1));

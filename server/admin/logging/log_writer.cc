@@ -41,7 +41,7 @@ struct LogWriter::State {
   bool writing ABSL_GUARDED_BY(mutex) = false;  // whether the thread is writing lines that it took from `waiting`
   bool stopped ABSL_GUARDED_BY(mutex) = false;
   uint64_t dropped ABSL_GUARDED_BY(mutex) = 0;
-  uint64_t reported ABSL_GUARDED_BY(mutex) = 0;  // how many of the `dropped` lines the log has already mentioned
+  uint64_t reported ABSL_GUARDED_BY(mutex) = 0;  // how many dropped lines have already been reported in the log
 
   bool Stopped() const {
     MutexLock lock(mutex);
@@ -97,15 +97,15 @@ void LogWriter::Run(const std::shared_ptr<State>& state) {
       lines.swap(state->waiting);
       state->writing = true;
       const uint64_t unreported = state->dropped - std::exchange(state->reported, state->dropped);
-      // The notice comes last, because the dropped lines are newer than the queued ones.
+      // Report the number of dropped lines after the queued lines, because the dropped ones were newer.
       if (unreported > 0) lines += state->notice(unreported);
     }
     state->WriteOut(lines);
   }
 }
 
-// A pipe that poll reports as writable accepts PIPE_BUF bytes without blocking, so write no more at a time. Then the
-// thread only waits in poll, which has a timeout, and can notice that it must stop.
+// Writes at most PIPE_BUF bytes at a time, which a writable pipe accepts without blocking. The thread therefore waits
+// only in poll, whose timeout lets it notice a request to stop.
 void LogWriter::State::WriteOut(std::string_view bytes) const {
   while (!bytes.empty()) {
     pollfd ready{.fd = fd, .events = POLLOUT, .revents = 0};
@@ -114,7 +114,7 @@ void LogWriter::State::WriteOut(std::string_view bytes) const {
     if (polled == 0 || (polled < 0 && errno == EINTR)) continue;
     const ssize_t n = write(fd, bytes.data(), WriteSize(bytes));
     if (n < 0 && (errno == EINTR || errno == EAGAIN)) continue;
-    if (n <= 0) return;  // a failure of the log cannot be logged
+    if (n <= 0) return;  // give up, because there is nowhere to report this error
     bytes.remove_prefix(static_cast<size_t>(n));
   }
 }

@@ -14,9 +14,9 @@ namespace raftly {
 namespace {
 
 // While there is no leader, elections are logged at growing intervals. This is the first interval.
-constexpr Duration kFirstSearchLine = std::chrono::seconds(1);
+constexpr Duration kMinElectionLogInterval = std::chrono::seconds(1);
 // While there is no leader, elections are logged at growing intervals. This is the longest one.
-constexpr Duration kLastSearchInterval = std::chrono::minutes(1);
+constexpr Duration kMaxElectionLogInterval = std::chrono::minutes(1);
 
 template <class Tag>
 std::string Number(Counter<Tag> counter) {
@@ -66,17 +66,17 @@ void NodeLogger::OnEvent(Time now, const NodeEvent& event) {
   std::visit([this](const auto& one) { LogEvent(one); }, event);
 }
 
-void NodeLogger::OnRepair(const RepairEvent& news) {
-  switch (news.what) {
+void NodeLogger::OnRepair(const RepairEvent& event) {
+  switch (event.what) {
     case RepairEvent::Phase::kBegun:
       return log_.Warn(
           "log or snapshot is corrupt: repairing it; this node does not vote or acknowledge writes meanwhile",
-          {{"damage", news.text}});
+          {{"damage", event.text}});
     case RepairEvent::Phase::kWaits:
-      return log_.Warn("repair is waiting: no peer could provide the missing data yet", {{"answers", news.text}});
+      return log_.Warn("repair is waiting: no peer could provide the missing data yet", {{"answers", event.text}});
     case RepairEvent::Phase::kFetched:
       return log_.Info("repair has restored all missing entries",
-                       {{"entries", std::to_string(news.entries)}, {"from", OrNone(news.peer)}});
+                       {{"entries", std::to_string(event.entries)}, {"from", OrNone(event.peer)}});
     case RepairEvent::Phase::kDone:
       return log_.Info("repair completed: this node votes and acknowledges writes again");
   }
@@ -85,15 +85,15 @@ void NodeLogger::OnRepair(const RepairEvent& news) {
 void NodeLogger::OnStep(Time now, const RaftCore& core) {
   now_ = now;
   if (unreachable_.empty()) return;
-  std::vector<NodeId> heard;
+  std::vector<NodeId> responded;
   for (const auto& [peer, progress] : core.progress()) {
     const auto failed = unreachable_.find(peer);
-    // A new leader sets last_contact without having heard from the peer. Only `confirmed` proves that the peer has
-    // answered.
+    // A new leader initializes last_contact before any reply arrives. So skip peers that have not answered an append in
+    // this term, which `confirmed` records.
     if (failed == unreachable_.end() || !progress.confirmed) continue;
-    if (progress.last_contact > failed->second) heard.push_back(peer);
+    if (progress.last_contact > failed->second) responded.push_back(peer);
   }
-  for (const NodeId& peer : heard) MarkReachable(peer);
+  for (const NodeId& peer : responded) MarkReachable(peer);
 }
 
 void NodeLogger::OnCallFailed(const NodeId& peer, const absl::Status& why) {
@@ -137,10 +137,13 @@ bool NodeLogger::ShouldSuppress(const ElectionStarted& event) {
   if (event.reason == ElectionReason::kPreVoteWon) return search_.suppressed;
   const bool first = search_.campaigns++ == 0;
   if (first)
-    search_ = {.campaigns = 1, .since = now_, .next_line = now_ + kFirstSearchLine, .interval = kFirstSearchLine};
+    search_ = {.campaigns = 1,
+               .since = now_,
+               .next_line = now_ + kMinElectionLogInterval,
+               .interval = kMinElectionLogInterval};
   search_.suppressed = !first && now_ < search_.next_line;
   if (!first && !search_.suppressed) {
-    search_.interval = std::min(2 * search_.interval, kLastSearchInterval);
+    search_.interval = std::min(2 * search_.interval, kMaxElectionLogInterval);
     search_.next_line = now_ + search_.interval;
   }
   return search_.suppressed;

@@ -26,7 +26,7 @@ class NodeLogger : public NodeObserver {
   // node's event loop.
   void OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now);
   void OnClusterKnown(const Identity& identity) override;
-  void OnRepair(const RepairEvent& news) override;
+  void OnRepair(const RepairEvent& event) override;
   void OnSnapshotTaken(LogPosition last_included, uint64_t bytes, Duration took, const absl::Status& status) override;
   void OnSnapshotDamaged(const absl::Status& why) override;
   void OnSnapshotRejected(const absl::Status& why) override;
@@ -53,9 +53,9 @@ class NodeLogger : public NodeObserver {
 
   const Logger& log_;
   // All following fields are used only on the node's event loop.
-  Time now_ = Time::min();              // time of the latest event or batch
+  Time now_ = Time::min();              // the time passed to the latest OnEvent or OnStep
   std::map<NodeId, Time> unreachable_;  // unreachable peers, with the time of the latest failed call
-  // The failed attempts to elect a leader since this node last knew one.
+  // Tracks the elections that this node has started since it last had a leader, so that only some of them are logged.
   struct Search {
     uint64_t campaigns = 0;
     Time since;

@@ -26,8 +26,8 @@ class HttpMetrics {
 
   // Creates the metrics for these routes of the server (Router::paths). Call it before the first request.
   void AddRoutes(const std::vector<std::string>& routes);
-  // Counts an answered request. Callable from any thread. `route` is one of the routes given to AddRoutes; empty: no
-  // route matched. `method` is empty if the HTTP server itself rejected the request; then `took` is ignored.
+  // Counts a completed request. Thread-safe. `route` is one of those passed to AddRoutes, or empty if none matched. If
+  // the HTTP server rejected the request before routing, `method` is empty and `took` is ignored.
   void OnRequestCompleted(std::string_view route, std::string_view method, int status, Duration took);
 
  private:
@@ -45,7 +45,7 @@ class HttpMetrics {
   prometheus::Family<prometheus::Histogram>& durations_;
   std::map<std::string, Route, std::less<>> routes_;
   Mutex mutex_;
-  std::map<Key, prometheus::Counter*> counters_ ABSL_GUARDED_BY(mutex_);  // each created when first needed
+  std::map<Key, prometheus::Counter*> counters_ ABSL_GUARDED_BY(mutex_);  // counters are created on first use
 };
 
 }  // namespace raftly

@@ -25,9 +25,9 @@ namespace raftly {
 struct MetricsConfig {
   std::string version;
   NodeId self;
-  std::string data_dir;             // for the metric of the free disk space
+  std::string data_dir;             // the disk space metrics describe this directory's file system
   uint64_t snapshot_log_bytes = 0;  // log size that triggers a snapshot; 0: automatic snapshots are off
-  // Functions that return current values. Render calls them.
+  // Render calls these functions to get the current values of the corresponding metrics.
   std::function<WalStats()> wal;
   std::function<uint64_t()> log_since_snapshot;
   std::function<size_t()> event_streams;

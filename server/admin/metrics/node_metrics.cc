@@ -11,7 +11,7 @@
 namespace raftly {
 namespace {
 
-// The outcomes of a proposal, in the order of OutcomeNames, which are the values of the label `outcome`.
+// How a proposal ended. The order must match the label values in OutcomeNames.
 enum ProposalOutcome : size_t {
   kCommitted,
   kOverwritten,
@@ -28,14 +28,14 @@ const std::vector<std::string>& OutcomeNames() {
   return names;
 }
 
-enum FailureKind : size_t { kUnreachable, kNoAnswer, kCancelled, kRefused, kOther };
+enum FailureKind : size_t { kUnreachable, kNoAnswer, kCancelled, kRejectedByPeer, kOther };
 const std::vector<std::string>& FailureKindNames() {
   static const std::vector<std::string> names = {"unreachable", "timed_out", "cancelled", "refused", "other"};
   return names;
 }
 
-// The reasons for rejecting a message, as label values: first those of the enum InvalidMessage, in the same order, then
-// "misdirected".
+// The values of the `reason` label for rejected messages. They must be in the order of the enum InvalidMessage,
+// followed by "misdirected".
 const std::vector<std::string>& InvalidMessageNames() {
   static const std::vector<std::string> names = {"non_member",
                                                  "impossible_number",
@@ -61,8 +61,8 @@ uint64_t StateNumber(Role role) {
   return 0;
 }
 
-// Translates an error of raft/node/errors.h. `disk_failed` tells the two causes of Unavailable apart: the node has
-// stopped as requested, or its disk has failed.
+// Maps a proposal's status to its `outcome` label. Unavailable can mean a normal shutdown or a disk failure, so
+// `disk_failed` says which.
 ProposalOutcome OutcomeOf(const absl::Status& status, bool disk_failed) {
   switch (status.code()) {
     case absl::StatusCode::kOk:
@@ -91,7 +91,7 @@ FailureKind KindOf(const absl::Status& why) {
     case absl::StatusCode::kCancelled:
       return kCancelled;
     case absl::StatusCode::kFailedPrecondition:
-      return kRefused;
+      return kRejectedByPeer;
     default:
       return kOther;
   }
@@ -176,7 +176,7 @@ void NodeMetrics::OnMembersChanged(const Members& members) {
     peers.push_back(known == peers_.end() ? AddPeer(node) : std::move(*known));
     if (known != peers_.end()) peers_.erase(known);
   }
-  for (Peer& gone : peers_) gone.in_flight.Set(0);
+  for (Peer& removed : peers_) removed.in_flight.Set(0);
   peers_ = std::move(peers);
 }
 
@@ -210,7 +210,9 @@ void NodeMetrics::OnEvent(Time, const NodeEvent& event) {
   }
 }
 
-void NodeMetrics::OnRepair(const RepairEvent& news) { repaired_entries_.Increment(static_cast<double>(news.entries)); }
+void NodeMetrics::OnRepair(const RepairEvent& event) {
+  repaired_entries_.Increment(static_cast<double>(event.entries));
+}
 
 void NodeMetrics::OnMisdirected(const NodeId&, const std::string&) { rejected_.Increment(kInvalidMessageKinds); }
 
@@ -225,8 +227,8 @@ void NodeMetrics::OnStep(Time now, const RaftCore& core) {
 }
 
 void NodeMetrics::WatchPeers(Time now, const RaftCore& core) {
-  // A new leader does not know yet how far its peers' logs lag behind. So record the lag only after their first
-  // replies.
+  // A new leader does not know its peers' match indexes yet, so it waits one interval before it first records their
+  // lag.
   if (!std::exchange(leads_, true)) next_lag_ = now + kLagEvery;
   const bool observe_lag = now >= next_lag_;
   if (observe_lag) next_lag_ = next_lag_ + kLagEvery > now ? next_lag_ + kLagEvery : now + kLagEvery;

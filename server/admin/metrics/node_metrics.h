@@ -41,7 +41,7 @@ class NodeMetrics : public NodeObserver {
   void OnStateLoaded(LogPosition at) override;
   void OnBatchApplied(size_t entries, Duration took) override;
   void OnProposalCompleted(const absl::Status& status, Duration took) override;
-  void OnRepair(const RepairEvent& news) override;
+  void OnRepair(const RepairEvent& event) override;
   void OnMisdirected(const NodeId& from, const std::string& why) override;
   void OnFatal(const absl::Status& why) override;
   void OnMembersChanged(const Members& members) override;
@@ -100,7 +100,8 @@ class NodeMetrics : public NodeObserver {
   Cached current_term_;
   Cached state_;
   const NodeId self_;
-  // Sorted by id, like RaftCore::progress. After a member is removed, Prometheus still shows its last values.
+  // The metrics of each current peer, sorted by id like RaftCore::progress. The metrics of a removed peer stay in the
+  // registry.
   std::vector<Peer> peers_;
   Term last_leaders_term_;
   bool leads_ = false;

@@ -106,8 +106,8 @@ std::vector<prometheus::MetricFamily> ProcessMetrics::Collect() const {
     }
   }
   if (const auto open = CountDescriptors()) all.push_back(GaugeNow("process_open_fds", "Open file descriptors", *open));
-  if (const auto most = MaxDescriptors()) {
-    all.push_back(GaugeNow("process_max_fds", "Maximum number of open file descriptors", *most));
+  if (const auto limit = MaxDescriptors()) {
+    all.push_back(GaugeNow("process_max_fds", "Maximum number of open file descriptors", *limit));
   }
   return all;
 }

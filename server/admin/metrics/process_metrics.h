@@ -1,4 +1,4 @@
-// Metrics of this process, such as CPU time and memory, from /proc. Their names are those of other Prometheus clients.
+// Reads metrics of this process, such as CPU time and memory, from /proc. They have the standard Prometheus names.
 #pragma once
 
 #include <prometheus/collectable.h>

@@ -1,4 +1,4 @@
-// Short functions for common uses of the library prometheus-cpp.
+// Convenience wrappers around the prometheus-cpp library.
 //
 //   prometheus::Gauge& term = AddGauge(registry, "raftly_current_term", "Current term");
 #pragma once

@@ -7,7 +7,7 @@
 namespace raftly {
 namespace {
 
-prometheus::Family<prometheus::Counter>& MadeFamily(prometheus::Registry& registry) {
+prometheus::Family<prometheus::Counter>& TakenFamily(prometheus::Registry& registry) {
   return prometheus::BuildCounter()
       .Name("raftly_snapshots_total")
       .Help("Attempts of this node to take a snapshot, by outcome")
@@ -22,8 +22,8 @@ std::vector<std::string> SentOutcomes() { return {"begun", "done", "given_up"}; 
 SnapshotMetrics::SnapshotMetrics(prometheus::Registry& registry, NodeId self)
     : index_(AddGauge(registry, "raftly_snapshot_index",
                       "Last log index included in the newest snapshot; 0: no snapshot")),
-      made_at_(AddGauge(registry, "raftly_snapshot_timestamp_seconds",
-                        "Unix time when this process last took a snapshot; 0: not yet")),
+      taken_at_(AddGauge(registry, "raftly_snapshot_timestamp_seconds",
+                         "Unix time when this process last took a snapshot; 0: not yet")),
       bytes_(AddGauge(registry, "raftly_snapshot_bytes", "Size of the last snapshot that this process took")),
       first_index_(
           AddGauge(registry, "raftly_log_first_index", "First index in the log; earlier entries are compacted")),
@@ -36,7 +36,7 @@ SnapshotMetrics::SnapshotMetrics(prometheus::Registry& registry, NodeId self)
                            ExponentialBuckets(0.00005, 14))),
       received_(AddCounter(registry, "raftly_snapshots_installed_total",
                            "Snapshots from a leader that replaced the state of this node")),
-      made_(MadeFamily(registry), {}, "outcome", {"made", "failed"}),
+      taken_(TakenFamily(registry), {}, "outcome", {"made", "failed"}),
       sent_family_(prometheus::BuildCounter()
                        .Name("raftly_snapshots_sent_total")
                        .Help("Snapshot transfers to a peer that needs compacted entries, by outcome")
@@ -66,11 +66,11 @@ void SnapshotMetrics::OnStep(Time, const RaftCore& core) {
 }
 
 void SnapshotMetrics::OnSnapshotTaken(LogPosition, uint64_t bytes, Duration took, const absl::Status& status) {
-  made_.Increment(status.ok() ? 0 : 1);
+  taken_.Increment(status.ok() ? 0 : 1);
   if (!status.ok()) return;
   bytes_.Set(static_cast<double>(bytes));
   duration_.Observe(Seconds(took));
-  made_at_.Set(static_cast<double>(WallClockMs()) / 1e3);
+  taken_at_.Set(static_cast<double>(WallClockMs()) / 1e3);
 }
 
 void SnapshotMetrics::OnApplyPaused(Duration paused) { pauses_.Observe(Seconds(paused)); }

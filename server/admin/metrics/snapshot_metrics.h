@@ -23,17 +23,18 @@ class SnapshotMetrics : public NodeObserver {
 
  private:
   prometheus::Gauge& index_;
-  prometheus::Gauge& made_at_;
+  prometheus::Gauge& taken_at_;
   prometheus::Gauge& bytes_;
   prometheus::Gauge& first_index_;
   prometheus::Gauge& memory_bytes_;
   prometheus::Histogram& duration_;
   prometheus::Histogram& pauses_;
   prometheus::Counter& received_;
-  CounterVec made_;
+  CounterVec taken_;
   prometheus::Family<prometheus::Counter>& sent_family_;
   const NodeId self_;
-  std::map<NodeId, CounterVec> sent_;  // for each peer; removed members keep their counters
+  // Counts the snapshot transfers to each peer. Counters of removed peers are kept.
+  std::map<NodeId, CounterVec> sent_;
 };
 
 }  // namespace raftly

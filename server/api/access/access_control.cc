@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::string_view kKeys = "/keys/";
 // Largest body of a request that starts a session. The body contains only a token.
-constexpr size_t kMaxSessionCookieBytes = 4096;
+constexpr size_t kMaxLoginBodyBytes = 4096;
 
 std::string CookieName(const NodeId& node) {
   std::string name = "raftly-";
@@ -65,8 +65,7 @@ constexpr std::string_view kUnknown = "the token is unknown or was removed";
 bool BeginsSession(const HttpRequest& request) { return request.method == "POST" && request.path() == "/api/session"; }
 
 absl::StatusOr<std::string> ParseLoginToken(const HttpRequest& request) {
-  if (request.body.size() > kMaxSessionCookieBytes)
-    return absl::OutOfRangeError("the request is too large for a token");
+  if (request.body.size() > kMaxLoginBodyBytes) return absl::OutOfRangeError("the request is too large for a token");
   JsonDocument body(request.body);
   auto token = body.object().Get<std::string>("token");
   if (!body.ok()) return body.status();
@@ -95,8 +94,8 @@ bool Covers(const std::vector<std::string>& prefixes, const Transaction& transac
   return all(transaction.checks) && all(transaction.then) && all(transaction.otherwise);
 }
 
-// Whether the key prefixes of the caller's token allow the request. A token with prefixes gives access only to keys
-// with these prefixes and to /status, because all other requests would reveal other keys as well.
+// Whether the request stays within the key prefixes that the caller's token is restricted to. A restricted token may
+// access only those keys and /status, because other endpoints could reveal other keys.
 bool WithinPrefixes(const HttpRequest& request, const Caller& caller) {
   if (caller.prefixes.empty() || request.path() == "/status") return true;
   if (request.path().substr(0, kKeys.size()) == kKeys) {
@@ -135,13 +134,13 @@ std::shared_ptr<const TokenTable> AccessControl::Tokens() const {
   return tokens_;
 }
 
-// Returns the caller of a request that a node sent: the one that kCallerHeader names, or else the node itself, which
-// may only read. Returns nullptr if the request does not come from a node.
+// Authenticates a request from another node by its certificate, and returns nullptr for any other sender. The caller is
+// the client named in kCallerHeader. Without that header it is the node itself, with read-only access.
 std::shared_ptr<const Caller> AccessControl::AuthenticateNode(const HttpRequest& request) const {
   if (request.client == nullptr) return nullptr;
-  const auto& shown = request.client->peer_names;
-  const auto node = std::find_if(shown.begin(), shown.end(), is_node_);
-  if (node == shown.end()) return nullptr;
+  const auto& presented = request.client->peer_names;
+  const auto node = std::find_if(presented.begin(), presented.end(), is_node_);
+  if (node == presented.end()) return nullptr;
   Caller caller{.name = *node, .roles = {AccessRole::kRead}};
   const std::string_view header = request.header(kCallerHeader);
   const size_t semicolon = header.find(';');
@@ -172,10 +171,10 @@ AccessControl::Decision AccessControl::Authorize(const HttpRequest& request, boo
   if (need && !need->role) return {.caller = Authenticate(request, *tokens)};
   Decision decision{.caller = Authenticate(request, *tokens)};
   if (decision.caller == nullptr) {
-    const bool shown = !BearerOf(request).empty() || !CookieOf(request, cookie_).empty();
+    const bool presented = !BearerOf(request).empty() || !CookieOf(request, cookie_).empty();
     const std::string role = need ? absl::StrCat(" with the role ", ToString(*need->role)) : "";
-    decision.rejection = Unauthorized(shown ? "the token or session is unknown or no longer valid"
-                                            : absl::StrCat("a token", role, " is needed: Authorization: Bearer …"));
+    decision.rejection = Unauthorized(presented ? "the token or session is unknown or no longer valid"
+                                                : absl::StrCat("a token", role, " is needed: Authorization: Bearer …"));
   } else if (!need && served) {
     decision.rejection = ErrorResponse(403, "no role allows this request");
   } else if (const auto missing = need ? Missing(*need, *decision.caller) : std::nullopt) {
@@ -212,16 +211,15 @@ class AccessControl::AuthorizedStream : public ResponseStream {
   bool ends_on_half_close() const override { return stream_->ends_on_half_close(); }
 
  private:
-  // How often the caller of an open stream is checked again. This is necessary because a session can expire without any
-  // event.
-  static constexpr Duration kLooksAgain = std::chrono::minutes(1);
+  // How often an open stream's authorization is checked again, so that the stream ends after its session has expired.
+  static constexpr Duration kRecheckInterval = std::chrono::minutes(1);
 
   bool StillAllowed() {
     const uint64_t changes = access_.revision_;
     const Time now = SteadyNow();
-    if (changes == seen_ && now < looked_at_ + kLooksAgain) return true;
-    seen_ = changes;
-    looked_at_ = now;
+    if (changes == checked_revision_ && now < checked_at_ + kRecheckInterval) return true;
+    checked_revision_ = changes;
+    checked_at_ = now;
     return !access_.Authorize(request_, true).rejection;
   }
 
@@ -229,8 +227,8 @@ class AccessControl::AuthorizedStream : public ResponseStream {
   const HttpRequest request_;
   const std::shared_ptr<ResponseStream> stream_;
   // The value of AccessControl::revision_ when the caller was last checked. UINT64_MAX: not checked yet.
-  uint64_t seen_ = UINT64_MAX;
-  Time looked_at_ = {};
+  uint64_t checked_revision_ = UINT64_MAX;
+  Time checked_at_ = {};
 };
 
 std::shared_ptr<ResponseStream> AccessControl::WrapStream(HttpRequest request,
@@ -259,18 +257,18 @@ HttpResponse AccessControl::Begin(const HttpRequest& request) {
   if (!requires_token()) return Describe(request);
   if (request.caller == nullptr) return Unauthorized(std::string(kUnknown));
   const std::string id = sessions_.Begin(Sha256(*token), SteadyNow());
-  const auto life = std::chrono::duration_cast<std::chrono::seconds>(Sessions::kLife);
+  const auto lifetime = std::chrono::duration_cast<std::chrono::seconds>(Sessions::kLifetime);
   HttpResponse response = Describe(request);
-  response.headers.emplace_back("Set-Cookie", SetCookie(request, id, life.count()));
+  response.headers.emplace_back("Set-Cookie", SetCookie(request, id, lifetime.count()));
   return response;
 }
 
 HttpResponse AccessControl::End(const HttpRequest& request) {
   sessions_.End(CookieOf(request, cookie_));
   ++revision_;
-  HttpRequest as_nobody = request;
-  as_nobody.caller = nullptr;
-  HttpResponse response = Describe(as_nobody);
+  HttpRequest anonymous = request;
+  anonymous.caller = nullptr;
+  HttpResponse response = Describe(anonymous);
   response.headers.emplace_back("Set-Cookie", SetCookie(request, "", 0));
   return response;
 }

@@ -24,16 +24,16 @@
 
 namespace raftly {
 
-// The header in which a node names the caller on whose behalf it sends a request: "name;read,write". Ignored in
-// requests from other clients.
+// When a node sends a request on behalf of a client, this header carries the client's name and roles, as in
+// "name;read,write". It is ignored unless the sender is a node of this cluster.
 inline constexpr char kCallerHeader[] = "Raftly-Caller";
 std::string CallerHeader(const Caller& caller);
 
 // Identifies callers and decides whether their requests are allowed. Thread-safe.
 class AccessControl {
  public:
-  // `is_node` returns whether a node belongs to this cluster; certificates of other nodes are ignored. `random` returns
-  // 256 unpredictable bits as text.
+  // `is_node` tells whether the node id in a certificate belongs to this cluster. `random` generates session ids, and
+  // must return 256 unpredictable bits as text.
   AccessControl(std::function<bool(const NodeId&)> is_node, NodeId self, std::function<std::string()> random);
 
   // Replaces the tokens and their roles. With null, all requests are allowed.
@@ -42,7 +42,7 @@ class AccessControl {
 
   struct Decision {
     std::shared_ptr<const Caller> caller = {};   // null: the caller is unknown
-    std::optional<HttpResponse> rejection = {};  // set if the request is rejected: the response, with status 401 or 403
+    std::optional<HttpResponse> rejection = {};  // the error response, if the request is rejected
   };
   // Decides whether the request is allowed. `served` tells whether a handler exists for the request.
   Decision Authorize(const HttpRequest& request, bool served) const;
@@ -68,10 +68,12 @@ class AccessControl {
   std::string SetCookie(const HttpRequest& request, const std::string& value, int64_t seconds) const;
 
   const std::function<bool(const NodeId&)> is_node_;
-  // The name of the session cookie. Contains the node's id, because a browser sends it to all nodes on the same host.
+  // The name of the session cookie. It includes the node id, because browsers share cookies between all ports of a
+  // host, and several nodes may run on one host.
   const std::string cookie_;
   mutable Sessions sessions_;
-  std::atomic<uint64_t> revision_{0};  // incremented whenever a caller may have lost access
+  // Incremented when the tokens change or a user logs out, which makes open streams check their authorization again.
+  std::atomic<uint64_t> revision_{0};
   mutable Mutex mutex_;
   std::shared_ptr<const TokenTable> tokens_ ABSL_GUARDED_BY(mutex_);
 };

@@ -11,10 +11,10 @@
 namespace raftly {
 namespace {
 
-constexpr std::string_view kEverybody = "*";
+constexpr std::string_view kAnyHost = "*";
 
 struct Authority {
-  std::string name;  // in lower case, without the brackets of IPv6 or a trailing dot
+  std::string name;  // host in lower case, without IPv6 brackets or a trailing dot
   int port = 0;
   bool well_formed = true;  // whether the port is valid; the name is not checked
 };
@@ -51,7 +51,7 @@ bool IsIpAddress(const std::string& name) {
 }  // namespace
 
 AllowedHosts::AllowedHosts(const std::vector<std::string>& own, const std::vector<std::string>& others)
-    : everybody_(std::find(others.begin(), others.end(), kEverybody) != others.end()) {
+    : allow_any_host_(std::find(others.begin(), others.end(), kAnyHost) != others.end()) {
   for (const std::string& entry : own) own_.push_back(Parse(entry));
   for (const std::string& entry : others) others_.push_back(Parse(entry));
 }
@@ -69,7 +69,7 @@ bool AllowedHosts::Matches(const Entry& entry, std::string_view name) {
 
 bool AllowedHosts::AllowsHost(std::string_view host) const {
   const std::string name = Split(host).name;
-  if (everybody_ || name.empty() || IsIpAddress(name)) return true;
+  if (allow_any_host_ || name.empty() || IsIpAddress(name)) return true;
   const auto matches = [&](const Entry& entry) { return Matches(entry, name); };
   return std::any_of(own_.begin(), own_.end(), matches) || std::any_of(others_.begin(), others_.end(), matches);
 }
@@ -87,7 +87,7 @@ bool AllowedHosts::AllowsOrigin(std::string_view origin) const {
 }
 
 bool AllowedHosts::IsEntry(std::string_view text) {
-  if (text == kEverybody) return true;
+  if (text == kAnyHost) return true;
   const auto [name, port, well_formed] = Split(text);
   if (!well_formed || name.empty() || name == "." || (text.front() == '[' && !IsIpAddress(name))) return false;
   const auto fits = [](char c) {

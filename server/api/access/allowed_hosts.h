@@ -16,29 +16,30 @@ class AllowedHosts {
  public:
   // Allows all hosts.
   AllowedHosts() = default;
-  // `own` contains the names of this server. `others` contains further allowed names; web pages from these hosts may
-  // also change data. An entry that begins with a dot matches all names that end with it. "*" in `others` allows every
-  // Host header, but no Origin. Only AllowsOrigin compares the port of an entry.
+  // `own` lists this server's names. `others` lists additional names, which are accepted in both the Host and the
+  // Origin header. An entry such as ".example.com" matches all subdomains. "*" in `others` matches every Host, but no
+  // Origin. Ports are compared only for Origin.
   AllowedHosts(const std::vector<std::string>& own, const std::vector<std::string>& others);
 
   // Checks a Host header. IP addresses are always allowed, because DNS rebinding needs a host name. An empty value is
   // allowed too, because browsers never send one.
   bool AllowsHost(std::string_view host) const;
-  // Whether `origin` ("https://host:port", without the port if it is the scheme's default) matches one of `others`.
+  // Whether web pages from `origin`, such as "https://host:port", may send requests. Only the hosts passed to the
+  // constructor as `others` are allowed.
   bool AllowsOrigin(std::string_view origin) const;
 
-  // Whether `text` is valid as an entry of `own` or `others`.
+  // Whether `text` is a valid host pattern, such as "name", "name:port", ".domain" or "*".
   static bool IsEntry(std::string_view text);
 
  private:
   struct Entry {
-    std::string name;  // in lower case
+    std::string name;  // host name in lower case
     int port = 0;      // 0: any port
   };
   static Entry Parse(std::string_view entry);
   static bool Matches(const Entry& entry, std::string_view name);
 
-  bool everybody_ = true;
+  bool allow_any_host_ = true;
   std::vector<Entry> own_;
   std::vector<Entry> others_;
 };

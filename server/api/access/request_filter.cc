@@ -22,8 +22,8 @@ bool IsCrossOrigin(const HttpRequest& request) {
 }
 
 bool InjectsFaults(const HttpRequest& request) {
-  const bool looks = request.method == "GET" || request.method == "HEAD";
-  return !looks && (request.path().starts_with("/api/chaos/") || request.path().starts_with("/api/cluster/chaos/"));
+  const bool read_only = request.method == "GET" || request.method == "HEAD";
+  return !read_only && (request.path().starts_with("/api/chaos/") || request.path().starts_with("/api/cluster/chaos/"));
 }
 
 }  // namespace

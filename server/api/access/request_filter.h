@@ -22,16 +22,19 @@ struct CompletedRequest {
   const HttpRequest* request = nullptr;  // null if the HTTP server rejected the request; valid only during the callback
   std::string_view method;
   std::string_view target;
-  std::string_view route;        // as given to Router::Add; empty: unknown path, or rejected by the HTTP server
-  bool changes_cluster = false;  // whether to log the request with its caller (RequiredAccess::changes)
+  // The matching route, as passed to Router::Add. Empty if the path is unknown or the request was rejected before
+  // routing.
+  std::string_view route;
+  bool changes_cluster = false;  // whether this is an administrative request, which goes to the audit log
   int status = 0;
-  Duration took{};  // from receiving the request until its response is ready; for a stream, until the stream begins
+  // Time from receiving the request until its response was ready or its stream began.
+  Duration took{};
 };
 
 struct RequestPolicy {
   AllowedHosts hosts = {};
   bool chaos = true;  // whether fault injection is allowed
-  // Checks the caller's roles; must outlive the filter. Null: all requests are allowed.
+  // Authorizes requests, and must outlive the filter. If it is null, no token is required.
   const AccessControl* access = nullptr;
   // Called for rejected requests, at most ten times a second for each client address, on the threads of the HTTP
   // server.
@@ -43,11 +46,11 @@ class RequestFilter : public HttpApplication {
  public:
   using RequestObserver = std::function<void(const CompletedRequest&)>;
 
-  // `router` must outlive the filter. `watch` and `on_batch_end` run on the threads of the HTTP server.
-  explicit RequestFilter(const Router& router, RequestObserver watch = {}, std::function<void()> on_batch_end = {},
+  // `router` must outlive the filter. `observer` and `on_batch_end` run on the threads of the HTTP server.
+  explicit RequestFilter(const Router& router, RequestObserver observer = {}, std::function<void()> on_batch_end = {},
                          RequestPolicy policy = {})
       : router_(router),
-        observer_(std::move(watch)),
+        observer_(std::move(observer)),
         on_batch_end_(std::move(on_batch_end)),
         policy_(std::move(policy)) {}
 

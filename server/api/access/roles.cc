@@ -12,8 +12,8 @@ namespace {
 constexpr std::array kNames = {"read", "write", "operate", "chaos"};
 
 struct Route {
-  std::string_view method;  // GET includes HEAD; "*": any method
-  std::string_view path;    // see RouteMatches: "/keys/" also matches all paths below it
+  std::string_view method;  // "GET" also matches HEAD, and "*" matches any method
+  std::string_view path;    // a prefix such as "/keys/" also matches all paths below it (see RouteMatches)
   std::optional<AccessRole> role;
   bool changes = false;
   std::optional<AccessRole> second_role = {};

@@ -13,10 +13,10 @@ namespace raftly {
 
 // No role includes another. A token may have several roles.
 enum class AccessRole {
-  kRead,     // to read keys, the state, the log, metrics and events
-  kWrite,    // to change keys
-  kOperate,  // to change settings, members, the leader and snapshots, and to read backups, which contain all data
-  kChaos,    // to inject faults, and to run lab experiments, which use this machine's CPU
+  kRead,     // may read keys, the status, the log, metrics and events
+  kWrite,    // may change keys
+  kOperate,  // may change settings, members and the leader, take snapshots, and download backups of all data
+  kChaos,    // may inject faults and run lab experiments, which use this machine's CPU
 };
 using AccessRoles = std::set<AccessRole>;
 
@@ -32,8 +32,8 @@ std::string ToString(const AccessRoles& roles);
 struct RequiredAccess {
   std::optional<AccessRole> role = {};         // nullopt: no token is required
   std::optional<AccessRole> second_role = {};  // required in addition to `role`
-  // Whether requests to the route are logged with their caller. True for routes that change settings, faults, members,
-  // the leader or snapshots, and for reading a backup.
+  // Whether requests to this route go to the audit log. True for routes that change settings, faults, members or the
+  // leader, and for taking or downloading a snapshot.
   bool changes = false;
 };
 

@@ -11,7 +11,7 @@ std::string Sessions::Begin(const Digest& token, Time now) {
   const auto of_token = [&token](const auto& one) { return one.second.token == token; };
   if (std::count_if(all_.begin(), all_.end(), of_token) >= static_cast<ptrdiff_t>(kMaxPerToken)) EvictOldest(of_token);
   if (all_.size() >= kMaxSessions) EvictOldest([](const auto&) { return true; });
-  all_[Sha256(id)] = {token, now + kLife};
+  all_[Sha256(id)] = {token, now + kLifetime};
   return id;
 }
 

@@ -17,7 +17,7 @@ namespace raftly {
 
 class Sessions {
  public:
-  static constexpr Duration kLife = std::chrono::hours(12);
+  static constexpr Duration kLifetime = std::chrono::hours(12);
   static constexpr size_t kMaxSessions = 4096;  // if exceeded, the oldest session ends
   static constexpr size_t kMaxPerToken = 256;   // if exceeded, the oldest session of the same token ends
 

@@ -29,12 +29,11 @@ class TokenTable {
     std::shared_ptr<const Caller> caller;
   };
 
-  // Returns InvalidArgument if the file is invalid. The message names the entry and the field, but repeats nothing else
-  // from the file.
+  // Parses the contents of a token file. Returns InvalidArgument if they are invalid. The message names the entry and
+  // the field, but quotes no values, which might be secret.
   static absl::StatusOr<std::shared_ptr<const TokenTable>> Parse(const std::string& text);
 
-  // Returns nullptr if the token is unknown. The search takes the same time for all tokens, so that it reveals nothing
-  // about them.
+  // Returns the owner of a token, or nullptr if it is unknown. Runs in constant time to prevent timing attacks.
   std::shared_ptr<const Caller> Find(const Digest& token) const;
   size_t size() const { return entries_.size(); }
 
@@ -45,12 +44,12 @@ class TokenTable {
 // Whether `name` is a valid token name. Names appear in headers and log lines, so they must be short and printable.
 bool IsTokenName(std::string_view name);
 
-// A new token, and the line that adds it to the file.
+// A newly generated token, and the JSON line to add to the -tokens file for it.
 struct NewToken {
   std::string token;
   std::string line;
 };
-// `random` contains random hexadecimal digits.
+// Creates a token whose secret part is `random`, a string of random hexadecimal digits.
 NewToken MakeToken(const std::string& name, const AccessRoles& roles, const std::string& random);
 
 }  // namespace raftly

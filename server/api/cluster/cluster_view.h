@@ -14,7 +14,7 @@ namespace raftly {
 
 struct NodeSummary {
   NodeId id = {};
-  std::string state = "Down";  // as in /status; "Down" if unreachable
+  std::string state = "Down";  // the node's Raft role, or "Down" if it is unreachable
   uint64_t term = 0;
   NodeId leader_id = {};
   uint64_t commit_index = 0;
@@ -24,8 +24,8 @@ struct NodeSummary {
   uint64_t log_bytes = 0;       // size of the log on disk
   std::vector<SnapshotTransferStatus> snapshot_transfers = {};
   bool reachable = false;
-  // Why the node is unreachable. For a reachable node: why it and another node last rejected each other
-  // (NodeStatus::error).
+  // Why the node is unreachable. If it is reachable, this is the error from its /status, for example that a peer
+  // belongs to another cluster.
   std::string error = {};
 
   bool operator==(const NodeSummary&) const = default;
@@ -33,16 +33,16 @@ struct NodeSummary {
 
 struct ClusterView {
   std::vector<NodeSummary> nodes;  // sorted by id
-  NodeId leader_id;                // the reachable node in state Leader with the highest term; empty: none
+  NodeId leader_id;                // the reachable leader with the highest term; empty if there is none
   uint64_t term = 0;               // highest term of a reachable node
-  int64_t timestamp_ms = 0;        // since 1970
+  int64_t timestamp_ms = 0;        // when this view was created, as Unix time
 };
 
 // Returns the field `,"snapshot_transfers":[…]` for JSON objects, or an empty string if there are no transfers.
 std::string SnapshotTransfersJson(const std::vector<SnapshotTransferStatus>& snapshot_transfers);
 
 HttpRequest StatusRequest();
-// Summarizes the response of `node` to StatusRequest, or the error if there is no response.
+// Parses the response of `node` to GET /status. If the request failed, the summary marks the node as unreachable.
 NodeSummary ParseNodeSummary(const NodeId& node, const FanOut::Body& status);
 
 // Combines the summaries of all nodes, and determines the leader and the term of the cluster.

@@ -13,13 +13,13 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-// Send waits this much longer than each request may take, so that it still receives the timeout errors.
+// Send waits this long beyond the request timeout, so that requests that time out can still report their errors.
 constexpr milliseconds kGrace{50};
 
 absl::Status NoAnswer(const std::string& why) { return absl::UnavailableError(why); }
 
-// Returns the error of a response, or its body without the newline at the end. The body becomes a part of a larger JSON
-// object.
+// Returns the body of a successful response, otherwise its error. Strips the trailing newline, because the body will be
+// embedded in a larger JSON object.
 FanOut::Body BodyOf(HttpResponse response) {
   if (response.status == 200 && !response.body.empty() && response.body.back() == '\n') response.body.pop_back();
   if (response.status == 200) return std::move(response.body);
@@ -27,7 +27,8 @@ FanOut::Body BodyOf(HttpResponse response) {
   return NoAnswer(error.empty() ? absl::StrCat("HTTP status ", response.status) : error);
 }
 
-// Adds the caller whose request this thread is handling, so that the other node checks the rights of that caller.
+// Attaches the identity of the client that this thread is serving, so that the receiving node checks that client's
+// permissions.
 HttpRequest OnBehalf(HttpRequest request) {
   request.caller = CurrentCaller();
   return request;
@@ -66,8 +67,8 @@ FanOut::Body FanOut::SendTo(const NodeId& node, const HttpRequest& request, mill
   PeerResponse answer = peers_.Call(node, request, timeout);
   // The peer may have closed the connection before this request arrived, for example because it restarted. A GET can
   // safely be sent again.
-  const bool again = request.method == "GET" && answer.outcome == PeerResponse::Outcome::kNoResponse;
-  if (again && Left(deadline) > timeout / 2) answer = peers_.Call(node, request, Left(deadline));
+  const bool retryable = request.method == "GET" && answer.outcome == PeerResponse::Outcome::kNoResponse;
+  if (retryable && Left(deadline) > timeout / 2) answer = peers_.Call(node, request, Left(deadline));
   if (answer.outcome != PeerResponse::Outcome::kResponded) return NoAnswer(answer.error);
   return BodyOf(std::move(answer.response));
 }
@@ -86,27 +87,27 @@ bool FanOut::Submit(const NodeId& node, std::function<void()> task) {
 
 FanOut::Bodies FanOut::Send(const std::map<NodeId, HttpRequest>& requests) {
   const auto deadline = steady_clock::now() + kTimeout;
-  const auto gathering = std::make_shared<PendingResponses>();
+  const auto pending = std::make_shared<PendingResponses>();
   {
-    MutexLock lock(gathering->mutex);
-    gathering->missing = requests.size();
-    for (const auto& [node, request] : requests) gathering->bodies.emplace(node, NoAnswer("no answer in time"));
+    MutexLock lock(pending->mutex);
+    pending->missing = requests.size();
+    for (const auto& [node, request] : requests) pending->bodies.emplace(node, NoAnswer("no answer in time"));
   }
   for (const auto& [node, request] : requests) {
     if (node == self_) continue;
-    const bool taken = Submit(node, [this, gathering, deadline, node = node, request = OnBehalf(request)] {
+    const bool queued = Submit(node, [this, pending, deadline, node = node, request = OnBehalf(request)] {
       const milliseconds left = Left(deadline);
-      if (left > milliseconds::zero()) gathering->Put(node, SendTo(node, request, left));
+      if (left > milliseconds::zero()) pending->Put(node, SendTo(node, request, left));
     });
-    if (!taken) gathering->Put(node, NoAnswer("too many requests to this node are in progress"));
+    if (!queued) pending->Put(node, NoAnswer("too many requests to this node are in progress"));
   }
   const auto own = requests.find(self_);
-  if (own != requests.end()) gathering->Put(self_, SendTo(self_, own->second));
-  MutexLock lock(gathering->mutex);
-  while (gathering->missing > 0) {
-    if (!gathering->changed.WaitUntil(gathering->mutex, deadline + kGrace)) break;
+  if (own != requests.end()) pending->Put(self_, SendTo(self_, own->second));
+  MutexLock lock(pending->mutex);
+  while (pending->missing > 0) {
+    if (!pending->changed.WaitUntil(pending->mutex, deadline + kGrace)) break;
   }
-  return gathering->bodies;
+  return pending->bodies;
 }
 
 FanOut::Bodies FanOut::Broadcast(const HttpRequest& request) {

@@ -33,8 +33,8 @@ class FanOut {
 
   // How long a node may take to respond.
   static constexpr std::chrono::milliseconds kTimeout{400};
-  static constexpr size_t kMaxCalls = 8;     // simultaneous requests to one peer; further ones are queued
-  static constexpr size_t kMaxWaiting = 64;  // queued requests to one peer; further ones fail at once
+  static constexpr size_t kMaxCalls = 8;     // maximum number of concurrent requests per peer
+  static constexpr size_t kMaxWaiting = 64;  // maximum number of queued requests per peer; further ones fail
 
   // Returns the current nodes, including this one, sorted.
   using Nodes = std::function<std::vector<NodeId>()>;
@@ -43,8 +43,8 @@ class FanOut {
   FanOut(NodeId self, Nodes nodes, Handler own, PeerClientInterface& peers);
   ~FanOut();
 
-  // Blocks until all nodes have responded, or until slightly after kTimeout. Only this node's own handler may take
-  // longer. The result contains exactly the nodes in `requests`.
+  // Sends each node its request, and returns one result per node. Waits for peers until slightly after kTimeout at
+  // most. The request to this node itself has no timeout.
   Bodies Send(const std::map<NodeId, HttpRequest>& requests);
   Bodies Broadcast(const HttpRequest& request);
 
@@ -69,8 +69,8 @@ class FanOut {
   PeerClientInterface& peers_;
   Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
-  // The threads that send requests, by the node that receives them. Threads for removed members are kept, because there
-  // are few.
+  // One thread pool per peer, for sending requests to it. Pools of removed peers are never freed, because there are few
+  // of them.
   std::map<NodeId, std::shared_ptr<WorkerPool>> threads_ ABSL_GUARDED_BY(mutex_);
 };
 

@@ -28,11 +28,11 @@ HttpResponse LeaderProxy::Run(const HttpRequest& request,
   const Time until = SteadyNow() + kLeaderTimeout;
   while (true) {
     const LeaderTracker::View view = leaders_.view();
-    Time look_again = until;
+    Time retry_at = until;
     if (view.stopped) return ErrorResponse(503, "the node is stopping");
     if (view.leader == self_) {
       if (auto response = handle_locally()) return *std::move(response);
-      look_again = std::min(until, SteadyNow() + kPause);
+      retry_at = std::min(until, SteadyNow() + kPause);
     } else if (!request.header(kForwardedHeader).empty()) {
       // Another node has forwarded this request. Do not forward it again: that node will learn of the new leader
       // itself.
@@ -46,7 +46,7 @@ HttpResponse LeaderProxy::Run(const HttpRequest& request,
       continue;
     }
     if (SteadyNow() >= until) return ErrorResponse(503, "no leader is known, retry later");
-    leaders_.Await(view.version, look_again);
+    leaders_.Await(view.version, retry_at);
   }
 }
 

@@ -21,9 +21,9 @@ class LeaderProxy {
   LeaderProxy(NodeId self, PeerClientInterface& peers, const LeaderTracker& leaders)
       : self_(std::move(self)), peers_(peers), leaders_(leaders) {}
 
-  // Handles the request on the leader and returns the response, or 503 if no leader is found in time. If this node is
-  // the leader, calls `handle_locally`. If that returns nullopt, this node is no longer the leader or cannot decide
-  // yet, and Run tries again. Blocking, thread-safe.
+  // Executes the request on the leader and returns the response, or 503 if no leader is found in time. If this node is
+  // the leader, calls `handle_locally`, which may return nullopt to ask for a retry, for example after losing
+  // leadership. Blocks, and is thread-safe.
   HttpResponse Run(const HttpRequest& request,
                    const std::function<std::optional<HttpResponse>()>& handle_locally) const;
 

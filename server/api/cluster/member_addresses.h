@@ -1,5 +1,5 @@
-// The members of the cluster and their HTTP addresses. They are updated from the cluster configuration in the log;
-// until then, the addresses from the flags apply.
+// Tracks the cluster's members and their HTTP addresses. Starts with those from the command line, then follows the
+// cluster configuration in the log.
 #pragma once
 
 #include <map>

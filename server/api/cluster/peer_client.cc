@@ -19,8 +19,8 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-// A connection is reused only if it was idle for less than this time. Servers close idle connections after a minute. If
-// one were closed while a write is being sent, it would be unknown whether the write was executed.
+// Connections that have been idle for longer are not reused. Servers close idle connections after a minute, and a write
+// that raced with the close would have an unknown outcome.
 constexpr std::chrono::seconds kReuseWithin{20};
 constexpr size_t kMaxIdlePerPeer = 64;
 constexpr milliseconds kConnectTimeout{500};
@@ -111,14 +111,14 @@ class PeerClient::Impl {
     Connection client = *std::move(made);
     client->set_keep_alive(true);
     client->set_tcp_nodelay(true);
-    client->set_url_encode(false);  // targets are already encoded
+    client->set_url_encode(false);  // our request paths are already percent-encoded
     client->set_follow_location(false);
     client->set_decompress(false);
     return client;
   }
 
-  // Returns the most recently used idle connection, so that the others can expire, or else a new one. Returns nullptr
-  // after Stop.
+  // Returns an idle connection to `peer`, or a new one if there is none. Prefers the most recently used one, so that
+  // surplus connections expire. Returns nullptr after Stop.
   Connection Acquire(const NodeId& peer, const Address& address) {
     MutexLock lock(mutex_);
     if (stopped_) return nullptr;

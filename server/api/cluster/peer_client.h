@@ -30,8 +30,8 @@ struct PeerResponse {
 class PeerClientInterface {
  public:
   virtual ~PeerClientInterface() = default;
-  // Sends `request` at most once, with its target, headers and body unchanged. Adds kCallerHeader if the request has a
-  // caller.
+  // Sends `request` unchanged and never retries it. If `request.caller` is set, adds a header that tells the peer on
+  // whose behalf the request is made.
   virtual PeerResponse Call(const NodeId& peer, const HttpRequest& request, std::chrono::milliseconds timeout) = 0;
 };
 

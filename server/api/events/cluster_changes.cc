@@ -31,7 +31,8 @@ void ClusterChanges::Leader(const ClusterView& view, std::vector<Event>& events)
   leader_ = view.leader_id;
 }
 
-// Reports only increases. The term of the view can also decrease, while the node with the highest term is unreachable.
+// Reports only increases of the term. The cluster's term can appear to drop when the node with the highest term becomes
+// unreachable.
 void ClusterChanges::Term(const ClusterView& view, std::vector<Event>& events) {
   if (view.term <= term_) return;
   events.push_back({.type = "term_change", .data = absl::StrCat("{\"from\":", term_, ",\"to\":", view.term, "}")});

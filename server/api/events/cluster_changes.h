@@ -34,8 +34,7 @@ class ClusterChanges {
   std::map<NodeId, bool> reachable_;
 };
 
-// Computes the traffic on each link since the last call of Take, from the counters that all nodes keep of sent and lost
-// messages.
+// Turns the nodes' cumulative message counters into the traffic between each pair of nodes since the last call to Take.
 class LinkChanges {
  public:
   struct Counts {
@@ -43,10 +42,10 @@ class LinkChanges {
     uint64_t votes = 0;
     uint64_t losses = 0;
   };
-  using Links = std::map<std::pair<NodeId, NodeId>, Counts>;  // by sender and receiver
+  using Links = std::map<std::pair<NodeId, NodeId>, Counts>;  // the key is (sender, receiver)
 
-  // Adds the traffic since the node's previous response. `answer` is its response to GET /api/links. The first response
-  // only sets the starting point, and invalid ones are ignored.
+  // Takes a node's response to GET /api/links and adds the traffic since its previous response. A node's first response
+  // only sets the baseline. Invalid responses are ignored.
   void Add(const NodeId& node, const std::string& answer);
   // Returns the traffic since the last Take, without idle links.
   Links Take() { return std::exchange(since_, {}); }

@@ -31,8 +31,8 @@ HttpRequest MembersRequest(const NodeId& self) {
   return {.method = "GET", .target = "/api/cluster/members", .headers = {{kForwardedHeader, self}}};
 }
 
-// Returns the latest responses of all nodes to one request, which `member` selects. Returns nullopt if any node's
-// response is still missing.
+// Collects one field of NodeResponses, selected by the member pointer `member`, from all nodes. Returns nullopt if any
+// node has no result in that field yet.
 template <class SeenT, class MemberT>
 std::optional<FanOut::Bodies> Gather(const std::map<NodeId, SeenT>& responses, MemberT member) {
   FanOut::Bodies bodies;
@@ -170,7 +170,7 @@ void ClusterWatcher::PollNodes(Topics topics) {
 
 void ClusterWatcher::AskNode(const NodeId& node, Topics topics) {
   const FanOut::Body status = fan_out_.SendTo(node, StatusRequest());
-  // If a node does not respond to the first request, skip the others.
+  // If the status request failed, send this node no further requests and reuse the error.
   const auto ask = [&](Topic topic, const HttpRequest& request) -> std::optional<FanOut::Body> {
     if (!topics.Has(topic)) return std::nullopt;
     return status.ok() ? fan_out_.SendTo(node, request) : status;

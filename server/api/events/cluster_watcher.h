@@ -28,9 +28,10 @@ namespace raftly {
 class ClusterWatcher {
  public:
   static constexpr size_t kMaxStreams = 64;
-  static constexpr std::chrono::milliseconds kTick{100};          // how often the nodes' status is polled
-  static constexpr std::chrono::milliseconds kStatusEvery{500};   // how often the status is published
-  static constexpr std::chrono::milliseconds kDetailsEvery{250};  // how often all other topics are polled and published
+  static constexpr std::chrono::milliseconds kTick{100};         // how often the nodes' status is polled
+  static constexpr std::chrono::milliseconds kStatusEvery{500};  // how often the status is published
+  // How often fault rules, logs, traffic and members are polled.
+  static constexpr std::chrono::milliseconds kDetailsEvery{250};
   // Polling continues for this long after the last stream has ended, so that a page that reconnects misses nothing.
   static constexpr std::chrono::milliseconds kLinger{30'000};
 
@@ -62,7 +63,7 @@ class ClusterWatcher {
   using TimePoint = std::chrono::steady_clock::time_point;
   static constexpr size_t kTopics = 5;
 
-  // The latest responses of a node. nullopt: not requested yet.
+  // One node's latest response to each polled endpoint. A field is nullopt until its first request has completed.
   struct NodeResponses {
     bool request_in_flight = false;
     std::optional<FanOut::Body> status;
@@ -83,8 +84,8 @@ class ClusterWatcher {
   std::map<NodeId, NodeResponses> CopyResponses() const;
   void PublishStatus(TimePoint now, const std::map<NodeId, NodeResponses>& responses);
   void PublishDetails(Topics topics, const std::map<NodeId, NodeResponses>& responses);
-  // Returns the member list of the leader, because only the leader knows each member's progress. Without a leader,
-  // returns that of this node.
+  // Returns the member list reported by the leader, because only the leader knows each member's progress. Falls back to
+  // this node's own list.
   std::string ChooseMembers(const FanOut::Bodies& bodies) const;
   void PublishLinks(const std::map<NodeId, NodeResponses>& responses);
   void PublishIfChanged(Topic topic, std::string_view type, std::string json);
@@ -97,7 +98,7 @@ class ClusterWatcher {
   ClusterChanges changes_;
   LinkChanges link_changes_;
   std::map<Topic, std::string> published_;
-  NodeId leader_;  // according to the latest status; empty: none
+  NodeId leader_;  // the leader found by the latest poll; empty if there is none
   TimePoint status_due_{};
   TimePoint details_due_{};
 

@@ -14,8 +14,8 @@ std::string Format(const std::string& epoch, uint64_t id, const Event& event) {
                                  ",\"timestamp\":", event.timestamp_ms);
   if (!event.node.empty()) absl::StrAppend(&out, ",\"node_id\":", JsonString(event.node));
   absl::StrAppend(&out, ",\"data\":", event.data, "}\n\n");
-  // An event ends at an empty line, but JSON may have line breaks between its tokens (never within a string). Replace
-  // those with spaces.
+  // A line break would end the data field of a Server-Sent Event. JSON has raw line breaks only between tokens, so they
+  // can safely be replaced with spaces.
   std::replace(out.begin() + static_cast<ptrdiff_t>(out.find('\n')) + 1, out.end() - 2, '\n', ' ');
   return out;
 }

@@ -23,7 +23,8 @@
 
 namespace raftly {
 
-// The kinds of state that a reader can select (docs/api.md). Every reader also gets all changes.
+// The kinds of cluster state that a client of /api/events can subscribe to (docs/api.md). Change events such as
+// leader_change go to every client.
 enum class Topic : uint8_t { kStatus, kChaos, kLog, kLinks, kMembers };
 
 class Topics {
@@ -57,12 +58,14 @@ class EventLog {
   static constexpr size_t kMaxChanges = 256;
   static constexpr size_t kMaxLinkFrames = 8;
 
-  // `epoch` is part of all event ids. It distinguishes them from ids that this server gave before a restart.
+  // `epoch` identifies this run of the server. It prefixes every event id, so that ids from before a restart are not
+  // mistaken for current ones.
   explicit EventLog(std::string epoch) : epoch_(std::move(epoch)) {}
 
   void AddChange(const Event& change);
   void AddLinks(const Event& links);
-  // Replaces the latest state of `topic`. For kLinks, use AddLinks, which does not replace earlier counts.
+  // Replaces the latest state of `topic`. Use AddLinks for kLinks instead, because traffic counts are increments that
+  // must not replace each other.
   void SetLatestState(Topic topic, const Event& state);
   // Removes the state of a topic that is no longer polled, because it would be outdated for the next reader.
   void RemoveState(Topic topic);
@@ -73,16 +76,16 @@ class EventLog {
     uint64_t states = 0;
     uint64_t links = 0;
   };
-  // Returns the cursor of a new reader. The reader gets the current state of its topics, and all changes and link
-  // counters from now on. If `last_id` (the unchecked header Last-Event-ID) is a valid event id, the reader also gets
-  // the changes after that event.
+  // Returns the cursor for a new reader, which gets the current state of its topics and all future events. `last_id` is
+  // the client's Last-Event-ID header. If it is valid, the reader also gets the changes that it missed since that
+  // event.
   Cursor Connect(std::string_view last_id = {}) const;
 
   // Returns the events after the cursor, in order, and advances the cursor.
   std::vector<Frame> Take(Cursor& cursor, Topics topics) const;
 
-  // While a Subscription exists, `wake` is called after every new event and after Stop. The log is locked during this
-  // call, so `wake` must not call functions of the log.
+  // While a Subscription exists, its `wake` callback runs after every new event and after Stop. The callback runs under
+  // the EventLog's lock, so it must not call the EventLog.
   class Subscription;
   Subscription Subscribe(std::function<void()> wake);
 
@@ -108,7 +111,7 @@ class EventLog {
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
 };
 
-// The log must outlive its subscriptions.
+// The EventLog must outlive its subscriptions.
 class EventLog::Subscription {
  public:
   Subscription() = default;

@@ -35,28 +35,28 @@ import time
 from typing import Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence
 from urllib.parse import quote, urlsplit
 
-# Servers respond within five seconds. The rest is for the network.
+# Timeout for one attempt at one server: the server's own deadline of five seconds, plus one second for the network.
 _MAX_ATTEMPT_TIMEOUT = 6.0
 _MIN_ATTEMPT_TIMEOUT = 0.05
 _CONNECT_TIMEOUT = 3.0
-# Used with several endpoints: there are alternatives to one that does not accept connections.
+# A shorter connect timeout for clients with several endpoints, so that they fail over quickly.
 _CONNECT_TIMEOUT_WITH_ALTERNATIVES = 1.0
 _INITIAL_BACKOFF = 0.025
 _MAX_BACKOFF = 1.0
 _MAX_RETRY_AFTER = 3600.0
-# How long to retry after a 501. A leader rejects new kinds of requests until all members have reported their features,
-# which takes a few heartbeats after a start.
-_UNKNOWN_ANSWER_TIMEOUT = 2.0
+# How long to keep retrying after "501 Not Implemented". A cluster that has just started answers 501 until the leader
+# has learned which features all members support.
+_UNSUPPORTED_RETRY_TIMEOUT = 2.0
 # The server closes idle connections after a minute. Do not reuse connections that are nearly that old: if the server
 # closes one while a request is being sent, it is unknown whether the request was executed.
 _REUSE_WITHIN = 20.0
 _MAX_IDLE = 64
-# Servers send something on a watch at least every 15 seconds. Allow for delays.
-_SILENCE = 30.0
+# A watch reconnects if nothing arrives for this many seconds. Servers send something at least every 15 seconds.
+_WATCH_READ_TIMEOUT = 30.0
 
 
 class Error(Exception):
-    """A request failed. `status` is the HTTP status; 0: there was no response."""
+    """A request failed. `status` is the HTTP status, or 0 if there was no response."""
 
     def __init__(self, message: str, status: int = 0):
         super().__init__(message)
@@ -68,8 +68,8 @@ class Unavailable(Error):
 
 
 class OutcomeUnknown(Error):
-    """A node may have executed the write. Repeat it with the same `idempotency_key`: it is executed only once. If that
-    is empty, the write was sent without a key, and would be executed again."""
+    """The write may or may not have been executed. Retrying with this error's `idempotency_key` is safe. If that key is
+    empty, the write was sent without one, and a retry could execute it twice."""
 
     idempotency_key = ""
 
@@ -85,7 +85,7 @@ class NotAllowed(Error):
 
 
 class Gone(Error):
-    """watch: the requested changes are no longer stored. The message names the oldest index that is."""
+    """The changes that a watch requested are no longer stored. The message names the oldest available index."""
 
 
 class VersionedValue(NamedTuple):
@@ -100,13 +100,13 @@ class KeyValue(NamedTuple):
 
 
 class Page(NamedTuple):
-    keys: List[KeyValue]  # in byte order, from one consistent state
-    next: Optional[str]  # `after` for the next page; None: this is the last one
+    keys: List[KeyValue]  # sorted in byte order, and all read at the same moment
+    next: Optional[str]  # pass it as `after` to get the next page; None on the last page
     index: int  # log index of the state that the page was read from
 
 
 class Change(NamedTuple):
-    id: str  # unique position in the stream; changes of one transaction share their version, not their id
+    id: str  # identifies the change; pass it as `last_id` to resume a watch after it
     op: str  # "put" or "delete"
     key: str
     value: Optional[str]  # None for a delete
@@ -121,7 +121,7 @@ class StepResult(NamedTuple):
 
 
 class TransactionResult(NamedTuple):
-    succeeded: bool  # whether `then` was executed
+    succeeded: bool  # whether all conditions held, so that the `then` steps were executed
     index: int  # log index of the transaction, which is the new version of all changed keys
     results: List[StepResult]
 
@@ -141,9 +141,9 @@ class _Response(NamedTuple):
         etag = (self.headers.get("ETag") or "").strip('"')
         return int(etag) if etag.isdigit() else 0
 
-    def rest(self) -> float:
-        asked = self.headers.get("Retry-After") or ""
-        return min(float(asked), _MAX_RETRY_AFTER) if asked.isdigit() else 0.0
+    def retry_after(self) -> float:
+        header = self.headers.get("Retry-After") or ""
+        return min(float(header), _MAX_RETRY_AFTER) if header.isdigit() else 0.0
 
 
 class _NotSent(Exception):
@@ -192,8 +192,8 @@ class _Endpoint:
 
 
 class Client:
-    """`deadline`: time limit in seconds for a call, including retries. `ca`: for https endpoints, a PEM file with
-    certificate authorities to trust in addition to those of this machine."""
+    """A client for one cluster. `deadline` is the time limit in seconds for each call, including retries. `ca` is a PEM
+    file with additional certificate authorities to trust for https endpoints."""
 
     def __init__(self, endpoints: Sequence[str], token: str = "", ca: Optional[str] = None, deadline: float = 10.0):
         trust = ssl.create_default_context() if ca or any(e.startswith("https://") for e in endpoints) else None
@@ -232,10 +232,10 @@ class Client:
         """Sets the key and returns its new version. All writes have these options: `if_version` (write only if the key
         has this version), `if_absent` (only if it does not exist), and `idempotency_key`. Set the latter if another
         process may have to repeat the write."""
-        return self._write("PUT", _target(key), {"value": value}, plain=True, **options).version()
+        return self._write("PUT", _target(key), {"value": value}, key_optional=True, **options).version()
 
     def delete(self, key: str, **options) -> int:
-        return self._write("DELETE", _target(key), None, plain=True, **options).version()
+        return self._write("DELETE", _target(key), None, key_optional=True, **options).version()
 
     def add(self, key: str, by: int = 1, **options) -> VersionedValue:
         """Adds to the number that the key contains, and returns the result. A missing key counts as 0."""
@@ -283,10 +283,10 @@ class Client:
         return self._json(self._send("GET", "/status"))
 
     def watch(self, prefix: str = "", start: Optional[int] = None, last_id: str = "") -> Iterator[Change]:
-        """Iterates over changes, exactly once and in log order, even if nodes fail meanwhile. Starts at the log index
-        `start`, after the change `last_id`, or now. Runs until the iterator is closed. Raises Unavailable if no
-        endpoint has responded for the length of the deadline. After Gone, read all keys with list, then watch from the
-        first page's index + 1."""
+        """Yields each change exactly once and in log order, even if nodes fail, until the iterator is closed. Starts
+        after the change `last_id` or at log index `start`; by default, yields only new changes. Raises Unavailable if
+        no endpoint responds within the deadline. Raises Gone if the changes are no longer stored. To recover from Gone,
+        call list() and watch from the first page's index + 1."""
         target = f"/api/watch?prefix={quote(prefix, safe='')}" + (f"&from={start}" if start is not None else "")
         why, gone = "no endpoint is ready", 0
         give_up = time.monotonic() + self._deadline
@@ -297,7 +297,7 @@ class Client:
             connection, opened = None, False
             try:
                 connection = endpoint.connect(self._connect_timeout(self._deadline))
-                connection.sock.settimeout(_SILENCE)
+                connection.sock.settimeout(_WATCH_READ_TIMEOUT)
                 headers = {**self._headers(), **({"Last-Event-ID": last_id} if last_id else {})}
                 connection.request("GET", target, headers=headers)
                 response = connection.getresponse()
@@ -306,7 +306,7 @@ class Client:
                     why = answer.describe()
                     gone = gone + 1 if answer.status == 410 else 0
                     if (answer.status < 500 and answer.status not in (410, 429)) or gone == len(self._endpoints):
-                        raise _refused(answer)
+                        raise _error_for(answer)
                 else:
                     gone, opened = 0, True
                     for name, event_id, data in _events(response):
@@ -337,7 +337,7 @@ class Client:
         method: str,
         target: str,
         body: Optional[dict],
-        plain: bool = False,
+        key_optional: bool = False,
         if_version: Optional[int] = None,
         if_absent: bool = False,
         idempotency_key: str = "",
@@ -348,13 +348,13 @@ class Client:
         if if_version is not None:
             headers["If-Match"] = f'"{if_version}"'
         key = idempotency_key or secrets.token_hex(16)
-        answer = self._send(method, target, body, headers, key, plain and not headers)
+        answer = self._send(method, target, body, headers, key, key_optional and not headers)
         if answer.status == 412:
             conflict = Conflict(answer.describe(), 412)
             conflict.version = answer.version()
             raise conflict
         if answer.status != 200:
-            raise _refused(answer)
+            raise _error_for(answer)
         return answer
 
     def _send(
@@ -364,15 +364,15 @@ class Client:
         body: Optional[dict] = None,
         headers: Optional[Dict[str, str]] = None,
         key: str = "",
-        plain: bool = False,
+        key_optional: bool = False,
     ) -> _Response:
-        """Returns the first final response. `key` is a write's idempotency key. With `plain`, the write also works
-        without the key, so it can be sent to a cluster that does not support keys."""
+        """Retries the request until a server responds with success or a permanent error. `key` is a write's idempotency
+        key. If `key_optional` is true, the key is dropped when the cluster does not support it."""
         begin = time.monotonic()
         deadline = begin + self._deadline
         read = not key
-        sent_under = key
-        unknown = False  # an attempt may have been executed
+        sent_key = key
+        unknown = False  # whether a server may have executed an earlier attempt
         distrusted = 0
         why = "every endpoint is in back-off until after the deadline"
         status = 0
@@ -384,10 +384,10 @@ class Client:
             # Leave time to try another endpoint if this one hangs.
             if len(self._endpoints) > 1:
                 timeout /= 2
-            rest = 0.0
-            taken = False
+            retry_after = 0.0
+            maybe_executed = False
             try:
-                answer = self._try(endpoint, method, target, body, headers or {}, sent_under, _clamp(timeout))
+                answer = self._try(endpoint, method, target, body, headers or {}, sent_key, _clamp(timeout))
             except _NotTrusted as error:
                 why, status, distrusted = str(error), 0, distrusted + 1
                 if distrusted == len(self._endpoints):
@@ -395,31 +395,31 @@ class Client:
             except _NotSent as error:
                 why, status = str(error), 0
             except _ConnectionLost as error:
-                why, status, taken = str(error), 0, True
+                why, status, maybe_executed = str(error), 0, True
             else:
-                why, status, rest = answer.describe(), answer.status, answer.rest()
+                why, status, retry_after = answer.describe(), answer.status, answer.retry_after()
                 if answer.status == 501 and not unknown:
-                    # An earlier attempt may have been accepted. Once a cluster has accepted a request type, its members
-                    # always support it, so another node will accept the retry.
-                    if plain and sent_under:
-                        sent_under = ""
+                    # The cluster does not support the request, and no earlier attempt was executed. So it is safe to
+                    # resend it without the idempotency key, or to report the error.
+                    if key_optional and sent_key:
+                        sent_key = ""
                         continue
-                    if time.monotonic() > begin + _UNKNOWN_ANSWER_TIMEOUT:
+                    if time.monotonic() > begin + _UNSUPPORTED_RETRY_TIMEOUT:
                         return answer
                 elif answer.status in (500, 502, 504):
-                    taken = True
+                    maybe_executed = True
                 elif answer.status not in (429, 501, 503):
                     self._report_success(endpoint)
                     return answer
-            if taken and not read:
+            if maybe_executed and not read:
                 unknown = True
-                if not sent_under:
+                if not sent_key:
                     break
-            self._report_failure(endpoint, rest)
+            self._report_failure(endpoint, retry_after)
         if not unknown:
             raise Unavailable(why, status)
         error = OutcomeUnknown(why, status)
-        error.idempotency_key = sent_under
+        error.idempotency_key = sent_key
         raise error
 
     def _try(self, endpoint, method, target, body, headers, key, timeout) -> _Response:
@@ -454,7 +454,7 @@ class Client:
         return min(timeout, _CONNECT_TIMEOUT_WITH_ALTERNATIVES if len(self._endpoints) > 1 else _CONNECT_TIMEOUT)
 
     def _take(self, endpoint: _Endpoint) -> Optional[http.client.HTTPConnection]:
-        """Returns the idle connection that was used last, so that surplus ones become old and are closed."""
+        """Returns the most recently used idle connection, or None if there is none that is recent enough to reuse."""
         with self._lock:
             while endpoint.idle:
                 connection, used = endpoint.idle.pop()
@@ -483,20 +483,20 @@ class Client:
         with self._lock:
             endpoint.failures, endpoint.ready = 0, 0.0
 
-    def _report_failure(self, endpoint: _Endpoint, rest: float = 0.0) -> None:
-        """Starts a back-off. It doubles with each failure, and is shortened by up to half at random, so that clients do
-        not all return at the same time. `rest` (from Retry-After) is the minimum."""
+    def _report_failure(self, endpoint: _Endpoint, retry_after: float = 0.0) -> None:
+        """Avoids the endpoint for a time that doubles with each failure, and is at least `retry_after` seconds. Random
+        jitter keeps clients from all retrying at once."""
         self._drop_idle(endpoint)
         now = time.monotonic()
         with self._lock:
             if self._endpoints[self._preferred] is endpoint:
                 self._preferred = (self._preferred + 1) % len(self._endpoints)
-            # Concurrent calls often fail for the same reason. Count that once.
+            # Concurrent calls often fail for the same reason, so do not extend a backoff that is already running.
             if endpoint.ready > now:
                 return
-            whole = min(_INITIAL_BACKOFF * 2 ** min(endpoint.failures, 6), _MAX_BACKOFF)
+            backoff = min(_INITIAL_BACKOFF * 2 ** min(endpoint.failures, 6), _MAX_BACKOFF)
             endpoint.failures += 1
-            endpoint.ready = now + max(whole * random.uniform(0.5, 1.0), rest)
+            endpoint.ready = now + max(backoff * random.uniform(0.5, 1.0), retry_after)
 
     def _drop_idle(self, endpoint: _Endpoint) -> None:
         with self._lock:
@@ -509,7 +509,7 @@ class Client:
     @staticmethod
     def _json(answer: _Response) -> dict:
         if answer.status != 200:
-            raise _refused(answer)
+            raise _error_for(answer)
         try:
             return json.loads(answer.body)
         except ValueError as error:
@@ -530,7 +530,7 @@ def _clamp(timeout: float) -> float:
     return min(max(timeout, _MIN_ATTEMPT_TIMEOUT), _MAX_ATTEMPT_TIMEOUT)
 
 
-def _refused(answer: _Response) -> Error:
+def _error_for(answer: _Response) -> Error:
     kind = NotAllowed if answer.status in (401, 403) else Gone if answer.status == 410 else Error
     return kind(answer.describe(), answer.status)
 

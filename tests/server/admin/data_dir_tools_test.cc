@@ -46,16 +46,16 @@ class DataDirToolsTest : public ::testing::Test {
     return report.ok() ? *report : DirectoryReport{};
   }
   Inspection Look() { return Inspect(Report(), kDirectory); }
-  // Runs Recover, answers its question with `agree`, and stores its output in `said_`.
+  // Runs Recover and stores what it prints in `printed_`. `agree` is the answer to the confirmation prompt.
   absl::Status Repair(bool agree, const NodeId& self = {}) {
-    said_.clear();
-    const auto print = [this](const std::string& text) { said_ += text; };
+    printed_.clear();
+    const auto print = [this](const std::string& text) { printed_ += text; };
     return Recover({files_, print, [agree](const std::string&) { return agree; }, [] { return Id(77); }}, kDirectory,
                    self);
   }
 
   FaultyFiles files_;
-  std::string said_;
+  std::string printed_;
 };
 
 Entry ClusterEntry(uint64_t index, const std::string& id) {
@@ -125,7 +125,7 @@ TEST_F(DataDirToolsTest, RecoverChangesNothingWithoutConfirmation) {
   ASSERT_TRUE(files_.Lock("d/raft.lock").ok());
   const auto before = files_.Everything();
   EXPECT_TRUE(Repair(false, "node2").ok());
-  EXPECT_THAT(said_, AllOf(HasSubstr("directory of node1"), HasSubstr("Nothing was changed")));
+  EXPECT_THAT(printed_, AllOf(HasSubstr("directory of node1"), HasSubstr("Nothing was changed")));
   EXPECT_EQ(files_.Everything(), before);
 }
 
@@ -173,14 +173,14 @@ TEST_F(DataDirToolsTest, RecoverRejectsDirectoryInUse) {
   const auto lock = files_.Lock("d/raft.lock");
   ASSERT_TRUE(lock.ok());
   EXPECT_TRUE(absl::IsFailedPrecondition(Repair(true)));
-  EXPECT_THAT(said_, Not(HasSubstr("Change")));
+  EXPECT_THAT(printed_, Not(HasSubstr("Change")));
 }
 
 TEST_F(DataDirToolsTest, RecoverDoesNothingForHealthyDirectory) {
   Log({.term = {4}}, {{.index = {1}, .term = {4}}});
   Identify("node1", Id(7));
   EXPECT_TRUE(Repair(true, "node1").ok());
-  EXPECT_EQ(said_, "There is nothing to recover.\n");
+  EXPECT_EQ(printed_, "There is nothing to recover.\n");
 }
 
 }  // namespace

@@ -211,7 +211,7 @@ TEST_F(MetricsTest, AppendsInFlightAreZeroAfterLeaderStepsDown) {
 
 TEST_F(MetricsTest, SyncDurationsAreInMilliseconds) {
   node().OnSynced(3, 250us);
-  node().OnSynced(0, 100us);  // a write without entries, such as a vote
+  node().OnSynced(0, 100us);  // a sync of zero entries, as when only a vote is written
   EXPECT_THAT(
       lines(),
       IsSupersetOf<std::string>(
@@ -338,7 +338,8 @@ TEST_F(MetricsTest, LogSizeAndStreamCountAreReadWhenRendering) {
   streams_ = 3;
   EXPECT_THAT(lines(), IsSupersetOf<std::string>({"raftly_wal_bytes 1000", "raftly_wal_preallocated_bytes 3096",
                                                   "raftly_event_streams 3", "raftly_watchers 2"}));
-  wal_ = {.end = 4097, .reserved = 4096};  // the log grew between the reads of the two values
+  // `end` can exceed `reserved` if the log grows while its statistics are being read.
+  wal_ = {.end = 4097, .reserved = 4096};
   EXPECT_EQ(value("raftly_wal_preallocated_bytes"), 0);
 }
 

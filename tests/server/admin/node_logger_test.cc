@@ -31,7 +31,8 @@ class LogPipe {
   int write_end() const { return ends_[1]; }
   // Returns the lines that were written since the last call.
   std::vector<std::string> Lines() {
-    EXPECT_EQ(write(ends_[1], "\n", 1), 1);  // so that read() returns even if the logger wrote nothing
+    // Write a newline, so that read() does not block if the logger wrote nothing.
+    EXPECT_EQ(write(ends_[1], "\n", 1), 1);
     std::string text(64 << 10, '\0');
     text.resize(static_cast<size_t>(read(ends_[0], text.data(), text.size())));
     return absl::StrSplit(text, '\n', absl::SkipEmpty());
@@ -50,7 +51,7 @@ class NodeLoggerTest : public testing::Test {
   void After(Duration duration) { now_ += duration; }
   void Happens(const NodeEvent& event) { logger_.OnEvent(now_, event); }
   void CallFails(const NodeId& peer, const absl::Status& why) {
-    // The logger has no clock. It takes the time from the last event, so send one first.
+    // The logger takes the current time from the last event that it saw, so send it an arbitrary event first.
     Happens(CommitAdvanced{});
     logger_.OnCallFailed(peer, why);
   }
@@ -78,7 +79,7 @@ TEST_F(NodeLoggerTest, RepeatedElectionsAreLoggedAtGrowingIntervals) {
   };
   campaign(2);
   EXPECT_THAT(Lines(), ElementsAre(HasSubstr("pre-vote started"), HasSubstr("role changed")));
-  // Four pre-votes per second for 90 seconds.
+  // Simulate four pre-votes per second for 90 seconds.
   std::vector<std::string> lines;
   for (int i = 1; i <= 360; ++i) {
     After(std::chrono::milliseconds(250));

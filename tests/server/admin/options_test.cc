@@ -31,7 +31,8 @@ TEST(Options, Defaults) {
   EXPECT_EQ(options->timings, (Timings{milliseconds(150), milliseconds(50)}));
   EXPECT_TRUE(options->pre_vote);
   EXPECT_EQ(options->http_peers, (std::map<NodeId, Address>{{"node1", {"localhost", 8001}}}));
-  EXPECT_EQ(options->warnings.size(), 1u);  // a warning about unprotected HTTP on all interfaces
+  // The only warning says that HTTP is served on all interfaces without protection.
+  EXPECT_EQ(options->warnings.size(), 1u);
 }
 
 TEST(Options, FlagsTakeOneOrTwoDashesAndOptionalEqualsSign) {
@@ -62,7 +63,8 @@ TEST(Options, ParsesAllowedHostsAndChaos) {
 TEST(Options, PeerWithoutHttpAddressCausesWarning) {
   const auto options = Parse(std::string(kGood) + "-peers node2=:7002 -http-peers node1=:8001");
   ASSERT_TRUE(options.ok()) << options.status();
-  ASSERT_EQ(options->warnings.size(), 2u);  // the second is about unprotected HTTP on all interfaces
+  // Expect one warning about node2, and one that HTTP is served on all interfaces without protection.
+  ASSERT_EQ(options->warnings.size(), 2u);
   EXPECT_THAT(options->warnings[0], HasSubstr("node2"));
 }
 

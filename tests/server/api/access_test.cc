@@ -96,7 +96,8 @@ TEST_F(AccessTest, RoleAllowsOnlyItsRoutes) {
   EXPECT_EQ(HandleLocally("PATCH", "/status", "r-token").status, 405);
 }
 
-// All keys in the conditions and in both branches must have an allowed prefix.
+// A token can be limited to key prefixes. The limit applies to every key in a transaction's conditions and in both of
+// its branches.
 TEST_F(AccessTest, TransactionIsLimitedToPrefixesOfToken) {
   const auto ask = [&](const std::string& body) {
     return HandleLocally(
@@ -129,7 +130,7 @@ TEST_F(AccessTest, CookieIsValidUntilSessionEnds) {
   EXPECT_EQ(StatusWith(cookie), 200);
   EXPECT_EQ(StatusWith(cookie + "x"), 401);
   EXPECT_EQ(HandleLocally({.method = "DELETE", .target = "/api/session", .headers = {{"Cookie", cookie}}}).status, 200);
-  EXPECT_EQ(StatusWith(cookie), 401);  // the cookie of the ended session
+  EXPECT_EQ(StatusWith(cookie), 401);  // the cookie is invalid after logout
   EXPECT_EQ(LogIn("wrong"), "");
 }
 
@@ -159,7 +160,8 @@ TEST_F(AccessTest, CallerHeaderIsAcceptedFromNodesOnly) {
   EXPECT_EQ(HandleLocally(request).status, 200);
   request.headers = {{kCallerHeader, "reader;read"}};
   EXPECT_EQ(HandleLocally(request).status, 403);
-  request.headers = {};  // without kCallerHeader, a node may only read
+  // A request from another node that does not name the original caller has read access only.
+  request.headers = {};
   EXPECT_EQ(HandleLocally(request).status, 403);
   request.method = "GET";
   EXPECT_EQ(HandleLocally(request).status, 200);
@@ -192,7 +194,7 @@ TEST_F(AccessTest, AddressWithManyRejectedRequestsGets429) {
   EXPECT_GT(answers[429], 900);
   EXPECT_EQ(answers[401], rejections);
   EXPECT_EQ(from("10.0.0.2", "wrong"), 401);
-  EXPECT_EQ(from("10.0.0.1", "r-token"), 200);  // valid tokens are still accepted from this address
+  EXPECT_EQ(from("10.0.0.1", "r-token"), 200);  // the rate limit does not block requests with a valid token
 }
 
 TEST_F(AccessTest, LoginAttemptsWithWrongTokensAreLimited) {
@@ -236,9 +238,9 @@ TEST_F(AccessTest, StreamEndsWithItsTokenOrSession) {
   };
   const auto next = [](ResponseStream& stream) {
     std::string out;
-    const auto piece = stream.Next(out);
-    EXPECT_EQ(out, piece == ResponseStream::ReadResult::kData ? "more" : "");
-    return piece;
+    const auto read_result = stream.Next(out);
+    EXPECT_EQ(out, read_result == ResponseStream::ReadResult::kData ? "more" : "");
+    return read_result;
   };
   const std::string cookie = LogIn("r-token");
   const auto by_token = open({{"Authorization", "Bearer r-token"}});

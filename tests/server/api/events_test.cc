@@ -131,7 +131,7 @@ TEST(ClusterChanges, FirstViewCausesNoEvents) {
   EXPECT_THAT(changes.Next(Summarize({Row("a", "Leader", 3), Row("b", "Down", 0)}, 1)), IsEmpty());
 }
 
-TEST(ClusterChanges, ReportsLostLeaderAndItsSuccessor) {
+TEST(ClusterChanges, ReportsLostLeaderAndTheNextOne) {
   ClusterChanges changes;
   changes.Next(Summarize({Row("a", "Leader", 3), Row("b", "Follower", 3)}, 1));
   EXPECT_THAT(Names(changes.Next(Summarize({Row("a", "Down", 0), Row("b", "Candidate", 4)}, 2))),
@@ -182,7 +182,8 @@ TEST(LinkChanges, CountsSinceLastTake) {
   changes.Add("b", Links(7, 0));
   EXPECT_THAT(changes.Take(), IsEmpty());
   changes.Add("a", Links(13, 1));
-  // Both nodes count the same appends, but different losses. So only the losses of node b are added.
+  // Both ends of a link count the same appends, so b's appends are ignored. They see different losses, so b's losses
+  // are added to a's.
   changes.Add("b", Links(9, 2));
   EXPECT_EQ(ToJson(changes.Take()), R"({"links":[{"from":"a","to":"b","appends":3,"votes":0,"losses":3}]})");
   EXPECT_THAT(changes.Take(), IsEmpty());
@@ -210,8 +211,8 @@ class ScriptedPeers : public PeerClientInterface {
   }
   HttpResponse Answer(const NodeId& node, const HttpRequest& request) const {
     if (request.target == "/api/cluster/members") {
-      const bool own_words = request.header("Raftly-Forwarded") == "a";
-      return {.body = "{\"said_by\":\"" + (own_words ? node : "whoever leads") + "\"}"};
+      const bool answers_locally = request.header("Raftly-Forwarded") == "a";
+      return {.body = "{\"said_by\":\"" + (answers_locally ? node : "whoever leads") + "\"}"};
     }
     if (request.target != "/status") return {.body = "{\"node\":\"" + node + "\",\"rules\":[],\"links\":[]}"};
     const char* state = node == leader_.load() ? "Leader" : "Follower";
@@ -245,7 +246,7 @@ class WatcherTest : public ::testing::Test {
         watcher_(fan_out_, events_) {
     watcher_.Start();
   }
-  // Waits for the next frame that contains `words`.
+  // Waits for the next server-sent event that contains the text `words`.
   std::string Next(EventLog::Cursor& cursor, const std::string& words) {
     Mutex mutex;
     CondVar news;

@@ -1,4 +1,4 @@
-// Replacements for the functions that return the current members or addresses. They always return the same ones.
+// Stubs for the callbacks that return the cluster's members or their addresses. Each stub returns a fixed value.
 #pragma once
 
 #include <functional>

@@ -54,17 +54,17 @@ int ReceiveMore(int fd, std::string& unread) {
   return got > 0 ? 1 : 0;
 }
 
-FuzzAnswer Complaint(std::string text) { return {.error_text = std::move(text)}; }
+FuzzAnswer InvalidAnswer(std::string text) { return {.error_text = std::move(text)}; }
 
 FuzzAnswer ParseHead(const std::string& head) {
   FuzzAnswer answer;
-  if (head.rfind("HTTP/1.1 ", 0) != 0 || head.size() < 13) return Complaint("no status line: " + Printable(head));
+  if (head.rfind("HTTP/1.1 ", 0) != 0 || head.size() < 13) return InvalidAnswer("no status line: " + Printable(head));
   answer.status = std::atoi(head.substr(9, 3).c_str());
   for (size_t line = head.find("\r\n"); line != std::string::npos;) {
     const size_t next = head.find("\r\n", line + 2);
     const std::string text = head.substr(line + 2, next == std::string::npos ? next : next - line - 2);
     const size_t colon = text.find(": ");
-    if (colon == std::string::npos) return Complaint("invalid header: " + Printable(text));
+    if (colon == std::string::npos) return InvalidAnswer("invalid header: " + Printable(text));
     answer.headers.emplace_back(text.substr(0, colon), text.substr(colon + 2));
     line = next;
   }
@@ -100,7 +100,7 @@ FuzzAnswer TakeAnswer(std::string& unread, bool has_body) {
   }
   const std::string_view length = FindHeader(answer.headers, "Content-Length");
   const bool endless = FindHeader(answer.headers, "Content-Type") == "text/event-stream";
-  if (length.empty() && has_body && !endless) return Complaint("no Content-Length: " + Printable(unread));
+  if (length.empty() && has_body && !endless) return InvalidAnswer("no Content-Length: " + Printable(unread));
   const size_t size = has_body ? std::strtoul(std::string(length).c_str(), nullptr, 10) : 0;
   if (unread.size() < begin + size) return {};
   answer.body = unread.substr(begin, size);
@@ -134,8 +134,8 @@ FuzzAnswer FuzzClient::ReadAnswer(bool has_body) {
       return answer;
     }
     const int more = ReceiveMore(fd_, unread);
-    if (more < 0) return Complaint("the server hangs after " + Printable(unread));
-    if (more == 0) return Complaint("the server closed the connection after " + Printable(unread));
+    if (more < 0) return InvalidAnswer("the server hangs after " + Printable(unread));
+    if (more == 0) return InvalidAnswer("the server closed the connection after " + Printable(unread));
   }
 }
 
@@ -160,8 +160,8 @@ std::string FuzzClient::SendAndClose(const std::string& bytes) const {
   }
   close(fd);
   if (more < 0) return "the server hangs after " + Printable(unread);
-  // The changed bytes may contain several requests, and it is unclear which response belongs to which. So check only
-  // the first response. Check nothing after HEAD, because its response has no body.
+  // The fuzzed bytes may contain any number of requests, so check only the first response. Skip the check for a HEAD
+  // request, because its response has no body.
   const size_t begin =
       std::min(bytes.find_first_not_of("\r\n"), bytes.size());  // the server skips empty lines before a request
   if (unread.empty() || endless || bytes.compare(begin, 4, "HEAD") == 0) return "";

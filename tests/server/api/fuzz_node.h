@@ -65,8 +65,8 @@ class FuzzNode {
     }
   };
 
-  // Returns `n` log entries with a command whose key is the target of the last request, since keys can contain any
-  // text.
+  // Returns `n` fake log entries. Their key is the URL of the last fuzzed request, so that the API has to display keys
+  // with arbitrary bytes.
   std::pair<Entries, NodeStatus> Tail(size_t n) {
     MutexLock lock(mutex_);
     Entries entries;

@@ -75,7 +75,7 @@ const std::vector<std::pair<std::string, std::string>>& OddHeaders() {
   return headers;
 }
 
-// Returns the approximate begin and end of a random value in `json`.
+// Picks a random value in `json` and returns its approximate start and end offsets.
 std::pair<size_t, size_t> AnyValue(const std::string& json, std::mt19937_64& random) {
   const size_t from = json.find_first_of(":[,", random() % json.size());
   if (from == std::string::npos) return {0, json.size()};

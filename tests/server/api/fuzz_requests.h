@@ -19,7 +19,7 @@ struct FuzzRequest {
   std::string Bytes() const;
 };
 
-// Returns the first 400 bytes, with all characters escaped that are not printable.
+// Returns the first 400 bytes, with unprintable characters escaped.
 std::string Printable(const std::string& bytes);
 
 // Makes one random change: removes, duplicates, overwrites or inserts bytes.

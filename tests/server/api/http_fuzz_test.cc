@@ -65,8 +65,8 @@ TEST_F(HttpFuzz, BrokenBodiesTargetsAndHeadersGetValidResponses) {
   Fuzz([](FuzzClient& client, const FuzzRequest& request) { return client.HandleLocally(request).error_text; });
 }
 
-// Changes any bytes, so the Content-Length may be wrong or the data may not be a request at all. The server may wait
-// for more data until the client half-closes the connection, but whatever it sends must be a valid response.
+// Mutates arbitrary bytes of a request, including its Content-Length. The server may not respond at all, but any
+// response that it sends must be valid.
 TEST_F(HttpFuzz, BrokenFramingGetsValidResponsesOrNone) {
   std::mt19937_64 random(FromEnvironment("RAFTLY_FUZZ_SEED", 1));
   Fuzz([&](FuzzClient& client, const FuzzRequest& request) {

@@ -23,7 +23,7 @@ using ::testing::IsEmpty;
 
 // Records the responses of handlers. Blocking tasks are queued until the test calls RunTasks, or rejected if
 // `has_threads` is false.
-class Asker : public ResponseSink {
+class RecordingSink : public ResponseSink {
  public:
   void Respond(ResponseFactory make) override { answers.push_back(std::move(make)); }
   void RespondFromWorker(ResponseFactory make) override { after_waiting.push_back(std::move(make)); }
@@ -48,7 +48,7 @@ class Handlers : public ::testing::Test {
  protected:
   void HandleLocally(const HttpHandler& handler, const HttpRequest& request) { handler(request, HttpResponder(sink_)); }
 
-  const std::shared_ptr<Asker> sink_ = std::make_shared<Asker>();
+  const std::shared_ptr<RecordingSink> sink_ = std::make_shared<RecordingSink>();
   const SyncHttpHandler echo_ = [](const HttpRequest& request) { return HttpResponse{.body = request.target}; };
 };
 
@@ -67,7 +67,8 @@ TEST_F(Handlers, BlockingHandlersRespondFromWorkerThread) {
   EXPECT_EQ(Await(waiting, request).body, "/a");
 }
 
-// A read completes on the node's event loop, which must not spend its time on encoding large values as JSON.
+// A read completes on the node's event loop. Encoding a large value as JSON would block that loop, so the encoding must
+// be deferred until the response is built.
 TEST_F(Handlers, ValuesAreEncodedWhenResponseIsMade) {
   KvStore store;
   FakeConsensus consensus(store);
@@ -86,29 +87,29 @@ TEST_F(Handlers, ValuesAreEncodedWhenResponseIsMade) {
   for (ResponseFactory& make : sink_->answers) EXPECT_EQ(make().body.size(), 22u + 200'000u);
 }
 
-// Returns all pieces that the stream can provide now.
-std::vector<std::string> Pieces(ResponseStream& stream) {
-  std::vector<std::string> pieces;
-  for (std::string out; stream.Next(out) == ResponseStream::ReadResult::kData; out.clear()) pieces.push_back(out);
-  return pieces;
+// Returns all chunks that can be read from the stream without waiting.
+std::vector<std::string> AvailableChunks(ResponseStream& stream) {
+  std::vector<std::string> chunks;
+  for (std::string out; stream.Next(out) == ResponseStream::ReadResult::kData; out.clear()) chunks.push_back(out);
+  return chunks;
 }
 
 TEST_F(Handlers, ReadAheadReadsOneChunkAheadOnWorkerThread) {
   std::deque<std::string> file = {"a", "b", ""};
   const auto stream = ReadAhead([&]() -> absl::StatusOr<std::string> {
-    const std::string piece = file.front();
+    const std::string chunk = file.front();
     file.pop_front();
-    return piece;
+    return chunk;
   });
   stream->Begin(sink_);
-  EXPECT_THAT(Pieces(*stream), IsEmpty());
+  EXPECT_THAT(AvailableChunks(*stream), IsEmpty());
   sink_->RunTasks();
   EXPECT_EQ(sink_->wakes, 1);
-  EXPECT_THAT(Pieces(*stream), ElementsAre("a"));
+  EXPECT_THAT(AvailableChunks(*stream), ElementsAre("a"));
   EXPECT_EQ(sink_->tasks.size(), 1u) << "must read only one chunk ahead";
   EXPECT_EQ(file.size(), 2u);
   sink_->RunTasks();
-  EXPECT_THAT(Pieces(*stream), ElementsAre("b"));
+  EXPECT_THAT(AvailableChunks(*stream), ElementsAre("b"));
   sink_->RunTasks();
   std::string out;
   EXPECT_EQ(stream->Next(out), ResponseStream::ReadResult::kEnd);
@@ -130,7 +131,7 @@ TEST_F(Handlers, ReadAheadEndsIfReadFailsOrNoThreadIsFree) {
 }
 
 TEST_F(Handlers, ReadAheadDropsChunkAfterClientDisconnected) {
-  auto client = std::make_shared<Asker>();
+  auto client = std::make_shared<RecordingSink>();
   auto stream = ReadAhead([] { return absl::StatusOr<std::string>("late"); });
   stream->Begin(client);
   std::deque<Task> tasks = std::move(client->tasks);

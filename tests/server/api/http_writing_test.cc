@@ -34,7 +34,7 @@ using namespace std::chrono_literals;
 constexpr size_t kMiB = size_t{1} << 20;
 // The size of a response that does not fit into the socket buffers between a client and a server on this machine.
 constexpr size_t kTooMuch = 32 * kMiB;
-// Receive buffer of a slow client. The rest of a response must wait in the server until the test reads.
+// Size of a slow client's socket receive buffer. It is small, so that the server has to hold most of a response.
 constexpr int kSmallBuffer = 4096;
 
 std::string Get(const std::string& path) { return "GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n"; }
@@ -46,9 +46,9 @@ size_t Threads() {
 // The content of a response stream. The test appends to it, and every client of the stream gets all of it.
 class Script {
  public:
-  void Say(const std::string& words) {
+  void AppendContent(const std::string& words) {
     MutexLock lock(mutex_);
-    said_ += words;
+    content_ += words;
     WakeAll();
   }
   void End() {
@@ -99,34 +99,34 @@ class Script {
   void Begin(std::weak_ptr<ResponseSink> sink) {
     Add(1);
     MutexLock lock(mutex_);
-    askers_.push_back(std::move(sink));
+    sinks_.push_back(std::move(sink));
   }
   ResponseStream::ReadResult Next(size_t& at, std::string& out) {
     MutexLock lock(mutex_);
-    if (at == said_.size()) return ended_ ? ResponseStream::ReadResult::kEnd : ResponseStream::ReadResult::kPending;
-    out += said_.substr(at, kMiB);
+    if (at == content_.size()) return ended_ ? ResponseStream::ReadResult::kEnd : ResponseStream::ReadResult::kPending;
+    out += content_.substr(at, kMiB);
     at += out.size();
     given_ += out.size();
     max_buffered_ = std::max(max_buffered_, given_);
     return ResponseStream::ReadResult::kData;
   }
   void WakeAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
-    for (const auto& one : askers_) {
+    for (const auto& one : sinks_) {
       if (const auto sink = one.lock()) sink->Wake();
     }
   }
 
   Mutex mutex_;
   CondVar changed_;
-  std::string said_ ABSL_GUARDED_BY(mutex_);
+  std::string content_ ABSL_GUARDED_BY(mutex_);
   bool ended_ ABSL_GUARDED_BY(mutex_) = false;
   size_t clients_ ABSL_GUARDED_BY(mutex_) = 0;
   size_t given_ ABSL_GUARDED_BY(mutex_) = 0;  // bytes that the current clients have taken from the stream
   size_t max_buffered_ ABSL_GUARDED_BY(mutex_) = 0;
-  std::vector<std::weak_ptr<ResponseSink>> askers_ ABSL_GUARDED_BY(mutex_);
+  std::vector<std::weak_ptr<ResponseSink>> sinks_ ABSL_GUARDED_BY(mutex_);
 };
 
-// Uses a single poller, so that a client that blocks it would delay all others.
+// The server in these tests has a single I/O thread, so a client that blocked it would delay all other clients.
 class HttpWriting : public ::testing::Test {
  protected:
   HttpWriting() {
@@ -174,7 +174,8 @@ TEST_F(HttpWriting, SlowReadersDoNotDelayOtherClients) {
   std::vector<std::unique_ptr<RawClient>> slow;
   for (int i = 0; i < 20; ++i) slow.push_back(Client(Get("/mib")));
   std::vector<size_t> taken;
-  for (const auto& client : slow) taken.push_back(Hashes(client->Until("#")));  // waits until the response has begun
+  // Wait until each slow client has received the start of its response.
+  for (const auto& client : slow) taken.push_back(Hashes(client->Until("#")));
   for (int i = 0; i < 100; ++i) ASSERT_TRUE(Serves());
   for (size_t i = 0; i < slow.size(); ++i) EXPECT_EQ(taken[i] + Hashes(slow[i]->Until("#\n")), kMiB);
 }
@@ -209,13 +210,14 @@ TEST_F(HttpWriting, TotalSizeOfUnsentResponsesIsLimited) {
   EXPECT_LT(Hashes(slowest->Rest()), kTooMuch);
 }
 
-// All streams get new data at the same time, before the server has closed any of them.
+// The limit on unsent bytes must hold even if all streams get data at once, before the server can disconnect any slow
+// client.
 TEST_F(HttpWriting, TotalSizeIsLimitedIfManyStreamsHaveDataAtOnce) {
   Start({.max_unsent_bytes = 4 * kMiB, .write_timeout = 100ms});
-  std::vector<std::unique_ptr<RawClient>> idle_timeout;
-  for (int i = 0; i < 16; ++i) idle_timeout.push_back(Client(Get("/stream")));
-  ASSERT_TRUE(script_.AwaitClients(idle_timeout.size()));
-  script_.Say(std::string(kMiB, '#'));
+  std::vector<std::unique_ptr<RawClient>> idle_clients;
+  for (int i = 0; i < 16; ++i) idle_clients.push_back(Client(Get("/stream")));
+  ASSERT_TRUE(script_.AwaitClients(idle_clients.size()));
+  script_.AppendContent(std::string(kMiB, '#'));
   ASSERT_TRUE(Serves());
   // The streams may produce more than the limit of 4 MiB, because data in the kernel's buffers does not count.
   EXPECT_LE(script_.max_buffered(), 8 * kMiB);
@@ -248,10 +250,10 @@ TEST_F(HttpWriting, StreamIsSentAsDataBecomesAvailable) {
   const auto client = Client(Get("/stream"));
   EXPECT_THAT(client->Until("\r\n\r\n"), HasSubstr("\r\nConnection: close\r\n"));
   for (const char* words : {"one", "two", "three"}) {
-    script_.Say(words);
+    script_.AppendContent(words);
     EXPECT_EQ(client->Until(words), words);
   }
-  script_.Say(std::string(kTooMuch, '#'));
+  script_.AppendContent(std::string(kTooMuch, '#'));
   script_.End();
   EXPECT_EQ(Hashes(client->Rest()), kTooMuch);
   EXPECT_TRUE(script_.AwaitClients(0));
@@ -269,7 +271,7 @@ TEST_F(HttpWriting, StreamEndsIfClientDoesNotRead) {
   const auto other = Client(Get("/small"));
   EXPECT_THAT(other->Until("small"), HasSubstr("200 OK"));
   ASSERT_TRUE(script_.AwaitClients(1));
-  script_.Say(std::string(kTooMuch, '#'));
+  script_.AppendContent(std::string(kTooMuch, '#'));
   EXPECT_TRUE(script_.AwaitClients(0));
   EXPECT_LT(Hashes(stalled->Rest()), kTooMuch);
   EXPECT_TRUE(Serves());
@@ -283,7 +285,7 @@ TEST_F(HttpWriting, HalfCloseEndsEventStreamButNotFileDownload) {
   stream->ShutdownWrite();
   file->ShutdownWrite();
   ASSERT_TRUE(script_.AwaitClients(1));
-  script_.Say("words");
+  script_.AppendContent("words");
   script_.End();
   EXPECT_THAT(stream->Rest(), Not(HasSubstr("words")));
   EXPECT_THAT(file->Rest(), EndsWith("words"));
@@ -306,7 +308,7 @@ TEST_F(HttpWriting, StreamsUseNoThreads) {
   for (int i = 0; i < 600; ++i) streams.push_back(Client(Get("/stream")));
   ASSERT_TRUE(script_.AwaitClients(600));
   EXPECT_EQ(Threads(), before);
-  script_.Say("news");
+  script_.AppendContent("news");
   for (const auto& stream : streams) EXPECT_THAT(stream->Until("news"), EndsWith("news"));
   EXPECT_EQ(Threads(), before);
   EXPECT_FALSE(http_->Drain(SteadyNow()));
@@ -320,11 +322,11 @@ TEST_F(HttpWriting, StopEndsStreams) {
   ASSERT_TRUE(script_.AwaitClients(1));
   http_->Stop();
   EXPECT_TRUE(script_.AwaitClients(0));
-  script_.Say("too late");
+  script_.AppendContent("too late");
   EXPECT_THAT(client->Rest(), Not(HasSubstr("late")));
 }
 
-// One file is sent to a client that reads more slowly than the disk. For another file, reading from the disk fails
+// Downloads two backups. In one case the client reads more slowly than the disk, and in the other a disk read fails
 // halfway.
 TEST_F(HttpWriting, BackupIsCompleteForSlowReaderAndTruncatedOnReadError) {
   const auto backup = [](bool whole) {

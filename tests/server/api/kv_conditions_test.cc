@@ -171,7 +171,8 @@ TEST_F(KvConditions, RetryWithSameIdempotencyKeyIsNotAppliedAgain) {
   EXPECT_EQ(store_.Get("n")->view(), "2");
   EXPECT_EQ(Status("POST", "/keys/n", R"({"add":2})", key), 422);
   EXPECT_EQ(Status("PUT", "/keys/m", R"({"value":"v"})", key), 422);
-  // A retry gets the first response, even if the key was deleted in between or the first response was an error.
+  // A retry gets the same response as the original request, even if that was an error or the key has since been
+  // deleted.
   EXPECT_EQ(ETag(HandleLocally("PUT", "/keys/p", R"({"value":"v"})", {{"Idempotency-Key", "k2"}})), "\"6\"");
   HandleLocally("DELETE", "/keys/p");
   EXPECT_EQ(ETag(HandleLocally("PUT", "/keys/p", R"({"value":"v"})", {{"Idempotency-Key", "k2"}})), "\"6\"");

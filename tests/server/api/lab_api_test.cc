@@ -139,7 +139,7 @@ TEST_F(BadLab, ThirdConcurrentRunIsRejected) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(9);
   while (!begun() && std::chrono::steady_clock::now() < deadline) std::this_thread::yield();
   EXPECT_TRUE(absl::IsResourceExhausted(lab.Run({}, "").status()));
-  const std::ofstream opened(go);  // creates the file for which both scripts wait
+  const std::ofstream opened(go);  // both scripts are waiting for this file to exist
   for (std::thread& one : two) one.join();
   EXPECT_TRUE(lab.Run({}, "").ok()) << "a new run is accepted once the others have ended";
 }

@@ -80,15 +80,15 @@ TEST_F(RequestFilterTest, MemberNamesAndIpAddressesAreAllowedHosts) {
   EXPECT_EQ(Status({}, "GET", {{"Host", "2130706433.evil"}}), 403);
 }
 
-// The proxy sends "Host: 10.0.0.7:8001", and the browser "Origin: https://raftly.example.com".
+// A reverse proxy rewrites the Host header to the node's address, so Host no longer matches the browser's Origin.
 TEST_F(RequestFilterTest, OriginBehindProxyMustBeAllowed) {
-  const HttpHeaders behind = {{"Host", "10.0.0.7:8001"}, {"Origin", "https://raftly.example.com"}};
-  EXPECT_EQ(Status({}, "POST", behind), 403);
-  EXPECT_EQ(Status({"raftly.example.com"}, "POST", behind), 200);
-  EXPECT_EQ(Status({"RAFTLY.example.com:443"}, "POST", behind), 200);
-  EXPECT_EQ(Status({"raftly.example.com:80"}, "POST", behind), 403);
-  EXPECT_EQ(Status({".example.com"}, "POST", behind), 200);
-  EXPECT_EQ(Status({"other.example.com"}, "POST", behind), 403);
+  const HttpHeaders proxied = {{"Host", "10.0.0.7:8001"}, {"Origin", "https://raftly.example.com"}};
+  EXPECT_EQ(Status({}, "POST", proxied), 403);
+  EXPECT_EQ(Status({"raftly.example.com"}, "POST", proxied), 200);
+  EXPECT_EQ(Status({"RAFTLY.example.com:443"}, "POST", proxied), 200);
+  EXPECT_EQ(Status({"raftly.example.com:80"}, "POST", proxied), 403);
+  EXPECT_EQ(Status({".example.com"}, "POST", proxied), 200);
+  EXPECT_EQ(Status({"other.example.com"}, "POST", proxied), 403);
   // These requests come through a proxy that forwards the browser's Host header unchanged.
   EXPECT_EQ(Status({}, "GET", {{"Host", "raftly.example.com"}}), 403);
   EXPECT_EQ(Status({"raftly.example.com"}, "GET", {{"Host", "raftly.example.com"}}), 200);

@@ -25,7 +25,7 @@ constexpr char kMembers[] =
     R"({"id":"node-4","grpc":"host:7004","http":"","role":"learner","incarnation":"","match_index":7,"progress":)"
     R"("snapshot","version":"","caught_up":false,"becomes_voter":true,"replaces":"n1","error":"not heard"}]})";
 
-struct Said {
+struct CommandOutput {
   ExitCode exit;
   std::string out;
   std::string err;
@@ -39,7 +39,7 @@ std::string Read(std::FILE* file) {
   return text;
 }
 
-Said Call(ScriptedServer& server, std::vector<std::string> text) {
+CommandOutput Call(ScriptedServer& server, std::vector<std::string> text) {
   text.insert(text.begin(), {"-deadline", "5", server.address()});
   const auto command = ParseClientCommand(text);
   EXPECT_TRUE(command.ok()) << command.status();
@@ -51,15 +51,15 @@ Said Call(ScriptedServer& server, std::vector<std::string> text) {
 
 TEST(Members, ListPrintsOneLinePerMember) {
   ScriptedServer server({RawResponse(200, kMembers)});
-  const Said said = Call(server, {"member", "list"});
-  EXPECT_EQ(said.exit, ExitCode::kDone);
+  const CommandOutput output = Call(server, {"member", "list"});
+  EXPECT_EQ(output.exit, ExitCode::kDone);
   EXPECT_EQ(
-      said.out,
+      output.out,
       "ID      ROLE     GRPC       HTTP       MATCH  PROGRESS   VERSION  NOTES\n"
       "n1      voter    host:7001  host:8001  120    replicate  0.1.0\n"
       "node-4  learner  host:7004  -          7      snapshot   -        catching up; becomes a voter; replaces n1; "
       "not heard\n");
-  EXPECT_EQ(said.err, "");
+  EXPECT_EQ(output.err, "");
   EXPECT_EQ(server.requests()[0].line, "GET /api/cluster/members HTTP/1.1");
   EXPECT_EQ(Call(server, {"member", "list", "-json"}).out, std::string(kMembers) + "\n");
 }
@@ -104,10 +104,10 @@ TEST(Members, LeaderCommandTransfersLeadership) {
 TEST(Members, RejectedChangePrintsErrorOfServer) {
   for (const int status : {400, 404, 409, 412, 501, 507}) {
     ScriptedServer server({RawResponse(status, R"({"error":"for this reason"})")});
-    const Said said = Call(server, {"member", "remove", "n1"});
-    EXPECT_EQ(said.exit, ExitCode::kError) << status;
-    EXPECT_EQ(said.out, "");
-    EXPECT_EQ(said.err, "raftly-client: the server answered " + std::to_string(status) + ": for this reason\n");
+    const CommandOutput output = Call(server, {"member", "remove", "n1"});
+    EXPECT_EQ(output.exit, ExitCode::kError) << status;
+    EXPECT_EQ(output.out, "");
+    EXPECT_EQ(output.err, "raftly-client: the server answered " + std::to_string(status) + ": for this reason\n");
   }
   ScriptedServer server({RawResponse(403, R"({"error":"the role operate is needed"})")});
   EXPECT_EQ(Call(server, {"leader"}).exit, ExitCode::kNotAllowed);
@@ -116,9 +116,9 @@ TEST(Members, RejectedChangePrintsErrorOfServer) {
 TEST(Members, ChangeWithUnknownOutcomeIsNotRetried) {
   for (const std::string& answer : {kReset, RawResponse(504, R"({"error":"the outcome is unknown"})")}) {
     ScriptedServer server({answer, RawResponse(200, kMembers)});
-    const Said said = Call(server, {"member", "remove", "n1"});
-    EXPECT_EQ(said.exit, ExitCode::kUnknown);
-    EXPECT_THAT(said.err, HasSubstr("(the outcome is unknown; check it with \"member list\")"));
+    const CommandOutput output = Call(server, {"member", "remove", "n1"});
+    EXPECT_EQ(output.exit, ExitCode::kUnknown);
+    EXPECT_THAT(output.err, HasSubstr("(the outcome is unknown; check it with \"member list\")"));
     EXPECT_EQ(server.requests().size(), 1U);
   }
   ScriptedServer server({RawResponse(503, R"({"error":"no leader"})"), RawResponse(200, kMembers)});
@@ -128,9 +128,9 @@ TEST(Members, ChangeWithUnknownOutcomeIsNotRetried) {
 
 TEST(Members, InvalidResponseErrorNamesField) {
   ScriptedServer server({RawResponse(200, R"({"members":[{"id":"n1","grpc":7}]})")});
-  const Said said = Call(server, {"member", "list"});
-  EXPECT_EQ(said.exit, ExitCode::kError);
-  EXPECT_THAT(said.err, HasSubstr("members[0].grpc"));
+  const CommandOutput output = Call(server, {"member", "list"});
+  EXPECT_EQ(output.exit, ExitCode::kError);
+  EXPECT_THAT(output.err, HasSubstr("members[0].grpc"));
 }
 
 }  // namespace

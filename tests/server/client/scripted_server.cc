@@ -27,7 +27,7 @@ int Listen(int& port) {
   return listener;
 }
 
-// Returns false if the client has disconnected.
+// Appends received bytes to `text`. Returns false if the client has disconnected.
 bool Receive(int connection, std::string& text) {
   char buffer[65536];
   const ssize_t got = recv(connection, buffer, sizeof buffer, 0);

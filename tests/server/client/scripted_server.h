@@ -18,14 +18,15 @@ namespace raftly::client {
 std::string RawResponse(int status, const std::string& body = "", const std::string& headers = "");
 // Returns the bytes of an event stream that ends after `events`.
 std::string RawEventStream(const std::string& events);
-// Instead of a response: the server reads the request and resets the connection.
+// A special entry for the list of responses. The server reads the request and then resets the connection.
 inline const std::string kReset = "reset";
-// Instead of a response: the server reads the request and sends nothing until the client disconnects.
+// A special entry for the list of responses. The server reads the request and stays silent until the client
+// disconnects.
 inline const std::string kHang = "hang";
 
 struct ReceivedRequest {
-  std::string line;                            // "PUT /keys/k HTTP/1.1"
-  std::map<std::string, std::string> headers;  // names in lower case
+  std::string line;                            // the request line, such as "PUT /keys/k HTTP/1.1"
+  std::map<std::string, std::string> headers;  // header names are in lower case
   std::string body;
 
   std::string Header(const std::string& name) const {

@@ -20,11 +20,11 @@ std::string Put(const std::string& id, const std::string& key) {
          "\",\"value\":\"v\",\"version\":" + std::to_string(std::stoi(id)) + "}\n\n";
 }
 
-std::vector<std::string> Parse(const std::string& text, size_t piece) {
+std::vector<std::string> Parse(const std::string& text, size_t chunk_size) {
   SseParser parser;
   std::vector<std::string> events;
-  for (size_t at = 0; at < text.size(); at += piece) {
-    const absl::Status status = parser.Feed(text.substr(at, piece), [&](const StreamEvent& event) {
+  for (size_t at = 0; at < text.size(); at += chunk_size) {
+    const absl::Status status = parser.Feed(text.substr(at, chunk_size), [&](const StreamEvent& event) {
       events.push_back(event.name + "|" + event.id + "|" + event.data);
       return absl::OkStatus();
     });
@@ -33,45 +33,45 @@ std::vector<std::string> Parse(const std::string& text, size_t piece) {
   return events;
 }
 
-TEST(SseParser, ParsesEventsInPiecesOfAnySize) {
+TEST(SseParser, ParsesEventsInChunksOfAnySize) {
   const std::string text =
       "retry: 1000\nid: 4\n\n: comment\n\nid:5\ndata:  two\r\ndata: lines\r\n\r\nevent: gone\rdata: x:y\r\rdata: "
       "unfinished\n";
-  for (size_t piece = 1; piece <= text.size(); ++piece) {
-    EXPECT_THAT(Parse(text, piece), ElementsAre("|4|", "|5| two\nlines", "gone||x:y")) << piece;
+  for (size_t chunk_size = 1; chunk_size <= text.size(); ++chunk_size) {
+    EXPECT_THAT(Parse(text, chunk_size), ElementsAre("|4|", "|5| two\nlines", "gone||x:y")) << chunk_size;
   }
 }
 
 TEST(SseParser, TooLongEventIsAnError) {
   SseParser parser;
   absl::Status status;
-  const std::string piece(1 << 20, 'x');
+  const std::string chunk(1 << 20, 'x');
   for (int i = 0; i < 20 && status.ok(); ++i) {
-    status = parser.Feed(piece, [](const StreamEvent&) { return absl::OkStatus(); });
+    status = parser.Feed(chunk, [](const StreamEvent&) { return absl::OkStatus(); });
   }
   EXPECT_EQ(status.code(), absl::StatusCode::kResourceExhausted) << status;
 }
 
 class Watching : public ::testing::Test {
  protected:
-  // Watches until `changes` changes have arrived, or the watch fails. Stores the changes in `heard_`.
+  // Runs a watch until it fails or has received the given number of changes. Stores the changes in `received_`.
   absl::Status Watch(const std::vector<std::string>& endpoints, size_t changes, const WatchOptions& options = {},
                      milliseconds deadline = milliseconds(60'000)) {
     const auto client = Client::Open({.endpoints = endpoints, .deadline = deadline});
     return (*client)->Watch(options, [&](const Change& change) {
-      heard_.push_back(change.id + (change.deleted ? " delete " : " put ") + change.key + "=" + change.value);
-      return heard_.size() < changes;
+      received_.push_back(change.id + (change.deleted ? " delete " : " put ") + change.key + "=" + change.value);
+      return received_.size() < changes;
     });
   }
 
-  std::vector<std::string> heard_;
+  std::vector<std::string> received_;
 };
 
 TEST_F(Watching, ReportsPutsAndDeletes) {
   const ScriptedServer server({RawEventStream("retry: 1000\nid: 3\n\n" + Put("4", "a") +
                                               "id: 5\ndata: {\"op\":\"delete\",\"key\":\"b\",\"version\":5}\n\n")});
   EXPECT_EQ(Watch({server.address()}, 2, {.prefix = "p/", .from = 4}), absl::OkStatus());
-  EXPECT_THAT(heard_, ElementsAre("4 put a=v", "5 delete b="));
+  EXPECT_THAT(received_, ElementsAre("4 put a=v", "5 delete b="));
   EXPECT_EQ(server.requests()[0].line, "GET /api/watch?prefix=p%2F&from=4 HTTP/1.1");
   EXPECT_EQ(server.requests()[0].Header("last-event-id"), "");
 }
@@ -82,7 +82,7 @@ TEST_F(Watching, ContinuesOnOtherServerAfterLastId) {
   const ScriptedServer third(
       {RawEventStream("id: 4.1\n\n" + Put("4", "b") + "id: 9\n\n"), RawEventStream(Put("12", "c"))});
   EXPECT_EQ(Watch({first.address(), UnusedAddress(), second.address(), third.address()}, 2), absl::OkStatus());
-  EXPECT_THAT(heard_, ElementsAre("4.1 put a=v", "4 put b=v"));
+  EXPECT_THAT(received_, ElementsAre("4.1 put a=v", "4 put b=v"));
   EXPECT_EQ(third.requests()[0].Header("last-event-id"), "4.1");
   EXPECT_EQ(Watch({third.address()}, 3, {.last_id = "9"}), absl::OkStatus());
   EXPECT_EQ(third.requests()[1].Header("last-event-id"), "9");
@@ -100,7 +100,7 @@ TEST_F(Watching, ContinuesOnServerThatStillHasChanges) {
       {RawEventStream(Put("4", "a") + "event: gone\ndata: {\"error\":\"e\",\"oldest\":70}\n\n"), gone});
   const ScriptedServer other({RawEventStream(Put("5", "b")), gone});
   EXPECT_EQ(Watch({forgetful.address(), other.address()}, 2), absl::OkStatus());
-  EXPECT_THAT(heard_, ElementsAre("4 put a=v", "5 put b=v"));
+  EXPECT_THAT(received_, ElementsAre("4 put a=v", "5 put b=v"));
   const absl::Status nobody = Watch({forgetful.address(), other.address()}, 3, {.from = 6});
   EXPECT_EQ(nobody.code(), absl::StatusCode::kOutOfRange) << nobody;
   EXPECT_THAT(std::string(nobody.message()), HasSubstr("before index 70"));

@@ -121,7 +121,7 @@ TEST_F(HttpServerTest, PendingRequestsUseNoWorkerThread) {
   for (const auto& client : clients) EXPECT_THAT(client->Until("there"), HasSubstr("200 OK"));
 }
 
-// Bodies of more than 16 KiB were once handled differently, so test sizes below and above that.
+// Tests body sizes below and above 16 KiB, because an earlier version of the server treated larger bodies differently.
 TEST_F(HttpServerTest, PendingRequestsWithLargeBodiesUseNoWorkerThread) {
   std::vector<std::string> seen;
   router_.Add("PUT", "/prompt", [&](const HttpRequest& request, HttpResponder reply) {
@@ -156,7 +156,7 @@ TEST_F(HttpServerTest, BlockingResponsesAreMadeOnWorkerThread) {
   EXPECT_THAT(client.Until("waited /blocking"), HasSubstr("200 OK"));
 }
 
-TEST_F(HttpServerTest, RequestMayArriveInPieces) {
+TEST_F(HttpServerTest, RequestMayArriveInChunks) {
   Start();
   const RawClient client(port());
   for (const char c : std::string(kWait)) client.Send(std::string(1, c));
@@ -249,8 +249,8 @@ TEST_F(HttpServerTest, IncompleteRequestIsEndedWhenConnectionsAreExhausted) {
 TEST_F(HttpServerTest, TotalSizeOfBufferedRequestsIsLimited) {
   Start({.pollers = 1, .max_buffered_bytes = 300'000});
   const std::string head = "PUT /prompt HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\n";
-  // Together, the two requests exceed the limit, so one of them gets 503. Try again if the first one ended before the
-  // second began.
+  // Two concurrent requests exceed the buffer limit, so one of them must get 503. Retry if they happened not to
+  // overlap.
   std::string both;
   for (const auto limit = std::chrono::steady_clock::now() + 60s;
        both.find("HTTP/1.1 503") == std::string::npos && std::chrono::steady_clock::now() < limit;) {
@@ -300,7 +300,8 @@ TEST_F(HttpServerTest, ConnectionsAboveLimitWait) {
   const RawClient second(port());
   first.Send(kAsk);
   second.Send(kAsk);
-  AwaitPrompt(2);  // both connections are busy, so the server cannot close one of them for the third
+  // Wait until both connections have a request in progress. The server would close an idle one to admit a third client.
+  AwaitPrompt(2);
   const RawClient third(port());
   third.Send(kWait);
   Reply(HttpResponse{.body = "\"there\""});

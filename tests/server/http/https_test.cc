@@ -25,7 +25,7 @@ using ::testing::HasSubstr;
 using namespace std::chrono_literals;
 
 constexpr char kAskWho[] = "GET /who HTTP/1.1\r\nHost: x\r\n\r\n";
-constexpr char kWish[] = "DNS:localhost,IP:127.0.0.1";
+constexpr char kServerNames[] = "DNS:localhost,IP:127.0.0.1";
 // The beginning of a TLS handshake: the first bytes of a ClientHello.
 constexpr std::string_view kHalfAHello("\x16\x03\x01\x02\x00\x01", 6);
 
@@ -39,7 +39,7 @@ class Https : public ::testing::Test {
     router_.AddPriority("PUT", "/echo", [](const HttpRequest& request) { return HttpResponse{.body = request.body}; });
   }
   void Start(HttpServerConfig config = {}) {
-    tls_ = *TlsContext::Create(Files(), Material(clients_.Sign({.names = kWish})), nodes_.certificate());
+    tls_ = *TlsContext::Create(Files(), Material(clients_.Sign({.names = kServerNames})), nodes_.certificate());
     config.listen = {"127.0.0.1", 0};
     config.tls = tls_.get();
     http_ = std::make_unique<HttpServer>(config, router_);
@@ -79,7 +79,7 @@ TEST_F(Https, LargeBodiesPassInBothDirections) {
   Start();
   const std::string body(size_t{5} << 20, 'b');
   for (const int version : {TLS1_2_VERSION, TLS1_3_VERSION}) {
-    TlsClient client(port(), {.most = version});
+    TlsClient client(port(), {.max_version = version});
     client.Send(absl::StrCat("PUT /echo HTTP/1.1\r\nHost: x\r\nContent-Length: ", body.size(), "\r\n\r\n", body, "!"));
     EXPECT_GT(client.Until(body).size(), body.size()) << version;
   }
@@ -88,12 +88,12 @@ TEST_F(Https, LargeBodiesPassInBothDirections) {
 TEST_F(Https, OldTlsVersionsAndOtherProtocolsAreRejected) {
   Start();
   for (const int version : {TLS1_VERSION, TLS1_1_VERSION}) {
-    const TlsClient old(port(), {.most = version});
+    const TlsClient old(port(), {.max_version = version});
     EXPECT_FALSE(old.agreed());
     EXPECT_EQ(old.rejection(), SSL_R_TLSV1_ALERT_PROTOCOL_VERSION)
         << "the server must reject the version, not the client";
   }
-  EXPECT_TRUE(TlsClient(port(), {.most = TLS1_2_VERSION}).agreed());
+  EXPECT_TRUE(TlsClient(port(), {.max_version = TLS1_2_VERSION}).agreed());
   EXPECT_FALSE(TlsClient(port(), {.protocols = std::string("\x02h2", 3)}).agreed());
 }
 
@@ -130,7 +130,8 @@ TEST_F(Https, UnfinishedHandshakesDisplaceOnlyEachOther) {
     if (i % 20 != 0) continue;
     EXPECT_THAT(Ask(), HasSubstr("200 OK"));
   }
-  for (size_t i = 0; i < 150; ++i) EXPECT_EQ(half[i]->Rest(), "") << i;  // the server has closed the connection
+  // The server must have closed the 150 oldest connections with an unfinished handshake.
+  for (size_t i = 0; i < 150; ++i) EXPECT_EQ(half[i]->Rest(), "") << i;
   resting.Send(kAskWho);
   EXPECT_THAT(resting.Until("from=127.0.0.1"), HasSubstr("200 OK"));
 }
@@ -145,7 +146,7 @@ TEST_F(Https, UnfinishedHandshakeEndsAfterRequestTimeout) {
 TEST_F(Https, NewCertificateAppliesOnlyToNewConnections) {
   Start();
   TlsClient before(port(), {.ca_certificates = clients_.certificate()});
-  ASSERT_TRUE(tls_->Replace(Material(nodes_.Sign({.names = kWish})), nodes_.certificate()).ok());
+  ASSERT_TRUE(tls_->Replace(Material(nodes_.Sign({.names = kServerNames})), nodes_.certificate()).ok());
   EXPECT_FALSE(TlsClient(port(), {.ca_certificates = clients_.certificate()}).agreed());
   EXPECT_TRUE(TlsClient(port(), {.ca_certificates = nodes_.certificate()}).agreed());
   before.Send(kAskWho);

@@ -30,13 +30,14 @@ using ::testing::StartsWith;
 using namespace std::string_literals;
 
 // Whether the connection stays open after the response.
-enum class After { kLives, kEnds };
+enum class After { kStaysOpen, kEnds };
 
 struct Case {
   std::string name;
-  std::string bytes;  // '@' stands for the path of the handler, "%AT%" for a literal '@'
+  std::string bytes;  // the raw request; '@' stands for the handler's path, and "%AT%" for a literal '@'
   int status = 200;
-  std::string seen = {};  // what the handler receives, as "METHOD target body"; empty: it is not called
+  // The request that the handler must receive, as "METHOD target body". Empty if the handler must not be called.
+  std::string seen = {};
   After after = After::kEnds;
 };
 
@@ -44,7 +45,7 @@ void PrintTo(const Case& one, std::ostream* out) { *out << one.name; }
 
 const std::string kHost = "Host: x\r\n";
 
-Case Taken(std::string name, std::string bytes, std::string seen, After after = After::kLives) {
+Case Taken(std::string name, std::string bytes, std::string seen, After after = After::kStaysOpen) {
   return {std::move(name), std::move(bytes), 200, std::move(seen), after};
 }
 Case Rejected(std::string name, int status, std::string bytes) { return {std::move(name), std::move(bytes), status}; }
@@ -56,7 +57,7 @@ Case Line(std::string name, int status, const std::string& line) {
 Case Header(std::string name, int status, const std::string& header) {
   return Rejected(std::move(name), status, "GET @ HTTP/1.1\r\n" + kHost + header + "\r\n\r\n");
 }
-Case GoodHeader(std::string name, const std::string& header, After after = After::kLives) {
+Case GoodHeader(std::string name, const std::string& header, After after = After::kStaysOpen) {
   return Taken(std::move(name), "GET @ HTTP/1.1\r\n" + kHost + header + "\r\n\r\n", "GET @ ", after);
 }
 std::string Put(const std::string& headers, const std::string& body) {
@@ -101,9 +102,9 @@ std::vector<Case> RequestLines() {
       Line("AuthorityForm", 400, "CONNECT x:80 HTTP/1.1"),
       Line("PathWithoutSlash", 400, "GET a HTTP/1.1"),
       Line("AsteriskFormWithGet", 400, "GET * HTTP/1.1"),
-      {"AsteriskFormWithOptions", "OPTIONS *" + end, 404, "", After::kLives},
-      {"UnknownMethod", "BREW @" + end, 405, "", After::kLives},
-      {"LowerCaseMethod", "get @" + end, 405, "", After::kLives},
+      {"AsteriskFormWithOptions", "OPTIONS *" + end, 404, "", After::kStaysOpen},
+      {"UnknownMethod", "BREW @" + end, 405, "", After::kStaysOpen},
+      {"LowerCaseMethod", "get @" + end, 405, "", After::kStaysOpen},
       Rejected("BinaryData", 400, "\x16\x03\x01\x02"),
       Rejected("RequestLineWithoutCarriageReturn", 400, "GET @ HTTP/1.1\n" + kHost + "\r\n"),
       Rejected("RequestLineTooLong", 414, "GET @" + std::string(70'000, 'a') + end),
@@ -243,10 +244,10 @@ class RequestGrammar : public ::testing::TestWithParam<Case> {
   }
 
   // Sends `bytes`, followed by a second request, and returns all responses.
-  static std::string Send(std::string bytes, bool in_pieces) {
+  static std::string Send(std::string bytes, bool byte_by_byte) {
     const RawClient client(http_->port());
     bytes += "GET /behind HTTP/1.1\r\nHost: x\r\n\r\n";
-    for (size_t at = 0, size = in_pieces ? 1 : bytes.size(); at < bytes.size(); at += size) {
+    for (size_t at = 0, size = byte_by_byte ? 1 : bytes.size(); at < bytes.size(); at += size) {
       client.TrySend(bytes.substr(at, size));  // the server may already have closed the connection
     }
     client.ShutdownWrite();
@@ -263,11 +264,11 @@ HttpServer* RequestGrammar::http_ = nullptr;
 TEST_P(RequestGrammar, GetsExpectedResponseWholeAndByteByByte) {
   const Case& one = GetParam();
   for (const std::string path : {"/prompt/", "/waits/"}) {
-    for (const bool in_pieces : {false, true}) {
+    for (const bool byte_by_byte : {false, true}) {
       const std::string bytes = With(path, one.bytes);
-      if (in_pieces && bytes.size() > 10'000) continue;
-      SCOPED_TRACE(absl::StrCat(path, in_pieces ? ", byte by byte" : ", as a whole"));
-      const std::string answer = Send(bytes, in_pieces);
+      if (byte_by_byte && bytes.size() > 10'000) continue;
+      SCOPED_TRACE(absl::StrCat(path, byte_by_byte ? ", byte by byte" : ", as a whole"));
+      const std::string answer = Send(bytes, byte_by_byte);
       EXPECT_THAT(answer, StartsWith(absl::StrCat("HTTP/1.1 ", one.status, " ")));
       if (one.seen.empty()) {
         EXPECT_THAT(answer, HasSubstr("{\"error\":\""));
@@ -275,7 +276,7 @@ TEST_P(RequestGrammar, GetsExpectedResponseWholeAndByteByByte) {
       } else {
         EXPECT_THAT(answer, HasSubstr("<" + With(path, one.seen) + ">"));
       }
-      if (one.after == After::kLives) {
+      if (one.after == After::kStaysOpen) {
         EXPECT_THAT(answer, HasSubstr("\"behind\""));
       } else {
         EXPECT_THAT(answer, HasSubstr("\r\nConnection: close\r\n"));

@@ -20,19 +20,19 @@ namespace raftly::test {
 class TlsClient {
  public:
   struct Options {
-    std::string ca_certificates = {};  // PEM; empty: the server's certificate is not verified
-    Signed own = {};                   // the client's certificate; empty: none
-    int most = TLS1_3_VERSION;
+    std::string ca_certificates = {};  // trusted CAs in PEM format; if empty, the server is not verified
+    Signed own = {};                   // optional client certificate
+    int max_version = TLS1_3_VERSION;
     std::string protocols = {};  // ALPN protocols in wire format
   };
 
   // Connects to `port` on this machine and performs the TLS handshake.
   TlsClient(int port, const Options& options)
       : context_(SSL_CTX_new(TLS_client_method())), fd_(socket(AF_INET, SOCK_STREAM, 0)) {
-    SSL_CTX_set_max_proto_version(context_, options.most);
+    SSL_CTX_set_max_proto_version(context_, options.max_version);
     // Also offer old versions of TLS, which OpenSSL does not do by default.
     SSL_CTX_set_min_proto_version(context_, TLS1_VERSION);
-    if (options.most < TLS1_2_VERSION) SSL_CTX_set_cipher_list(context_, "ALL:@SECLEVEL=0");
+    if (options.max_version < TLS1_2_VERSION) SSL_CTX_set_cipher_list(context_, "ALL:@SECLEVEL=0");
     if (!options.ca_certificates.empty()) {
       SSL_CTX_set_verify(context_, SSL_VERIFY_PEER, nullptr);
       X509* authority = Read(options.ca_certificates, PEM_read_bio_X509);

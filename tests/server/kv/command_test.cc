@@ -89,7 +89,7 @@ Entry At(uint64_t index, std::string data) {
   return {Index{index}, Term{1}, EntryType::kNormal, Bytes(std::move(data))};
 }
 
-// The encoder scans strings eight bytes at a time, so test each position of a character.
+// The encoder scans strings eight bytes at a time, so test each special character at every offset.
 TEST(Command, SpecialCharactersAreEscapedAtEveryPosition) {
   const std::map<std::string, std::string> as_json = {
       {"\x01", "\\u0001"}, {"\x1f", "\\u001f"}, {"\n", "\\n"},  {" ", " "},       {"!", "!"},           {"\"", "\\\""},

@@ -16,8 +16,8 @@
 
 namespace raftly {
 
-// Completes every request immediately: with the next status that was passed to Reject, or successfully if there is
-// none. Applies successful commands to the store.
+// A fake Raft node that completes every request immediately. Requests fail with the statuses that were queued with
+// Reject. When none is queued, they succeed and their commands are applied to the store.
 class FakeConsensus : public Consensus {
  public:
   explicit FakeConsensus(KvStore& store) : store_(store) {}

@@ -12,10 +12,10 @@
 namespace raftly {
 namespace {
 
-std::string BytesOf(const IdempotencyTable& table, size_t piece = 1000) {
+std::string BytesOf(const IdempotencyTable& table, size_t chunk_size = 1000) {
   IdempotencyTable::Reader reader(table);
   std::string bytes;
-  while (reader.Read(piece, bytes)) continue;
+  while (reader.Read(chunk_size, bytes)) continue;
   return bytes;
 }
 
@@ -46,8 +46,8 @@ TEST(IdempotencyTable, DropsKeysThatExpiredByTheReplicatedClock) {
   EXPECT_EQ(table.clock_ms(), 6000u) << "the clock of a new leader may be behind";
 }
 
-// The clock of an empty table stands still, and can later jump by years. Keys that were inserted before the jump must
-// not expire because of it.
+// The table's clock is not advanced while the table is empty, so the next update can jump by years. That jump must not
+// expire keys that were just inserted.
 TEST(IdempotencyTable, TimeToLiveBeginsWhenTheClockAdvancesNext) {
   IdempotencyTable table;
   const IdempotencyTable::Limits limits{.keys = 1000, .ttl_ms = 3'600'000};
@@ -113,18 +113,18 @@ TEST(IdempotencyTable, IsSavedWithTheStore) {
   const std::string add = WithIdempotencyKey(EncodeAdd("n", 1), "once");
   const std::string first = apply(store, add);
   apply(store, *EncodePut("k", "v"));
-  for (const size_t piece : {size_t{1}, size_t{3}, size_t{1000}}) {
+  for (const size_t chunk_size : {size_t{1}, size_t{3}, size_t{1000}}) {
     const auto reader = store.Save();
     std::string state;
-    while (reader->Read(piece, state)) continue;
+    while (reader->Read(chunk_size, state)) continue;
     KvStore other;
     const auto writer = other.Load(kKvFormatVersion, Index{index});
-    for (size_t at = 0; at < state.size(); at += piece) {
-      ASSERT_TRUE(writer->Write(std::string_view(state).substr(at, piece)).ok());
+    for (size_t at = 0; at < state.size(); at += chunk_size) {
+      ASSERT_TRUE(writer->Write(std::string_view(state).substr(at, chunk_size)).ok());
     }
     ASSERT_TRUE(writer->Finish().ok());
     EXPECT_EQ(other.idempotency_key_count(), 1u);
-    EXPECT_EQ(apply(other, add), first) << "in chunks of " << piece;
+    EXPECT_EQ(apply(other, add), first) << "in chunks of " << chunk_size;
     EXPECT_EQ(other.Get("n")->view(), "1");
     EXPECT_EQ(other.Get("k")->view(), "v");
   }

@@ -39,10 +39,10 @@ std::string ReadAll(StateExporter& reader) {
   return ReadAll(reader, 1000, [] {});
 }
 
-absl::Status Load(KvStore& store, std::string_view state, Index at, size_t piece = std::string_view::npos) {
+absl::Status Load(KvStore& store, std::string_view state, Index at, size_t chunk_size = std::string_view::npos) {
   const auto writer = store.Load(kKvFormatVersion, at);
-  for (; !state.empty(); state.remove_prefix(std::min(piece, state.size()))) {
-    if (absl::Status status = writer->Write(state.substr(0, piece)); !status.ok()) return status;
+  for (; !state.empty(); state.remove_prefix(std::min(chunk_size, state.size()))) {
+    if (absl::Status status = writer->Write(state.substr(0, chunk_size)); !status.ok()) return status;
   }
   return writer->Finish();
 }
@@ -145,9 +145,9 @@ TEST(KvState, LoadedStoreEqualsTheSavedOne) {
   Store one;
   for (int i = 0; i < 200; ++i) one.Put("key" + std::to_string(i), std::string(static_cast<size_t>(i), 'v'));
   const std::string state = ReadAll(*one.store.Save());
-  for (const size_t piece : {1u, 13u, 4096u, 1'000'000u}) {
+  for (const size_t chunk_size : {1u, 13u, 4096u, 1'000'000u}) {
     KvStore other;
-    ASSERT_TRUE(Load(other, state, Index{one.applied}, piece).ok());
+    ASSERT_TRUE(Load(other, state, Index{one.applied}, chunk_size).ok());
     EXPECT_EQ(other.digest(), one.store.digest());
     EXPECT_EQ(ReadAll(*other.Save()), state);
   }

@@ -39,9 +39,9 @@ class WatchTest : public ::testing::Test {
     std::string Read() {
       std::string text;
       while (true) {
-        const auto piece = watcher->Next(text);
-        if (piece == WatchHub::ReadResult::kEnd) text += "END";
-        if (piece != WatchHub::ReadResult::kData) return text;
+        const auto read_result = watcher->Next(text);
+        if (read_result == WatchHub::ReadResult::kEnd) text += "END";
+        if (read_result != WatchHub::ReadResult::kData) return text;
       }
     }
   };
@@ -161,21 +161,21 @@ TEST_F(WatchTest, WatchFromDroppedChangesIsRejectedNamingTheOldest) {
 TEST_F(WatchTest, SlowWatcherIsDisconnectedWithoutAffectingOthers) {
   const auto slow = Watch("k");
   const auto quick = Watch("k");
-  std::string heard;
+  std::string received;
   std::string all;
   for (int i = 1; i <= 100; ++i) {
     Put("k");
     all += PutText(i, "k");
     Pass(seconds(1));
-    heard += quick->Read();
+    received += quick->Read();
   }
-  EXPECT_EQ(heard, all);
+  EXPECT_EQ(received, all);
   const std::string oldest = std::to_string(store_.changes().bounds().begin.index.value);
   EXPECT_EQ(slow->Read(), "event: gone\ndata: {\"error\":\"changes before index " + oldest +
                               " are no longer available\",\"oldest\":" + oldest + "}\n\nEND");
 }
 
-// Watchers are notified in rounds. A watcher that missed earlier rounds reads their changes from the change log.
+// A watcher that does not read for a while must still get every change, from the store's log of recent changes.
 TEST_F(WatchTest, LateWatcherReadsAllChangesFromTheLog) {
   const auto client = Watch("k");
   std::string all;
@@ -217,8 +217,8 @@ TEST_F(WatchTest, WatcherGetsOnlyChangesWithItsPrefix) {
   EXPECT_EQ(b->Read(), "");
 }
 
-// Watchers are woken in rounds. That takes time that writes need, so the rounds must be less frequent if there are many
-// watchers.
+// Watchers are woken together, in periodic rounds. Waking them slows down writes, so with many watchers the rounds must
+// be less frequent.
 TEST_F(WatchTest, RoundsAreLessFrequentWithManyWatchers) {
   std::vector<std::unique_ptr<Client>> crowd;
   for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("k"));
@@ -242,14 +242,15 @@ TEST_F(WatchTest, RoundsAreLessFrequentWithManyWatchers) {
   EXPECT_GE(crowd[0]->woken - before, 90) << "a single watcher is woken for almost every change";
 }
 
-// Watchers are woken in scheduled rounds. If an urgent round runs earlier, the scheduled one must not run as well.
+// Watchers are normally woken at a scheduled time. If they have to be woken earlier, the scheduled wake-up must be
+// cancelled.
 TEST_F(WatchTest, UrgentRoundReplacesTheScheduledOne) {
   std::vector<std::unique_ptr<Client>> crowd;
   for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("k"));
   Put("k");
   Pass(milliseconds(1));
   ASSERT_EQ(crowd[0]->woken, 1);
-  Put("k");  // schedules the next round in about a third of a second
+  Put("k");  // schedules the next wake-up of the watchers, about a third of a second from now
   Pass(milliseconds(200));
   for (int i = 0; i < 7; ++i) Put("k", std::string(100, 'v'));
   Pass(milliseconds(1));
@@ -300,8 +301,8 @@ TEST(ChangeLogTest, ReadingStopsAtEachLimit) {
   }
   const ChangePosition end = log.bounds().end;
   EXPECT_EQ(end.index, Index{11});
-  const auto read = [&](ChangePosition from, ChangePosition until, size_t most, size_t bytes) {
-    const auto run = log.Read(from, until, "even", most, bytes);
+  const auto read = [&](ChangePosition from, ChangePosition until, size_t max_changes, size_t bytes) {
+    const auto run = log.Read(from, until, "even", max_changes, bytes);
     std::vector<uint64_t> found;
     for (const Change& change : run.changes) found.push_back(change.index.value);
     found.push_back(run.next.index.value);
@@ -314,8 +315,8 @@ TEST(ChangeLogTest, ReadingStopsAtEachLimit) {
   EXPECT_THAT(read({Index{20}}, end, 100, 20), ElementsAre(20)) << "a position in the future is kept";
 }
 
-// The changes of one log entry are kept or dropped together. Even if they exceed the limit, all of them are kept until
-// the next entry.
+// The change log never keeps only part of the changes that one Raft entry made. If they exceed its size limit, it keeps
+// them all until the next entry is applied.
 TEST(ChangeLogTest, ChangesOfAnEntryAreKeptOrDroppedTogether) {
   ChangeLog log(kSmall);
   std::vector<Change> changes(100, Change{.key = "k", .value = Bytes("v")});

@@ -22,15 +22,14 @@ export interface Access {
   token?: string;
 }
 
-// Creates a token with the given roles (separated by commas). Returns the token, and the text that describes it in the
-// server's file of tokens.
+// Creates an access token with the given comma-separated roles. Returns the token and its entry for the token file.
 export function newToken(name: string, roles: string): [token: string, line: string] {
   const [token, ...line] = execFileSync(SERVER, ["-new-token", name, roles], { encoding: "utf8" }).split("\n");
   return [token!, line.join("\n")];
 }
 
 // These timings are so long that a busy machine does not cause elections.
-const UNHURRIED: Timings = { election_timeout_ms: 1000, heartbeat_ms: 100 };
+const SLOW_TIMINGS: Timings = { election_timeout_ms: 1000, heartbeat_ms: 100 };
 
 const running = new Set<ChildProcess>();
 process.once("exit", () => {
@@ -56,7 +55,7 @@ export class TestCluster {
   // Starts a cluster. Resolves when all nodes follow one leader.
   static async start(
     names: readonly string[] = ["node1", "node2", "node3"],
-    timings = UNHURRIED,
+    timings = SLOW_TIMINGS,
     access: Access = { flags: [] },
   ): Promise<TestCluster> {
     const cluster = new TestCluster(names, await freePorts(2 * names.length), timings, access);
@@ -152,8 +151,8 @@ export class TestCluster {
   }
 
   async leader(): Promise<string> {
-    const asked = [...this.#processes.keys()][0]!;
-    return (await this.get<Cluster>("/api/cluster", asked)).leader_id;
+    const runningNode = [...this.#processes.keys()][0]!;
+    return (await this.get<Cluster>("/api/cluster", runningNode)).leader_id;
   }
 
   async waitForLeader(): Promise<void> {

@@ -20,8 +20,7 @@ const ARGUMENTS = [
   "--disable-component-update",
   "--disable-sync",
 ];
-// A directory with a build of the page. If set, it is tested instead of the build in the server. Used only during
-// development.
+// Optional directory with a dashboard build to test instead of the one embedded in the server. For development only.
 const DIST = process.env["RAFTLY_DIST"];
 // A time limit so long that only a test that is stuck reaches it.
 export const TIMEOUT_MS = 60_000;
@@ -97,7 +96,7 @@ export class Dashboard {
     await this.page.locator(`[data-edge="${ends}"][data-kind="${kind}"]`).waitFor({ state: "attached" });
   }
 
-  // Returns the label at an edge ("node1/node2") or at a node ("node1") in the topology.
+  // Returns the label of an edge ("node1/node2") or a node ("node1") in the topology drawing.
   labelOf(what: string): Promise<string | null> {
     return this.page.locator(`[data-label="${what}"] text`).textContent();
   }

@@ -15,7 +15,7 @@ export interface EventStreamHandlers {
 const STREAM_URL = "/api/events?include=chaos,log,links,members";
 // The connection counts as lost after this time without data. Normally, the server sends a status every 500 ms.
 const IDLE_TIMEOUT_MS = 2_500;
-// How long to wait for the browser, which itself tries to reconnect. After that, this module opens a new connection.
+// How long the browser's EventSource may try to reconnect before we replace it with a new one.
 const BROWSER_RETRY_MS = 6_000;
 const FIRST_RETRY_MS = 500;
 const MAX_RETRY_DELAY_MS = 5_000;
@@ -66,7 +66,8 @@ export function openEventStream({ onFrame, onStatus }: EventStreamHandlers): () 
   };
 }
 
-// Returns undefined if the text is not a valid frame. A frame of an unknown type is valid: the page ignores it later.
+// Parses one event of the stream. Returns undefined if it is malformed. Unknown event types pass, and are ignored
+// later.
 export function parseFrame(text: string): Frame | undefined {
   try {
     const frame: unknown = JSON.parse(text);

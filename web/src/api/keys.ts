@@ -2,8 +2,8 @@ import { request, RequestError, type ApiResponse } from "@/api/request";
 
 export type Consistency = "linearizable" | "stale";
 
-// Returns the URL path of a key. Slashes are escaped only if a part between them is "." or "..", because browsers would
-// remove that part. The keys "." and ".." cannot be requested at all.
+// Returns the URL path of a key. Slashes stay unescaped unless the key has a "." or ".." segment, which browsers would
+// remove from the path. Throws for the keys "." and "..", which a browser cannot request at all.
 export function pathOf(key: string): string {
   if (key === "." || key === "..") throw new RequestError(`browsers cannot request the key "${key}"`, 400);
   const path = encodeURIComponent(key);

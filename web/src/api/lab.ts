@@ -8,7 +8,7 @@ export interface Action {
   from?: string;
   to?: string;
   nodes?: string[];
-  // Nodes to add as learners. Only the action `member` uses this field and the next four.
+  // Nodes to add as learners. The fields from `learn` to `replace` apply only to membership changes (do: "member").
   learn?: string[];
   // Whether the learners become voters once they have caught up.
   promote?: boolean;
@@ -37,7 +37,7 @@ export interface Experiment {
   non_members?: number;
   // Number of additional nodes with empty data directories. Actions can start them and add them as members.
   spares?: number;
-  // Allows actions that change the members. Experiments with `spares` always allow them.
+  // Whether the experiment may contain membership changes. They are always allowed if `spares` is set.
   members_change?: boolean;
   seed: number;
   duration_ms: number;
@@ -46,9 +46,9 @@ export interface Experiment {
   keep_bytes?: number;
   entries_per_append?: number;
   appends_in_flight?: number;
-  // A seed of the simulator. If set, the run also has the random clients and faults that belong to this seed.
+  // If set, the simulator adds random clients and faults to the run, and generates them from this seed.
   swarm?: number;
-  // Numbers of the random faults that are left out of the run.
+  // Sequence numbers of the randomly generated faults (see `swarm`) that the run skips.
   skipped_faults?: number[];
   members?: "always" | "never";
   off: string[];
@@ -68,7 +68,7 @@ export interface Incident {
   switches: string[];
   checker: string;
   measure?: string;
-  // A feature that Raftly lacks. The incident cannot be run without it.
+  // Set if the incident cannot be reproduced yet. Names the feature that Raftly would need for it.
   waits_for?: string;
   on?: Experiment;
   off?: Experiment;
@@ -81,7 +81,7 @@ export interface Protection {
 
 export type LogEntry = [index: number, term: number, command: string];
 
-// `e` is the type of the event. It determines which other fields the event has: see lab/trace.h.
+// One event of a simulated run, with its time `t` and its type `e`. Other fields depend on the type (see lab/trace.h).
 export interface TraceEvent {
   t: number;
   e: string;
@@ -142,7 +142,7 @@ export interface Trace {
   summary: Record<string, number | boolean>;
 }
 
-// The data in a lab page that was saved as a file: the incident, if there is one, and its runs.
+// The data embedded in a lab page that was exported as an HTML file, so that the page works without a server.
 interface Saved {
   incidents: Incident[];
   protections: Protection[];
@@ -163,7 +163,7 @@ export const getIncidents = async (signal?: AbortSignal): Promise<Incident[]> =>
 export const getProtections = async (signal?: AbortSignal): Promise<Protection[]> =>
   saved ? saved.protections : (await request<Protection[]>("GET", "/api/lab/protections", { signal })).data;
 
-// Whether two experiments are equal, apart from the order of the protections in `off`.
+// Whether two experiments are equal. The order of the disabled protections (`off`) does not matter.
 const sameExperiment = (a: Experiment, b: Experiment): boolean => {
   const key = (of: Experiment) => JSON.stringify(Object.entries({ ...of, off: [...of.off].sort() }).sort());
   return key(a) === key(b);
@@ -177,8 +177,8 @@ export async function runExperiment(experiment: Experiment): Promise<Trace> {
   throw new Error("This saved page contains only two runs. Start the lab with `make lab` to run others.");
 }
 
-// Returns an HTML file that shows the run of the experiment without a server. If protections are off, the file also
-// contains the run with them on.
+// Exports the experiment's run as a standalone HTML file. If the experiment disables protections (safety rules), the
+// file also contains a run with them enabled, for comparison.
 export async function savePage(experiment: Experiment): Promise<Blob> {
   const response = await fetch("/api/lab/page", {
     method: "POST",

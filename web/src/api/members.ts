@@ -12,8 +12,8 @@ export interface NewMember {
 const BASE = "/api/cluster/members";
 const pathOf = (id: string) => `${BASE}/${encodeURIComponent(id)}`;
 
-// The server rejects a change if it cannot reach a majority of the new voters, because nothing could be committed
-// afterwards. `force` makes the change anyway.
+// Adds a node to the cluster. Unless `force` is set, the server rejects the change if a majority of the new voters is
+// unreachable, because nothing could be committed afterwards.
 export function addMember(node: NewMember, force = false) {
   return request<Members>("POST", BASE, { body: { ...node, force } });
 }

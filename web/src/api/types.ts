@@ -84,8 +84,7 @@ export interface Member {
   http: string;
   role: MemberRole;
   incarnation: string;
-  // Last log index that the member has, as far as the leader knows. Only the leader reports this field and the next
-  // two.
+  // Last log index known to be replicated on this member. Only the leader reports it, like `progress` and `version`.
   match_index?: number;
   progress?: "probe" | "replicate" | "snapshot";
   version?: string;
@@ -107,7 +106,7 @@ export interface Members {
   members: Member[];
 }
 
-// Message counts for one direction of a link, since the previous report.
+// Counts of the messages that one node has sent to another since the previous `links` event.
 export interface LinkTraffic {
   from: string;
   to: string;

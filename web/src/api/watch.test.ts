@@ -1,14 +1,13 @@
 import { expect, it, vi } from "vitest";
 import { watchKeys, type KeyChange } from "@/api/watch";
 
-// Calls watchKeys with a fake response, whose body arrives in the given pieces. Returns everything that watchKeys
-// reported.
-async function watch(pieces: (string | Uint8Array)[], status = 200, lastId = "") {
+// Calls watchKeys with a fake response whose body arrives in the given chunks. Returns everything that it reported.
+async function watch(chunks: (string | Uint8Array)[], status = 200, lastId = "") {
   const fetch = vi.fn(() => {
     const body = new ReadableStream<Uint8Array>({
       start(controller) {
-        for (const piece of pieces)
-          controller.enqueue(typeof piece === "string" ? new TextEncoder().encode(piece) : piece);
+        for (const chunk of chunks)
+          controller.enqueue(typeof chunk === "string" ? new TextEncoder().encode(chunk) : chunk);
         controller.close();
       },
     });
@@ -18,8 +17,8 @@ async function watch(pieces: (string | Uint8Array)[], status = 200, lastId = "")
   const seen: (KeyChange | string)[] = [];
   const onOpen = vi.fn();
   const { signal } = new AbortController();
-  const tell = (what: KeyChange | string) => void seen.push(what);
-  const end = await watchKeys({ prefix: "a&b", from: 7, lastId, signal, onOpen, onChange: tell, onId: tell });
+  const record = (what: KeyChange | string) => void seen.push(what);
+  const end = await watchKeys({ prefix: "a&b", from: 7, lastId, signal, onOpen, onChange: record, onId: record });
   const [path, { headers }] = fetch.mock.calls[0] as unknown as [string, { headers: Record<string, string> }];
   return { end, seen, opened: onOpen.mock.calls.length, path, after: headers["Last-Event-ID"] };
 }
@@ -36,8 +35,8 @@ it("reports each change, however the stream is split into chunks", async () => {
   const bytes = new TextEncoder().encode(`: hello\n\nid: 7\n\n${frame}retry: 100\n\n${frame.replaceAll("8", "9")}`);
   const singles = [...bytes].map((byte) => Uint8Array.of(byte));
   const expected = ["7", put, "8", { ...put, version: 9 }, "9"];
-  for (const pieces of [[bytes], singles]) {
-    expect(await watch(pieces)).toMatchObject({ end: "broken", opened: 1, seen: expected });
+  for (const chunks of [[bytes], singles]) {
+    expect(await watch(chunks)).toMatchObject({ end: "broken", opened: 1, seen: expected });
   }
 });
 

@@ -12,8 +12,8 @@ export interface KeyChange {
   version: number;
 }
 
-// Why the stream ended. `broken`: the connection was lost, so resume after the last event. `lost`: changes are missing,
-// so list the keys again.
+// Why a watch ended. After "broken" (the connection failed), the caller can resume from the last event. After "lost"
+// (changes were missed), the caller must list the keys again.
 export type WatchEnd = "broken" | "lost";
 
 // The connection counts as lost after this time without data. Normally, the server sends a line at least every 15 s.
@@ -21,9 +21,9 @@ const IDLE_TIMEOUT_MS = 40_000;
 
 interface WatchHandlers {
   prefix: string;
-  // The log index from which changes are reported, if `lastId` is empty.
+  // The log index at which the watch starts. Ignored if `lastId` is set.
   from: number;
-  // Id of the last event that was received, from any node. The stream continues after it. Empty if there is none.
+  // Id of the last event received, or "" if there is none. Any node can resume the watch after that event.
   lastId: string;
   signal: AbortSignal;
   onOpen(): void;
@@ -53,7 +53,7 @@ export async function watchKeys({
   onOpen();
   try {
     for await (const { event, id, data } of events(response.body)) {
-      // The only other type of event is `gone`: this page was too slow, so the server has left out changes.
+      // Apart from "message", the server sends only "gone", which means that we read too slowly and missed changes.
       if (event !== "message") return "lost";
       const change = parseChange(data);
       if (change) onChange(change);

@@ -7,8 +7,7 @@ import { ChaosTab } from "@/features/chaos/ChaosTab";
 import { ScenariosTab } from "@/features/scenarios/ScenariosTab";
 import { SettingsTab } from "@/features/settings/SettingsTab";
 
-// These tabs are in a separate script. It loads after the rest of the page, so that the state of the cluster appears
-// first.
+// Load these tabs lazily from a separate script, so that the state of the cluster appears sooner.
 const KvTab = lazyWithFallback(async () => (await import("@/app/lazyTabs")).KvTab);
 const MembersTab = lazyWithFallback(async () => (await import("@/app/lazyTabs")).MembersTab);
 

@@ -1,8 +1,7 @@
 import { useSelector } from "@/state/hooks";
 import { installedRules } from "@/state/links";
 
-// Shows that injected faults are in force. It is visible on every tab, because faults remain when the user leaves the
-// Chaos tab.
+// An indicator that injected faults are active. It is visible on every tab, so that the user does not forget them.
 export function FaultsMark() {
   const chaos = useSelector((state) => state.clusterState.chaos);
   const count = installedRules(chaos).length;

@@ -3,8 +3,8 @@ import { readSession, type Session } from "@/api/session";
 import { TokenForm } from "@/app/TokenForm";
 import { SessionContext } from "@/state/session";
 
-// Asks for a token if the node requires one, and shows the page once the node has accepted the token. If the node does
-// not report whether it requires a token, none is needed.
+// Shows a login form instead of `children` until the user has entered a valid access token. Skips the login if the node
+// requires no token or the session request fails.
 export function SessionGate({ onAuthorized, children }: { onAuthorized?(): void; children: ReactNode }) {
   const [session, setSession] = useState<Session>();
 

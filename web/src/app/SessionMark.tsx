@@ -5,8 +5,7 @@ import { Button } from "@/components/Button";
 
 const LOCAL = new Set(["localhost", "127.0.0.1", "[::1]"]);
 
-// Shows the name of the user's token. If the page was loaded from another machine, also warns if tokens or TLS are
-// missing.
+// Shows the name of the token that the user logged in with. Also warns if a remote node runs without tokens or TLS.
 export function SessionMark() {
   const session = useContext(SessionContext);
   if (!session) return null;

@@ -10,7 +10,7 @@ export function connect(store: AppStore, interrupted: boolean): void {
     onStatus(status) {
       const before = store.get().connection;
       store.dispatch({ type: "stream", status, at: Date.now() });
-      // Read the name of the node that serves the page, because it may be another node after a reconnect.
+      // After each reconnect, ask which node serves the page, because the same URL may now lead to a different node.
       if (status === "open" && before.status !== "open") void loadServingNode(store);
     },
   });

@@ -1,4 +1,4 @@
-// The route is the part of the address after #. Every tab, and every item in a tab, has an address.
+// Maps the URL fragment (the part after #) to the selected tab and item, for example #/chaos/isolate.
 import { scenarios } from "@/scenarios";
 
 export const TABS = [
@@ -42,7 +42,7 @@ export const initialRoute: Route = {
   },
 };
 
-// Returns the route for the new address `hash`. Parts of the route that are missing or unknown in `hash` stay the same.
+// Returns `route` updated from the URL fragment `hash`. Missing or unknown parts of `hash` leave the route unchanged.
 export function applyHash(route: Route, hash: string): Route {
   const [first = "", second = ""] = hash.replace(/^#\/?/, "").split("/");
   if (first === "cluster" || first === "timeline") return { ...route, column: first };

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import { applyHash, initialRoute, type Route } from "@/app/route";
 
-// Returns the route in the page's address, and updates it when the address changes.
+// Returns the route in the page's URL, and updates it when the URL changes.
 export function useRoute(): Route {
   const [route, setRoute] = useState(() => applyHash(initialRoute, location.hash));
 

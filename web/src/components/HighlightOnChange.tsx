@@ -3,14 +3,14 @@ import { classNames } from "@/components/classNames";
 
 const HIGHLIGHT_MS = 1_600;
 
-interface NoticedProps {
+interface HighlightOnChangeProps {
   // The content is highlighted for a moment when this value changes. Undefined if the value is not known yet.
   value: string | number | undefined;
   className?: string;
   children: ReactNode;
 }
 
-export function HighlightOnChange({ value, className, children }: NoticedProps) {
+export function HighlightOnChange({ value, className, children }: HighlightOnChangeProps) {
   const before = useRef(value);
   const [highlighted, setHighlighted] = useState(false);
 

@@ -6,7 +6,7 @@ interface PanelProps {
   // Content to the right of the title.
   aside?: ReactNode;
   className?: string;
-  // The name by which the lab's tour finds this panel.
+  // Id by which the lab's introductory tour finds this panel to highlight it.
   tour?: string;
   children: ReactNode;
 }

@@ -1,7 +1,7 @@
 import { useId } from "react";
 import { classNames } from "@/components/classNames";
 
-interface ChoicesProps<Id extends string> {
+interface SegmentedControlProps<Id extends string> {
   label: string;
   options: readonly { id: Id; title: string }[];
   selected: NoInfer<Id>;
@@ -9,7 +9,7 @@ interface ChoicesProps<Id extends string> {
 }
 
 // A choice between a few options: radio buttons that look like one bar.
-export function SegmentedControl<Id extends string>({ label, options, selected, onSelect }: ChoicesProps<Id>) {
+export function SegmentedControl<Id extends string>({ label, options, selected, onSelect }: SegmentedControlProps<Id>) {
   const name = useId();
   return (
     <fieldset className="flex min-w-0 rounded-md border border-line bg-raised p-0.5">

@@ -5,7 +5,7 @@ export interface Range {
   max: number;
 }
 
-// Returns which numbers are allowed if `text` is invalid, for example "from 1 to 5". Returns undefined if it is valid.
+// Returns undefined if `text` is a whole number in the range. Otherwise returns a hint such as "from 1 to 5".
 export function validateNumber(text: string, { min, max }: Range): string | undefined {
   if (!/^\d+$/.test(text.trim())) return `a whole number from ${min} to ${max}`;
   const value = Number(text);

@@ -7,8 +7,8 @@ export function shorten(text: string, length: number): string {
 
 const CONTEXT = 4;
 
-// Shortens names to at most `length` characters, but keeps them distinct. For this it first removes most of the
-// beginning and the end that all names share: kv-eu-replica-1.example becomes …replica-1….
+// Shortens names to at most `length` characters. To keep them distinguishable, it first trims the prefix and the suffix
+// that all names share. For example, kv-eu-replica-1.example becomes …replica-1….
 export function shortNames(names: readonly string[], length: number): string[] {
   const start = commonStart(names);
   const end = Math.min(

@@ -55,9 +55,9 @@ describe("HealthStrip", () => {
 
 describe("NodeCards", () => {
   it("shows the log and the snapshot of nodes that report them", () => {
-    const said = { first_index: 2049, log_bytes: 12_582_912, snapshot_index: 2500 };
+    const reported = { first_index: 2049, log_bytes: 12_582_912, snapshot_index: 2500 };
     const store = storeWith({
-      cluster: cluster(3, { node1: said, node2: { ...said, snapshot_index: 0 }, node3: { first_index: 0 } }),
+      cluster: cluster(3, { node1: reported, node2: { ...reported, snapshot_index: 0 }, node3: { first_index: 0 } }),
     });
     renderWith(<NodeCards />, store);
     const cards = screen.getAllByRole("listitem");

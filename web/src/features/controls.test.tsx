@@ -27,7 +27,7 @@ beforeEach(() => {
 });
 const bodies = (path: string) =>
   fetch.mock.calls
-    .filter(([asked, init]) => asked === path && init?.body)
+    .filter(([requestedPath, init]) => requestedPath === path && init?.body)
     .map(([, init]) => JSON.parse(init!.body as string) as unknown);
 const press = (name: string) => fireEvent.click(screen.getByRole("button", { name }));
 const type = (label: string, value: string) => fireEvent.change(screen.getByLabelText(label), { target: { value } });

@@ -20,8 +20,8 @@ export async function healWithRetries(): Promise<string[]> {
   }
 }
 
-// Like healWithRetries, but never throws: it continues until a request succeeds. The node that serves this page may be
-// down, while other nodes still have faults.
+// Repeats healWithRetries until it succeeds, and never throws. Giving up while the node that serves this page is down
+// would leave the faults active on the other nodes.
 export async function healUntilDone(): Promise<string[]> {
   for (;;) {
     try {

@@ -29,29 +29,29 @@ export const leaderCrash: Scenario = {
       await context.inject({ kind: "isolate", node: old.id });
       note(old.id);
     });
-    const { successor, replacedMs } = await context.step(async (note) => {
+    const { newLeader, replacedMs } = await context.step(async (note) => {
       const elected = await context.waitUntil("a new leader", ({ clusterState: { cluster } }) =>
         cluster?.leader_id === old.id ? undefined : cluster?.leader_id,
       );
       const took = context.recording.leaderlessMs();
       note(`${elected} after ${formatMilliseconds(took)}`);
-      return { successor: elected, replacedMs: took };
+      return { newLeader: elected, replacedMs: took };
     });
-    const committed = await context.step((note) => commitUnder(context, successor, old.id, note));
+    const committed = await context.step((note) => commitUnder(context, newLeader, old.id, note));
     await context.step(() => context.waitForAutoHeal());
     const final = await context.step(() => context.waitUntilConverged());
     const passed = final.id !== old.id && final.term > old.term;
     return {
       passed,
       message: passed
-        ? `${successor} replaced ${old.id} ${formatMilliseconds(replacedMs)} after the isolation; ${committed} After healing, ${old.id} followed ${final.id} in term ${final.term}.`
+        ? `${newLeader} replaced ${old.id} ${formatMilliseconds(replacedMs)} after the isolation; ${committed} After healing, ${old.id} followed ${final.id} in term ${final.term}.`
         : `Expected another leader in a higher term, but ${final.id} leads in term ${final.term}.`,
     };
   },
 };
 
-// Shows that the new leader can commit entries, normally with a write. If the node that serves this page is isolated, a
-// write cannot reach the new leader. Then waits until the new leader has committed its first entry.
+// Verifies that the new leader can commit, by writing a key. If the isolated node serves this page, no write can reach
+// the new leader, so the function waits for the leader's no-op entry to commit instead.
 async function commitUnder(
   context: ScenarioContext,
   leader: string,

@@ -1,4 +1,4 @@
-// Runs one scenario at a time. However a run ends, its faults are healed.
+// Runs one scenario at a time, and removes the injected faults afterwards, even if the run fails or is cancelled.
 import { healAll } from "@/api/chaos";
 import { getErrorMessage } from "@/api/request";
 import { healUntilDone } from "@/scenarios/heal";
@@ -9,7 +9,7 @@ import type { Fact, Outcome, Verdict } from "@/state/run";
 import type { AppStore } from "@/state/state";
 
 export interface ScenarioRunner {
-  // Resolves when the scenario has its verdict. Does nothing while another scenario runs.
+  // Runs the scenario, and resolves when its result is known. Does nothing while another scenario is running.
   run(scenario: Scenario): Promise<void>;
   cancel(): void;
 }

@@ -8,7 +8,7 @@ import type { Fact } from "@/state/run";
 import type { State } from "@/state/state";
 
 export interface Scenario {
-  // A short name, also used in the page's address: #/scenarios/<id>.
+  // A short name, also used in the page's URL: #/scenarios/<id>.
   id: string;
   title: string;
   summary: string;
@@ -38,12 +38,12 @@ export interface ScenarioContext {
   // Runs `work` as the next step of the scenario, and shows its progress. `work` can call `note` to show a remark
   // beside the step.
   step<Result>(work: (note: (text: string) => void) => Promise<Result>): Promise<Result>;
-  // Waits until every node is reachable, there is a leader, and no fault is in force. Returns the leader.
+  // Waits until every node is reachable, there is a leader, and no fault is active. Returns the leader.
   waitUntilHealthy(): Promise<ClusterNode>;
   // Waits until all nodes follow one leader and have its commit index. Returns the leader.
   waitUntilConverged(): Promise<ClusterNode>;
-  // Waits until `condition` returns a truthy value, and returns that value. Fails with ConditionNotMetError after a
-  // fixed time, or, while a fault is in force, at the time at which the fault will be healed.
+  // Waits until `condition` returns a truthy value, and returns that value. Rejects with ConditionNotMetError on
+  // timeout. While an injected fault is active, the deadline is the time at which the fault is due to be healed.
   waitUntil<Result>(what: string, condition: (state: State) => Result | false | null | undefined): Promise<Result>;
   // Returns the follower that the next fault should affect. If possible, this is not the node that serves the page.
   chooseFollower(): string;

@@ -11,11 +11,11 @@ import { installedRules } from "@/state/links";
 import { votersOf } from "@/state/members";
 import type { AppStore, State } from "@/state/state";
 
-// How long to wait for a condition while the scenario has no fault in force.
+// How long to wait for a condition while the scenario has no fault active.
 const TIMEOUT_MS = 15_000;
-// How long to wait until the page no longer shows faults that were just healed. Faults that it still shows after this
-// time are reported as active.
-const HEALED_JUST_NOW_MS = 3000;
+// How long a starting scenario waits for earlier faults to disappear. The page may still show faults that were just
+// healed.
+const FAULTS_CLEARED_TIMEOUT_MS = 3000;
 
 export class ScenarioExecution implements ScenarioContext {
   readonly recording: Recorder;
@@ -78,7 +78,7 @@ export class ScenarioExecution implements ScenarioContext {
     await this.waitUntil(
       "no other faults",
       ({ clusterState: { chaos } }) => installedRules(chaos).length === 0,
-      HEALED_JUST_NOW_MS,
+      FAULTS_CLEARED_TIMEOUT_MS,
     ).catch((error: unknown) => {
       throw error instanceof ConditionNotMetError
         ? new ConditionNotMetError("Other faults are active: heal them first on the Chaos tab")
@@ -144,8 +144,7 @@ export class ScenarioExecution implements ScenarioContext {
   async inject(fault: Fault): Promise<void> {
     this.#throwIfCancelled();
     const delay_ms = this.state().preferences.autoHealMs;
-    // Set the healing time before sending the request. If only the response is lost, the fault is in force and must be
-    // healed.
+    // Schedule the healing before injecting the fault, because the fault may take effect even if the request fails.
     this.#setHealAt(Date.now() + delay_ms);
     if (fault.kind === "isolate") this.recording.setIsolatedNode(fault.node);
     this.#healedOnTime = new Promise((resolve, reject) => {

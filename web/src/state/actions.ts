@@ -6,8 +6,7 @@ import type { RunAction } from "@/state/run";
 // The kinds of timeline events that this page creates. All others come from the cluster.
 export type LocalKind = "chaos" | "scenario" | "kv" | "settings" | "stream";
 
-// All actions that change the page's state. They contain their time (in ms since 1970), so that the functions that
-// apply them need not read a clock.
+// All actions that change the page's state. Timestamps (`at`, in ms since 1970) are passed in, to keep reducers pure.
 export type Action =
   | { type: "frame"; frame: Frame; at: number }
   | { type: "stream"; status: StreamStatus; at: number }

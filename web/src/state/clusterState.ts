@@ -41,7 +41,7 @@ export function reduceClusterState(clusterState: ClusterState, action: Action): 
       const traffic = [...withoutOld(clusterState.traffic, at), { sequence, at, links: frame.data.links }];
       return { ...clusterState, traffic };
     }
-    // Apply the change at once, because the next status event arrives only later.
+    // Show the new leader immediately, without waiting for the next periodic status event.
     case "leader_change":
       return withCluster(clusterState, (cluster) => ({
         ...withNode(cluster, frame.data.to, { state: "Leader" }),

@@ -1,8 +1,8 @@
 // Computes how the fault rules on the nodes affect the links between them.
 import type { ChaosState, Rule } from "@/api/types";
 
-// The faults in one direction of a link. Rules on the sender and on the receiver combine: delays add up, and messages
-// can be lost at both nodes.
+// The combined effect of all fault rules on the messages from one node to another. Both the sender's and the receiver's
+// rules apply, so their delays and losses accumulate.
 export interface LinkFault {
   dropped: boolean;
   loss_rate: number;
@@ -71,8 +71,8 @@ function worse(a: LinkFault, b: LinkFault): LinkFault {
   };
 }
 
-// The faults of a link in both directions. `kind` and `label` describe both directions together, because a fault in one
-// of them affects every call: the call needs a response.
+// The faults between two nodes. `kind` and `label` summarize both directions, because an RPC suffers from a fault on
+// either its request or its response.
 export interface EdgeFault {
   kind: LinkKind;
   label: string;
@@ -121,7 +121,7 @@ export function nodeFaultOf(chaos: ChaosState | null, node: string, all: readonl
   return kind !== "healthy" && faults.every((fault) => labelOf(fault) === label) ? { kind, label } : undefined;
 }
 
-// Returns the label of an edge. It omits the faults of the nodes in `faulty`, because these are shown at the nodes.
+// Returns the label of the edge between `a` and `b`. Omits faults that the nodes in `faulty` show in their own labels.
 export function edgeLabelOf(
   chaos: ChaosState | null,
   a: string,
@@ -130,13 +130,12 @@ export function edgeLabelOf(
 ): Pick<EdgeFault, "label" | "direction"> {
   const ends = [a, b].filter((end) => faulty.has(end));
   if (ends.some((end) => faulty.get(end)!.kind === "partitioned")) return { label: "" };
-  const said = ends.map(rulesTargeting);
-  const { label, direction } = edgeFaultOf(chaos, a, b, (rule, owner) => !said.some((by) => by(rule, owner)));
+  const nodeFilters = ends.map(rulesTargeting);
+  const { label, direction } = edgeFaultOf(chaos, a, b, (rule, owner) => !nodeFilters.some((by) => by(rule, owner)));
   return { label, ...(direction && { direction }) };
 }
 
-// Whether two nodes cannot communicate. This is the case if messages are lost in either direction, because every call
-// needs a response.
+// Whether two nodes cannot communicate. One blocked direction is enough, because every RPC needs a response.
 export function isCut(chaos: ChaosState | null, a: string, b: string): boolean {
   return getLinkFault(chaos, a, b).dropped || getLinkFault(chaos, b, a).dropped;
 }

@@ -22,7 +22,7 @@ export interface MemberChange {
   detail?: string;
 }
 
-// Describes what has changed between two reports of the members. Returns nothing for the first report.
+// Lists the differences between two member lists. Returns an empty array if there is no earlier list.
 export function diffMembers(before: Members | null, after: Members): MemberChange[] {
   if (!before) return [];
   const came = after.members.flatMap((member): MemberChange[] => {

@@ -2,14 +2,14 @@ import type { ChaosState, Cluster, ClusterNode, MemberRole, Members, NodeState }
 import { isPartitioned } from "@/state/links";
 import { roleOf } from "@/state/members";
 
-// How a node is drawn. `candidate` includes pre-candidates. `down` and `partitioned` take precedence over the state
-// that the node reports. `learner` and `leaving` are followers that look different.
+// Selects how a node is drawn. "candidate" includes pre-candidates. "down" and "partitioned" override the state that
+// the node reports. "learner" and "leaving" (being removed) are special kinds of follower.
 export type NodeStatus = "leader" | "follower" | "learner" | "leaving" | "candidate" | "down" | "partitioned";
 
 export interface NodeView {
   node: ClusterNode;
   status: NodeStatus;
-  // The state that the node itself reports, in words, even if the node is cut off.
+  // Display text for the Raft state that the node reports. Unlike `status`, it is not overridden by a partition.
   label: string;
   role: MemberRole;
 }

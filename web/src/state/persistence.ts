@@ -1,5 +1,5 @@
-// Stores the state that survives a reload. All tabs of the browser share the preferences, but each has its own timeline
-// and latest runs.
+// Saves state in the browser, so that it survives a reload. Preferences are shared by all browser tabs. The timeline
+// and the scenario results are saved per tab.
 import { AUTO_HEAL_MS, defaultPreferences, type Preferences } from "@/state/preferences";
 import type { Run } from "@/state/run";
 import { initialState, type AppStore, type State } from "@/state/state";
@@ -16,7 +16,7 @@ interface Session {
 
 export interface Restored {
   state: State;
-  // Whether a scenario was running when the page was closed. If so, its faults may still be in force.
+  // Whether a scenario was running when the page was closed. If so, its faults may still be active.
   interrupted: boolean;
 }
 

@@ -1,6 +1,7 @@
 // The scenario that is running, and the latest run of each scenario.
 
-// `passed`: the cluster behaved as expected. `unexpected`: it did not. `failed`: an error occurred.
+// How a scenario ended. "unexpected" means that the cluster did not behave as predicted, and "failed" that an error
+// stopped the run.
 export type Outcome = "passed" | "unexpected" | "cancelled" | "failed";
 
 export interface Fact {

@@ -92,8 +92,7 @@ function describe(frame: Frame): Pick<TimelineEvent, "kind" | "title" | "detail"
   }
 }
 
-// Adds an event when the event stream is lost or restored. While it is lost, the timeline does not get the cluster's
-// events.
+// Adds a timeline entry when the event stream disconnects or reconnects, because cluster events may be missing between.
 function connectionChanged(
   timeline: Timeline,
   { status, at }: { status: Connection["status"]; at: number },

@@ -1,5 +1,5 @@
-// Checks a rule for the browser tests: they must wait until a page or a cluster shows a value, and not read it only
-// once. So reading is allowed only in a function that is passed to expect.poll or eventually.
+// A lint rule against flaky browser tests. They may read the state of the page or the cluster only inside expect.poll
+// or eventually, which retry until the expected value appears.
 import ts from "typescript";
 
 // Methods of a page or one of its elements that return the current state without waiting.
@@ -22,9 +22,11 @@ export function oneTimeReads(sources: Sources): string[] {
   const helpers = helpersThatRead(files);
   return files.flatMap((file) => [
     ...collect(file, (node) => isRead(node, helpers) && !isRetried(node) && helperOf(node) === undefined).map((node) =>
-      complaint(file, node, `reads once: use expect.poll or eventually`),
+      formatViolation(file, node, `reads once: use expect.poll or eventually`),
     ),
-    ...collect(file, isExpectOfAwait).map((node) => complaint(file, node, "expects an awaited value: use expect.poll")),
+    ...collect(file, isExpectOfAwait).map((node) =>
+      formatViolation(file, node, "expects an awaited value: use expect.poll"),
+    ),
   ]);
 }
 
@@ -49,12 +51,12 @@ function isRead(node: ts.Node, helpers: ReadonlySet<string>): boolean {
   if (!ts.isPropertyAccessExpression(node.expression)) return false;
   const name = node.expression.name.text;
   if (node.expression.expression.getText() === "Promise") return false;
-  return helpers.has(name) || (READS.has(name) && !isAct(node));
+  return helpers.has(name) || (READS.has(name) && !runsVoidScript(node));
 }
 
 // Whether the call runs a script that returns nothing, such as evaluate(() => void …). Such a call is allowed, because
 // it does not read a value.
-function isAct({ arguments: [script] }: ts.CallExpression): boolean {
+function runsVoidScript({ arguments: [script] }: ts.CallExpression): boolean {
   return script !== undefined && ts.isArrowFunction(script) && ts.isVoidExpression(script.body);
 }
 
@@ -87,9 +89,9 @@ function isExpectOfAwait(node: ts.Node): boolean {
   );
 }
 
-function collect(root: ts.Node, wanted: (node: ts.Node) => boolean): ts.Node[] {
-  const found = wanted(root) ? [root] : [];
-  root.forEachChild((child) => void found.push(...collect(child, wanted)));
+function collect(root: ts.Node, predicate: (node: ts.Node) => boolean): ts.Node[] {
+  const found = predicate(root) ? [root] : [];
+  root.forEachChild((child) => void found.push(...collect(child, predicate)));
   return found;
 }
 
@@ -97,7 +99,7 @@ function ancestors(node: ts.Node): ts.Node[] {
   return node.parent ? [node.parent, ...ancestors(node.parent)] : [];
 }
 
-function complaint(file: ts.SourceFile, node: ts.Node, what: string): string {
+function formatViolation(file: ts.SourceFile, node: ts.Node, what: string): string {
   const { line } = file.getLineAndCharacterOfPosition(node.getStart());
   return `${file.fileName}:${line + 1}: ${what}: ${node.getText().replace(/\s+/g, " ").slice(0, 80)}`;
 }

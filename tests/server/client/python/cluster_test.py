@@ -35,7 +35,7 @@ class Adder(threading.Thread):
                 self.unknown += 1
                 idempotency_key = error.idempotency_key
             except raftly.Unavailable:
-                pass  # not applied by this call, so retry with the same key, if any
+                pass  # this attempt had no effect, so retry without changing the idempotency key
             except raftly.Error as error:
                 # The nodes return 501 until each of them has reported that it supports idempotency keys. On a busy
                 # machine, this can take a moment after a start.

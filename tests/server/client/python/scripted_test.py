@@ -169,14 +169,14 @@ class Requests(unittest.TestCase):
 
 class Watching(unittest.TestCase):
     def take(self, endpoints, changes, **options):
-        heard = []
+        received = []
         watch = raftly.Client(endpoints, deadline=LONG).watch(**options)
         for change in watch:
-            heard.append((change.id, change.key))
-            if len(heard) == changes:
+            received.append((change.id, change.key))
+            if len(received) == changes:
                 break
         watch.close()
-        return heard
+        return received
 
     def test_continues_on_other_server_after_last_id(self):
         broken_off = "retry: 1000\nid: 3\n\n: comment\n\n" + put("4.1", "a") + 'id: 4\ndata: {"op'
@@ -185,8 +185,8 @@ class Watching(unittest.TestCase):
         third = ScriptedServer(raw_event_stream("id: 4.1\n\n" + put("4", "b") + "id: 900\n\n"), raw_event_stream(put("901", "c")))
         with first, second, third:
             endpoints = [first.address, unused_address(), second.address, third.address]
-            heard = self.take(endpoints, 3, prefix="p/", start=4)
-            self.assertEqual(heard, [("4.1", "a"), ("4", "b"), ("901", "c")])
+            received = self.take(endpoints, 3, prefix="p/", start=4)
+            self.assertEqual(received, [("4.1", "a"), ("4", "b"), ("901", "c")])
             self.assertEqual(first.requests[0].line, "GET /api/watch?prefix=p%2F&from=4 HTTP/1.1")
             self.assertEqual(third.requests[0].headers["last-event-id"], "4.1")
             self.assertEqual(third.requests[1].headers["last-event-id"], "900")

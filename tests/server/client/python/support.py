@@ -71,10 +71,10 @@ class ScriptedServer:
     def _answer(self, connection):
         text = b""
         while b"\r\n\r\n" not in text:
-            piece = connection.recv(65536)
-            if not piece:
+            chunk = connection.recv(65536)
+            if not chunk:
                 return
-            text += piece
+            text += chunk
         head, _, body = text.partition(b"\r\n\r\n")
         asked = ReceivedRequest(head.decode(), body)
         while len(asked.body) < int(asked.headers.get("content-length", 0)):

@@ -7,7 +7,7 @@ export const JITTER_MS = { min: 0, max: 2_000 };
 export const LOSS_PERCENT = { min: 5, max: 95, step: 5 };
 
 export interface Draft {
-  // The selected node. If it is "", the first suitable node is used.
+  // The node that the fault targets. "" selects the cluster's first node.
   node: string;
   other: string;
   // The text as typed, which may not be a valid number yet. The same applies to `jitter_ms`.

@@ -4,10 +4,12 @@ const HIGHLIGHT_MS = 1_600;
 
 // Highlights a changed row for a moment. It lies on top of the row, so it does not affect the layout.
 export function ChangeMark() {
-  const [there, setThere] = useState(true);
+  const [visible, setVisible] = useState(true);
   useEffect(() => {
-    const timer = setTimeout(() => setThere(false), HIGHLIGHT_MS);
+    const timer = setTimeout(() => setVisible(false), HIGHLIGHT_MS);
     return () => clearTimeout(timer);
   }, []);
-  return there && <span aria-hidden="true" data-changed className="highlighted pointer-events-none absolute inset-0" />;
+  return (
+    visible && <span aria-hidden="true" data-changed className="highlighted pointer-events-none absolute inset-0" />
+  );
 }

@@ -5,7 +5,7 @@ import { PrintableText } from "@/features/kv/PrintableText";
 interface ConflictBoxProps {
   // The key's current entry; null if the key does not exist.
   now: KeyEntry | null;
-  // Label of the button that overwrites the current entry; null hides the button. The default label is for a put.
+  // Label of the overwrite button; null hides the button. Defaults to "Overwrite version N" or "Create again".
   overwrite?: string | null;
   // Called when the user decides to overwrite the entry. `version` is its current version; 0 if the key does not exist.
   onOverwrite(version: number): void;

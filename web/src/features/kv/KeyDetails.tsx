@@ -8,7 +8,7 @@ import type { RowActions } from "@/features/kv/rowActions";
 import { useWrite } from "@/features/kv/useWrite";
 import { PrintableText } from "@/features/kv/PrintableText";
 
-// The button "Add" is shown only for these values, because the server can add only to 64-bit integers.
+// Matches integer values. Only they get an "Add" button, because the server can increment only 64-bit integers.
 const NUMBER = /^-?\d{1,19}$/;
 
 export function KeyDetails({
@@ -67,7 +67,7 @@ export function KeyDetails({
             onAdd={(amount) => void writing.send({ op: "add", key, amount })}
           />
         )}
-        {/* One button for both, so that it keeps the focus and a double click is harmless. */}
+        {/* "Delete…" turns into "Cancel", so the button keeps the focus and a double click deletes nothing. */}
         <Button
           variant={versionToDelete === undefined ? "danger" : "plain"}
           busy={writing.busy}

@@ -20,7 +20,7 @@ interface KeyRowProps {
 }
 
 // Maximum number of characters that a row shows of the key, and of the value.
-const SHOWN = 160;
+const MAX_SHOWN_CHARS = 160;
 
 export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, permissionError, actions }: KeyRowProps) {
   const item = useRef<HTMLLIElement>(null);
@@ -56,10 +56,10 @@ export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, permis
           {expanded ? "▾" : "▸"}
         </span>
         <span className="overflow-hidden font-medium text-ellipsis">
-          <PrintableText text={row.key.slice(0, SHOWN)} />
+          <PrintableText text={row.key.slice(0, MAX_SHOWN_CHARS)} />
         </span>
         <span className="overflow-hidden text-ellipsis text-muted">
-          {row.value === "" ? <i>empty</i> : <PrintableText text={row.value.slice(0, SHOWN)} />}
+          {row.value === "" ? <i>empty</i> : <PrintableText text={row.value.slice(0, MAX_SHOWN_CHARS)} />}
         </span>
         <span className="text-right text-xs text-muted">
           <span className="sr-only">version </span>

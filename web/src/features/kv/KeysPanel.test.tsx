@@ -96,7 +96,7 @@ it("adds only once, even if the user has to retry", async () => {
   press("Add");
   await waitFor(() => expect(server.count("POST")).toBe(6));
   expect(server.entries.get("a/2")).toMatchObject({ value: "3", version: 4 });
-  // Wait until the page has the response to the first addition. After that, another click adds a second time.
+  // Wait until the retry has completed. The next click is then a new write, and increments the value again.
   await waitFor(() => expect(screen.getByRole("button", { name: "Add" })).toBeEnabled());
   press("Add");
   await waitFor(() => expect(server.entries.get("a/2")?.value).toBe("4"));

@@ -13,7 +13,7 @@ import { useKeys } from "@/features/kv/useKeys";
 import { PrintableText } from "@/features/kv/PrintableText";
 import { usePermissionError } from "@/state/session";
 
-// After a change of the prefix, the list is read again once the user has not typed for this long.
+// How long the user must stop typing in the prefix field before the key list is reloaded.
 const DEBOUNCE_MS = 250;
 
 // Lists all keys, or only those with a prefix, and follows their changes.
@@ -25,9 +25,8 @@ export function KeysPanel({ active }: { active: boolean }) {
   const [creating, setCreating] = useState(false);
   const [open, setOpen] = useState<string>();
   const [edited, setEdited] = useState<KeyEntry>();
-  // A key that the user has just created, but that the list does not show: it does not begin with the prefix, or that
-  // part of the list has not been read.
-  const [elsewhere, setElsewhere] = useState<string>();
+  // A key that the user just created but cannot see, because it lacks the filter prefix or lies beyond the loaded rows.
+  const [unlistedKey, setUnlistedKey] = useState<string>();
   const list = useRef<HTMLUListElement>(null);
   const reason = useId();
 
@@ -49,7 +48,7 @@ export function KeysPanel({ active }: { active: boolean }) {
     setCreating(false);
     if (key === undefined) return;
     const listed = isListed(key);
-    setElsewhere(listed ? undefined : key);
+    setUnlistedKey(listed ? undefined : key);
     if (listed) setOpen(key);
   };
 
@@ -65,7 +64,7 @@ export function KeysPanel({ active }: { active: boolean }) {
           disabled={permissionError !== undefined}
           onClick={() => {
             setCreating(!creating);
-            setElsewhere(undefined);
+            setUnlistedKey(undefined);
           }}
         >
           New key…
@@ -77,9 +76,9 @@ export function KeysPanel({ active }: { active: boolean }) {
         </p>
       )}
       {creating && <NewKeyForm prefix={prefix} applyLocalChange={applyLocalChange} onClose={created} />}
-      {elsewhere !== undefined && (
+      {unlistedKey !== undefined && (
         <p role="status" className="text-xs break-words text-leader">
-          <PrintableText text={shorten(elsewhere, 60)} /> was created, but is not in the list below.
+          <PrintableText text={shorten(unlistedKey, 60)} /> was created, but is not in the list below.
         </p>
       )}
       <KeysStatus watchedKeys={watchedKeys} />

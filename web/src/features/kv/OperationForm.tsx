@@ -14,7 +14,7 @@ const CONSISTENCIES: { id: Consistency; title: string }[] = [
   { id: "stale", title: "Stale (from this node)" },
 ];
 
-const KEPT = 10;
+const MAX_RESULTS = 10;
 
 // A form that sends a single put, get or delete, and shows which node handled it.
 export function OperationForm({ kind }: { kind: Operation["kind"] }) {
@@ -32,7 +32,7 @@ export function OperationForm({ kind }: { kind: Operation["kind"] }) {
     setBusy(true);
     const result = await perform({ kind, key, value, consistency });
     setBusy(false);
-    setResults((before) => [result, ...before].slice(0, KEPT));
+    setResults((before) => [result, ...before].slice(0, MAX_RESULTS));
     const detail = `${result.status || "no response"}${result.node && ` from ${result.node}`} in ${Math.round(result.elapsedMs)} ms`;
     dispatch({ type: "note", kind: "kv", at: Date.now(), title: `${kind.toUpperCase()} ${key.slice(0, 80)}`, detail });
   };

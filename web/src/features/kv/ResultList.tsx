@@ -21,7 +21,7 @@ const STYLES = {
 };
 
 // Maximum number of characters of a value that are shown. A value may be 1 MiB long.
-const SHOWN = 1_000;
+const MAX_SHOWN_CHARS = 1_000;
 
 function Result({ result: { operation, status, elapsedMs, text }, route }: { result: OperationResult; route: string }) {
   const style = STYLES[status === 404 ? "absent" : status >= 200 && status < 300 ? "good" : "bad"];
@@ -35,8 +35,8 @@ function Result({ result: { operation, status, elapsedMs, text }, route }: { res
           {status || "no response"} · {elapsedMs.toFixed(1)} ms
         </span>
       </div>
-      <p className="line-clamp-3 font-mono break-words" title={text.slice(0, SHOWN)}>
-        {status === 404 ? "Key not found." : text.slice(0, SHOWN)}
+      <p className="line-clamp-3 font-mono break-words" title={text.slice(0, MAX_SHOWN_CHARS)}>
+        {status === 404 ? "Key not found." : text.slice(0, MAX_SHOWN_CHARS)}
       </p>
       <p className="text-xs text-muted">{route}</p>
     </li>

@@ -1,4 +1,4 @@
-// The part of the key list that the page has read, updated with the changes that the server reports.
+// The keys that the dashboard has loaded so far, kept up to date with the changes that the server reports.
 import type { KeyEntry, KeyPage } from "@/api/keys";
 import type { KeyChange } from "@/api/watch";
 
@@ -10,8 +10,8 @@ export interface Row extends KeyEntry {
 export interface KeyList {
   // Sorted by key, in byte order.
   rows: readonly Row[];
-  // The parts of the list that have been read, in order. Each part ends at the key `until`, or at the last key if
-  // `until` is null. It was read at log index `index`.
+  // The key ranges loaded so far, in key order. `until` is the last key of a range (null if no more keys follow), and
+  // `index` is the log index at which the range was read.
   spans: readonly { until: string | null; index: number }[];
 }
 
@@ -22,7 +22,7 @@ export function getNextCursor({ spans }: KeyList): string | null {
   return spans.at(-1)?.until ?? null;
 }
 
-// Returns the log index at which the first page was read. The watch must report all changes after it.
+// Returns the log index at which the first keys were listed. To keep the list current, watch all changes after it.
 export function oldestIndex({ spans }: KeyList): number {
   return spans[0]?.index ?? 0;
 }
@@ -46,14 +46,13 @@ export function markChangedRows(before: KeyList, now: KeyList): KeyList {
   };
 }
 
-// Returns the part of the list (span) that covers the key, even if the key does not exist. Returns undefined if that
-// part has not been read.
+// Returns the loaded key range into which `key` falls, or undefined if the list has not been loaded that far.
 export function findSpan({ spans }: KeyList, key: string) {
   return spans.find(({ until }) => until === null || compareKeys(key, until) <= 0);
 }
 
-// Returns the list with the changes applied. Ignores keys in parts that have not been read, and changes that the list
-// already contains.
+// Returns the list with the changes applied. Ignores keys beyond the loaded range, and changes that it already
+// contains.
 export function applyChanges(list: KeyList, changes: Iterable<KeyChange>): KeyList {
   const relevant = [...changes].filter(({ key, version }) => version > (findSpan(list, key)?.index ?? Infinity));
   if (relevant.length === 0) return list;
@@ -74,8 +73,7 @@ export function applyChanges(list: KeyList, changes: Iterable<KeyChange>): KeyLi
   return { ...list, rows: sorted };
 }
 
-// Compares keys by their UTF-8 bytes, as the server does. JavaScript would compare UTF-16 code units, which gives
-// another order.
+// Compares keys in UTF-8 byte order, as the server does. JavaScript's default UTF-16 order is different.
 export function compareKeys(a: string, b: string): number {
   for (let i = 0; i < a.length && i < b.length; ++i) {
     if (a.charCodeAt(i) !== b.charCodeAt(i)) return a.codePointAt(i)! - b.codePointAt(i)!;

@@ -5,7 +5,7 @@ import { FakeKeys } from "@/test/fakeKeys";
 let watchedKeys: WatchedKeys;
 let end: AbortController;
 const shown = () => watchedKeys.list.rows.map(({ key, value }) => `${key}=${value}`).join(" ");
-const settle = (ms = 150) => vi.advanceTimersByTimeAsync(ms);
+const advanceTime = (ms = 150) => vi.advanceTimersByTimeAsync(ms);
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -20,7 +20,7 @@ afterEach(() => {
 async function follow(prefix = ""): Promise<KeyWatcher> {
   const watcher = new KeyWatcher(prefix, (now) => (watchedKeys = now));
   void watcher.run(end.signal);
-  await settle();
+  await advanceTime();
   return watcher;
 }
 const hundreds = (count: number) =>
@@ -33,7 +33,7 @@ it("lists keys, and follows their changes", async () => {
   server.put("b", "2");
   server.put("c", "4");
   server.delete("a");
-  await settle();
+  await advanceTime();
   expect(shown()).toBe("b=2 c=4");
   expect(server.requests.map(({ what }) => what)).toEqual(["GET /keys?limit=100", "GET /api/watch?prefix=&from=3"]);
 });
@@ -50,11 +50,11 @@ it("resumes after the last index if the connection is lost, without listing agai
   const server = new FakeKeys({ a: "1" });
   await follow();
   server.put("a", "2");
-  await settle();
+  await advanceTime();
   server.hangUp();
-  await settle(10);
+  await advanceTime(10);
   expect(watchedKeys).toMatchObject({ mode: "broken", error: "connection lost" });
-  await settle(1_000);
+  await advanceTime(1_000);
   expect([watchedKeys.mode, server.count("GET /keys"), server.requests.at(-1)!.what]).toEqual([
     "watching",
     1,
@@ -69,7 +69,7 @@ it.each(["410", "too slow"])("lists again if changes were missed: %s", async (wh
   await follow();
   server.entries.set("b", { key: "b", value: "unseen", version: ++server.index });
   if (why === "too slow") server.say("event: gone\ndata: {}\n\n");
-  await settle(1_000);
+  await advanceTime(1_000);
   expect([watchedKeys.mode, shown()]).toEqual(["watching", "a=1 b=unseen"]);
   expect(server.requests.at(-1)!.what).toBe("GET /api/watch?prefix=&from=3");
   expect(server.requests.at(-1)!.headers["Last-Event-ID"]).toBeUndefined();
@@ -80,7 +80,7 @@ it("reports errors, and recovers", async () => {
   server.instead.push({ what: /keys/, status: 503 }, { what: /watch/, status: 429 });
   await follow();
   expect(watchedKeys).toMatchObject({ mode: "broken", error: "status 503" });
-  await settle(10_000);
+  await advanceTime(10_000);
   expect([watchedKeys.mode, watchedKeys.error, shown()]).toEqual(["watching", "", "a=1"]);
 });
 
@@ -89,16 +89,16 @@ it("follows only the pages that were read, and reads as many again", async () =>
   const watcher = await follow();
   expect(watchedKeys.list.rows).toHaveLength(100);
   server.put("k150", "not shown yet");
-  await settle();
+  await advanceTime();
   expect(watchedKeys.list.rows).toHaveLength(100);
   await watcher.loadMore(end.signal);
   expect(watchedKeys.list.rows).toHaveLength(200);
   server.put("k150", "shown");
   server.put("k249", "beyond");
-  await settle();
+  await advanceTime();
   expect(watchedKeys.list.rows.filter(({ changed }) => changed).map(({ value }) => value)).toEqual(["shown"]);
   server.say("event: gone\ndata: {}\n\n");
-  await settle(1_000);
+  await advanceTime(1_000);
   expect(watchedKeys.list.rows).toHaveLength(200);
   expect(server.requests.map(({ what }) => what)).toContain("GET /keys?limit=200");
 });
@@ -109,7 +109,7 @@ it("keeps changes that arrive while a page is being read", async () => {
   const answered = server.hold(/after=/);
   const read = watcher.loadMore(end.signal);
   server.put("k120", "meanwhile");
-  await settle(1_000);
+  await advanceTime(1_000);
   answered();
   await read;
   expect(watchedKeys.list.rows.find(({ key }) => key === "k120")?.value).toBe("meanwhile");
@@ -120,11 +120,11 @@ it("sends no requests after it was stopped, and resumes when started again", asy
   const watcher = await follow();
   end.abort();
   server.put("a", "2");
-  await settle(10_000);
+  await advanceTime(10_000);
   expect([shown(), server.requests.length]).toEqual(["a=1", 2]);
   end = new AbortController();
   void watcher.run(end.signal);
-  await settle();
+  await advanceTime();
   expect(server.requests.at(-1)!.what).toBe("GET /api/watch?prefix=&from=2");
 });
 
@@ -132,10 +132,10 @@ it("treats silence as a lost connection", async () => {
   const server = new FakeKeys({ a: "1" });
   await follow();
   for (let i = 0; i < 5; ++i) {
-    await settle(15_000);
+    await advanceTime(15_000);
     server.say("id: 1\n\n");
   }
   expect([watchedKeys.mode, server.count("GET /api/watch")]).toEqual(["watching", 1]);
-  await settle(45_000);
+  await advanceTime(45_000);
   expect([watchedKeys.mode, server.count("GET /api/watch")]).toEqual(["watching", 2]);
 });

@@ -15,7 +15,7 @@ import {
 export const PAGE_SIZE = 100;
 // The highest number of keys that the server returns at once.
 const MAX_PAGE_SIZE = 1_000;
-// The list is updated at most once per interval, with all changes that have arrived.
+// Incoming changes are collected and applied to the list at most once per this interval.
 const FLUSH_INTERVAL_MS = 100;
 const FIRST_RETRY_MS = 250;
 const MAX_RETRY_DELAY_MS = 5_000;
@@ -23,8 +23,8 @@ const MAX_RETRY_DELAY_MS = 5_000;
 export interface WatchedKeys {
   prefix: string;
   list: KeyList;
-  // `reading`: there is no data yet. `watching`: the list is current. `broken`: the list may be outdated, and `error`
-  // says why.
+  // The mode is "reading" until the keys are loaded, and "watching" while the list is up to date. It is "broken" after
+  // a failure, which `error` describes; the list may then be outdated.
   mode: "reading" | "watching" | "broken";
   error: string;
   loadingMore: boolean;
@@ -45,8 +45,8 @@ export class KeyWatcher {
   // since the list was read.
   #lastId = "";
   #retryMs = FIRST_RETRY_MS;
-  // Changes that are not in the list yet, by key. They wait here while a page is being read, because the page may be
-  // older than the changes.
+  // Changes not yet applied to the list, by key. They are held back while a list request is in flight, because its
+  // response may be older than they are.
   readonly #pending = new Map<string, KeyChange>();
   #reads = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -58,7 +58,7 @@ export class KeyWatcher {
     this.#watchedKeys = { ...INITIAL_WATCHED_KEYS, prefix };
   }
 
-  // Reads the keys and follows their changes until `signal` is aborted. Another call continues where this one ended.
+  // Lists the keys and watches them for changes until `signal` is aborted. Calling it again resumes the watch.
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
@@ -96,8 +96,7 @@ export class KeyWatcher {
       const page = await this.#withFlushPaused(() =>
         listKeys({ prefix: this.prefix, after, limit: PAGE_SIZE }, signal),
       );
-      // The list may have been read again in the meantime. Append the page only if the list still ends where the page
-      // begins.
+      // The list may have been reloaded during the request. Append the new keys only if it still ends at `after`.
       if (getNextCursor(this.#watchedKeys.list) === after)
         this.#set({ list: appendPage(this.#watchedKeys.list, page), error: "" });
     } catch (error) {
@@ -112,12 +111,12 @@ export class KeyWatcher {
   async #list(signal: AbortSignal): Promise<void> {
     const { list: before } = this.#watchedKeys;
     const now = await this.#withFlushPaused(async () => {
-      const wanted = Math.max(PAGE_SIZE, before.rows.length);
+      const minRows = Math.max(PAGE_SIZE, before.rows.length);
       let list = EMPTY_KEY_LIST;
       do {
-        const limit = Math.min(MAX_PAGE_SIZE, wanted - list.rows.length);
+        const limit = Math.min(MAX_PAGE_SIZE, minRows - list.rows.length);
         list = appendPage(list, await listKeys({ prefix: this.prefix, after: getNextCursor(list), limit }, signal));
-      } while (getNextCursor(list) !== null && list.rows.length < wanted);
+      } while (getNextCursor(list) !== null && list.rows.length < minRows);
       return list;
     });
     this.#listed = true;
@@ -150,8 +149,7 @@ export class KeyWatcher {
     this.#retryMs = Math.min(this.#retryMs * 2, MAX_RETRY_DELAY_MS);
   }
 
-  // Calls `read`, which reads a part of the list. Changes that arrive before it ends are applied afterwards, because
-  // the result may not contain them.
+  // Runs the list request `read`, and holds back incoming changes until it ends, because its result may lack them.
   async #withFlushPaused<Result>(read: () => Promise<Result>): Promise<Result> {
     ++this.#reads;
     try {

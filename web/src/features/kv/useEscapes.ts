@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { escapeText, needsEscapes, unescapeText } from "@/features/kv/escapes";
 
-// Holds the texts of all fields of a form, and the option that turns escapes on or off for all of them.
+// State of a form's text fields, with one shared switch that decides whether they use escape sequences such as \n.
 export function useEscapes<Name extends string>(initial: Record<Name, string>) {
   const names = Object.keys(initial) as Name[];
   const map = (texts: Record<Name, string>, change: (text: string) => string) =>

@@ -8,12 +8,12 @@ interface Keys {
   applyLocalChange(change: KeyChange): void;
 }
 
-// Returns the keys that begin with `prefix`, and follows their changes. Browsers open at most six connections to a
-// host, for all tabs together. So changes are followed only while `active` is set and the page is visible.
+// Returns a live list of the keys that begin with `prefix`. The watch runs only while `active` is set and the page is
+// visible, because browsers allow only six connections per host across all tabs.
 export function useKeys(prefix: string, active: boolean): Keys {
-  // After a change of the prefix, this still contains the old keys until the new ones have been read.
-  const [watchedKeys, setFollowed] = useState<WatchedKeys>(INITIAL_WATCHED_KEYS);
-  const watcher = useMemo(() => new KeyWatcher(prefix, setFollowed), [prefix]);
+  // When the prefix changes, `watchedKeys` keeps the old keys until the new ones are loaded.
+  const [watchedKeys, setWatchedKeys] = useState<WatchedKeys>(INITIAL_WATCHED_KEYS);
+  const watcher = useMemo(() => new KeyWatcher(prefix, setWatchedKeys), [prefix]);
   const visible = useVisible();
   const ended = useRef(new AbortController());
 

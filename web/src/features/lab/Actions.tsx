@@ -1,4 +1,4 @@
-// Lists the actions of the experiment. The reader can remove them, and add new ones at the selected time (the cursor).
+// Lists the experiment's actions (faults and client operations). The user can remove them or add new ones.
 import { memo, useState } from "react";
 import type { Action } from "@/api/lab";
 import { Button } from "@/components/Button";
@@ -61,8 +61,7 @@ const describe = ({
     .filter(Boolean)
     .join(" ");
 
-// The list is rendered again only if the actions change, and not whenever the selected time changes, because there may
-// be thousands of actions.
+// Memoized, so that moving the time cursor does not re-render what may be thousands of actions.
 const List = memo(function List({ actions, onEdit }: { actions: Action[]; onEdit: (edit: Edit) => void }) {
   return (
     <ol className="mt-2 max-h-44 overflow-y-auto px-3 pb-2">

@@ -1,4 +1,4 @@
-// The list of incidents: in the best order for learning, or grouped by the violated rule or the affected system.
+// Lists the incidents that the lab reproduces, in the suggested reading order or grouped by Raft rule or by system.
 import { useEffect, useRef, useState } from "react";
 import type { Incident } from "@/api/lab";
 import { Button } from "@/components/Button";

@@ -1,5 +1,5 @@
-// A diagram of one run. Dragging or the arrow keys change the selected time (the cursor), the wheel zooms, and dragging
-// with Shift moves the visible part.
+// An interactive space-time diagram of one simulated run. Dragging or the arrow keys move the time cursor, the mouse
+// wheel zooms, and Shift-dragging pans.
 import { useEffect, useMemo, useRef, type KeyboardEvent, type PointerEvent } from "react";
 import { useSize } from "@/components/useSize";
 import { draw, drawCursor } from "@/features/lab/draw";
@@ -23,12 +23,12 @@ interface DiagramProps {
   onView: (view: View) => void;
 }
 
-const SHORTEST = 2;
+const MIN_VIEW_MS = 2;
 
 export function zoomed(view: View, at: number, factor: number, end: number): View {
   const begin = Math.max(0, at - (at - view.begin) * factor);
   const until = Math.min(end, at + (view.end - at) * factor);
-  return until - begin < SHORTEST ? view : { begin, end: until };
+  return until - begin < MIN_VIEW_MS ? view : { begin, end: until };
 }
 
 export function moved(view: View, by: number, end: number): View {
@@ -36,9 +36,8 @@ export function moved(view: View, by: number, end: number): View {
   return { begin: view.begin + shift, end: view.end + shift };
 }
 
-// A click selects a message if it is within this many pixels of the message's line. If the pointer moves further than
-// this, the click becomes a drag.
-const NEAR = 5;
+// Maximum distance at which a click selects a message's line. A pointer that moves farther than this starts a drag.
+const CLICK_TOLERANCE_PX = 5;
 
 export function messageAt(
   diagram: DiagramData,
@@ -47,7 +46,7 @@ export function messageAt(
   y: number,
 ): Message | undefined {
   let nearest: Message | undefined;
-  let best = NEAR;
+  let best = CLICK_TOLERANCE_PX;
   for (const message of diagram.messages) {
     if (message.until < frame.view.begin || message.sent > frame.view.end) continue;
     const { x1, y1, x2, y2 } = lineOf(message, diagram, frame);
@@ -92,10 +91,10 @@ export function Diagram(props: DiagramProps) {
   );
   const below = useRef<HTMLCanvasElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
-  const grip = useRef<{ x: number; view: View; moved: boolean } | undefined>(undefined);
+  const drag = useRef<{ x: number; view: View; moved: boolean } | undefined>(undefined);
   const palette = usePalette();
   const frame = { ...size, view };
-  const placeOf = ({ offsetX, offsetY }: MouseEvent): [number, number] =>
+  const positionOf = ({ offsetX, offsetY }: MouseEvent): [number, number] =>
     vertical ? [offsetY, offsetX] : [offsetX, offsetY];
 
   useEffect(() => {
@@ -122,22 +121,22 @@ export function Diagram(props: DiagramProps) {
   const clamp = (t: number) => Math.min(Math.max(t, 0), diagram.end);
   const onDown = (event: PointerEvent<HTMLCanvasElement>) => {
     event.currentTarget.setPointerCapture(event.pointerId);
-    const [x] = placeOf(event.nativeEvent);
-    grip.current = { x, view, moved: false };
+    const [x] = positionOf(event.nativeEvent);
+    drag.current = { x, view, moved: false };
     if (!event.shiftKey) onCursor(clamp(timeOf(x, frame)));
   };
   const onMove = (event: PointerEvent<HTMLCanvasElement>) => {
-    if (!grip.current || event.buttons === 0) return;
-    const [x] = placeOf(event.nativeEvent);
-    if (Math.abs(x - grip.current.x) > NEAR) grip.current.moved = true;
+    if (!drag.current || event.buttons === 0) return;
+    const [x] = positionOf(event.nativeEvent);
+    if (Math.abs(x - drag.current.x) > CLICK_TOLERANCE_PX) drag.current.moved = true;
     if (!event.shiftKey) return onCursor(clamp(timeOf(x, frame)));
-    const perPixel = (grip.current.view.end - grip.current.view.begin) / size.width;
-    onView(moved(grip.current.view, (grip.current.x - x) * perPixel, diagram.end));
+    const perPixel = (drag.current.view.end - drag.current.view.begin) / size.width;
+    onView(moved(drag.current.view, (drag.current.x - x) * perPixel, diagram.end));
   };
   const onUp = (event: PointerEvent<HTMLCanvasElement>) => {
-    const clicked = grip.current && !grip.current.moved && !event.shiftKey;
-    grip.current = undefined;
-    if (clicked) onMessage(messageAt(diagram, frame, ...placeOf(event.nativeEvent))?.number);
+    const clicked = drag.current && !drag.current.moved && !event.shiftKey;
+    drag.current = undefined;
+    if (clicked) onMessage(messageAt(diagram, frame, ...positionOf(event.nativeEvent))?.number);
   };
   const onKey = (event: KeyboardEvent<HTMLCanvasElement>) => {
     const step = ((view.end - view.begin) / 100) * (event.shiftKey ? 5 : 1);

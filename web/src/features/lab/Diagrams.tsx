@@ -1,5 +1,5 @@
-// The diagrams of both runs (with and without the protections) at the same selected time, and the controls for playback
-// and zoom.
+// Shows the diagrams of an experiment's two runs, one with and one without the selected protections (safety rules).
+// They share one time cursor and the controls for playback and zoom.
 import { useCallback, useEffect, useMemo, useState } from "react";
 import { Button } from "@/components/Button";
 import { classNames } from "@/components/classNames";
@@ -40,18 +40,18 @@ export function Diagrams({ runs, cursor, evidence, chosen, vertical, onTurn, onM
   const move = useCallback((t: number) => onCursor(t), [onCursor]);
   const play = usePlay(end, cursor, move);
 
-  // Zoom to the events that prove the selected verdict.
+  // When the user selects the result of a check, zoom to the trace events that are the evidence for it.
   useEffect(() => {
     const run = evidence && runs[evidence.run];
     const times = evidence?.events.map((event) => run?.trace.events[event]?.t ?? 0) ?? [];
     if (times.length === 0) return;
     const margin = Math.max((Math.max(...times) - Math.min(...times)) * 0.15, 250);
     setView({ begin: Math.max(0, Math.min(...times) - margin), end: Math.min(end, Math.max(...times) + margin) });
-    // Zoom only when another verdict is selected, so that the reader can change the view afterwards.
+    // Depend only on `evidence`, so that the effect does not undo the user's own zooming and panning.
     // eslint-disable-next-line react-hooks/exhaustive-deps
   }, [evidence]);
 
-  // Keep the same object while its contents are equal, because a new object makes the diagrams draw again.
+  // Memoize the visible time range, because a new object would make the diagrams redraw.
   const shown = useMemo(() => ({ begin: view.begin, end: Math.min(view.end, Math.max(end, 1)) }), [view, end]);
   const proof = useMemo(() => new Set(evidence?.events), [evidence]);
 

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import type { Incident } from "@/api/lab";
 import { MAX_NODES, type Edit, type ExperimentSetup } from "@/features/lab/editHistory";
 
-interface StoryProps {
+interface IncidentDetailsProps {
   incident: Incident | undefined;
   setup: ExperimentSetup;
   onEdit: (edit: Edit) => void;
@@ -18,8 +18,8 @@ function Field({ label, children }: { label: string; children: ReactNode }) {
   );
 }
 
-// Shown if no incident is selected: the reader chooses the size, the seed and the duration of the experiment.
-function Free({ setup, onEdit }: { setup: ExperimentSetup; onEdit: (edit: Edit) => void }) {
+// A form for the cluster size, the seed and the duration of a custom experiment. Shown if no incident is selected.
+function CustomExperimentForm({ setup, onEdit }: { setup: ExperimentSetup; onEdit: (edit: Edit) => void }) {
   const { experiment } = setup;
   const style = "w-20 rounded-md border border-line bg-raised px-1.5 py-1";
   const number = (value: string, low: number, high: number) =>
@@ -91,8 +91,8 @@ function Free({ setup, onEdit }: { setup: ExperimentSetup; onEdit: (edit: Edit) 
   );
 }
 
-export function IncidentDetails({ incident, setup, onEdit }: StoryProps) {
-  if (!incident) return <Free setup={setup} onEdit={onEdit} />;
+export function IncidentDetails({ incident, setup, onEdit }: IncidentDetailsProps) {
+  if (!incident) return <CustomExperimentForm setup={setup} onEdit={onEdit} />;
   return (
     <section className="px-3 py-2">
       <h2 className="text-base font-bold">{incident.title}</h2>

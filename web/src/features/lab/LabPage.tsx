@@ -1,5 +1,5 @@
-// The lab page. It runs incidents of real clusters with and without the protection that prevents them, and lets the
-// reader inspect and change the runs.
+// The lab page. It reproduces real-world incidents in the simulator, with and without the safety rule ("protection")
+// that prevents them, and lets the user inspect and edit the runs.
 import { useCallback, useState } from "react";
 import { isSaved, savePage } from "@/api/lab";
 import { Button } from "@/components/Button";
@@ -59,8 +59,8 @@ export function LabPage() {
     lab.surprise();
   };
   const onMessage = useCallback((chosen: ChosenMessage | undefined) => setMessage(chosen), []);
-  // Adds an action that drops the message. Its time is just before the message is sent, so that everything earlier
-  // stays the same.
+  // Edits the experiment so that the given message is dropped. The fault is scheduled just before the message is sent,
+  // so that the run stays the same up to that point.
   const onLose = ({ number, sent }: Message) => {
     setMessage({ run: shown === runs.off ? "off" : "on", number });
     lab.edit({ type: "action", action: { at_ms: Math.max(0, sent - 0.001), do: "drop_message", number } });

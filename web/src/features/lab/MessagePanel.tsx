@@ -13,7 +13,7 @@ interface MessagePanelProps {
 }
 
 const SHOWN = 6;
-// Fields of a message that are shown in the line above the list of fields, and therefore not in the list.
+// Message fields that the heading already shows. They are omitted from the details below it.
 const HEADER_FIELDS = new Set(["t", "e", "n", "from", "to", "kind"]);
 
 export function MessagePanel({ run, cursor, chosen, onLose }: MessagePanelProps) {
@@ -28,7 +28,7 @@ export function MessagePanel({ run, cursor, chosen, onLose }: MessagePanelProps)
       .join(", ");
   return (
     <Panel title={picked ? `Message ${picked.number}` : "Messages in flight"}>
-      {/* The height is fixed, so that the panels below do not move together with the cursor. */}
+      {/* The height is fixed, so that the panels below do not jump when the number of messages changes. */}
       <ul className="flex h-36 flex-col gap-1.5 overflow-y-auto px-3 pb-3">
         {shown.map((message) => (
           <li key={message.number} className="flex items-start gap-2 text-2xs">

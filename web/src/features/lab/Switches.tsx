@@ -1,4 +1,4 @@
-// Lets the reader choose which protections are off in the second run.
+// Lets the user choose protections (safety rules) to disable. The lab compares a run with them to a run without them.
 import type { Protection } from "@/api/lab";
 import { classNames } from "@/components/classNames";
 

@@ -1,4 +1,4 @@
-// An introduction in five steps. It opens automatically at the first visit, as an overlay that does not move the page.
+// A five-step guided tour of the lab. It opens automatically on the first visit, as an overlay on top of the page.
 import { useEffect, useState } from "react";
 import { Button } from "@/components/Button";
 import { classNames } from "@/components/classNames";
@@ -58,11 +58,11 @@ export interface TourState {
   show: (step: number | undefined) => void;
 }
 
-export function useTour(wanted: boolean): TourState {
+export function useTour(autoStart: boolean): TourState {
   const [step, setStep] = useState<number>();
   useEffect(() => {
-    if (wanted && !hasSeenTour()) setStep(0);
-  }, [wanted]);
+    if (autoStart && !hasSeenTour()) setStep(0);
+  }, [autoStart]);
   const show = (to: number | undefined) => {
     if (to === undefined) markTourSeen();
     setStep(to);

@@ -15,7 +15,7 @@ const NUMBERS: [string, string][] = [
   ["aborted", "nodes that aborted"],
   ["max_undurable_entries", "most entries not yet durable on a leader"],
 ];
-const ALWAYS = 3;
+const ALWAYS_SHOWN_COUNT = 3;
 
 function Findings({
   run,
@@ -71,13 +71,15 @@ export function Verdicts({ runs, incident, onEvidence }: VerdictsProps) {
             </tr>
           </thead>
           <tbody>
-            {NUMBERS.filter(([field], place) => place < ALWAYS || field === incident?.measure).map(([field, words]) => (
-              <tr key={field} className={incident?.measure === field ? "font-semibold" : ""}>
-                <td>{words}</td>
-                {runs.off && <td className="text-right font-mono">{String(runs.off.trace.summary[field])}</td>}
-                <td className="text-right font-mono">{String(runs.on!.trace.summary[field])}</td>
-              </tr>
-            ))}
+            {NUMBERS.filter(([field], index) => index < ALWAYS_SHOWN_COUNT || field === incident?.measure).map(
+              ([field, words]) => (
+                <tr key={field} className={incident?.measure === field ? "font-semibold" : ""}>
+                  <td>{words}</td>
+                  {runs.off && <td className="text-right font-mono">{String(runs.off.trace.summary[field])}</td>}
+                  <td className="text-right font-mono">{String(runs.on!.trace.summary[field])}</td>
+                </tr>
+              ),
+            )}
           </tbody>
         </table>
       </div>

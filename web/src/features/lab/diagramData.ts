@@ -1,4 +1,4 @@
-// Converts the trace of a run into the parts of its diagram.
+// Extracts what a diagram shows, such as messages, node roles and faults, from the event trace of a simulated run.
 import type { Trace, TraceEvent } from "@/api/lab";
 import { isSpare, EMPTY_CONFIGURATION, getNonVoterRole, describeMembershipRequest } from "@/features/lab/members";
 import { configurationOf } from "@/state/configuration";
@@ -22,7 +22,7 @@ export interface RoleInterval {
   // The node's role, such as "Leader"; "down" or "paused" if the node is not running.
   role: string;
   term: number;
-  // Why the node does not vote, according to the members in its own log; undefined if it votes.
+  // The node's status in its own configuration, such as "learner" or "not a member"; undefined for a regular voter.
   nonVoterRole?: string | undefined;
 }
 
@@ -46,7 +46,7 @@ export interface Mark {
 
 export interface DiagramData {
   nodes: string[];
-  // Duration of the experiment. The trace is longer: afterwards all faults are healed and all keys are read once more.
+  // Configured duration of the experiment. The trace continues after it, while faults are healed and all keys are read.
   duration: number;
   end: number;
   messages: Message[];
@@ -58,8 +58,8 @@ export interface DiagramData {
 }
 
 function actionLabel(event: TraceEvent): string {
-  const wish = describeMembershipRequest(event);
-  return [event.do, ...(event.nodes ?? []), wish && `(${wish})`, event.why && `(${event.why})`]
+  const request = describeMembershipRequest(event);
+  return [event.do, ...(event.nodes ?? []), request && `(${request})`, event.why && `(${event.why})`]
     .filter(Boolean)
     .join(" ");
 }
@@ -195,8 +195,8 @@ export function diagramOf(trace: Trace): DiagramData {
 export const inFlight = (diagram: DiagramData, t: number): Message[] =>
   diagram.messages.filter((message) => message.sent <= t && t < message.until);
 
-// Returns the time of the first difference between two traces, or undefined if there is none. Ignores "action" events,
-// because they contain the number of the action, which changes when the reader adds another one.
+// Returns the time at which two traces first differ, or undefined if they do not. Ignores "action" events, because
+// inserting an action into the experiment renumbers the later ones.
 export function firstDifference(a: Trace, b: Trace): number | undefined {
   const left = a.events.filter((event) => event.e !== "action");
   const right = b.events.filter((event) => event.e !== "action");

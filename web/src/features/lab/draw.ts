@@ -18,9 +18,9 @@ import { drawMessages } from "@/features/lab/drawMessages";
 import type { DiagramData } from "@/features/lab/diagramData";
 
 // Minimum distance between two labels on the time axis, in pixels.
-const LABEL = 66;
+const MIN_LABEL_SPACING = 66;
 // Messages have labels only if at most this many are visible.
-const NAMED = 40;
+const MAX_LABELLED_MESSAGES = 40;
 
 const SIGNS: Record<string, string> = { finding: "▼", cut: "✂", again: "↻", members: "◆", lost_directory: "∅" };
 const GOOD = new Set(["resumed", "started", "again", "members"]);
@@ -38,7 +38,7 @@ const outcomeColour = (palette: Palette, outcome: string): string =>
 function drawTime(ctx: CanvasRenderingContext2D, frame: Frame, palette: Palette): void {
   const perPixel = (frame.view.end - frame.view.begin) / (frame.width - LEFT_MARGIN);
   const steps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10000, 20000];
-  const step = steps.find((one) => one / perPixel >= LABEL) ?? 60000;
+  const step = steps.find((one) => one / perPixel >= MIN_LABEL_SPACING) ?? 60000;
   ctx.fillStyle = palette.muted;
   ctx.strokeStyle = palette.line;
   ctx.lineWidth = 1;
@@ -50,7 +50,7 @@ function drawTime(ctx: CanvasRenderingContext2D, frame: Frame, palette: Palette)
     ctx.lineTo(x, frame.height - bottomMargin(frame.vertical));
     ctx.stroke();
     ctx.globalAlpha = 1;
-    if (x + LABEL * 0.7 < frame.width || frame.vertical) {
+    if (x + MIN_LABEL_SPACING * 0.7 < frame.width || frame.vertical) {
       drawText(ctx, frame.vertical, `${t} ms`, [x, frame.height], [2, -5], [2 - bottomMargin(true), 4]);
     }
   }
@@ -77,8 +77,7 @@ function drawLanes(ctx: CanvasRenderingContext2D, diagram: DiagramData, frame: F
       const needed = frame.vertical ? 14 : ctx.measureText(text).width + 6;
       if (text && needed < x2 - x1) {
         ctx.fillStyle = roleColour(palette, roleInterval.role);
-        // If time runs downwards, the text is to the right of the node's line, or to the left if there is no room on
-        // the right.
+        // In a vertical diagram, put the label to the right of the node's line, or to the left if it does not fit.
         const width = ctx.measureText(text).width;
         drawText(ctx, frame.vertical, text, [x1, y], [3, -7], [y + 5 + width > frame.height ? -6 - width : 5, 11]);
       }
@@ -158,8 +157,7 @@ function drawUpright(ctx: CanvasRenderingContext2D, t: number, frame: Frame, col
   ctx.setLineDash([]);
 }
 
-// Draws a vertical line with a label for each action. Omits a label if it would overlap the previous one; zooming in
-// makes room for it.
+// Marks each action of the experiment, such as a crash, with a labelled line. Omits labels that would overlap.
 function drawActions(ctx: CanvasRenderingContext2D, diagram: DiagramData, frame: Frame, palette: Palette): void {
   let free = 0;
   for (const action of diagram.actions) {
@@ -183,7 +181,7 @@ export function draw(ctx: CanvasRenderingContext2D, diagram: DiagramData, frame:
   drawSpans(ctx, diagram, frame, palette);
   const seen = diagram.messages.filter((m) => m.until >= frame.view.begin && m.sent <= frame.view.end);
   drawMessages(ctx, seen, diagram, frame, palette);
-  if (seen.length <= NAMED) {
+  if (seen.length <= MAX_LABELLED_MESSAGES) {
     ctx.fillStyle = palette.muted;
     for (const message of seen) {
       const y =
@@ -207,7 +205,7 @@ export function draw(ctx: CanvasRenderingContext2D, diagram: DiagramData, frame:
   if (frame.difference !== undefined) drawUpright(ctx, frame.difference, frame, palette.Candidate, [6, 4]);
 }
 
-// Draws the line at the selected time. It has a canvas of its own, because it moves with every frame.
+// Draws the cursor, a line at the selected time. It has its own canvas, so that moving it does not redraw the diagram.
 export function drawCursor(ctx: CanvasRenderingContext2D, cursor: number, frame: Frame, palette: Palette): void {
   ctx.clearRect(0, 0, frame.width, frame.height);
   drawUpright(ctx, cursor, frame, palette.accent, []);

@@ -1,10 +1,10 @@
-// The experiment that the reader edits, with undo and redo.
+// The experiment that the user edits, with undo and redo.
 import type { Action, Experiment, Incident } from "@/api/lab";
 
 export interface ExperimentSetup {
-  // The experiment of the first run. Its `off` lists the protections that are off in both runs.
+  // The baseline experiment. The lab runs it as it is, and a second time with the protections in `switches` disabled.
   experiment: Experiment;
-  // The protections that are off only in the second run.
+  // Names of the protections (safety rules) that are enabled in the baseline run and disabled in the comparison run.
   switches: string[];
 }
 
@@ -34,21 +34,21 @@ export const DEFAULT_SETUP: ExperimentSetup = {
 export const setupFromIncident = (incident: Incident): ExperimentSetup =>
   incident.on ? { experiment: incident.on, switches: incident.switches } : DEFAULT_SETUP;
 
-// Returns an experiment with the random clients and faults of a simulator seed.
+// Returns a setup whose clients and faults the simulator generates at random from the seed `swarm`.
 export const createSwarmSetup = (swarm: number, nodes: number): ExperimentSetup => ({
   experiment: { ...DEFAULT_SETUP.experiment, nodes, duration_ms: 5000, swarm },
   switches: [],
 });
 
-// Returns the setup for two runs. The protections that are off only in the second run become the `switches`.
+// Builds a setup from the baseline experiment `on` and the comparison experiment `off`. `switches` gets the protections
+// that only `off` disables.
 export const setupFromRuns = (on: Experiment, off: Experiment | undefined): ExperimentSetup => ({
   experiment: on,
   switches: off ? off.off.filter((name) => !on.off.includes(name)) : [],
 });
 
-// A link contains only the experiment of the second run. Its `off` does not tell which protections are `switches`, that
-// is, off only in that run. If the link names an incident, the incident tells it. Otherwise all of them become
-// `switches`.
+// Builds a setup from a shared link, which holds only the experiment with protections disabled. The baseline run
+// enables all of them again or, if the link names an incident, only those that the incident is about.
 export function setupFromLink(experiment: Experiment, incidents: Incident[] = []): ExperimentSetup {
   const incident = incidents.find(({ name }) => name === experiment.incident);
   const switches = experiment.off.filter((name) => !incident || incident.switches.includes(name));
@@ -57,8 +57,8 @@ export function setupFromLink(experiment: Experiment, incidents: Incident[] = []
 
 export const MAX_NODES = 7;
 
-// Sets `members_change` for actions that change the members. Without it, the server accepts them only in experiments
-// with spare nodes.
+// Sets the experiment's `members_change` flag if `action` is a membership change. The server rejects such an action
+// unless the experiment has this flag or spare nodes.
 const allowMembershipChanges = (experiment: Experiment, action: Action): Experiment =>
   action.do !== "member" || experiment.spares || experiment.members_change
     ? experiment
@@ -132,8 +132,8 @@ export function reduceEditHistory(editHistory: EditHistory, edit: Edit): EditHis
   }
 }
 
-// Returns the experiments of both runs. `off` is the second run, in which the `switches` are off as well. It is missing
-// if there are no `switches`.
+// Returns the experiments to run: the baseline `on`, and `off`, which also disables the protections in `switches`.
+// `off` is omitted if `switches` is empty.
 export const experimentsOf = ({ experiment, switches }: ExperimentSetup): { on: Experiment; off?: Experiment } => ({
   on: experiment,
   ...(switches.length > 0 && { off: { ...experiment, off: [...experiment.off, ...switches] } }),

@@ -7,9 +7,9 @@ export interface FaultInterval {
   node: number;
 }
 
-// The actions that start a lasting fault, and the part of the node that it affects. Overlapping faults of the same part
-// are shown as one interval.
-const BEGINS: Record<string, string> = {
+// Maps each action that starts a lasting fault to a category. Overlapping faults of one category on one node are drawn
+// as a single interval.
+const FAULT_CATEGORIES: Record<string, string> = {
   isolate: "links",
   partition: "links",
   cut: "links",
@@ -32,7 +32,7 @@ export function getFaultIntervals(trace: Trace, at: (id: unknown) => number, end
     if (event.e === "closing") for (const key of [...open.keys()]) close(event.t, key);
     if (event.e !== "action") continue;
     const action = event.action === undefined ? undefined : trace.experiment.actions[event.action];
-    const kind = BEGINS[event.do!];
+    const kind = FAULT_CATEGORIES[event.do!];
     const nodes = (event.nodes ?? []).map(at);
     if (event.do === "heal") {
       for (const key of [...open.keys()]) {

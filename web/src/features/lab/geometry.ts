@@ -26,15 +26,15 @@ export interface Frame {
   height: number;
   vertical?: boolean;
   view: View;
-  // Indexes of the events that prove the selected verdict.
+  // Indexes of the trace events to highlight as evidence for the check result that the user selected.
   evidence: ReadonlySet<number>;
   difference?: number | undefined;
-  // Number of the selected message.
+  // Sequence number of the message that the user selected.
   chosen?: number | undefined;
 }
 
 export const LEFT_MARGIN = 34;
-// Space for the labels of actions. It is larger if time runs downwards, because the text is still horizontal.
+// Margin for the action labels, in pixels. A vertical diagram needs more, because the labels' width must fit into it.
 export const topMargin = (vertical = false): number => (vertical ? 100 : 20);
 // Space for the labels of the time axis.
 export const bottomMargin = (vertical = false): number => (vertical ? 52 : 18);
@@ -58,19 +58,19 @@ export function setOrientation(ctx: CanvasRenderingContext2D, scale: number, ver
   else ctx.setTransform(scale, 0, 0, scale, 0, 0);
 }
 
-// Draws horizontal text near the point (x, y) of the diagram. `right` is the offset of the text from this point, in
-// pixels. If time runs downwards, the offset is `turned` instead.
+// Draws horizontal text near the point (x, y) of the diagram. The text is shifted by `offset` pixels in a horizontal
+// diagram, and by `offsetIfVertical` in a vertical one.
 export function drawText(
   ctx: CanvasRenderingContext2D,
   vertical: boolean | undefined,
   text: string,
   [x, y]: [number, number],
-  right: [number, number],
-  turned: [number, number],
+  offset: [number, number],
+  offsetIfVertical: [number, number],
 ): void {
-  if (!vertical) return ctx.fillText(text, x + right[0], y + right[1]);
+  if (!vertical) return ctx.fillText(text, x + offset[0], y + offset[1]);
   const scale = ctx.getTransform().b;
   setOrientation(ctx, scale);
-  ctx.fillText(text, y + turned[0], x + turned[1]);
+  ctx.fillText(text, y + offsetIfVertical[0], x + offsetIfVertical[1]);
   setOrientation(ctx, scale, true);
 }

@@ -1,4 +1,4 @@
-// Encodes an experiment as text for the end of a link: JSON, compressed with deflate, in URL-safe base64.
+// Encodes an experiment for the fragment of a shareable URL, as deflate-compressed JSON in URL-safe base64.
 import type { Experiment } from "@/api/lab";
 
 const through = async (bytes: Uint8Array<ArrayBuffer>, stream: CompressionStream | DecompressionStream) =>

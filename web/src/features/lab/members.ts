@@ -11,7 +11,7 @@ export const EMPTY_CONFIGURATION: Configuration = { voters: [], outgoing: [], le
 export const isSpare = ({ experiment }: Trace, nodeIndex: number): boolean =>
   experiment.swarm === undefined && nodeIndex >= experiment.nodes + (experiment.non_members ?? 0);
 
-// Returns why a node does not vote according to its configuration, or undefined if it votes.
+// Returns the node's status in the configuration, such as "learner" or "leaving", or undefined for a regular voter.
 export function getNonVoterRole(id: string, { voters, outgoing, learners }: Configuration): string | undefined {
   if (voters.length === 0) return "no configuration";
   if (voters.includes(id)) return undefined;

@@ -105,14 +105,13 @@ function applyEvent(node: ReplayedNode, event: TraceEvent): void {
   }
 }
 
-// Number of events between two checkpoints, which are stored copies of all nodes' states. To find the state at any
-// time, at most this many events are replayed.
-const STEP = 64;
+// The state of all nodes is saved every this many events, so that seeking to any time replays at most this many.
+const CHECKPOINT_INTERVAL = 64;
 
 // Computes the state of every node at any time of a trace. It stores checkpoints, so that at() does not replay the
 // whole trace.
 export class TraceReplay {
-  private readonly kept: ReplayedNode[][] = [];
+  private readonly checkpoints: ReplayedNode[][] = [];
   private readonly nodeIndex: Map<string, number>;
 
   constructor(private readonly trace: Trace) {
@@ -122,7 +121,7 @@ export class TraceReplay {
       ...(isSpare(trace, nodeIndex) && { members: EMPTY_CONFIGURATION }),
     }));
     trace.events.forEach((event, index) => {
-      if (index % STEP === 0) this.kept.push(nodes.map((node) => ({ ...node })));
+      if (index % CHECKPOINT_INTERVAL === 0) this.checkpoints.push(nodes.map((node) => ({ ...node })));
       this.applyEvent(nodes, event);
     });
   }
@@ -141,10 +140,10 @@ export class TraceReplay {
 
   at(t: number): ReplayedNode[] {
     const count = this.count(t);
-    const from = Math.min(Math.floor(count / STEP), this.kept.length - 1);
+    const from = Math.min(Math.floor(count / CHECKPOINT_INTERVAL), this.checkpoints.length - 1);
     if (from < 0) return this.trace.nodes.map(createNode);
-    const nodes = this.kept[from]!.map((node) => ({ ...node }));
-    for (let i = from * STEP; i < count; i++) this.applyEvent(nodes, this.trace.events[i]!);
+    const nodes = this.checkpoints[from]!.map((node) => ({ ...node }));
+    for (let i = from * CHECKPOINT_INTERVAL; i < count; i++) this.applyEvent(nodes, this.trace.events[i]!);
     return nodes;
   }
 

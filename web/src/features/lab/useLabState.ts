@@ -1,4 +1,4 @@
-// The experiment that is open in the lab, and its address: /lab, /lab/<incident> or /lab#<experiment>.
+// Tracks the experiment that is open in the lab, and keeps the URL in sync: /lab, /lab/<incident> or /lab#<experiment>.
 import { useCallback, useEffect, useReducer, useState } from "react";
 import { getProtections, getIncidents, isSaved, saved, type Protection, type Incident } from "@/api/lab";
 import {
@@ -17,7 +17,7 @@ import { fromLink } from "@/features/lab/link";
 export interface LabState {
   incidents: Incident[];
   protections: Protection[];
-  // Name of the selected incident; undefined if the reader has opened a shared experiment, or one without an incident.
+  // Name of the selected incident; undefined if the user has opened a shared experiment, or one without an incident.
   chosen: string | undefined;
   editHistory: EditHistory;
   ready: boolean;

@@ -1,4 +1,4 @@
-// Runs the experiments that the reader has chosen. The previous results stay visible until the new ones are available.
+// Runs the experiments that the user has chosen. The previous results stay visible until the new ones are available.
 import { useEffect, useState } from "react";
 import { runExperiment, type Experiment, type Trace } from "@/api/lab";
 import { RequestError } from "@/api/request";
@@ -25,7 +25,7 @@ const TRIES = 10;
 const WAIT_MS = 400;
 
 // Resolves when the latest request has ended. The next request waits for it, so that only one runs at a time.
-let lane: Promise<unknown> = Promise.resolve();
+let lastRequest: Promise<unknown> = Promise.resolve();
 
 function runWithRetries(experiment: Experiment, signal: AbortSignal): Promise<Run> {
   const run = async (): Promise<Run> => {
@@ -40,8 +40,8 @@ function runWithRetries(experiment: Experiment, signal: AbortSignal): Promise<Ru
       }
     }
   };
-  const turn = lane.then(run);
-  lane = turn.catch(() => undefined);
+  const turn = lastRequest.then(run);
+  lastRequest = turn.catch(() => undefined);
   return turn;
 }
 

@@ -20,7 +20,7 @@ export function ReplicationLog() {
     <Panel
       title="Replication log"
       aside={<Progress {...progressOf(log)} />}
-      // In a window of small height, this panel shrinks and its content scrolls, so that the topology has enough room.
+      // In a short window, this panel shrinks and scrolls, to leave enough room for the topology drawing.
       className="shrink-0 wide:min-h-36 wide:shrink"
     >
       {rows.length === 0 ? (

@@ -26,7 +26,7 @@ export function rowsOf(log: ClusterLog | null): Row[] {
   return Array.from({ length: Math.min(ROWS, last) }, (_, i) => rowAt(last - i, nodes));
 }
 
-function saidBy({ type, data }: LogEntry): string {
+function describeEntry({ type, data }: LogEntry): string {
   if (type !== "config") return data || "no-op of a new leader";
   try {
     const { members } = JSON.parse(data) as { members?: Partial<Configuration> };
@@ -47,7 +47,7 @@ function rowAt(index: number, nodes: ClusterLog["nodes"]): Row {
   );
   return {
     index,
-    data: newest ? saidBy(newest) : "",
+    data: newest ? describeEntry(newest) : "",
     conflict: terms.size > 1,
     cells: nodes.map((node, i) => {
       const entry = entries[i];

@@ -35,7 +35,7 @@ export function MemberActions({ member, isLeader, permissionError, change, onRep
       <Button {...common} onClick={onReplace}>
         Replace…
       </Button>
-      {/* One button for both, so that it keeps the focus and a double click is harmless. */}
+      {/* "Remove…" turns into "Cancel", so the button keeps the focus and a double click removes nothing. */}
       <Button {...common} variant={confirming ? "plain" : "danger"} onClick={() => setConfirming(!confirming)}>
         {confirming ? "Cancel" : "Remove…"}
       </Button>

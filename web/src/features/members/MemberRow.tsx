@@ -85,6 +85,6 @@ export function MemberRow({ member, status, isLeader, last_index, permissionErro
 function plansOf({ caught_up, becomes_voter, replaces }: Member): string {
   if (becomes_voter === undefined) return "Does not vote";
   if (!becomes_voter) return "Read replica: stays a learner";
-  const place = replaces ? `, replacing ${replaces}` : "";
-  return caught_up ? `Caught up, about to become a voter${place}` : `Catching up, then becomes a voter${place}`;
+  const suffix = replaces ? `, replacing ${replaces}` : "";
+  return caught_up ? `Caught up, about to become a voter${suffix}` : `Catching up, then becomes a voter${suffix}`;
 }

@@ -14,7 +14,7 @@ beforeEach(() => {
   answer(200, {});
   vi.stubGlobal("fetch", fetch);
 });
-const asked = () =>
+const sentRequests = () =>
   fetch.mock.calls.map(([path, init]) => [
     `${init?.method} ${path as string}`,
     init?.body ? (JSON.parse(init.body as string) as unknown) : undefined,
@@ -47,9 +47,9 @@ describe("a member's row", () => {
 
   it("shows no replication progress without a leader", () => {
     const { store } = show();
-    const untold = members(THREE);
-    for (const member of untold.members) delete member.match_index;
-    send(store, { type: "members", timestamp: 2, data: untold });
+    const withoutMatchIndex = members(THREE);
+    for (const member of withoutMatchIndex.members) delete member.match_index;
+    send(store, { type: "members", timestamp: 2, data: withoutMatchIndex });
     expect(row("node2").queryByRole("meter")).toBeNull();
     expect(row("node2").getByText(/unknown without a leader/)).toBeInTheDocument();
   });
@@ -85,10 +85,10 @@ describe("the Members tab", () => {
     expect(row("node1").queryByRole("button", { name: "Make leader" })).toBeNull();
     expect(row("node4").queryByRole("button", { name: "Make leader" })).toBeNull();
     press("node2", "Make leader");
-    await waitFor(() => expect(asked()).toEqual([["POST /api/cluster/leader", { id: "node2" }]]));
+    await waitFor(() => expect(sentRequests()).toEqual([["POST /api/cluster/leader", { id: "node2" }]]));
     await waitFor(() => expect(row("node4").getByRole("button", { name: "Promote" })).toBeEnabled());
     press("node4", "Promote");
-    await waitFor(() => expect(asked()[1]).toEqual(["POST /api/cluster/members/node4/promote", undefined]));
+    await waitFor(() => expect(sentRequests()[1]).toEqual(["POST /api/cluster/members/node4/promote", undefined]));
   });
 
   it("removes a member only after confirmation", async () => {
@@ -98,7 +98,7 @@ describe("the Members tab", () => {
     press("node3", "Cancel");
     press("node3", "Remove…");
     press("node3", "Remove node3");
-    await waitFor(() => expect(asked()).toEqual([["DELETE /api/cluster/members/node3", undefined]]));
+    await waitFor(() => expect(sentRequests()).toEqual([["DELETE /api/cluster/members/node3", undefined]]));
   });
 
   it("shows the server's error, and applies the change anyway only if the user says so", async () => {
@@ -110,7 +110,7 @@ describe("the Members tab", () => {
     answer(409, { error: "another change is in progress" });
     press("node3", "Apply anyway");
     await waitFor(() => expect(screen.getByRole("alert")).toHaveTextContent("another change is in progress"));
-    expect(asked()[1]![0]).toBe("DELETE /api/cluster/members/node3?force=true");
+    expect(sentRequests()[1]![0]).toBe("DELETE /api/cluster/members/node3?force=true");
     expect(screen.queryByRole("button", { name: "Apply anyway" })).toBeNull();
   });
 
@@ -128,7 +128,7 @@ describe("the Members tab", () => {
     expect(form).toHaveTextContent(/-id node4 -grpc-addr host:7004 -http-addr :8004 -join http/);
     fireEvent.submit(form);
     const sent = { id: "node4", grpc: "host:7004", http: ":8004", learner: true, force: false };
-    await waitFor(() => expect(asked()).toEqual([["POST /api/cluster/members", sent]]));
+    await waitFor(() => expect(sentRequests()).toEqual([["POST /api/cluster/members", sent]]));
     await waitFor(() => expect(within(form).getByLabelText("Id")).toHaveValue(""));
   });
 
@@ -146,7 +146,7 @@ describe("the Members tab", () => {
     answer(200, {});
     fireEvent.submit(form);
     await waitFor(() => expect(screen.queryByRole("form", { name: "Replace node2" })).toBeNull());
-    expect(asked()[1]).toEqual([
+    expect(sentRequests()[1]).toEqual([
       "POST /api/cluster/members/node2/replace",
       { id: "node9", grpc: "host:1", http: "host:2", force: false },
     ]);

@@ -5,7 +5,7 @@ import { TextField } from "@/components/TextField";
 import { ChangeError } from "@/features/members/ChangeError";
 import type { MembershipChange } from "@/features/members/useMembershipChange";
 
-interface NewcomerFormProps {
+interface NewMemberFormProps {
   title: string;
   // Label of the submit button.
   action: string;
@@ -23,7 +23,7 @@ const EMPTY = { id: "", grpc: "", http: "", learner: false };
 // Matches a host and a port. This only finds typing errors: the server checks the address completely.
 const ADDRESS = /^[^\s/]*:\d{1,5}$/;
 
-export function NewMemberForm(props: NewcomerFormProps) {
+export function NewMemberForm(props: NewMemberFormProps) {
   const { title, action, id = "", replica = false, permissionError, change, onSubmit, onCancel } = props;
   const [draft, setDraft] = useState({ ...EMPTY, id });
   const { learner, ...texts } = draft;

@@ -14,18 +14,18 @@ export interface MembershipChange {
 export function useMembershipChange(): MembershipChange {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string>();
-  const [rejected, setRefused] = useState<(force: boolean) => Promise<unknown>>();
+  const [rejected, setRejected] = useState<(force: boolean) => Promise<unknown>>();
 
   const send = async (ask: (force: boolean) => Promise<unknown>, force: boolean) => {
     setBusy(true);
     setProblem(undefined);
-    setRefused(undefined);
+    setRejected(undefined);
     try {
       await ask(force);
       return true;
     } catch (error) {
       setProblem(getErrorMessage(error));
-      if (error instanceof RequestError && error.status === 412) setRefused(() => ask);
+      if (error instanceof RequestError && error.status === 412) setRejected(() => ask);
       return false;
     } finally {
       setBusy(false);

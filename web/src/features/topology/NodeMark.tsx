@@ -2,7 +2,7 @@ import { useRef, type CSSProperties } from "react";
 import { classNames } from "@/components/classNames";
 import { STATUS_COLOR, StatePath } from "@/components/StateGlyph";
 import type { NodeStatus, NodeView } from "@/state/nodes";
-import { BADGE, textAt, type Place } from "@/features/topology/layout";
+import { BADGE, textAt, type NodePosition } from "@/features/topology/layout";
 import { Pill } from "@/features/topology/Pill";
 import type { NodeFault } from "@/state/links";
 
@@ -12,9 +12,9 @@ interface NodeMarkProps {
   name: string;
   state: string;
   fault: NodeFault | undefined;
-  // Whether a membership change is in progress. If so, new voters have a solid ring, and leaving members a dashed one.
+  // Whether a joint configuration is in effect. If so, new voters get a solid ring, and leaving members a dashed one.
   joint: boolean;
-  place: Place;
+  position: NodePosition;
   // Radius of the circle before scaling.
   radius: number;
   scale: number;
@@ -29,15 +29,15 @@ const DASHES: Partial<Record<NodeStatus, string>> = {
   leaving: "9 4",
 };
 
-export function NodeMark({ view, name, state, fault, joint, place, radius, scale }: NodeMarkProps) {
+export function NodeMark({ view, name, state, fault, joint, position, radius, scale }: NodeMarkProps) {
   const { node, status, label, role } = view;
-  // Set if the node was already leader when it was first drawn: its term at that time. In this term, the animation for
-  // a new leader is not shown.
-  const oldTerm = useRef(status === "leader" ? node.term : undefined);
-  const { anchor, x, y } = textAt(place.text, radius);
+  // If the node was already leader when first drawn, remember its term, to skip the "new leader" animation in that
+  // term.
+  const initialLeaderTerm = useRef(status === "leader" ? node.term : undefined);
+  const { anchor, x, y } = textAt(position.text, radius);
   return (
     <g
-      transform={`translate(${place.x} ${place.y}) scale(${scale})`}
+      transform={`translate(${position.x} ${position.y}) scale(${scale})`}
       className={classNames(STATUS_COLOR[status], status === "down" && "opacity-70")}
       data-mark={node.id}
       data-status={status}
@@ -45,7 +45,7 @@ export function NodeMark({ view, name, state, fault, joint, place, radius, scale
     >
       <title>{`${node.id}: ${status === "partitioned" ? "cut off, " : ""}${label}, ${role}, term ${node.term}`}</title>
       {/* An expanding ring marks a new leader, or the same leader in a new term. */}
-      {status === "leader" && node.term !== oldTerm.current && (
+      {status === "leader" && node.term !== initialLeaderTerm.current && (
         <circle
           key={node.term}
           className="ring"

@@ -11,7 +11,7 @@ interface PillProps {
   y: number;
 }
 
-// A label at an edge or a node. It usually shows a fault.
+// A rounded label on an edge or a node of the topology drawing. It usually describes a fault.
 export function Pill({ of, kind, text, x, y }: PillProps) {
   const width = widthOf(text);
   return (

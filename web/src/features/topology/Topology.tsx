@@ -41,9 +41,9 @@ export function Topology() {
     }),
   );
   const edges = edgesOf(views, chaos, cluster?.leader_id ?? "", faulty);
-  const points = new Map<string, Point>(ids.map((id, i) => [id, layout.places[i]!]));
+  const points = new Map<string, Point>(ids.map((id, i) => [id, layout.positions[i]!]));
   const texts = views.map(({ node, status, label }, i) => {
-    const cutOff = layout.places[i]!.text === "below" ? `Cut off · ${label}` : "Cut off";
+    const cutOff = layout.positions[i]!.text === "below" ? `Cut off · ${label}` : "Cut off";
     const state = status === "partitioned" ? cutOff : label;
     return { name: names[i]!, state, fault: faulty.get(node.id)?.label ?? "" };
   });
@@ -82,7 +82,7 @@ export function Topology() {
                 state={texts[i]!.state}
                 fault={faulty.get(view.node.id)}
                 joint={members?.joint ?? false}
-                place={layout.places[i]!}
+                position={layout.positions[i]!}
                 radius={layout.radius / layout.scale}
                 scale={layout.scale}
               />

@@ -5,8 +5,8 @@ import type { NodeView } from "@/state/nodes";
 export interface EdgeView {
   a: string;
   b: string;
-  // The fault of the link. Without a fault, it is `down` if one of the nodes is down, `replication` if one of them is
-  // the leader, and `follower` otherwise.
+  // Selects the line style. A link without an injected fault is "down" if either node is down, "replication" if either
+  // node is the leader, and "follower" otherwise.
   kind: "down" | "partitioned" | "lossy" | "delayed" | "replication" | "follower";
   // The fault of the link, or the progress of a snapshot transfer. Empty if there is neither.
   label: string;
@@ -15,8 +15,8 @@ export interface EdgeView {
   title: string;
 }
 
-// Returns an edge for every pair of nodes. Edges do not show the faults of the nodes in `faulty`, because these are
-// shown at the nodes.
+// Returns an edge for every pair of nodes. The nodes in `faulty` have their own fault label, so the labels of their
+// edges do not repeat that fault.
 export function edgesOf(
   views: readonly NodeView[],
   chaos: ChaosState | null,

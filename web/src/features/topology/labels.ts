@@ -17,11 +17,11 @@ export const LABEL_HEIGHT = 16;
 const MARGIN = 2;
 // Positions to try for the label of an edge, as fractions of the edge's length, best first. The middle is often
 // occupied, because edges cross there.
-const PARTS = [0.5, 0.38, 0.62, 0.27, 0.73, 0.44, 0.56, 0.32, 0.68, 0.2, 0.8];
+const LABEL_FRACTIONS = [0.5, 0.38, 0.62, 0.27, 0.73, 0.44, 0.56, 0.32, 0.68, 0.2, 0.8];
 // Height of a node's two lines of text, in pixels before scaling.
 const TEXT_HEIGHT = 28;
 
-// Estimates the width of small semibold text. The result is rarely too small, although fonts differ.
+// Estimates the width of a label in pixels. Errs on the wide side, because fonts differ between systems.
 export function widthOf(text: string): number {
   return [...text].reduce((width, letter) => width + (/[\d ]/.test(letter) ? 6.6 : 10), 10);
 }
@@ -40,7 +40,7 @@ export function placeLabels(
   texts: readonly NodeTexts[],
   layout: Layout,
 ): Label[] {
-  const points = new Map<string, Point>(ids.map((id, i) => [id, layout.places[i]!]));
+  const points = new Map<string, Point>(ids.map((id, i) => [id, layout.positions[i]!]));
   const taken = texts.flatMap((text, i) => nodeBoxes(text, i, layout));
   return edges.flatMap((edge) => {
     if (!edge.label) return [];
@@ -49,30 +49,30 @@ export function placeLabels(
       ? `${edge.label} ${arrowOf(points.get(edge.direction.from)!, points.get(edge.direction.to)!)}`
       : edge.label;
     const size = { width: widthOf(text), height: LABEL_HEIGHT };
-    const place = PARTS.map((part): Box => ({ ...along(a, b, part), ...size })).find(
+    const position = LABEL_FRACTIONS.map((part): Box => ({ ...along(a, b, part), ...size })).find(
       (box) => !taken.some((other) => overlap(box, other)),
     );
-    if (!place) return [];
-    taken.push(place);
-    return [{ ...place, edge, text }];
+    if (!position) return [];
+    taken.push(position);
+    return [{ ...position, edge, text }];
   });
 }
 
-export function nodeBoxes({ name, state, fault }: NodeTexts, i: number, { places, radius, scale }: Layout): Box[] {
-  const place = places[i]!;
-  const mark = { x: place.x, y: place.y, width: 2 * radius + 4, height: 2 * radius + 4 };
+export function nodeBoxes({ name, state, fault }: NodeTexts, i: number, { positions, radius, scale }: Layout): Box[] {
+  const position = positions[i]!;
+  const mark = { x: position.x, y: position.y, width: 2 * radius + 4, height: 2 * radius + 4 };
   const width = Math.max(name.length * 7.5, state.length * 6.5) * scale;
-  const { anchor, x, y } = textAt(place.text, radius / scale);
+  const { anchor, x, y } = textAt(position.text, radius / scale);
   const middle = { start: width / 2, middle: 0, end: -width / 2 }[anchor];
   const text = {
-    x: place.x + x * scale + middle,
-    y: place.y + (y + 2) * scale,
+    x: position.x + x * scale + middle,
+    y: position.y + (y + 2) * scale,
     width,
     height: TEXT_HEIGHT * scale,
   };
   const badge = {
-    x: place.x,
-    y: place.y - radius - BADGE * scale,
+    x: position.x,
+    y: position.y - radius - BADGE * scale,
     width: widthOf(fault) * scale,
     height: LABEL_HEIGHT * scale,
   };

@@ -8,23 +8,23 @@ describe.each([
   [640, 520],
 ])("placeNodes in %i x %i", (width, height) => {
   it.each([1, 2, 3, 4, 5, 6, 7])("keeps %i nodes inside the drawing and apart from each other", (count) => {
-    const { places, radius } = placeNodes(count, width, height);
-    expect(places).toHaveLength(count);
-    for (const { x, y } of places) {
+    const { positions, radius } = placeNodes(count, width, height);
+    expect(positions).toHaveLength(count);
+    for (const { x, y } of positions) {
       expect(x - radius).toBeGreaterThanOrEqual(0);
       expect(x + radius).toBeLessThanOrEqual(width);
       expect(y - radius).toBeGreaterThanOrEqual(0);
       expect(y + radius).toBeLessThanOrEqual(height);
     }
-    for (const [i, a] of places.entries()) {
-      for (const b of places.slice(i + 1)) expect(Math.hypot(a.x - b.x, a.y - b.y)).toBeGreaterThan(2 * radius);
+    for (const [i, a] of positions.entries()) {
+      for (const b of positions.slice(i + 1)) expect(Math.hypot(a.x - b.x, a.y - b.y)).toBeGreaterThan(2 * radius);
     }
   });
 });
 
 it("puts the text beside the nodes, on the outside, if there are more than three", () => {
-  expect(placeNodes(3, 430, 240).places.map(({ text }) => text)).toEqual(["below", "below", "below"]);
-  expect(placeNodes(4, 430, 240).places.map(({ text }) => text)).toEqual(["left", "right", "right", "left"]);
+  expect(placeNodes(3, 430, 240).positions.map(({ text }) => text)).toEqual(["below", "below", "below"]);
+  expect(placeNodes(4, 430, 240).positions.map(({ text }) => text)).toEqual(["left", "right", "right", "left"]);
 });
 
 it("ends an edge before it reaches the nodes", () => {

@@ -8,12 +8,12 @@ export interface Point {
 // The position of a node's text, relative to its circle.
 export type TextSide = "below" | "left" | "right";
 
-export interface Place extends Point {
+export interface NodePosition extends Point {
   text: TextSide;
 }
 
 export interface Layout {
-  places: Place[];
+  positions: NodePosition[];
   // Radius of a node in pixels, after scaling.
   radius: number;
   // Factor by which nodes and texts are enlarged in a large drawing.
@@ -25,13 +25,13 @@ export interface Layout {
 const RADIUS = 21;
 // Height of the two lines of text below a node.
 const LINES_HEIGHT = 32;
-// Space above the highest nodes, for their fault labels.
-const HEAD = 14;
+// Margin above the topmost nodes, which leaves room for their fault labels.
+const TOP_MARGIN = 14;
 // Distance from the top of a node's circle to the middle of its fault label.
 export const BADGE = 4;
-// Space to the left and right of the outermost nodes if the text is below them: half of the text's width.
+// Left and right margin of the drawing if captions are below the nodes. It fits half a caption.
 const SIDE_BELOW = 70;
-// Space to the left and right of the outermost nodes if the text is beside them: its whole width.
+// Left and right margin of the drawing if captions are beside the nodes. It fits a whole caption.
 const SIDE_BESIDE = 108;
 
 // Places the nodes on the corners of a regular polygon, stretched to fill the drawing. With more than three nodes,
@@ -54,11 +54,11 @@ export function placeNodes(count: number, width: number, height: number): Layout
   );
   const ys = fill(
     corners.map(({ y }) => y),
-    radius + HEAD,
+    radius + TOP_MARGIN,
     height - radius - foot,
   );
   return {
-    places: corners.map((corner, i) => ({
+    positions: corners.map((corner, i) => ({
       x: xs[i]!,
       y: ys[i]!,
       text: !crowded ? "below" : corner.x < -1e-9 ? "left" : "right",
@@ -69,7 +69,7 @@ export function placeNodes(count: number, width: number, height: number): Layout
   };
 }
 
-// Scales the values so that they fill the range from `low` to `high`. If they are all equal, they go to its middle.
+// Scales the values linearly to span the range from `low` to `high`. If all are equal, they map to the midpoint.
 function fill(values: number[], low: number, high: number): number[] {
   const min = Math.min(...values);
   const span = Math.max(...values) - min;

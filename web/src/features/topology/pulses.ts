@@ -10,8 +10,7 @@ export interface Pulse {
 }
 
 const MAX_PER_LINK = 3;
-// Traffic is reported about every 300 ms. The moving symbols for one report do not all start at once, but at different
-// times within this period.
+// The message animations of one traffic report are staggered over this period, roughly the time between two reports.
 const SPREAD_MS = 300;
 
 export function pulsesOf(traffic: readonly TrafficFrame[]): Pulse[] {
@@ -27,7 +26,7 @@ export function pulsesOf(traffic: readonly TrafficFrame[]): Pulse[] {
   );
 }
 
-// Returns up to three symbols, depending on the number of messages. They show how busy a link is, not exact numbers.
+// Returns up to three animated symbols that represent `messages` messages. A busier link gets more symbols.
 function marks(kind: Pulse["kind"], messages: number): Pick<Pulse, "kind" | "delay_ms">[] {
   if (messages <= 0) return [];
   const count = Math.min(MAX_PER_LINK, 1 + Math.floor(Math.log2(messages) / 2));
