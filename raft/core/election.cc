@@ -61,7 +61,7 @@ void RaftCore::StartPreVote() {
   pre_votes_.clear();
   // Forget the pre-vote requests, but not the vote requests of our current term: their replies can still make us
   // leader.
-  std::erase_if(calls_, [](const auto& open) { return open.second.pre_vote; });
+  std::erase_if(calls_, [](const auto& open) { return open.second.kind == CallKind::kPreVote; });
   RestartElectionTimer();
   RequestVotes(/*pre_vote=*/true);
   CountPreVote(config_.self);
@@ -92,13 +92,13 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
   const Term campaign = pre_vote ? term() + 1 : term();
   for (const NodeId& peer : configuration().OtherMembers(config_.self)) {
     if (!configuration().IsVoter(peer)) continue;
-    PendingCall call{.peer = {}, .term = campaign, .pre_vote = pre_vote, .prev = {}, .last = {}, .match_when_sent = {}};
     VoteRequest request{.term = campaign,
                         .candidate = config_.self,
                         .last_log = log_.last(),
                         .pre_vote = pre_vote,
                         .leadership_transfer = leadership_transfer};
-    const CallId id = RegisterCall(peer, std::move(call));
+    const CallId id =
+        RegisterCall({.kind = pre_vote ? CallKind::kPreVote : CallKind::kVote, .peer = peer, .term = campaign}).id;
     if (pre_vote) {
       Send(Call{id, peer, std::move(request)});
     } else {
@@ -111,7 +111,7 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
 // its own current term.
 void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) {
   if (!reply.granted) return;
-  if (call.pre_vote) {
+  if (call.kind == CallKind::kPreVote) {
     if (role_ == Role::kPreCandidate && call.term == term() + 1) CountPreVote(call.peer);
   } else if (call.term == term() && (role_ == Role::kCandidate || role_ == Role::kPreCandidate)) {
     CountVote(call.peer);
@@ -258,7 +258,7 @@ void RaftCore::YieldToCandidate(const NodeId& candidate) {
   } else if (role_ == Role::kPreCandidate && pre_vote_on_suspicion_ && candidate < config_.self) {
     pre_vote_on_suspicion_ = false;
     pre_votes_.clear();
-    std::erase_if(calls_, [](const auto& open) { return open.second.pre_vote; });
+    std::erase_if(calls_, [](const auto& open) { return open.second.kind == CallKind::kPreVote; });
     election_deadline_ = now_ + spread + RandomDuration(spread);
   }
 }
@@ -276,20 +276,20 @@ void RaftCore::RecordVoteRejection(const VoteRequest& request, VoteRejection why
 // ---- Keeping and losing leadership ---------------------------------------------------------------------------------
 
 Time RaftCore::LastQuorumContact() const {
-  return LeaderQuorumValue(Time::min(), now_, [](const Progress& progress) { return progress.last_contact; });
+  return LeaderQuorumValue(Time::min(), now_, [](const Progress& progress) { return progress.last_contact(); });
 }
 
 // Whether a quorum has at least this much free disk space. Peers that have not reported their space yet count as having
 // enough.
 bool RaftCore::QuorumHasSpace(DiskSpace least) const {
-  return LeaderHasQuorum(space_ <= least, [least](const Progress& progress) { return progress.space <= least; });
+  return LeaderHasQuorum(space_ <= least, [least](const Progress& progress) { return progress.space() <= least; });
 }
 
 // If our disk is full, but a quorum of other voters has space, one of them should lead: it can still commit entries.
 void RaftCore::TransferIfPeersHaveSpace() {
   if (role_ != Role::kLeader || space_ == DiskSpace::kAvailable) return;
   const bool others = LeaderHasQuorum(/*ours=*/false, [this](const Progress& progress) {
-    return now_ < progress.last_contact + config_.timings.election_timeout && progress.space == DiskSpace::kAvailable;
+    return !progress.IsSilent(now_) && progress.space() == DiskSpace::kAvailable;
   });
   if (others) GiveUpLeadership(RoleReason::kNoSpace);
 }

@@ -37,12 +37,10 @@ NodeId RaftCore::ChooseTransferTarget(const NodeId& wanted) const {
   const Progress* of_best = nullptr;
   for (const auto& [peer, progress] : progress_) {
     if (!wanted.empty() && peer != wanted) continue;
-    if (!configuration().voters.contains(peer) || progress.space > space_) continue;
-    // A recent `last_contact` alone does not prove that the peer is reachable: the field is set even before the first
-    // reply.
-    if (!progress.confirmed || now_ >= progress.last_contact + config_.timings.election_timeout) continue;
-    const bool better = of_best == nullptr || progress.space < of_best->space ||
-                        (progress.space == of_best->space && progress.match > of_best->match);
+    if (!configuration().voters.contains(peer) || progress.space() > space_) continue;
+    if (!progress.IsReachable(now_)) continue;
+    const bool better = of_best == nullptr || progress.space() < of_best->space() ||
+                        (progress.space() == of_best->space() && progress.match() > of_best->match());
     if (!better) continue;
     best = peer;
     of_best = &progress;
@@ -69,21 +67,6 @@ void RaftCore::GiveUpLeadership(RoleReason reason) {
 
 // ---- A slow network ------------------------------------------------------------------------------------------------
 
-// A round trip is slow if it takes at least kSlowTimes as long as the shortest one in this term, and at least
-// 1/kSlowPart of an election timeout.
-constexpr int kSlowTimes = 8;
-constexpr int kSlowPart = 4;
-
-void RaftCore::NoteRoundTrip(Progress& progress, Duration took) const {
-  progress.quickest = std::min(progress.quickest, took);
-  const bool slow = took >= config_.timings.election_timeout / kSlowPart && took >= kSlowTimes * progress.quickest;
-  if (!slow) {
-    progress.slow_since.reset();
-  } else if (!progress.slow_since) {
-    progress.slow_since = now_;
-  }
-}
-
 // The time at which the leader transfers leadership because its network is slow, or kNever if it is not. The leader's
 // own network counts as slow if heartbeats to all reachable peers are slow, and at least two peers are reachable.
 Time RaftCore::SlowNetworkDeadline() const {
@@ -91,9 +74,9 @@ Time RaftCore::SlowNetworkDeadline() const {
   Time since = Time::min();
   int heard = 0;
   for (const Progress* const voter : electorate_.voters) {
-    if (voter == kOurselves || now_ >= voter->last_contact + config_.timings.election_timeout) continue;
-    if (!voter->slow_since) return kNever;
-    since = std::max(since, *voter->slow_since);
+    if (voter == kOurselves || voter->IsSilent(now_)) continue;
+    if (!voter->slow_since()) return kNever;
+    since = std::max(since, *voter->slow_since());
     ++heard;
   }
   return heard > 1 ? since + network_timeout_ : kNever;
@@ -104,9 +87,7 @@ Time RaftCore::SlowNetworkDeadline() const {
 void RaftCore::CheckNetwork() {
   if (role_ != Role::kLeader || leadership_transfer_ || now_ < SlowNetworkDeadline()) return;
   network_timeout_ *= 2;
-  for (auto& [peer, progress] : progress_) {
-    if (progress.slow_since) progress.slow_since = now_;
-  }
+  for (auto& [peer, progress] : progress_) progress.RestartSlowTimer(now_);
   if (const NodeId to = ChooseTransferTarget({}); !to.empty()) BeginLeadershipTransfer(to, RoleReason::kNetworkSlow);
 }
 
@@ -118,13 +99,12 @@ void RaftCore::SendTimeoutNow() {
   const NodeId& to = leadership_transfer_->to;
   const auto found = progress_.find(to);
   if (found == progress_.end()) return AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLeft);
-  if (found->second.match < log_.last().index) return;
+  if (found->second.match() < log_.last().index) return;
   // If this leader is not a member any more, the next leader will not send it any messages. So it first commits
   // everything that its clients wait for.
   if (!configuration().IsMember(config_.self) && commit_ < log_.last().index) return;
   out_.events.push_back(LeadershipTransferEvent{to, term(), LeadershipTransferEvent::Phase::kTimeoutNowSent});
-  leadership_transfer_->asked = RegisterCall(
-      to, {.peer = {}, .term = term(), .prev = {}, .last = {}, .match_when_sent = {}, .timeout_now = true});
+  leadership_transfer_->asked = RegisterCall({.kind = CallKind::kTimeoutNow, .peer = to}).id;
   Send(Call{leadership_transfer_->asked, to, TimeoutNowRequest{.term = term(), .leader = config_.self}});
 }
 

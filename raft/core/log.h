@@ -26,6 +26,18 @@ Entries EntriesWithin(Index from, size_t max_entries, size_t max_bytes, Find fin
   return entries;
 }
 
+// Entries that were read from disk because they are no longer in memory. Either a peer or our own state machine needs
+// them.
+struct LogReadBuffer {
+  Index reading_from;  // first index of the disk read in progress; 0: none
+  Entries entries;
+
+  const Entry* Find(Index index) const {
+    const bool here = !entries.empty() && index >= entries.front().index && index <= entries.back().index;
+    return here ? &entries[index - entries.front().index] : nullptr;
+  }
+};
+
 class Log {
  public:
   Log() = default;

@@ -104,13 +104,8 @@ void RaftCore::SyncProgressWithConfiguration() {
   const std::set<NodeId> others = configuration().OtherMembers(config_.self);
   std::erase_if(progress_, [&](const auto& one) { return !others.contains(one.first); });
   std::erase_if(calls_, [&](const auto& open) { return !others.contains(open.second.peer); });
-  for (const NodeId& peer : others) {
-    if (progress_.contains(peer)) continue;
-    Progress progress;
-    progress.next = log_.last().index + 1;
-    progress.last_contact = now_;  // check-quorum gives the peer a full election timeout to answer
-    progress_.emplace(peer, std::move(progress));
-  }
+  for (const NodeId& peer : others)
+    progress_.try_emplace(peer, config_.timings, config_.limits, log_.last().index + 1, now_);
   const auto progress_of = [this](const std::set<NodeId>& voters) {
     std::vector<const Progress*> those;
     those.reserve(voters.size());
@@ -144,25 +139,9 @@ void RaftCore::On(const VotingRightChanged& input) {
   RestartElectionTimer();
 }
 
-void RaftCore::UpdateCatchUpRound(Progress& progress) const {
-  if (progress.match < progress.round_end) return;
-  // The first catch-up round begins with the peer's first reply, so until then there is no round to judge.
-  if (progress.round_end) {
-    progress.caught_up = progress.may_vote && now_ < progress.round_began + config_.timings.election_timeout;
-  }
-  progress.round_end = log_.last().index;
-  progress.round_began = now_;
-}
-
 bool RaftCore::CaughtUp(const NodeId& peer) const {
   const auto found = progress_.find(peer);
-  return found != progress_.end() && CaughtUp(found->second);
-}
-
-// Whether the peer has nearly all of the leader's log. False if the current catch-up round already takes an election
-// timeout, because the peer has then fallen behind again or is unreachable.
-bool RaftCore::CaughtUp(const Progress& progress) const {
-  return progress.caught_up && now_ < progress.round_began + config_.timings.election_timeout;
+  return found != progress_.end() && found->second.IsCaughtUp(now_);
 }
 
 // Returns why the membership change in `entry` must be rejected, or nullopt if it may begin.

@@ -12,11 +12,11 @@ namespace {
 // An entry's type must fit into one byte, because the log on disk stores it in one.
 constexpr int32_t kMaxEntryType = UINT8_MAX;
 
-bool IsPlace(const LogPosition& position) { return bool{position.index} == bool{position.term}; }
+bool IsValidPosition(const LogPosition& position) { return bool{position.index} == bool{position.term}; }
 
 // Whether the entries have consecutive indexes, and terms that neither decrease nor exceed the request's term.
 bool WellFormed(const AppendRequest& request) {
-  if (!IsPlace(request.prev)) return false;
+  if (!IsValidPosition(request.prev)) return false;
   LogPosition previous = request.prev;
   for (const Entry& entry : request.entries) {
     if (entry.index != previous.index + 1 || entry.term < previous.term || !entry.term) return false;
@@ -28,12 +28,29 @@ bool WellFormed(const AppendRequest& request) {
   return previous.term <= request.term;
 }
 
+bool IsReplyTo(PendingCall::Kind kind, const Reply& reply) {
+  switch (kind) {
+    case PendingCall::Kind::kPreVote:
+    case PendingCall::Kind::kVote:
+      return std::holds_alternative<VoteReply>(reply);
+    case PendingCall::Kind::kAppend:
+      return std::holds_alternative<AppendReply>(reply);
+    case PendingCall::Kind::kChunk:
+      return std::holds_alternative<InstallSnapshotReply>(reply);
+    case PendingCall::Kind::kReadIndex:
+      return std::holds_alternative<ReadIndexReply>(reply);
+    case PendingCall::Kind::kTimeoutNow:
+      return std::holds_alternative<TimeoutNowReply>(reply);
+  }
+  return false;
+}
+
 }  // namespace
 
 std::optional<InvalidMessage> RaftCore::ValidateMessage(const VoteRequest& request) const {
   if (config_.protections.member_check && IsNonMember(request.candidate)) return InvalidMessage::kNonMember;
   if (request.term > kMaxTerm || request.last_log.index > kMaxIndex) return InvalidMessage::kOutOfRange;
-  if (!IsPlace(request.last_log)) return InvalidMessage::kMalformed;
+  if (!IsValidPosition(request.last_log)) return InvalidMessage::kMalformed;
   // An election always has a higher term than all entries in the candidate's log.
   if (all_protections_on_ && request.last_log.term >= request.term) return InvalidMessage::kMalformed;
   return std::nullopt;
@@ -79,12 +96,7 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const TimeoutNowRequest&
 }
 
 std::optional<InvalidMessage> RaftCore::ValidateMessage(const PendingCall& call, const Reply& reply) const {
-  const bool right = call.read_index          ? std::holds_alternative<ReadIndexReply>(reply)
-                     : call.timeout_now       ? std::holds_alternative<TimeoutNowReply>(reply)
-                     : role_ != Role::kLeader ? std::holds_alternative<VoteReply>(reply)
-                     : call.snapshot          ? std::holds_alternative<InstallSnapshotReply>(reply)
-                                              : std::holds_alternative<AppendReply>(reply);
-  if (!right) return InvalidMessage::kUnexpectedReply;
+  if (!IsReplyTo(call.kind, reply)) return InvalidMessage::kUnexpectedReply;
   const Term theirs = std::visit([](const auto& any) { return any.term; }, reply);
   const auto* read = std::get_if<ReadIndexReply>(&reply);
   if (theirs > kMaxTerm || (read != nullptr && read->commit > kMaxIndex)) return InvalidMessage::kOutOfRange;

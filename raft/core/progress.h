@@ -1,82 +1,135 @@
-// A leader's knowledge about one peer: which entries the peer has (Figure 2: nextIndex, matchIndex), and which messages
-// it may be sent now.
+// A leader's knowledge about one peer: which entries the peer has (Figure 2: nextIndex, matchIndex), and what to send
+// it next.
+//
+// The leader asks Next() what to send, and reports each message with Sent(). Later it reports the outcome with
+// Accepted(), Rejected() or Lost().
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <optional>
 
-#include "raft/core/time.h"
-#include "raft/core/types.h"
+#include "raft/core/config.h"
+#include "raft/core/log.h"
+#include "raft/core/messages.h"
+#include "raft/core/pending_call.h"
 
 namespace raftly {
 
-// Entries that were read from disk because they are no longer in memory. Either a peer or our own state machine needs
-// them.
-struct LogReadBuffer {
-  Index asked;  // first index of the disk read in progress; 0: none
-  Entries entries;
-
-  const Entry* Find(Index index) const {
-    const bool here = !entries.empty() && index >= entries.front().index && index <= entries.back().index;
-    return here ? &entries[index - entries.front().index] : nullptr;
-  }
-};
-
-struct Progress {
-  struct InFlight {
-    CallId call;
-    Time sent_at;
+class Progress {
+ public:
+  enum class State {
+    kProbe,      // the leader does not know where the logs match, so it sends one append at a time
+    kReplicate,  // the logs match, so the leader sends appends without waiting for each reply
+    kSnapshot,   // the peer needs entries that were compacted, so it receives a snapshot (§7)
+    kRejected,   // the peer does not accept this node as its leader, so it gets only heartbeats
   };
-
-  Index match;  // the peer durably has all entries up to here; match < next
-  Index next;   // first entry of the next append that is sent to the peer
-
-  // True while the leader does not know which part of the log the peer has. Meanwhile it waits for the reply to each
-  // append before it sends the next one.
-  bool probing = true;
-  // Unanswered appends with entries, oldest first. Overdue ones are removed, and their entries are sent again.
-  std::deque<InFlight> in_flight;
-  // Until this time the peer gets only heartbeats, because a call, a snapshot transfer or a read of the log has failed.
-  // kNever: until the peer accepts a message from this node again.
-  Time paused_until = Time::min();
-
-  DiskSpace space = DiskSpace::kAvailable;  // free space on the peer's disk, as last reported
-  uint32_t features = 0;                    // the peer's CoreConfig::features, as last reported
-  bool may_vote = true;                     // the peer's HardState::may_vote, as last reported
-  LogReadBuffer from_disk;                  // entries for this peer that are no longer in memory
-
-  // The transfer of a snapshot to a peer that needs entries which the log no longer contains (§7). One chunk is sent at
-  // a time.
+  enum class Action { kWait, kSendEntries };
   struct SnapshotTransfer {
     LogPosition last_included;
     uint64_t size = 0;
-    uint64_t offset = 0;  // where the next chunk begins
+    uint64_t offset = 0;  // the peer has acknowledged all bytes before this offset
     CallId call;          // the unanswered call with a chunk; 0: none
-    Time resend_at;       // when to send the chunk again if it is still unanswered
+    Time resend_at;
     Duration timeout{};
-    Time moved_at;  // when the transfer last made progress, or began
-    uint64_t furthest = 0;
+    uint64_t max_offset = 0;
+    Time advanced_at;  // when max_offset last grew, or the transfer began
   };
-  std::optional<SnapshotTransfer> snapshot_transfer;
 
-  // Catch-up rounds show whether a peer has nearly all of the log (thesis §4.2.1). A round ends when the peer has all
-  // entries that the leader had when the round began. A peer is caught up if its last round took less than an election
-  // timeout.
-  Index round_end;
-  Time round_began;
-  bool caught_up = false;
+  Progress(const Timings& timings, const Limits& limits, Index next, Time now);
+  void SetTimings(Time now, const Timings& timings);
 
-  // The shortest round trip of a heartbeat in this term.
-  Duration quickest = Duration::max();
-  std::optional<Time> slow_since;  // heartbeats have been slow since this time; nullopt: the last one was not slow
+  // ---- Sending
+  Action Next(Time now, const Log& log);
+  // The index that the next heartbeat uses as `prev`.
+  Index HeartbeatIndex() const;
+  // `commit` is the leader's commit index at the time of sending.
+  void Sent(const PendingCall& call, Index commit);
+  // Sends only heartbeats until this time, or until the peer's next reply.
+  void PauseUntil(Time until) { paused_until_ = std::max(paused_until_, until); }
+  LogReadBuffer& read_buffer() { return read_buffer_; }
 
-  // The peer counts as silent since this time, normally that of its last reply. After an election timeout of silence,
-  // check-quorum counts the peer as lost.
-  Time last_contact;
-  CallId confirmed;          // the latest append that the peer has answered in this term; the answer can confirm reads
-  Index told;                // the highest commit index that the peer was sent
-  Index pending_read_index;  // the commit index that the peer needs to serve its reads; 0: none
+  // ---- Outcomes of calls
+  void Accepted(Time now, const PendingCall& call, const AppendReply& reply, const Log& log);
+  // The peer's log does not contain `call.prev`. Returns true if the peer has lost entries that it had acknowledged.
+  bool Rejected(Time now, const PendingCall& call, const AppendReply& reply, const Log& log);
+  // The call has failed or timed out. `leader_rejected` means that the peer accepts no messages from this node.
+  void Lost(Time now, const PendingCall& call, bool leader_rejected, const Log& log);
+
+  // ---- Snapshots
+  bool MayBeginSnapshot(Time now, const Log& log) const;
+  bool IsChunkDue(Time now) const;
+  void BeginSnapshot(Time now, LogPosition last_included, uint64_t size);
+  // Returns true if this reply completes the transfer.
+  bool ChunkAnswered(Time now, const PendingCall& call, const InstallSnapshotReply& reply);
+  void EndSnapshot();
+
+  // ---- Reads that the peer serves
+  void AwaitsCommit(Index read_index) { awaited_commit_ = read_index; }
+  // Returns true, once, when a heartbeat would give the peer the commit index that its reads wait for.
+  bool TakeCommitNotice();
+
+  // ---- State
+  State state() const;
+  Index match() const { return match_; }
+  Index next() const { return next_; }
+  size_t messages_in_flight() const { return in_flight_.size(); }
+  const std::optional<SnapshotTransfer>& snapshot_transfer() const { return snapshot_; }
+  DiskSpace space() const { return space_; }
+  uint32_t features() const { return features_; }
+  // The latest append that the peer has answered in this term, or 0. Such an answer can confirm reads.
+  CallId confirmed() const { return confirmed_; }
+  // The time of the peer's last reply. Before the first reply, it is the time at which this object was created.
+  Time last_contact() const { return last_contact_; }
+  bool IsSilent(Time now) const { return now >= last_contact_ + timings_.election_timeout; }
+  bool IsReachable(Time now) const { return confirmed_ && !IsSilent(now); }
+  // Whether the peer has nearly all of the leader's log (thesis §4.2.1).
+  bool IsCaughtUp(Time now) const;
+  // Since when the peer's heartbeats have been slow, or nullopt if the last one was not slow.
+  std::optional<Time> slow_since() const { return slow_since_; }
+  void RestartSlowTimer(Time now);
+
+ private:
+  struct InFlight {
+    CallId call;
+    Time sent_at;
+    Index prev;
+  };
+
+  void Answered(Time now, const PendingCall& call, const AppendReply& reply);
+  void ProbeFrom(Index next);
+  void UpdateCatchUpRound(Time now, const Log& log);
+  void UpdateSlowness(Time now, const PendingCall& heartbeat);
+
+  Timings timings_;
+  Limits limits_;
+
+  Index match_;  // all entries up to here are durable on the peer
+  Index next_;   // the first entry of the next append; always greater than match_
+  bool probing_ = true;
+  std::deque<InFlight> in_flight_;
+  Time paused_until_ = Time::min();  // kNever in the state kRejected
+  std::optional<SnapshotTransfer> snapshot_;
+  LogReadBuffer read_buffer_;
+
+  // The peer reports these three values in every reply to an append.
+  DiskSpace space_ = DiskSpace::kAvailable;
+  uint32_t features_ = 0;
+  bool may_vote_ = true;
+
+  // A catch-up round ends when the peer has all entries that the leader had when the round began. A peer is caught up
+  // if its last round took less than an election timeout (thesis §4.2.1).
+  Index round_end_;
+  Time round_began_;
+  bool caught_up_ = false;
+
+  Duration fastest_heartbeat_ = Duration::max();
+  std::optional<Time> slow_since_;
+
+  Time last_contact_;
+  CallId confirmed_;
+  Index commit_sent_;
+  Index awaited_commit_;
 };
 
 }  // namespace raftly

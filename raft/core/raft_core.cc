@@ -159,36 +159,32 @@ void RaftCore::On(CallDone& input) {
   const PendingCall call = std::move(found->second);
   calls_.erase(found);
 
-  if (!input.reply) {
-    if (call.snapshot && role_ == Role::kLeader) return HandleChunkFailure(input.call, call.peer, input.rejected);
-    if (call.read_index) return HandleReadIndexReply(input.call, {});
-    if (call.timeout_now) return;  // the peer may still have received the request
-    HandleLostCall(input.call, call, input.rejected);
-    return;
-  }
+  if (!input.reply) return HandleFailedCall(call, input.rejected);
   const Term theirs = std::visit([](const auto& reply) { return reply.term; }, *input.reply);
   if (const auto error = ValidateMessage(call, *input.reply)) {
     out_.events.push_back(MessageRejected{call.peer, *error, theirs});
-    if (call.read_index) return HandleReadIndexReply(input.call, {});
-    if (call.timeout_now) return;
-    call.snapshot&& role_ == Role::kLeader ? HandleChunkFailure(input.call, call.peer, /*rejected=*/true)
-                                           : HandleLostCall(input.call, call, /*rejected=*/true);
-    return;
+    return HandleFailedCall(call, /*rejected=*/true);
   }
   // Handle a ReadIndexReply before comparing terms: it is valid for the waiting reads even if another node leads by
   // now.
-  if (call.read_index) HandleReadIndexReply(input.call, std::get<ReadIndexReply>(*input.reply));
+  if (call.kind == CallKind::kReadIndex) HandleReadIndexReply(input.call, std::get<ReadIndexReply>(*input.reply));
   if (theirs > term()) {
     BecomeFollower(theirs, RoleReason::kHigherTerm);
   } else if (const auto* vote = std::get_if<VoteReply>(&*input.reply)) {
     HandleVoteReply(call, *vote);
   } else if (const auto* chunk = std::get_if<InstallSnapshotReply>(&*input.reply)) {
-    HandleInstallSnapshotReply(input.call, call, *chunk);
+    HandleInstallSnapshotReply(call, *chunk);
   } else if (const auto* timeout_now = std::get_if<TimeoutNowReply>(&*input.reply)) {
     HandleTimeoutNowReply(input.call, *timeout_now);
-  } else if (role_ == Role::kLeader && !call.read_index) {
-    HandleAppendReply(input.call, call, std::get<AppendReply>(*input.reply));
+  } else if (call.kind == CallKind::kAppend) {
+    HandleAppendReply(call, std::get<AppendReply>(*input.reply));
   }
+}
+
+void RaftCore::HandleFailedCall(const PendingCall& call, bool rejected) {
+  if (call.kind == CallKind::kReadIndex) HandleReadIndexReply(call.id, {});
+  if (call.kind == CallKind::kAppend || call.kind == CallKind::kChunk)
+    progress_.at(call.peer).Lost(now_, call, rejected, log_);
 }
 
 void RaftCore::On(const WriteDone& input) {
@@ -235,9 +231,7 @@ void RaftCore::On(const TimingsChanged& input) {
   config_.timings = input.timings;
   if (role_ == Role::kLeader) {
     heartbeat_deadline_ = std::min(heartbeat_deadline_, now_ + config_.timings.heartbeat);
-    // Count every peer as heard from just now. Otherwise peers could seem to be silent because the new election timeout
-    // is shorter.
-    for (auto& [peer, progress] : progress_) progress.last_contact = now_;
+    for (auto& [peer, progress] : progress_) progress.SetTimings(now_, config_.timings);
   } else {
     RestartElectionTimer();
   }
@@ -257,11 +251,10 @@ void RaftCore::On(const SpaceChanged& input) {
 
 // ---- Calls, and messages that wait for the disk --------------------------------------------------------------------
 
-CallId RaftCore::RegisterCall(const NodeId& peer, PendingCall call) {
-  call.peer = peer;
+const PendingCall& RaftCore::RegisterCall(PendingCall call) {
+  call.id = ++last_call_;
   call.sent_at = now_;
-  calls_.emplace(++last_call_, std::move(call));
-  return last_call_;
+  return calls_.emplace_hint(calls_.end(), last_call_, std::move(call))->second;
 }
 
 bool RaftCore::HasNoPendingWrites() const {

@@ -55,7 +55,7 @@ class RaftCore {
   // machine is busy: then the output contains no committed entries.
   Output TakeOutput(bool deliver = true);
   bool HasCommittedEntries() const {
-    return applying_ < commit_ && (!to_deliver_.asked || to_deliver_.Find(applying_ + 1) != nullptr);
+    return applying_ < commit_ && (!to_deliver_.reading_from || to_deliver_.Find(applying_ + 1) != nullptr);
   }
   Time next_deadline() const;
 
@@ -95,23 +95,9 @@ class RaftCore {
   const std::map<NodeId, Progress>& progress() const { return progress_; }  // empty unless this node is leader
   // Whether the peer has nearly all of this leader's log (thesis §4.2.1). False if this node is not leader.
   bool CaughtUp(const NodeId& peer) const;
-  bool CaughtUp(const Progress& progress) const;
 
  private:
-  // An unanswered call to a peer. A reply contains neither the index nor the term of its request, so the core remembers
-  // them here.
-  struct PendingCall {
-    NodeId peer;
-    Time sent_at = {};
-    Term term;  // our term when the call was sent; in a pre-vote, the term of the election
-    bool pre_vote = false;
-    LogPosition prev;  // position before the first entry of an append, or the last position in a snapshot
-    Index last;        // if the peer accepts an append, it has all entries up to here
-    Index match_when_sent;
-    bool snapshot = false;    // an InstallSnapshotRequest
-    bool read_index = false;  // a ReadIndexRequest
-    bool timeout_now = false;
-  };
+  using CallKind = PendingCall::Kind;
   struct LeadershipTransfer {
     std::vector<RequestId> ids;  // the requests for this transfer; empty if this node started it itself
     NodeId to;
@@ -157,7 +143,8 @@ class RaftCore {
   Answer MakeAppendReply(CallId call, AppendReply reply) const;
   bool HasNoPendingWrites() const;
   bool HardStateInFlight() const;
-  CallId RegisterCall(const NodeId& peer, PendingCall call);
+  const PendingCall& RegisterCall(PendingCall call);
+  void HandleFailedCall(const PendingCall& call, bool rejected);
   Write& PendingWrite();
   void PersistHardState();
   void FillWrite();
@@ -178,7 +165,6 @@ class RaftCore {
   void OnConfigurationChanged();
   void SyncProgressWithConfiguration();
   void OnConfigurationsCommitted();
-  void UpdateCatchUpRound(Progress& progress) const;
   std::optional<RejectReason> CheckMembershipChange(const Entry& entry) const;
   bool IsNonMember(const NodeId& node) const;
   // Whether a condition is true for a quorum. `ours` says whether it is true for this node, and `holds` checks a peer.
@@ -217,7 +203,6 @@ class RaftCore {
   void CheckDisk();
   Time LagDeadline() const;
   void UpdateDiskLag();
-  void NoteRoundTrip(Progress& progress, Duration took) const;
   Time SlowNetworkDeadline() const;
   void CheckNetwork();
   Time LastQuorumContact() const;
@@ -248,12 +233,10 @@ class RaftCore {
   void HandleInstallSnapshot(CallId call, InstallSnapshotRequest& request);
   void AcknowledgeChunkEarly();
   void InstallSnapshot(const ChunkStored& whole);
-  bool NeedsSnapshot(const Progress& progress) const;
   void SendSnapshots();
   void SendSnapshotChunk(const NodeId& peer, Progress& progress);
   void AbortSnapshotTransfer(const NodeId& peer, Progress& progress);
-  void HandleInstallSnapshotReply(CallId id, const PendingCall& call, const InstallSnapshotReply& reply);
-  void HandleChunkFailure(CallId id, const NodeId& peer, bool rejected);
+  void HandleInstallSnapshotReply(const PendingCall& call, const InstallSnapshotReply& reply);
   void CompactLog(Index through);
 
   // Log replication (replication.cc).
@@ -261,18 +244,12 @@ class RaftCore {
   std::optional<AppendReply> CheckPrevEntry(const AppendRequest& request) const;
   void AppendFromLeader(AppendRequest& request);
   void TruncateFrom(Index from, const NodeId& leader);
-  void HandleAppendReply(CallId id, const PendingCall& call, const AppendReply& reply);
-  void HandleRejection(const PendingCall& call, const AppendReply& reply);
-  void HandleLostCall(CallId id, const PendingCall& call, bool rejected = false);
-  void PauseReplication(Progress& progress);
+  void HandleAppendReply(const PendingCall& call, const AppendReply& reply);
   void Replicate();
   bool SendEntries(const NodeId& peer, Progress& progress);
-  bool MaySendEntries(const Progress& progress) const;
   void SendHeartbeats();
   LogPosition PrevLogPosition(Index index) const;
-  CallId SendAppend(const NodeId& peer, Progress& progress, Index prev, Entries entries);
-  void ResendOverdue(Progress& progress);
-  void SendAgainFrom(Progress& progress, Index next);
+  void SendAppend(const NodeId& peer, Progress& progress, Index prev, Entries entries);
   Entries EntriesFor(const NodeId& reader, LogReadBuffer& disk, Index from, size_t entries, size_t bytes);
   void ReadAhead(const NodeId& reader, LogReadBuffer& disk, Index from);
   void EvictLogCache();

@@ -52,8 +52,8 @@ CallId RaftCore::LastCallConfirmedByQuorum(const NodeId& present) const {
   constexpr CallId kAny{UINT64_MAX};
   const auto found = present.empty() ? progress_.end() : progress_.find(present);
   const Progress* const confirms = found == progress_.end() ? nullptr : &found->second;
-  return LeaderQuorumValue(CallId{}, kAny,
-                           [=](const Progress& progress) { return &progress == confirms ? kAny : progress.confirmed; });
+  return LeaderQuorumValue(
+      CallId{}, kAny, [=](const Progress& progress) { return &progress == confirms ? kAny : progress.confirmed(); });
 }
 
 // Sends heartbeats that confirm all waiting reads. Reads that arrive later wait until these heartbeats are answered,
@@ -63,7 +63,7 @@ void RaftCore::StartReadRound() {
   if (reads_.empty() || read_round_ || reads_.back().first_confirming_call <= LastCallConfirmedByQuorum()) return;
   read_round_ = last_call_ + 1;
   for (auto& [peer, progress] : progress_) {
-    if (now_ < progress.last_contact + config_.timings.election_timeout) SendAppend(peer, progress, progress.match, {});
+    if (!progress.IsSilent(now_)) SendAppend(peer, progress, progress.match(), {});
   }
 }
 
@@ -88,18 +88,14 @@ void RaftCore::CompleteRead(const WaitingRead& read) {
     return;
   }
   Send(Answer{read.asked_by, ReadIndexReply{term(), commit_}});
-  if (const auto found = progress_.find(read.asker); found != progress_.end())
-    found->second.pending_read_index = commit_;
+  if (const auto found = progress_.find(read.asker); found != progress_.end()) found->second.AwaitsCommit(commit_);
 }
 
 // Sends the new commit index to followers that need it for their reads, so that they need not wait for the next
 // heartbeat.
 void RaftCore::SendCommitToReaders() {
   for (auto& [peer, progress] : progress_) {
-    if (progress.told >= progress.pending_read_index || progress.match < progress.pending_read_index) continue;
-    // Do not send it again: if the message is lost, the next heartbeat contains the index.
-    progress.pending_read_index = {};
-    SendAppend(peer, progress, progress.match, {});
+    if (progress.TakeCommitNotice()) SendAppend(peer, progress, progress.match(), {});
   }
 }
 
@@ -108,8 +104,7 @@ void RaftCore::SendCommitToReaders() {
 // Asks the leader for its commit index, with one request for all waiting reads.
 void RaftCore::SendReadIndex() {
   if (reads_.empty() || (read_round_ && now_ < ReadIndexRetryDeadline())) return;
-  read_round_ = RegisterCall(
-      leader_, {.peer = {}, .term = term(), .prev = {}, .last = {}, .match_when_sent = {}, .read_index = true});
+  read_round_ = RegisterCall({.kind = CallKind::kReadIndex, .peer = leader_}).id;
   leader_asked_at_ = now_;
   Send(Call{read_round_, leader_, ReadIndexRequest{.from = config_.self, .term = term()}});
 }

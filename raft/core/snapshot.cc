@@ -6,14 +6,6 @@
 
 namespace raftly {
 
-namespace {
-
-// After this many heartbeat intervals without a reply, a snapshot chunk is sent again. The timeout then doubles,
-// because a follower with a slow disk would otherwise receive copies faster than it can store them.
-constexpr int kChunkTimeoutHeartbeats = 20;
-
-}  // namespace
-
 bool RecoveredState::StartFromSnapshot(LogPosition taken_up, uint64_t size) {
   snapshot = taken_up;
   snapshot_size = size;
@@ -40,7 +32,7 @@ void RaftCore::On(const SnapshotTaken& input) {
 // it will need afterwards. Otherwise it would immediately need another snapshot, again and again.
 void RaftCore::CompactLog(Index through) {
   for (const auto& [peer, progress] : progress_) {
-    if (progress.snapshot_transfer) through = std::min(through, progress.snapshot_transfer->last_included.index);
+    if (progress.snapshot_transfer()) through = std::min(through, progress.snapshot_transfer()->last_included.index);
   }
   log_.CompactTo(std::min(through, applying_));
 }
@@ -136,112 +128,62 @@ void RaftCore::InstallSnapshot(const ChunkStored& complete) {
 
 // ---- Leader --------------------------------------------------------------------------------------------------------
 
-bool RaftCore::NeedsSnapshot(const Progress& progress) const {
-  return progress.next <= log_.base().index && progress.match < log_.base().index;
-}
-
 void RaftCore::SendSnapshots() {
   size_t under_way = 0;
   for (auto& [peer, progress] : progress_) {
-    if (!progress.snapshot_transfer) continue;
+    if (!progress.snapshot_transfer()) continue;
     const bool replaced =
-        !config_.protections.finish_snapshot_transfer && progress.snapshot_transfer->last_included != snapshot_;
+        !config_.protections.finish_snapshot_transfer && progress.snapshot_transfer()->last_included != snapshot_;
     if (replaced) {
-      progress.snapshot_transfer.reset();
-    } else if (now_ >= progress.snapshot_transfer->moved_at + config_.limits.snapshot_transfer_timeout) {
+      progress.EndSnapshot();
+    } else if (now_ >= progress.snapshot_transfer()->advanced_at + config_.limits.snapshot_transfer_timeout) {
       AbortSnapshotTransfer(peer, progress);
     } else {
       ++under_way;
     }
   }
   for (auto& [peer, progress] : progress_) {
-    if (now_ < progress.paused_until) continue;
-    if (!progress.snapshot_transfer) {
-      if (!NeedsSnapshot(progress) || under_way >= config_.limits.installations) continue;
-      // Do not begin a transfer to an unreachable peer, because the log cannot be compacted until the transfer ends.
-      if (now_ >= progress.last_contact + config_.timings.election_timeout) continue;
+    if (progress.MayBeginSnapshot(now_, log_) && under_way < config_.limits.installations) {
       ++under_way;
-      progress.snapshot_transfer = {.last_included = snapshot_,
-                                    .size = snapshot_size_,
-                                    .timeout = kChunkTimeoutHeartbeats * config_.timings.heartbeat,
-                                    .moved_at = now_};
+      progress.BeginSnapshot(now_, snapshot_, snapshot_size_);
       out_.events.push_back(SnapshotTransferEvent{peer, snapshot_, SnapshotTransferEvent::Phase::kBegun});
     }
-    const Progress::SnapshotTransfer& open = *progress.snapshot_transfer;
-    if (!open.call || now_ >= open.resend_at) SendSnapshotChunk(peer, progress);
+    if (progress.IsChunkDue(now_)) SendSnapshotChunk(peer, progress);
   }
 }
 
-// Sends the next chunk, or the last one again if it is overdue. Only one chunk is in flight at a time.
 void RaftCore::SendSnapshotChunk(const NodeId& peer, Progress& progress) {
-  Progress::SnapshotTransfer& open = *progress.snapshot_transfer;
-  if (open.call) open.timeout *= 2;
-  open.call = RegisterCall(peer, {.peer = {},
-                                  .term = term(),
-                                  .pre_vote = false,
-                                  .prev = open.last_included,
-                                  .last = {},
-                                  .match_when_sent = progress.match,
-                                  .snapshot = true});
-  open.resend_at = now_ + open.timeout;
-  Send(Call{open.call, peer,
+  const Progress::SnapshotTransfer& transfer = *progress.snapshot_transfer();
+  const PendingCall& call = RegisterCall({.kind = CallKind::kChunk, .peer = peer, .prev = transfer.last_included});
+  progress.Sent(call, commit_);
+  Send(Call{call.id, peer,
             InstallSnapshotRequest{.term = term(),
                                    .leader = config_.self,
-                                   .last_included = open.last_included,
-                                   .offset = open.offset,
-                                   .size = open.size}});
+                                   .last_included = transfer.last_included,
+                                   .offset = transfer.offset,
+                                   .size = transfer.size}});
 }
 
 void RaftCore::AbortSnapshotTransfer(const NodeId& peer, Progress& progress) {
   out_.events.push_back(
-      SnapshotTransferEvent{peer, progress.snapshot_transfer->last_included, SnapshotTransferEvent::Phase::kGivenUp});
-  progress.snapshot_transfer.reset();
-  progress.paused_until = std::max(progress.paused_until, now_ + config_.timings.election_timeout);
+      SnapshotTransferEvent{peer, progress.snapshot_transfer()->last_included, SnapshotTransferEvent::Phase::kGivenUp});
+  progress.EndSnapshot();
+  progress.PauseUntil(now_ + config_.timings.election_timeout);
   CompactLog(compactable_);
 }
 
-void RaftCore::HandleInstallSnapshotReply(CallId id, const PendingCall& call, const InstallSnapshotReply& reply) {
-  if (role_ != Role::kLeader) return;
-  Progress& progress = progress_.at(call.peer);
-  progress.last_contact = now_;
-  if (!progress.snapshot_transfer || progress.snapshot_transfer->last_included != call.prev) return;
-  Progress::SnapshotTransfer& open = *progress.snapshot_transfer;
-  if (open.call == id) open.call = {};
-  if (!reply.installed) {
-    // If the file is corrupt, the transfer starts again and again. So only an offset that was never reached before
-    // counts as progress.
-    if (reply.offset > open.furthest) {
-      open.furthest = reply.offset;
-      open.moved_at = now_;
-    }
-    // If the peer has received all bytes, its copy of the snapshot is invalid. Then send the snapshot again from the
-    // beginning.
-    open.offset = reply.offset < open.size ? reply.offset : 0;
-    return;
-  }
-  progress.match = std::max(progress.match, open.last_included.index);
-  progress.next = progress.match + 1;
-  progress.probing = true;
-  out_.events.push_back(SnapshotTransferEvent{call.peer, open.last_included, SnapshotTransferEvent::Phase::kDone});
-  // End the transfer, but do not compact the log yet: the peer still needs the entries after the snapshot.
-  progress.snapshot_transfer.reset();
+void RaftCore::HandleInstallSnapshotReply(const PendingCall& call, const InstallSnapshotReply& reply) {
+  if (!progress_.at(call.peer).ChunkAnswered(now_, call, reply)) return;
+  out_.events.push_back(SnapshotTransferEvent{call.peer, call.prev, SnapshotTransferEvent::Phase::kDone});
   AdvanceCommit();
-}
-
-void RaftCore::HandleChunkFailure(CallId id, const NodeId& peer, bool rejected) {
-  Progress& progress = progress_.at(peer);
-  if (!progress.snapshot_transfer || progress.snapshot_transfer->call != id) return;
-  progress.snapshot_transfer->call = {};
-  if (rejected) return PauseReplication(progress);
-  progress.paused_until = std::max(progress.paused_until, now_ + config_.timings.heartbeat);
 }
 
 void RaftCore::On(const ChunkUnavailable& input) {
   const auto found = calls_.find(input.call);
-  if (found == calls_.end() || !found->second.snapshot || role_ != Role::kLeader) return;
+  if (found == calls_.end() || found->second.kind != CallKind::kChunk) return;
   const NodeId peer = found->second.peer;
   Progress& progress = progress_.at(peer);
-  if (progress.snapshot_transfer && progress.snapshot_transfer->call == input.call)
+  if (progress.snapshot_transfer() && progress.snapshot_transfer()->call == input.call)
     AbortSnapshotTransfer(peer, progress);
 }
 

@@ -69,7 +69,7 @@ void RaftNode::Impl::ProposeClusterFeatures() {
   if ((ours & ~identity_.features()) == 0) return;
   if (core_->role() != Role::kLeader || delivered_term_ != core_->term() || identity_.ClusterIdProposal()) return;
   uint32_t common = ours;
-  for (const auto& [peer, progress] : core_->progress()) common &= progress.features;
+  for (const auto& [peer, progress] : core_->progress()) common &= progress.features();
   const Time now = environment_.loop.Now();
   if ((common & ~identity_.features()) == 0 || now < next_features_proposal_) return;
   next_features_proposal_ = now + config_.call_timeout;
@@ -84,9 +84,9 @@ absl::Status RaftNode::Impl::CheckFeatures(uint32_t features) const {
   if (delivered_term_ != core_->term())
     return absl::AbortedError("the leader has not processed its whole log yet; try again");
   for (const auto& [peer, progress] : core_->progress()) {
-    if ((features & ~progress.features) == 0) continue;
+    if ((features & ~progress.features()) == 0) continue;
     const bool awaited =
-        !progress.confirmed && environment_.loop.Now() < progress.last_contact + core_->timings().election_timeout;
+        !progress.confirmed() && environment_.loop.Now() < progress.last_contact() + core_->timings().election_timeout;
     return awaited ? absl::AbortedError(absl::StrCat(peer, " has not responded yet; try again"))
                    : UnsupportedError(peer);
   }

@@ -136,7 +136,7 @@ void RaftNode::Impl::OnSnapshotTaken(const Snapshots::Info& info) {
   Enqueue(Input(SnapshotTaken{info.last_included, through, info.size}));
   std::set<Index> needed;
   for (const auto& [peer, progress] : core_->progress()) {
-    if (progress.snapshot_transfer) needed.insert(progress.snapshot_transfer->last_included.index);
+    if (progress.snapshot_transfer()) needed.insert(progress.snapshot_transfer()->last_included.index);
   }
   snapshots_->Prune(std::move(needed),
                     [disk = disk_, through](Index oldest) { disk->CompactTo(std::min(oldest, through)); });

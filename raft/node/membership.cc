@@ -107,15 +107,15 @@ void RaftNode::Impl::UpdatePeerInfo(const NodeId& peer, const absl::StatusOr<Rep
 void RaftNode::Impl::FillPeerStatus(const NodeId& peer, const Progress& progress, PeerStatus& peer_status) const {
   using Kind = PeerStatus::Progress;
   const auto info = peer_info_.find(peer);
-  const bool lately = environment_.loop.Now() < progress.last_contact + core_->timings().election_timeout;
+  const bool lately = environment_.loop.Now() < progress.last_contact() + core_->timings().election_timeout;
   peer_status.id = peer;
-  peer_status.match = progress.match;
-  peer_status.progress = progress.snapshot_transfer ? Kind::kSnapshot
-                         : progress.probing         ? Kind::kProbe
-                                                    : Kind::kReplicate;
-  peer_status.reachable = progress.confirmed && lately;
-  peer_status.awaiting_first_reply = !progress.confirmed && lately;
-  peer_status.caught_up = core_->CaughtUp(progress);
+  peer_status.match = progress.match();
+  peer_status.progress = progress.snapshot_transfer()                      ? Kind::kSnapshot
+                         : progress.state() != Progress::State::kReplicate ? Kind::kProbe
+                                                                           : Kind::kReplicate;
+  peer_status.reachable = progress.confirmed() && lately;
+  peer_status.awaiting_first_reply = !progress.confirmed() && lately;
+  peer_status.caught_up = progress.IsCaughtUp(environment_.loop.Now());
   if (info == peer_info_.end()) {
     peer_status.version.clear();
   } else {

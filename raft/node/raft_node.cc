@@ -379,8 +379,8 @@ void RaftNode::Impl::Publish() {
   auto peer_status = status.peers.begin();
   for (const auto& [peer, progress] : core_->progress()) {
     FillPeerStatus(peer, progress, *peer_status++);
-    if (!progress.snapshot_transfer) continue;
-    const uint64_t offset = progress.snapshot_transfer->offset, size = progress.snapshot_transfer->size;
+    if (!progress.snapshot_transfer()) continue;
+    const uint64_t offset = progress.snapshot_transfer()->offset, size = progress.snapshot_transfer()->size;
     status.snapshot_transfers.push_back(
         {peer, static_cast<uint32_t>(size == 0 ? 0 : std::min(offset, size) * 100 / size)});
   }

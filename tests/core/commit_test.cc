@@ -47,9 +47,9 @@ TEST(Commit, RepliesToFinishedOrUnknownCallsAreIgnored) {
   const auto call = a.TakeCallsTo("b").at(0);
   a.Answer(call, kNoAnswer);
   a.Answer(call, Accept(1));
-  EXPECT_EQ(a.core().progress().at("b").match, Index{0});
+  EXPECT_EQ(a.core().progress().at("b").match(), Index{0});
   a.Answer(Call{.id = CallId{999}, .to = "b", .request = {}}, Accept(1));  // a reply to a call that was never sent
-  EXPECT_EQ(a.core().progress().at("b").match, Index{0});
+  EXPECT_EQ(a.core().progress().at("b").match(), Index{0});
 }
 
 // Repeats Figure 8 of the Raft paper step by step. Nodes a to e are the paper's servers S1 to S5. All of them have

@@ -80,9 +80,9 @@ void CoreChecker::CheckRole() {
 void CoreChecker::CheckProgress() {
   const Index last = core().log().last().index;
   for (const auto& [peer, progress] : core().progress()) {
-    Require(progress.match < progress.next, "the next entry to send is already acknowledged");
-    Require(progress.next <= last + 1, "the next entry to send is more than one after the end of the log");
-    Require(progress.in_flight.size() <= 2, "too many appends in flight");
+    Require(progress.match() < progress.next(), "the next entry to send is already acknowledged");
+    Require(progress.next() <= last + 1, "the next entry to send is more than one after the end of the log");
+    Require(progress.messages_in_flight() <= 2, "too many appends in flight");
   }
 }
 

@@ -216,7 +216,7 @@ TEST(Membership, ALearnerGetsTheLogButDoesNotCountForAQuorum) {
   a.FinishWrites();
   a.AnswerFrom("d", Reject({.retry_at = 1}));
   a.AnswerFrom("d", Accept(1));
-  EXPECT_EQ(a.core().progress().at("d").match, Index{2});
+  EXPECT_EQ(a.core().progress().at("d").match(), Index{2});
   EXPECT_EQ(a.core().commit(), Index{1});
   a.AnswerFrom("b", Accept(1));
   EXPECT_EQ(a.core().commit(), Index{2});

@@ -120,7 +120,7 @@ TEST(LogInMemory, EntriesReadFromDiskRespectTheLimitsOfAnAppend) {
   auto a = LeaderWithoutMemory(limits);
   FindEmpty(a);
   a.FinishRead();
-  for (int answers = 0; a.core().progress().at("b").match < Index{4}; ++answers) {
+  for (int answers = 0; a.core().progress().at("b").match() < Index{4}; ++answers) {
     ASSERT_LT(answers, 10);
     for (const Call& call : a.TakeCallsTo("b")) {
       EXPECT_LE(AppendIn(call).entries.size(), 1u);

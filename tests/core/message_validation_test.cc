@@ -161,7 +161,7 @@ TEST(InvalidMessages, AVoteReplyToAnAppendCountsAsAFailedCall) {
     a.AnswerFrom("c", Accept(a.core().term().value));
   }
   a.AnswerFrom("b", Accept(a.core().term().value));
-  EXPECT_EQ(a.core().progress().at("b").match, Index{1});
+  EXPECT_EQ(a.core().progress().at("b").match(), Index{1});
 }
 
 TEST(InvalidMessages, AnAppendReplyToAVoteRequestIsNoVote) {

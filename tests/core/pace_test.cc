@@ -47,7 +47,7 @@ TEST(FlowControl, AnAppendIsLimitedInBytesButMayContainOneLargerEntry) {
     EXPECT_EQ(AppendIn(call).entries.size(), expected);
     a.Answer(call, Accept(1));
   }
-  EXPECT_EQ(a.core().progress().at("b").match, a.core().log().last().index);
+  EXPECT_EQ(a.core().progress().at("b").match(), a.core().log().last().index);
 }
 
 TEST(FlowControl, SendsOneAppendAtATimeUntilTheLogsMatch) {
@@ -83,7 +83,7 @@ TEST(FlowControl, AHeartbeatReplyDoesNotAcknowledgeTheAppendInFlight) {
   a.TakeCalls();
   a.Wait(50ms);
   a.AnswerFrom("b", Accept(1));
-  EXPECT_EQ(a.core().progress().at("b").match, Index{1});
+  EXPECT_EQ(a.core().progress().at("b").match(), Index{1});
 }
 
 TEST(FlowControl, AnUnansweredAppendIsSentAgainAndALateReplyStillCounts) {
@@ -98,7 +98,7 @@ TEST(FlowControl, AnUnansweredAppendIsSentAgainAndALateReplyStillCounts) {
   a.Wait(50ms);
   EXPECT_EQ(EntriesTo(a, "b"), (std::vector<size_t>{0, 1}));
   a.Answer(lost, Accept(1));
-  EXPECT_EQ(a.core().progress().at("b").match, Index{2});
+  EXPECT_EQ(a.core().progress().at("b").match(), Index{2});
 }
 
 TEST(FlowControl, AfterAFailedCallOnlyHeartbeatsAreSent) {

@@ -57,10 +57,10 @@ TEST(Repair, ALateReplyDoesNotUndoProgress) {
   a.Wait(50ms);  // the leader sends a heartbeat
   const auto heartbeat = a.TakeCallsTo("b").at(0);
   a.Answer(probe, Accept(2));
-  ASSERT_EQ(a.core().progress().at("b").match, Index{3});
+  ASSERT_EQ(a.core().progress().at("b").match(), Index{3});
   a.Answer(heartbeat, Accept(2));
-  EXPECT_EQ(a.core().progress().at("b").match, Index{3});
-  EXPECT_EQ(a.core().progress().at("b").next, Index{4});
+  EXPECT_EQ(a.core().progress().at("b").match(), Index{3});
+  EXPECT_EQ(a.core().progress().at("b").next(), Index{4});
 }
 
 // Two appends arrive in the wrong order. The peer rejects the one with entry 4, because it does not have entry 3 yet.
@@ -81,7 +81,7 @@ TEST(Repair, AnAppendThatArrivedTooEarlyIsSentAgain) {
 TEST(Repair, APeerThatLostItsLogIsDetectedAndGetsTheWholeLog) {
   auto a = Leader({.log = "1:1 1:2"});
   a.AnswerFrom("b", Accept(2));
-  ASSERT_EQ(a.core().progress().at("b").match, Index{3});
+  ASSERT_EQ(a.core().progress().at("b").match(), Index{3});
   a.Wait(50ms);
   a.AnswerFrom("b", Reject({.term = 2, .retry_at = 1}));
   const auto lost = EventsOfType<PeerLostLog>(a.events);
@@ -109,7 +109,7 @@ TEST(Repair, AnAcknowledgementFromBeforeTheLossIsIgnored) {
   a.Wait(50ms);
   a.AnswerFrom("b", Reject({.term = 2, .retry_at = 1}));
   a.Answer(before, Accept(2));
-  EXPECT_EQ(a.core().progress().at("b").match, Index{0});
+  EXPECT_EQ(a.core().progress().at("b").match(), Index{0});
 }
 
 }  // namespace

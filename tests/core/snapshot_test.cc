@@ -159,7 +159,7 @@ TEST(InstallSnapshot, ReplicationContinuesAfterTheLastIncludedEntry) {
   auto a = Compacted();
   FindEmpty(a, "b");
   AnswerChunks(a, "b", Installed(2));
-  EXPECT_EQ(a.core().progress().at("b").match, Index{8});
+  EXPECT_EQ(a.core().progress().at("b").match(), Index{8});
   const auto calls = a.TakeCallsTo("b");
   ASSERT_EQ(calls.size(), 1u);
   EXPECT_EQ(Text(AppendIn(calls[0]).prev), "1:8");

@@ -90,8 +90,8 @@ void NodeLogger::OnStep(Time now, const RaftCore& core) {
     const auto failed = unreachable_.find(peer);
     // A new leader initializes last_contact before any reply arrives. So skip peers that have not answered an append in
     // this term, which `confirmed` records.
-    if (failed == unreachable_.end() || !progress.confirmed) continue;
-    if (progress.last_contact > failed->second) responded.push_back(peer);
+    if (failed == unreachable_.end() || !progress.confirmed()) continue;
+    if (progress.last_contact() > failed->second) responded.push_back(peer);
   }
   for (const NodeId& peer : responded) MarkReachable(peer);
 }

@@ -236,8 +236,8 @@ void NodeMetrics::WatchPeers(Time now, const RaftCore& core) {
   for (const auto& [id, progress] : core.progress()) {
     while (peer != peers_.end() && peer->id < id) ++peer;
     if (peer == peers_.end() || peer->id != id) continue;
-    peer->in_flight.Set(progress.in_flight.size());
-    if (observe_lag) peer->lag->Observe(static_cast<double>(core.log().last().index - progress.match));
+    peer->in_flight.Set(progress.messages_in_flight());
+    if (observe_lag) peer->lag->Observe(static_cast<double>(core.log().last().index - progress.match()));
     ++peer;
   }
 }

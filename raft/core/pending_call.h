@@ -1,0 +1,25 @@
+// The core's record of a request that a peer has not answered yet. A reply contains neither the index nor the term of
+// its request, so the core needs this record to interpret it.
+#pragma once
+
+#include "raft/core/time.h"
+#include "raft/core/types.h"
+
+namespace raftly {
+
+struct PendingCall {
+  enum class Kind { kPreVote, kVote, kAppend, kChunk, kReadIndex, kTimeoutNow };
+
+  Kind kind = Kind::kAppend;
+  CallId id;
+  NodeId peer;
+  Time sent_at = {};
+  Term term;         // the term of the election for which a vote or pre-vote is requested
+  LogPosition prev;  // position before the first entry of an append, or the last position in a snapshot
+  Index last;        // if the peer accepts an append, it has all entries up to here
+  Index match_when_sent;
+
+  bool has_entries() const { return last > prev.index; }
+};
+
+}  // namespace raftly
