@@ -147,7 +147,7 @@ void RaftCore::BecomeLeader() {
                "a node would become leader without its own vote");
   ChangeRole(Role::kLeader, RoleReason::kElectionWon);
   calls_.clear();
-  progress_.clear();
+  progress_ = {};
   SyncProgressWithConfiguration();
   SetLeader(config_.self);
   // Append an entry without a command. Once it is committed, so are all entries of earlier terms (§8 and §5.4.2).
@@ -178,8 +178,7 @@ void RaftCore::BecomeFollower(Term term, RoleReason reason) {
   ChangeRole(Role::kFollower, reason);
   RejectReads();
   calls_.clear();
-  electorate_ = {};
-  progress_.clear();
+  progress_ = {};
   heartbeat_deadline_ = kNever;
   RestartElectionTimer();
 }
@@ -190,7 +189,7 @@ void RaftCore::BecomeFollower(Term term, RoleReason reason) {
 // quorum. An election would then only disturb it (thesis §4.2.3).
 bool RaftCore::HasLiveLeader() const {
   if (!config_.protections.stickiness) return false;
-  if (role_ == Role::kLeader) return now_ < LastQuorumContact() + config_.timings.election_timeout;
+  if (role_ == Role::kLeader) return now_ < progress_.LastQuorumContact(now_) + config_.timings.election_timeout;
   return !leader_failure_suspected_ && last_leader_contact_ &&
          now_ < *last_leader_contact_ + config_.timings.election_timeout;
 }
@@ -275,30 +274,18 @@ void RaftCore::RecordVoteRejection(const VoteRequest& request, VoteRejection why
 
 // ---- Keeping and losing leadership ---------------------------------------------------------------------------------
 
-Time RaftCore::LastQuorumContact() const {
-  return LeaderQuorumValue(Time::min(), now_, [](const Progress& progress) { return progress.last_contact(); });
-}
-
-// Whether a quorum has at least this much free disk space. Peers that have not reported their space yet count as having
-// enough.
-bool RaftCore::QuorumHasSpace(DiskSpace least) const {
-  return LeaderHasQuorum(space_ <= least, [least](const Progress& progress) { return progress.space() <= least; });
-}
-
 // If our disk is full, but a quorum of other voters has space, one of them should lead: it can still commit entries.
 void RaftCore::TransferIfPeersHaveSpace() {
   if (role_ != Role::kLeader || space_ == DiskSpace::kAvailable) return;
-  const bool others = LeaderHasQuorum(/*ours=*/false, [this](const Progress& progress) {
-    return !progress.IsSilent(now_) && progress.space() == DiskSpace::kAvailable;
-  });
-  if (others) GiveUpLeadership(RoleReason::kNoSpace);
+  if (progress_.PeersHaveSpace(now_)) GiveUpLeadership(RoleReason::kNoSpace);
 }
 
 // Thesis §6.2: a leader that has lost contact with a quorum cannot commit anything. It steps down, so that its clients
 // look for another leader.
 void RaftCore::CheckQuorum() {
   if (!config_.protections.check_quorum) return;
-  if (now_ >= LastQuorumContact() + config_.timings.election_timeout) BecomeFollower(term(), RoleReason::kLostQuorum);
+  if (now_ >= progress_.LastQuorumContact(now_) + config_.timings.election_timeout)
+    BecomeFollower(term(), RoleReason::kLostQuorum);
 }
 
 // The time at which our disk counts as stalled, or kNever if no write is in flight. A full disk does not count as

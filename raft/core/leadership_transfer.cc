@@ -67,19 +67,10 @@ void RaftCore::GiveUpLeadership(RoleReason reason) {
 
 // ---- A slow network ------------------------------------------------------------------------------------------------
 
-// The time at which the leader transfers leadership because its network is slow, or kNever if it is not. The leader's
-// own network counts as slow if heartbeats to all reachable peers are slow, and at least two peers are reachable.
+// The time at which the leader transfers leadership because its network is slow, or kNever if it is not slow.
 Time RaftCore::SlowNetworkDeadline() const {
-  if (!config_.protections.network_watchdog) return kNever;
-  Time since = Time::min();
-  int heard = 0;
-  for (const Progress* const voter : electorate_.voters) {
-    if (voter == kOurselves || voter->IsSilent(now_)) continue;
-    if (!voter->slow_since()) return kNever;
-    since = std::max(since, *voter->slow_since());
-    ++heard;
-  }
-  return heard > 1 ? since + network_timeout_ : kNever;
+  const Time since = config_.protections.network_watchdog ? progress_.NetworkSlowSince(now_) : kNever;
+  return since == kNever ? kNever : since + network_timeout_;
 }
 
 // Transfers leadership if the network has been slow for too long. Each attempt doubles the time until the next one,
@@ -97,9 +88,9 @@ void RaftCore::CheckNetwork() {
 void RaftCore::SendTimeoutNow() {
   if (!leadership_transfer_ || leadership_transfer_->asked) return;
   const NodeId& to = leadership_transfer_->to;
-  const auto found = progress_.find(to);
-  if (found == progress_.end()) return AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLeft);
-  if (found->second.match() < log_.last().index) return;
+  const Progress* const target = progress_.Find(to);
+  if (target == nullptr) return AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLeft);
+  if (target->match() < log_.last().index) return;
   // If this leader is not a member any more, the next leader will not send it any messages. So it first commits
   // everything that its clients wait for.
   if (!configuration().IsMember(config_.self) && commit_ < log_.last().index) return;

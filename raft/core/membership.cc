@@ -101,18 +101,9 @@ void RaftCore::OnConfigurationChanged() {
 
 // Makes `progress_` contain exactly the other members of the configuration in effect.
 void RaftCore::SyncProgressWithConfiguration() {
-  const std::set<NodeId> others = configuration().OtherMembers(config_.self);
-  std::erase_if(progress_, [&](const auto& one) { return !others.contains(one.first); });
-  std::erase_if(calls_, [&](const auto& open) { return !others.contains(open.second.peer); });
-  for (const NodeId& peer : others)
-    progress_.try_emplace(peer, config_.timings, config_.limits, log_.last().index + 1, now_);
-  const auto progress_of = [this](const std::set<NodeId>& voters) {
-    std::vector<const Progress*> those;
-    those.reserve(voters.size());
-    for (const NodeId& voter : voters) those.push_back(voter == config_.self ? kOurselves : &progress_.at(voter));
-    return those;
-  };
-  electorate_ = {progress_of(configuration().voters), progress_of(configuration().outgoing)};
+  progress_.SetConfiguration(configuration(), config_.self,
+                             Progress(config_.timings, config_.limits, log_.last().index + 1, now_));
+  std::erase_if(calls_, [&](const auto& open) { return !configuration().IsMember(open.second.peer); });
 }
 
 // Forgets the configurations before the latest committed one. A committed configuration is never rolled back.
@@ -140,8 +131,8 @@ void RaftCore::On(const VotingRightChanged& input) {
 }
 
 bool RaftCore::CaughtUp(const NodeId& peer) const {
-  const auto found = progress_.find(peer);
-  return found != progress_.end() && found->second.IsCaughtUp(now_);
+  const Progress* const progress = progress_.Find(peer);
+  return progress != nullptr && progress->IsCaughtUp(now_);
 }
 
 // Returns why the membership change in `entry` must be rejected, or nullopt if it may begin.

@@ -46,7 +46,7 @@ std::string CheckTransition(const Configuration& now, const Configuration& next)
 inline constexpr size_t QuorumSize(size_t servers) { return servers / 2 + 1; }
 
 // Whether `holds` is true for a majority of the voters. In a joint configuration, it must also be true for a majority
-// of the old voters. `Deciders` is a Configuration or a RaftCore::Electorate.
+// of the old voters. `Deciders` is a Configuration or a ProgressTracker::Electorate.
 template <class Deciders, class Holds>
 bool HasQuorum(const Deciders& deciders, Holds holds) {
   const auto majority = [&](const auto& voters) {

@@ -102,7 +102,7 @@ Time RaftCore::next_deadline() const {
   Time deadline = std::min(heartbeat_deadline_, given_up);
   if (!leadership_transfer_) deadline = std::min({deadline, DiskDeadline(), LagDeadline(), SlowNetworkDeadline()});
   if (config_.protections.check_quorum)
-    deadline = std::min(deadline, LastQuorumContact() + config_.timings.election_timeout);
+    deadline = std::min(deadline, progress_.LastQuorumContact(now_) + config_.timings.election_timeout);
   return deadline;
 }
 
@@ -210,7 +210,7 @@ void RaftCore::On(Proposed& input) {
   if (role_ != Role::kLeader) return reject(RejectReason::kNotLeader);
   if (leadership_transfer_) return reject(RejectReason::kTransferInProgress);
   const DiskSpace needed = input.frees_space ? DiskSpace::kReserve : DiskSpace::kAvailable;
-  if (space_ > needed || !QuorumHasSpace(needed)) return reject(RejectReason::kNoSpace);
+  if (space_ > needed || !progress_.QuorumHasSpace(needed, space_)) return reject(RejectReason::kNoSpace);
   // The limits do not apply to configuration entries: they are few, and a membership change must be able to finish.
   const bool limited = input.type == EntryType::kNormal;
   if (limited && (uncommitted_entries() >= config_.limits.uncommitted_entries ||

@@ -37,7 +37,7 @@
 #include "raft/core/membership.h"
 #include "raft/core/messages.h"
 #include "raft/core/node_event.h"
-#include "raft/core/progress.h"
+#include "raft/core/progress_tracker.h"
 #include "raft/core/time.h"
 #include "raft/core/types.h"
 
@@ -47,7 +47,6 @@ class RaftCore {
  public:
   // Equal arguments and equal steps give equal outputs: `seed` determines all random numbers.
   RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, Time now);
-  RaftCore(RaftCore&&) = default;  // not copyable, because electorate_ points into progress_
 
   // Requires: `now` never decreases.
   void Step(Time now, Input input);
@@ -92,7 +91,7 @@ class RaftCore {
   }
   // The index of the log entry that contains the configuration in effect. 0: the initial configuration.
   Index configuration_index() const { return configurations_.back().at; }
-  const std::map<NodeId, Progress>& progress() const { return progress_; }  // empty unless this node is leader
+  const std::map<NodeId, Progress>& progress() const { return progress_.peers(); }  // empty unless this node is leader
   // Whether the peer has nearly all of this leader's log (thesis §4.2.1). False if this node is not leader.
   bool CaughtUp(const NodeId& peer) const;
 
@@ -136,7 +135,7 @@ class RaftCore {
   void On(const VotingRightChanged& input);
   template <class CallOrAnswer>
   void Send(CallOrAnswer&& message) {
-    if (out_.send.empty()) out_.send.reserve(std::max<size_t>(progress_.size(), 1));
+    if (out_.send.empty()) out_.send.reserve(std::max<size_t>(progress().size(), 1));
     out_.send.emplace_back(std::forward<CallOrAnswer>(message));
   }
   void SendWhenDurable(Message message);
@@ -167,17 +166,6 @@ class RaftCore {
   void OnConfigurationsCommitted();
   std::optional<RejectReason> CheckMembershipChange(const Entry& entry) const;
   bool IsNonMember(const NodeId& node) const;
-  // Whether a condition is true for a quorum. `ours` says whether it is true for this node, and `holds` checks a peer.
-  // Requires: this node is leader.
-  template <class Holds>
-  bool LeaderHasQuorum(bool ours, Holds holds) const {
-    return HasQuorum(electorate_, [&](const Progress* voter) { return voter == kOurselves ? ours : holds(*voter); });
-  }
-  template <class T, class Value>
-  T LeaderQuorumValue(T none, T ours, Value value) const {
-    return QuorumValue(electorate_, none,
-                       [&](const Progress* voter) { return voter == kOurselves ? ours : value(*voter); });
-  }
 
   // Elections (election.cc).
   void OnElectionTimeout();
@@ -196,7 +184,6 @@ class RaftCore {
   void RecordVoteRejection(const VoteRequest& request, VoteRejection why);
   void HandleVoteReply(const PendingCall& call, const VoteReply& reply);
   bool MayCampaign() const;
-  bool QuorumHasSpace(DiskSpace least) const;
   void TransferIfPeersHaveSpace();
   void CheckQuorum();
   Time DiskDeadline() const;
@@ -205,7 +192,6 @@ class RaftCore {
   void UpdateDiskLag();
   Time SlowNetworkDeadline() const;
   void CheckNetwork();
-  Time LastQuorumContact() const;
 
   // Leadership transfer (leadership_transfer.cc).
   NodeId ChooseTransferTarget(const NodeId& wanted) const;
@@ -257,7 +243,6 @@ class RaftCore {
   void SetCommit(Index commit);
 
   // Linearizable reads (reads.cc).
-  CallId LastCallConfirmedByQuorum(const NodeId& present = {}) const;
   void StartReadRound();
   void ConfirmReads();
   void CompleteRead(const WaitingRead& read);
@@ -334,17 +319,7 @@ class RaftCore {
   // The following fields are used only while this node is leader.
   Index first_index_of_term_;  // index of the no-op with which this leader's term began
   size_t uncommitted_bytes_ = 0;
-  std::map<NodeId, Progress> progress_;
-  // Represents this node in an Electorate, because a leader has no Progress for itself.
-  static constexpr const Progress* kOurselves = nullptr;
-  // The progress of each voter, stored so that a leader need not look up the voters by name at nearly every step.
-  struct Electorate {
-    std::vector<const Progress*> voters;  // pointers into progress_; kOurselves stands for this node
-    std::vector<const Progress*> outgoing;
-
-    bool joint() const { return !outgoing.empty(); }
-  };
-  Electorate electorate_;
+  ProgressTracker progress_;
   CallId last_call_;
   std::map<CallId, PendingCall> calls_;
 

@@ -40,27 +40,17 @@ void RaftCore::HandleReadIndex(CallId call, const ReadIndexRequest& request) {
   const WaitingRead read{
       .id = {}, .asker = request.from, .asked_by = call, .first_confirming_call = FirstConfirmingCall()};
   if (role_ != Role::kLeader || request.term > term()) return RejectRead(read, {});
-  const bool confirms = request.term == term() && LastCallConfirmedByQuorum(request.from) >= read.first_confirming_call;
+  const bool confirms = request.term == term() && progress_.QuorumConfirmed(request.from) >= read.first_confirming_call;
   if (confirms && log_.TermAt(commit_) == term()) return CompleteRead(read);
   reads_.push_back(read);
   ConfirmReads();
-}
-
-// Returns the latest call for which a quorum has answered that call or a later one. Counts the follower `present` as
-// well, because its own request has just confirmed our leadership.
-CallId RaftCore::LastCallConfirmedByQuorum(const NodeId& present) const {
-  constexpr CallId kAny{UINT64_MAX};
-  const auto found = present.empty() ? progress_.end() : progress_.find(present);
-  const Progress* const confirms = found == progress_.end() ? nullptr : &found->second;
-  return LeaderQuorumValue(
-      CallId{}, kAny, [=](const Progress& progress) { return &progress == confirms ? kAny : progress.confirmed(); });
 }
 
 // Sends heartbeats that confirm all waiting reads. Reads that arrive later wait until these heartbeats are answered,
 // and then share the next ones. Peers that have been silent for an election timeout get no extra heartbeats, because
 // unanswered calls to them would pile up.
 void RaftCore::StartReadRound() {
-  if (reads_.empty() || read_round_ || reads_.back().first_confirming_call <= LastCallConfirmedByQuorum()) return;
+  if (reads_.empty() || read_round_ || reads_.back().first_confirming_call <= progress_.QuorumConfirmed()) return;
   read_round_ = last_call_ + 1;
   for (auto& [peer, progress] : progress_) {
     if (!progress.IsSilent(now_)) SendAppend(peer, progress, progress.match(), {});
@@ -69,7 +59,7 @@ void RaftCore::StartReadRound() {
 
 void RaftCore::ConfirmReads() {
   if (role_ != Role::kLeader) return;
-  const CallId confirmed = LastCallConfirmedByQuorum();
+  const CallId confirmed = progress_.QuorumConfirmed();
   if (confirmed >= read_round_) read_round_ = {};
   // Wait until an entry of our own term is committed. Before that, our commit index may be outdated.
   if (log_.TermAt(commit_) != term()) return;
@@ -88,7 +78,7 @@ void RaftCore::CompleteRead(const WaitingRead& read) {
     return;
   }
   Send(Answer{read.asked_by, ReadIndexReply{term(), commit_}});
-  if (const auto found = progress_.find(read.asker); found != progress_.end()) found->second.AwaitsCommit(commit_);
+  if (Progress* const asker = progress_.Find(read.asker)) asker->AwaitsCommit(commit_);
 }
 
 // Sends the new commit index to followers that need it for their reads, so that they need not wait for the next

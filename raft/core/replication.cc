@@ -186,16 +186,16 @@ void RaftCore::ReadAhead(const NodeId& reader, LogReadBuffer& disk, Index from) 
 }
 
 void RaftCore::On(LogReadDone& input) {
-  const auto peer = progress_.find(input.reader);
+  Progress* const peer = progress_.Find(input.reader);
   const bool ours = input.reader.empty();
-  if (!ours && peer == progress_.end()) return;
-  LogReadBuffer& disk = ours ? to_deliver_ : peer->second.read_buffer();
+  if (!ours && peer == nullptr) return;
+  LogReadBuffer& disk = ours ? to_deliver_ : peer->read_buffer();
   const Index from = std::exchange(disk.reading_from, {});
   if (input.entries.empty()) {
     RAFTLY_CHECK(!ours || !all_protections_on_ || from <= applying_,
                  "an entry that was not applied yet is missing on disk");
     // The disk no longer has the entries, so the peer will need a snapshot. For a short time, send it only heartbeats.
-    if (!ours) peer->second.PauseUntil(now_ + config_.timings.heartbeat);
+    if (!ours) peer->PauseUntil(now_ + config_.timings.heartbeat);
     return;
   }
   disk.entries = std::move(input.entries);
@@ -216,7 +216,7 @@ void RaftCore::EvictLogCache() {
 // ---- Commit --------------------------------------------------------------------------------------------------------
 
 void RaftCore::AdvanceCommit() {
-  const Index agreed = LeaderQuorumValue(Index{}, stable_, [](const Progress& progress) { return progress.match(); });
+  const Index agreed = progress_.QuorumMatch(stable_);
   if (agreed <= commit_) return;
   // An entry of an earlier term is not committed by counting replicas, but only together with a later entry of the
   // current term (§5.4.2, Figure 8).

@@ -1,0 +1,46 @@
+#include "raft/core/progress_tracker.h"
+
+#include <gtest/gtest.h>
+
+namespace raftly {
+namespace {
+
+class ProgressTrackerTest : public testing::Test {
+ protected:
+  void Configure(const Configuration& configuration) {
+    tracker.SetConfiguration(configuration, "a", Progress({}, {}, Index{1}, Time{}));
+  }
+  void Acknowledge(const NodeId& peer, uint64_t index) {
+    tracker.at(peer).Accepted(Time{}, {.id = CallId{index}, .last = Index{index}}, {}, Log());
+  }
+
+  ProgressTracker tracker;
+};
+
+TEST_F(ProgressTrackerTest, LearnersDoNotCountForAQuorum) {
+  Configure({.voters = {"a", "b", "c"}, .learners = {"d"}});
+  Acknowledge("b", 3);
+  Acknowledge("d", 9);
+  EXPECT_EQ(tracker.QuorumMatch(Index{9}), Index{3});
+  EXPECT_EQ(tracker.QuorumConfirmed("d"), CallId{3});
+}
+
+TEST_F(ProgressTrackerTest, AJointConfigurationNeedsBothMajorities) {
+  Configure({.voters = {"d"}, .outgoing = {"a", "b", "c"}});
+  Acknowledge("b", 7);
+  Acknowledge("d", 4);
+  EXPECT_EQ(tracker.QuorumMatch(Index{9}), Index{4});
+  Acknowledge("d", 9);
+  EXPECT_EQ(tracker.QuorumMatch(Index{9}), Index{7});
+}
+
+TEST_F(ProgressTrackerTest, ANewConfigurationKeepsTheProgressOfRemainingPeers) {
+  Configure({.voters = {"a", "b", "c"}});
+  Acknowledge("b", 3);
+  Configure({.voters = {"a", "b", "d"}});
+  EXPECT_EQ(tracker.at("b").match(), Index{3});
+  EXPECT_EQ(tracker.Find("c"), nullptr);
+}
+
+}  // namespace
+}  // namespace raftly
