@@ -12,7 +12,7 @@ namespace raftly {
 // A server that is no longer a voter in its latest configuration may still campaign until that configuration is
 // committed (thesis §4.2.2). It may be the only server whose log is recent enough to win.
 bool RaftCore::MayCampaign() const {
-  return hard_state_.may_vote && term() < kMaxTerm &&
+  return may_vote() && term() < kMaxTerm &&
          std::any_of(configurations_.begin(), configurations_.end(),
                      [&](const ConfigurationAt& one) { return one.value.IsVoter(config_.self); });
 }
@@ -68,9 +68,7 @@ void RaftCore::StartPreVote() {
 }
 
 void RaftCore::StartElection(RoleReason reason) {
-  hard_state_.term = term() + 1;
-  hard_state_.voted_for = config_.self;
-  PersistHardState();
+  state_.SetTermAndVote(term() + 1, config_.self);
   const bool leadership_transfer = reason == RoleReason::kLeadershipTransfer;
   const auto why = reason == RoleReason::kPreVoteWon ? ElectionReason::kPreVoteWon
                    : leadership_transfer             ? ElectionReason::kLeadershipTransfer
@@ -84,7 +82,7 @@ void RaftCore::StartElection(RoleReason reason) {
   campaign_began_ = now_;
   // Wait until our vote for ourselves is durable, and only then request other votes. Otherwise we could crash now, and
   // after a restart vote for another candidate in this term.
-  own_vote_write_ = PendingWrite().id;
+  own_vote_write_ = state_.ScheduleWrite();
   RequestVotes(/*pre_vote=*/false, leadership_transfer);
 }
 
@@ -94,7 +92,7 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
     if (!configuration().IsVoter(peer)) continue;
     VoteRequest request{.term = campaign,
                         .candidate = config_.self,
-                        .last_log = log_.last(),
+                        .last_log = log().last(),
                         .pre_vote = pre_vote,
                         .leadership_transfer = leadership_transfer};
     const CallId id =
@@ -151,20 +149,18 @@ void RaftCore::BecomeLeader() {
   SyncProgressWithConfiguration();
   SetLeader(config_.self);
   // Append an entry without a command. Once it is committed, so are all entries of earlier terms (§8 and §5.4.2).
-  AppendAsLeader({.index = log_.last().index + 1, .term = term(), .type = EntryType::kNormal, .data = {}});
-  first_index_of_term_ = log_.last().index;
+  AppendAsLeader({.index = log().last().index + 1, .term = term(), .type = EntryType::kNormal, .data = {}});
+  first_index_of_term_ = log().last().index;
   uncommitted_bytes_ = 0;
   disk_lag_index_ = {};
   network_timeout_ = config_.limits.network_timeout;
-  TrackCatchUp(log_.last().index);
+  TrackCatchUp(log().last().index);
   heartbeat_deadline_ = now_ + config_.timings.heartbeat;
 }
 
-void RaftCore::BecomeFollower(Term term, RoleReason reason) {
-  if (term > hard_state_.term) {
-    hard_state_.term = term;
-    hard_state_.voted_for.clear();
-    PersistHardState();
+void RaftCore::BecomeFollower(Term new_term, RoleReason reason) {
+  if (new_term > term()) {
+    state_.SetTermAndVote(new_term, {});
     SetLeader({});
     if (leadership_transfer_ && leadership_transfer_->asked && !configuration().IsMember(config_.self))
       FinishLeadershipTransfer();
@@ -195,11 +191,11 @@ bool RaftCore::HasLiveLeader() const {
 }
 
 std::optional<VoteRejection> RaftCore::CheckVote(const VoteRequest& request) const {
-  if (!hard_state_.may_vote) return VoteRejection::kNoVotingRight;
+  if (!may_vote()) return VoteRejection::kNoVotingRight;
   if (request.term < term()) return VoteRejection::kOldTerm;
   // §5.4.1: a leader must have every committed entry. So vote only for a candidate whose log is at least as up-to-date
   // as ours.
-  if (config_.protections.election_restriction && request.last_log < log_.last()) return VoteRejection::kLogBehind;
+  if (config_.protections.election_restriction && request.last_log < log().last()) return VoteRejection::kLogBehind;
   if (request.term > term()) return std::nullopt;
   // §5.2: one vote per term, first come, first served. The same candidate may ask again, because our reply may have
   // been lost.
@@ -233,13 +229,10 @@ void RaftCore::HandleVote(CallId call, const VoteRequest& request) {
     BecomeFollower(request.term, leadership_transfer ? RoleReason::kLeadershipTransfer : RoleReason::kHigherTerm);
   }
   if (!rejection) {
-    if (voted_for() != request.candidate) {
-      hard_state_.voted_for = request.candidate;
-      PersistHardState();
-    }
+    if (voted_for() != request.candidate) state_.SetTermAndVote(term(), request.candidate);
     out_.events.push_back(VoteCast{request.candidate, term()});
     RestartElectionTimer();
-    if (hard_state_dirty_) vote_write_ = PendingWrite().id;
+    if (state_.hard_state_changed()) vote_write_ = state_.ScheduleWrite();
   }
   SendWhenDurable(Answer{call, VoteReply{term(), !rejection}});
 }
@@ -268,7 +261,7 @@ void RaftCore::RecordVoteRejection(const VoteRequest& request, VoteRejection why
                                      .pre_vote = request.pre_vote,
                                      .why = why,
                                      .theirs = request.last_log,
-                                     .ours = log_.last(),
+                                     .ours = log().last(),
                                      .voted_for = voted_for()});
 }
 
@@ -291,8 +284,8 @@ void RaftCore::CheckQuorum() {
 // The time at which our disk counts as stalled, or kNever if no write is in flight. A full disk does not count as
 // stalled.
 Time RaftCore::DiskDeadline() const {
-  if (!config_.protections.disk_watchdog || writes_.empty() || space_ == DiskSpace::kNone) return kNever;
-  return disk_moved_at_ + config_.limits.disk_timeout;
+  if (!config_.protections.disk_watchdog || !state_.busy_since() || space_ == DiskSpace::kNone) return kNever;
+  return *state_.busy_since() + config_.limits.disk_timeout;
 }
 
 // Gives up leadership if our disk is stalled or far behind. Otherwise the followers would keep this leader forever,
@@ -312,8 +305,8 @@ Time RaftCore::LagDeadline() const {
 // Measures for how long committed entries have been missing on the leader's own disk. This happens if its disk is
 // slower than those of a quorum. The time starts again whenever the disk has reached `disk_lag_index_`.
 void RaftCore::UpdateDiskLag() {
-  if (stable_ < disk_lag_index_) return;
-  disk_lag_index_ = stable_ < commit_ ? commit_ : Index{};
+  if (stable() < disk_lag_index_) return;
+  disk_lag_index_ = stable() < commit_ ? commit_ : Index{};
   disk_lag_since_ = now_;
 }
 

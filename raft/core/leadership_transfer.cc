@@ -90,10 +90,10 @@ void RaftCore::SendTimeoutNow() {
   const NodeId& to = leadership_transfer_->to;
   const Progress* const target = progress_.Find(to);
   if (target == nullptr) return AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLeft);
-  if (target->match() < log_.last().index) return;
+  if (target->match() < log().last().index) return;
   // If this leader is not a member any more, the next leader will not send it any messages. So it first commits
   // everything that its clients wait for.
-  if (!configuration().IsMember(config_.self) && commit_ < log_.last().index) return;
+  if (!configuration().IsMember(config_.self) && commit_ < log().last().index) return;
   out_.events.push_back(LeadershipTransferEvent{to, term(), LeadershipTransferEvent::Phase::kTimeoutNowSent});
   leadership_transfer_->asked = RegisterCall({.kind = CallKind::kTimeoutNow, .peer = to}).id;
   Send(Call{leadership_transfer_->asked, to, TimeoutNowRequest{.term = term(), .leader = config_.self}});

@@ -102,7 +102,7 @@ void RaftCore::OnConfigurationChanged() {
 // Makes `progress_` contain exactly the other members of the configuration in effect.
 void RaftCore::SyncProgressWithConfiguration() {
   progress_.SetConfiguration(configuration(), config_.self,
-                             Progress(config_.timings, config_.limits, log_.last().index + 1, now_));
+                             Progress(config_.timings, config_.limits, log().last().index + 1, now_));
   std::erase_if(calls_, [&](const auto& open) { return !configuration().IsMember(open.second.peer); });
 }
 
@@ -119,9 +119,8 @@ void RaftCore::OnConfigurationsCommitted() {
 }
 
 void RaftCore::On(const VotingRightChanged& input) {
-  if (hard_state_.may_vote == input.granted || role_ == Role::kLeader) return;
-  hard_state_.may_vote = input.granted;
-  hard_state_dirty_ = true;
+  if (may_vote() == input.granted || role_ == Role::kLeader) return;
+  state_.SetVotingRight(input.granted);
   if (input.granted) {
     out_.events.push_back(VotingRightGranted{commit_});
   } else {
@@ -143,7 +142,7 @@ std::optional<RejectReason> RaftCore::CheckMembershipChange(const Entry& entry) 
   // A new leader must first commit an entry of its own term. Before that, it does not know whether an earlier leader's
   // membership change is committed. Two leaders could each change one server, and so create two disjoint majorities
   // (Ongaro, raft-dev, 2015).
-  if (config_.protections.no_op_before_membership_change && log_.TermAt(commit_) != term())
+  if (config_.protections.no_op_before_membership_change && log().TermAt(commit_) != term())
     return RejectReason::kNewLeader;
   if (configuration_index() > commit_) return RejectReason::kChangeInProgress;
   if (config_.protections.joint_consensus && !CheckTransition(configuration(), *next).empty())

@@ -75,8 +75,8 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const InstallSnapshotReq
   if (request.term < term()) return std::nullopt;
   if (ConflictsWithLeader(request.term, request.leader)) return InvalidMessage::kSecondLeader;
   // All entries in a snapshot are committed. So if we have also committed its last entry, ours must have the same term.
-  if (all_protections_on_ && last.index <= commit_ && log_.HasTermAt(last.index) &&
-      log_.TermAt(last.index) != last.term) {
+  if (all_protections_on_ && last.index <= commit_ && log().HasTermAt(last.index) &&
+      log().TermAt(last.index) != last.term) {
     return InvalidMessage::kConflictsWithCommitted;
   }
   return std::nullopt;
@@ -128,8 +128,8 @@ std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const AppendRequest& req
   if (const auto error = CheckAgainstLog(request.prev, request.term)) return error;
   for (const Entry& entry : request.entries) {
     if (const auto error = CheckAgainstLog(entry.position(), request.term)) return error;
-    if (!log_.IsInMemory(entry.index)) continue;
-    const Entry& ours = log_.At(entry.index);
+    if (!log().IsInMemory(entry.index)) continue;
+    const Entry& ours = log().At(entry.index);
     // §5.3, Log Matching: entries with the same index and term contain the same command.
     if (ours.term == entry.term && ours != entry) return InvalidMessage::kConflictingEntry;
   }
@@ -137,10 +137,10 @@ std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const AppendRequest& req
 }
 
 std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const LogPosition& theirs, Term their_term) const {
-  if (!log_.HasTermAt(theirs.index) || log_.TermAt(theirs.index) == theirs.term) return std::nullopt;
+  if (!log().HasTermAt(theirs.index) || log().TermAt(theirs.index) == theirs.term) return std::nullopt;
   if (theirs.index <= commit_) return InvalidMessage::kConflictsWithCommitted;
   // §5.3, Leader Append-Only: a leader never overwrites or deletes an entry that it created.
-  if (log_.TermAt(theirs.index) == their_term) return InvalidMessage::kConflictingEntry;
+  if (log().TermAt(theirs.index) == their_term) return InvalidMessage::kConflictingEntry;
   return std::nullopt;
 }
 

@@ -12,15 +12,12 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
     : config_(std::move(config)),
       now_(now),
       random_(seed),
-      hard_state_(std::move(recovered.hard_state)),
-      log_(std::move(recovered.entries), recovered.base),
+      state_(std::move(recovered.hard_state), Log(std::move(recovered.entries), recovered.base), config_.protections),
       commit_(recovered.snapshot.index),
       snapshot_(recovered.snapshot),
       snapshot_size_(recovered.snapshot_size),
-      stable_(log_.last().index),
-      submitted_(log_.last().index),
       applying_(recovered.snapshot.index) {
-  RAFTLY_CHECK(snapshot_.index >= log_.base().index && log_.Matches(snapshot_),
+  RAFTLY_CHECK(snapshot_.index >= log().base().index && log().Matches(snapshot_),
                "entries are missing between the snapshot and the log");
   RAFTLY_CHECK(!config_.self.empty(), "the node id is empty");
   Configuration first;
@@ -37,25 +34,20 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
 
   // A node that joins with an empty data directory must not vote yet. With an earlier directory, a node with the same
   // id may have voted and acknowledged entries.
-  const bool is_new = config_.joins && !term() && !log_.last().index;
-  if (is_new && config_.protections.new_directory_cannot_vote) {
-    hard_state_.may_vote = false;
-    hard_state_dirty_ = true;
-  }
-  const Index said_by = recovered.configuration ? snapshot_.index : log_.base().index;
+  const bool is_new = config_.joins && !term() && !log().last().index;
+  if (is_new && config_.protections.new_directory_cannot_vote) state_.SetVotingRight(false);
+  const Index said_by = recovered.configuration ? snapshot_.index : log().base().index;
   if (recovered.configuration) ReplaceConfigurations(snapshot_.index, std::move(recovered.configuration));
-  for (Index index = said_by + 1; index <= log_.last().index; ++index) AdoptConfiguration(log_.At(index));
+  for (Index index = said_by + 1; index <= log().last().index; ++index) AdoptConfiguration(log().At(index));
   OnConfigurationsCommitted();
   out_.events.clear();  // loading the saved state is not an event
   Protections needed = config_.protections;
   needed.pre_vote = true;  // safety does not depend on pre-votes
   all_protections_on_ = needed == Protections{};
-  if (all_protections_on_ && term() < log_.last().term) {
+  if (all_protections_on_ && term() < log().last().term) {
     // The log was corrupt, and its repair fetched entries of a later term from a peer. This node may have voted in that
     // term before, so it must not vote in it again.
-    hard_state_.term = log_.last().term;
-    hard_state_.voted_for = config_.self;
-    hard_state_dirty_ = true;
+    state_.SetTermAndVote(log().last().term, config_.self);
   }
   RestartElectionTimer();
 }
@@ -76,10 +68,9 @@ Output RaftCore::TakeOutput(bool deliver) {
   } else {
     SendReadIndex();
   }
-  FillWrite();
+  out_.write = state_.TakeWrite(now_);
   if (deliver) Deliver();
   EvictLogCache();
-  out_.write = std::exchange(pending_write_, std::nullopt);
   return std::exchange(out_, Output{});
 }
 
@@ -184,15 +175,11 @@ void RaftCore::On(CallDone& input) {
 void RaftCore::HandleFailedCall(const PendingCall& call, bool rejected) {
   if (call.kind == CallKind::kReadIndex) HandleReadIndexReply(call.id, {});
   if (call.kind == CallKind::kAppend || call.kind == CallKind::kChunk)
-    progress_.at(call.peer).Lost(now_, call, rejected, log_);
+    progress_.at(call.peer).Lost(now_, call, rejected, log());
 }
 
 void RaftCore::On(const WriteDone& input) {
-  while (!writes_.empty() && writes_.front().id <= input.id) {
-    stable_ = std::max(stable_, writes_.front().last);
-    writes_.pop_front();
-  }
-  disk_moved_at_ = now_;
+  state_.OnWriteDone(now_, input.id);
   if (role_ == Role::kCandidate && own_vote_write_ && own_vote_write_ <= input.id) {
     OnOwnVoteDurable();
   } else if (vote_write_ && vote_write_ <= input.id) {
@@ -217,11 +204,12 @@ void RaftCore::On(Proposed& input) {
                   uncommitted_bytes_ + input.data.size() > config_.limits.uncommitted_bytes)) {
     return reject(RejectReason::kTooMuchUncommitted);
   }
-  Entry entry{.index = log_.last().index + 1, .term = term(), .type = input.type, .data = Bytes(std::move(input.data))};
+  Entry entry{
+      .index = log().last().index + 1, .term = term(), .type = input.type, .data = Bytes(std::move(input.data))};
   if (const auto why = CheckMembershipChange(entry)) return reject(*why);
   uncommitted_bytes_ += entry.data.size();
   AppendAsLeader(std::move(entry));
-  out_.outcomes.push_back(ProposalAppended{input.id, log_.last()});
+  out_.outcomes.push_back(ProposalAppended{input.id, log().last()});
 }
 
 void RaftCore::On(const TimingsChanged& input) {
@@ -257,60 +245,26 @@ const PendingCall& RaftCore::RegisterCall(PendingCall call) {
   return calls_.emplace_hint(calls_.end(), last_call_, std::move(call))->second;
 }
 
-bool RaftCore::HasNoPendingWrites() const {
-  return writes_.empty() && !pending_write_ && !hard_state_dirty_ && !pending_log_reset_ &&
-         submitted_ == log_.last().index;
-}
-
-bool RaftCore::HardStateInFlight() const {
-  return std::any_of(writes_.begin(), writes_.end(), [](const WriteInFlight& write) { return write.hard_state; });
-}
-
 // Sends the message only after our term, vote and log are durable. Otherwise we could contradict it after a crash.
-// Writes become durable in order, so it is enough to wait for the newest one.
 void RaftCore::SendWhenDurable(Message message) {
-  if (HasNoPendingWrites() || !config_.protections.sync_before_send) {
+  if (state_.IsAllDurable() || !config_.protections.sync_before_send) {
     Send(std::move(message));
   } else {
-    PendingWrite().send_when_durable.push_back(std::move(message));
+    state_.SendAfterWrite(std::move(message));
   }
 }
 
 Answer RaftCore::MakeAppendReply(CallId call, AppendReply reply) const {
   reply.space = space_;
   reply.features = config_.features;
-  reply.may_vote = hard_state_.may_vote;
+  reply.may_vote = may_vote();
   return {call, reply, {}};
-}
-
-Write& RaftCore::PendingWrite() {
-  if (!pending_write_)
-    pending_write_.emplace(
-        Write{.id = ++last_write_, .hard_state = {}, .reset_log_to = {}, .entries = {}, .send_when_durable = {}});
-  return *pending_write_;
-}
-
-void RaftCore::PersistHardState() {
-  if (config_.protections.vote_persistence) hard_state_dirty_ = true;
-}
-
-// Combines all changes that the disk has not received yet into one write.
-void RaftCore::FillWrite() {
-  if (hard_state_dirty_) PendingWrite().hard_state = hard_state_;
-  hard_state_dirty_ = false;
-  if (pending_log_reset_) PendingWrite().reset_log_to = std::exchange(pending_log_reset_, std::nullopt);
-  if (submitted_ < log_.last().index) PendingWrite().entries = log_.From(submitted_ + 1);
-  submitted_ = log_.last().index;
-  if (!pending_write_) return;
-  if (writes_.empty()) disk_moved_at_ = now_;
-  writes_.push_back({pending_write_->id, submitted_, pending_write_->hard_state.has_value()});
-  if (!config_.protections.sync_before_send) stable_ = submitted_;
 }
 
 void RaftCore::AppendAsLeader(Entry entry) {
   AdoptConfiguration(entry);
-  log_.Append(std::move(entry));
-  if (!config_.protections.quorum_commit) SetCommit(log_.last().index);
+  state_.Append(std::move(entry));
+  if (!config_.protections.quorum_commit) SetCommit(log().last().index);
 }
 
 // ---- Role and timers -----------------------------------------------------------------------------------------------

@@ -37,6 +37,7 @@
 #include "raft/core/membership.h"
 #include "raft/core/messages.h"
 #include "raft/core/node_event.h"
+#include "raft/core/persistent_state.h"
 #include "raft/core/progress_tracker.h"
 #include "raft/core/time.h"
 #include "raft/core/types.h"
@@ -60,8 +61,8 @@ class RaftCore {
 
   const NodeId& self() const { return config_.self; }
   Role role() const { return role_; }
-  Term term() const { return hard_state_.term; }
-  const NodeId& voted_for() const { return hard_state_.voted_for; }
+  Term term() const { return state_.hard_state().term; }
+  const NodeId& voted_for() const { return state_.hard_state().voted_for; }
   const NodeId& leader() const { return leader_; }  // empty: none known
   DiskSpace space() const { return space_; }
   // How many entries of this leader's term are not committed yet.
@@ -70,16 +71,16 @@ class RaftCore {
   // Whether a leadership transfer is in progress. It takes an election timeout at most. Meanwhile proposals are
   // rejected, and the caller should retry them.
   bool transferring_leadership() const { return leadership_transfer_.has_value(); }
-  bool may_vote() const { return hard_state_.may_vote; }
+  bool may_vote() const { return state_.hard_state().may_vote; }
   // Whether the current term, vote or voting right is not durable yet.
-  bool HasUnsyncedHardState() const { return hard_state_dirty_ || HardStateInFlight(); }
+  bool HasUnsyncedHardState() const { return !state_.IsHardStateDurable(); }
   Index commit() const { return commit_; }
   Index applying_index() const { return applying_; }
   // Once this node has applied its log up to this index, it has everything that was committed before the node started.
   // nullopt until a leader has reported the index.
   std::optional<Index> catch_up_target() const { return catch_up_target_; }
-  Index stable() const { return stable_; }
-  const Log& log() const { return log_; }
+  Index stable() const { return state_.stable(); }
+  const Log& log() const { return state_.log(); }
   // The position of this node's newest snapshot; index 0: none.
   const LogPosition& snapshot() const { return snapshot_; }
   uint64_t snapshot_size() const { return snapshot_size_; }
@@ -104,11 +105,6 @@ class RaftCore {
     Time until;
     CallId asked;                                // the TimeoutNowRequest to the target; 0: not sent yet
     std::optional<RoleReason> step_down_reason;  // if set, this node steps down even if the transfer fails
-  };
-  struct WriteInFlight {
-    WriteId id;
-    Index last;  // all entries up to here are durable once this write is complete
-    bool hard_state = false;
   };
   struct WaitingRead {
     RequestId id;
@@ -140,13 +136,8 @@ class RaftCore {
   }
   void SendWhenDurable(Message message);
   Answer MakeAppendReply(CallId call, AppendReply reply) const;
-  bool HasNoPendingWrites() const;
-  bool HardStateInFlight() const;
   const PendingCall& RegisterCall(PendingCall call);
   void HandleFailedCall(const PendingCall& call, bool rejected);
-  Write& PendingWrite();
-  void PersistHardState();
-  void FillWrite();
   void AppendAsLeader(Entry entry);
   void Deliver();
   void SetLeader(const NodeId& leader);
@@ -171,7 +162,7 @@ class RaftCore {
   void OnElectionTimeout();
   void StartPreVote();
   void StartElection(RoleReason reason);
-  void BecomeFollower(Term term, RoleReason reason);
+  void BecomeFollower(Term new_term, RoleReason reason);
   void BecomeLeader();
   void RequestVotes(bool pre_vote, bool leadership_transfer = false);
   void CountPreVote(const NodeId& voter);
@@ -262,8 +253,7 @@ class RaftCore {
   Time now_;
   std::mt19937_64 random_;
 
-  HardState hard_state_;
-  Log log_;
+  PersistentState state_;
   Role role_ = Role::kFollower;
   NodeId leader_;  // the leader of the current term; empty: unknown
   // The last known leader and its term. They remain set after the leader has timed out.
@@ -271,7 +261,7 @@ class RaftCore {
   NodeId led_by_;
   Index commit_;  // never decreases while all protections are on
   DiskSpace space_ = DiskSpace::kAvailable;
-  LogPosition snapshot_;  // our newest snapshot; it contains at least everything up to log_.base()
+  LogPosition snapshot_;  // our newest snapshot; it contains at least everything up to log().base()
   uint64_t snapshot_size_ = 0;
   struct ConfigurationAt {
     Index at;
@@ -291,16 +281,6 @@ class RaftCore {
   std::map<CallId, PendingChunk> chunks_;  // received from the leader; the node is storing them
   LogPosition receiving_snapshot_;         // the snapshot to which these chunks belong; index 0: unknown
   uint64_t received_bytes_ = 0;            // how many bytes of that snapshot we have acknowledged or stored
-
-  // Invariant: stable_ <= submitted_ <= log_.last().index.
-  Index stable_;                                  // all entries up to here are durable on our own disk
-  Index submitted_;                               // all entries up to here were passed on to be written
-  std::optional<LogPosition> pending_log_reset_;  // if set, the next write must first discard the log on disk
-  bool hard_state_dirty_ = false;
-  WriteId last_write_;
-  std::deque<WriteInFlight> writes_;
-  Time disk_moved_at_{};  // when the disk last completed a write, or was given one while it was idle
-  std::optional<Write> pending_write_;
 
   Time election_deadline_ = kNever;   // used only by followers and candidates
   Time heartbeat_deadline_ = kNever;  // used only by a leader

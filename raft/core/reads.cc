@@ -41,7 +41,7 @@ void RaftCore::HandleReadIndex(CallId call, const ReadIndexRequest& request) {
       .id = {}, .asker = request.from, .asked_by = call, .first_confirming_call = FirstConfirmingCall()};
   if (role_ != Role::kLeader || request.term > term()) return RejectRead(read, {});
   const bool confirms = request.term == term() && progress_.QuorumConfirmed(request.from) >= read.first_confirming_call;
-  if (confirms && log_.TermAt(commit_) == term()) return CompleteRead(read);
+  if (confirms && log().TermAt(commit_) == term()) return CompleteRead(read);
   reads_.push_back(read);
   ConfirmReads();
 }
@@ -62,7 +62,7 @@ void RaftCore::ConfirmReads() {
   const CallId confirmed = progress_.QuorumConfirmed();
   if (confirmed >= read_round_) read_round_ = {};
   // Wait until an entry of our own term is committed. Before that, our commit index may be outdated.
-  if (log_.TermAt(commit_) != term()) return;
+  if (log().TermAt(commit_) != term()) return;
   while (!reads_.empty()) {
     const WaitingRead& read = reads_.front();
     // Wait until a quorum has answered a call that was sent after this read arrived.

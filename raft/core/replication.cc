@@ -31,12 +31,12 @@ void RaftCore::HandleAppend(CallId call, AppendRequest& request) {
   const Index leader_commit =
       config_.protections.clamp_commit_on_receive ? std::min(request.commit, proven) : request.commit;
   AppendFromLeader(request);
-  SetCommit(std::max(commit_, std::min(leader_commit, log_.last().index)));
+  SetCommit(std::max(commit_, std::min(leader_commit, log().last().index)));
 
   Answer accepted = MakeAppendReply(call, {term(), true, {}, {}});
   // Reply immediately if everything that the reply acknowledges is already durable. Otherwise replies to heartbeats
   // would wait until a slow disk has written later entries.
-  const bool durable = proven <= stable_ && !hard_state_dirty_ && !HardStateInFlight();
+  const bool durable = proven <= stable() && state_.IsHardStateDurable();
   if (durable) {
     Send(accepted);
   } else {
@@ -48,26 +48,26 @@ void RaftCore::HandleAppend(CallId call, AppendRequest& request) {
 // leader where to continue.
 std::optional<AppendReply> RaftCore::CheckPrevEntry(const AppendRequest& request) const {
   const LogPosition& prev = request.prev;
-  if (prev.index > log_.last().index) return AppendReply{term(), false, {}, log_.last().index + 1};
+  if (prev.index > log().last().index) return AppendReply{term(), false, {}, log().last().index + 1};
   // We have removed the entry from our log after a snapshot, so it was committed. Every later leader has the same one
   // (§5.4.3).
-  if (prev.index < log_.base().index) return std::nullopt;
-  if (log_.TermAt(prev.index) == prev.term || !config_.protections.log_matching) return std::nullopt;
-  const Index first = log_.Contains(prev.index) ? log_.FirstIndexOfTermAt(prev.index) : prev.index;
-  return AppendReply{term(), false, log_.TermAt(prev.index), first};
+  if (prev.index < log().base().index) return std::nullopt;
+  if (log().TermAt(prev.index) == prev.term || !config_.protections.log_matching) return std::nullopt;
+  const Index first = log().Contains(prev.index) ? log().FirstIndexOfTermAt(prev.index) : prev.index;
+  return AppendReply{term(), false, log().TermAt(prev.index), first};
 }
 
 // Appends the entries that are new to us (Figure 2, AppendEntries rules 3 and 4). Removes existing entries only if they
 // conflict. Otherwise a delayed request could remove later entries that we have already acknowledged.
 void RaftCore::AppendFromLeader(AppendRequest& request) {
   for (Entry& entry : request.entries) {
-    if (entry.index <= log_.base().index) continue;
-    if (log_.Contains(entry.index)) {
-      if (log_.TermAt(entry.index) == entry.term) continue;
+    if (entry.index <= log().base().index) continue;
+    if (log().Contains(entry.index)) {
+      if (log().TermAt(entry.index) == entry.term) continue;
       TruncateFrom(entry.index, request.leader);
     }
     AdoptConfiguration(entry);
-    log_.Append(std::move(entry));
+    state_.Append(std::move(entry));
   }
 }
 
@@ -78,22 +78,16 @@ void RaftCore::TruncateFrom(Index from, const NodeId& leader) {
     commit_ = from - 1;
     applying_ = std::min(applying_, commit_);
   }
-  out_.events.push_back(LogTruncated{from, log_.last().index - from + 1, leader});
-  log_.TruncateFrom(from);
+  out_.events.push_back(LogTruncated{from, log().last().index - from + 1, leader});
+  state_.TruncateFrom(from);
   if (config_.protections.configuration_rollback) RollBackConfigurations(from);
-  submitted_ = std::min(submitted_, from - 1);
-  if (!config_.protections.lower_in_flight_writes) return;
-  // The writes in flight may contain the truncated entries. So when they complete, only the entries before `from` are
-  // durable.
-  stable_ = std::min(stable_, from - 1);
-  for (WriteInFlight& write : writes_) write.last = std::min(write.last, from - 1);
 }
 
 // ---- Leader: sending -----------------------------------------------------------------------------------------------
 
 void RaftCore::Replicate() {
   for (auto& [peer, progress] : progress_) {
-    while (progress.Next(now_, log_) == Progress::Action::kSendEntries && SendEntries(peer, progress)) {
+    while (progress.Next(now_, log()) == Progress::Action::kSendEntries && SendEntries(peer, progress)) {
     }
   }
 }
@@ -121,7 +115,7 @@ void RaftCore::SendHeartbeats() {
 // Returns the position of the entry at `index`. If the log no longer contains its term, returns index 0, which matches
 // every log.
 LogPosition RaftCore::PrevLogPosition(Index index) const {
-  return log_.HasTermAt(index) ? LogPosition{log_.TermAt(index), index} : LogPosition{};
+  return log().HasTermAt(index) ? LogPosition{log().TermAt(index), index} : LogPosition{};
 }
 
 void RaftCore::SendAppend(const NodeId& peer, Progress& progress, Index prev, Entries entries) {
@@ -138,7 +132,7 @@ void RaftCore::SendAppend(const NodeId& peer, Progress& progress, Index prev, En
                           .prev = position,
                           .entries = std::move(entries),
                           .commit = config_.protections.clamp_commit_on_send ? std::min(commit_, call.last) : commit_,
-                          .leader_last = log_.last().index}});
+                          .leader_last = log().last().index}});
 }
 
 // ---- Leader: replies -----------------------------------------------------------------------------------------------
@@ -146,9 +140,9 @@ void RaftCore::SendAppend(const NodeId& peer, Progress& progress, Index prev, En
 void RaftCore::HandleAppendReply(const PendingCall& call, const AppendReply& reply) {
   Progress& progress = progress_.at(call.peer);
   if (reply.success) {
-    progress.Accepted(now_, call, reply, log_);
+    progress.Accepted(now_, call, reply, log());
     AdvanceCommit();
-  } else if (const Index acknowledged = progress.match(); progress.Rejected(now_, call, reply, log_)) {
+  } else if (const Index acknowledged = progress.match(); progress.Rejected(now_, call, reply, log())) {
     out_.events.push_back(PeerLostLog{call.peer, acknowledged});
     // Replies that are still on their way could acknowledge the lost entries again, so ignore them.
     std::erase_if(calls_, [&](const auto& open) { return open.second.peer == call.peer; });
@@ -162,13 +156,13 @@ void RaftCore::HandleAppendReply(const PendingCall& call, const AppendReply& rep
 // Returns consecutive entries, beginning with index `from`, from memory or from `disk`, which holds entries that were
 // read from disk. If the first entry is in neither, requests a disk read and returns nothing.
 Entries RaftCore::EntriesFor(const NodeId& reader, LogReadBuffer& disk, Index from, size_t entries, size_t bytes) {
-  if (log_.IsInMemory(from)) {
+  if (log().IsInMemory(from)) {
     disk.entries.clear();
-    return log_.Slice(from, entries, bytes);
+    return log().Slice(from, entries, bytes);
   }
   Entries found = EntriesWithin(from, entries, bytes, [&](Index index) -> const Entry* {
     const Entry* entry = disk.Find(index);
-    return entry != nullptr && log_.Matches(entry->position()) ? entry : nullptr;
+    return entry != nullptr && log().Matches(entry->position()) ? entry : nullptr;
   });
   if (found.empty()) {
     disk.entries.clear();
@@ -180,7 +174,7 @@ Entries RaftCore::EntriesFor(const NodeId& reader, LogReadBuffer& disk, Index fr
 // Requests that the entries from `from` on are read from disk into `disk`. Does nothing if they are in memory, or if
 // `disk` already has them or is waiting for another read.
 void RaftCore::ReadAhead(const NodeId& reader, LogReadBuffer& disk, Index from) {
-  if (disk.reading_from || disk.Find(from) != nullptr || !log_.Contains(from) || log_.IsInMemory(from)) return;
+  if (disk.reading_from || disk.Find(from) != nullptr || !log().Contains(from) || log().IsInMemory(from)) return;
   disk.reading_from = from;
   out_.reads.push_back({reader, from, config_.limits.entries_per_read, config_.limits.bytes_per_read});
 }
@@ -204,37 +198,36 @@ void RaftCore::On(LogReadDone& input) {
 // Removes entries from memory that are durable on disk. A leader keeps its own uncommitted ones, because SetCommit
 // needs their sizes.
 void RaftCore::EvictLogCache() {
-  const Index through =
-      role_ == Role::kLeader ? std::min(stable_, std::max(commit_, first_index_of_term_ - 1)) : stable_;
-  log_.Evict(through, config_.limits.bytes_in_memory);
+  const Index through = role_ == Role::kLeader ? std::max(commit_, first_index_of_term_ - 1) : log().last().index;
+  state_.Evict(through, config_.limits.bytes_in_memory);
   // Entries that are applied, and that all peers have, are rarely read again. So keep fewer of them in memory.
   Index everywhere = std::min(through, applying_);
   for (const auto& [peer, progress] : progress_) everywhere = std::min(everywhere, progress.match());
-  log_.Evict(everywhere, config_.limits.bytes_in_memory / 4);
+  state_.Evict(everywhere, config_.limits.bytes_in_memory / 4);
 }
 
 // ---- Commit --------------------------------------------------------------------------------------------------------
 
 void RaftCore::AdvanceCommit() {
-  const Index agreed = progress_.QuorumMatch(stable_);
+  const Index agreed = progress_.QuorumMatch(stable());
   if (agreed <= commit_) return;
   // An entry of an earlier term is not committed by counting replicas, but only together with a later entry of the
   // current term (§5.4.2, Figure 8).
-  if (config_.protections.current_term_commit && log_.TermAt(agreed) != term()) return;
+  if (config_.protections.current_term_commit && log().TermAt(agreed) != term()) return;
   SetCommit(agreed);
   UpdateDiskLag();
   ConfirmReads();
 }
 
 uint64_t RaftCore::uncommitted_entries() const {
-  return role_ == Role::kLeader ? log_.last().index - std::max(commit_, first_index_of_term_ - 1) : 0;
+  return role_ == Role::kLeader ? log().last().index - std::max(commit_, first_index_of_term_ - 1) : 0;
 }
 
 void RaftCore::SetCommit(Index commit) {
   if (commit <= commit_) return;
   if (role_ == Role::kLeader) {
     for (Index own = std::max(commit_ + 1, first_index_of_term_); own <= commit; ++own) {
-      uncommitted_bytes_ -= std::min(uncommitted_bytes_, log_.At(own).data.size());
+      uncommitted_bytes_ -= std::min(uncommitted_bytes_, log().At(own).data.size());
     }
   }
   commit_ = commit;

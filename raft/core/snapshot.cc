@@ -34,7 +34,7 @@ void RaftCore::CompactLog(Index through) {
   for (const auto& [peer, progress] : progress_) {
     if (progress.snapshot_transfer()) through = std::min(through, progress.snapshot_transfer()->last_included.index);
   }
-  log_.CompactTo(std::min(through, applying_));
+  state_.CompactTo(std::min(through, applying_));
 }
 
 // ---- Follower ------------------------------------------------------------------------------------------------------
@@ -89,7 +89,7 @@ void RaftCore::On(const ChunkStored& input) {
   // The snapshot contains only committed entries, so it is valid even if another node leads by now. If we have become
   // leader ourselves, our log must contain its last entry (§5.4.3). If it does not, the sender did not belong to this
   // cluster.
-  const bool lawful = role_ != Role::kLeader || log_.Matches(input.last_included);
+  const bool lawful = role_ != Role::kLeader || log().Matches(input.last_included);
   const bool stale = input.last_included.index <= commit_ && config_.protections.reject_stale_snapshot;
   if (input.complete && !stale && lawful) {
     snapshot_ = input.last_included;
@@ -108,20 +108,17 @@ void RaftCore::On(const ChunkStored& input) {
 // again (hashicorp/raft #697).
 void RaftCore::InstallSnapshot(const ChunkStored& complete) {
   const LogPosition& last_included = complete.last_included;
-  if (log_.Matches(last_included)) return SetCommit(last_included.index);
+  if (log().Matches(last_included)) return SetCommit(last_included.index);
   if (!config_.protections.reject_stale_snapshot) commit_ = std::min(commit_, last_included.index - 1);
-  if (!config_.protections.discard_conflicting_log && log_.Contains(last_included.index)) {
-    log_.CompactTo(last_included.index);
+  if (!config_.protections.discard_conflicting_log && log().Contains(last_included.index)) {
+    state_.CompactTo(last_included.index);
     applying_ = last_included.index;
     out_.load = last_included;
     return SetCommit(last_included.index);
   }
-  log_.Reset(last_included);
+  state_.ResetLog(last_included);
   ReplaceConfigurations(last_included.index, complete.configuration);
-  pending_log_reset_ = last_included;
-  // The snapshot is durable, so everything that it contains counts as durable on our disk.
-  stable_ = submitted_ = applying_ = last_included.index;
-  for (WriteInFlight& write : writes_) write.last = std::min(write.last, last_included.index);
+  applying_ = last_included.index;
   out_.load = last_included;
   SetCommit(last_included.index);
 }
@@ -143,7 +140,7 @@ void RaftCore::SendSnapshots() {
     }
   }
   for (auto& [peer, progress] : progress_) {
-    if (progress.MayBeginSnapshot(now_, log_) && under_way < config_.limits.installations) {
+    if (progress.MayBeginSnapshot(now_, log()) && under_way < config_.limits.installations) {
       ++under_way;
       progress.BeginSnapshot(now_, snapshot_, snapshot_size_);
       out_.events.push_back(SnapshotTransferEvent{peer, snapshot_, SnapshotTransferEvent::Phase::kBegun});

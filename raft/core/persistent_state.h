@@ -1,0 +1,82 @@
+// The state that must survive a crash (Figure 2: term, vote and log), and how much of it is durable.
+//
+// A node must never contradict a vote or an acknowledgement after a restart. Three rules guarantee that:
+//   1. All changes go through this class, and TakeWrite() includes every change since its last call.
+//   2. The node completes writes in order. So when a write is durable, all changes before it are durable too.
+//   3. While a change is not durable, votes and acknowledgements wait in the next write (SendAfterWrite).
+// In addition, a leader counts its own log for a quorum only up to stable().
+#pragma once
+
+#include <deque>
+#include <optional>
+
+#include "raft/core/config.h"
+#include "raft/core/input_output.h"
+#include "raft/core/log.h"
+
+namespace raftly {
+
+class PersistentState {
+ public:
+  // Requires: `hard_state` and `log` are durable.
+  PersistentState(HardState hard_state, Log log, const Protections& protections);
+
+  const HardState& hard_state() const { return hard_state_; }
+  const Log& log() const { return log_; }
+
+  // ---- Changes
+  void SetTermAndVote(Term term, NodeId voted_for);
+  void SetVotingRight(bool may_vote);
+  void Append(Entry entry) { log_.Append(std::move(entry)); }
+  void TruncateFrom(Index from);
+  // Discards the whole log. Requires: a durable snapshot ends at `base`.
+  void ResetLog(LogPosition base);
+  // Requires: a durable snapshot contains the entries up to `through`.
+  void CompactTo(Index through) { log_.CompactTo(through); }
+  // Like Log::Evict, but keeps entries in memory until they are durable.
+  void Evict(Index through, size_t bytes) { log_.Evict(std::min(through, stable_), bytes); }
+
+  // ---- Writes
+  // Holds the message back until all changes so far are durable.
+  void SendAfterWrite(Message message) { NextWrite().send_when_durable.push_back(std::move(message)); }
+  // Makes sure that TakeWrite() returns a write, and returns the id that this write will have.
+  WriteId ScheduleWrite() { return NextWrite().id; }
+  // Combines all changes since the last call into one write. Returns nullopt if there is nothing to write.
+  std::optional<Write> TakeWrite(Time now);
+  // The write `id` and all earlier ones are durable.
+  void OnWriteDone(Time now, WriteId id);
+
+  // ---- Durability
+  // All entries up to this index are durable.
+  Index stable() const { return stable_; }
+  bool IsAllDurable() const;
+  bool IsHardStateDurable() const;
+  // Whether the hard state has changed since the last TakeWrite().
+  bool hard_state_changed() const { return hard_state_changed_; }
+  // Since when the disk has been working without completing a write. Returns nullopt if the disk is idle.
+  std::optional<Time> busy_since() const { return writes_.empty() ? std::nullopt : std::optional(busy_since_); }
+
+ private:
+  struct WriteInFlight {
+    WriteId id;
+    Index last;  // all entries up to here are durable once this write is complete
+    bool has_hard_state = false;
+  };
+
+  Write& NextWrite();
+
+  Protections protections_;
+  HardState hard_state_;
+  Log log_;
+
+  // Invariant: stable_ <= submitted_ <= log_.last().index.
+  Index stable_;
+  Index submitted_;  // TakeWrite() has returned all entries up to here
+  bool hard_state_changed_ = false;
+  std::optional<Write> next_write_;
+  WriteId last_write_;
+  std::deque<WriteInFlight> writes_;
+  Time busy_since_;
+};
+
+}  // namespace raftly
