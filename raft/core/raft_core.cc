@@ -273,7 +273,7 @@ void RaftCore::SetLeader(const NodeId& leader) {
   if (leader_ == leader) return;
   leader_ = leader;
   leader_failure_suspected_ = false;
-  leader.empty() ? RejectReads() : void(read_round_ = {});  // a new leader can still confirm the waiting reads
+  leader.empty() ? RejectReads() : reads_.EndRound();  // a new leader can still confirm the waiting reads
   if (!leader.empty()) {
     failed_campaigns_ = 0;
     led_term_ = term();

@@ -39,6 +39,7 @@
 #include "raft/core/node_event.h"
 #include "raft/core/persistent_state.h"
 #include "raft/core/progress_tracker.h"
+#include "raft/core/read_only.h"
 #include "raft/core/time.h"
 #include "raft/core/types.h"
 
@@ -105,12 +106,6 @@ class RaftCore {
     Time until;
     CallId asked;                                // the TimeoutNowRequest to the target; 0: not sent yet
     std::optional<RoleReason> step_down_reason;  // if set, this node steps down even if the transfer fails
-  };
-  struct WaitingRead {
-    RequestId id;
-    NodeId asker;                  // the follower that asks for a read index; empty: the read is from our own client
-    CallId asked_by;               // the follower's ReadIndexRequest
-    CallId first_confirming_call;  // the read is confirmed by the answer to this call or to a later one
   };
 
   // Inputs and timers (raft_core.cc).
@@ -311,10 +306,7 @@ class RaftCore {
   // or the transfer times out.
   std::optional<LeadershipTransfer> leadership_transfer_;
 
-  // Reads that wait for confirmation (thesis §6.4), from our own clients and, on a leader, from followers.
-  std::deque<WaitingRead> reads_;
-  CallId read_round_;  // the first unanswered call that asks peers to confirm reads; 0: none
-  Time leader_asked_at_{};
+  ReadOnly reads_;
 
   Index applying_;            // the state machine was given all entries up to here, one by one or in a snapshot
   LogReadBuffer to_deliver_;  // the next entries to apply, if they are no longer in memory

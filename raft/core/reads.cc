@@ -22,14 +22,14 @@ void RaftCore::On(const ReadRequested& input) {
     out_.outcomes.push_back(Rejected{input.id, RejectReason::kNotLeader, leader_});
     return;
   }
-  reads_.push_back({.id = input.id, .asker = {}, .asked_by = {}, .first_confirming_call = FirstConfirmingCall()});
+  reads_.Add({.id = input.id, .first_confirming_call = FirstConfirmingCall()});
   if (role_ == Role::kLeader) ConfirmReads();
 }
 
 // Returns the first call whose answer can confirm a read that arrives now. That is the next call: earlier ones were
 // sent before the read arrived.
 CallId RaftCore::FirstConfirmingCall() const {
-  return read_round_ && !config_.protections.fresh_read_round ? read_round_ : last_call_ + 1;
+  return reads_.round() && !config_.protections.fresh_read_round ? reads_.round() : last_call_ + 1;
 }
 
 // ---- Leader --------------------------------------------------------------------------------------------------------
@@ -38,11 +38,11 @@ CallId RaftCore::FirstConfirmingCall() const {
 // voted in a later term when its reads arrived. So in a cluster of three servers, no other confirmation is needed.
 void RaftCore::HandleReadIndex(CallId call, const ReadIndexRequest& request) {
   const WaitingRead read{
-      .id = {}, .asker = request.from, .asked_by = call, .first_confirming_call = FirstConfirmingCall()};
+      .id = {}, .follower = request.from, .follower_call = call, .first_confirming_call = FirstConfirmingCall()};
   if (role_ != Role::kLeader || request.term > term()) return RejectRead(read, {});
   const bool confirms = request.term == term() && progress_.QuorumConfirmed(request.from) >= read.first_confirming_call;
   if (confirms && log().TermAt(commit_) == term()) return CompleteRead(read);
-  reads_.push_back(read);
+  reads_.Add(read);
   ConfirmReads();
 }
 
@@ -50,8 +50,8 @@ void RaftCore::HandleReadIndex(CallId call, const ReadIndexRequest& request) {
 // and then share the next ones. Peers that have been silent for an election timeout get no extra heartbeats, because
 // unanswered calls to them would pile up.
 void RaftCore::StartReadRound() {
-  if (reads_.empty() || read_round_ || reads_.back().first_confirming_call <= progress_.QuorumConfirmed()) return;
-  read_round_ = last_call_ + 1;
+  if (reads_.empty() || reads_.round() || !reads_.NeedsCallAfter(progress_.QuorumConfirmed())) return;
+  reads_.BeginRound(now_, last_call_ + 1);
   for (auto& [peer, progress] : progress_) {
     if (!progress.IsSilent(now_)) SendAppend(peer, progress, progress.match(), {});
   }
@@ -60,25 +60,20 @@ void RaftCore::StartReadRound() {
 void RaftCore::ConfirmReads() {
   if (role_ != Role::kLeader) return;
   const CallId confirmed = progress_.QuorumConfirmed();
-  if (confirmed >= read_round_) read_round_ = {};
+  if (confirmed >= reads_.round()) reads_.EndRound();
   // Wait until an entry of our own term is committed. Before that, our commit index may be outdated.
   if (log().TermAt(commit_) != term()) return;
-  while (!reads_.empty()) {
-    const WaitingRead& read = reads_.front();
-    // Wait until a quorum has answered a call that was sent after this read arrived.
-    if (config_.protections.read_confirmation && read.first_confirming_call > confirmed) break;
-    CompleteRead(read);
-    reads_.pop_front();
-  }
+  const CallId answered = config_.protections.read_confirmation ? confirmed : last_call_ + 1;
+  while (const auto read = reads_.TakeConfirmed(answered)) CompleteRead(*read);
 }
 
 void RaftCore::CompleteRead(const WaitingRead& read) {
-  if (!read.asked_by) {
+  if (!read.follower_call) {
     out_.outcomes.push_back(ReadReady{read.id, commit_});
     return;
   }
-  Send(Answer{read.asked_by, ReadIndexReply{term(), commit_}});
-  if (Progress* const asker = progress_.Find(read.asker)) asker->AwaitsCommit(commit_);
+  Send(Answer{read.follower_call, ReadIndexReply{term(), commit_}});
+  if (Progress* const follower = progress_.Find(read.follower)) follower->AwaitsCommit(commit_);
 }
 
 // Sends the new commit index to followers that need it for their reads, so that they need not wait for the next
@@ -93,25 +88,23 @@ void RaftCore::SendCommitToReaders() {
 
 // Asks the leader for its commit index, with one request for all waiting reads.
 void RaftCore::SendReadIndex() {
-  if (reads_.empty() || (read_round_ && now_ < ReadIndexRetryDeadline())) return;
-  read_round_ = RegisterCall({.kind = CallKind::kReadIndex, .peer = leader_}).id;
-  leader_asked_at_ = now_;
-  Send(Call{read_round_, leader_, ReadIndexRequest{.from = config_.self, .term = term()}});
+  if (reads_.empty() || (reads_.round() && now_ < ReadIndexRetryDeadline())) return;
+  reads_.BeginRound(now_, RegisterCall({.kind = CallKind::kReadIndex, .peer = leader_}).id);
+  Send(Call{reads_.round(), leader_, ReadIndexRequest{.from = config_.self, .term = term()}});
 }
 
 Time RaftCore::ReadIndexRetryDeadline() const {
-  if (role_ == Role::kLeader || reads_.empty() || !read_round_) return kNever;
-  return leader_asked_at_ + kReadRetryHeartbeats * config_.timings.heartbeat;
+  return reads_.RoundDeadline(kReadRetryHeartbeats * config_.timings.heartbeat);
 }
 
 // The reply confirms only the reads that arrived before its request was sent.
 void RaftCore::HandleReadIndexReply(CallId id, const ReadIndexReply& reply) {
-  if (read_round_ == id) read_round_ = {};
-  for (; !reads_.empty() && reads_.front().first_confirming_call <= id; reads_.pop_front()) {
+  if (reads_.round() == id) reads_.EndRound();
+  while (const auto read = reads_.TakeConfirmed(id)) {
     if (reply.commit) {
-      out_.outcomes.push_back(ReadReady{reads_.front().id, *reply.commit});
+      out_.outcomes.push_back(ReadReady{read->id, *reply.commit});
     } else {
-      RejectRead(reads_.front(), {});
+      RejectRead(*read, {});
     }
   }
 }
@@ -119,17 +112,15 @@ void RaftCore::HandleReadIndexReply(CallId id, const ReadIndexReply& reply) {
 // ---- Leader and follower -------------------------------------------------------------------------------------------
 
 void RaftCore::RejectRead(const WaitingRead& read, const NodeId& leader_hint) {
-  if (read.asked_by) {
-    SendWhenDurable(Answer{read.asked_by, ReadIndexReply{term(), std::nullopt}});
+  if (read.follower_call) {
+    SendWhenDurable(Answer{read.follower_call, ReadIndexReply{term(), std::nullopt}});
   } else {
     out_.outcomes.push_back(Rejected{read.id, RejectReason::kNotLeader, leader_hint});
   }
 }
 
 void RaftCore::RejectReads() {
-  for (const WaitingRead& read : reads_) RejectRead(read, leader_);
-  reads_.clear();
-  read_round_ = {};
+  for (const WaitingRead& read : reads_.TakeAll()) RejectRead(read, leader_);
 }
 
 }  // namespace raftly

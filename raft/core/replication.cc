@@ -106,7 +106,7 @@ bool RaftCore::SendEntries(const NodeId& peer, Progress& progress) {
 // Sends each peer an append without entries (§5.2).
 void RaftCore::SendHeartbeats() {
   heartbeat_deadline_ = now_ + config_.timings.heartbeat;
-  if (!reads_.empty()) read_round_ = last_call_ + 1;
+  if (!reads_.empty()) reads_.BeginRound(now_, last_call_ + 1);
   for (auto& [peer, progress] : progress_) {
     SendAppend(peer, progress, progress.HeartbeatIndex(), {});
   }
