@@ -12,9 +12,7 @@ namespace raftly {
 // A server that is no longer a voter in its latest configuration may still campaign until that configuration is
 // committed (thesis §4.2.2). It may be the only server whose log is recent enough to win.
 bool RaftCore::MayCampaign() const {
-  return may_vote() && term() < kMaxTerm &&
-         std::any_of(configurations_.begin(), configurations_.end(),
-                     [&](const ConfigurationAt& one) { return one.value.IsVoter(config_.self); });
+  return may_vote() && term() < kMaxTerm && configurations_.IsVoterInAny(config_.self);
 }
 
 void RaftCore::OnElectionTimeout() {

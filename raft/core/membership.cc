@@ -63,24 +63,19 @@ std::string CheckTransition(const Configuration& now, const Configuration& next)
 
 // ---- The configuration in effect -----------------------------------------------------------------------------------
 
-// Called for each entry that is appended to our log. If it contains a new cluster configuration, that takes effect.
+// If a new log entry contains a cluster configuration, that configuration takes effect immediately (§6: "a server
+// always uses the latest configuration in its log, regardless of whether the entry is committed").
 void RaftCore::AdoptConfiguration(const Entry& entry) {
   if (entry.type != EntryType::kConfig || config_.parse_configuration == nullptr) return;
-  if (auto found = config_.parse_configuration(entry)) UseConfiguration(entry.index, *std::move(found));
-}
-
-// The new configuration takes effect immediately (§6: "a server always uses the latest configuration in its log,
-// regardless of whether the entry is committed").
-void RaftCore::UseConfiguration(Index at, Configuration configuration) {
-  configurations_.push_back({at, std::move(configuration)});
+  auto found = config_.parse_configuration(entry);
+  if (!found) return;
+  configurations_.Append(entry.index, *std::move(found));
   OnConfigurationChanged();
 }
 
 // Restores the previous configuration after the log was truncated from index `from` on.
 void RaftCore::RollBackConfigurations(Index from) {
-  if (configuration_index() < from || configurations_.size() == 1) return;
-  while (configurations_.size() > 1 && configuration_index() >= from) configurations_.pop_back();
-  OnConfigurationChanged();
+  if (configurations_.TruncateFrom(from)) OnConfigurationChanged();
 }
 
 // Uses the configuration from a snapshot, and forgets all earlier ones.
@@ -90,8 +85,8 @@ void RaftCore::ReplaceConfigurations(Index at, std::optional<Configuration> conf
     // our log were never committed: return to the initial one.
     return RollBackConfigurations(Index{1});
   }
-  configurations_.clear();
-  UseConfiguration(at, *std::move(configuration));
+  configurations_.Reset(at, *std::move(configuration));
+  OnConfigurationChanged();
 }
 
 void RaftCore::OnConfigurationChanged() {
@@ -106,15 +101,12 @@ void RaftCore::SyncProgressWithConfiguration() {
   std::erase_if(calls_, [&](const auto& open) { return !configuration().IsMember(open.second.peer); });
 }
 
-// Forgets the configurations before the latest committed one. A committed configuration is never rolled back.
 void RaftCore::OnConfigurationsCommitted() {
-  const size_t before = configurations_.size();
-  while (configurations_.size() > 1 && configurations_[1].at <= commit_) configurations_.pop_front();
-  const bool comes_late = !config_.protections.configuration_effective_on_append && configurations_.size() < before;
-  if (role_ == Role::kLeader && comes_late) SyncProgressWithConfiguration();
+  const bool committed = configurations_.CommitTo(commit_);
+  if (role_ != Role::kLeader) return;
+  if (committed && !config_.protections.configuration_effective_on_append) SyncProgressWithConfiguration();
   // §6: a leader that is not a voter in the new configuration gives up leadership once that configuration is committed.
-  const bool stable = configurations_.size() == 1 && !configuration().joint();
-  if (role_ == Role::kLeader && stable && !configuration().IsVoter(config_.self))
+  if (!configurations_.IsChangeInProgress() && !configuration().IsVoter(config_.self))
     GiveUpLeadership(RoleReason::kRemoved);
 }
 

@@ -7,6 +7,16 @@
 #include "raft/core/check.h"
 
 namespace raftly {
+namespace {
+
+Configuration InitialConfiguration(const CoreConfig& config) {
+  if (config.joins) return {};
+  Configuration initial{.voters = {config.peers.begin(), config.peers.end()}};
+  RAFTLY_CHECK(initial.voters.insert(config.self).second, "the list of peers contains this node");
+  return initial;
+}
+
+}  // namespace
 
 RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, Time now)
     : config_(std::move(config)),
@@ -16,16 +26,11 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
       commit_(recovered.snapshot.index),
       snapshot_(recovered.snapshot),
       snapshot_size_(recovered.snapshot_size),
+      configurations_(InitialConfiguration(config_)),
       applying_(recovered.snapshot.index) {
   RAFTLY_CHECK(snapshot_.index >= log().base().index && log().Matches(snapshot_),
                "entries are missing between the snapshot and the log");
   RAFTLY_CHECK(!config_.self.empty(), "the node id is empty");
-  Configuration first;
-  if (!config_.joins) {
-    first.voters = {config_.peers.begin(), config_.peers.end()};
-    RAFTLY_CHECK(first.voters.insert(config_.self).second, "the list of peers contains this node");
-  }
-  configurations_.push_back({Index{}, std::move(first)});
   RAFTLY_CHECK(config_.timings.heartbeat > Duration::zero(), "the heartbeat interval is not positive");
   RAFTLY_CHECK(config_.timings.heartbeat < config_.timings.election_timeout,
                "the heartbeat interval is not shorter than the election timeout");
@@ -36,9 +41,9 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
   // id may have voted and acknowledged entries.
   const bool is_new = config_.joins && !term() && !log().last().index;
   if (is_new && config_.protections.new_directory_cannot_vote) state_.SetVotingRight(false);
-  const Index said_by = recovered.configuration ? snapshot_.index : log().base().index;
+  const Index configured_through = recovered.configuration ? snapshot_.index : log().base().index;
   if (recovered.configuration) ReplaceConfigurations(snapshot_.index, std::move(recovered.configuration));
-  for (Index index = said_by + 1; index <= log().last().index; ++index) AdoptConfiguration(log().At(index));
+  for (Index index = configured_through + 1; index <= log().last().index; ++index) AdoptConfiguration(log().At(index));
   OnConfigurationsCommitted();
   out_.events.clear();  // loading the saved state is not an event
   Protections needed = config_.protections;

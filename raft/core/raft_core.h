@@ -32,6 +32,7 @@
 #include <vector>
 
 #include "raft/core/config.h"
+#include "raft/core/configuration_history.h"
 #include "raft/core/input_output.h"
 #include "raft/core/log.h"
 #include "raft/core/membership.h"
@@ -88,11 +89,11 @@ class RaftCore {
   const Timings& timings() const { return config_.timings; }
   // The configuration in effect: the latest one in the log, even if it is not committed yet (§6).
   const Configuration& configuration() const {
-    return (config_.protections.configuration_effective_on_append ? configurations_.back() : configurations_.front())
-        .value;
+    return config_.protections.configuration_effective_on_append ? configurations_.latest()
+                                                                 : configurations_.committed();
   }
   // The index of the log entry that contains the configuration in effect. 0: the initial configuration.
-  Index configuration_index() const { return configurations_.back().at; }
+  Index configuration_index() const { return configurations_.latest_index(); }
   const std::map<NodeId, Progress>& progress() const { return progress_.peers(); }  // empty unless this node is leader
   // Whether the peer has nearly all of this leader's log (thesis §4.2.1). False if this node is not leader.
   bool CaughtUp(const NodeId& peer) const;
@@ -144,7 +145,6 @@ class RaftCore {
 
   // Membership changes (membership.cc).
   void AdoptConfiguration(const Entry& entry);
-  void UseConfiguration(Index at, Configuration configuration);
   void RollBackConfigurations(Index from);
   void ReplaceConfigurations(Index at, std::optional<Configuration> configuration);
   void OnConfigurationChanged();
@@ -258,12 +258,7 @@ class RaftCore {
   DiskSpace space_ = DiskSpace::kAvailable;
   LogPosition snapshot_;  // our newest snapshot; it contains at least everything up to log().base()
   uint64_t snapshot_size_ = 0;
-  struct ConfigurationAt {
-    Index at;
-    Configuration value;
-  };
-  // The configurations in the log, from the latest committed one to the one in effect.
-  std::deque<ConfigurationAt> configurations_;
+  ConfigurationHistory configurations_;
   Index compactable_;  // the log may be compacted up to here, unless a peer is receiving an older snapshot
   struct PendingChunk {
     NodeId leader;
