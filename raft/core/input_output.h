@@ -192,7 +192,7 @@ struct RecoveredState {
   // Makes the log consistent with a snapshot, which must not end before `base` (Figure 13, rules 6 and 7). If the log
   // does not contain the snapshot's last entry, discards the log and returns true. The caller must then reset the log
   // on disk before it writes anything else.
-  bool StartFromSnapshot(LogPosition taken_up, uint64_t size);
+  bool StartFromSnapshot(LogPosition last_included, uint64_t size);
 };
 
 }  // namespace raftly

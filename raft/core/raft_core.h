@@ -41,6 +41,7 @@
 #include "raft/core/persistent_state.h"
 #include "raft/core/progress_tracker.h"
 #include "raft/core/read_only.h"
+#include "raft/core/snapshot_receiver.h"
 #include "raft/core/time.h"
 #include "raft/core/types.h"
 
@@ -260,17 +261,7 @@ class RaftCore {
   uint64_t snapshot_size_ = 0;
   ConfigurationHistory configurations_;
   Index compactable_;  // the log may be compacted up to here, unless a peer is receiving an older snapshot
-  struct PendingChunk {
-    NodeId leader;
-    LogPosition last_included;
-    uint64_t begin = 0;
-    uint64_t end = 0;
-    uint64_t size = 0;
-    bool answered = false;
-  };
-  std::map<CallId, PendingChunk> chunks_;  // received from the leader; the node is storing them
-  LogPosition receiving_snapshot_;         // the snapshot to which these chunks belong; index 0: unknown
-  uint64_t received_bytes_ = 0;            // how many bytes of that snapshot we have acknowledged or stored
+  SnapshotReceiver receiver_;
 
   Time election_deadline_ = kNever;   // used only by followers and candidates
   Time heartbeat_deadline_ = kNever;  // used only by a leader

@@ -6,8 +6,8 @@
 
 namespace raftly {
 
-bool RecoveredState::StartFromSnapshot(LogPosition taken_up, uint64_t size) {
-  snapshot = taken_up;
+bool RecoveredState::StartFromSnapshot(LogPosition last_included, uint64_t size) {
+  snapshot = last_included;
   snapshot_size = size;
   const bool matches = snapshot == base || (snapshot.index > base.index && snapshot.index <= last().index &&
                                             entries[snapshot.index - base.index - 1].term == snapshot.term);
@@ -49,11 +49,7 @@ void RaftCore::HandleInstallSnapshot(CallId call, InstallSnapshotRequest& reques
   }
   if (space_ == DiskSpace::kNone)
     return Send(Answer{call, std::nullopt});  // an error, so the leader sends the chunk again
-  chunks_.emplace(call, PendingChunk{.leader = request.leader,
-                                     .last_included = request.last_included,
-                                     .begin = request.offset,
-                                     .end = request.offset + request.data.size(),
-                                     .size = request.size});
+  receiver_.Add(call, request);
   out_.chunks.push_back({call, std::move(request)});
   AcknowledgeChunkEarly();
 }
@@ -62,43 +58,30 @@ void RaftCore::HandleInstallSnapshot(CallId call, InstallSnapshotRequest& reques
 // fails, the reply to the next chunk tells the leader where to continue. The last chunk is acknowledged only after it
 // is stored, because that reply means that the whole snapshot is durable.
 void RaftCore::AcknowledgeChunkEarly() {
-  if (chunks_.size() != 1 || !receiving_snapshot_.index) return;
-  auto& [call, chunk] = *chunks_.begin();
-  const bool follows =
-      chunk.last_included == receiving_snapshot_ && chunk.begin == received_bytes_ && chunk.end > chunk.begin;
-  if (chunk.answered || !follows || chunk.end >= chunk.size) return;
-  chunk.answered = true;
-  received_bytes_ = chunk.end;
-  SendWhenDurable(Answer{call, InstallSnapshotReply{term(), chunk.end, false}});
+  if (const CallId call = receiver_.AcknowledgeEarly())
+    SendWhenDurable(Answer{call, InstallSnapshotReply{term(), receiver_.offset(), false}});
 }
 
 void RaftCore::On(const ChunkStored& input) {
-  const auto found = chunks_.find(input.call);
-  if (found == chunks_.end()) return;
-  const PendingChunk chunk = std::move(found->second);
-  chunks_.erase(found);
-  const bool as_answered = chunk.answered && !input.failed && input.offset == chunk.end;
-  if (!as_answered) {
-    receiving_snapshot_ = input.failed || input.complete ? LogPosition{} : input.last_included;
-    received_bytes_ = input.offset;
-  }
+  const auto chunk = receiver_.Stored(input);
+  if (!chunk) return;
   if (input.failed) {
-    if (!chunk.answered) Send(Answer{input.call, std::nullopt});  // an error, so the leader sends the chunk again
+    if (!chunk->answered) Send(Answer{input.call, std::nullopt});  // an error, so the leader sends the chunk again
     return AcknowledgeChunkEarly();
   }
   // The snapshot contains only committed entries, so it is valid even if another node leads by now. If we have become
   // leader ourselves, our log must contain its last entry (§5.4.3). If it does not, the sender did not belong to this
   // cluster.
-  const bool lawful = role_ != Role::kLeader || log().Matches(input.last_included);
+  const bool valid = role_ != Role::kLeader || log().Matches(input.last_included);
   const bool stale = input.last_included.index <= commit_ && config_.protections.reject_stale_snapshot;
-  if (input.complete && !stale && lawful) {
+  if (input.complete && !stale && valid) {
     snapshot_ = input.last_included;
     snapshot_size_ = input.size;
     InstallSnapshot(input);
-    out_.events.push_back(SnapshotInstalled{input.last_included, chunk.leader});
+    out_.events.push_back(SnapshotInstalled{input.last_included, chunk->leader});
   }
-  if (!chunk.answered) {
-    SendWhenDurable(Answer{input.call, InstallSnapshotReply{term(), input.offset, input.complete && lawful}});
+  if (!chunk->answered) {
+    SendWhenDurable(Answer{input.call, InstallSnapshotReply{term(), input.offset, input.complete && valid}});
   }
   AcknowledgeChunkEarly();
 }
