@@ -51,12 +51,12 @@ void RaftCore::StartPreVote() {
   const auto reason = leader_failure_suspected_ ? ElectionReason::kLeaderFailureSuspected : ElectionReason::kTimeout;
   out_.events.push_back(ElectionStarted{Role::kPreCandidate, term() + 1, reason, leader_});
   ChangeRole(Role::kPreCandidate, RoleReason::kElectionTimeout);
-  pre_vote_on_suspicion_ = leader_failure_suspected_;
+  candidacy_.on_suspicion = leader_failure_suspected_;
   // Forget that we have heard from this leader. Otherwise we would reject the vote requests of other nodes because the
   // leader seems to be alive.
   if (leader_failure_suspected_) last_leader_contact_.reset();
   SetLeader({});
-  pre_votes_.clear();
+  candidacy_.pre_votes.clear();
   // Forget the pre-vote requests, but not the vote requests of our current term: their replies can still make us
   // leader.
   std::erase_if(calls_, [](const auto& open) { return open.second.kind == CallKind::kPreVote; });
@@ -74,13 +74,13 @@ void RaftCore::StartElection(RoleReason reason) {
   out_.events.push_back(ElectionStarted{Role::kCandidate, term(), why, leader_});
   ChangeRole(Role::kCandidate, reason);
   SetLeader({});
-  votes_.clear();
+  candidacy_.votes.clear();
   calls_.clear();
   RestartElectionTimer();
-  campaign_began_ = now_;
+  candidacy_.election_began = now_;
   // Wait until our vote for ourselves is durable, and only then request other votes. Otherwise we could crash now, and
   // after a restart vote for another candidate in this term.
-  own_vote_write_ = state_.ScheduleWrite();
+  candidacy_.own_vote_write = state_.ScheduleWrite();
   RequestVotes(/*pre_vote=*/false, leadership_transfer);
 }
 
@@ -115,8 +115,8 @@ void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) 
 }
 
 void RaftCore::CountPreVote(const NodeId& voter) {
-  pre_votes_.insert(voter);
-  if (HasQuorum(configuration(), [&](const NodeId& node) { return pre_votes_.contains(node); })) {
+  candidacy_.pre_votes.insert(voter);
+  if (HasQuorum(configuration(), [&](const NodeId& node) { return candidacy_.pre_votes.contains(node); })) {
     StartElection(RoleReason::kPreVoteWon);
   }
 }
@@ -124,56 +124,52 @@ void RaftCore::CountPreVote(const NodeId& voter) {
 // Counts a vote for this node. The other votes can arrive before our own is durable. In that case WriteDone completes
 // the election.
 void RaftCore::CountVote(const NodeId& voter) {
-  votes_.insert(voter);
-  if (!votes_.contains(config_.self)) return;
-  if (HasQuorum(configuration(), [&](const NodeId& node) { return votes_.contains(node); })) BecomeLeader();
+  candidacy_.votes.insert(voter);
+  if (!candidacy_.votes.contains(config_.self)) return;
+  if (HasQuorum(configuration(), [&](const NodeId& node) { return candidacy_.votes.contains(node); })) BecomeLeader();
 }
 
 // The election really begins now, because we send the vote requests only after our own vote is durable. So restart the
 // election timeout, and add the time that this write took: the voters' disks probably need as long.
 void RaftCore::OnOwnVoteDurable() {
-  vote_took_ = now_ - campaign_began_;
-  own_vote_write_ = {};
+  vote_took_ = now_ - candidacy_.election_began;
+  candidacy_.own_vote_write = {};
   RestartElectionTimer();
   CountVote(config_.self);
 }
 
 void RaftCore::BecomeLeader() {
-  RAFTLY_CHECK(voted_for() == config_.self && votes_.contains(config_.self),
+  RAFTLY_CHECK(voted_for() == config_.self && candidacy_.votes.contains(config_.self),
                "a node would become leader without its own vote");
   ChangeRole(Role::kLeader, RoleReason::kElectionWon);
   calls_.clear();
-  progress_ = {};
+  candidacy_ = {};
   SyncProgressWithConfiguration();
   SetLeader(config_.self);
   // Append an entry without a command. Once it is committed, so are all entries of earlier terms (§8 and §5.4.2).
   AppendAsLeader({.index = log().last().index + 1, .term = term(), .type = EntryType::kNormal, .data = {}});
-  first_index_of_term_ = log().last().index;
-  uncommitted_bytes_ = 0;
-  disk_lag_index_ = {};
-  network_timeout_ = config_.limits.network_timeout;
+  leadership_ = {.first_index = log().last().index,
+                 .heartbeat_deadline = now_ + config_.timings.heartbeat,
+                 .network_timeout = config_.limits.network_timeout};
   TrackCatchUp(log().last().index);
-  heartbeat_deadline_ = now_ + config_.timings.heartbeat;
 }
 
 void RaftCore::BecomeFollower(Term new_term, RoleReason reason) {
   if (new_term > term()) {
     state_.SetTermAndVote(new_term, {});
     SetLeader({});
-    if (leadership_transfer_ && leadership_transfer_->asked && !configuration().IsMember(config_.self))
+    if (leadership_transfer_ && leadership_transfer_->timeout_now_call && !configuration().IsMember(config_.self))
       FinishLeadershipTransfer();
   } else if (leader_ == config_.self) {
     SetLeader({});
   }
-  own_vote_write_ = {};
-  votes_.clear();
-  pre_votes_.clear();
+  candidacy_ = {};
   if (role_ == Role::kFollower) return;
   ChangeRole(Role::kFollower, reason);
   RejectReads();
   calls_.clear();
   progress_ = {};
-  heartbeat_deadline_ = kNever;
+  leadership_ = {};
   RestartElectionTimer();
 }
 
@@ -245,9 +241,9 @@ void RaftCore::YieldToCandidate(const NodeId& candidate) {
     // with the leader.
     const Time latest = last_leader_contact_.value_or(now_) + config_.timings.election_timeout;
     election_deadline_ = std::max(election_deadline_, std::min(now_ + spread, latest));
-  } else if (role_ == Role::kPreCandidate && pre_vote_on_suspicion_ && candidate < config_.self) {
-    pre_vote_on_suspicion_ = false;
-    pre_votes_.clear();
+  } else if (role_ == Role::kPreCandidate && candidacy_.on_suspicion && candidate < config_.self) {
+    candidacy_.on_suspicion = false;
+    candidacy_.pre_votes.clear();
     std::erase_if(calls_, [](const auto& open) { return open.second.kind == CallKind::kPreVote; });
     election_deadline_ = now_ + spread + RandomDuration(spread);
   }
@@ -292,20 +288,22 @@ void RaftCore::CheckDisk() {
   if (role_ != Role::kLeader || leadership_transfer_) return;
   if (now_ >= DiskDeadline()) return GiveUpLeadership(RoleReason::kDiskStalled);
   if (now_ < LagDeadline()) return;
-  disk_lag_since_ = now_;
+  leadership_.disk_lag_since = now_;
   if (const NodeId to = ChooseTransferTarget({}); !to.empty()) BeginLeadershipTransfer(to, RoleReason::kDiskLags);
 }
 
 Time RaftCore::LagDeadline() const {
-  return disk_lag_index_ && config_.protections.disk_watchdog ? disk_lag_since_ + config_.limits.lag_timeout : kNever;
+  return leadership_.disk_lag_index && config_.protections.disk_watchdog
+             ? leadership_.disk_lag_since + config_.limits.lag_timeout
+             : kNever;
 }
 
 // Measures for how long committed entries have been missing on the leader's own disk. This happens if its disk is
-// slower than those of a quorum. The time starts again whenever the disk has reached `disk_lag_index_`.
+// slower than those of a quorum. The time starts again whenever the disk has reached `leadership_.disk_lag_index`.
 void RaftCore::UpdateDiskLag() {
-  if (stable() < disk_lag_index_) return;
-  disk_lag_index_ = stable() < commit_ ? commit_ : Index{};
-  disk_lag_since_ = now_;
+  if (stable() < leadership_.disk_lag_index) return;
+  leadership_.disk_lag_index = stable() < commit_ ? commit_ : Index{};
+  leadership_.disk_lag_since = now_;
 }
 
 }  // namespace raftly

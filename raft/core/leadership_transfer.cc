@@ -51,7 +51,7 @@ NodeId RaftCore::ChooseTransferTarget(const NodeId& wanted) const {
 void RaftCore::BeginLeadershipTransfer(const NodeId& to, std::optional<RoleReason> why) {
   RAFTLY_CHECK(role_ == Role::kLeader && !leadership_transfer_, "a second leadership transfer would begin");
   leadership_transfer_ = LeadershipTransfer{
-      .ids = {}, .to = to, .term = term(), .until = now_ + config_.timings.election_timeout, .step_down_reason = {}};
+      .ids = {}, .to = to, .term = term(), .deadline = now_ + config_.timings.election_timeout, .step_down_reason = {}};
   out_.events.push_back(LeadershipTransferEvent{to, term(), LeadershipTransferEvent::Phase::kBegun, why});
 }
 
@@ -70,14 +70,14 @@ void RaftCore::GiveUpLeadership(RoleReason reason) {
 // The time at which the leader transfers leadership because its network is slow, or kNever if it is not slow.
 Time RaftCore::SlowNetworkDeadline() const {
   const Time since = config_.protections.network_watchdog ? progress_.NetworkSlowSince(now_) : kNever;
-  return since == kNever ? kNever : since + network_timeout_;
+  return since == kNever ? kNever : since + leadership_.network_timeout;
 }
 
 // Transfers leadership if the network has been slow for too long. Each attempt doubles the time until the next one,
 // because a transfer briefly delays writes.
 void RaftCore::CheckNetwork() {
   if (role_ != Role::kLeader || leadership_transfer_ || now_ < SlowNetworkDeadline()) return;
-  network_timeout_ *= 2;
+  leadership_.network_timeout *= 2;
   for (auto& [peer, progress] : progress_) progress.RestartSlowTimer(now_);
   if (const NodeId to = ChooseTransferTarget({}); !to.empty()) BeginLeadershipTransfer(to, RoleReason::kNetworkSlow);
 }
@@ -86,7 +86,7 @@ void RaftCore::CheckNetwork() {
 
 // Tells the target to start an election, once it has the leader's whole log. With less, it could lose the election.
 void RaftCore::SendTimeoutNow() {
-  if (!leadership_transfer_ || leadership_transfer_->asked) return;
+  if (!leadership_transfer_ || leadership_transfer_->timeout_now_call) return;
   const NodeId& to = leadership_transfer_->to;
   const Progress* const target = progress_.Find(to);
   if (target == nullptr) return AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLeft);
@@ -95,12 +95,14 @@ void RaftCore::SendTimeoutNow() {
   // everything that its clients wait for.
   if (!configuration().IsMember(config_.self) && commit_ < log().last().index) return;
   out_.events.push_back(LeadershipTransferEvent{to, term(), LeadershipTransferEvent::Phase::kTimeoutNowSent});
-  leadership_transfer_->asked = RegisterCall({.kind = CallKind::kTimeoutNow, .peer = to}).id;
-  Send(Call{leadership_transfer_->asked, to, TimeoutNowRequest{.term = term(), .leader = config_.self}});
+  leadership_transfer_->timeout_now_call = RegisterCall({.kind = CallKind::kTimeoutNow, .peer = to}).id;
+  Send(Call{leadership_transfer_->timeout_now_call, to, TimeoutNowRequest{.term = term(), .leader = config_.self}});
 }
 
 void RaftCore::HandleTimeoutNowReply(CallId id, const TimeoutNowReply& reply) {
-  if (role_ != Role::kLeader || !leadership_transfer_ || leadership_transfer_->asked != id || reply.campaigns) return;
+  if (role_ != Role::kLeader || !leadership_transfer_ || leadership_transfer_->timeout_now_call != id ||
+      reply.campaigns)
+    return;
   AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kRejected);
 }
 
@@ -116,11 +118,11 @@ void RaftCore::FinishLeadershipTransfer() {
 }
 
 void RaftCore::AbortLeadershipTransfer(LeadershipTransferEvent::Phase why) {
-  const LeadershipTransfer given_up = *std::exchange(leadership_transfer_, std::nullopt);
-  out_.events.push_back(LeadershipTransferEvent{given_up.to, term(), why});
-  for (const RequestId id : given_up.ids) out_.outcomes.push_back(Rejected{id, RejectReason::kTransferFailed, leader_});
-  if (role_ == Role::kLeader && term() == given_up.term && given_up.step_down_reason) {
-    BecomeFollower(term(), *given_up.step_down_reason);
+  const LeadershipTransfer aborted = *std::exchange(leadership_transfer_, std::nullopt);
+  out_.events.push_back(LeadershipTransferEvent{aborted.to, term(), why});
+  for (const RequestId id : aborted.ids) out_.outcomes.push_back(Rejected{id, RejectReason::kTransferFailed, leader_});
+  if (role_ == Role::kLeader && term() == aborted.term && aborted.step_down_reason) {
+    BecomeFollower(term(), *aborted.step_down_reason);
   }
 }
 
@@ -129,7 +131,7 @@ void RaftCore::AbortLeadershipTransfer(LeadershipTransferEvent::Phase why) {
 // Starts an election without a pre-vote, which the other nodes would reject because the leader is alive. Only the
 // leader of our current term may request this.
 void RaftCore::HandleTimeoutNow(CallId call, const TimeoutNowRequest& request) {
-  const bool of_our_leader = request.term == term() && led_term_ == term() && led_by_ == request.leader;
+  const bool of_our_leader = request.term == term() && last_leader_term_ == term() && last_leader_ == request.leader;
   const bool campaigns = of_our_leader && (role_ == Role::kFollower || role_ == Role::kPreCandidate) && MayCampaign() &&
                          space_ != DiskSpace::kNone && now_ < DiskDeadline();
   SendWhenDurable(Answer{call, TimeoutNowReply{term(), campaigns}});

@@ -113,7 +113,7 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const PendingCall& call,
 bool RaftCore::ConflictsWithLeader(Term their_term, const NodeId& leader) const {
   if (their_term != term()) return false;
   if (role_ == Role::kLeader) return true;
-  return all_protections_on_ && led_term_ == their_term && led_by_ != leader;
+  return all_protections_on_ && last_leader_term_ == their_term && last_leader_ != leader;
 }
 
 // A leader of our term, or of a later one, has all entries that we have committed (§5.4.3). If the sender lacks one of

@@ -90,12 +90,12 @@ void RaftCore::Deliver() {
 }
 
 Time RaftCore::next_deadline() const {
-  const Time given_up = leadership_transfer_ ? leadership_transfer_->until : kNever;
+  const Time transfer = leadership_transfer_ ? leadership_transfer_->deadline : kNever;
   if (role_ != Role::kLeader) {
     const Time election = !leader_.empty() || MayCampaign() ? election_deadline_ : kNever;
-    return std::min({election, ReadIndexRetryDeadline(), given_up});
+    return std::min({election, ReadIndexRetryDeadline(), transfer});
   }
-  Time deadline = std::min(heartbeat_deadline_, given_up);
+  Time deadline = std::min(leadership_.heartbeat_deadline, transfer);
   if (!leadership_transfer_) deadline = std::min({deadline, DiskDeadline(), LagDeadline(), SlowNetworkDeadline()});
   if (config_.protections.check_quorum)
     deadline = std::min(deadline, progress_.LastQuorumContact(now_) + config_.timings.election_timeout);
@@ -105,7 +105,7 @@ Time RaftCore::next_deadline() const {
 // ---- Inputs --------------------------------------------------------------------------------------------------------
 
 void RaftCore::On(const TimePassed&) {
-  if (leadership_transfer_ && now_ >= leadership_transfer_->until)
+  if (leadership_transfer_ && now_ >= leadership_transfer_->deadline)
     AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLate);
   if (role_ != Role::kLeader) {
     if (now_ < election_deadline_) return;
@@ -116,7 +116,7 @@ void RaftCore::On(const TimePassed&) {
   CheckQuorum();
   CheckDisk();
   CheckNetwork();
-  if (role_ == Role::kLeader && now_ >= heartbeat_deadline_) SendHeartbeats();
+  if (role_ == Role::kLeader && now_ >= leadership_.heartbeat_deadline) SendHeartbeats();
 }
 
 void RaftCore::On(RequestReceived& input) {
@@ -185,7 +185,7 @@ void RaftCore::HandleFailedCall(const PendingCall& call, bool rejected) {
 
 void RaftCore::On(const WriteDone& input) {
   state_.OnWriteDone(now_, input.id);
-  if (role_ == Role::kCandidate && own_vote_write_ && own_vote_write_ <= input.id) {
+  if (role_ == Role::kCandidate && candidacy_.own_vote_write && candidacy_.own_vote_write <= input.id) {
     OnOwnVoteDurable();
   } else if (vote_write_ && vote_write_ <= input.id) {
     vote_write_ = {};
@@ -206,13 +206,13 @@ void RaftCore::On(Proposed& input) {
   // The limits do not apply to configuration entries: they are few, and a membership change must be able to finish.
   const bool limited = input.type == EntryType::kNormal;
   if (limited && (uncommitted_entries() >= config_.limits.uncommitted_entries ||
-                  uncommitted_bytes_ + input.data.size() > config_.limits.uncommitted_bytes)) {
+                  leadership_.uncommitted_bytes + input.data.size() > config_.limits.uncommitted_bytes)) {
     return reject(RejectReason::kTooMuchUncommitted);
   }
   Entry entry{
       .index = log().last().index + 1, .term = term(), .type = input.type, .data = Bytes(std::move(input.data))};
   if (const auto why = CheckMembershipChange(entry)) return reject(*why);
-  uncommitted_bytes_ += entry.data.size();
+  leadership_.uncommitted_bytes += entry.data.size();
   AppendAsLeader(std::move(entry));
   out_.outcomes.push_back(ProposalAppended{input.id, log().last()});
 }
@@ -223,7 +223,7 @@ void RaftCore::On(const TimingsChanged& input) {
                "the heartbeat interval is not shorter than the election timeout");
   config_.timings = input.timings;
   if (role_ == Role::kLeader) {
-    heartbeat_deadline_ = std::min(heartbeat_deadline_, now_ + config_.timings.heartbeat);
+    leadership_.heartbeat_deadline = std::min(leadership_.heartbeat_deadline, now_ + config_.timings.heartbeat);
     for (auto& [peer, progress] : progress_) progress.SetTimings(now_, config_.timings);
   } else {
     RestartElectionTimer();
@@ -281,8 +281,8 @@ void RaftCore::SetLeader(const NodeId& leader) {
   leader.empty() ? RejectReads() : reads_.EndRound();  // a new leader can still confirm the waiting reads
   if (!leader.empty()) {
     failed_campaigns_ = 0;
-    led_term_ = term();
-    led_by_ = leader;
+    last_leader_term_ = term();
+    last_leader_ = leader;
   }
   out_.events.push_back(LeaderChanged{leader_, term()});
   if (!leader.empty() && leadership_transfer_ && term() > leadership_transfer_->term) FinishLeadershipTransfer();

@@ -22,11 +22,9 @@
 #pragma once
 
 #include <algorithm>
-#include <deque>
 #include <map>
 #include <optional>
 #include <random>
-#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -41,6 +39,7 @@
 #include "raft/core/persistent_state.h"
 #include "raft/core/progress_tracker.h"
 #include "raft/core/read_only.h"
+#include "raft/core/role_state.h"
 #include "raft/core/snapshot_receiver.h"
 #include "raft/core/time.h"
 #include "raft/core/types.h"
@@ -70,7 +69,7 @@ class RaftCore {
   DiskSpace space() const { return space_; }
   // How many entries of this leader's term are not committed yet.
   uint64_t uncommitted_entries() const;
-  size_t uncommitted_bytes() const { return uncommitted_bytes_; }
+  size_t uncommitted_bytes() const { return leadership_.uncommitted_bytes; }
   // Whether a leadership transfer is in progress. It takes an election timeout at most. Meanwhile proposals are
   // rejected, and the caller should retry them.
   bool transferring_leadership() const { return leadership_transfer_.has_value(); }
@@ -101,14 +100,6 @@ class RaftCore {
 
  private:
   using CallKind = PendingCall::Kind;
-  struct LeadershipTransfer {
-    std::vector<RequestId> ids;  // the requests for this transfer; empty if this node started it itself
-    NodeId to;
-    Term term;  // our term when the transfer began
-    Time until;
-    CallId asked;                                // the TimeoutNowRequest to the target; 0: not sent yet
-    std::optional<RoleReason> step_down_reason;  // if set, this node steps down even if the transfer fails
-  };
 
   // Inputs and timers (raft_core.cc).
   void On(const TimePassed&);
@@ -253,8 +244,8 @@ class RaftCore {
   Role role_ = Role::kFollower;
   NodeId leader_;  // the leader of the current term; empty: unknown
   // The last known leader and its term. They remain set after the leader has timed out.
-  Term led_term_;
-  NodeId led_by_;
+  Term last_leader_term_;
+  NodeId last_leader_;
   Index commit_;  // never decreases while all protections are on
   DiskSpace space_ = DiskSpace::kAvailable;
   LogPosition snapshot_;  // our newest snapshot; it contains at least everything up to log().base()
@@ -263,35 +254,20 @@ class RaftCore {
   Index compactable_;  // the log may be compacted up to here, unless a peer is receiving an older snapshot
   SnapshotReceiver receiver_;
 
-  Time election_deadline_ = kNever;   // used only by followers and candidates
-  Time heartbeat_deadline_ = kNever;  // used only by a leader
+  Time election_deadline_ = kNever;
   std::optional<Time> last_leader_contact_;
-  bool pre_vote_on_suspicion_ = false;     // the current pre-vote began because the leader seemed to be dead
   bool leader_failure_suspected_ = false;  // the leader seems to be dead, and has sent nothing since
+  WriteId vote_write_;                     // the write that makes our vote for another node durable; 0: none in flight
+  Duration vote_took_{};                   // how long the last write of our own vote took
+  uint32_t failed_campaigns_ = 0;          // consecutive elections without a winner
 
-  std::set<NodeId> pre_votes_;  // pre-votes granted to us since we last asked for them
-  std::set<NodeId> votes_;      // votes granted to us in the current term
-  WriteId own_vote_write_;      // the write that makes our vote for ourselves durable; 0: none in flight
-  WriteId vote_write_;          // the write that makes our vote for another node durable; 0: none in flight
-  Time campaign_began_{};
-  Duration vote_took_{};           // how long the last write of our own vote took
-  uint32_t failed_campaigns_ = 0;  // consecutive elections without a winner
-
-  // The following fields are used only while this node is leader.
-  Index first_index_of_term_;  // index of the no-op with which this leader's term began
-  size_t uncommitted_bytes_ = 0;
+  Candidacy candidacy_;
+  Leadership leadership_;
   ProgressTracker progress_;
-  CallId last_call_;
-  std::map<CallId, PendingCall> calls_;
-
-  // A committed entry that has been missing on our own disk since disk_lag_since_. 0: the disk is fast enough.
-  Index disk_lag_index_;
-  Time disk_lag_since_{};
-  Duration network_timeout_{};
-  // Set on the leader that transfers its leadership. After it has stepped down, this stays set until another node leads
-  // or the transfer times out.
   std::optional<LeadershipTransfer> leadership_transfer_;
 
+  CallId last_call_;
+  std::map<CallId, PendingCall> calls_;
   ReadOnly reads_;
 
   Index applying_;            // the state machine was given all entries up to here, one by one or in a snapshot

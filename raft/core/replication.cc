@@ -105,7 +105,7 @@ bool RaftCore::SendEntries(const NodeId& peer, Progress& progress) {
 
 // Sends each peer an append without entries (§5.2).
 void RaftCore::SendHeartbeats() {
-  heartbeat_deadline_ = now_ + config_.timings.heartbeat;
+  leadership_.heartbeat_deadline = now_ + config_.timings.heartbeat;
   if (!reads_.empty()) reads_.BeginRound(now_, last_call_ + 1);
   for (auto& [peer, progress] : progress_) {
     SendAppend(peer, progress, progress.HeartbeatIndex(), {});
@@ -198,7 +198,7 @@ void RaftCore::On(LogReadDone& input) {
 // Removes entries from memory that are durable on disk. A leader keeps its own uncommitted ones, because SetCommit
 // needs their sizes.
 void RaftCore::EvictLogCache() {
-  const Index through = role_ == Role::kLeader ? std::max(commit_, first_index_of_term_ - 1) : log().last().index;
+  const Index through = role_ == Role::kLeader ? std::max(commit_, leadership_.first_index - 1) : log().last().index;
   state_.Evict(through, config_.limits.bytes_in_memory);
   // Entries that are applied, and that all peers have, are rarely read again. So keep fewer of them in memory.
   Index everywhere = std::min(through, applying_);
@@ -220,14 +220,14 @@ void RaftCore::AdvanceCommit() {
 }
 
 uint64_t RaftCore::uncommitted_entries() const {
-  return role_ == Role::kLeader ? log().last().index - std::max(commit_, first_index_of_term_ - 1) : 0;
+  return role_ == Role::kLeader ? log().last().index - std::max(commit_, leadership_.first_index - 1) : 0;
 }
 
 void RaftCore::SetCommit(Index commit) {
   if (commit <= commit_) return;
   if (role_ == Role::kLeader) {
-    for (Index own = std::max(commit_ + 1, first_index_of_term_); own <= commit; ++own) {
-      uncommitted_bytes_ -= std::min(uncommitted_bytes_, log().At(own).data.size());
+    for (Index own = std::max(commit_ + 1, leadership_.first_index); own <= commit; ++own) {
+      leadership_.uncommitted_bytes -= std::min(leadership_.uncommitted_bytes, log().At(own).data.size());
     }
   }
   commit_ = commit;
