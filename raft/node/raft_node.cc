@@ -74,17 +74,11 @@ void RaftNode::Impl::Halt(const absl::Status& why) {
   if (std::exchange(halted_, true)) return;
   if (repair_ != nullptr) repair_->Stop();
   snapshots_->Stop();
-  std::vector<Item> arrived = CloseInbox();
+  std::vector<Item> arrived = inbox_.Close();
   pending_.FailAll(absl::UnavailableError(why.message()));
   for (auto& [id, waiting] : std::exchange(incoming_, {})) waiting.reply(StoppingError());
   for (TakeSnapshotRequest& asked : std::exchange(snapshot_requests_, {})) asked.done(StoppingError());
   for (Item& item : arrived) Reject(std::move(item));
-}
-
-std::vector<RaftNode::Impl::Item> RaftNode::Impl::CloseInbox() {
-  MutexLock lock(mutex_);
-  closed_ = true;
-  return std::exchange(inbox_, {});
 }
 
 // Called by the destructor, when the executors no longer run. Fails the open requests, and breaks the reference cycles
@@ -107,41 +101,22 @@ void RaftNode::Impl::Reject(Item item) {
 // ---- Inputs --------------------------------------------------------------------------------------------------------
 
 void RaftNode::Impl::Enqueue(Item item, Batching batching) {
-  std::optional<Item> rejected;
-  {
-    MutexLock lock(mutex_);
-    if (closed_) {
-      rejected = std::move(item);
-    } else {
-      inbox_.push_back(std::move(item));
-      if (batching == Batching::kBatched || std::exchange(drain_posted_, true)) return;
-    }
-  }
-  if (rejected) return Reject(*std::move(rejected));
-  PostDrain();
+  const auto result = inbox_.Push(item, batching);
+  if (result == Inbox<Item>::PushResult::kClosed) return Reject(std::move(item));
+  if (result == Inbox<Item>::PushResult::kMustWake) PostDrain();
 }
 
 void RaftNode::Impl::EndBatch() {
-  {
-    MutexLock lock(mutex_);
-    if (inbox_.empty() || std::exchange(drain_posted_, true)) return;
-  }
-  PostDrain();
+  if (inbox_.EndBatch()) PostDrain();
 }
 
-// Posts a task that processes the queued inputs. The caller must not hold mutex_, because the task may run before this
-// function returns.
+// Makes the loop process the inbox. If the loop is idle, that may happen before this function returns.
 void RaftNode::Impl::PostDrain() {
   environment_.loop.RunOrPost([self = shared_from_this()] { self->Drain(); });
 }
 
 void RaftNode::Impl::Drain() {
-  std::vector<Item> items;
-  {
-    MutexLock lock(mutex_);
-    drain_posted_ = false;
-    items.swap(inbox_);
-  }
+  std::vector<Item> items = inbox_.TakeAll();
   for (Item& item : items) {
     std::visit([this](auto& what) { Handle(what); }, item);
   }

@@ -16,6 +16,7 @@
 #include "raft/env/mutex.h"
 #include "raft/node/applier.h"
 #include "raft/node/disk_writer.h"
+#include "raft/node/inbox.h"
 #include "raft/node/membership_steps.h"
 #include "raft/node/node_identity.h"
 #include "raft/node/pending.h"
@@ -222,7 +223,6 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void OnTimer(Time armed_for);
   void Publish();
   void Halt(const absl::Status& why);
-  std::vector<Item> CloseInbox();
   static void Reject(Item item);
 
   absl::Status CheckCapacity(size_t command_bytes) const;
@@ -235,10 +235,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   const std::shared_ptr<Applier> applier_;
   const std::shared_ptr<Snapshots> snapshots_;
 
+  // The following fields may be used on any thread.
+  Inbox<Item> inbox_;
   mutable Mutex mutex_;
-  std::vector<Item> inbox_ ABSL_GUARDED_BY(mutex_);
-  bool drain_posted_ ABSL_GUARDED_BY(mutex_) = false;
-  bool closed_ ABSL_GUARDED_BY(mutex_) = true;  // the node has not started yet or has stopped, so it rejects new inputs
   NodeStatus published_ ABSL_GUARDED_BY(mutex_);
   // The same object as disk_, for use on other threads. Null until the log is open.
   std::shared_ptr<DiskWriter> log_ ABSL_GUARDED_BY(mutex_);

@@ -21,7 +21,7 @@ absl::Status RaftNode::Impl::Start() {
   if (!found->damage) {
     if (absl::Status status = LoadDirectory(*std::move(found)); !status.ok()) return status;
     if (absl::Status started = StartTransport(); !started.ok()) {
-      for (Item& item : CloseInbox()) Reject(std::move(item));
+      for (Item& item : inbox_.Close()) Reject(std::move(item));
       return started;
     }
     environment_.loop.Post([self = shared_from_this()] { self->StartParticipating(); });
@@ -163,7 +163,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
   Publish();
   MutexLock lock(mutex_);
   log_ = disk_;
-  closed_ = false;
+  inbox_.Open();
   return absl::OkStatus();
 }
 

@@ -1,0 +1,60 @@
+// The queue through which all threads pass requests, replies and results to a node's loop.
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "raft/env/mutex.h"
+#include "raft/node/raft_node.h"
+
+namespace raftly {
+
+// Tells its callers when to wake the loop, so that many items share one wake-up. Thread-safe.
+template <class Item>
+class Inbox {
+ public:
+  enum class PushResult {
+    kQueued,
+    kMustWake,  // the item is queued, and the caller must make the loop call TakeAll
+    kClosed,
+  };
+
+  // A new inbox is closed until this is called.
+  void Open() {
+    MutexLock lock(mutex_);
+    open_ = true;
+  }
+  // Refuses further items, and returns the queued ones.
+  std::vector<Item> Close() {
+    MutexLock lock(mutex_);
+    open_ = false;
+    return std::exchange(items_, {});
+  }
+
+  // Moves `item` into the queue. If the inbox is closed, the caller keeps the item.
+  PushResult Push(Item& item, Batching batching) {
+    MutexLock lock(mutex_);
+    if (!open_) return PushResult::kClosed;
+    items_.push_back(std::move(item));
+    if (batching == Batching::kBatched || std::exchange(wake_pending_, true)) return PushResult::kQueued;
+    return PushResult::kMustWake;
+  }
+  // Returns true if the caller must wake the loop for items that were pushed with Batching::kBatched.
+  bool EndBatch() {
+    MutexLock lock(mutex_);
+    return !items_.empty() && !std::exchange(wake_pending_, true);
+  }
+  std::vector<Item> TakeAll() {
+    MutexLock lock(mutex_);
+    wake_pending_ = false;
+    return std::exchange(items_, {});
+  }
+
+ private:
+  Mutex mutex_;
+  std::vector<Item> items_ ABSL_GUARDED_BY(mutex_);
+  bool wake_pending_ ABSL_GUARDED_BY(mutex_) = false;
+  bool open_ ABSL_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace raftly
