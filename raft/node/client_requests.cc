@@ -22,21 +22,15 @@ void RaftNode::Impl::Propose(std::string command, Time deadline, ProposalComplet
 // Returns an error if this node cannot accept this proposal. Call TrackProposal first, so that the proposal counts
 // towards the limits.
 absl::Status RaftNode::Impl::CheckCapacity(size_t command_bytes) const {
-  const NodeLimits& limits = config_.limits;
-  if (repairing_) return RepairingError();
-  if (command_bytes > limits.command_bytes) return TooLargeError(command_bytes, limits.command_bytes);
-  if (open_proposals_ > limits.pending_proposals || open_bytes_ > limits.pending_bytes) return QueueFullError();
-  return absl::OkStatus();
+  return repairing_ ? RepairingError() : limiter_.CheckProposal(command_bytes);
 }
 
 // Counts a proposal as open until it has its result.
 ProposalCompletion::Callback RaftNode::Impl::TrackProposal(size_t bytes, ProposalCompletion::Callback done) {
-  ++open_proposals_;
-  open_bytes_ += bytes;
+  limiter_.AddProposal(bytes);
   return [self = shared_from_this(), bytes, begin = environment_.loop.Now(),
           done = std::move(done)](absl::StatusOr<Applied> applied) mutable {
-    --self->open_proposals_;
-    self->open_bytes_ -= bytes;
+    self->limiter_.RemoveProposal(bytes);
     if (self->observer_ != nullptr) {
       self->observer_->OnProposalCompleted(applied.status(), self->environment_.loop.Now() - begin);
     }
@@ -46,18 +40,12 @@ ProposalCompletion::Callback RaftNode::Impl::TrackProposal(size_t bytes, Proposa
 
 void RaftNode::Impl::Read(Time deadline, ReadCompletion::Callback done, Batching batching) {
   ReadCompletion completion([self = shared_from_this(), done = std::move(done)](absl::Status status) mutable {
-    --self->open_reads_;
+    self->limiter_.RemoveRead();
     done(std::move(status));
   });
-  ++open_reads_;
-  if (repairing_) {
-    completion(RepairingError());
-    return;
-  }
-  if (open_reads_ > config_.limits.pending_reads) {
-    completion(QueueFullError());
-    return;
-  }
+  limiter_.AddRead();
+  if (repairing_) return completion(RepairingError());
+  if (absl::Status status = limiter_.CheckRead(); !status.ok()) return completion(std::move(status));
   Enqueue(ReadRequest{deadline, std::move(completion)}, batching);
 }
 

@@ -75,7 +75,7 @@ uint64_t RaftNode::Impl::LogBytesAt(Index index) const {
 
 bool RaftNode::Impl::SnapshotDue() const {
   if (config_.snapshots.log_bytes == 0 || environment_.loop.Now() < next_snapshot_attempt_) return false;
-  return snapshot_wanted_ || IsSnapshotDue(config_.snapshots, LogBytesSinceSnapshot(), open_proposals_ == 0);
+  return snapshot_wanted_ || IsSnapshotDue(config_.snapshots, LogBytesSinceSnapshot(), limiter_.proposals() == 0);
 }
 
 void RaftNode::Impl::MaybeTakeSnapshot() {

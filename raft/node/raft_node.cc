@@ -370,7 +370,7 @@ NodeStatus RaftNode::Impl::status() const {
   MutexLock lock(mutex_);
   NodeStatus status = published_;
   status.last_applied = std::min(applied, status.commit_index);
-  status.open_proposals = open_proposals_;
+  status.open_proposals = limiter_.proposals();
   status.log_bytes = log_bytes;
   status.repairing = repairing_;
   status.ready = !status.leader.empty() && catch_up_target_ && applied >= *catch_up_target_;

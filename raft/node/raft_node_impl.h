@@ -22,6 +22,7 @@
 #include "raft/node/pending.h"
 #include "raft/node/raft_node.h"
 #include "raft/node/repair.h"
+#include "raft/node/request_limiter.h"
 #include "raft/node/snapshots.h"
 
 namespace raftly {
@@ -242,11 +243,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   // The same object as disk_, for use on other threads. Null until the log is open.
   std::shared_ptr<DiskWriter> log_ ABSL_GUARDED_BY(mutex_);
   std::optional<Index> catch_up_target_ ABSL_GUARDED_BY(mutex_);
-
-  std::atomic<size_t> open_proposals_{0};
-  std::atomic<size_t> open_bytes_{0};
-  std::atomic<size_t> open_reads_{0};
-
+  RequestLimiter limiter_{config_.limits};
   std::atomic<bool> repairing_{false};
   // The log entries that were discarded at the start, because a snapshot on this node replaces them. The observer is
   // told once the log is open.

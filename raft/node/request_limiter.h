@@ -1,0 +1,45 @@
+// Counts the client requests that wait for a result, and checks them against NodeLimits.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+
+#include "absl/status/status.h"
+#include "raft/node/errors.h"
+#include "raft/node/raft_node.h"
+
+namespace raftly {
+
+// Thread-safe. Callers add a request before they check it, so that two threads cannot both take the last free slot. A
+// rejected request must therefore be removed like any other.
+class RequestLimiter {
+ public:
+  explicit RequestLimiter(const NodeLimits& limits) : limits_(limits) {}
+
+  void AddProposal(size_t bytes) {
+    ++proposals_;
+    bytes_ += bytes;
+  }
+  absl::Status CheckProposal(size_t bytes) const {
+    if (bytes > limits_.command_bytes) return TooLargeError(bytes, limits_.command_bytes);
+    if (proposals_ > limits_.pending_proposals || bytes_ > limits_.pending_bytes) return QueueFullError();
+    return absl::OkStatus();
+  }
+  void RemoveProposal(size_t bytes) {
+    --proposals_;
+    bytes_ -= bytes;
+  }
+  size_t proposals() const { return proposals_; }
+
+  void AddRead() { ++reads_; }
+  absl::Status CheckRead() const { return reads_ > limits_.pending_reads ? QueueFullError() : absl::OkStatus(); }
+  void RemoveRead() { --reads_; }
+
+ private:
+  const NodeLimits limits_;
+  std::atomic<size_t> proposals_{0};
+  std::atomic<size_t> bytes_{0};
+  std::atomic<size_t> reads_{0};
+};
+
+}  // namespace raftly
