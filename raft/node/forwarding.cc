@@ -10,14 +10,8 @@
 namespace raftly {
 namespace {
 
-// Limits the total size of the commands in one message. A single larger command is sent alone.
-constexpr size_t kBytesPerMessage = size_t{1} << 20;
-constexpr size_t kCommandsPerMessage = 1024;
 // Limits the total size of the results in one reply, approximately. Peers accept messages of up to 64 MiB.
 constexpr size_t kMaxAnswerBytes = size_t{32} << 20;
-// Maximum number of messages with forwarded commands that the leader has not answered yet. Further commands wait, and
-// are then sent together, which costs less.
-constexpr size_t kMessagesUnderWay = 4;
 
 ForwardReply::Result ResultOf(absl::StatusOr<Applied> applied) {
   if (applied.ok()) return {.at = applied->at, .text = std::move(applied->result)};
@@ -95,8 +89,7 @@ void RaftNode::Impl::ProposeForwarded(ForwardRequest request, ReplyFn reply) {
     const RequestId id = pending_.AddProposal(deadline, std::move(done));
     const Effect effect = command.frees_space ? Effect::kShrinksState : Effect::kGrowsState;
     if (core_->transferring_leadership()) {
-      forward_by_ = std::min(forward_by_, deadline);
-      forward_queue_.push_back({id, std::move(command.data), effect, deadline, command.features});
+      forward_queue_.Push({id, std::move(command.data), effect, deadline, command.features});
     } else {
       ProposeHere(id, std::move(command.data), effect, command.features);
     }
@@ -110,56 +103,33 @@ bool RaftNode::Impl::ShouldForward() {
 }
 
 void RaftNode::Impl::ForwardCommands(Time now) {
-  if (now >= forward_by_) ExpireForwards(now);
+  for (const RequestId id : forward_queue_.TakeExpired(now))
+    pending_.Complete(id, absl::AbortedError("not sent to the leader in time"));
   if (core_->transferring_leadership()) return;  // wait until the next leader is known
-  // Messages to an earlier leader may never be answered, so they no longer count towards the limit.
-  if (std::exchange(forwards_term_, core_->term()) != core_->term()) forwards_under_way_ = 0;
-  // If this node leads or knows no leader, pass the commands to its own core, which accepts or rejects them.
-  if (!forward_queue_.empty() && !ShouldForward()) {
-    for (QueuedForward& one : std::exchange(forward_queue_, {}))
-      ProposeHere(one.id, std::move(one.command), one.effect, one.features);
+  if (ShouldForward()) {
+    while (auto batch = forward_queue_.TakeBatch(core_->term())) ForwardBatch(*std::move(batch), now);
+    return;
   }
-  while (!forward_queue_.empty() && forwards_under_way_ < kMessagesUnderWay) ForwardBatch(now);
+  // There is no leader to forward to. This node's core accepts the commands if it leads, and otherwise rejects them.
+  for (ForwardQueue::Command& command : forward_queue_.TakeAll())
+    ProposeHere(command.id, std::move(command.data), command.effect, command.features);
 }
 
-// Fails commands that were not sent to the leader before their deadline. Their clients may try again.
-void RaftNode::Impl::ExpireForwards(Time now) {
-  forward_by_ = kNever;
-  std::erase_if(forward_queue_, [&](const QueuedForward& one) {
-    if (one.deadline > now) {
-      forward_by_ = std::min(forward_by_, one.deadline);
-      return false;
-    }
-    pending_.Complete(one.id, absl::AbortedError("not sent to the leader in time"));
-    return true;
-  });
-}
-
-void RaftNode::Impl::ForwardBatch(Time now) {
-  ForwardRequest request{.from = config_.core.self, .commands = {}, .header = HeaderFor(core_->leader())};
-  std::vector<RequestId> ids;
-  size_t bytes = 0;
-  Time until = now;
-  for (; !forward_queue_.empty() && ids.size() < kCommandsPerMessage; forward_queue_.pop_front()) {
-    QueuedForward& next = forward_queue_.front();
-    if (!ids.empty() && bytes + next.command.size() > kBytesPerMessage) break;
-    bytes += next.command.size();
-    until = std::max(until, next.deadline);
-    ids.push_back(next.id);
-    request.commands.push_back({std::move(next.command), next.effect == Effect::kShrinksState, next.features});
-  }
-  request.timeout = until - now;
-  ++forwards_under_way_;
-  const Duration timeout = request.timeout;
+void RaftNode::Impl::ForwardBatch(ForwardQueue::Batch batch, Time now) {
+  const Duration timeout = batch.latest_deadline - now;
+  ForwardRequest request{.from = config_.core.self,
+                         .commands = std::move(batch.commands),
+                         .timeout = timeout,
+                         .header = HeaderFor(core_->leader())};
   environment_.transport.Call(core_->leader(), std::move(request), timeout,
                               [self = shared_from_this(), leader = core_->leader(), term = core_->term(),
-                               ids = std::move(ids)](absl::StatusOr<Reply> reply) mutable {
+                               ids = std::move(batch.ids)](absl::StatusOr<Reply> reply) mutable {
                                 self->Enqueue(ForwardedReply{leader, term, std::move(ids), std::move(reply)});
                               });
 }
 
 void RaftNode::Impl::Handle(ForwardedReply& item) {
-  if (item.term == forwards_term_) --forwards_under_way_;
+  forward_queue_.OnBatchDone(item.term);
   absl::Status fate = item.reply.status();
   auto* const answer = item.reply.ok() ? std::get_if<ForwardReply>(&*item.reply) : nullptr;
   if (answer != nullptr && answer->results.size() == item.ids.size()) {

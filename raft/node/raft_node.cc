@@ -157,8 +157,7 @@ void RaftNode::Impl::Handle(PeerReply& item) {
 void RaftNode::Impl::Handle(ProposeRequest& item) {
   const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
   if (item.type == EntryType::kNormal && (core_->transferring_leadership() || ShouldForward())) {
-    forward_by_ = std::min(forward_by_, item.deadline);
-    forward_queue_.push_back({id, std::move(item.command), item.effect, item.deadline, item.features});
+    forward_queue_.Push({id, std::move(item.command), item.effect, item.deadline, item.features});
     return;
   }
   if (item.type == EntryType::kNormal) return ProposeHere(id, std::move(item.command), item.effect, item.features);

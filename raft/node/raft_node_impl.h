@@ -16,6 +16,7 @@
 #include "raft/env/mutex.h"
 #include "raft/node/applier.h"
 #include "raft/node/disk_writer.h"
+#include "raft/node/forward_queue.h"
 #include "raft/node/inbox.h"
 #include "raft/node/membership_steps.h"
 #include "raft/node/node_identity.h"
@@ -114,13 +115,6 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   using Item = std::variant<Input, PeerRequest, PeerReply, ProposeRequest, ReadRequest, TransferLeadershipRequest,
                             LogTailRequest, TakeSnapshotRequest, MembershipChangeRequest, ForwardedReply>;
 
-  struct QueuedForward {
-    RequestId id;
-    std::string command;
-    Effect effect;
-    Time deadline;
-    uint32_t features;
-  };
   class ForwardedCommands;
 
   // The contents of the data directory: the log and the loaded snapshot, or the damage that must be repaired first.
@@ -217,8 +211,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void ProposeForwarded(ForwardRequest request, ReplyFn reply);
   bool ShouldForward();
   void ForwardCommands(Time now);
-  void ForwardBatch(Time now);
-  void ExpireForwards(Time now);
+  void ForwardBatch(ForwardQueue::Batch batch, Time now);
 
   void ArmTimer();
   void OnTimer(Time armed_for);
@@ -258,10 +251,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   PendingRequests pending_;
   // Reads that wait for the state machine. The key is the index of the entry that it must be given first.
   std::multimap<Index, RequestId> unready_reads_;
-  std::deque<QueuedForward> forward_queue_;
-  Time forward_by_ = kNever;       // the commands in forward_queue_ expire at this time or later
-  Term forwards_term_;             // forwards_under_way_ counts only the messages of this term
-  size_t forwards_under_way_ = 0;  // number of unanswered messages with forwarded commands
+  ForwardQueue forward_queue_;
   CallId last_incoming_;
   struct Incoming {
     ReplyFn reply;

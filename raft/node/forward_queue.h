@@ -1,0 +1,56 @@
+// Holds client commands until they can be forwarded to the leader, or until a leadership transfer has ended.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "raft/core/messages.h"
+#include "raft/node/raft_node.h"
+
+namespace raftly {
+
+class ForwardQueue {
+ public:
+  // Limits the total size of the commands in one batch. A single larger command is sent alone.
+  static constexpr size_t kMaxBatchBytes = size_t{1} << 20;
+  static constexpr size_t kMaxBatchCommands = 1024;
+  // While this many batches are unanswered, further commands wait and then share one message.
+  static constexpr size_t kMaxBatchesInFlight = 4;
+
+  struct Command {
+    RequestId id;
+    std::string data;
+    Effect effect = Effect::kGrowsState;
+    Time deadline;
+    uint32_t features = 0;
+  };
+  // The contents of one message to the leader.
+  struct Batch {
+    std::vector<ForwardRequest::Command> commands;
+    std::vector<RequestId> ids;  // one per command
+    Time latest_deadline = Time::min();
+  };
+
+  bool empty() const { return commands_.empty(); }
+  void Push(Command command);
+  // Removes the commands whose deadline has passed, and returns their ids.
+  std::vector<RequestId> TakeExpired(Time now);
+  std::deque<Command> TakeAll() { return std::exchange(commands_, {}); }
+
+  // Removes the oldest commands, which the caller must send to the leader of `term`. Returns nullopt if the queue is
+  // empty or too many batches are in flight.
+  std::optional<Batch> TakeBatch(Term term);
+  // Records that a batch for the leader of `term` was answered, or that its call has failed.
+  void OnBatchDone(Term term);
+
+ private:
+  std::deque<Command> commands_;
+  Time next_expiry_ = kNever;  // no command expires before this time
+  Term term_;
+  size_t batches_in_flight_ = 0;  // counts only batches for the leader of term_
+};
+
+}  // namespace raftly
