@@ -1,7 +1,6 @@
 // Decides when this node takes a snapshot, and how much of the log is deleted afterwards. Also reads and stores the
 // snapshot chunks that nodes send each other.
 #include <algorithm>
-#include <iterator>
 #include <set>
 #include <utility>
 
@@ -53,34 +52,15 @@ void RaftNode::Impl::LoadState(LogPosition at) {
 
 // ---- Compaction ----------------------------------------------------------------------------------------------------
 
-void RaftNode::Impl::RecordLogBytes(const Entries& entries) {
-  constexpr uint64_t kStep = uint64_t{64} << 10;
-  if (entries.empty()) return;
-  while (!log_bytes_by_index_.empty() && log_bytes_by_index_.back().first >= entries.front().index)
-    log_bytes_by_index_.pop_back();
-  for (const Entry& entry : entries) {
-    total_log_bytes_ += Wal::MaxEncodedSize(std::nullopt, absl::MakeConstSpan(&entry, 1));
-    const bool near =
-        log_bytes_by_index_.size() > 1 && total_log_bytes_ - std::prev(log_bytes_by_index_.end(), 2)->second < kStep;
-    if (near) log_bytes_by_index_.pop_back();
-    log_bytes_by_index_.emplace_back(entry.index, total_log_bytes_);
-  }
-}
-
-uint64_t RaftNode::Impl::LogBytesAt(Index index) const {
-  const auto at = std::lower_bound(log_bytes_by_index_.begin(), log_bytes_by_index_.end(), index,
-                                   [](const auto& mark, Index wanted) { return mark.first < wanted; });
-  return at == log_bytes_by_index_.end() ? total_log_bytes_ : at->second;
-}
-
 bool RaftNode::Impl::SnapshotDue() const {
   if (config_.snapshots.log_bytes == 0 || environment_.loop.Now() < next_snapshot_attempt_) return false;
-  return snapshot_wanted_ || IsSnapshotDue(config_.snapshots, LogBytesSinceSnapshot(), limiter_.proposals() == 0);
+  return snapshot_wanted_ ||
+         IsSnapshotDue(config_.snapshots, log_sizes_.bytes_since_snapshot(), limiter_.proposals() == 0);
 }
 
 void RaftNode::Impl::MaybeTakeSnapshot() {
   if (snapshots_->taking()) {
-    if (IsSnapshotUrgent(config_.snapshots, LogBytesSinceSnapshot())) snapshots_->StopThrottling();
+    if (IsSnapshotUrgent(config_.snapshots, log_sizes_.bytes_since_snapshot())) snapshots_->StopThrottling();
     return;
   }
   if (snapshot_requests_.empty() && !SnapshotDue()) return;
@@ -121,18 +101,13 @@ void RaftNode::Impl::MaybeTakeSnapshot() {
 // Called once a new snapshot is durable. Deletes old log entries, but keeps those after the oldest remaining snapshot.
 // If the newest snapshot turns out to be corrupt, the node can start from the oldest one.
 void RaftNode::Impl::OnSnapshotTaken(const Snapshots::Info& info) {
-  const Index at = info.last_included.index;
-  log_bytes_at_snapshot_ = LogBytesAt(at);
+  log_sizes_.OnSnapshot(info.last_included.index);
   if (config_.snapshots.log_bytes == 0) {  // automatic snapshots are disabled, and so is the deletion of log entries
     Enqueue(Input(SnapshotTaken{info.last_included, Index{}, info.size}));
     return;
   }
-  Index through = config_.snapshots.keep_bytes == 0 ? at : Index{};
-  for (const auto& [index, bytes] : log_bytes_by_index_) {
-    if (index > at || bytes + config_.snapshots.keep_bytes > log_bytes_at_snapshot_) break;
-    through = std::max(through, index);
-  }
-  while (log_bytes_by_index_.size() > 1 && log_bytes_by_index_.front().first < through) log_bytes_by_index_.pop_front();
+  const Index through = log_sizes_.CompactionPoint(config_.snapshots.keep_bytes);
+  log_sizes_.ForgetBefore(through);
   Enqueue(Input(SnapshotTaken{info.last_included, through, info.size}));
   std::set<Index> needed;
   for (const auto& [peer, progress] : core_->progress()) {

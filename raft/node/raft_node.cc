@@ -254,7 +254,7 @@ void RaftNode::Impl::ProcessOutput() {
 }
 
 void RaftNode::Impl::HandToDisk(Write write) {
-  RecordLogBytes(write.entries);
+  log_sizes_.Append(write.entries);
   std::vector<Task> on_durable;
   on_durable.reserve(write.send_when_durable.size());
   for (Message& message : write.send_when_durable) {
@@ -347,7 +347,7 @@ void RaftNode::Impl::Publish() {
   status.incarnation = identity_.incarnation();
   status.members = members_;
   status.members_index = members_index_;
-  status.log_since_snapshot = LogBytesSinceSnapshot();
+  status.log_since_snapshot = log_sizes_.bytes_since_snapshot();
   status.peers.resize(core_->progress().size());
   status.snapshot_transfers.clear();
   auto peer_status = status.peers.begin();

@@ -1,9 +1,7 @@
 // The fields and private functions of RaftNode. Included only by the files in this folder that implement RaftNode.
 #pragma once
 
-#include <algorithm>
 #include <atomic>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -18,6 +16,7 @@
 #include "raft/node/disk_writer.h"
 #include "raft/node/forward_queue.h"
 #include "raft/node/inbox.h"
+#include "raft/node/log_sizes.h"
 #include "raft/node/membership_steps.h"
 #include "raft/node/node_identity.h"
 #include "raft/node/pending.h"
@@ -167,12 +166,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void LoadState(LogPosition at);
   void MaybeTakeSnapshot();
   bool SnapshotDue() const;
-  uint64_t LogBytesSinceSnapshot() const {
-    return total_log_bytes_ - std::min(total_log_bytes_, log_bytes_at_snapshot_);
-  }
   void OnSnapshotTaken(const Snapshots::Info& info);
-  void RecordLogBytes(const Entries& entries);
-  uint64_t LogBytesAt(Index index) const;
   void Apply(Entries committed, Time now);
   void UpdateIdentity(const Entries& committed);
   // Handles the result of NodeIdentity::OnCommitted or OnSnapshot. Saves the cluster id if it is new, or stops the node
@@ -260,10 +254,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   std::map<CallId, Incoming> incoming_;  // requests from peers that the core has not answered yet
   Time armed_for_ = kNever;              // the time for which the earliest timer is set
   bool halted_ = false;
-  // The total size of the log up to an index, including deleted entries. Recorded for about one entry per 64 KiB.
-  std::deque<std::pair<Index, uint64_t>> log_bytes_by_index_;
-  uint64_t total_log_bytes_ = 0;
-  uint64_t log_bytes_at_snapshot_ = 0;  // total size of the log up to the end of the newest snapshot
+  LogSizes log_sizes_;
   Time next_snapshot_attempt_ = Time::min();
   bool snapshot_wanted_ = false;  // take a snapshot even if the log is short
   std::vector<TakeSnapshotRequest> snapshot_requests_;

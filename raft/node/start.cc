@@ -122,7 +122,7 @@ void RaftNode::Impl::CollectClusterInfoFromSnapshots(DirectoryDamage& damage) co
 
 absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
   Wal::OpenResult& opened = *found.opened;
-  RecordLogBytes(opened.entries);
+  log_sizes_.Append(opened.entries);
   RecoveredState recovered{.hard_state = opened.hard_state, .base = opened.base, .entries = std::move(opened.entries)};
   if (found.snapshot) {
     const Snapshots::Info& snapshot = *found.snapshot;
@@ -136,7 +136,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
     if (!learned.ok()) return learned.status();
     // Ignore errors: the snapshot contains the cluster id, too.
     if (*learned) WriteIdentity(environment_.files, config_.data_dir, identity_.identity()).IgnoreError();
-    log_bytes_at_snapshot_ = LogBytesAt(snapshot.last_included.index);
+    log_sizes_.OnSnapshot(snapshot.last_included.index);
   }
   opened.base = recovered.base;
   opened.entries = std::move(recovered.entries);

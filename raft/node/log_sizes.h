@@ -1,0 +1,37 @@
+// Tracks the size of the log in bytes, because SnapshotPolicy counts bytes while the core counts entries.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+
+#include "raft/core/types.h"
+
+namespace raftly {
+
+class LogSizes {
+ public:
+  // To save memory, the size is stored for only about one entry per this many bytes. Results can be off by as much.
+  static constexpr uint64_t kResolution = uint64_t{64} << 10;
+
+  // Counts entries that are written to the log. Entries that they replace still count, because those remain on disk.
+  void Append(const Entries& entries);
+  void OnSnapshot(Index last_included);
+  uint64_t bytes_since_snapshot() const { return total_ - snapshot_.total; }
+
+  // Returns the last entry that can be compacted if `keep_bytes` of the entries in the newest snapshot must stay in the
+  // log. Returns 0 if there is no such entry.
+  Index CompactionPoint(uint64_t keep_bytes) const;
+  void ForgetBefore(Index index);
+
+ private:
+  struct Sample {
+    Index index;
+    uint64_t total = 0;  // bytes appended up to and including the entry at `index`
+  };
+
+  std::deque<Sample> samples_;  // ordered by index
+  uint64_t total_ = 0;
+  Sample snapshot_;  // the last entry in the newest snapshot
+};
+
+}  // namespace raftly
