@@ -52,49 +52,43 @@ void RaftNode::Impl::LoadState(LogPosition at) {
 
 // ---- Compaction ----------------------------------------------------------------------------------------------------
 
-bool RaftNode::Impl::SnapshotDue() const {
-  if (config_.snapshots.log_bytes == 0 || environment_.loop.Now() < next_snapshot_attempt_) return false;
-  return snapshot_wanted_ ||
-         IsSnapshotDue(config_.snapshots, log_sizes_.bytes_since_snapshot(), limiter_.proposals() == 0);
-}
-
 void RaftNode::Impl::MaybeTakeSnapshot() {
   if (snapshots_->taking()) {
     if (IsSnapshotUrgent(config_.snapshots, log_sizes_.bytes_since_snapshot())) snapshots_->StopThrottling();
     return;
   }
-  if (snapshot_requests_.empty() && !SnapshotDue()) return;
-  std::vector<TakeSnapshotRequest> asked = std::exchange(snapshot_requests_, {});
+  const bool idle = limiter_.proposals() == 0;
+  if (!snapshot_schedule_.IsDue(environment_.loop.Now(), log_sizes_.bytes_since_snapshot(), idle)) return;
+  std::vector<SnapshotSchedule::Callback> requests = snapshot_schedule_.TakeRequests();
   if (applier_->applied() <= core_->snapshot().index) {
-    const bool none = !core_->snapshot().index;
-    for (TakeSnapshotRequest& one : asked) {
-      if (none) {
-        one.done(absl::UnavailableError("nothing has been applied yet"));
+    for (auto& done : requests) {
+      if (core_->snapshot().index) {
+        done(SnapshotInfo{core_->snapshot(), core_->snapshot_size()});
       } else {
-        one.done(SnapshotInfo{core_->snapshot(), core_->snapshot_size()});
+        done(absl::UnavailableError("nothing has been applied yet"));
       }
     }
     return;
   }
-  snapshot_wanted_ = false;
+  snapshot_schedule_.OnStarted();
   if (!config_.core.protections.durable_snapshot_before_compaction) disk_->CompactTo(applier_->applied());
   const std::string configuration =
       config_.core.protections.configuration_in_snapshot ? identity_.SnapshotConfiguration() : std::string();
   snapshots_->Take(configuration, [self = shared_from_this(),
-                                   asked = std::move(asked)](absl::StatusOr<Snapshots::Info> taken) mutable {
+                                   requests = std::move(requests)](absl::StatusOr<Snapshots::Info> taken) mutable {
     if (!taken.ok()) {
-      self->next_snapshot_attempt_ = self->environment_.loop.Now() + self->config_.snapshots.retry;
+      self->snapshot_schedule_.OnFailed(self->environment_.loop.Now());
     } else if (!self->halted_) {
       self->OnSnapshotTaken(*taken);
     }
-    for (TakeSnapshotRequest& one : asked) {
+    for (auto& done : requests) {
       if (taken.ok()) {
-        one.done(SnapshotInfo{taken->last_included, taken->size});
+        done(SnapshotInfo{taken->last_included, taken->size});
       } else {
-        one.done(taken.status());
+        done(taken.status());
       }
     }
-    if (!self->snapshot_requests_.empty()) self->ProcessOutput();
+    if (self->snapshot_schedule_.has_requests()) self->ProcessOutput();
   });
 }
 

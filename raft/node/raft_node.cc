@@ -77,7 +77,7 @@ void RaftNode::Impl::Halt(const absl::Status& why) {
   std::vector<Item> arrived = inbox_.Close();
   pending_.FailAll(absl::UnavailableError(why.message()));
   for (auto& [id, waiting] : std::exchange(incoming_, {})) waiting.reply(StoppingError());
-  for (TakeSnapshotRequest& asked : std::exchange(snapshot_requests_, {})) asked.done(StoppingError());
+  for (auto& done : snapshot_schedule_.TakeRequests()) done(StoppingError());
   for (Item& item : arrived) Reject(std::move(item));
 }
 
@@ -224,7 +224,7 @@ void RaftNode::Impl::ProcessOutput() {
     if (std::holds_alternative<RoleChanged>(event)) peer_info_.clear();
     // A snapshot transfer may have failed because our snapshot cannot be read. So take a new one.
     const auto* changed = std::get_if<SnapshotTransferEvent>(&event);
-    if (changed != nullptr && changed->what == SnapshotTransferEvent::Phase::kGivenUp) snapshot_wanted_ = true;
+    if (changed != nullptr && changed->what == SnapshotTransferEvent::Phase::kGivenUp) snapshot_schedule_.Expedite();
   }
   // Publish the status before sending results to clients. A client that knows the result of a write must also find it
   // in the status.

@@ -23,6 +23,7 @@
 #include "raft/node/raft_node.h"
 #include "raft/node/repair.h"
 #include "raft/node/request_limiter.h"
+#include "raft/node/snapshot_schedule.h"
 #include "raft/node/snapshots.h"
 
 namespace raftly {
@@ -151,7 +152,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void Handle(ReadRequest& item);
   void Handle(TransferLeadershipRequest& item);
   void Handle(LogTailRequest& item);
-  void Handle(TakeSnapshotRequest& item) { snapshot_requests_.push_back(std::move(item)); }
+  void Handle(TakeSnapshotRequest& item) { snapshot_schedule_.AddRequest(std::move(item.done)); }
   void Handle(ForwardedReply& item);
   void Handle(MembershipChangeRequest& item);
 
@@ -165,7 +166,6 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void StoreChunk(SnapshotChunk chunk);
   void LoadState(LogPosition at);
   void MaybeTakeSnapshot();
-  bool SnapshotDue() const;
   void OnSnapshotTaken(const Snapshots::Info& info);
   void Apply(Entries committed, Time now);
   void UpdateIdentity(const Entries& committed);
@@ -255,9 +255,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   Time armed_for_ = kNever;              // the time for which the earliest timer is set
   bool halted_ = false;
   LogSizes log_sizes_;
-  Time next_snapshot_attempt_ = Time::min();
-  bool snapshot_wanted_ = false;  // take a snapshot even if the log is short
-  std::vector<TakeSnapshotRequest> snapshot_requests_;
+  SnapshotSchedule snapshot_schedule_{config_.snapshots};
   Term delivered_term_;  // term of the last entry that the state machine was given
   Time next_features_proposal_;
   Index no_step_after_;  // index of the configuration for which the next membership step was already proposed

@@ -82,14 +82,14 @@ void RaftNode::Impl::ServeFetchSnapshot(const FetchSnapshotRequest& request, Rep
     return SendSnapshotChunk(request, std::move(reply));
   }
   if (named || applier_->applied() < request.at_least) return reply(Reply(FetchSnapshotReply{.term = core_->term()}));
-  snapshot_requests_.push_back({[self = shared_from_this(), request,
+  snapshot_schedule_.AddRequest([self = shared_from_this(), request,
                                  reply = std::move(reply)](const absl::StatusOr<SnapshotInfo>& taken) mutable {
     if (!taken.ok()) return reply(taken.status());
     self->environment_.loop.Post([self, request, reply = std::move(reply)]() mutable {
       if (self->halted_) return reply(StoppingError());
       self->SendSnapshotChunk(request, std::move(reply));
     });
-  }});
+  });
 }
 
 void RaftNode::Impl::SendSnapshotChunk(FetchSnapshotRequest request, ReplyFn reply) {

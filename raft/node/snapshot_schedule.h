@@ -1,0 +1,43 @@
+// Decides when a node starts its next snapshot, and holds the requests that wait for that snapshot.
+#pragma once
+
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "raft/node/raft_node.h"
+#include "raft/node/snapshot_policy.h"
+
+namespace raftly {
+
+class SnapshotSchedule {
+ public:
+  using Callback = absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)>;
+
+  explicit SnapshotSchedule(const SnapshotPolicy& policy) : policy_(policy) {}
+
+  // Makes a snapshot due immediately, even if automatic snapshots are disabled or have just failed.
+  void AddRequest(Callback done) { requests_.push_back(std::move(done)); }
+  bool has_requests() const { return !requests_.empty(); }
+  std::vector<Callback> TakeRequests() { return std::exchange(requests_, {}); }
+
+  // Makes the next automatic snapshot due even if the log is short.
+  void Expedite() { expedited_ = true; }
+  void OnStarted() { expedited_ = false; }
+  void OnFailed(Time now) { retry_at_ = now + policy_.retry; }
+
+  // `idle` means that no client is waiting for a write.
+  bool IsDue(Time now, uint64_t bytes_since_snapshot, bool idle) const {
+    if (has_requests()) return true;
+    if (policy_.log_bytes == 0 || now < retry_at_) return false;
+    return expedited_ || IsSnapshotDue(policy_, bytes_since_snapshot, idle);
+  }
+
+ private:
+  const SnapshotPolicy policy_;
+  std::vector<Callback> requests_;
+  bool expedited_ = false;
+  Time retry_at_ = Time::min();
+};
+
+}  // namespace raftly
