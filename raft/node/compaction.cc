@@ -33,7 +33,7 @@ void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
     }
     if (stored->complete) {
       stored->configuration = DecodeConfiguration({.type = EntryType::kConfig, .data = Bytes(configuration)});
-      self->RecordMembers(stored->last_included.index, configuration);
+      self->member_table_.Record(stored->last_included.index, configuration);
       self->OnIdentityLearned(self->identity_.OnSnapshot(stored->last_included.index, configuration));
     }
     stored->call = call;

@@ -221,7 +221,7 @@ void RaftNode::Impl::ProcessOutput() {
   for (const NodeEvent& event : output.events) {
     if (observer_ != nullptr) observer_->OnEvent(now, event);
     // Forget what the peers have reported, because it may be outdated. A new leader asks them again.
-    if (std::holds_alternative<RoleChanged>(event)) peer_info_.clear();
+    if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
     // A snapshot transfer may have failed because our snapshot cannot be read. So take a new one.
     const auto* changed = std::get_if<SnapshotTransferEvent>(&event);
     if (changed != nullptr && changed->what == SnapshotTransferEvent::Phase::kGivenUp) snapshot_schedule_.Expedite();
@@ -345,8 +345,8 @@ void RaftNode::Impl::Publish() {
   status.has_space = core_->space() == DiskSpace::kAvailable;
   status.cluster_id = identity_.cluster_id();
   status.incarnation = identity_.incarnation();
-  status.members = members_;
-  status.members_index = members_index_;
+  status.members = member_table_.current();
+  status.members_index = member_table_.index();
   status.log_since_snapshot = log_sizes_.bytes_since_snapshot();
   status.peers.resize(core_->progress().size());
   status.snapshot_transfers.clear();

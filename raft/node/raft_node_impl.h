@@ -17,6 +17,7 @@
 #include "raft/node/forward_queue.h"
 #include "raft/node/inbox.h"
 #include "raft/node/log_sizes.h"
+#include "raft/node/member_table.h"
 #include "raft/node/membership_steps.h"
 #include "raft/node/node_identity.h"
 #include "raft/node/pending.h"
@@ -179,10 +180,10 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
                             Effect effect = Effect::kGrowsState);
   static ProposeRequest ConfigurationProposal(std::string command, Time until, ProposalCompletion done, Effect effect);
 
+  const Members& members() const { return *member_table_.current(); }
+
   // These functions are defined in membership.cc.
   void UpdateMembers();
-  void RemoveDepartedPeers(const Members* before);
-  void RecordMembers(Index at, const std::string& configuration);
   void FillPeerStatus(const NodeId& peer, const Progress& progress, PeerStatus& peer_status) const;
   std::map<NodeId, std::string> AddressesOf(const std::map<NodeId, Member>& members) const;
   void UpdateVotingRight();
@@ -261,14 +262,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   Index no_step_after_;  // index of the configuration for which the next membership step was already proposed
   Time next_membership_step_;
   Time next_cluster_id_proposal_;
-  // The members according to the latest configuration in the log. Never null while the core runs.
-  std::shared_ptr<const Members> members_;
-  Index members_index_;
-  // The members in the latest committed configuration and in all later ones. The key is the index of the entry or
-  // snapshot that contains the configuration.
-  std::map<Index, Members> members_by_index_;
-  std::map<NodeId, PeerInfo> peer_info_;  // what peers have reported while this node leads
-  std::string identity_mismatch_;         // why this node and a peer refuse each other's messages
+  MemberTable member_table_{config_.first_members};
+  std::string identity_mismatch_;  // why this node and a peer refuse each other's messages
   Time identity_mismatch_at_;
 };
 

@@ -158,7 +158,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
                 environment_.loop.Post([self = shared_from_this(), why] { self->Halt(why); });
               },
       });
-  if (found.snapshot) RecordMembers(found.snapshot->last_included.index, found.snapshot->configuration);
+  if (found.snapshot) member_table_.Record(found.snapshot->last_included.index, found.snapshot->configuration);
   UpdateMembers();
   Publish();
   MutexLock lock(mutex_);

@@ -1,0 +1,46 @@
+// The addresses, incarnations and program versions of the cluster's members. The core knows only their ids and roles.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "raft/core/messages.h"
+#include "raft/storage/members.h"
+
+namespace raftly {
+
+class MemberTable {
+ public:
+  // `first_members` provides the addresses until the log or a snapshot contains a configuration.
+  explicit MemberTable(std::map<NodeId, Member> first_members) : first_members_(std::move(first_members)) {}
+
+  // Stores the members that the log entry or snapshot at `index` contains, if any.
+  void Record(Index index, std::string_view encoded);
+  // Makes `configuration`, which the log contains at `index`, the current one. Returns false if no matching members
+  // were recorded for that index. The table then uses the addresses that it already knows.
+  bool SwitchTo(const Configuration& configuration, Index index, Index commit);
+
+  // The members of the current configuration, which may not be committed yet. Null before the first SwitchTo.
+  const std::shared_ptr<const Members>& current() const { return current_; }
+  Index index() const { return index_; }
+
+  // Returns what the peer has reported about itself, or null if there is no report.
+  const PeerInfo* FindPeerInfo(const NodeId& peer) const;
+  void SetPeerInfo(const NodeId& peer, PeerInfo info) { peer_info_.insert_or_assign(peer, std::move(info)); }
+  void ForgetPeerInfo(const NodeId& peer) { peer_info_.erase(peer); }
+  void ForgetAllPeerInfo() { peer_info_.clear(); }
+
+ private:
+  void ForgetDepartedPeers(const Members& previous);
+
+  const std::map<NodeId, Member> first_members_;
+  // The latest committed configuration and all later ones. If the log is truncated, one of them becomes current again.
+  std::map<Index, Members> recorded_;
+  std::shared_ptr<const Members> current_;
+  Index index_;
+  std::map<NodeId, PeerInfo> peer_info_;
+};
+
+}  // namespace raftly
