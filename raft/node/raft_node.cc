@@ -6,7 +6,6 @@
 #include <utility>
 #include <variant>
 
-#include "raft/core/check.h"
 #include "raft/node/errors.h"
 #include "raft/node/raft_node_impl.h"
 
@@ -76,7 +75,7 @@ void RaftNode::Impl::Halt(const absl::Status& why) {
   snapshots_->Stop();
   std::vector<Item> arrived = inbox_.Close();
   pending_.FailAll(absl::UnavailableError(why.message()));
-  for (auto& [id, waiting] : std::exchange(incoming_, {})) waiting.reply(StoppingError());
+  incoming_.FailAll(StoppingError());
   for (auto& done : snapshot_schedule_.TakeRequests()) done(StoppingError());
   for (Item& item : arrived) Reject(std::move(item));
 }
@@ -140,8 +139,8 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   }
   if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&item.request))
     return ServeFetchSnapshot(*chunk, std::move(item.reply));
-  incoming_.emplace(++last_incoming_, Incoming{std::move(item.reply), header.wants_peer_info});
-  core_->Step(environment_.loop.Now(), RequestReceived{last_incoming_, std::move(item.request)});
+  const CallId call = incoming_.Add({std::move(item.reply), header.wants_peer_info});
+  core_->Step(environment_.loop.Now(), RequestReceived{call, std::move(item.request)});
 }
 
 void RaftNode::Impl::Handle(PeerReply& item) {
@@ -187,13 +186,12 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
     return use([self = shared_from_this(), call = std::move(*call)]() mutable { self->SendCall(std::move(call)); });
   }
   auto& answer = std::get<Answer>(message);
-  auto waiting = incoming_.extract(answer.id);
-  RAFTLY_CHECK(!waiting.empty(), "a peer's request would be answered twice");
+  IncomingCalls::Caller caller = incoming_.Take(answer.id);
   if (auto* append = answer.reply ? std::get_if<AppendReply>(&*answer.reply) : nullptr;
-      append != nullptr && waiting.mapped().wants_peer_info) {
+      append != nullptr && caller.wants_peer_info) {
     append->peer_info = PeerInfo{identity_.incarnation(), config_.version};
   }
-  use([reply_fn = std::move(waiting.mapped().reply), answer = std::move(answer)]() mutable {
+  use([reply_fn = std::move(caller.reply), answer = std::move(answer)]() mutable {
     if (answer.reply) {
       reply_fn(*std::move(answer.reply));
     } else {

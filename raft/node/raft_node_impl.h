@@ -16,6 +16,7 @@
 #include "raft/node/disk_writer.h"
 #include "raft/node/forward_queue.h"
 #include "raft/node/inbox.h"
+#include "raft/node/incoming_calls.h"
 #include "raft/node/log_sizes.h"
 #include "raft/node/member_table.h"
 #include "raft/node/membership_steps.h"
@@ -247,13 +248,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   // Reads that wait for the state machine. The key is the index of the entry that it must be given first.
   std::multimap<Index, RequestId> unready_reads_;
   ForwardQueue forward_queue_;
-  CallId last_incoming_;
-  struct Incoming {
-    ReplyFn reply;
-    bool wants_peer_info = false;  // the reply must contain this node's PeerInfo
-  };
-  std::map<CallId, Incoming> incoming_;  // requests from peers that the core has not answered yet
-  Time armed_for_ = kNever;              // the time for which the earliest timer is set
+  IncomingCalls incoming_;
+  Time armed_for_ = kNever;  // the time for which the earliest timer is set
   bool halted_ = false;
   LogSizes log_sizes_;
   SnapshotSchedule snapshot_schedule_{config_.snapshots};
