@@ -116,13 +116,8 @@ void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
 
 void RaftNode::Impl::OnRejectedByPeer(const NodeId& peer, const absl::Status& why) {
   if (observer_ != nullptr) observer_->OnCallFailed(peer, why);
-  OnIdentityMismatch(std::string(why.message()));
+  published_.ShowError(environment_.loop.Now(), std::string(why.message()));
   Publish();
-}
-
-void RaftNode::Impl::OnIdentityMismatch(const std::string& why) {
-  identity_mismatch_ = why;
-  identity_mismatch_at_ = environment_.loop.Now();
 }
 
 }  // namespace raftly

@@ -40,9 +40,6 @@ absl::Status ErrorOf(const Rejected& rejected) {
   return NotLeaderError(rejected.leader_hint);
 }
 
-// If this node and a peer refuse each other's messages, the status shows it for this long after the last refusal.
-constexpr Duration kIdentityMismatchShown = std::chrono::seconds(10);
-
 bool IsIdentityProbe(const Request& request) {
   const auto* vote = std::get_if<VoteRequest>(&request);
   return vote != nullptr && vote->pre_vote && !vote->term && !vote->header.to.empty();
@@ -85,8 +82,7 @@ void RaftNode::Impl::Halt(const absl::Status& why) {
 void RaftNode::Impl::Abandon() {
   Halt(StoppingError());
   disk_.reset();
-  MutexLock lock(mutex_);
-  log_.reset();
+  published_.SetLog(nullptr);
 }
 
 // Fails a request that arrives after the node has stopped. Proposals and reads fail automatically when `item` is
@@ -127,7 +123,7 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   const MessageHeader& header = HeaderOf(item.request);
   if (const auto error = identity_.CheckHeader(from, header)) {
     if (observer_ != nullptr) observer_->OnMisdirected(from, *error);
-    OnIdentityMismatch(*error);
+    published_.ShowError(environment_.loop.Now(), *error);
     return item.reply(PeerRejectedError(*error));
   }
   if (IsIdentityProbe(item.request)) return item.reply(VoteReply{});
@@ -149,7 +145,7 @@ void RaftNode::Impl::Handle(PeerReply& item) {
   if (item.reply.ok()) return core_->Step(now, CallDone{item.call, *std::move(item.reply)});
   const absl::Status& status = item.reply.status();
   if (observer_ != nullptr) observer_->OnCallFailed(item.peer, status);
-  if (IsPeerRejected(status)) OnIdentityMismatch(std::string(status.message()));
+  if (IsPeerRejected(status)) published_.ShowError(now, std::string(status.message()));
   core_->Step(now, CallDone{item.call, std::nullopt, IsPeerRejected(status)});
 }
 
@@ -326,10 +322,12 @@ void RaftNode::Impl::Tail(size_t n, absl::AnyInvocable<void(Entries)> done) {
   Enqueue(LogTailRequest{n, std::move(done)});
 }
 
-// Updates the status that other threads see. This runs after every step, so it reuses the memory of an earlier status.
 void RaftNode::Impl::Publish() {
-  MutexLock lock(mutex_);
-  NodeStatus& status = published_;
+  published_.Update(environment_.loop.Now(), core_->catch_up_target(),
+                    [this](NodeStatus& status) { FillStatus(status); });
+}
+
+void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.id = core_->self();
   status.role = core_->role();
   status.term = core_->term();
@@ -356,21 +354,12 @@ void RaftNode::Impl::Publish() {
     status.snapshot_transfers.push_back(
         {peer, static_cast<uint32_t>(size == 0 ? 0 : std::min(offset, size) * 100 / size)});
   }
-  status.error =
-      environment_.loop.Now() - identity_mismatch_at_ < kIdentityMismatchShown ? identity_mismatch_ : std::string();
-  catch_up_target_ = core_->catch_up_target();
 }
 
 NodeStatus RaftNode::Impl::status() const {
-  const Index applied = applier_->applied();
-  const uint64_t log_bytes = wal_stats().end;
-  MutexLock lock(mutex_);
-  NodeStatus status = published_;
-  status.last_applied = std::min(applied, status.commit_index);
+  NodeStatus status = published_.Get(applier_->applied());
   status.open_proposals = limiter_.proposals();
-  status.log_bytes = log_bytes;
   status.repairing = repairing_;
-  status.ready = !status.leader.empty() && catch_up_target_ && applied >= *catch_up_target_;
   return status;
 }
 

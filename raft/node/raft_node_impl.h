@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "raft/core/raft_core.h"
-#include "raft/env/mutex.h"
 #include "raft/node/applier.h"
 #include "raft/node/disk_writer.h"
 #include "raft/node/forward_queue.h"
@@ -22,6 +21,7 @@
 #include "raft/node/membership_steps.h"
 #include "raft/node/node_identity.h"
 #include "raft/node/pending.h"
+#include "raft/node/published_status.h"
 #include "raft/node/raft_node.h"
 #include "raft/node/repair.h"
 #include "raft/node/request_limiter.h"
@@ -61,10 +61,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   }
   NodeStatus status() const;
   void Tail(size_t n, absl::AnyInvocable<void(Entries)> done);
-  WalStats wal_stats() const {
-    MutexLock lock(mutex_);
-    return log_ != nullptr ? log_->stats() : WalStats{};
-  }
+  WalStats wal_stats() const { return published_.wal_stats(); }
 
  private:
   // The following types are inputs of the node's loop. Drain() passes all queued inputs to the core, and then processes
@@ -197,7 +194,6 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
 
   void ProbePeerIdentity(const NodeId& peer);
   void OnRejectedByPeer(const NodeId& peer, const absl::Status& why);
-  void OnIdentityMismatch(const std::string& why);
   void Complete(const RequestOutcome& outcome);
   void CompleteReadWhenApplied(const ReadReady& readable);
   void CompleteDeliveredReads();
@@ -212,6 +208,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void ArmTimer();
   void OnTimer(Time armed_for);
   void Publish();
+  void FillStatus(NodeStatus& status) const;
   void Halt(const absl::Status& why);
   static void Reject(Item item);
 
@@ -227,11 +224,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
 
   // The following fields may be used on any thread.
   Inbox<Item> inbox_;
-  mutable Mutex mutex_;
-  NodeStatus published_ ABSL_GUARDED_BY(mutex_);
-  // The same object as disk_, for use on other threads. Null until the log is open.
-  std::shared_ptr<DiskWriter> log_ ABSL_GUARDED_BY(mutex_);
-  std::optional<Index> catch_up_target_ ABSL_GUARDED_BY(mutex_);
+  PublishedStatus published_;
   RequestLimiter limiter_{config_.limits};
   std::atomic<bool> repairing_{false};
   // The log entries that were discarded at the start, because a snapshot on this node replaces them. The observer is
@@ -259,8 +252,6 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   Time next_membership_step_;
   Time next_cluster_id_proposal_;
   MemberTable member_table_{config_.first_members};
-  std::string identity_mismatch_;  // why this node and a peer refuse each other's messages
-  Time identity_mismatch_at_;
 };
 
 }  // namespace raftly

@@ -29,13 +29,12 @@ absl::Status RaftNode::Impl::Start() {
   }
   if (config_.core.peers.empty() && !found->damage->NamesOthers(config_.core.self)) return found->damage->what;
   repairing_ = true;
-  {
-    MutexLock lock(mutex_);
-    published_.id = config_.core.self;
-    published_.cluster_id = identity_.cluster_id();
-    published_.incarnation = identity_.incarnation();
-    published_.timings = config_.core.timings;
-  }
+  published_.Update(environment_.loop.Now(), std::nullopt, [this](NodeStatus& status) {
+    status.id = config_.core.self;
+    status.cluster_id = identity_.cluster_id();
+    status.incarnation = identity_.incarnation();
+    status.timings = config_.core.timings;
+  });
   if (absl::Status started = StartTransport(); !started.ok()) return started;
   environment_.loop.Post([self = shared_from_this(), damage = std::make_shared<DirectoryDamage>(*std::move(
                                                          found->damage))] { self->BeginRepair(std::move(*damage)); });
@@ -161,8 +160,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
   if (found.snapshot) member_table_.Record(found.snapshot->last_included.index, found.snapshot->configuration);
   UpdateMembers();
   Publish();
-  MutexLock lock(mutex_);
-  log_ = disk_;
+  published_.SetLog(disk_);
   inbox_.Open();
   return absl::OkStatus();
 }

@@ -1,0 +1,64 @@
+// A copy of a node's status that any thread can read without waiting for the node's loop.
+#pragma once
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "raft/env/mutex.h"
+#include "raft/node/disk_writer.h"
+#include "raft/node/node_status.h"
+
+namespace raftly {
+
+// Thread-safe.
+class PublishedStatus {
+ public:
+  static constexpr Duration kErrorShownFor = std::chrono::seconds(10);
+
+  // Calls `fill` to overwrite the status in place, which avoids allocations. The node counts as ready once it knows a
+  // leader and has applied the entry at `catch_up_target`.
+  template <class Fill>
+  void Update(Time now, std::optional<Index> catch_up_target, Fill fill) {
+    MutexLock lock(mutex_);
+    fill(status_);
+    if (now >= error_until_) status_.error.clear();
+    catch_up_target_ = catch_up_target;
+  }
+  void ShowError(Time now, std::string_view error) {
+    MutexLock lock(mutex_);
+    status_.error = error;
+    error_until_ = now + kErrorShownFor;
+  }
+  // Sets the log whose size is reported. Null means that no log is open.
+  void SetLog(std::shared_ptr<const DiskWriter> log) {
+    MutexLock lock(mutex_);
+    log_ = std::move(log);
+  }
+
+  // The caller passes the index of the last applied entry, because the state machine advances between updates.
+  NodeStatus Get(Index applied) const {
+    const uint64_t log_bytes = wal_stats().end;
+    MutexLock lock(mutex_);
+    NodeStatus status = status_;
+    status.last_applied = std::min(applied, status.commit_index);
+    status.log_bytes = log_bytes;
+    status.ready = !status.leader.empty() && catch_up_target_ && applied >= *catch_up_target_;
+    return status;
+  }
+  WalStats wal_stats() const {
+    MutexLock lock(mutex_);
+    return log_ != nullptr ? log_->stats() : WalStats{};
+  }
+
+ private:
+  mutable Mutex mutex_;
+  NodeStatus status_ ABSL_GUARDED_BY(mutex_);
+  std::optional<Index> catch_up_target_ ABSL_GUARDED_BY(mutex_);
+  Time error_until_ ABSL_GUARDED_BY(mutex_);
+  std::shared_ptr<const DiskWriter> log_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace raftly
