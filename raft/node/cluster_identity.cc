@@ -44,11 +44,12 @@ void RaftNode::Impl::ProposeClusterId() {
   if (core_->role() != Role::kLeader || delivered_term_ != core_->term()) return;
   // If the first proposal failed, for example because the disk was full, propose the id again, but only after a pause.
   const Time now = environment_.loop.Now();
-  if (now < next_cluster_id_proposal_) return;
+  if (!cluster_id_pacer_.MayPropose(now)) return;
   std::optional<std::string> proposal = identity_.ClusterIdProposal();
   if (!proposal) return;
-  next_cluster_id_proposal_ = now + config_.call_timeout;
-  ProposeConfiguration(*std::move(proposal), next_cluster_id_proposal_);
+  const Time deadline = now + config_.call_timeout;
+  cluster_id_pacer_.OnProposed(deadline);
+  ProposeConfiguration(*std::move(proposal), deadline);
 }
 
 void RaftNode::Impl::ProposeConfiguration(std::string command, Time until, ProposalCompletion done, Effect effect) {
@@ -71,9 +72,10 @@ void RaftNode::Impl::ProposeClusterFeatures() {
   uint32_t common = ours;
   for (const auto& [peer, progress] : core_->progress()) common &= progress.features();
   const Time now = environment_.loop.Now();
-  if ((common & ~identity_.features()) == 0 || now < next_features_proposal_) return;
-  next_features_proposal_ = now + config_.call_timeout;
-  ProposeConfiguration(identity_.FeaturesProposal(common), next_features_proposal_);
+  if ((common & ~identity_.features()) == 0 || !features_pacer_.MayPropose(now)) return;
+  const Time deadline = now + config_.call_timeout;
+  features_pacer_.OnProposed(deadline);
+  ProposeConfiguration(identity_.FeaturesProposal(common), deadline);
 }
 
 // Returns OK if all nodes support `features`. If some nodes have not reported their features yet, returns Aborted,

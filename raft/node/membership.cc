@@ -149,24 +149,23 @@ void RaftNode::Impl::AdvanceMembershipChange() {
   if (member_table_.index() > core_->commit()) return;
   const Time now = environment_.loop.Now();
   // If the last step was rejected or its entry was replaced, propose it again, but only after a pause.
-  if (no_step_after_ == member_table_.index() && now < next_membership_step_) return;
+  if (!membership_step_pacer_.MayPropose(now, member_table_.index())) return;
   const auto next = NextMembershipStep(
       members(), [this](const NodeId& node) { return MemberReportFor(node); },
       config_.core.protections.joint_consensus);
   if (!next) return;
-  no_step_after_ = member_table_.index();
-  next_membership_step_ = now + config_.call_timeout;
+  const Time deadline = now + config_.call_timeout;
+  membership_step_pacer_.OnProposed(deadline, member_table_.index());
   const auto done = [self = shared_from_this()](const absl::StatusOr<Applied>& applied) {
     if (!applied.ok()) self->environment_.loop.Post([self] { self->RetryMembershipStep(); });
   };
-  ProposeConfiguration(EncodeMembers(*next), next_membership_step_, ProposalCompletion(done), Effect::kShrinksState);
+  ProposeConfiguration(EncodeMembers(*next), deadline, ProposalCompletion(done), Effect::kShrinksState);
 }
 
 // Proposes the last step again after a heartbeat interval, because it was rejected or another leader replaced its
 // entry.
 void RaftNode::Impl::RetryMembershipStep() {
-  const Time soon = environment_.loop.Now() + core_->timings().heartbeat;
-  next_membership_step_ = std::min(next_membership_step_, soon);
+  membership_step_pacer_.OnFailed(environment_.loop.Now() + core_->timings().heartbeat);
 }
 
 MemberReport RaftNode::Impl::MemberReportFor(const NodeId& node) const {

@@ -21,6 +21,7 @@
 #include "raft/node/membership_steps.h"
 #include "raft/node/node_identity.h"
 #include "raft/node/pending.h"
+#include "raft/node/proposal_pacer.h"
 #include "raft/node/published_status.h"
 #include "raft/node/raft_node.h"
 #include "raft/node/repair.h"
@@ -247,10 +248,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   LogSizes log_sizes_;
   SnapshotSchedule snapshot_schedule_{config_.snapshots};
   Term delivered_term_;  // term of the last entry that the state machine was given
-  Time next_features_proposal_;
-  Index no_step_after_;  // index of the configuration for which the next membership step was already proposed
-  Time next_membership_step_;
-  Time next_cluster_id_proposal_;
+  ProposalPacer cluster_id_pacer_;
+  ProposalPacer features_pacer_;
+  ProposalPacer membership_step_pacer_;
   MemberTable member_table_{config_.first_members};
 };
 
