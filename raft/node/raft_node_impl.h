@@ -228,11 +228,14 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   PublishedStatus published_;
   RequestLimiter limiter_{config_.limits};
   std::atomic<bool> repairing_{false};
-  // The log entries that were discarded at the start, because a snapshot on this node replaces them. The observer is
-  // told once the log is open.
-  std::optional<LogTruncated> truncation_event_;
-  bool log_repaired_ = false;  // the log was repaired, and the observer must still be told
-  Time begun_;
+
+  // Facts about the node's start that are reported to the observer once the log is open.
+  struct StartReport {
+    Time started_at;
+    bool log_repaired = false;
+    std::optional<LogTruncated> truncation;  // the entries that a repair from a local snapshot has discarded
+  };
+  StartReport start_report_;
 
   // The following fields are used only on the loop.
   std::shared_ptr<Repair> repair_;

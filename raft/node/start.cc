@@ -15,7 +15,7 @@ constexpr Duration kRetry = std::chrono::seconds(1);
 }  // namespace
 
 absl::Status RaftNode::Impl::Start() {
-  begun_ = environment_.loop.Now();
+  start_report_.started_at = environment_.loop.Now();
   absl::StatusOr<DirectoryContents> found = ReadDirectory();
   if (!found.ok()) return found.status();
   if (!found->damage) {
@@ -103,9 +103,9 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::AssessDamage(c
     observer_->OnRepair({.what = RepairEvent::Phase::kFetched, .peer = config_.core.self});
   }
   if (absl::Status status = (*repair)->Finish(); !status.ok()) return status;
-  log_repaired_ = true;
+  start_report_.log_repaired = true;
   if ((*repair)->replaced_from())
-    truncation_event_ = LogTruncated{(*repair)->replaced_from(), (*repair)->replaced(), {}};
+    start_report_.truncation = LogTruncated{(*repair)->replaced_from(), (*repair)->replaced(), {}};
   repair->reset();
   return ReadDirectory();
 }
@@ -140,8 +140,9 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
   opened.base = recovered.base;
   opened.entries = std::move(recovered.entries);
   if (observer_ != nullptr) {
-    if (truncation_event_) observer_->OnEvent(environment_.loop.Now(), *std::exchange(truncation_event_, std::nullopt));
-    observer_->OnRecovered(opened, environment_.loop.Now() - begun_);
+    if (start_report_.truncation)
+      observer_->OnEvent(environment_.loop.Now(), *std::exchange(start_report_.truncation, std::nullopt));
+    observer_->OnRecovered(opened, environment_.loop.Now() - start_report_.started_at);
     if (found.snapshot) observer_->OnStateLoaded(found.snapshot->last_included);
   }
   recovered.entries = std::move(opened.entries);
@@ -166,7 +167,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
 }
 
 void RaftNode::Impl::StartParticipating() {
-  if (std::exchange(log_repaired_, false) && observer_ != nullptr)
+  if (std::exchange(start_report_.log_repaired, false) && observer_ != nullptr)
     observer_->OnRepair({.what = RepairEvent::Phase::kDone});
   for (const NodeId& peer : core_->configuration().OtherMembers(config_.core.self)) ProbePeerIdentity(peer);
   ProcessOutput();
@@ -233,7 +234,7 @@ void RaftNode::Impl::OnLogRepaired(absl::StatusOr<DirectoryContents> found, Dire
   if (absl::Status status = LoadDirectory(*std::move(found)); !status.ok()) return AbortStart(status);
   repair_.reset();
   repairing_ = false;
-  log_repaired_ = true;
+  start_report_.log_repaired = true;
   StartParticipating();
 }
 
