@@ -1,7 +1,5 @@
 // Keeps the list of cluster members up to date, and carries out membership changes step by step (§6, thesis chapter 4).
 // raft/node/membership_steps.h computes the steps, and the core decides whether each one is allowed.
-#include <algorithm>
-#include <chrono>
 #include <random>
 #include <utility>
 
@@ -90,8 +88,8 @@ void RaftNode::Impl::FillPeerStatus(const NodeId& peer, const Progress& progress
   }
 }
 
-// How long a membership change waits before it checks again whether the previous configuration is committed.
-constexpr std::chrono::milliseconds kUncommittedPause{2};
+// Limits how many requested changes may wait for the current configuration to be committed.
+constexpr size_t kMaxWaitingChanges = kMaxMembers;
 
 // ---- Membership changes --------------------------------------------------------------------------------------------
 
@@ -102,12 +100,10 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   // A change can only start from a committed configuration. An uncommitted one is usually an automatic update by the
   // leader and committed soon, so wait for it.
   if (core_->configuration_index() > core_->commit() || core_->configuration_index() != member_table_.index()) {
-    const Time now = environment_.loop.Now();
-    if (members().configuration.joint() || now >= item.deadline) return reject(ChangeInProgressError());
-    const Time next = std::min(item.deadline, now + kUncommittedPause);
-    return environment_.loop.PostAt(next, [weak = weak_from_this(), item = std::move(item)]() mutable {
-      if (const auto self = weak.lock()) self->Enqueue(std::move(item));
-    });
+    const bool may_wait = !members().configuration.joint() && environment_.loop.Now() < item.deadline &&
+                          waiting_changes_.size() < kMaxWaitingChanges;
+    if (!may_wait) return reject(ChangeInProgressError());
+    return waiting_changes_.push_back(std::move(item));
   }
   absl::StatusOr<Members> next = item.change(members());
   if (!next.ok()) return reject(next.status());
@@ -132,6 +128,11 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   ProposeRequest proposal =
       ConfigurationProposal(EncodeMembers(proposed), item.deadline, std::move(item.done), Effect::kShrinksState);
   Handle(proposal);
+}
+
+// Handles each waiting change again, in the order of arrival. The change then starts, fails, or goes on waiting.
+void RaftNode::Impl::ResumeWaitingChanges() {
+  for (MembershipChangeRequest& change : std::exchange(waiting_changes_, {})) Handle(change);
 }
 
 // Returns a new voter that does not have nearly the whole log yet, or an empty id if there is none.

@@ -72,6 +72,7 @@ void RaftNode::Impl::Halt(const absl::Status& why) {
   snapshots_->Stop();
   std::vector<Item> arrived = inbox_.Close();
   pending_.FailAll(absl::UnavailableError(why.message()));
+  for (MembershipChangeRequest& change : std::exchange(waiting_changes_, {})) change.done(StoppingError());
   incoming_.FailAll(StoppingError());
   for (auto& done : snapshot_schedule_.TakeRequests()) done(StoppingError());
   for (Item& item : arrived) Reject(std::move(item));
@@ -202,6 +203,7 @@ void RaftNode::Impl::ProcessOutput() {
   const Time now = environment_.loop.Now();
   if (!core_->may_vote()) UpdateVotingRight();
   if (!forward_queue_.empty()) ForwardCommands(now);
+  ResumeWaitingChanges();
   Output output = core_->TakeOutput(applier_->has_room());
   // Update the members before sending messages, because a message may be for a new member.
   const bool others = std::any_of(output.events.begin(), output.events.end(), [](const NodeEvent& event) {
@@ -302,7 +304,8 @@ void RaftNode::Impl::CompleteDeliveredReads() {
 
 // Sets a timer for the next deadline, unless a timer for an earlier time is already set.
 void RaftNode::Impl::ArmTimer() {
-  const Time next = std::min(core_->next_deadline(), pending_.next_deadline());
+  Time next = std::min(core_->next_deadline(), pending_.next_deadline());
+  for (const MembershipChangeRequest& change : waiting_changes_) next = std::min(next, change.deadline);
   if (next >= armed_for_) return;
   armed_for_ = next;
   environment_.loop.PostAt(next, [self = shared_from_this(), next] { self->OnTimer(next); });

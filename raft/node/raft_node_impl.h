@@ -189,6 +189,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   MessageHeader HeaderFor(const NodeId& to) const;
   void UpdatePeerInfo(const NodeId& peer, const absl::StatusOr<Reply>& reply);
   NodeId FindLaggingNewVoter(const Configuration& next) const;
+  void ResumeWaitingChanges();
   void AdvanceMembershipChange();
   void RetryMembershipStep();
   MemberReport MemberReportFor(const NodeId& node) const;
@@ -255,6 +256,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   ProposalPacer features_pacer_;
   ProposalPacer membership_step_pacer_;
   MemberTable member_table_{config_.first_members};
+  // Membership changes that wait until the current configuration is committed.
+  std::vector<MembershipChangeRequest> waiting_changes_;
 };
 
 }  // namespace raftly

@@ -1,0 +1,97 @@
+// Tests exactly when a waiting client request gets its result. The test controls the clock.
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <vector>
+
+#include "raft/node/errors.h"
+#include "raft/node/membership_steps.h"
+#include "tests/node/scripted_node.h"
+#include "tests/support/faulty_files.h"
+
+namespace raftly::testing {
+namespace {
+
+using namespace std::chrono_literals;
+
+class WaitingRequest : public ::testing::Test {
+ protected:
+  WaitingRequest() { EXPECT_TRUE(server_.node.Start().ok()); }
+
+  void FollowNode2() {
+    const NodeStatus status = server_.node.status();
+    server_.transport.Deliver(
+        AppendRequest{.term = status.term + 1, .leader = "node2", .leader_last = status.last_index + 1});
+    server_.loop.Advance(0ms);
+  }
+
+  std::optional<absl::Status> result_;
+  FaultyFiles files_;
+  ScriptedNode server_{{.core = {.self = "node1", .peers = {"node2"}},
+                        .members_may_change = true,
+                        .data_dir = "data",
+                        .wal = {.reserve_bytes = 4096, .low_water_bytes = 4096},
+                        .forward = true},
+                       files_};
+};
+
+// The node leads. A membership change waits, because node2 has not acknowledged the previous change yet.
+class WaitingChange : public WaitingRequest {
+ protected:
+  static constexpr Duration kDeadline = 7ms;
+
+  WaitingChange() {
+    server_.transport.peers = [this](const Request& request, ReplyFn reply) {
+      if (const auto* vote = std::get_if<VoteRequest>(&request))
+        return reply(Reply(VoteReply{.term = vote->pre_vote ? Term{} : vote->term, .granted = true}));
+      unacknowledged_.push_back(std::move(reply));
+      if (acknowledging_) Acknowledge();
+    };
+    server_.loop.Advance(1s);
+    acknowledging_ = false;
+    AddLearner("node3", 1s, [](const absl::StatusOr<Applied>&) {});
+    AddLearner("node4", kDeadline, [this](const absl::StatusOr<Applied>& applied) { result_ = applied.status(); });
+    EXPECT_EQ(result_, std::nullopt);
+  }
+
+  void AddLearner(const NodeId& id, Duration timeout, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done) {
+    server_.node.ChangeMembers([id](const Members& members) { return AddMember(members, id, {}, true); },
+                               server_.loop.Now() + timeout, std::move(done));
+    server_.loop.Advance(0ms);
+  }
+  // Acknowledges all appends so far, and all later ones immediately.
+  void Acknowledge() {
+    acknowledging_ = true;
+    for (ReplyFn& reply : std::exchange(unacknowledged_, {})) reply(Reply(AppendReply{.term = {1}, .success = true}));
+  }
+
+  bool acknowledging_ = true;
+  std::vector<ReplyFn> unacknowledged_;
+};
+
+TEST_F(WaitingChange, ContinuesAsSoonAsThePreviousChangeIsCommitted) {
+  Acknowledge();
+  server_.loop.Advance(0ms);
+  EXPECT_EQ(result_, absl::OkStatus());
+}
+
+TEST_F(WaitingChange, FailsAtItsDeadline) {
+  server_.loop.Advance(kDeadline - 1ns);
+  EXPECT_EQ(result_, std::nullopt);
+  server_.loop.Advance(1ns);
+  EXPECT_EQ(result_, ChangeInProgressError());
+}
+
+TEST_F(WaitingChange, FailsAsSoonAsAnotherNodeLeads) {
+  FollowNode2();
+  EXPECT_EQ(result_, NotLeaderError("node2"));
+}
+
+TEST_F(WaitingChange, FailsAsSoonAsTheNodeStops) {
+  server_.node.Stop([] {});
+  server_.loop.Advance(0ms);
+  EXPECT_EQ(result_, StoppingError());
+}
+
+}  // namespace
+}  // namespace raftly::testing
