@@ -21,7 +21,7 @@ RequestId PendingRequests::AddProposal(Time deadline, ProposalCompletion done) {
 
 RequestId PendingRequests::AddRead(Time deadline, ReadCompletion done) {
   const RequestId id = ++last_id_;
-  reads_.emplace(id, Read{deadline, std::move(done)});
+  reads_.emplace(id, Read{deadline, {}, std::move(done)});
   deadlines_.emplace(deadline, id);
   return id;
 }
@@ -46,10 +46,25 @@ void PendingRequests::Fail(RequestId id, const absl::Status& why) {
   }
 }
 
+void PendingRequests::SetReadIndex(RequestId id, Index index) {
+  const auto found = reads_.find(id);
+  if (found == reads_.end()) return;
+  found->second.index = index;
+  reads_by_index_.emplace(index, id);
+}
+
+std::optional<ConfirmedRead> PendingRequests::TakeReadUpTo(Index through) {
+  if (reads_by_index_.empty() || reads_by_index_.begin()->first > through) return std::nullopt;
+  const auto [index, id] = *reads_by_index_.begin();
+  return ConfirmedRead{index, TakeRead(id)};
+}
+
+// Removes a read and returns its callback. The callback is empty if the read already has a result.
 ReadCompletion PendingRequests::TakeRead(RequestId id) {
   const auto found = reads_.find(id);
   if (found == reads_.end()) return {};
   deadlines_.erase({found->second.deadline, id});
+  reads_by_index_.erase({found->second.index, id});
   ReadCompletion done = std::move(found->second.done);
   reads_.erase(found);
   return done;

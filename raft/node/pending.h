@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -53,6 +54,12 @@ struct CommittedEntry {
   std::vector<ProposalCompletion> waiters;
 };
 
+// A linearizable read that may be served once the entry at `index` is applied.
+struct ConfirmedRead {
+  Index index;
+  ReadCompletion done;
+};
+
 class PendingRequests {
  public:
   RequestId AddProposal(Time deadline, ProposalCompletion done);
@@ -64,9 +71,11 @@ class PendingRequests {
   void Complete(RequestId id, absl::StatusOr<Applied> applied);
   // Fails a proposal or a read with an error of raft/node/errors.h. Does nothing if it already has a result.
   void Fail(RequestId id, const absl::Status& why);
-  // Removes a read and returns its callback, so that the caller can run it later. Returns an empty callback if the read
-  // already has a result.
-  ReadCompletion TakeRead(RequestId id);
+
+  // Records that the read may be served once the entry at `index` is applied. Does nothing if the read has expired.
+  void SetReadIndex(RequestId id, Index index);
+  // Removes and returns a read that needs no entry after `through`. Returns nullopt if there is no such read.
+  std::optional<ConfirmedRead> TakeReadUpTo(Index through);
 
   // Returns the committed entries, each with the callbacks of the clients that wait for it. Fails a proposal with
   // Aborted if another leader's entry has taken its place in the log. `match_term` is Protections::match_proposal_term.
@@ -88,17 +97,20 @@ class PendingRequests {
   };
   struct Read {
     Time deadline;
+    Index index;  // 0 until SetReadIndex is called
     ReadCompletion done;
   };
   using Deadlines = std::set<std::pair<Time, RequestId>>;
 
   void AbortBelow(Term term);
+  ReadCompletion TakeRead(RequestId id);
   Proposal TakeProposal(std::map<RequestId, Proposal>::iterator proposal);
 
   RequestId last_id_;
   std::map<RequestId, Proposal> proposals_;
   std::multimap<Index, RequestId> by_index_;  // proposals in the log; two of different terms can share an index
   std::map<RequestId, Read> reads_;
+  std::set<std::pair<Index, RequestId>> reads_by_index_;
   Deadlines deadlines_;
   Term committed_term_;
 };

@@ -225,19 +225,15 @@ void RaftNode::Impl::ProcessOutput() {
   // Publish the status before sending results to clients. A client that knows the result of a write must also find it
   // in the status.
   Publish();
-  for (const RequestOutcome& outcome : output.outcomes) {
-    if (!std::holds_alternative<ReadReady>(outcome)) Complete(outcome);
-  }
+  for (const RequestOutcome& outcome : output.outcomes) Complete(outcome);
   // First give the state machine the received snapshot and the committed entries, because the reads below wait for
   // them.
   if (output.load) LoadState(*output.load);
   UpdateIdentity(output.committed);
   if (halted_) return;
   Apply(std::move(output.committed), now);
-  CompleteDeliveredReads();
-  for (const RequestOutcome& outcome : output.outcomes) {
-    if (const auto* readable = std::get_if<ReadReady>(&outcome)) CompleteReadWhenApplied(*readable);
-  }
+  while (auto read = pending_.TakeReadUpTo(core_->applying_index()))
+    applier_->CompleteAfter(read->index, std::move(read->done));
   pending_.Expire(now);
   if (observer_ != nullptr) observer_->OnStep(now, *core_);
   ProposeClusterId();
@@ -277,26 +273,12 @@ void RaftNode::Impl::Apply(Entries committed, Time now) {
 void RaftNode::Impl::Complete(const RequestOutcome& outcome) {
   if (const auto* accepted = std::get_if<ProposalAppended>(&outcome)) {
     pending_.Accept(accepted->id, accepted->at);
+  } else if (const auto* read = std::get_if<ReadReady>(&outcome)) {
+    pending_.SetReadIndex(read->id, read->at_least);
   } else if (const auto* rejected = std::get_if<Rejected>(&outcome)) {
     pending_.Fail(rejected->id, ErrorOf(*rejected));
   } else if (const auto* handed = std::get_if<LeadershipTransferred>(&outcome)) {
     pending_.Complete(handed->id, Applied{.at = {}, .result = {}, .by = handed->leader});
-  }
-}
-
-void RaftNode::Impl::CompleteReadWhenApplied(const ReadReady& readable) {
-  if (readable.at_least > core_->applying_index()) {
-    unready_reads_.emplace(readable.at_least, readable.id);
-    return;
-  }
-  applier_->CompleteAfter(readable.at_least, pending_.TakeRead(readable.id));
-}
-
-void RaftNode::Impl::CompleteDeliveredReads() {
-  while (!unready_reads_.empty() && unready_reads_.begin()->first <= core_->applying_index()) {
-    const auto [at_least, id] = *unready_reads_.begin();
-    unready_reads_.erase(unready_reads_.begin());
-    applier_->CompleteAfter(at_least, pending_.TakeRead(id));
   }
 }
 

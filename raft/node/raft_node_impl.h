@@ -197,8 +197,6 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void ProbePeerIdentity(const NodeId& peer);
   void OnRejectedByPeer(const NodeId& peer, const absl::Status& why);
   void Complete(const RequestOutcome& outcome);
-  void CompleteReadWhenApplied(const ReadReady& readable);
-  void CompleteDeliveredReads();
 
   // These functions are defined in forwarding.cc.
   void ProposeHere(RequestId id, std::string command, Effect effect, uint32_t features);
@@ -243,8 +241,6 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   std::optional<RaftCore> core_;
   std::shared_ptr<DiskWriter> disk_;
   PendingRequests pending_;
-  // Reads that wait for the state machine. The key is the index of the entry that it must be given first.
-  std::multimap<Index, RequestId> unready_reads_;
   ForwardQueue forward_queue_;
   IncomingCalls incoming_;
   Time armed_for_ = kNever;  // the time for which the earliest timer is set

@@ -101,6 +101,26 @@ TEST(PendingRequests, AnExpiredRequestHasAnUnknownOutcome) {
   EXPECT_TRUE(absl::IsUnavailable(*long_deadline.result));
 }
 
+TEST(PendingRequests, AReadWaitsForItsReadIndex) {
+  Client client;
+  PendingRequests pending;
+  const RequestId id = pending.AddRead(kSoon, client.Read());
+  EXPECT_FALSE(pending.TakeReadUpTo(kMaxIndex));
+  pending.SetReadIndex(id, Index{5});
+  EXPECT_FALSE(pending.TakeReadUpTo(Index{4}));
+  EXPECT_EQ(pending.TakeReadUpTo(Index{5}).value().index, Index{5});
+  EXPECT_EQ(pending.next_deadline(), kNever);
+}
+
+TEST(PendingRequests, ExpiredReadsAreForgotten) {
+  PendingRequests pending;
+  pending.SetReadIndex(pending.AddRead(kSoon, {}), Index{5});
+  const RequestId confirmed_too_late = pending.AddRead(kSoon, {});
+  pending.Expire(kSoon);
+  pending.SetReadIndex(confirmed_too_late, Index{5});
+  EXPECT_FALSE(pending.TakeReadUpTo(kMaxIndex));
+}
+
 TEST(PendingRequests, DestroyingThemCompletesAllRequests) {
   Client client;
   {
