@@ -88,7 +88,7 @@ void RaftNode::Impl::MaybeTakeSnapshot() {
         done(taken.status());
       }
     }
-    if (self->snapshot_schedule_.has_requests()) self->ProcessOutput();
+    if (self->snapshot_schedule_.has_requests()) self->Drain();
   });
 }
 

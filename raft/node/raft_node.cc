@@ -111,6 +111,8 @@ void RaftNode::Impl::PostDrain() {
   environment_.loop.RunOrPost([self = shared_from_this()] { self->Drain(); });
 }
 
+// Runs one iteration of the loop. Timers also call this instead of ProcessOutput alone. Otherwise a request could
+// expire with an unknown outcome while its result is already in the inbox.
 void RaftNode::Impl::Drain() {
   std::vector<Item> items = inbox_.TakeAll();
   for (Item& item : items) {
@@ -241,8 +243,7 @@ void RaftNode::Impl::ProcessOutput() {
   AdvanceMembershipChange();
   MaybeTakeSnapshot();
   ArmTimer();
-  if (core_->HasCommittedEntries())
-    applier_->NotifyWhenBatchApplied([self = shared_from_this()] { self->ProcessOutput(); });
+  if (core_->HasCommittedEntries()) applier_->NotifyWhenBatchApplied([self = shared_from_this()] { self->Drain(); });
 }
 
 void RaftNode::Impl::HandToDisk(Write write) {
@@ -298,7 +299,7 @@ void RaftNode::Impl::OnTimer(Time armed_for) {
   armed_for_ = kNever;
   const Time now = environment_.loop.Now();
   if (now >= core_->next_deadline()) core_->Step(now, TimePassed{});
-  ProcessOutput();
+  Drain();
 }
 
 // ---- Status --------------------------------------------------------------------------------------------------------

@@ -93,5 +93,18 @@ TEST_F(WaitingChange, FailsAsSoonAsTheNodeStops) {
   EXPECT_EQ(result_, StoppingError());
 }
 
+// KvService retries a write after Aborted. After DeadlineExceeded, it must report that the outcome is unknown.
+TEST_F(WaitingRequest, AnUnsentCommandIsAbortedEvenIfItsDeadlinePassesMeanwhile) {
+  FollowNode2();
+  server_.transport.peers = [this](const Request&, ReplyFn reply) {
+    server_.loop.Pass(2ms);
+    reply(absl::AbortedError("the stream is full"));
+  };
+  server_.node.Propose("x", server_.loop.Now() + 1ms,
+                       [this](const absl::StatusOr<Applied>& applied) { result_ = applied.status(); });
+  server_.loop.Advance(10ms);
+  EXPECT_EQ(result_, absl::AbortedError("the stream is full"));
+}
+
 }  // namespace
 }  // namespace raftly::testing
