@@ -12,6 +12,8 @@ namespace {
 
 // How often the observer is told that no peer can help.
 constexpr Duration kTellEvery = std::chrono::minutes(1);
+// How long the transport waits for a reply. This is enough for several of the largest replies at 100 KiB/s.
+constexpr Duration kMaxReplyTime = std::chrono::minutes(5);
 
 std::string At(LogPosition position) {
   return absl::StrCat("index ", position.index.value, " of term ", position.term.value);
@@ -75,15 +77,29 @@ void Repair::FetchChunk(LogPosition snapshot, uint64_t offset) {
                             .header = HeaderForPeer()});
 }
 
+// Sends a request to the current peer, and moves on to the next peer after reply_timeout_. The call itself stays open
+// much longer, because only a late reply can tell a slow link from a dead peer.
 void Repair::Send(Request request) {
-  environment_.transport.Call(peer(), std::move(request), config_.call_timeout,
-                              [weak = weak_from_this()](absl::StatusOr<Reply> reply) {
-                                const auto self = weak.lock();
-                                if (self == nullptr) return;
-                                self->environment_.loop.Post([weak, reply = std::move(reply)] {
-                                  if (const auto repair = weak.lock()) repair->On(reply);
-                                });
-                              });
+  const CallId call = ++awaited_call_;
+  const Time sent_at = environment_.loop.Now();
+  const auto done = [weak = weak_from_this(), call, sent_at](absl::StatusOr<Reply> reply) {
+    const auto self = weak.lock();
+    if (self == nullptr) return;
+    self->environment_.loop.Post([weak, call, sent_at, reply = std::move(reply)] {
+      if (const auto repair = weak.lock()) repair->OnCallDone(call, sent_at, reply);
+    });
+  };
+  environment_.loop.PostAt(sent_at + reply_timeout_,
+                           [done] { done(absl::DeadlineExceededError("no response before the timeout")); });
+  environment_.transport.Call(peer(), std::move(request), kMaxReplyTime, done);
+}
+
+// Runs twice per call: for the transport's result and for the timeout. The repair acts on whichever comes first.
+void Repair::OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& reply) {
+  if (reply.ok()) reply_timeout_ = std::max(reply_timeout_, 2 * (environment_.loop.Now() - sent_at));
+  if (call != awaited_call_) return;
+  ++awaited_call_;
+  On(reply);
 }
 
 void Repair::On(const absl::StatusOr<Reply>& reply) {

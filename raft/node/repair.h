@@ -53,7 +53,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   struct Config {
     NodeId self;
     std::vector<NodeId> peers;
-    Duration call_timeout{};
+    Duration call_timeout{};  // the shortest time to wait for a reply before the next peer is asked
     // The repair fails if all peers have reported for this long that they do not have the data.
     Duration timeout{};
     Duration retry = std::chrono::seconds(1);  // pause before the peers are asked again, after all of them were asked
@@ -82,6 +82,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   void FetchEntries();
   void FetchChunk(LogPosition snapshot, uint64_t offset);
   void Send(Request request);
+  void OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& reply);
   void On(const absl::StatusOr<Reply>& reply);
   void On(const FetchEntriesReply& reply);
   void On(const FetchSnapshotReply& reply);
@@ -102,6 +103,8 @@ class Repair : public std::enable_shared_from_this<Repair> {
 
   DirectoryDamage damage_;
   bool stopped_ = false;
+  CallId awaited_call_;                            // the results of earlier calls are ignored
+  Duration reply_timeout_ = config_.call_timeout;  // grows to twice the time that the slowest reply took
   size_t peer_index_ = 0;
   uint64_t offset_ = 0;                         // offset of the requested chunk in the snapshot
   std::map<NodeId, std::string> peer_answers_;  // the latest answer of each peer since the last pause

@@ -12,6 +12,7 @@
 #include "raft/node/repair.h"
 #include "raft/storage/wal_record.h"
 #include "tests/node/node_cluster.h"
+#include "tests/node/scripted_node.h"
 #include "tests/support/mutation.h"
 
 namespace raftly::testing {
@@ -197,6 +198,29 @@ TEST_F(DamagedNode, FetchesTheMissingEntriesFromAPeerThatHasTheNextEntry) {
   ASSERT_EQ(behind.asked().size(), 1u);
   EXPECT_EQ(behind.asked()[0].first, Index{2});
   EXPECT_EQ(behind.asked()[0].anchor, log_[2].position());
+}
+
+TEST_F(DamagedNode, IsRepairedOverALinkOnWhichEveryReplyExceedsTheCallTimeout) {
+  constexpr Duration kTransferTime = std::chrono::seconds(11);  // a little more than 1 MiB at 100 KiB/s
+  ScriptedNode server(config_, *files_);
+  Time link_free_at;  // the replies of all peers share one link
+  server.transport.peers = [&](const Request& request, ReplyFn reply) {
+    link_free_at = std::max(link_free_at, server.loop.Now()) + kTransferTime;
+    server.loop.PostAt(link_free_at,
+                       [reply = std::move(reply), answer = Holding(log_)(request)]() mutable { reply(answer); });
+  };
+  ASSERT_TRUE(server.node.Start().ok());
+  server.loop.Advance(5 * kTransferTime);
+  EXPECT_FALSE(server.node.status().repairing);
+}
+
+TEST_F(DamagedNode, DoesNotWaitLongerAfterRequestsWereLost) {
+  ScriptedNode server(config_, *files_);
+  ASSERT_TRUE(server.node.Start().ok());
+  server.loop.Advance(std::chrono::minutes(20));
+  server.transport.peers = [&](const Request& request, ReplyFn reply) { reply(Holding(log_)(request)); };
+  server.loop.Advance(2 * config_.call_timeout);
+  EXPECT_FALSE(server.node.status().repairing);
 }
 
 TEST_F(DamagedNode, IgnoresAPeerWhoseEntriesDoNotFit) {
