@@ -5,22 +5,22 @@
 namespace raftly {
 namespace {
 
-// Limits for a batch that is applied on the loop's own thread if the state machine is idle. This is faster than waking
-// another thread, but a larger batch would block the loop for too long.
-constexpr size_t kQuickApply = 64;
+// A batch within these limits is applied on the loop's thread if the state machine is idle, which saves waking another
+// thread. A larger batch would block the loop for too long.
+constexpr size_t kQuickApplyEntries = 64;
 constexpr size_t kQuickApplyBytes = size_t{64} << 10;
 
 bool IsQuick(const std::vector<CommittedEntry>& entries) {
   size_t bytes = 0;
   for (const CommittedEntry& item : entries) bytes += item.entry.data.size();
-  return entries.size() <= kQuickApply && bytes <= kQuickApplyBytes;
+  return entries.size() <= kQuickApplyEntries && bytes <= kQuickApplyBytes;
 }
 
 }  // namespace
 
 void Applier::Apply(std::vector<CommittedEntry> entries, Time committed_at) {
   const bool quick = IsQuick(entries);
-  ++waiting_;
+  ++queued_batches_;
   Task apply = [self = shared_from_this(), entries = std::move(entries), committed_at]() mutable {
     self->ApplyAll(entries, committed_at);
   };
@@ -40,8 +40,8 @@ void Applier::ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at) 
     for (ProposalCompletion& done : item.waiters) done(Applied{item.entry.position(), result});
   }
   if (observer_ != nullptr) observer_->OnBatchApplied(entries.size(), environment_.loop.Now() - committed_at);
-  --waiting_;
-  CallMore();
+  --queued_batches_;
+  PostNotification();
 }
 
 void Applier::SetPosition(LogPosition at) {
@@ -58,21 +58,21 @@ void Applier::CompleteAfter(Index index, ReadCompletion done) {
   environment_.apply.Post([done = std::move(done)]() mutable { done(absl::OkStatus()); });
 }
 
-void Applier::NotifyWhenBatchApplied(Task more) {
+void Applier::NotifyWhenBatchApplied(Task task) {
   {
     MutexLock lock(mutex_);
-    more_ = std::move(more);
+    on_batch_applied_ = std::move(task);
   }
-  if (waiting_ == 0) CallMore();
+  if (queued_batches_ == 0) PostNotification();
 }
 
-void Applier::CallMore() {
-  Task more;
+void Applier::PostNotification() {
+  Task task;
   {
     MutexLock lock(mutex_);
-    more = std::exchange(more_, nullptr);
+    task = std::exchange(on_batch_applied_, nullptr);
   }
-  if (more) environment_.loop.Post(std::move(more));
+  if (task) environment_.loop.Post(std::move(task));
 }
 
 }  // namespace raftly

@@ -24,16 +24,16 @@ class Applier : public std::enable_shared_from_this<Applier> {
   Applier(Environment environment, StateMachine& state_machine, NodeObserver* observer)
       : environment_(environment), state_machine_(state_machine), observer_(observer) {}
 
-  bool has_room() const { return waiting_ < kMaxBatches; }
+  bool has_room() const { return queued_batches_ < kMaxBatches; }
   // Applies entries, and sends the results to the clients that wait for them. The entries must directly follow those of
   // the previous call.
   void Apply(std::vector<CommittedEntry> entries, Time committed_at);
   // Completes `done` with OK once the entry at `index` is applied. Requires: the entry was passed to Apply before, or
   // is part of a loaded snapshot.
   void CompleteAfter(Index index, ReadCompletion done);
-  // Runs the task `more` on the loop once the next batch is applied, or immediately if no batch is waiting. A later
-  // call replaces the task.
-  void NotifyWhenBatchApplied(Task more);
+  // Posts `task` to the loop once the next batch is applied, or immediately if no batch is waiting. A later call
+  // replaces a task that has not been posted yet.
+  void NotifyWhenBatchApplied(Task task);
 
   // Tells the applier that the state machine has loaded a snapshot which ends at `at`. Called on the apply executor.
   void SetPosition(LogPosition at);
@@ -45,7 +45,7 @@ class Applier : public std::enable_shared_from_this<Applier> {
 
  private:
   void ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at);
-  void CallMore();
+  void PostNotification();
 
   const Environment environment_;
   StateMachine& state_machine_;
@@ -53,9 +53,9 @@ class Applier : public std::enable_shared_from_this<Applier> {
 
   LogPosition position_;              // used only on the apply executor
   std::atomic<uint64_t> applied_{0};  // index of position_, which other threads may read
-  std::atomic<size_t> waiting_{0};
+  std::atomic<size_t> queued_batches_{0};
   Mutex mutex_;
-  Task more_ ABSL_GUARDED_BY(mutex_);
+  Task on_batch_applied_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace raftly

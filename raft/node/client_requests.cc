@@ -10,7 +10,7 @@ void RaftNode::Impl::Propose(std::string command, Time deadline, ProposalComplet
                              Effect effect, uint32_t features) {
   const size_t bytes = command.size();
   ProposalCompletion completion(TrackProposal(bytes, std::move(done)));
-  if (absl::Status room = CheckCapacity(bytes); !room.ok()) return completion(std::move(room));
+  if (absl::Status status = CheckCapacity(bytes); !status.ok()) return completion(std::move(status));
   Enqueue(ProposeRequest{.command = std::move(command),
                          .effect = effect,
                          .deadline = deadline,
@@ -25,7 +25,7 @@ absl::Status RaftNode::Impl::CheckCapacity(size_t command_bytes) const {
   return repairing_ ? RepairingError() : limiter_.CheckProposal(command_bytes);
 }
 
-// Counts a proposal as open until it has its result.
+// Counts a proposal towards the limits until the returned callback, which wraps `done`, is called.
 ProposalCompletion::Callback RaftNode::Impl::TrackProposal(size_t bytes, ProposalCompletion::Callback done) {
   limiter_.AddProposal(bytes);
   return [self = shared_from_this(), bytes, begin = environment_.loop.Now(),
@@ -51,8 +51,8 @@ void RaftNode::Impl::Read(Time deadline, ReadCompletion::Callback done, Batching
 
 void RaftNode::Impl::TransferLeadership(NodeId to, Time deadline,
                                         absl::AnyInvocable<void(absl::StatusOr<NodeId>)> done) {
-  ProposalCompletion completion([done = std::move(done)](absl::StatusOr<Applied> handed) mutable {
-    handed.ok() ? done(std::move(handed->by)) : done(handed.status());
+  ProposalCompletion completion([done = std::move(done)](absl::StatusOr<Applied> result) mutable {
+    result.ok() ? done(std::move(result->by)) : done(result.status());
   });
   Enqueue(TransferLeadershipRequest{std::move(to), deadline, std::move(completion)});
 }

@@ -16,7 +16,7 @@ Request IdentityProbe(const NodeId& self, MessageHeader header) {
 
 }  // namespace
 
-// Looks for the cluster id in committed entries. Once it is found, this node belongs to that cluster forever.
+// Learns the cluster id, the features and the members from newly committed entries.
 void RaftNode::Impl::UpdateIdentity(const Entries& committed) {
   for (const Entry& entry : committed) {
     OnIdentityLearned(identity_.OnCommitted(entry));
@@ -52,24 +52,24 @@ void RaftNode::Impl::ProposeClusterId() {
   ProposeConfiguration(*std::move(proposal), deadline);
 }
 
-void RaftNode::Impl::ProposeConfiguration(std::string command, Time until, ProposalCompletion done, Effect effect) {
-  Enqueue(ConfigurationProposal(std::move(command), until, std::move(done), effect));
+void RaftNode::Impl::ProposeConfiguration(std::string command, Time deadline, ProposalCompletion done, Effect effect) {
+  Enqueue(ConfigurationProposal(std::move(command), deadline, std::move(done), effect));
 }
 
-RaftNode::Impl::ProposeRequest RaftNode::Impl::ConfigurationProposal(std::string command, Time until,
+RaftNode::Impl::ProposeRequest RaftNode::Impl::ConfigurationProposal(std::string command, Time deadline,
                                                                      ProposalCompletion done, Effect effect) {
-  ProposeRequest item{.command = std::move(command), .effect = effect, .deadline = until, .done = std::move(done)};
+  ProposeRequest item{.command = std::move(command), .effect = effect, .deadline = deadline, .done = std::move(done)};
   item.type = EntryType::kConfig;
   return item;
 }
 
-// Once all nodes have reported that they support a feature, records this in the log. From then on, all leaders rely on
-// it, even while some nodes are down.
+// Proposes an entry that enables the features (CoreConfig::features) which all members have reported. Later leaders can
+// then accept commands that need these features even while a member is down.
 void RaftNode::Impl::ProposeClusterFeatures() {
-  const uint32_t ours = config_.core.features;
-  if ((ours & ~identity_.features()) == 0) return;
+  const uint32_t supported = config_.core.features;
+  if ((supported & ~identity_.features()) == 0) return;
   if (core_->role() != Role::kLeader || delivered_term_ != core_->term() || identity_.ClusterIdProposal()) return;
-  uint32_t common = ours;
+  uint32_t common = supported;
   for (const auto& [peer, progress] : core_->progress()) common &= progress.features();
   const Time now = environment_.loop.Now();
   if ((common & ~identity_.features()) == 0 || !features_pacer_.MayPropose(now)) return;
@@ -87,16 +87,16 @@ absl::Status RaftNode::Impl::CheckFeatures(uint32_t features) const {
     return absl::AbortedError("the leader has not processed its whole log yet; try again");
   for (const auto& [peer, progress] : core_->progress()) {
     if ((features & ~progress.features()) == 0) continue;
-    const bool awaited =
+    const bool awaiting_first_reply =
         !progress.confirmed() && environment_.loop.Now() < progress.last_contact() + core_->timings().election_timeout;
-    return awaited ? absl::AbortedError(absl::StrCat(peer, " has not responded yet; try again"))
-                   : UnsupportedError(peer);
+    return awaiting_first_reply ? absl::AbortedError(absl::StrCat(peer, " has not responded yet; try again"))
+                                : UnsupportedError(peer);
   }
   return absl::AbortedError("the cluster has not recorded yet that all nodes support this command; try again");
 }
 
-// Checks that the right node answers at the peer's address, and repeats the check until it succeeds. Without it, a
-// follower would notice a wrong address only when it campaigns or leads.
+// Checks that the right node answers at the peer's address, and retries until it does. Followers do not otherwise call
+// each other, so a wrong address would go unnoticed until the next election.
 void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
   const MessageHeader header = HeaderFor(peer);
   if (header.to.empty() || halted_) return;

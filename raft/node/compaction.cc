@@ -24,8 +24,8 @@ void RaftNode::Impl::ReadChunkForPeer(Call call) {
 }
 
 void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
-  const auto kept = [self = shared_from_this(), call = chunk.call](absl::StatusOr<ChunkStored> stored,
-                                                                   const std::string& configuration) {
+  const auto on_stored = [self = shared_from_this(), call = chunk.call](absl::StatusOr<ChunkStored> stored,
+                                                                        const std::string& configuration) {
     if (self->halted_) return;
     if (!stored.ok()) {
       if (self->observer_ != nullptr) self->observer_->OnSnapshotRejected(stored.status());
@@ -39,7 +39,7 @@ void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
     stored->call = call;
     self->Enqueue(Input(*std::move(stored)));
   };
-  snapshots_->Store(std::move(chunk.request), identity_.cluster_id(), Snapshots::EagerLoad::kEnabled, kept);
+  snapshots_->Store(std::move(chunk.request), identity_.cluster_id(), Snapshots::EagerLoad::kEnabled, on_stored);
 }
 
 void RaftNode::Impl::LoadState(LogPosition at) {

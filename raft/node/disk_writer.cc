@@ -21,8 +21,7 @@ void DiskWriter::Push(Write write, std::vector<Task> on_durable) {
   Schedule();
 }
 
-// Starts a task on the disk executor that writes all queued entries. Writes that are queued during its sync share the
-// next sync.
+// Makes the disk executor write everything that is queued. Writes that arrive during one sync share the next sync.
 void DiskWriter::Schedule() {
   if (std::exchange(scheduled_, true)) return;
   environment_.disk.Post([self = shared_from_this()] { self->Drain(); });
@@ -51,8 +50,8 @@ void DiskWriter::Drain() {
     return;
   }
   if (!jobs.empty()) Done(jobs);
-  // Report the free space only after the completed writes. Otherwise a leader could learn that its disk is full before
-  // it has counted its own copies of the entries.
+  // Report a full disk only after the completed writes. Otherwise a leader could react to the full disk before it knows
+  // that these entries are durable.
   ReportSpace(wal_->space());
   if (wal_->space() != DiskSpace::kAvailable) RetryLater();
 }
@@ -61,7 +60,7 @@ void DiskWriter::Done(std::deque<Job>& jobs) {
   last_done_ = jobs.back().write.id;
   last_done_at_ = environment_.loop.Now();
   for (Job& job : jobs) {
-    for (Task& promise : job.on_durable) promise();
+    for (Task& send : job.on_durable) send();
   }
   callbacks_.done(last_done_);
   SealLater();
@@ -69,10 +68,10 @@ void DiskWriter::Done(std::deque<Job>& jobs) {
 
 // Sets a timer that calls SealIfIdle. All writes share one timer, because a busy log would otherwise need thousands.
 void DiskWriter::SealLater() {
-  if (std::exchange(sealing_, true)) return;
+  if (std::exchange(seal_timer_set_, true)) return;
   environment_.loop.PostAt(last_done_at_ + timings_.seal_after, [self = shared_from_this(), id = last_done_] {
     self->environment_.disk.Post([self, id] {
-      self->sealing_ = false;
+      self->seal_timer_set_ = false;
       self->SealIfIdle(id);
     });
   });
@@ -112,16 +111,16 @@ void DiskWriter::CompactTo(Index through) {
   });
 }
 
-void DiskWriter::Read(LogReadRequest wanted) {
-  const NodeId reader = wanted.reader;
-  Read(std::move(wanted), [this, reader](Entries entries) { callbacks_.read({reader, std::move(entries)}); });
+void DiskWriter::Read(LogReadRequest request) {
+  const NodeId reader = request.reader;
+  Read(std::move(request), [this, reader](Entries entries) { callbacks_.read({reader, std::move(entries)}); });
 }
 
 // Reads entries from the log on disk. If they are corrupt, the node stops, and repairs the log at its next start.
-void DiskWriter::Read(LogReadRequest wanted, absl::AnyInvocable<void(Entries)> done) {
-  environment_.disk.Post([self = shared_from_this(), wanted = std::move(wanted), done = std::move(done)]() mutable {
+void DiskWriter::Read(LogReadRequest request, absl::AnyInvocable<void(Entries)> done) {
+  environment_.disk.Post([self = shared_from_this(), request = std::move(request), done = std::move(done)]() mutable {
     if (self->finished_) return;
-    absl::StatusOr<Entries> entries = self->wal_->Read(wanted.from, wanted.entries, wanted.bytes);
+    absl::StatusOr<Entries> entries = self->wal_->Read(request.from, request.entries, request.bytes);
     if (absl::IsNotFound(entries.status())) entries = Entries{};
     if (!entries.ok()) return self->Fail(entries.status());
     done(*std::move(entries));
@@ -133,17 +132,17 @@ void DiskWriter::ReportSpace(DiskSpace space) {
 }
 
 void DiskWriter::RetryLater() {
-  if (std::exchange(retrying_, true)) return;
+  if (std::exchange(retry_timer_set_, true)) return;
   environment_.loop.PostAt(environment_.loop.Now() + timings_.space_retry, [self = shared_from_this()] {
     self->environment_.disk.Post([self] {
-      self->retrying_ = false;
+      self->retry_timer_set_ = false;
       self->Drain();
     });
   });
 }
 
-// Writes a marker at the end of the log, which proves that all earlier records were durable. At the next start, the
-// node can then tell corruption from an interrupted write.
+// Seals the log if nothing was written after the write `last`. The seal is a record which proves that all earlier
+// records were durable, so that the next start can tell corruption from an interrupted write.
 void DiskWriter::SealIfIdle(WriteId last) {
   if (finished_ || space_ == DiskSpace::kNone) return;
   if (last != last_done_) return SealLater();
@@ -151,7 +150,7 @@ void DiskWriter::SealIfIdle(WriteId last) {
     MutexLock lock(mutex_);
     if (!queue_.empty()) return;
   }
-  // If the disk is too full for this marker, go on without it. The next start then treats the log as after a crash.
+  // A full disk is not fatal here: without the seal, the next start recovers the log as it would after a crash.
   if (absl::Status status = wal_->Seal(); !status.ok() && !absl::IsResourceExhausted(status)) Fail(status);
 }
 

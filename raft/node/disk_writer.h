@@ -41,9 +41,9 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   // Permits the deletion of all log entries up to and including `through`. May be called from any thread.
   void CompactTo(Index through);
   // Reads entries from the disk and passes them to Callbacks::read. Earlier writes are completed first.
-  void Read(LogReadRequest wanted);
+  void Read(LogReadRequest request);
   // Reads entries for a peer that repairs its log, and passes them to `done` on the disk executor.
-  void Read(LogReadRequest wanted, absl::AnyInvocable<void(Entries)> done);
+  void Read(LogReadRequest request, absl::AnyInvocable<void(Entries)> done);
   // Completes the queued writes and closes the log. Then runs `closed` on the disk executor. Do not call Push after
   // this.
   void Close(absl::AnyInvocable<void()> closed);
@@ -81,8 +81,8 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   WriteId last_done_;
   DiskSpace space_ = DiskSpace::kAvailable;
   Time last_done_at_{};
-  bool sealing_ = false;   // a timer is set that will call SealIfIdle
-  bool retrying_ = false;  // a timer is set that will try the stalled writes again
+  bool seal_timer_set_ = false;
+  bool retry_timer_set_ = false;
   bool finished_ = false;  // the disk has failed, or the log is closed
 };
 

@@ -42,7 +42,7 @@ absl::Status RepairingError();
 absl::Status StoppingError();
 absl::Status TimedOutError();
 
-// Returns the leader that the error message names, or an empty id if it names none.
+// Returns the leader that a NotLeaderError points to, or an empty id if there is none.
 NodeId LeaderHint(const absl::Status& status);
 bool IsDiskFull(const absl::Status& status);
 

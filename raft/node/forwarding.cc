@@ -27,7 +27,8 @@ absl::StatusOr<Applied> AppliedBy(const NodeId& leader, ForwardReply::Result res
   return absl::Status(static_cast<absl::StatusCode>(result.code), absl::StrCat(leader, ": ", result.text));
 }
 
-// Returns the result that clients get if the leader has not replied to their forwarded commands.
+// Converts the error of a call that forwarded commands into the error for their clients. The outcome is unknown unless
+// the commands were never sent or the leader refused the call.
 absl::Status OutcomeWithoutReply(const NodeId& leader, const absl::Status& why) {
   if (absl::IsAborted(why) || IsPeerRejected(why)) return why;
   if (absl::IsNotFound(why)) return absl::AbortedError(why.message());  // nothing was sent, so the client may try again
@@ -42,28 +43,28 @@ absl::Status OutcomeWithoutReply(const NodeId& leader, const absl::Status& why) 
 // complete. May be used on any thread.
 class RaftNode::Impl::ForwardedCommands {
  public:
-  ForwardedCommands(Term term, size_t count, ReplyFn reply) : open_(count), reply_(std::move(reply)) {
+  ForwardedCommands(Term term, size_t count, ReplyFn reply) : remaining_(count), reply_(std::move(reply)) {
     answer_.term = term;
     answer_.results.resize(count);
   }
 
-  void Complete(size_t which, absl::StatusOr<Applied> applied) {
-    ForwardReply::Result& result = answer_.results[which];
+  void Complete(size_t index, absl::StatusOr<Applied> applied) {
+    ForwardReply::Result& result = answer_.results[index];
     result = ResultOf(std::move(applied));
-    // The command was applied, but its result does not fit into the reply. The client gets an error, and must find out
-    // itself whether the command was applied.
+    // A result that does not fit into the reply is replaced by an error, even if the command was applied.
     if (bytes_.fetch_add(result.text.size()) > kMaxAnswerBytes) {
       result = {.code = static_cast<uint32_t>(absl::StatusCode::kUnavailable),
                 .at = {},
                 .text = "outcome unknown: the results of the commands that were forwarded together are too large"};
     }
-    if (--open_ == 0) reply_(Reply(std::move(answer_)));
+    if (--remaining_ == 0) reply_(Reply(std::move(answer_)));
   }
 
  private:
-  std::atomic<size_t> open_;
+  std::atomic<size_t> remaining_;
   std::atomic<size_t> bytes_{0};
-  ForwardReply answer_;  // each thread writes different elements, and the last thread sends the reply
+  // Needs no lock, because each command has its own result, and only the last one to complete sends the reply.
+  ForwardReply answer_;
   ReplyFn reply_;
 };
 
@@ -130,7 +131,7 @@ void RaftNode::Impl::ForwardBatch(ForwardQueue::Batch batch, Time now) {
 
 void RaftNode::Impl::Handle(ForwardedReply& item) {
   forward_queue_.OnBatchDone(item.term);
-  absl::Status fate = item.reply.status();
+  absl::Status error = item.reply.status();
   auto* const answer = item.reply.ok() ? std::get_if<ForwardReply>(&*item.reply) : nullptr;
   if (answer != nullptr && answer->results.size() == item.ids.size()) {
     for (size_t i = 0; i < item.ids.size(); ++i) {
@@ -138,9 +139,9 @@ void RaftNode::Impl::Handle(ForwardedReply& item) {
     }
     return;
   }
-  if (fate.ok()) fate = absl::InternalError("the leader sent an invalid reply");
-  if (observer_ != nullptr) observer_->OnCallFailed(item.leader, fate);
-  for (const RequestId id : item.ids) pending_.Complete(id, OutcomeWithoutReply(item.leader, fate));
+  if (error.ok()) error = absl::InternalError("the leader sent an invalid reply");
+  if (observer_ != nullptr) observer_->OnCallFailed(item.leader, error);
+  for (const RequestId id : item.ids) pending_.Complete(id, OutcomeWithoutReply(item.leader, error));
 }
 
 }  // namespace raftly

@@ -45,11 +45,11 @@ std::map<NodeId, std::string> RaftNode::Impl::AddressesOf(const std::map<NodeId,
 // it, and regains it when a configuration with its current directory is committed.
 void RaftNode::Impl::UpdateVotingRight() {
   if (!config_.core.protections.new_directory_cannot_vote) return;
-  const auto own = members().nodes.find(config_.core.self);
-  if (own == members().nodes.end() || own->second.incarnation.empty()) return;
-  const bool is_named = own->second.incarnation == identity_.incarnation();
-  if (is_named && member_table_.index() > core_->commit()) return;
-  core_->Step(environment_.loop.Now(), VotingRightChanged{is_named});
+  const auto self_member = members().nodes.find(config_.core.self);
+  if (self_member == members().nodes.end() || self_member->second.incarnation.empty()) return;
+  const bool incarnation_matches = self_member->second.incarnation == identity_.incarnation();
+  if (incarnation_matches && member_table_.index() > core_->commit()) return;
+  core_->Step(environment_.loop.Now(), VotingRightChanged{incarnation_matches});
 }
 
 MessageHeader RaftNode::Impl::HeaderFor(const NodeId& to) const {
@@ -63,7 +63,7 @@ MessageHeader RaftNode::Impl::HeaderFor(const NodeId& to) const {
 }
 
 void RaftNode::Impl::UpdatePeerInfo(const NodeId& peer, const absl::StatusOr<Reply>& reply) {
-  // The peer may return with another version. So forget its version, and ask again later.
+  // An unreachable peer may be restarting with another program version, so ask for its PeerInfo again.
   if (!reply.ok()) return member_table_.ForgetPeerInfo(peer);
   const auto* append = std::get_if<AppendReply>(&*reply);
   if (append != nullptr && append->peer_info) member_table_.SetPeerInfo(peer, *append->peer_info);
@@ -72,14 +72,14 @@ void RaftNode::Impl::UpdatePeerInfo(const NodeId& peer, const absl::StatusOr<Rep
 void RaftNode::Impl::FillPeerStatus(const NodeId& peer, const Progress& progress, PeerStatus& peer_status) const {
   using Kind = PeerStatus::Progress;
   const PeerInfo* info = member_table_.FindPeerInfo(peer);
-  const bool lately = environment_.loop.Now() < progress.last_contact() + core_->timings().election_timeout;
+  const bool recent_contact = environment_.loop.Now() < progress.last_contact() + core_->timings().election_timeout;
   peer_status.id = peer;
   peer_status.match = progress.match();
   peer_status.progress = progress.snapshot_transfer()                      ? Kind::kSnapshot
                          : progress.state() != Progress::State::kReplicate ? Kind::kProbe
                                                                            : Kind::kReplicate;
-  peer_status.reachable = progress.confirmed() && lately;
-  peer_status.awaiting_first_reply = !progress.confirmed() && lately;
+  peer_status.reachable = progress.confirmed() && recent_contact;
+  peer_status.awaiting_first_reply = !progress.confirmed() && recent_contact;
   peer_status.caught_up = progress.IsCaughtUp(environment_.loop.Now());
   if (info == nullptr) {
     peer_status.version.clear();
@@ -97,8 +97,8 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   const auto reject = [&](absl::Status why) { item.done(std::move(why)); };
   if (!config_.members_may_change) return reject(MembershipChangesDisabledError());
   if (core_->role() != Role::kLeader) return reject(NotLeaderError(core_->leader()));
-  // A change can only start from a committed configuration. An uncommitted one is usually an automatic update by the
-  // leader and committed soon, so wait for it.
+  // A change must start from a committed configuration. The leader also appends configurations on its own, which a
+  // client cannot foresee, so the request waits for the commit instead of failing.
   if (core_->configuration_index() > core_->commit() || core_->configuration_index() != member_table_.index()) {
     const bool may_wait = !members().configuration.joint() && environment_.loop.Now() < item.deadline &&
                           waiting_changes_.size() < kMaxWaitingChanges;
@@ -123,8 +123,7 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   for (auto& [node, member] : next->nodes) known.insert_or_assign(node, std::move(member));
   Members proposed = BuildMembers(step, known);
   proposed.joining = std::move(next->joining);
-  // Pass the proposal directly to the core instead of queueing it. Another change that was requested at the same time
-  // is then computed from the new members.
+  // Bypass the inbox. Otherwise a second change in the inbox would be computed from the same, outdated members.
   ProposeRequest proposal =
       ConfigurationProposal(EncodeMembers(proposed), item.deadline, std::move(item.done), Effect::kShrinksState);
   Handle(proposal);
@@ -163,8 +162,8 @@ void RaftNode::Impl::AdvanceMembershipChange() {
   ProposeConfiguration(EncodeMembers(*next), deadline, ProposalCompletion(done), Effect::kShrinksState);
 }
 
-// Proposes the last step again after a heartbeat interval, because it was rejected or another leader replaced its
-// entry.
+// Called when the proposal of a membership step has failed. Lets AdvanceMembershipChange repeat it after a heartbeat
+// interval.
 void RaftNode::Impl::RetryMembershipStep() {
   membership_step_pacer_.OnFailed(environment_.loop.Now() + core_->timings().heartbeat);
 }

@@ -15,21 +15,22 @@ absl::Status AnotherChangeError() {
 
 absl::Status NoMember(const NodeId& node) { return absl::NotFoundError(absl::StrCat(node, " is not a member")); }
 
-bool IsUnderWay(const Members& now) { return now.configuration.joint() || !now.joining.empty(); }
+bool IsChangeInProgress(const Members& current) { return current.configuration.joint() || !current.joining.empty(); }
 
 // Replaces names of the local machine, such as "localhost", by 127.0.0.1, so that equal addresses are recognized.
 std::string Canonical(const std::string& address) {
-  for (const std::string_view itself : {"localhost:", "[::1]:"}) {
-    if (address.starts_with(itself)) return absl::StrCat("127.0.0.1:", address.substr(itself.size()));
+  for (const std::string_view alias : {"localhost:", "[::1]:"}) {
+    if (address.starts_with(alias)) return absl::StrCat("127.0.0.1:", address.substr(alias.size()));
   }
   return address;
 }
 
-// Returns an error if another member already has one of the addresses of `member`. Ignores the member `besides`, which
+// Returns an error if another member already has one of the addresses of `member`. Ignores the member `replaced`, which
 // `node` replaces (empty: none).
-absl::Status CheckAddressesUnused(const Members& now, const NodeId& node, const Member& member, const NodeId& besides) {
-  for (const auto& [other, known] : now.nodes) {
-    if (other == node || other == besides) continue;
+absl::Status CheckAddressesUnused(const Members& current, const NodeId& node, const Member& member,
+                                  const NodeId& replaced) {
+  for (const auto& [other, known] : current.nodes) {
+    if (other == node || other == replaced) continue;
     for (const auto& [theirs, ours] :
          {std::pair(known.peer_address, member.peer_address), std::pair(known.client_address, member.client_address)}) {
       if (!ours.empty() && Canonical(ours) == Canonical(theirs)) {
@@ -46,11 +47,11 @@ Members AddLearner(Members next, const NodeId& node, Member member) {
   return next;
 }
 
-std::optional<Members> PromoteCaughtUpLearners(const Members& now,
+std::optional<Members> PromoteCaughtUpLearners(const Members& current,
                                                const std::function<MemberReport(const NodeId&)>& report_for,
                                                bool joint) {
-  Members next = now;
-  for (const NodeId& node : now.configuration.learners) {
+  Members next = current;
+  for (const NodeId& node : current.configuration.learners) {
     Member& member = next.nodes[node];
     if (!member.promote || !report_for(node).caught_up || member.incarnation.empty()) continue;
     next.configuration.learners.erase(node);
@@ -58,73 +59,74 @@ std::optional<Members> PromoteCaughtUpLearners(const Members& now,
     next.configuration.voters.erase(std::exchange(member.replaces, {}));
     member.promote = false;
   }
-  if (next.configuration == now.configuration) return std::nullopt;
+  if (next.configuration == current.configuration) return std::nullopt;
   if (!joint) return BuildMembers(next.configuration, next.nodes);
-  return BuildMembers(EnterJoint(now.configuration, next.configuration), next.nodes);
+  return BuildMembers(EnterJoint(current.configuration, next.configuration), next.nodes);
 }
 
-// Stores the reported ids of the data directories in the list of members. The first time, waits until all members have
-// reported theirs.
-std::optional<Members> RecordIncarnations(const Members& now,
+// Returns the members with the incarnations (ids of data directories) that they have reported, or nullopt if there is
+// nothing to record. A new cluster records none until every member has reported.
+std::optional<Members> RecordIncarnations(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for) {
-  Members next = now;
+  Members next = current;
   for (auto& [node, member] : next.nodes) {
     if (member.incarnation.empty()) member.incarnation = report_for(node).incarnation;
   }
-  const bool first =
-      std::all_of(now.nodes.begin(), now.nodes.end(), [](const auto& one) { return one.second.incarnation.empty(); });
-  const bool all = std::none_of(next.nodes.begin(), next.nodes.end(),
-                                [](const auto& one) { return one.second.incarnation.empty(); });
-  if (next == now || (first && !all)) return std::nullopt;
+  const bool none_recorded = std::all_of(current.nodes.begin(), current.nodes.end(),
+                                         [](const auto& entry) { return entry.second.incarnation.empty(); });
+  const bool all_reported = std::none_of(next.nodes.begin(), next.nodes.end(),
+                                         [](const auto& entry) { return entry.second.incarnation.empty(); });
+  if (next == current || (none_recorded && !all_reported)) return std::nullopt;
   return next;
 }
 
 }  // namespace
 
-absl::StatusOr<Members> AddMember(const Members& now, const NodeId& node, Member member, bool stays_learner) {
+absl::StatusOr<Members> AddMember(const Members& current, const NodeId& node, Member member, bool stays_learner) {
   if (node.empty()) return absl::InvalidArgumentError("a member needs an id");
-  if (const auto known = now.nodes.find(node); known != now.nodes.end()) {
-    const bool same = !member.incarnation.empty() && member.incarnation == known->second.incarnation;
+  if (const auto known = current.nodes.find(node); known != current.nodes.end()) {
+    const bool same_directory = !member.incarnation.empty() && member.incarnation == known->second.incarnation;
     // A learner does not vote, so its data directory can be replaced immediately.
-    if (!same && !member.incarnation.empty() && now.configuration.learners.contains(node)) {
-      return ReplaceMember(now, node, node, std::move(member));
+    if (!same_directory && !member.incarnation.empty() && current.configuration.learners.contains(node)) {
+      return ReplaceMember(current, node, node, std::move(member));
     }
-    if (same || (known->second.incarnation.empty() && known->second.peer_address == member.peer_address)) return now;
+    if (same_directory || (known->second.incarnation.empty() && known->second.peer_address == member.peer_address))
+      return current;
     return absl::AlreadyExistsError(
         absl::StrCat(node, " is a member already; if its data directory or address has changed, replace it"));
   }
-  if (now.joining.contains(node)) return now;
-  if (IsUnderWay(now)) return AnotherChangeError();
-  if (absl::Status free = CheckAddressesUnused(now, node, member, {}); !free.ok()) return free;
-  if (now.nodes.size() >= kMaxMembers) {
+  if (current.joining.contains(node)) return current;
+  if (IsChangeInProgress(current)) return AnotherChangeError();
+  if (absl::Status status = CheckAddressesUnused(current, node, member, {}); !status.ok()) return status;
+  if (current.nodes.size() >= kMaxMembers) {
     return absl::InvalidArgumentError(absl::StrCat("the cluster has ", kMaxMembers, " members, which is the maximum"));
   }
   member.promote = !stays_learner;
-  return AddLearner(now, node, std::move(member));
+  return AddLearner(current, node, std::move(member));
 }
 
-absl::StatusOr<Members> ReplaceMember(const Members& now, const NodeId& old, const NodeId& node, Member member) {
+absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old, const NodeId& node, Member member) {
   if (node.empty()) return absl::InvalidArgumentError("a member needs an id");
-  if (IsUnderWay(now)) return AnotherChangeError();
-  const auto present = now.nodes.find(old);
-  if (present == now.nodes.end()) return NoMember(old);
-  if (node != old && now.nodes.contains(node))
+  if (IsChangeInProgress(current)) return AnotherChangeError();
+  const auto old_member = current.nodes.find(old);
+  if (old_member == current.nodes.end()) return NoMember(old);
+  if (node != old && current.nodes.contains(node))
     return absl::AlreadyExistsError(absl::StrCat(node, " is a member already"));
-  if (absl::Status free = CheckAddressesUnused(now, node, member, old); !free.ok()) return free;
-  if (now.nodes.size() >= kMaxMembers && node != old) {
+  if (absl::Status status = CheckAddressesUnused(current, node, member, old); !status.ok()) return status;
+  if (current.nodes.size() >= kMaxMembers && node != old) {
     return absl::InvalidArgumentError(absl::StrCat("the cluster has ", kMaxMembers, " members, which is the maximum"));
   }
-  const bool votes = now.configuration.voters.contains(old);
-  member.promote = votes || present->second.promote;
-  // If the member is a learner that will replace another member, keep that plan.
-  member.replaces = present->second.replaces;
-  if (node != old && votes) {
+  const bool is_voter = current.configuration.voters.contains(old);
+  member.promote = is_voter || old_member->second.promote;
+  // If `old` is a learner that was going to replace a voter, `node` will replace that voter instead.
+  member.replaces = old_member->second.replaces;
+  if (node != old && is_voter) {
     member.replaces = old;
-    return AddLearner(now, node, std::move(member));
+    return AddLearner(current, node, std::move(member));
   }
-  Members next = now;
-  if (node == old && !member.incarnation.empty() && member.incarnation == present->second.incarnation) {
-    member.promote = present->second.promote;
+  Members next = current;
+  if (node == old && !member.incarnation.empty() && member.incarnation == old_member->second.incarnation) {
+    member.promote = old_member->second.promote;
     next.nodes[node] = std::move(member);
     return next;
   }
@@ -134,7 +136,7 @@ absl::StatusOr<Members> ReplaceMember(const Members& now, const NodeId& old, con
     return absl::InvalidArgumentError(absl::StrCat(old, " is the only voter; add another one before you replace it"));
   }
   // A learner does not vote, so it can be replaced in one step.
-  if (!votes) {
+  if (!is_voter) {
     next.nodes.erase(old);
     return AddLearner(std::move(next), node, std::move(member));
   }
@@ -142,16 +144,16 @@ absl::StatusOr<Members> ReplaceMember(const Members& now, const NodeId& old, con
   return next;
 }
 
-absl::StatusOr<Members> RemoveMember(const Members& now, const NodeId& node) {
-  if (now.configuration.joint()) return AnotherChangeError();
-  if (now.joining.contains(node)) {
-    Members next = now;
+absl::StatusOr<Members> RemoveMember(const Members& current, const NodeId& node) {
+  if (current.configuration.joint()) return AnotherChangeError();
+  if (current.joining.contains(node)) {
+    Members next = current;
     next.joining.erase(node);
     return next;
   }
-  if (!now.joining.empty()) return AnotherChangeError();
-  if (!now.configuration.IsMember(node)) return NoMember(node);
-  Members next = now;
+  if (!current.joining.empty()) return AnotherChangeError();
+  if (!current.configuration.IsMember(node)) return NoMember(node);
+  Members next = current;
   next.configuration.voters.erase(node);
   next.configuration.learners.erase(node);
   if (next.configuration.voters.empty()) {
@@ -160,31 +162,31 @@ absl::StatusOr<Members> RemoveMember(const Members& now, const NodeId& node) {
   return next;
 }
 
-absl::StatusOr<Members> PromoteMember(const Members& now, const NodeId& node) {
-  if (now.configuration.voters.contains(node)) return now;
-  if (!now.configuration.learners.contains(node)) return NoMember(node);
-  if (IsUnderWay(now)) return AnotherChangeError();
-  Members next = now;
+absl::StatusOr<Members> PromoteMember(const Members& current, const NodeId& node) {
+  if (current.configuration.voters.contains(node)) return current;
+  if (!current.configuration.learners.contains(node)) return NoMember(node);
+  if (IsChangeInProgress(current)) return AnotherChangeError();
+  Members next = current;
   next.nodes[node].promote = true;
   return next;
 }
 
-std::optional<Members> NextMembershipStep(const Members& now,
+std::optional<Members> NextMembershipStep(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for, bool joint) {
-  if (now.configuration.joint()) {
-    Members next = BuildMembers(LeaveJoint(now.configuration), now.nodes);
-    next.joining = now.joining;
+  if (current.configuration.joint()) {
+    Members next = BuildMembers(LeaveJoint(current.configuration), current.nodes);
+    next.joining = current.joining;
     return next;
   }
-  if (!now.joining.empty()) {
-    Members next = now;
+  if (!current.joining.empty()) {
+    Members next = current;
     for (auto& [node, member] : std::exchange(next.joining, {})) {
       if (!next.configuration.IsMember(node)) next = AddLearner(std::move(next), node, std::move(member));
     }
     return next;
   }
-  if (auto next = PromoteCaughtUpLearners(now, report_for, joint)) return next;
-  return RecordIncarnations(now, report_for);
+  if (auto next = PromoteCaughtUpLearners(current, report_for, joint)) return next;
+  return RecordIncarnations(current, report_for);
 }
 
 }  // namespace raftly

@@ -36,8 +36,7 @@ absl::Status NodeIdentity::CheckAgainstLog(const Wal::OpenResult& opened) {
     if (opened.log->stats().end == 0) return absl::ResourceExhaustedError(directory_ + ": no disk space for a new log");
     return WriteIdentity(files_, directory_, identity_);
   }
-  // The first cluster id in the log is the valid one. So the log can only be checked if its first entries were not
-  // deleted.
+  // Only the first cluster id in the log counts, so a compacted log cannot be checked.
   if (opened.entries.empty() || opened.entries.front().index != Index{1} || cluster_id().empty()) {
     return absl::OkStatus();
   }
@@ -57,8 +56,7 @@ absl::StatusOr<bool> NodeIdentity::OnCommitted(const Entry& entry) {
                                       features, ", this version supports ", supported_));
   }
   features_ |= DecodeFeatures(entry);
-  // After a snapshot was loaded, entries that are older than the snapshot may still arrive here. Ignore the members in
-  // them.
+  // Entries can arrive here after a newer snapshot. Their members must not replace those of the snapshot.
   if (entry.type == EntryType::kConfig && entry.index >= members_index_) {
     if (auto members = DecodeMembers(entry.data.view())) {
       members_ = std::move(members);

@@ -6,8 +6,8 @@
 //   identity.LoadFile();               // before the log is opened: fails if the directory belongs to another node
 //   identity.CheckAgainstLog(opened);  // fails if the log belongs to another cluster; creates a missing identity
 //
-// A new node does not know its cluster yet. It joins the first cluster whose leader is one of its peers and sends it a
-// request with its id. It learns the cluster id only from a committed entry or a snapshot.
+// A new node has no cluster id yet, so it accepts requests from any cluster if they are addressed to its node id. It
+// adopts the first cluster id that it finds in a committed entry or a snapshot.
 //
 // Not thread-safe. The node uses it on its loop.
 #pragma once
@@ -55,8 +55,7 @@ class NodeIdentity {
 
   // Returns the cluster id, the features and the members in the format that snapshots contain.
   std::string SnapshotConfiguration() const;
-  // Learns the cluster id, the features and the members from a snapshot that was loaded. Returns the same as
-  // OnCommitted.
+  // Like OnCommitted, but for the cluster id, the features and the members in a snapshot.
   absl::StatusOr<bool> OnSnapshot(Index last_included, const std::string& configuration);
   // Must be called for every committed entry, in log order. Returns true if this node has just learned its cluster id;
   // the caller must then make it durable. Returns an error if the log belongs to another cluster, or needs features
@@ -91,7 +90,7 @@ class NodeIdentity {
   uint32_t features_ = 0;
   std::optional<Members> members_;  // members in the latest committed configuration; nullopt: there is none yet
   Index members_index_;             // index of the entry or snapshot that contains members_
-  bool log_names_cluster_ = false;  // the cluster id was found in the log since this node has started
+  bool log_names_cluster_ = false;  // a committed entry or a snapshot with the cluster id has been seen
 };
 
 }  // namespace raftly

@@ -25,7 +25,7 @@ struct PeerStatus {
   enum class Progress { kProbe, kReplicate, kSnapshot };
 
   NodeId id;
-  Index match;  // the last entry up to which the peer's log is durable and equal to the leader's
+  Index match;  // highest index known to be durable in the peer's log (matchIndex)
   Progress progress = Progress::kProbe;
   bool reachable = false;  // the peer has replied within the last election timeout
   // The leader has just begun to send messages to the peer, so it is not known yet whether the peer is reachable.
@@ -49,10 +49,10 @@ struct NodeStatus {
   Timings timings;
   // False if this node's data directory is new and no committed cluster configuration contains it yet.
   bool may_vote = true;
-  // The log or a snapshot is corrupt, and the node is fetching the missing data from its peers. Meanwhile it neither
-  // votes nor accepts requests.
+  // True while the node fetches data from its peers to repair a corrupt log or snapshot. Meanwhile it neither votes nor
+  // accepts requests.
   bool repairing = false;
-  // A leader is known, and this node has applied everything that was committed when it started.
+  // True if a leader is known and this node has applied everything that was committed when the node started.
   bool ready = false;
   size_t open_proposals = 0;  // proposals without a result, from clients of this node or forwarded by other nodes
   // False if the disk is full. The node then accepts only commands that make the state smaller (Effect::kShrinksState).

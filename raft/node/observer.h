@@ -28,7 +28,7 @@ struct RepairEvent {
   uint64_t entries = 0;  // number of log entries that peers have sent
 };
 
-// Receives the events of a node. Its methods must not block. Their comments name the executor that calls them
+// Receives the events of a node. No method may block. The comment on each method names the thread that calls it
 // (raft/env/environment.h).
 class NodeObserver {
  public:
@@ -65,11 +65,10 @@ class NodeObserver {
   // Called on the loop when this node has taken a snapshot of its state, or has failed to.
   virtual void OnSnapshotTaken(LogPosition /*last_included*/, uint64_t /*bytes*/, Duration /*took*/,
                                const absl::Status&) {}
-  // Called when the state machine has loaded a snapshot, from disk or from the leader: by Start() or on the loop while
-  // the node starts, later on the apply executor.
+  // Called when the state machine has loaded a snapshot. For a snapshot from the leader, the apply executor calls it.
+  // For the local snapshot at startup, Start() calls it, or the loop after a repair.
   virtual void OnStateLoaded(LogPosition) {}
-  // Called on the apply executor after a part of the state was read for a snapshot. No entries could be applied for the
-  // given time.
+  // Called on the apply executor with the time for which taking a snapshot has just kept entries from being applied.
   virtual void OnApplyPaused(Duration) {}
   // Called on the apply executor for each applied entry, in log order.
   virtual void OnApplied(const Entry&) {}

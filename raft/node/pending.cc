@@ -85,22 +85,22 @@ PendingRequests::Proposal PendingRequests::TakeProposal(std::map<RequestId, Prop
 }
 
 std::vector<CommittedEntry> PendingRequests::Commit(Entries committed, bool match_term) {
-  std::vector<CommittedEntry> joined;
-  joined.reserve(committed.size());
+  std::vector<CommittedEntry> result;
+  result.reserve(committed.size());
   for (Entry& entry : committed) {
-    joined.push_back({std::move(entry), {}});
-    const LogPosition at = joined.back().entry.position();
+    result.push_back({std::move(entry), {}});
+    const LogPosition at = result.back().entry.position();
     if (match_term && at.term > std::exchange(committed_term_, at.term)) AbortBelow(at.term);
     for (auto it = by_index_.find(at.index); it != by_index_.end(); it = by_index_.find(at.index)) {
       Proposal proposal = TakeProposal(proposals_.find(it->second));
       if (proposal.at == at || !match_term) {
-        joined.back().waiters.push_back(std::move(proposal.done));
+        result.back().waiters.push_back(std::move(proposal.done));
       } else {
         proposal.done(OverwrittenError(proposal.at, at.term));
       }
     }
   }
-  return joined;
+  return result;
 }
 
 // Fails the proposals of terms before `term` that are not committed yet. Call this once an entry of `term` is

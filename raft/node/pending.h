@@ -1,4 +1,4 @@
-// The client requests of a node that wait for a result. Each of them gets exactly one.
+// Tracks the client requests that a node has not answered yet, and makes sure that each gets exactly one result.
 //
 // Used on the node's loop. Once the core has appended a proposal to the log, the index and the term of its entry
 // identify it. The index alone is not enough, because another leader may have replaced the entry.
@@ -21,7 +21,7 @@
 
 namespace raftly {
 
-// Runs its callback exactly once: with a result, or with StoppingError if this object is destroyed before there is one.
+// Runs a callback exactly once. If this object is destroyed without being called, the callback gets StoppingError.
 template <class Result>
 class CompletionCallback {
  public:
@@ -67,7 +67,7 @@ class PendingRequests {
 
   // Records that the core has appended the proposal to the log at the position `at`.
   void Accept(RequestId id, LogPosition at);
-  // Gives a proposal its result. Does nothing if it already has one.
+  // Completes a proposal. Does nothing if it has already been completed, for example because it expired.
   void Complete(RequestId id, absl::StatusOr<Applied> applied);
   // Fails a proposal or a read with an error of raft/node/errors.h. Does nothing if it already has a result.
   void Fail(RequestId id, const absl::Status& why);

@@ -57,8 +57,8 @@ void RaftNode::Impl::Stop(absl::AnyInvocable<void()> stopped) {
       stopped();
       return;
     }
-    // Wait for the disk executor first, and then for the apply executor. Writes pass through them in this order, so
-    // none is left at the end.
+    // Close the log, and then wait for the apply executor, so that no write or apply is in progress when `stopped`
+    // runs.
     self->disk_->Close([self, stopped = std::move(stopped)]() mutable {
       self->environment_.apply.Post([stopped = std::move(stopped)]() mutable { stopped(); });
     });
@@ -70,12 +70,12 @@ void RaftNode::Impl::Halt(const absl::Status& why) {
   if (std::exchange(halted_, true)) return;
   if (repair_ != nullptr) repair_->Stop();
   snapshots_->Stop();
-  std::vector<Item> arrived = inbox_.Close();
+  std::vector<Item> unhandled = inbox_.Close();
   pending_.FailAll(absl::UnavailableError(why.message()));
   for (MembershipChangeRequest& change : std::exchange(waiting_changes_, {})) change.done(StoppingError());
   incoming_.FailAll(StoppingError());
   for (auto& done : snapshot_schedule_.TakeRequests()) done(StoppingError());
-  for (Item& item : arrived) Reject(std::move(item));
+  for (Item& item : unhandled) Reject(std::move(item));
 }
 
 // Called by the destructor, when the executors no longer run. Fails the open requests, and breaks the reference cycles
@@ -176,8 +176,8 @@ void RaftNode::Impl::Handle(LogTailRequest& item) {
 
 // ---- Output of the core --------------------------------------------------------------------------------------------
 
-// Calls `use` with a function that sends the message. That function may be called on any thread. So if the message has
-// to wait for a disk write, the disk executor can send it directly.
+// Wraps the message in a task that sends it, and passes the task to `use`. The task may run on any thread, so the disk
+// executor can send a message as soon as the write that it depends on is durable.
 template <class Use>
 void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   if (auto* call = std::get_if<Call>(&message)) {
@@ -208,28 +208,26 @@ void RaftNode::Impl::ProcessOutput() {
   ResumeWaitingChanges();
   Output output = core_->TakeOutput(applier_->has_room());
   // Update the members before sending messages, because a message may be for a new member.
-  const bool others = std::any_of(output.events.begin(), output.events.end(), [](const NodeEvent& event) {
+  const bool members_changed = std::any_of(output.events.begin(), output.events.end(), [](const NodeEvent& event) {
     return std::holds_alternative<ConfigurationChanged>(event);
   });
-  if (others) UpdateMembers();
+  if (members_changed) UpdateMembers();
   for (Message& message : output.send) PrepareMessage(std::move(message), [](auto send) { send(); });
-  if (output.write) HandToDisk(std::move(*output.write));
-  for (LogReadRequest& wanted : output.reads) disk_->Read(std::move(wanted));
+  if (output.write) WriteToDisk(std::move(*output.write));
+  for (LogReadRequest& log_read : output.reads) disk_->Read(std::move(log_read));
   for (SnapshotChunk& chunk : output.chunks) StoreChunk(std::move(chunk));
   for (const NodeEvent& event : output.events) {
     if (observer_ != nullptr) observer_->OnEvent(now, event);
-    // Forget what the peers have reported, because it may be outdated. A new leader asks them again.
+    // The peers' versions and incarnations may be outdated by the time this node leads again.
     if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
-    // A snapshot transfer may have failed because our snapshot cannot be read. So take a new one.
-    const auto* changed = std::get_if<SnapshotTransferEvent>(&event);
-    if (changed != nullptr && changed->what == SnapshotTransferEvent::Phase::kGivenUp) snapshot_schedule_.Expedite();
+    // The transfer may have failed because our snapshot file is unreadable, so take a new snapshot.
+    const auto* transfer = std::get_if<SnapshotTransferEvent>(&event);
+    if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kGivenUp) snapshot_schedule_.Expedite();
   }
-  // Publish the status before sending results to clients. A client that knows the result of a write must also find it
-  // in the status.
+  // Publish the status first, so that a client never sees a status that is older than the result it has received.
   Publish();
   for (const RequestOutcome& outcome : output.outcomes) Complete(outcome);
-  // First give the state machine the received snapshot and the committed entries, because the reads below wait for
-  // them.
+  // The snapshot and the committed entries must reach the state machine before the reads that depend on them.
   if (output.load) LoadState(*output.load);
   UpdateIdentity(output.committed);
   if (halted_) return;
@@ -246,7 +244,7 @@ void RaftNode::Impl::ProcessOutput() {
   if (core_->HasCommittedEntries()) applier_->NotifyWhenBatchApplied([self = shared_from_this()] { self->Drain(); });
 }
 
-void RaftNode::Impl::HandToDisk(Write write) {
+void RaftNode::Impl::WriteToDisk(Write write) {
   log_sizes_.Append(write.entries);
   std::vector<Task> on_durable;
   on_durable.reserve(write.send_when_durable.size());
@@ -278,8 +276,8 @@ void RaftNode::Impl::Complete(const RequestOutcome& outcome) {
     pending_.SetReadIndex(read->id, read->at_least);
   } else if (const auto* rejected = std::get_if<Rejected>(&outcome)) {
     pending_.Fail(rejected->id, ErrorOf(*rejected));
-  } else if (const auto* handed = std::get_if<LeadershipTransferred>(&outcome)) {
-    pending_.Complete(handed->id, Applied{.at = {}, .result = {}, .by = handed->leader});
+  } else if (const auto* transferred = std::get_if<LeadershipTransferred>(&outcome)) {
+    pending_.Complete(transferred->id, Applied{.at = {}, .result = {}, .by = transferred->leader});
   }
 }
 

@@ -49,7 +49,8 @@ struct NodeConfig {
   // The addresses of this node and its peers at the first start. Ignored once the log or a snapshot contains a cluster
   // configuration.
   std::map<NodeId, Member> first_members;
-  // Permits ChangeMembers. If false, the node ignores membership changes in its log, so all nodes need the same value.
+  // Enables ChangeMembers. All nodes must use the same value, because a node with false ignores the membership changes
+  // in its log.
   bool members_may_change = false;
   std::string version = {};  // version of this program, which the leader shows in its status
   // The directory for the log, the snapshots and the identity file. The node creates it if it is missing, and locks it
@@ -68,8 +69,8 @@ struct NodeConfig {
   // If true, a follower forwards proposals to the leader, and serves linearizable reads after asking the leader for its
   // commit index. If false, Propose and Read fail with FailedPrecondition unless this node leads.
   bool forward = false;
-  // How long a node with a corrupt log or snapshot keeps asking if all its peers report that they do not have the
-  // missing data. (A peer may still receive the data.) After this time, the repair fails.
+  // The repair of a corrupt log or snapshot fails once all peers have reported for this long that they lack the data.
+  // It does not fail immediately, because a lagging peer may still receive the data.
   Duration repair_timeout = std::chrono::minutes(1);
   // How often the node looks for free space while its disk is full.
   Duration space_retry = std::chrono::milliseconds(500);
@@ -89,8 +90,7 @@ struct SnapshotInfo {
   uint64_t bytes = 0;
 };
 
-// kImmediate: the node processes the request at once. kBatched: it waits until the caller calls EndBatch(), so that
-// several requests share one disk sync.
+// Whether a request wakes the node immediately or may wait until EndBatch(). Batched requests share one disk sync.
 enum class Batching { kImmediate, kBatched };
 
 // Whether a command makes the state larger or smaller. While the disk is full, the node accepts only commands that make
@@ -121,7 +121,7 @@ class RaftNode {
   // Stops the node: fails all open requests with Unavailable, completes the writes in progress and closes the log. Then
   // runs `stopped`. The environment's executors must run until then.
   //
-  // Call only one of the two Stop methods, once, and not on one of the environment's executors.
+  // Stop a node at most once, and never from one of the environment's executors.
   void Stop(absl::AnyInvocable<void()> stopped);
   // Stops the node, and returns when it has stopped.
   void Stop();
@@ -139,7 +139,7 @@ class RaftNode {
   //
   // Fails with an error of raft/node/errors.h. It is always safe to try again.
   void Read(Time deadline, absl::AnyInvocable<void(absl::Status)> done, Batching batching = Batching::kImmediate);
-  // Makes the node process all requests that were made with Batching::kBatched. Call it soon after them.
+  // Wakes the node for the requests made with Batching::kBatched. Call it after the last request of each batch.
   void EndBatch();
   // Computes the new members from the current ones (raft/node/membership_steps.h). Runs on the node's loop. If it
   // returns an error, ChangeMembers fails with that error. While an earlier change is in progress, `now` contains a
@@ -150,9 +150,9 @@ class RaftNode {
   //
   // Fails with AlreadyExists if another change is in progress, or with another error of raft/node/errors.h.
   void ChangeMembers(MembersChange change, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done);
-  // Transfers leadership to the voter `to` (thesis §3.10). If `to` is empty, the leader chooses a voter. This takes an
-  // election timeout at most, and proposals wait meanwhile. `done` receives the new leader, which in rare cases is
-  // another node than `to`.
+  // Transfers leadership to the voter `to` (thesis §3.10). If `to` is empty, the leader chooses a voter. The transfer
+  // takes at most one election timeout, during which proposals wait. `done` receives the new leader, which in rare
+  // cases is not `to`.
   //
   // Errors:
   //   FailedPrecondition   this node is not the leader

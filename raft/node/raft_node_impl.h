@@ -65,8 +65,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   WalStats wal_stats() const { return published_.wal_stats(); }
 
  private:
-  // The following types are inputs of the node's loop. Drain() passes all queued inputs to the core, and then processes
-  // the core's output once.
+  // The following types are the items in the inbox. Drain() passes each one to its overload of Handle.
   struct PeerRequest {
     Request request;
     ReplyFn reply;
@@ -117,7 +116,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
 
   class ForwardedCommands;
 
-  // The contents of the data directory: the log and the loaded snapshot, or the damage that must be repaired first.
+  // The result of reading the data directory. Either `damage` is set, or `opened` and possibly `snapshot`.
   struct DirectoryContents {
     std::optional<Wal::OpenResult> opened;
     std::optional<Snapshots::Info> snapshot;
@@ -158,7 +157,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
 
   // Does what the core has decided: sends messages, writes to disk, applies entries and completes requests.
   void ProcessOutput();
-  void HandToDisk(Write write);
+  void WriteToDisk(Write write);
   template <class Use>
   void PrepareMessage(Message&& message, Use use);
   void SendCall(Call&& call);
@@ -175,9 +174,10 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void ProposeClusterId();
   void ProposeClusterFeatures();
   absl::Status CheckFeatures(uint32_t features) const;
-  void ProposeConfiguration(std::string command, Time until, ProposalCompletion done = {},
+  void ProposeConfiguration(std::string command, Time deadline, ProposalCompletion done = {},
                             Effect effect = Effect::kGrowsState);
-  static ProposeRequest ConfigurationProposal(std::string command, Time until, ProposalCompletion done, Effect effect);
+  static ProposeRequest ConfigurationProposal(std::string command, Time deadline, ProposalCompletion done,
+                                              Effect effect);
 
   const Members& members() const { return *member_table_.current(); }
 
@@ -243,11 +243,13 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   PendingRequests pending_;
   ForwardQueue forward_queue_;
   IncomingCalls incoming_;
-  Time armed_for_ = kNever;  // the time for which the earliest timer is set
+  Time armed_for_ = kNever;  // when the earliest pending timer fires
   bool halted_ = false;
   LogSizes log_sizes_;
   SnapshotSchedule snapshot_schedule_{config_.snapshots};
-  Term delivered_term_;  // term of the last entry that the state machine was given
+  // The term of the last entry passed to the state machine. Once it equals the current term, the leader has seen
+  // everything that earlier leaders committed.
+  Term delivered_term_;
   ProposalPacer cluster_id_pacer_;
   ProposalPacer features_pacer_;
   ProposalPacer membership_step_pacer_;

@@ -11,7 +11,7 @@ namespace raftly {
 namespace {
 
 // How often the observer is told that no peer can help.
-constexpr Duration kTellEvery = std::chrono::minutes(1);
+constexpr Duration kReportInterval = std::chrono::minutes(1);
 // How long the transport waits for a reply. This is enough for several of the largest replies at 100 KiB/s.
 constexpr Duration kMaxReplyTime = std::chrono::minutes(5);
 
@@ -24,9 +24,9 @@ std::string At(LogPosition position) {
 void DirectoryDamage::CollectClusterInfo(const Entry& entry) {
   if (cluster_id.empty()) cluster_id = DecodeClusterId(entry).value_or("");
   if (entry.type != EntryType::kConfig || entry.index < members_index) return;
-  std::optional<Members> said = DecodeMembers(entry.data.view());
-  if (!said) return;
-  members = std::move(said->nodes);
+  std::optional<Members> decoded = DecodeMembers(entry.data.view());
+  if (!decoded) return;
+  members = std::move(decoded->nodes);
   members_index = entry.index;
 }
 
@@ -44,7 +44,7 @@ void Repair::Begin(DirectoryDamage damage) {
   }
   peer_index_ = 0;
   peer_answers_.clear();
-  all_rejected_ = true;
+  all_lack_data_ = true;
   AskPeer();
 }
 
@@ -104,12 +104,12 @@ void Repair::OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& 
 
 void Repair::On(const absl::StatusOr<Reply>& reply) {
   if (stopped_) return;
-  if (!reply.ok()) return SkipPeer(PeerFailure::kNotNow, std::string(reply.status().message()));
+  if (!reply.ok()) return SkipPeer(PeerFailure::kTemporary, std::string(reply.status().message()));
   if (const auto* entries = std::get_if<FetchEntriesReply>(&*reply); entries != nullptr && damage_.log != nullptr) {
     return On(*entries);
   }
   if (const auto* chunk = std::get_if<FetchSnapshotReply>(&*reply)) return On(*chunk);
-  SkipPeer(PeerFailure::kNotNow, "sent an invalid reply");
+  SkipPeer(PeerFailure::kTemporary, "sent an invalid reply");
 }
 
 void Repair::On(const FetchEntriesReply& reply) {
@@ -117,8 +117,8 @@ void Repair::On(const FetchEntriesReply& reply) {
   switch (reply.anchor) {
     case AnchorStatus::kHeld:
     case AnchorStatus::kReplaced: {
-      const absl::Status taken = log.AddEntries(reply.anchor, reply.previous, reply.entries);
-      if (!taken.ok()) return SkipPeer(PeerFailure::kDataMissing, std::string(taken.message()));
+      const absl::Status added = log.AddEntries(reply.anchor, reply.previous, reply.entries);
+      if (!added.ok()) return SkipPeer(PeerFailure::kDataMissing, std::string(added.message()));
       peer_answers_[peer()] = "sent data";
       if (log.replaced_from() && observer_ != nullptr) {
         observer_->OnEvent(environment_.loop.Now(), LogTruncated{log.replaced_from(), log.replaced(), peer()});
@@ -136,16 +136,17 @@ void Repair::On(const FetchEntriesReply& reply) {
 }
 
 void Repair::On(const FetchSnapshotReply& reply) {
-  const bool more = offset_ > 0;
+  const bool in_progress = offset_ > 0;
   if (!reply.last_included.index) {
-    return SkipPeer(PeerFailure::kNotNow,
-                    more ? "its snapshot no longer exists" : "it has no snapshot that is recent enough");
+    return SkipPeer(PeerFailure::kTemporary,
+                    in_progress ? "its snapshot no longer exists" : "it has no snapshot that is recent enough");
   }
-  const Index least = damage_.log == nullptr ? damage_.snapshot_from : damage_.log->first();
+  const Index min_index = damage_.log == nullptr ? damage_.snapshot_from : damage_.log->first();
   if (reply.data.empty() || reply.last_included.index > kMaxIndex) {
-    return SkipPeer(PeerFailure::kNotNow, "sent an invalid snapshot");
+    return SkipPeer(PeerFailure::kTemporary, "sent an invalid snapshot");
   }
-  if (reply.last_included.index < least) return SkipPeer(PeerFailure::kNotNow, "its snapshot is not recent enough yet");
+  if (reply.last_included.index < min_index)
+    return SkipPeer(PeerFailure::kTemporary, "its snapshot is not recent enough yet");
   StoreChunk(reply);
 }
 
@@ -162,7 +163,7 @@ void Repair::StoreChunk(const FetchSnapshotReply& chunk) {
                       const auto self = weak.lock();
                       if (self == nullptr || self->stopped_) return;
                       if (!stored.ok())
-                        return self->SkipPeer(PeerFailure::kNotNow, std::string(stored.status().message()));
+                        return self->SkipPeer(PeerFailure::kTemporary, std::string(stored.status().message()));
                       if (!stored->complete) return self->FetchChunk(stored->last_included, stored->offset);
                       self->peer_answers_[self->peer()] = "sent data";
                       self->Finish(absl::OkStatus());
@@ -171,9 +172,9 @@ void Repair::StoreChunk(const FetchSnapshotReply& chunk) {
 
 // ---- Results -------------------------------------------------------------------------------------------------------
 
-void Repair::SkipPeer(PeerFailure says, const std::string& why) {
+void Repair::SkipPeer(PeerFailure failure, const std::string& why) {
   peer_answers_[peer()] = why;
-  if (says == PeerFailure::kNotNow) all_rejected_ = false;
+  if (failure == PeerFailure::kTemporary) all_lack_data_ = false;
   ++peer_index_;
   AskPeer();
 }
@@ -182,22 +183,22 @@ void Repair::EndRound() {
   std::string answers;
   for (const auto& [peer, why] : peer_answers_) absl::StrAppend(&answers, answers.empty() ? "" : "; ", peer, ": ", why);
   const Time now = environment_.loop.Now();
-  all_rejected_since_ = all_rejected_ ? std::min(all_rejected_since_, now) : kNever;
-  if (all_rejected_ && now - all_rejected_since_ >= config_.timeout) {
+  all_lack_data_since_ = all_lack_data_ ? std::min(all_lack_data_since_, now) : kNever;
+  if (all_lack_data_ && now - all_lack_data_since_ >= config_.timeout) {
     return Finish(
         absl::DataLossError(absl::StrCat(std::string(damage_.what.message()), "; no peer has the missing data",
                                          answers.empty() ? "" : " (", answers, answers.empty() ? "" : ")")));
   }
-  if (now >= tell_at_ && observer_ != nullptr) {
+  if (now >= next_report_at_ && observer_ != nullptr) {
     observer_->OnRepair({.what = RepairEvent::Phase::kWaits, .text = answers});
-    tell_at_ = now + kTellEvery;
+    next_report_at_ = now + kReportInterval;
   }
   environment_.loop.PostAt(now + config_.retry, [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (self == nullptr || self->stopped_) return;
     self->peer_index_ = 0;
     self->peer_answers_.clear();
-    self->all_rejected_ = true;
+    self->all_lack_data_ = true;
     self->AskPeer();
   });
 }

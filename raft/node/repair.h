@@ -28,20 +28,19 @@ namespace raftly {
 
 // Describes what is corrupt or missing in a data directory, so that Repair can fetch it from peers.
 struct DirectoryDamage {
-  // Takes the members and the cluster id from an intact entry, if it contains them. The node needs them to find peers
-  // that can help, because its -peers flag may be outdated or missing. The configuration with the highest index is
-  // used.
+  // Records the cluster id and the newest members found in intact entries. The repair needs them to reach the peers,
+  // because the -peers flag may be outdated or missing.
   void CollectClusterInfo(const Entry& entry);
   void CollectClusterInfo(const Entries& entries) {
     for (const Entry& entry : entries) CollectClusterInfo(entry);
   }
-  bool NamesOthers(const NodeId& self) const { return members.size() > members.count(self); }
+  bool HasOtherMembers(const NodeId& self) const { return members.size() > members.count(self); }
 
-  absl::Status what;  // what is corrupt; Start returns this error if there are no peers to ask
+  absl::Status what;  // describes the corruption; RaftNode::Start returns it if there are no peers to ask
   // The corrupt log. Null if the log is intact and only a snapshot is missing.
   std::unique_ptr<LogRepair> log;
   // The log, if it is intact. It stays open during the repair, so that the directory stays locked.
-  std::unique_ptr<Wal> whole_log;
+  std::unique_ptr<Wal> intact_log;
   Index snapshot_from;               // the node needs a snapshot that includes the entry at this index
   std::map<NodeId, Member> members;  // members according to the log or a snapshot; empty: unknown
   Index members_index;               // index of the entry or snapshot that contains `members`
@@ -56,7 +55,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
     Duration call_timeout{};  // the shortest time to wait for a reply before the next peer is asked
     // The repair fails if all peers have reported for this long that they do not have the data.
     Duration timeout{};
-    Duration retry = std::chrono::seconds(1);  // pause before the peers are asked again, after all of them were asked
+    Duration retry = std::chrono::seconds(1);  // pause between rounds; a round asks each peer once
   };
   // Runs on the loop when the repair ends. OK means that all missing data was fetched. DataLoss means that no peer has
   // it; the message contains the peers' answers.
@@ -87,9 +86,8 @@ class Repair : public std::enable_shared_from_this<Repair> {
   void On(const FetchEntriesReply& reply);
   void On(const FetchSnapshotReply& reply);
   void StoreChunk(const FetchSnapshotReply& chunk);
-  // Why a peer cannot help. kNotNow: try again later. kDataMissing: the peer does not have the data.
-  enum class PeerFailure { kNotNow, kDataMissing };
-  void SkipPeer(PeerFailure says, const std::string& why);
+  enum class PeerFailure { kTemporary, kDataMissing };
+  void SkipPeer(PeerFailure failure, const std::string& why);
   void EndRound();
   void Finish(absl::Status status);
   const NodeId& peer() const { return config_.peers[peer_index_]; }
@@ -107,10 +105,10 @@ class Repair : public std::enable_shared_from_this<Repair> {
   Duration reply_timeout_ = config_.call_timeout;  // grows to twice the time that the slowest reply took
   size_t peer_index_ = 0;
   uint64_t offset_ = 0;                         // offset of the requested chunk in the snapshot
-  std::map<NodeId, std::string> peer_answers_;  // the latest answer of each peer since the last pause
-  bool all_rejected_ = true;                    // every peer asked since the last pause lacks the data
-  Time all_rejected_since_ = kNever;            // since when all peers have reported that they do not have the data
-  Time tell_at_ = Time::min();                  // when to tell the observer again that no peer can help
+  std::map<NodeId, std::string> peer_answers_;  // each peer's answer in this round, for messages
+  bool all_lack_data_ = true;                   // every peer asked in this round lacks the data
+  Time all_lack_data_since_ = kNever;           // kNever unless all peers lacked the data in the last round
+  Time next_report_at_ = Time::min();           // when to tell the observer again that no peer can help
 };
 
 }  // namespace raftly

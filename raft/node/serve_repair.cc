@@ -10,11 +10,11 @@ namespace raftly {
 namespace {
 
 // Limits for the entries in one reply. A single larger entry is sent alone.
-constexpr size_t kBytesAtOnce = size_t{1} << 20;
-constexpr size_t kEntriesAtOnce = 4096;
+constexpr size_t kMaxFetchBytes = size_t{1} << 20;
+constexpr size_t kMaxFetchEntries = 4096;
 
 // Whether the log still contains these entries. It may have changed while they were read from disk.
-bool StillThere(const Log& log, const Entries& entries) {
+bool ContainsAll(const Log& log, const Entries& entries) {
   return std::all_of(entries.begin(), entries.end(), [&](const Entry& entry) { return log.Matches(entry.position()); });
 }
 
@@ -26,13 +26,13 @@ std::optional<std::string> RaftNode::Impl::CheckRepairRequest(const NodeId& from
   if (header.cluster_id == identity_.cluster_id()) return std::nullopt;
   if (header.cluster_id.empty() && core_->configuration().OtherMembers(config_.core.self).contains(from))
     return std::nullopt;
-  const auto named = [](const std::string& id) { return id.empty() ? std::string("none") : id; };
-  return absl::StrCat(config_.core.self, " of cluster ", named(identity_.cluster_id()),
-                      " rejects a repair request from ", from, " of cluster ", named(header.cluster_id));
+  const auto or_none = [](const std::string& id) { return id.empty() ? std::string("none") : id; };
+  return absl::StrCat(config_.core.self, " of cluster ", or_none(identity_.cluster_id()),
+                      " rejects a repair request from ", from, " of cluster ", or_none(header.cluster_id));
 }
 
-// Sends entries to a peer. If they are not in memory, they are read from disk first, and then this function is called
-// again with `read`.
+// Answers a peer's request for the entries that it has lost. If they are not in memory, this function reads them from
+// disk and then calls itself with the entries in `read`.
 void RaftNode::Impl::ServeEntries(const FetchEntriesRequest& request, ReplyFn reply, const Entries* read) {
   if (const auto error = CheckRepairRequest(request.from, request.header)) {
     return reply(PeerRejectedError(*error));
@@ -50,14 +50,15 @@ void RaftNode::Impl::ServeEntries(const FetchEntriesRequest& request, ReplyFn re
   } else if (held || replaced) {
     answer.anchor = held ? AnchorStatus::kHeld : AnchorStatus::kReplaced;
     answer.previous = {log.TermAt(request.first - 1), request.first - 1};
-    const uint64_t wanted = (replaced ? anchor.index + 1 : anchor.index) - request.first;
-    const size_t most = std::min<uint64_t>(wanted, kEntriesAtOnce);
+    const uint64_t missing = (replaced ? anchor.index + 1 : anchor.index) - request.first;
+    const size_t count = std::min<uint64_t>(missing, kMaxFetchEntries);
     if (read != nullptr) {
-      if (read->empty() || !StillThere(log, *read))
+      if (read->empty() || !ContainsAll(log, *read))
         return reply(absl::UnavailableError("the log has changed, try again"));
       answer.entries = *read;
-    } else if (most > 0 && !log.IsInMemory(request.first)) {
-      LogReadRequest from_disk{.reader = request.from, .from = request.first, .entries = most, .bytes = kBytesAtOnce};
+    } else if (count > 0 && !log.IsInMemory(request.first)) {
+      LogReadRequest from_disk{
+          .reader = request.from, .from = request.first, .entries = count, .bytes = kMaxFetchBytes};
       return disk_->Read(std::move(from_disk), [self = shared_from_this(), request,
                                                 reply = std::move(reply)](Entries entries) mutable {
         self->environment_.loop.Post([self, request, reply = std::move(reply), entries = std::move(entries)]() mutable {
@@ -65,8 +66,8 @@ void RaftNode::Impl::ServeEntries(const FetchEntriesRequest& request, ReplyFn re
           self->ServeEntries(request, std::move(reply), &entries);
         });
       });
-    } else if (most > 0) {
-      answer.entries = log.Slice(request.first, most, kBytesAtOnce);
+    } else if (count > 0) {
+      answer.entries = log.Slice(request.first, count, kMaxFetchBytes);
     }
   }
   reply(Reply(std::move(answer)));
@@ -77,11 +78,12 @@ void RaftNode::Impl::ServeFetchSnapshot(const FetchSnapshotRequest& request, Rep
     return reply(PeerRejectedError(*error));
   }
   const LogPosition newest = core_->snapshot();
-  const bool named = bool{request.last_included.index};
-  if (named ? request.last_included == newest : newest.index && newest.index >= request.at_least) {
+  const bool wants_specific = bool{request.last_included.index};
+  if (wants_specific ? request.last_included == newest : newest.index && newest.index >= request.at_least) {
     return SendSnapshotChunk(request, std::move(reply));
   }
-  if (named || applier_->applied() < request.at_least) return reply(Reply(FetchSnapshotReply{.term = core_->term()}));
+  if (wants_specific || applier_->applied() < request.at_least)
+    return reply(Reply(FetchSnapshotReply{.term = core_->term()}));
   snapshot_schedule_.AddRequest([self = shared_from_this(), request,
                                  reply = std::move(reply)](const absl::StatusOr<SnapshotInfo>& taken) mutable {
     if (!taken.ok()) return reply(taken.status());

@@ -13,9 +13,10 @@ struct SnapshotPolicy {
   // The node takes a snapshot when the log has grown by this many bytes since the last one. 0: no automatic snapshots.
   uint64_t log_bytes = 0;
   uint64_t keep_bytes = 0;  // how many bytes of the log are kept after a snapshot, for followers that lag slightly
-  size_t slice_bytes = size_t{256} << 10;  // bytes of the state to read at a time; no entries are applied meanwhile
-  // While a node takes a snapshot and clients are active, it pauses after each part of the state. The pause is this
-  // many times as long as reading and writing the part took, but at most max_pause.
+  // A snapshot copies the state in slices of this size. No entries are applied while a slice is read.
+  size_t slice_bytes = size_t{256} << 10;
+  // While clients write, a node that takes a snapshot pauses after each slice. The pause is the time that the slice
+  // took multiplied by this factor, but at most max_pause.
   int pause_factor = 20;
   Duration max_pause = std::chrono::milliseconds(250);
   uint64_t chunk_bytes = uint64_t{1} << 20;  // how many bytes of a snapshot are sent in one message
@@ -27,15 +28,14 @@ struct SnapshotPolicy {
   Duration retry = std::chrono::seconds(10);  // pause after a failed attempt to take a snapshot
 };
 
-// Whether to take a snapshot now. `since` is the size of the log since the last one. `lull` means that no client is
-// waiting for a write: snapshots preferably start then. If there is no lull, the log may grow to twice the intended
-// size first.
-inline bool IsSnapshotDue(const SnapshotPolicy& policy, uint64_t since, bool lull) {
-  return policy.log_bytes > 0 && since >= (lull ? 1 : 2) * policy.log_bytes;
+// Whether to take a snapshot now. `idle` means that no client is waiting for a write. A busy node postpones the
+// snapshot until the log has grown by twice SnapshotPolicy::log_bytes.
+inline bool IsSnapshotDue(const SnapshotPolicy& policy, uint64_t bytes_since_snapshot, bool idle) {
+  return policy.log_bytes > 0 && bytes_since_snapshot >= (idle ? 1 : 2) * policy.log_bytes;
 }
 // Whether to finish a snapshot without further pauses, because the log has grown to four times the intended size.
-inline bool IsSnapshotUrgent(const SnapshotPolicy& policy, uint64_t since) {
-  return policy.log_bytes > 0 && since >= 4 * policy.log_bytes;
+inline bool IsSnapshotUrgent(const SnapshotPolicy& policy, uint64_t bytes_since_snapshot) {
+  return policy.log_bytes > 0 && bytes_since_snapshot >= 4 * policy.log_bytes;
 }
 
 }  // namespace raftly

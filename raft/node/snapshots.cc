@@ -7,21 +7,21 @@
 
 namespace raftly {
 
-// A snapshot that is being taken. The apply executor reads the state part by part. Meanwhile, the snapshots executor
-// writes the previous part to disk.
+// A snapshot that is being taken. The state is copied in slices: the apply executor reads the next slice while the
+// snapshots executor writes the previous one to disk.
 struct Snapshots::SnapshotJob {
   SnapshotHeader header;
   std::unique_ptr<StateExporter> reader;          // used on the apply executor; null once everything is read
   std::unique_ptr<SnapshotStore::Writer> writer;  // used on the snapshots executor, like the following fields
   bool ended = false;
-  Index applied;  // last applied entry when the previous part was written
+  Index applied;  // the applied index when the previous slice was written
   Time begun;
   absl::AnyInvocable<void(absl::StatusOr<Info>)> done;
 };
 
 namespace {
 
-// How many parts of the state may be in memory, waiting to be written to disk.
+// How many slices of the state may be in memory while they wait to be written to disk.
 constexpr int kSlicesAhead = 2;
 
 }  // namespace
@@ -78,7 +78,7 @@ void Snapshots::Take(std::string configuration, absl::AnyInvocable<void(absl::St
   job->done = std::move(done);
   environment_.apply.Post([self = shared_from_this(), job] {
     job->reader = self->machine_.Save();
-    if (self->state_and_index_together_) return self->Begin(job);
+    if (self->atomic_snapshot_index_) return self->Begin(job);
     self->environment_.snapshots.Post(
         [self, job] { self->environment_.apply.Post([self, job] { self->Begin(job); }); });
   });
@@ -91,13 +91,13 @@ void Snapshots::Begin(const std::shared_ptr<SnapshotJob>& job) {
   job->header.machine = format_.name;
   job->header.machine_version = format_.version;
   job->applied = applier_->applied();
-  for (int ahead = 0; ahead < kSlicesAhead; ++ahead) NextSlice(job, Duration(0));
+  for (int i = 0; i < kSlicesAhead; ++i) NextSlice(job, Duration(0));
 }
 
-void Snapshots::NextSlice(const std::shared_ptr<SnapshotJob>& job, Duration rest) {
+void Snapshots::NextSlice(const std::shared_ptr<SnapshotJob>& job, Duration pause) {
   Task read = [self = shared_from_this(), job] { self->ReadSlice(job); };
-  if (rest == Duration(0)) return environment_.apply.Post(std::move(read));
-  environment_.loop.PostAt(environment_.loop.Now() + rest,
+  if (pause == Duration(0)) return environment_.apply.Post(std::move(read));
+  environment_.loop.PostAt(environment_.loop.Now() + pause,
                            [self = shared_from_this(), read = std::move(read)]() mutable {
                              self->environment_.apply.Post(std::move(read));
                            });
@@ -117,7 +117,7 @@ void Snapshots::ReadSlice(const std::shared_ptr<SnapshotJob>& job) {
 }
 
 void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::string& bytes, bool last,
-                           Duration read) {
+                           Duration read_time) {
   if (job->ended) return;
   const Time begin = environment_.loop.Now();
   absl::Status status;
@@ -131,10 +131,9 @@ void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::s
   if (status.ok()) status = job->writer->Append(bytes);
   if (status.ok() && last) status = job->writer->Commit();
   if (status.ok() && !last) {
-    // If entries were applied since the previous part, clients are active. Then pause, so that the snapshot does not
-    // slow them down.
+    // If entries were applied since the previous slice, clients are writing. Pause so as not to slow them down.
     const bool busy = std::exchange(job->applied, applier_->applied()) != applier_->applied();
-    const Duration took = read + (environment_.loop.Now() - begin);
+    const Duration took = read_time + (environment_.loop.Now() - begin);
     return NextSlice(job,
                      busy && !unthrottled_ ? std::min(policy_.pause_factor * took, policy_.max_pause) : Duration(0));
   }
@@ -172,19 +171,19 @@ void Snapshots::Prune(std::set<Index> needed, absl::AnyInvocable<void(Index)> do
         // Ignore errors: files that cannot be deleted now are deleted after the next snapshot.
         self->store_.Prune(needed).IgnoreError();
         const std::vector<Index>& kept = self->store_.indexes();
-        // If this is the only snapshot, keep the whole log: it replaces the snapshot if that turns out to be corrupt.
+        // With only one snapshot, keep the whole log, so that the state can be rebuilt if the snapshot is corrupt.
         if (kept.size() >= SnapshotStore::kRetainedSnapshots) done(kept.front());
       });
 }
 
 // ---- Receiving a snapshot ------------------------------------------------------------------------------------------
 
-void Snapshots::Store(InstallSnapshotRequest chunk, std::string cluster_id, EagerLoad ahead,
+void Snapshots::Store(InstallSnapshotRequest chunk, std::string cluster_id, EagerLoad eager_load,
                       absl::AnyInvocable<void(absl::StatusOr<ChunkStored>, std::string configuration)> done) {
   environment_.snapshots.Post([self = shared_from_this(), chunk = std::move(chunk), cluster_id = std::move(cluster_id),
-                               ahead, done = std::move(done)]() mutable {
+                               eager_load, done = std::move(done)]() mutable {
     std::string configuration;
-    absl::StatusOr<ChunkStored> stored = self->AppendChunk(chunk, cluster_id, ahead, configuration);
+    absl::StatusOr<ChunkStored> stored = self->AppendChunk(chunk, cluster_id, eager_load, configuration);
     self->environment_.loop.Post(
         [done = std::move(done), stored = std::move(stored), configuration = std::move(configuration)]() mutable {
           done(std::move(stored), std::move(configuration));
@@ -192,10 +191,9 @@ void Snapshots::Store(InstallSnapshotRequest chunk, std::string cluster_id, Eage
   });
 }
 
-// Stores a chunk that another node has sent. If it belongs to a different snapshot than the previous chunk, discards
-// the earlier one, because leaders send their newest snapshot.
+// Stores a chunk that another node has sent. A chunk of a different snapshot discards the partly received one.
 absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest& chunk, const std::string& cluster_id,
-                                                   EagerLoad ahead, std::string& configuration) {
+                                                   EagerLoad eager_load, std::string& configuration) {
   ChunkStored stored{.last_included = chunk.last_included, .size = chunk.size};
   if (receiver_ == nullptr || receiving_ != chunk.last_included) {
     receiver_.reset();
@@ -205,7 +203,7 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
     receiving_ = chunk.last_included;
   }
   stored.offset = receiver_->offset();
-  const bool begins = stored.offset == 0;
+  const bool is_first_chunk = stored.offset == 0;
   const absl::Status added = receiver_->Append(chunk.offset, chunk.data.view());
   if (absl::IsOutOfRange(added)) return stored;  // `stored` tells the sender where to continue
   if (!added.ok()) {
@@ -213,9 +211,9 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
     return added;
   }
   stored.offset = receiver_->offset();
-  if (ahead == EagerLoad::kEnabled) {
-    environment_.apply.Post([self = shared_from_this(), at = chunk.last_included, begins, end = stored.offset] {
-      if (begins) self->eager_loader_.reset();  // the snapshot is sent again from the start, so load it again
+  if (eager_load == EagerLoad::kEnabled) {
+    environment_.apply.Post([self = shared_from_this(), at = chunk.last_included, is_first_chunk, end = stored.offset] {
+      if (is_first_chunk) self->eager_loader_.reset();  // the snapshot is sent again from the start, so load it again
       self->LoadEagerly(at, end);
     });
   }
@@ -229,11 +227,12 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
                                             chunk.last_included.term.value));
   }
   if (absl::Status status = CheckLoadable(*header, format_); !status.ok()) return status;
-  const auto theirs = DecodeClusterId(Entry{.type = EntryType::kConfig, .data = Bytes(header->configuration)});
-  if (theirs && !cluster_id.empty() && *theirs != cluster_id) {
+  const auto snapshot_cluster =
+      DecodeClusterId(Entry{.type = EntryType::kConfig, .data = Bytes(header->configuration)});
+  if (snapshot_cluster && !cluster_id.empty() && *snapshot_cluster != cluster_id) {
     return absl::FailedPreconditionError(absl::StrCat("the snapshot of index ", chunk.last_included.index.value,
-                                                      " belongs to cluster ", *theirs, ", but this node belongs to ",
-                                                      cluster_id));
+                                                      " belongs to cluster ", *snapshot_cluster,
+                                                      ", but this node belongs to ", cluster_id));
   }
   if (absl::Status status = complete->Commit().status(); !status.ok()) return status;
   configuration = header->configuration;
@@ -241,8 +240,8 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
   return stored;
 }
 
-// Loads the part of the snapshot that has arrived, up to offset `end`. Reads it back from the file, so that waiting
-// tasks use no memory for it. Runs on the apply executor. If this fails, Load reports the error later.
+// Feeds the snapshot that is being received to the state machine, up to offset `end`. The bytes are read back from the
+// file, so that chunks do not pile up in memory. Runs on the apply executor. Load reports any error later.
 void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
   if (stopping_ || at.index <= applier_->position().index)
     return eager_loader_.reset();  // stop loading: the state machine does not need this snapshot any more
@@ -256,9 +255,9 @@ void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
 
 void Snapshots::Load(LogPosition at, absl::AnyInvocable<void(absl::Status)> failed) {
   environment_.apply.Post([self = shared_from_this(), at, failed = std::move(failed)]() mutable {
-    std::optional<StateLoader> ahead = std::exchange(self->eager_loader_, std::nullopt);
-    const bool begun = ahead && self->eager_snapshot_ == at;
-    const absl::StatusOr<Info> info = begun ? self->FinishLoading(at.index, *ahead) : self->Load(at.index);
+    std::optional<StateLoader> loader = std::exchange(self->eager_loader_, std::nullopt);
+    const bool begun = loader && self->eager_snapshot_ == at;
+    const absl::StatusOr<Info> info = begun ? self->FinishLoading(at.index, *loader) : self->Load(at.index);
     if (info.ok()) {
       self->applier_->SetPosition(at);
       if (self->observer_ != nullptr) self->observer_->OnStateLoaded(at);

@@ -41,11 +41,11 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
         machine_(machine),
         applier_(std::move(applier)),
         policy_(policy),
-        state_and_index_together_(protections.atomic_snapshot_index),
+        atomic_snapshot_index_(protections.atomic_snapshot_index),
         observer_(observer),
         store_(environment.files, std::move(directory), protections.sync_before_rename) {}
 
-  // Loads the newest intact snapshot into the state machine, before the node runs. Sets corrupt snapshots aside and
+  // Loads the newest intact snapshot into the state machine, before the node runs. Quarantines corrupt snapshots and
   // tries older ones. Returns nullopt if there is no snapshot and the log is complete without one.
   //
   // `log_base` is the position before the first entry in the log. Returns DataLoss if no intact snapshot reaches it, or
@@ -63,9 +63,9 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   void StopThrottling() { unthrottled_ = true; }
   // Cancels the snapshot that is being taken, and the one that is being loaded. May be called from any thread.
   void Stop();
-  // Deletes old snapshots, except those that are `needed` for peers. If at least SnapshotStore::kRetainedSnapshots
-  // remain, `done` receives the last index in the oldest of them, on the snapshots executor: log entries up to that
-  // index are no longer needed.
+  // Deletes old snapshots, except those that are `needed` for peers. Then calls `done` on the snapshots executor with
+  // the last index of the oldest remaining snapshot, up to which the log may be deleted. Does not call `done` if fewer
+  // than SnapshotStore::kRetainedSnapshots remain.
   void Prune(std::set<Index> needed, absl::AnyInvocable<void(Index)> done);
 
   // Whether the state machine may load a snapshot while its chunks are still arriving.
@@ -73,7 +73,7 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // Stores a chunk of a snapshot that another node sends. `done` runs on the loop. It receives an error if the chunk
   // could not be stored, or if the complete snapshot is invalid or does not belong to the cluster `cluster_id` (empty:
   // unknown).
-  void Store(InstallSnapshotRequest chunk, std::string cluster_id, EagerLoad ahead,
+  void Store(InstallSnapshotRequest chunk, std::string cluster_id, EagerLoad eager_load,
              absl::AnyInvocable<void(absl::StatusOr<ChunkStored>, std::string configuration)> done);
   // Loads the received snapshot `at` into the state machine, after all entries that were passed to Applier::Apply
   // before. If this fails, nothing more can be applied, and `failed` runs on the loop.
@@ -94,10 +94,10 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   void LoadEagerly(LogPosition at, uint64_t end);
   void Begin(const std::shared_ptr<SnapshotJob>& job);
   void ReadSlice(const std::shared_ptr<SnapshotJob>& job);
-  void NextSlice(const std::shared_ptr<SnapshotJob>& job, Duration rest);
-  void WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::string& bytes, bool last, Duration read);
+  void NextSlice(const std::shared_ptr<SnapshotJob>& job, Duration pause);
+  void WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::string& bytes, bool last, Duration read_time);
   absl::StatusOr<ChunkStored> AppendChunk(const InstallSnapshotRequest& chunk, const std::string& cluster_id,
-                                          EagerLoad ahead, std::string& configuration);
+                                          EagerLoad eager_load, std::string& configuration);
   absl::StatusOr<InstallSnapshotRequest> ReadChunkFromStore(InstallSnapshotRequest chunk) const;
 
   const Environment environment_;
@@ -107,7 +107,7 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   const SnapshotPolicy policy_;
   // If false, entries may be applied between saving the state and reading its index, so the snapshot claims to contain
   // entries that it lacks. False only in the lab (Protections::atomic_snapshot_index).
-  const bool state_and_index_together_;
+  const bool atomic_snapshot_index_;
   NodeObserver* const observer_;
 
   std::atomic<bool> stopping_ = false;

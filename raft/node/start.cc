@@ -10,7 +10,7 @@ namespace raftly {
 namespace {
 
 // If the disk is too full for the repaired log, the node tries again after this time.
-constexpr Duration kRetry = std::chrono::seconds(1);
+constexpr Duration kFullDiskRetry = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -27,7 +27,7 @@ absl::Status RaftNode::Impl::Start() {
     environment_.loop.Post([self = shared_from_this()] { self->StartParticipating(); });
     return absl::OkStatus();
   }
-  if (config_.core.peers.empty() && !found->damage->NamesOthers(config_.core.self)) return found->damage->what;
+  if (config_.core.peers.empty() && !found->damage->HasOtherMembers(config_.core.self)) return found->damage->what;
   repairing_ = true;
   published_.Update(environment_.loop.Now(), std::nullopt, [this](NodeStatus& status) {
     status.id = config_.core.self;
@@ -63,13 +63,13 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::ReadDirectory(
   auto opened = Wal::Open(environment_.files, config_.data_dir, wal);
   if (absl::IsDataLoss(opened.status())) return AssessDamage(opened.status(), wal);
   if (!opened.ok()) return opened.status();
-  if (absl::Status taken = identity_.CheckAgainstLog(*opened); !taken.ok()) return taken;
+  if (absl::Status status = identity_.CheckAgainstLog(*opened); !status.ok()) return status;
   DirectoryContents found;
   absl::StatusOr<std::optional<Snapshots::Info>> snapshot = snapshots_->Open(opened->base);
   if (absl::IsDataLoss(snapshot.status())) {
     found.damage = {.what = snapshot.status(),
                     .log = nullptr,
-                    .whole_log = std::move(opened->log),
+                    .intact_log = std::move(opened->log),
                     .snapshot_from = opened->base.index};
     found.damage->CollectClusterInfo(opened->entries);
     CollectClusterInfoFromSnapshots(*found.damage);
@@ -92,7 +92,7 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::AssessDamage(c
   if (snapshot.ok() && *snapshot) (*repair)->StartFromSnapshot((*snapshot)->last_included);
   if (!(*repair)->complete()) {
     DirectoryContents found;
-    found.damage = {.what = what, .log = *std::move(repair), .whole_log = nullptr, .snapshot_from = {}};
+    found.damage = {.what = what, .log = *std::move(repair), .intact_log = nullptr, .snapshot_from = {}};
     found.damage->CollectClusterInfo(found.damage->log->entries_before());
     found.damage->CollectClusterInfo(found.damage->log->entries_after());
     CollectClusterInfoFromSnapshots(*found.damage);
@@ -110,8 +110,8 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::AssessDamage(c
   return ReadDirectory();
 }
 
-// Looks for the members in the newest snapshot, even if the snapshot is corrupt. A wrong list of members does no harm,
-// because the node checks all data that it gets from them.
+// Looks for the members in the newest snapshot's header, even if the snapshot is corrupt. Asking the wrong nodes for
+// help does no harm, because the repair checks all data that it receives.
 void RaftNode::Impl::CollectClusterInfoFromSnapshots(DirectoryDamage& damage) const {
   const std::optional<SnapshotHeader> header = snapshots_->NewestHeader();
   if (!header) return;
@@ -177,11 +177,11 @@ void RaftNode::Impl::StartParticipating() {
 
 void RaftNode::Impl::BeginRepair(DirectoryDamage damage) {
   if (halted_) return;
-  // Prefer the addresses in the log to those of the first start, because they may be newer.
-  std::map<NodeId, Member> reached = config_.first_members;
-  for (const NodeId& peer : config_.core.peers) reached[peer];
-  for (const auto& [node, member] : damage.members) reached.insert_or_assign(node, member);
-  environment_.transport.SetPeers(AddressesOf(reached));
+  // Addresses from the log override the configured ones, which may be outdated.
+  std::map<NodeId, Member> known_members = config_.first_members;
+  for (const NodeId& peer : config_.core.peers) known_members[peer];
+  for (const auto& [node, member] : damage.members) known_members.insert_or_assign(node, member);
+  environment_.transport.SetPeers(AddressesOf(known_members));
   if (repair_ == nullptr) {
     repair_ = std::make_shared<Repair>(environment_,
                                        Repair::Config{.self = config_.core.self,
@@ -197,8 +197,8 @@ void RaftNode::Impl::BeginRepair(DirectoryDamage damage) {
   repair_->Begin(std::move(damage));
 }
 
-// Called when the missing data was fetched, or no peer has it. Writes the data on the disk executor, and reads the
-// whole directory again.
+// Called when Repair has finished. After a success, writes the fetched entries on the disk executor and reads the data
+// directory again.
 void RaftNode::Impl::OnFetched(const absl::Status& status, DirectoryDamage damage) {
   if (halted_) return;
   if (!status.ok()) return AbortStart(status);
@@ -223,7 +223,7 @@ void RaftNode::Impl::OnLogRepaired(absl::StatusOr<DirectoryContents> found, Dire
   if (halted_) return;
   if (absl::IsResourceExhausted(found.status()) && damage.log != nullptr) {
     environment_.loop.PostAt(
-        environment_.loop.Now() + kRetry,
+        environment_.loop.Now() + kFullDiskRetry,
         [self = shared_from_this(), damage = std::make_shared<DirectoryDamage>(std::move(damage))] {
           self->OnFetched(absl::OkStatus(), std::move(*damage));
         });

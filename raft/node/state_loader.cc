@@ -4,16 +4,16 @@
 
 namespace raftly {
 
-absl::Status CheckLoadable(const SnapshotHeader& header, const StateMachine::Format& ours) {
-  if (header.machine != ours.name) {
+absl::Status CheckLoadable(const SnapshotHeader& header, const StateMachine::Format& supported) {
+  if (header.machine != supported.name) {
     return absl::UnimplementedError(absl::StrCat("the snapshot of index ", header.last_included.index.value,
                                                  " was written by \"", header.machine, "\", but this node runs \"",
-                                                 ours.name, "\""));
+                                                 supported.name, "\""));
   }
-  if (header.machine_version > ours.version) {
-    return absl::UnimplementedError(absl::StrCat("the snapshot of index ", header.last_included.index.value,
-                                                 " has version ", header.machine_version, " of the format \"",
-                                                 ours.name, "\"; this program supports versions up to ", ours.version));
+  if (header.machine_version > supported.version) {
+    return absl::UnimplementedError(absl::StrCat(
+        "the snapshot of index ", header.last_included.index.value, " has version ", header.machine_version,
+        " of the format \"", supported.name, "\"; this program supports versions up to ", supported.version));
   }
   return absl::OkStatus();
 }
@@ -22,8 +22,8 @@ absl::Status StateLoader::Feed(std::string_view bytes) {
   size_ += bytes.size();  // count the bytes even after an error, so that the caller does not read them again
   if (!status_.ok()) return status_;
   status_ = decoder_.Feed(bytes, [this](std::string_view block) {
-    absl::Status begun = BeginState();
-    return begun.ok() ? writer_->Write(block) : begun;
+    absl::Status status = BeginState();
+    return status.ok() ? writer_->Write(block) : status;
   });
   return status_;
 }
@@ -33,14 +33,14 @@ absl::Status StateLoader::BeginState() {
   if (writer_ != nullptr) return absl::OkStatus();
   const SnapshotHeader& header = decoder_.header();
   absl::Status status = decoder_.CheckIndex(index_);
-  if (status.ok()) status = CheckLoadable(header, ours_);
+  if (status.ok()) status = CheckLoadable(header, supported_);
   if (status.ok()) writer_ = machine_.Load(header.machine_version, header.last_included.index);
   return status;
 }
 
 absl::StatusOr<SnapshotHeader> StateLoader::Finish() {
   if (status_.ok()) status_ = decoder_.Finish();
-  if (status_.ok()) status_ = BeginState();  // if the state is empty, Feed has not called this yet
+  if (status_.ok()) status_ = BeginState();  // Feed does not call BeginState if the state is empty
   if (status_.ok()) status_ = writer_->Finish();
   if (!status_.ok()) return status_;
   return decoder_.header();

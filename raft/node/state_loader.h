@@ -20,14 +20,14 @@
 
 namespace raftly {
 
-// Returns Unimplemented if another kind of state machine, or a newer version of `ours`, wrote the snapshot.
-absl::Status CheckLoadable(const SnapshotHeader& header, const StateMachine::Format& ours);
+// Returns Unimplemented if the snapshot has another format than `supported`, or a newer version of that format.
+absl::Status CheckLoadable(const SnapshotHeader& header, const StateMachine::Format& supported);
 
 class StateLoader {
  public:
   // `source` describes the snapshot's origin in error messages.
-  StateLoader(StateMachine& machine, StateMachine::Format ours, Index index, std::string source)
-      : machine_(machine), ours_(std::move(ours)), index_(index), decoder_(std::move(source)) {}
+  StateLoader(StateMachine& machine, StateMachine::Format supported, Index index, std::string source)
+      : machine_(machine), supported_(std::move(supported)), index_(index), decoder_(std::move(source)) {}
 
   // Loads the next bytes. Returns DataLoss if the snapshot is corrupt, or an error of CheckLoadable. After an error,
   // all later calls return the same one.
@@ -39,7 +39,7 @@ class StateLoader {
   absl::Status BeginState();
 
   StateMachine& machine_;
-  const StateMachine::Format ours_;
+  const StateMachine::Format supported_;
   const Index index_;
   SnapshotDecoder decoder_;
   std::unique_ptr<StateImporter> writer_;  // null until the header is complete

@@ -26,10 +26,10 @@ using namespace std::chrono_literals;
 
 TEST(SnapshotPolicy, IsTakenDuringALullOrAtTwiceTheLimit) {
   const SnapshotPolicy policy{.log_bytes = 100};
-  EXPECT_FALSE(IsSnapshotDue(policy, 99, /*lull=*/true));
-  EXPECT_TRUE(IsSnapshotDue(policy, 100, /*lull=*/true));
-  EXPECT_FALSE(IsSnapshotDue(policy, 199, /*lull=*/false));
-  EXPECT_TRUE(IsSnapshotDue(policy, 200, /*lull=*/false));
+  EXPECT_FALSE(IsSnapshotDue(policy, 99, /*idle=*/true));
+  EXPECT_TRUE(IsSnapshotDue(policy, 100, /*idle=*/true));
+  EXPECT_FALSE(IsSnapshotDue(policy, 199, /*idle=*/false));
+  EXPECT_TRUE(IsSnapshotDue(policy, 200, /*idle=*/false));
   EXPECT_FALSE(IsSnapshotUrgent(policy, 399));
   EXPECT_TRUE(IsSnapshotUrgent(policy, 400));
 }
