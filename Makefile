@@ -19,7 +19,7 @@ FILTER := $(wordlist 2,$(words $(MAKECMDGOALS)),$(MAKECMDGOALS))
 $(eval $(FILTER):;@:)
 endif
 
-.PHONY: help deps build test test-short test-debug test-asan test-tsan test-web bench load failover context-switches follower-load startup soak years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web screenshots docker-build docker-up docker-down docker-logs fmt lint clean
+.PHONY: help deps build test test-short test-debug test-asan test-tsan test-web bench load failover context-switches follower-load slow-links startup soak years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web screenshots docker-build docker-up docker-down docker-logs fmt lint clean
 
 help:
 	@echo 'make build             build everything; installs missing Debian packages first'
@@ -34,6 +34,7 @@ help:
 	@echo 'make startup           measure recovery time and memory for different log lengths (ENTRIES="10000 1000000")'
 	@echo 'make context-switches  measure context switches, CPU time and system calls per write, by thread (CONNECTIONS=1)'
 	@echo 'make follower-load     compare requests through the leader, a follower and all nodes (CONNECTIONS=64)'
+	@echo 'make slow-links        measure replication with limited bandwidth and long round trips (ROWS=snapshot BIN=dir)'
 	@echo 'make soak              write at full speed while nodes are killed, then check for lost writes (MINUTES=10)'
 	@echo 'make years             measure memory, restarts and snapshots after many writes (WRITES=10000000 MIB=1024)'
 	@echo 'make cluster           run a local cluster until Ctrl-C (NODES=3 DATA=data HOST=127.0.0.1)'
@@ -93,6 +94,10 @@ context-switches:
 follower-load:
 	@$(BUILD) raftly-server raftly-load
 	@bench/follower_load.sh $(or $(CONNECTIONS),64)
+
+slow-links:
+	@$(BUILD) raftly-link raftly-load $(if $(BIN),,raftly-server)
+	@bench/slow_links.py $(if $(BIN),--bin '$(BIN)') $(if $(SCALE),--scale $(SCALE)) $(ROWS)
 
 failover:
 	@$(BUILD) raftly-server

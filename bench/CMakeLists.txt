@@ -5,5 +5,6 @@ add_executable(raftly-bench local_cluster.cc log_bench.cc propose_bench.cc raw_s
 target_link_libraries(raftly-bench PRIVATE gRPC::grpc++ raftly_grpc raftly_node raftly_transport benchmark::benchmark_main
                                            absl::statusor)
 
+add_subdirectory(link)
 add_subdirectory(load)
 add_subdirectory(soak)
