@@ -18,6 +18,10 @@ constexpr size_t kMaxOutgoingBytes = size_t{64} << 20;
 
 }  // namespace
 
+absl::Status UnsentError(const absl::Status& why, bool report_unsent) {
+  return report_unsent ? absl::AbortedError(absl::StrCat(why.message(), "; the request was not sent")) : why;
+}
+
 void PeerStream::Open(const std::shared_ptr<grpc::Channel>& channel, grpc::CompletionQueue& completions, OnEnd on_end) {
   MutexLock lock(mutex_);
   on_end_ = std::move(on_end);
@@ -38,7 +42,8 @@ bool PeerStream::Send(const Outgoing& message, Duration timeout, ReplyFn& done) 
       const uint64_t number = ++last_number_;
       const Time now = SteadyNow();
       const Time deadline = timeout < kNever - now ? now + timeout : kNever;
-      waiting_.emplace(number, PendingCall{deadline, std::move(done), message.report_unsent});
+      const Time send_by = message.report_unsent ? now + (deadline - now) / 2 : kNever;
+      waiting_.emplace(number, PendingCall{deadline, send_by, std::move(done)});
       outgoing_.push_back({number, message.encode(number)});
       outgoing_bytes_ += outgoing_.back().bytes.Length();
       Arm();
@@ -46,7 +51,8 @@ bool PeerStream::Send(const Outgoing& message, Duration timeout, ReplyFn& done) 
       return true;
     }
   }
-  done(absl::UnavailableError(absl::StrCat(peer_, ": too many unsent or unanswered requests")));
+  done(UnsentError(absl::UnavailableError(absl::StrCat(peer_, ": too many unsent or unanswered requests")),
+                   message.report_unsent));
   return true;
 }
 
@@ -62,7 +68,9 @@ void PeerStream::WriteNext() {
     const Unsent next = std::move(outgoing_.front());
     outgoing_.pop_front();
     outgoing_bytes_ -= next.bytes.Length();
-    if (waiting_.count(next.number) == 0) continue;  // the request has timed out
+    const auto call = waiting_.find(next.number);
+    if (call == waiting_.end()) continue;  // the request has timed out
+    call->second.send_by = kNever;
     write_in_flight_ = true;
     return stream_->Write(next.bytes, writing_.Begin(shared_from_this()));
   }
@@ -114,7 +122,7 @@ absl::StatusOr<Reply> PeerStream::DecodeResponse(pb::ReplicateResponse& response
 void PeerStream::Arm() {
   if (ended_ || waiting_.empty()) return;
   Time earliest = kNever;
-  for (const auto& [number, waiting] : waiting_) earliest = std::min(earliest, waiting.deadline);
+  for (const auto& [number, waiting] : waiting_) earliest = std::min(earliest, waiting.expiry());
   if (earliest >= armed_for_) return;
   const bool armed = armed_for_ != kNever;
   armed_for_ = earliest;
@@ -124,7 +132,7 @@ void PeerStream::Arm() {
 }
 
 void PeerStream::OnAlarm(bool) {
-  std::vector<ReplyFn> late;
+  std::vector<PendingCall> late;
   {
     MutexLock lock(mutex_);
     armed_for_ = kNever;
@@ -134,15 +142,16 @@ void PeerStream::OnAlarm(bool) {
     const Time now = SteadyNow();
     for (auto it = waiting_.begin(); it != waiting_.end();) {
       const auto next = std::next(it);
-      if (it->second.deadline <= now) {
-        late.push_back(std::move(it->second.done));
+      if (it->second.expiry() <= now) {
+        late.push_back(std::move(it->second));
         waiting_.erase(it);
       }
       it = next;
     }
     Arm();
   }
-  for (ReplyFn& done : late) done(absl::DeadlineExceededError(absl::StrCat(peer_, ": no response before the timeout")));
+  for (PendingCall& call : late)
+    call.Fail(absl::DeadlineExceededError(absl::StrCat(peer_, ": no response before the timeout")));
 }
 
 // ---- End of the stream ---------------------------------------------------------------------------------------------
@@ -154,25 +163,19 @@ void PeerStream::Finish() {
 
 void PeerStream::OnFinished(bool) {
   std::map<uint64_t, PendingCall> waiting;
-  std::deque<Unsent> unsent;
   absl::Status why;
   {
     MutexLock lock(mutex_);
     ended_ = true;
     waiting.swap(waiting_);
-    unsent.swap(outgoing_);
+    outgoing_.clear();
     alarm_.Cancel();
     why = !cancelled_.ok() ? cancelled_
                            : absl::Status(static_cast<absl::StatusCode>(status_.error_code()),
                                           absl::StrCat(peer_, ": ", status_.error_message()));
     if (why.ok()) why = absl::UnavailableError(absl::StrCat(peer_, ": the peer ended the stream"));
   }
-  for (auto& [number, one] : waiting) {
-    const bool left =
-        std::none_of(unsent.begin(), unsent.end(), [n = number](const Unsent& u) { return u.number == n; });
-    one.done(one.report_unsent && !left ? absl::AbortedError(absl::StrCat(why.message(), "; the request was not sent"))
-                                        : why);
-  }
+  for (auto& [number, call] : waiting) call.Fail(why);
   // Clear on_end_ while calling it, because it may hold a shared_ptr that would keep this stream alive forever.
   std::exchange(on_end_, nullptr)(status_);
 }

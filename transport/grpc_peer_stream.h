@@ -1,5 +1,6 @@
-// The client side of the Replicate RPC: one long-lived stream to a peer. It carries a leader's appends, and a
-// follower's ReadIndex requests and forwarded commands. Each request has a number, and the response repeats it.
+// The client side of the Replicate RPC: one long-lived stream to a peer. It carries a leader's appends and snapshot
+// chunks, and a follower's ReadIndex requests and forwarded commands. Requests arrive in order. Each has a number, and
+// the response repeats it.
 //
 //   auto stream = std::make_shared<PeerStream>("node2 (10.0.0.2:7001)");
 //   stream->Open(channel, completions, on_end);
@@ -12,6 +13,7 @@
 #include <grpcpp/generic/generic_stub.h>
 #include <grpcpp/grpcpp.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -31,6 +33,9 @@
 
 namespace raftly {
 
+// The error for a request that was never sent because of `why`. See PeerStream::Outgoing::report_unsent.
+absl::Status UnsentError(const absl::Status& why, bool report_unsent);
+
 class PeerStream : public std::enable_shared_from_this<PeerStream> {
  public:
   // A request to send. `encode` serializes it; Send calls it with the number that identifies the request on this
@@ -38,8 +43,8 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   struct Outgoing {
     absl::FunctionRef<grpc::ByteBuffer(uint64_t number)> encode;
     size_t bytes = 0;  // approximate size of the request
-    // If true, the request fails with Aborted when the stream ends before it was sent, so the caller knows that it had
-    // no effect.
+    // If true, a request that was never sent fails with Aborted, so the caller knows that it had no effect. It waits in
+    // the queue for at most half of its timeout, which leaves the caller time to retry.
     bool report_unsent = false;
   };
   // Called once when the stream has ended, on the thread that polls the gRPC completion queue. By then all pending
@@ -52,7 +57,7 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   // Starts the stream. Call it exactly once. Until `on_end` has run, `completions` must not be shut down, and another
   // thread must poll it and call Completion::OnDone for each event.
   void Open(const std::shared_ptr<grpc::Channel>& channel, grpc::CompletionQueue& completions, OnEnd on_end);
-  // Sends a request and passes the reply or error to `done`. The error is Unavailable if too many requests are pending.
+  // Sends a request and passes the reply or error to `done`. The request is not sent if too many requests are pending.
   // If the stream has ended, returns false and leaves `done` untouched, so that the caller can retry on a new stream.
   bool Send(const Outgoing& message, Duration timeout, ReplyFn& done);
   // Ends the stream. All open requests fail with `why`.
@@ -78,9 +83,12 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
     std::shared_ptr<PeerStream> stream_;
   };
   struct PendingCall {
+    Time expiry() const { return std::min(deadline, send_by); }
+    void Fail(const absl::Status& why) { done(UnsentError(why, /*report_unsent=*/send_by != kNever)); }
+
     Time deadline;
+    Time send_by;  // kNever once the request is sent, and for requests without `report_unsent`
     ReplyFn done;
-    bool report_unsent;
   };
   struct Unsent {
     uint64_t number;
