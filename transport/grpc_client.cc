@@ -13,11 +13,24 @@ std::string PeerAddress(const std::string& address) {
   return address.rfind(':', 0) == 0 ? absl::StrCat("127.0.0.1", address) : address;
 }
 
-grpc::ChannelArguments ChannelSettings() {
+// When gRPC gives up a connection and opens a new one. Without this, TCP could wait up to two minutes after a long
+// partition before it retransmits.
+struct Keepalive {
+  std::chrono::milliseconds silence;  // gRPC sends a ping after it has received nothing for this long
+  // The time limit for the answer to a ping. gRPC also sets it as TCP_USER_TIMEOUT: the kernel closes the connection if
+  // transmitted bytes are not acknowledged for this long.
+  std::chrono::milliseconds timeout;
+};
+constexpr Keepalive kControlKeepalive{.silence = std::chrono::seconds(2), .timeout = std::chrono::seconds(2)};
+// On a data connection a ping would wait behind large messages, so it is only the last resort after a long silence.
+// TCP_USER_TIMEOUT detects a partition sooner, and tolerates a link that is merely slow.
+constexpr std::chrono::seconds kDataKeepaliveTimeout{3};
+
+grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
   grpc::ChannelArguments arguments;
   arguments.SetMaxReceiveMessageSize(kMaxReceiveBytes);
   arguments.SetMaxSendMessageSize(-1);
-  arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
+  arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);  // most replies are small, so the probe would only add pings
   arguments.SetInt(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kReadAheadBytes);
   // gRPC must not retry: Transport::Call sends a request at most once, and the Raft core decides about retries.
   arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
@@ -26,13 +39,11 @@ grpc::ChannelArguments ChannelSettings() {
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
   arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 1000);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
-  // After a long partition TCP may wait up to two minutes before it retransmits. Keepalive pings close a connection
-  // that does not respond, so that a new one is opened sooner.
-  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, 2000);
-  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 2000);
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, static_cast<int>(keepalive.silence.count()));
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, static_cast<int>(keepalive.timeout.count()));
   // Connect directly even if the variable http_proxy is set.
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
-  // Open a separate connection for each channel, even if several nodes run in one process.
+  // By default, gRPC channels to the same address may share one TCP connection.
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   return arguments;
 }
@@ -51,6 +62,22 @@ absl::Status ToAbsl(const std::string& peer, const grpc::Status& status) {
 }
 
 }  // namespace
+
+void GrpcClient::Connection::ConnectNow() const {
+  if (channel->GetState(/*try_to_connect=*/true) == GRPC_CHANNEL_READY) return;
+  grpc::experimental::ChannelResetConnectionBackoff(channel.get());
+}
+
+void GrpcClient::Connection::Forget(const std::shared_ptr<PeerStream>& ended) {
+  MutexLock lock(mutex);
+  if (stream == ended) stream = nullptr;
+}
+
+void GrpcClient::Connection::Close(const absl::Status& why) {
+  MutexLock lock(mutex);
+  closed = why;
+  if (stream != nullptr) stream->Cancel(why);
+}
 
 // An RPC in progress that has one request and one response.
 class GrpcClient::OpenCall : public Completion {
@@ -105,8 +132,8 @@ class GrpcClient::TypedCall : public OpenCall {
 };
 
 GrpcClient::GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup, grpc::CompletionQueue& completions,
-                       std::shared_ptr<PeerCredentials> credentials)
-    : completions_(completions), credentials_(std::move(credentials)) {
+                       std::shared_ptr<PeerCredentials> credentials, std::chrono::milliseconds max_data_silence)
+    : completions_(completions), credentials_(std::move(credentials)), max_data_silence_(max_data_silence) {
   resolver_ = std::make_unique<Resolver>(
       std::map<NodeId, std::string>{}, std::move(lookup),
       [this](const NodeId& id, const absl::StatusOr<std::string>& target) { OnResolved(id, target); });
@@ -115,7 +142,7 @@ GrpcClient::GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup
 
 GrpcClient::~GrpcClient() { Stop(); }
 
-// Peers whose address is unchanged keep their connection. Streams to peers that were removed or have moved are
+// Peers whose address is unchanged keep their connections. Streams to peers that were removed or have moved are
 // cancelled.
 void GrpcClient::SetPeers(const std::map<NodeId, std::string>& peers) {
   std::map<NodeId, std::string> names;
@@ -134,7 +161,7 @@ void GrpcClient::SetPeers(const std::map<NodeId, std::string>& peers) {
       }
     }
   }
-  for (const auto& [id, peer] : gone) CloseStream(*peer);
+  for (const auto& [id, peer] : gone) Disconnect(*peer);
   resolver_->SetAddresses(names);
 }
 
@@ -148,22 +175,22 @@ std::shared_ptr<GrpcClient::Peer> GrpcClient::NewPeer(const NodeId& id, const st
   return peer;
 }
 
-void GrpcClient::CloseStream(const Peer& peer) {
-  std::shared_ptr<PeerStream> stream;
-  {
-    MutexLock lock(peer.stream_slot->mutex);
-    stream = std::exchange(peer.stream_slot->open, nullptr);
-  }
-  if (stream != nullptr)
-    stream->Cancel(absl::UnavailableError(absl::StrCat(peer.name, ": is no longer a peer or has a new address")));
+void GrpcClient::Disconnect(const Peer& peer) {
+  if (peer.control == nullptr) return;
+  const auto why = absl::UnavailableError(absl::StrCat(peer.name, ": is no longer a peer or has a new address"));
+  peer.control->Close(why);
+  peer.data->Close(why);
 }
 
 void GrpcClient::Connect(Peer& peer, const std::string& target) const {
   const auto credentials =
       credentials_ == nullptr ? grpc::InsecureChannelCredentials() : credentials_->ForChannelTo(peer.id);
+  const auto connection = [&](const Keepalive& keepalive) {
+    return std::make_unique<Connection>(grpc::CreateCustomChannel(target, credentials, ChannelSettings(keepalive)));
+  };
   peer.target = target;
-  peer.channel = grpc::CreateCustomChannel(target, credentials, ChannelSettings());
-  peer.stub = pb::RaftService::NewStub(peer.channel);
+  peer.control = connection(kControlKeepalive);
+  peer.data = connection({.silence = max_data_silence_, .timeout = kDataKeepaliveTimeout});
 }
 
 void GrpcClient::OnResolved(const NodeId& id, const absl::StatusOr<std::string>& target) {
@@ -172,10 +199,13 @@ void GrpcClient::OnResolved(const NodeId& id, const absl::StatusOr<std::string>&
   auto peer = NewPeer(id, known->address);
   peer->unresolved = target.status();
   if (target.ok()) Connect(*peer, *target);
-  MutexLock lock(peers_mutex_);
-  PeerPtr& now = peers_[id];
-  if (now == known) now = std::move(peer);
-  if (now == nullptr) peers_.erase(id);
+  {
+    MutexLock lock(peers_mutex_);
+    const auto current = peers_.find(id);
+    if (current == peers_.end() || current->second != known) return;  // SetPeers has changed the peer meanwhile
+    current->second = std::move(peer);
+  }
+  Disconnect(*known);
 }
 
 GrpcClient::PeerPtr GrpcClient::Find(const NodeId& id) {
@@ -191,112 +221,109 @@ std::string GrpcClient::TargetOf(const NodeId& id) {
 
 void GrpcClient::ResetConnectBackoff(const NodeId& id) {
   const PeerPtr peer = Find(id);
-  if (peer != nullptr && peer->channel != nullptr) {
-    grpc::experimental::ChannelResetConnectionBackoff(peer->channel.get());
-  }
+  if (peer == nullptr || peer->control == nullptr) return;
+  peer->data->ConnectNow();
+  peer->control->ConnectNow();
 }
 
 void GrpcClient::Call(const NodeId& to, const Request& request, Duration timeout, ReplyFn done) {
   const PeerPtr peer = Find(to);
   if (peer == nullptr) return done(absl::NotFoundError(absl::StrCat(to, " is not a peer")));
-  if (peer->stub == nullptr) {
-    return done(absl::Status(peer->unresolved.code(), absl::StrCat(peer->name, ": ", peer->unresolved.message())));
+  if (peer->control == nullptr) {
+    const absl::Status why(peer->unresolved.code(), absl::StrCat(peer->name, ": ", peer->unresolved.message()));
+    return done(UnsentError(why, std::holds_alternative<ForwardRequest>(request)));
   }
   Gate::Pass pass(starting_);  // makes a concurrent Stop wait until this call has been started
   if (!pass) return done(absl::CancelledError("the transport has stopped"));
-  if (const auto* append = std::get_if<AppendRequest>(&request)) {
-    const EncodedEntries entries = encoder_.Encode(append->entries);
-    const auto encode = [&](uint64_t number) { return EncodeReplicate(number, *append, entries); };
-    return SendOnStream(peer, {.encode = encode, .bytes = entries.bytes}, timeout, std::move(done));
-  }
-  if (const auto* chunk = std::get_if<InstallSnapshotRequest>(&request)) {
-    const auto message = Encode(*chunk);
-    return Start<pb::SnapshotResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return peer->stub->PrepareAsyncInstallSnapshot(context, message, &completions_);
+  pb::RaftService::Stub& stub = peer->connection(ChannelOf(request)).stub;
+  if (const auto* vote = std::get_if<VoteRequest>(&request)) {
+    peer->data->ConnectNow();  // a candidate that wins sends entries next
+    const auto message = Encode(*vote);
+    return Start<pb::VoteResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
+      return vote->pre_vote ? stub.PrepareAsyncPreVote(context, message, &completions_)
+                            : stub.PrepareAsyncRequestVote(context, message, &completions_);
     });
   }
   if (const auto* timeout_now = std::get_if<TimeoutNowRequest>(&request)) {
     const auto message = Encode(*timeout_now);
     return Start<pb::TimeoutNowResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return peer->stub->PrepareAsyncTimeoutNow(context, message, &completions_);
+      return stub.PrepareAsyncTimeoutNow(context, message, &completions_);
     });
   }
   if (const auto* entries = std::get_if<FetchEntriesRequest>(&request)) {
     const auto message = Encode(*entries);
     return Start<pb::FetchEntriesResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return peer->stub->PrepareAsyncFetchEntries(context, message, &completions_);
+      return stub.PrepareAsyncFetchEntries(context, message, &completions_);
     });
   }
   if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&request)) {
     const auto message = Encode(*chunk);
     return Start<pb::FetchSnapshotResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return peer->stub->PrepareAsyncFetchSnapshot(context, message, &completions_);
+      return stub.PrepareAsyncFetchSnapshot(context, message, &completions_);
     });
   }
-  const auto* forward = std::get_if<ForwardRequest>(&request);
-  if (forward != nullptr || std::holds_alternative<ReadIndexRequest>(request)) {
-    pb::ReplicateRequest message;
-    if (forward != nullptr) {
-      *message.mutable_forward() = Encode(*forward);
-    } else {
-      *message.mutable_read_index() = Encode(std::get<ReadIndexRequest>(request));
-    }
-    const auto encode = [&](uint64_t number) {
-      message.set_number(number);
-      const grpc::Slice bytes(message.SerializeAsString());
-      return grpc::ByteBuffer(&bytes, 1);
-    };
-    const bool report_unsent = forward != nullptr;
-    const PeerStream::Outgoing outgoing{
-        .encode = encode, .bytes = message.ByteSizeLong(), .report_unsent = report_unsent};
-    return SendOnStream(peer, outgoing, timeout, std::move(done));
-  }
-  const auto& vote = std::get<VoteRequest>(request);
-  const auto message = Encode(vote);
-  Start<pb::VoteResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-    return vote.pre_vote ? peer->stub->PrepareAsyncPreVote(context, message, &completions_)
-                         : peer->stub->PrepareAsyncRequestVote(context, message, &completions_);
-  });
+  CallOnStream(peer, request, timeout, std::move(done));
 }
 
 // ---- Streams -------------------------------------------------------------------------------------------------------
 
-void GrpcClient::SendOnStream(const PeerPtr& peer, const PeerStream::Outgoing& message, Duration timeout,
-                              ReplyFn done) {
+void GrpcClient::CallOnStream(const PeerPtr& peer, const Request& request, Duration timeout, ReplyFn done) {
+  const Channel channel = ChannelOf(request);
+  if (const auto* append = std::get_if<AppendRequest>(&request)) {
+    const EncodedEntries entries = encoder_.Encode(append->entries);
+    const auto encode = [&](uint64_t number) { return EncodeReplicate(number, *append, entries); };
+    return SendOnStream(peer, channel, {.encode = encode, .bytes = entries.bytes}, timeout, std::move(done));
+  }
+  pb::ReplicateRequest message;
+  EncodeRequest(request, message);
+  const auto encode = [&](uint64_t number) {
+    message.set_number(number);
+    grpc_slice bytes = grpc_slice_malloc(message.ByteSizeLong());
+    message.SerializeWithCachedSizesToArray(GRPC_SLICE_START_PTR(bytes));
+    const grpc::Slice slice(bytes, grpc::Slice::STEAL_REF);
+    return grpc::ByteBuffer(&slice, 1);
+  };
+  const PeerStream::Outgoing outgoing{
+      .encode = encode, .bytes = message.ByteSizeLong(), .report_unsent = message.has_forward()};
+  SendOnStream(peer, channel, outgoing, timeout, std::move(done));
+}
+
+void GrpcClient::SendOnStream(const PeerPtr& peer, Channel channel, const PeerStream::Outgoing& message,
+                              Duration timeout, ReplyFn done) {
   while (true) {
-    const auto stream = StreamTo(peer);
-    if (stream->Send(message, timeout, done)) return;
-    ForgetStream(*peer, stream);
+    const auto stream = StreamTo(peer, channel);
+    if (!stream.ok()) return done(UnsentError(stream.status(), message.report_unsent));
+    if ((*stream)->Send(message, timeout, done)) return;
+    peer->connection(channel).Forget(*stream);
   }
 }
 
-std::shared_ptr<PeerStream> GrpcClient::StreamTo(const PeerPtr& peer) {
-  Peer::StreamSlot& stream_slot = *peer->stream_slot;
-  MutexLock lock(stream_slot.mutex);
-  if (stream_slot.open != nullptr) return stream_slot.open;
+absl::StatusOr<std::shared_ptr<PeerStream>> GrpcClient::StreamTo(const PeerPtr& peer, Channel channel) {
+  Connection& connection = peer->connection(channel);
+  MutexLock lock(connection.mutex);
+  if (!connection.closed.ok()) return connection.closed;
+  if (connection.stream != nullptr) return connection.stream;
+  // While a peer is down, each heartbeat tries a new control stream. Entries follow as soon as one is answered, so the
+  // data connection should be ready by then.
+  if (channel == Channel::kControl) peer->data->ConnectNow();
   auto stream = std::make_shared<PeerStream>(peer->name);
-  stream_slot.open = stream;
+  connection.stream = stream;
   {
     MutexLock open(mutex_);
     streams_.insert(stream);
   }
-  stream->Open(peer->channel, completions_,
-               [this, peer, stream](const grpc::Status& why) { OnStreamEnded(peer, stream, why); });
+  stream->Open(connection.channel, completions_,
+               [this, peer, channel, stream](const grpc::Status& why) { OnStreamEnded(*peer, channel, stream, why); });
   return stream;
 }
 
-void GrpcClient::OnStreamEnded(const PeerPtr& peer, const std::shared_ptr<PeerStream>& stream,
+void GrpcClient::OnStreamEnded(const Peer& peer, Channel channel, const std::shared_ptr<PeerStream>& stream,
                                const grpc::Status& why) {
-  if (AddressMayBeStale(why)) resolver_->ResolveAgain(peer->id);
-  ForgetStream(*peer, stream);
+  if (AddressMayBeStale(why)) resolver_->ResolveAgain(peer.id);
+  peer.connection(channel).Forget(stream);
   MutexLock lock(mutex_);
   streams_.erase(stream);
   ended_.NotifyAll();
-}
-
-void GrpcClient::ForgetStream(const Peer& peer, const std::shared_ptr<PeerStream>& stream) {
-  MutexLock lock(peer.stream_slot->mutex);
-  if (peer.stream_slot->open == stream) peer.stream_slot->open = nullptr;
 }
 
 // ---- Calls ---------------------------------------------------------------------------------------------------------

@@ -1,13 +1,16 @@
-// The client side of GrpcTransport, with one gRPC channel per peer. Appends, ReadIndex requests and forwarded commands
-// share one long-lived stream per peer (PeerStream). All other requests are separate RPCs.
+// The client side of GrpcTransport, with a control and a data connection to each peer (see Channel). Appends, snapshot
+// chunks, ReadIndex requests and forwarded commands use the long-lived stream of their connection (PeerStream). All
+// other requests are separate RPCs.
 #pragma once
 
 #include <grpcpp/grpcpp.h>
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "proto/raft.grpc.pb.h"
 #include "raft/env/mutex.h"
@@ -26,7 +29,7 @@ class GrpcClient {
   // Until Stop has returned, another thread must poll `completions` and call Completion::OnDone for each event.
   // Connections to peers are not encrypted if `credentials` is null.
   GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup, grpc::CompletionQueue& completions,
-             std::shared_ptr<PeerCredentials> credentials = nullptr);
+             std::shared_ptr<PeerCredentials> credentials, std::chrono::milliseconds max_data_silence);
   // Calls Stop.
   ~GrpcClient();
 
@@ -37,7 +40,7 @@ class GrpcClient {
   // The gRPC target that the peer's address was resolved to; empty if the node is not a peer or its address is not
   // resolved yet.
   std::string TargetOf(const NodeId& id);
-  // Lets the next call connect immediately instead of waiting until gRPC's pause between connection attempts is over.
+  // Connects to the peer immediately instead of waiting until gRPC's pause between connection attempts is over.
   // Called when there is a sign that the peer is running again.
   void ResetConnectBackoff(const NodeId& id);
   // Cancels all calls and streams. When it returns, all callbacks have run, and the client starts no more operations on
@@ -45,44 +48,60 @@ class GrpcClient {
   void Stop();
 
  private:
-  // A peer's address and connection. When one of them changes, a new object replaces this one. Calls in progress keep
-  // using the old object.
+  // One TCP connection to a peer, which gRPC opens again when it breaks, and the stream on it.
+  struct Connection {
+    explicit Connection(std::shared_ptr<grpc::Channel> to_peer) : channel(std::move(to_peer)), stub(channel) {}
+    // Starts to connect, even during gRPC's pause between two attempts. Has no effect on a working connection.
+    void ConnectNow() const;
+    // Called when the stream `ended` has ended, so that the next message opens a new one.
+    void Forget(const std::shared_ptr<PeerStream>& ended);
+    // Cancels the stream, which would otherwise keep the connection open forever, and allows no new one.
+    void Close(const absl::Status& why);
+
+    const std::shared_ptr<grpc::Channel> channel;
+    pb::RaftService::Stub stub;
+    Mutex mutex;
+    std::shared_ptr<PeerStream> stream ABSL_GUARDED_BY(mutex);  // null: no stream is open
+    absl::Status closed ABSL_GUARDED_BY(mutex);                 // OK until Close is called
+  };
+  // A peer's address and connections. When the address changes or resolves differently, a new object replaces this one.
   struct Peer {
+    Connection& connection(Channel channel) const { return channel == Channel::kControl ? *control : *data; }
+
     NodeId id;
     std::string address;
     std::string name;  // id and address, for error messages
     std::string target;
-    std::shared_ptr<grpc::Channel> channel;
-    std::unique_ptr<pb::RaftService::Stub> stub;  // null until the address is resolved
-    absl::Status unresolved;                      // the error that calls fail with until the peer's address is resolved
-    struct StreamSlot {
-      Mutex mutex;
-      std::shared_ptr<PeerStream> open ABSL_GUARDED_BY(mutex);  // null: no stream is open
-    };
-    const std::unique_ptr<StreamSlot> stream_slot = std::make_unique<StreamSlot>();
+    absl::Status unresolved;  // the error that calls fail with until the peer's address is resolved
+    // Both are null until the address is resolved.
+    std::unique_ptr<Connection> control;
+    std::unique_ptr<Connection> data;
   };
   using PeerPtr = std::shared_ptr<const Peer>;
   class OpenCall;
   template <class Response>
   class TypedCall;
 
-  void SendOnStream(const PeerPtr& peer, const PeerStream::Outgoing& message, Duration timeout, ReplyFn done);
-  std::shared_ptr<PeerStream> StreamTo(const PeerPtr& peer);
-  // Called when `stream` has ended, so that the next message opens a new one.
-  static void ForgetStream(const Peer& peer, const std::shared_ptr<PeerStream>& stream);
-  void OnStreamEnded(const PeerPtr& peer, const std::shared_ptr<PeerStream>& stream, const grpc::Status& why);
+  void CallOnStream(const PeerPtr& peer, const Request& request, Duration timeout, ReplyFn done);
+  void SendOnStream(const PeerPtr& peer, Channel channel, const PeerStream::Outgoing& message, Duration timeout,
+                    ReplyFn done);
+  // Returns the channel's stream, and opens it if necessary. Fails if `peer` was removed or replaced.
+  absl::StatusOr<std::shared_ptr<PeerStream>> StreamTo(const PeerPtr& peer, Channel channel);
+  void OnStreamEnded(const Peer& peer, Channel channel, const std::shared_ptr<PeerStream>& stream,
+                     const grpc::Status& why);
   template <class Response, class Prepare>
   void Start(PeerPtr peer, Duration timeout, ReplyFn done, Prepare prepare);
   void OnDone(OpenCall* call);
   void OnResolved(const NodeId& id, const absl::StatusOr<std::string>& target);
   PeerPtr Find(const NodeId& id);  // null if `id` is not a peer
   std::shared_ptr<Peer> NewPeer(const NodeId& id, const std::string& address) const;
-  static void CloseStream(const Peer& peer);
-  // Creates the gRPC channel to the peer. `target` contains only numeric addresses, which the Resolver has looked up.
+  static void Disconnect(const Peer& peer);
+  // Creates the connections to the peer. `target` contains only numeric addresses, which the Resolver has looked up.
   void Connect(Peer& peer, const std::string& target) const;
 
   grpc::CompletionQueue& completions_;
   const std::shared_ptr<PeerCredentials> credentials_;
+  const std::chrono::milliseconds max_data_silence_;
   Gate starting_;  // closed by Stop, so that no new operation is started on the completion queue
   Mutex mutex_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;

@@ -60,16 +60,14 @@ class GrpcServer::Incoming {
   virtual void AwaitNext(GrpcServer& server) = 0;
   // Whether the call is a stream, which carries several messages.
   virtual bool streams() const { return false; }
-  // Starts reading the next message of a stream. Does nothing for unary calls.
-  virtual void Read() {}
+  // Starts reading the next message of a stream, unless too many are unanswered. Does nothing for unary calls.
+  virtual void ReadNext() {}
   // A request, and the number that identifies it on its stream (0 if the call is not a stream).
   struct Numbered {
     uint64_t number = 0;
     absl::StatusOr<Request> request;
   };
   virtual Numbered TakeRequest() = 0;
-  // Whether the next message may be read before earlier ones are answered.
-  virtual bool CanReadMore() const { return false; }
   virtual void Answer(uint64_t number, const absl::StatusOr<Reply>& reply) = 0;
   // Called when the handler destroyed its ReplyFn without a reply.
   virtual void OnReplyDropped() {}
@@ -97,7 +95,7 @@ class GrpcServer::Incoming {
   }
 
   bool receiving = true;   // true until a call has arrived and GrpcServer::OnReceived has handled it
-  bool reading = false;    // a gRPC read is in progress
+  bool reading = false;    // a gRPC read is in progress, or its message is being handled
   bool writing = false;    // a gRPC write is in progress
   bool answered = false;   // the final status was passed to gRPC, so no other operation may start
   bool finishing = false;  // gRPC is sending the call's final status
@@ -168,7 +166,8 @@ class GrpcServer::IncomingStream : public Incoming {
   }
   void AwaitNext(GrpcServer& server) override { server.Await<IncomingStream>(); }
   bool streams() const override { return true; }
-  void Read() override {
+  void ReadNext() override {
+    if (reading || no_more_ || answered || unanswered_ + outgoing_.size() >= kMaxUnanswered) return;
     reading = true;
     stream_.Read(&message_, read_.get());
   }
@@ -183,7 +182,6 @@ class GrpcServer::IncomingStream : public Incoming {
     return {number, std::move(request)};
   }
   NodeId DisconnectedLeader() const override { return context_.IsCancelled() ? leader_ : NodeId(); }
-  bool CanReadMore() const override { return unanswered_ + outgoing_.size() < kMaxUnanswered; }
   void Answer(uint64_t number, const absl::StatusOr<Reply>& reply) override {
     --unanswered_;
     pb::ReplicateResponse response;
@@ -212,9 +210,6 @@ class GrpcServer::IncomingStream : public Incoming {
   }
 
  private:
-  void ReadNext() {
-    if (!reading && !no_more_ && !answered && CanReadMore()) Read();
-  }
   void WriteNext() {
     if (writing) return;
     if (!outgoing_.empty()) {

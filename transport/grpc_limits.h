@@ -1,5 +1,7 @@
-// Message size and flow control limits that the client and server side of GrpcTransport share.
+// Limits that the client and server side of GrpcTransport share.
 #pragma once
+
+#include <chrono>
 
 namespace raftly {
 
@@ -7,8 +9,11 @@ namespace raftly {
 // (raft/node/forwarding.cc). All other messages stay below 4 MiB.
 inline constexpr int kMaxReceiveBytes = 64 << 20;
 
-// Flow control: how many bytes a peer may send before we have read them. This fixed size replaces gRPC's bandwidth
-// probe, which sends a ping for each burst of data and so nearly doubles the number of packets per append.
+// The initial flow control window of a stream: how many bytes a peer may send before we have read them.
 inline constexpr int kReadAheadBytes = 4 << 20;
+
+// How long a data connection may be silent before it is suspected to be dead. A peer says nothing while it receives a
+// message, and the largest entry (3 MiB) takes 31 seconds at 100 KiB/s.
+inline constexpr std::chrono::milliseconds kMaxDataSilence = std::chrono::seconds(60);
 
 }  // namespace raftly

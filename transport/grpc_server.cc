@@ -29,16 +29,20 @@ void SilenceGrpc() {
 void SetOptions(grpc::ServerBuilder& builder) {
   builder.SetMaxReceiveMessageSize(kMaxReceiveBytes);
   builder.SetMaxSendMessageSize(-1);
-  builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 0);
+  // Without the bandwidth probe, gRPC leaves the connection's flow control window at 64 KiB, whatever the streams'
+  // windows are. With it, the window starts at 4 MiB and grows with the link.
+  builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 1);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kReadAheadBytes);
   // With SO_REUSEPORT two servers could listen on the same port, and each would get some of the calls.
   builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
   // Allow the keepalive pings that peers send every two seconds. By default gRPC closes connections that ping so often.
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 500);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PING_STRIKES, 0);
-  // Detect callers that have vanished, to free their connections and calls.
+  // Detect callers that have vanished, to free their connections and calls. The timeout is long because the answer to a
+  // ping may wait behind a large message. These pings also keep an idle data connection from being silent.
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, 10'000);
-  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 5'000);
+  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, static_cast<int>(kMaxDataSilence.count()));
+  builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
 }
 
 }  // namespace
@@ -80,7 +84,7 @@ struct GrpcServer::Calls {
 
   void Read(CallId id) {
     MutexLock lock(mutex);
-    if (Incoming* call = Find(id)) call->Read();
+    if (Incoming* call = Find(id)) call->ReadNext();
   }
 
   // Called when the arrival of a call has been handled. From now on, the Incoming object may be destroyed.
@@ -111,6 +115,7 @@ struct GrpcServer::Calls {
     if (what == Tag::kOver) call.over = true;
     NodeId broken = what == Tag::kOver && !stopped ? call.DisconnectedLeader() : NodeId();
     if (Incoming* live_call = Find(id)) {
+      if (what == Tag::kRead && ok) live_call->ReadNext();
       if (what == Tag::kRead && !ok) live_call->OnHalfClose();
       if (what == Tag::kWritten && ok) live_call->OnWritten();
     }
@@ -165,7 +170,6 @@ void GrpcServer::AwaitEach() {
   Await<IncomingCall<pb::TimeoutNowRequest, pb::TimeoutNowResponse>>(&Service::RequestTimeoutNow, false);
   Await<IncomingCall<pb::FetchEntriesRequest, pb::FetchEntriesResponse>>(&Service::RequestFetchEntries, false);
   Await<IncomingCall<pb::FetchSnapshotRequest, pb::FetchSnapshotResponse>>(&Service::RequestFetchSnapshot, false);
-  Await<IncomingCall<pb::SnapshotChunk, pb::SnapshotResponse>>(&Service::RequestInstallSnapshot, false);
   Await<IncomingStream>();
 }
 
@@ -220,14 +224,14 @@ void GrpcServer::OnRead(CallId id) {
   {
     MutexLock lock(calls_->mutex);
     if (Incoming* call = calls_->Find(id)) {
-      call->reading = false;
       message = call->TakeRequest();
       CheckSender(*call, *message);
-      if (call->CanReadMore()) call->Read();
     }
   }
-  if (message) return Handle(id, *std::move(message));
-  calls_->OnEnd(id, Tag::kRead, false);
+  const bool received = message.has_value();
+  if (received) Handle(id, *std::move(message));
+  // The next read starts only now. It may complete on another thread, and its request must not overtake this one.
+  calls_->OnEnd(id, Tag::kRead, received);
 }
 
 // The ReplyFn of one request. If the handler destroys it without a reply, the request no longer counts as unanswered,

@@ -22,7 +22,8 @@ absl::Status GrpcTransport::Start(Handler handler) {
   if (absl::Status status = server_->Listen(config_.listen_address); !status.ok()) return status;
   {
     MutexLock lock(mutex_);
-    client_ = std::make_unique<GrpcClient>(peers_, config_.lookup, server_->completions(), config_.credentials);
+    client_ = std::make_unique<GrpcClient>(peers_, config_.lookup, server_->completions(), config_.credentials,
+                                           config_.max_data_silence);
     started_ = client_.get();
   }
   GrpcServer::OnStreamBroken on_broken;

@@ -3,6 +3,9 @@
 //   GrpcTransport transport({.listen_address = ":7001", .peers = {{"node2", ":7002"}, {"node3", "host:7003"}}});
 //   absl::Status started = transport.Start(handler);
 //
+// A node opens two TCP connections to each peer, one for each Channel. Appends and snapshot chunks that use the same
+// channel reach the peer's handler in the order in which they were sent.
+//
 // One thread serves all incoming and outgoing calls. A second thread would not help, because gRPC's threads poll the
 // same sockets and mostly wake each other. Handlers and ReplyFns run on this thread or on a thread that sends a
 // message, so they must not block.
@@ -16,6 +19,7 @@
 
 #include "raft/env/mutex.h"
 #include "raft/env/transport.h"
+#include "transport/grpc_limits.h"
 #include "transport/grpc_resolver.h"
 #include "transport/peer_probe.h"
 
@@ -34,6 +38,8 @@ struct GrpcTransportConfig {
   // Called when a message was rejected because the sender's certificate does not name `claimed`, the node that the
   // message claims to be from. Runs on the transport's thread and must not block.
   std::function<void(const NodeId& claimed, const std::string& why)> on_identity_mismatch = {};
+  // After this time without a byte from the peer, a data connection is pinged, and replaced if there is no answer.
+  std::chrono::milliseconds max_data_silence = kMaxDataSilence;
 };
 
 // The errors of Call:
@@ -45,14 +51,15 @@ struct GrpcTransportConfig {
 // - any error that the peer returned
 //
 // A handler may call its ReplyFn at any time, even after Stop. If it destroys the ReplyFn without calling it, the
-// caller's request times out. Stop takes less than two seconds and must not be called from a callback.
+// caller's request times out. Stop must not be called from a callback. If a socket is full, Stop waits until the
+// current write has ended or the connection has timed out.
 class GrpcTransport : public Transport {
  public:
   explicit GrpcTransport(GrpcTransportConfig config);
   // Calls Stop.
   ~GrpcTransport() override;
 
-  // A peer is suspected to have failed if its stream of appends breaks and its machine then refuses connections.
+  // A peer is suspected to have failed if a stream of its appends breaks and its machine then refuses connections.
   void OnPeerFailureSuspected(PeerFailureFn on_peer_failure) override { on_peer_failure_ = std::move(on_peer_failure); }
   void SetPeers(const std::map<NodeId, std::string>& addresses) override;
   // Returns InvalidArgument if the listen address has no port, and Unavailable if the transport cannot listen on it

@@ -6,6 +6,9 @@
 // The rules apply separately to a request (from caller to peer) and to its reply (from peer to caller). A proxy applies
 // its node's rules to all messages that the node sends or receives. So a rule that is installed on both nodes of a link
 // acts twice: a delay doubles, and a loss rule can drop each message at either node.
+//
+// A delay without jitter keeps the order of messages. Only when a delay is shortened or removed can new messages
+// overtake those that still wait.
 #pragma once
 
 #include <cstdint>

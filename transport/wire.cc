@@ -450,6 +450,7 @@ absl::StatusOr<Request> DecodeRequest(pb::ReplicateRequest& message) {
   if (message.has_read_index()) return Decoded<Request>(*message.mutable_read_index());
   if (message.has_forward()) return Decoded<Request>(*message.mutable_forward());
   if (message.has_append()) return Decoded<Request>(*message.mutable_append());
+  if (message.has_snapshot()) return Decoded<Request>(*message.mutable_snapshot());
   return absl::UnimplementedError("unknown request type");
 }
 
@@ -457,7 +458,18 @@ absl::StatusOr<Reply> DecodeReply(pb::ReplicateResponse& message) {
   if (message.has_read_index()) return Decoded<Reply>(*message.mutable_read_index());
   if (message.has_forward()) return Decoded<Reply>(*message.mutable_forward());
   if (message.has_append()) return Decoded<Reply>(*message.mutable_append());
+  if (message.has_snapshot()) return Decoded<Reply>(*message.mutable_snapshot());
   return absl::InternalError("unknown response type");
+}
+
+void EncodeRequest(const Request& request, pb::ReplicateRequest& message) {
+  if (const auto* chunk = std::get_if<InstallSnapshotRequest>(&request)) {
+    *message.mutable_snapshot() = Encode(*chunk);
+  } else if (const auto* read = std::get_if<ReadIndexRequest>(&request)) {
+    *message.mutable_read_index() = Encode(*read);
+  } else {
+    *message.mutable_forward() = Encode(std::get<ForwardRequest>(request));
+  }
 }
 
 void EncodeReply(const Reply& reply, pb::ReplicateResponse& message) {
@@ -465,6 +477,8 @@ void EncodeReply(const Reply& reply, pb::ReplicateResponse& message) {
     *message.mutable_append() = Encode(*append);
   } else if (const auto* read = std::get_if<ReadIndexReply>(&reply)) {
     *message.mutable_read_index() = Encode(*read);
+  } else if (const auto* snapshot = std::get_if<InstallSnapshotReply>(&reply)) {
+    *message.mutable_snapshot() = Encode(*snapshot);
   } else {
     const auto* forward = std::get_if<ForwardReply>(&reply);
     RAFTLY_CHECK(forward != nullptr, "the reply's type must be one that streams carry");

@@ -52,6 +52,8 @@ absl::StatusOr<ForwardReply> Decode(pb::ForwardResponse&& message);
 // Decodes a message of a Replicate stream.
 absl::StatusOr<Request> DecodeRequest(pb::ReplicateRequest& message);
 absl::StatusOr<Reply> DecodeReply(pb::ReplicateResponse& message);
+// Encodes a snapshot chunk, a ReadIndex request or forwarded commands. For appends, see append_encoder.h.
+void EncodeRequest(const Request& request, pb::ReplicateRequest& message);
 void EncodeReply(const Reply& reply, pb::ReplicateResponse& message);
 
 // Disables protobuf's log messages in the whole process. Protobuf logs every string that is not valid UTF-8, so a

@@ -9,3 +9,6 @@ raftly_test(grpc_test
           ../support/certificates.cc
   LIBS raftly_grpc raftly_proto_grpc OpenSSL::Crypto)
 set_tests_properties(grpc_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
+
+raftly_test(grpc_link_test SLOW SOURCES grpc_link_test.cc LIBS raftly_grpc raftly_link)
+set_tests_properties(grpc_link_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)

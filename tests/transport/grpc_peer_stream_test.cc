@@ -363,16 +363,17 @@ TEST_F(PeerStreamTest, CarriesReadIndexAndForwardRequests) {
   const ForwardRequest forward{.from = "a", .commands = {{.data = "x"}, {.data = "y"}}, .timeout = 5s};
   const ReadIndexRequest read{.from = "a", .term = {4}};
   ask(forward);
+  auto first = arrived_.Take();
   ask(read);
-  auto first = arrived_.Take(), second = arrived_.Take();
+  auto second = arrived_.Take();
   ASSERT_TRUE(first && second);
   EXPECT_EQ(std::get<ForwardRequest>(first->request), forward);
   EXPECT_EQ(std::get<ReadIndexRequest>(second->request), read);
   const ReadIndexReply readable{.term = {4}, .commit = Index{9}};
   const ForwardReply forwarded{.term = {4}, .results = {{.at = {{4}, {10}}}, {.at = {{4}, {11}}, .text = "r"}}};
   second->reply(Reply(readable));
-  first->reply(Reply(forwarded));
   EXPECT_EQ(std::get<ReadIndexReply>(**answers.Take()), readable);
+  first->reply(Reply(forwarded));
   EXPECT_EQ(std::get<ForwardReply>(**answers.Take()), forwarded);
 }
 
