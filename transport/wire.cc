@@ -120,11 +120,12 @@ pb::VoteResponse Encode(const VoteReply& reply) {
   pb::VoteResponse message;
   message.set_term(reply.term.value);
   message.set_vote_granted(reply.granted);
+  message.set_excluded_at(reply.excluded_at.value);
   return message;
 }
 
 absl::StatusOr<VoteReply> Decode(pb::VoteResponse&& message) {
-  return VoteReply{.term = {message.term()}, .granted = message.vote_granted()};
+  return VoteReply{.term = {message.term()}, .granted = message.vote_granted(), .excluded_at = {message.excluded_at()}};
 }
 
 pb::AppendEntriesRequest EncodeWithoutEntries(const AppendRequest& request) {
@@ -171,6 +172,8 @@ pb::AppendEntriesResponse Encode(const AppendReply& reply) {
   message.set_disk_full_level(static_cast<uint32_t>(reply.space));
   message.set_features(reply.features);
   message.set_may_not_vote(!reply.may_vote);
+  message.set_writing(reply.writing);
+  message.set_processing_time_ns(reply.processing_time.count());
   if (reply.peer_info) {
     message.set_incarnation(reply.peer_info->incarnation);
     message.set_version(reply.peer_info->version);
@@ -191,7 +194,9 @@ absl::StatusOr<AppendReply> Decode(pb::AppendEntriesResponse&& message) {
       .space = static_cast<DiskSpace>(std::min(message.disk_full_level(), static_cast<uint32_t>(DiskSpace::kNone))),
       .features = message.features(),
       .may_vote = !message.may_not_vote(),
-      .peer_info = std::move(peer_info)};
+      .peer_info = std::move(peer_info),
+      .writing = message.writing(),
+      .processing_time = Duration(message.processing_time_ns())};
 }
 
 pb::SnapshotChunk Encode(const InstallSnapshotRequest& request) {
@@ -227,11 +232,15 @@ pb::SnapshotResponse Encode(const InstallSnapshotReply& reply) {
   message.set_term(reply.term.value);
   message.set_offset(reply.offset);
   message.set_installed(reply.installed);
+  message.set_processing_time_ns(reply.processing_time.count());
   return message;
 }
 
 absl::StatusOr<InstallSnapshotReply> Decode(pb::SnapshotResponse&& message) {
-  return InstallSnapshotReply{.term = {message.term()}, .offset = message.offset(), .installed = message.installed()};
+  return InstallSnapshotReply{.term = {message.term()},
+                              .offset = message.offset(),
+                              .installed = message.installed(),
+                              .processing_time = Duration(message.processing_time_ns())};
 }
 
 pb::TimeoutNowRequest Encode(const TimeoutNowRequest& request) {

@@ -42,6 +42,9 @@ std::string Describe(const NodeEvent& event) {
       return absl::StrCat("detects that ", e.peer, " lost its log, which it had acknowledged up to index ",
                           e.acknowledged.value);
     }
+    std::string operator()(const RemovalLearned& e) const {
+      return absl::StrCat("learns from ", e.from, " that it was removed");
+    }
     std::string operator()(const VotingRightGranted& e) const {
       return absl::StrCat("may vote now, after committing up to index ", e.commit.value);
     }

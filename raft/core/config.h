@@ -30,6 +30,7 @@ struct Protections {
   bool check_quorum = true;                    // thesis §6.2: a leader that loses contact with a quorum steps down
   bool stickiness = true;                      // thesis §4.2.3: no vote while a leader is alive
   bool member_check = true;                    // §6: no vote for a non-member
+  bool removal_notice = true;                  // a node stops campaigning when a peer reports that it was removed
   bool joint_consensus = true;                 // §6: voters change only through a joint configuration
   bool no_op_before_membership_change = true;  // Ongaro, 2015: a new leader first commits an entry of its own term
   bool configuration_effective_on_append = true;  // §6: a server uses the latest configuration in its log
@@ -39,6 +40,7 @@ struct Protections {
   bool election_jitter = true;                // §5.2: election timeouts are random, and grow after failed elections
   bool disk_watchdog = true;                  // a leader with a stalled or lagging disk gives up leadership
   bool network_watchdog = true;               // a leader with a slow network transfers leadership
+  bool replication_watchdog = true;           // a leader steps down if only its heartbeats reach a quorum
   bool read_confirmation = true;              // thesis §6.4: a read waits until a quorum confirms the leader
   bool fresh_read_round = true;               // thesis §6.4: only heartbeats sent after a read can confirm it
   bool sync_before_send = true;               // votes and acknowledgements are sent only after they are durable
@@ -77,8 +79,11 @@ struct Limits {
   size_t entries_per_append = 1024;
   // Maximum total size of the commands in one append. A single larger command is sent alone.
   size_t bytes_per_append = size_t{1} << 20;
-  // The maximum number of appends with entries that a leader sends to a peer without waiting for a reply.
+  // How many appends or snapshot chunks a leader sends to a nearby peer without waiting for a reply. A distant peer
+  // gets more (raft/core/send_window.h).
   size_t appends_in_flight = 2;
+  // The maximum number of unacknowledged bytes for one peer, however fast its link is.
+  size_t bytes_in_flight = size_t{16} << 20;
   // A leader rejects proposals while it has this many uncommitted entries of its own term, or this many bytes of them.
   // Otherwise slow followers could make its log and memory grow without bound.
   size_t uncommitted_entries = 65536;
@@ -95,7 +100,13 @@ struct Limits {
   size_t entries_per_read = 1024;
   size_t bytes_per_read = size_t{1} << 20;
   // The maximum number of peers to which a leader sends a snapshot at the same time.
-  size_t installations = 2;
+  size_t snapshot_transfers = 2;
+  // The maximum number of snapshot bytes in one message.
+  size_t bytes_per_chunk = size_t{1} << 20;
+  // A snapshot is sent to a peer with at most this many bytes per second. 0 means: at most `busy_snapshot_rate` while
+  // clients write, so that they keep most of the processors and disks, and otherwise as fast as the link allows.
+  uint64_t snapshot_rate = 0;
+  uint64_t busy_snapshot_rate = uint64_t{32} << 20;
   // A follower that suspects that its leader is dead waits for a random time, at most this long, before it asks for
   // pre-votes. So several followers rarely ask at the same moment.
   Duration peer_failure_jitter = std::chrono::milliseconds(10);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <optional>
 #include <utility>
 
 #include "raft/core/membership.h"
@@ -12,7 +13,9 @@ namespace raftly {
 
 class ConfigurationHistory {
  public:
-  explicit ConfigurationHistory(Configuration initial) { Append(Index{}, std::move(initial)); }
+  ConfigurationHistory(NodeId self, Configuration initial) : self_(std::move(self)) {
+    Append(Index{}, std::move(initial));
+  }
 
   const Configuration& committed() const { return history_.front().value; }
   const Configuration& latest() const { return history_.back().value; }
@@ -22,10 +25,18 @@ class ConfigurationHistory {
   bool IsVoterInAny(const NodeId& node) const {
     return std::any_of(history_.begin(), history_.end(), [&](const Item& item) { return item.value.IsVoter(node); });
   }
+  // Returns the index of the committed configuration if neither it nor a later one contains `node`. Otherwise returns
+  // 0.
+  Index ExcludedAt(const NodeId& node) const { return LastNaming(node) ? Index{} : history_.front().index; }
+  // The index of the newest known configuration that contains this node, or nullopt if none ever did.
+  std::optional<Index> LastMemberAt() const { return std::max(LastNaming(self_), was_member_at_); }
 
   void Append(Index index, Configuration configuration) { history_.push_back({index, std::move(configuration)}); }
   // Replaces all configurations with the one from a snapshot.
-  void Reset(Index index, Configuration configuration) { history_ = {{index, std::move(configuration)}}; }
+  void Reset(Index index, Configuration configuration) {
+    if (committed().IsMember(self_)) was_member_at_ = history_.front().index;
+    history_ = {{index, std::move(configuration)}};
+  }
   // Removes the uncommitted configurations at `from` and later. Returns true if there were any.
   bool TruncateFrom(Index from) {
     const size_t before = history_.size();
@@ -35,7 +46,10 @@ class ConfigurationHistory {
   // Returns true if the new commit index commits a configuration.
   bool CommitTo(Index commit) {
     const size_t before = history_.size();
-    while (history_.size() > 1 && history_[1].index <= commit) history_.pop_front();
+    while (history_.size() > 1 && history_[1].index <= commit) {
+      if (committed().IsMember(self_)) was_member_at_ = history_.front().index;
+      history_.pop_front();
+    }
     return history_.size() < before;
   }
 
@@ -45,7 +59,15 @@ class ConfigurationHistory {
     Configuration value;
   };
 
-  std::deque<Item> history_;  // never empty
+  std::optional<Index> LastNaming(const NodeId& node) const {
+    const auto found =
+        std::find_if(history_.rbegin(), history_.rend(), [&](const Item& item) { return item.value.IsMember(node); });
+    return found == history_.rend() ? std::nullopt : std::optional(found->index);
+  }
+
+  NodeId self_;
+  std::deque<Item> history_;            // never empty
+  std::optional<Index> was_member_at_;  // index of the newest forgotten configuration that contained this node
 };
 
 }  // namespace raftly

@@ -12,7 +12,7 @@ namespace raftly {
 // A server that is no longer a voter in its latest configuration may still campaign until that configuration is
 // committed (thesis §4.2.2). It may be the only server whose log is recent enough to win.
 bool RaftCore::MayCampaign() const {
-  return may_vote() && term() < kMaxTerm && configurations_.IsVoterInAny(config_.self);
+  return may_vote() && !removed_ && term() < kMaxTerm && configurations_.IsVoterInAny(config_.self);
 }
 
 void RaftCore::OnElectionTimeout() {
@@ -106,6 +106,7 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
 // `call` shows to which election the reply belongs. The reply's term does not, because a voter answers a pre-vote with
 // its own current term.
 void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) {
+  if (reply.excluded_at) OnExcluded(call.peer, reply.excluded_at);
   if (!reply.granted) return;
   if (call.kind == CallKind::kPreVote) {
     if (role_ == Role::kPreCandidate && call.term == term() + 1) CountPreVote(call.peer);
@@ -206,7 +207,7 @@ void RaftCore::HandleVote(CallId call, const VoteRequest& request) {
     // Reject the vote, and do not adopt the request's term (thesis §4.2.3). Otherwise a removed server, or one with an
     // unstable connection, could depose a working leader.
     RecordVoteRejection(request, VoteRejection::kLeaderAlive);
-    Send(Answer{call, VoteReply{term(), false}});
+    Send(MakeVoteReply(call, request, false));
     return;
   }
   auto rejection = CheckVote(request);
@@ -216,7 +217,7 @@ void RaftCore::HandleVote(CallId call, const VoteRequest& request) {
   if (rejection) RecordVoteRejection(request, *rejection);
   if (request.pre_vote) {
     if (!rejection) YieldToCandidate(request.candidate);
-    Send(Answer{call, VoteReply{term(), !rejection}});
+    Send(MakeVoteReply(call, request, !rejection));
     return;
   }
   if (request.term > term()) {
@@ -228,7 +229,11 @@ void RaftCore::HandleVote(CallId call, const VoteRequest& request) {
     RestartElectionTimer();
     if (state_.hard_state_changed()) vote_write_ = state_.ScheduleWrite();
   }
-  SendWhenDurable(Answer{call, VoteReply{term(), !rejection}});
+  SendWhenDurable(MakeVoteReply(call, request, !rejection));
+}
+
+Answer RaftCore::MakeVoteReply(CallId call, const VoteRequest& request, bool granted) const {
+  return {call, VoteReply{term(), granted, configurations_.ExcludedAt(request.candidate)}};
 }
 
 // When a leader's process dies, several followers notice it within milliseconds. To avoid a split vote, a follower that
@@ -273,6 +278,14 @@ void RaftCore::CheckQuorum() {
   if (!config_.protections.check_quorum) return;
   if (now_ >= progress_.LastQuorumContact(now_) + config_.timings.election_timeout)
     BecomeFollower(term(), RoleReason::kLostQuorum);
+}
+
+// Heartbeats have their own connection, so they can keep a leader in office that cannot commit anything. Such a leader
+// steps down. It then lets the others campaign first, because with the longest log it would win again.
+void RaftCore::CheckReplication() {
+  if (role_ != Role::kLeader || !config_.protections.replication_watchdog || !progress_.IsQuorumStalled(now_)) return;
+  BecomeFollower(term(), RoleReason::kReplicationStalled);
+  election_deadline_ += 4 * config_.timings.election_timeout;
 }
 
 // The time at which our disk counts as stalled, or kNever if no write is in flight. A full disk does not count as

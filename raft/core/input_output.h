@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -48,12 +49,12 @@ struct SpaceChanged {
   DiskSpace space = DiskSpace::kAvailable;
 };
 
-// This node has taken a snapshot that contains all entries up to `last_included`, and the snapshot is durable. The log
-// may be compacted up to and including `log_through`. Later entries are kept for followers that lag slightly.
+// This node has taken a snapshot that contains all entries up to `last_included`, and the snapshot is durable.
 struct SnapshotTaken {
   LogPosition last_included;
-  Index log_through;
-  uint64_t size = 0;  // size of the snapshot file
+  Index log_through;           // compact the log up to here, unless a follower still needs these entries
+  uint64_t size = 0;           // size of the snapshot file
+  Index retention_limit = {};  // a follower that lacks this entry is too far behind to keep the log for it
 };
 // The node has processed a SnapshotChunk. It ignores a chunk that does not begin where the stored part of the snapshot
 // ends.
@@ -65,6 +66,10 @@ struct ChunkStored {
   uint64_t size = 0;
   bool failed = false;
   std::optional<Configuration> configuration = {};  // the cluster configuration in the complete snapshot, if any
+};
+// The node has read the snapshot chunk for this call from disk, and passes it to the transport now.
+struct ChunkSent {
+  CallId call;
 };
 // The node could not read the snapshot chunk that this call should send: the snapshot was deleted or is corrupt.
 struct ChunkUnavailable {
@@ -98,7 +103,7 @@ struct VotingRightChanged {
 };
 
 using Input = std::variant<TimePassed, RequestReceived, CallDone, WriteDone, Proposed, ReadRequested, TimingsChanged,
-                           SpaceChanged, SnapshotTaken, ChunkStored, ChunkUnavailable, LogReadDone,
+                           SpaceChanged, SnapshotTaken, ChunkStored, ChunkSent, ChunkUnavailable, LogReadDone,
                            PeerFailureSuspected, TransferRequested, VotingRightChanged>;
 
 // ---- Outputs -------------------------------------------------------------------------------------------------------
@@ -129,7 +134,7 @@ enum class RejectReason {
   kTransferInProgress,       // the leader accepts no proposals during a leadership transfer
   kOtherTransferInProgress,  // leadership is already being transferred to another node
   kNotAVoter,                // the requested transfer target is not a voter
-  kNoTransferTarget,         // no suitable voter is reachable and has enough disk space
+  kNoTransferTarget,         // no suitable voter is reachable, nearly caught up, and has enough disk space
   kTransferFailed,           // the transfer target did not become leader
 };
 struct Rejected {
@@ -165,11 +170,18 @@ struct LogReadRequest {
   size_t bytes = 0;    // limits the total size of their commands; a single entry may exceed it
 };
 
+// The core has compacted its log, so the node may delete log segments and old snapshots.
+struct LogCompacted {
+  Index through;
+  std::set<Index> snapshots_in_use;  // peers are receiving these snapshots, so the node must keep them
+};
+
 struct Output {
   std::vector<Message> send;  // send these immediately; they need not wait for `write`
   std::optional<Write> write;
   std::vector<SnapshotChunk> chunks;
   std::vector<LogReadRequest> reads;
+  std::optional<LogCompacted> compacted;
   // If set, the state machine must replace its whole state by this snapshot before it applies `committed`. The snapshot
   // is already on this node's disk.
   std::optional<LogPosition> load;

@@ -34,16 +34,17 @@ void RaftCore::On(const TransferRequested& input) {
 // log. If `wanted` is set, considers only that node. Returns an empty id if no voter is suitable.
 NodeId RaftCore::ChooseTransferTarget(const NodeId& wanted) const {
   NodeId best;
-  const Progress* of_best = nullptr;
+  const Progress* best_progress = nullptr;
   for (const auto& [peer, progress] : progress_) {
     if (!wanted.empty() && peer != wanted) continue;
     if (!configuration().voters.contains(peer) || progress.space() > space_) continue;
-    if (!progress.IsReachable(now_)) continue;
-    const bool better = of_best == nullptr || progress.space() < of_best->space() ||
-                        (progress.space() == of_best->space() && progress.match() > of_best->match());
+    // Clients cannot write during a transfer, so do not begin one that would time out.
+    if (!progress.IsReachable(now_) || !progress.CanCatchUpWithin(config_.timings.election_timeout, log())) continue;
+    const bool better = best_progress == nullptr || progress.space() < best_progress->space() ||
+                        (progress.space() == best_progress->space() && progress.match() > best_progress->match());
     if (!better) continue;
     best = peer;
-    of_best = &progress;
+    best_progress = &progress;
   }
   return best;
 }

@@ -150,4 +150,31 @@ bool RaftCore::IsNonMember(const NodeId& node) const {
   return !configuration_index() && !config_.joins && !configuration().IsMember(node);
 }
 
+// ---- Learning of this node's own removal ---------------------------------------------------------------------------
+
+bool RaftCore::MayHaveBeenRemoved() const {
+  return !removed_ && configuration_index() && configurations_.LastMemberAt();
+}
+
+// A leader stops sending to a node as soon as it removes it, so the node only notices silence. A voter learns the
+// reason from the replies to its vote requests. A node that does not campaign has to ask.
+void RaftCore::AskWhetherRemoved() {
+  for (const NodeId& peer : configuration().OtherMembers(config_.self)) {
+    const CallId id = RegisterCall({.kind = CallKind::kPreVote, .peer = peer}).id;
+    Send(Call{id, peer, VoteRequest{.candidate = config_.self, .pre_vote = true}});
+  }
+  RestartElectionTimer();
+}
+
+// A peer's committed configuration at index `at` does not contain this node. That proves a removal only if it is newer
+// than the last configuration that does. Otherwise the peer has simply not heard of this node yet.
+void RaftCore::OnExcluded(const NodeId& by, Index at) {
+  if (!config_.protections.removal_notice) return;
+  const std::optional<Index> member_at = configurations_.LastMemberAt();
+  if (removed_ || !leader_.empty() || !member_at || at <= *member_at) return;
+  removed_ = true;
+  BecomeFollower(term(), RoleReason::kRemoved);
+  out_.events.push_back(RemovalLearned{by, at});
+}
+
 }  // namespace raftly

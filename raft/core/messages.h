@@ -41,12 +41,16 @@ struct VoteRequest {
   bool leadership_transfer = false;
   MessageHeader header = {};
 
+  // A pre-vote for term 0 is never granted. It only asks whether the receiver accepts the sender as a member.
+  bool IsInquiry() const { return pre_vote && !term; }
   bool operator==(const VoteRequest&) const = default;
 };
 
 struct VoteReply {
   Term term;  // the voter's current term
   bool granted = false;
+  // If the candidate is not a member, the index of the voter's committed configuration that shows this. Otherwise 0.
+  Index excluded_at = {};
 
   bool operator==(const VoteReply&) const = default;
 };
@@ -88,11 +92,17 @@ struct AppendReply {
   uint32_t features = 0;                    // the follower's CoreConfig::features
   bool may_vote = true;                     // the follower's HardState::may_vote
   std::optional<PeerInfo> peer_info = {};   // set if the request has MessageHeader::wants_peer_info
+  // The follower is still writing data that it has received, so its other replies may be late although nothing was
+  // lost.
+  bool writing = false;
+  // How long the follower needed to reply, mostly for its disk. The leader subtracts this when it measures the link.
+  Duration processing_time{};
 
   bool operator==(const AppendReply&) const = default;
 };
 
-// A chunk of the leader's snapshot. The core decides which chunk to send, and the node then reads `data` from disk.
+// A chunk of the leader's snapshot. The core decides which chunk to send, and the node then reads `data` from disk. A
+// request without data is a probe, which only asks how much of the snapshot has arrived.
 struct InstallSnapshotRequest {
   Term term;
   NodeId leader;
@@ -107,8 +117,9 @@ struct InstallSnapshotRequest {
 
 struct InstallSnapshotReply {
   Term term;
-  uint64_t offset = 0;     // the follower has all bytes before this offset; the leader continues here
-  bool installed = false;  // all that the snapshot contains is durable on the follower
+  uint64_t offset = 0;         // the follower has all bytes before this offset; the leader continues here
+  bool installed = false;      // all that the snapshot contains is durable on the follower
+  Duration processing_time{};  // how long the follower needed to reply
 
   bool operator==(const InstallSnapshotReply&) const = default;
 };
@@ -274,6 +285,10 @@ struct Call {
   CallId id;
   NodeId to;
   Request request;
+  // The node adds this to its usual timeout, because large messages need time on a slow link.
+  Duration extra_timeout{};
+  // If not 0, the node must read this many bytes of the snapshot into the InstallSnapshotRequest before sending it.
+  size_t chunk_bytes = 0;
 
   bool operator==(const Call&) const = default;
 };

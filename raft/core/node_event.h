@@ -27,6 +27,7 @@ enum class RoleReason {
   kHigherTerm,
   kLeaderFound,
   kLostQuorum,
+  kReplicationStalled,
   kNoSpace,
   kDiskStalled,
   kDiskLags,     // only for a leadership transfer: committed entries are missing on the leader's own disk
@@ -86,6 +87,11 @@ struct PeerLostLog {
 struct VotingRightGranted {
   Index commit;
 };
+// This node has learned from a peer that it was removed from the cluster.
+struct RemovalLearned {
+  NodeId from;
+  Index configuration;  // index of a committed configuration without this node
+};
 // Why a message was rejected. No correct member of this cluster could have sent it, so the node ignores its contents,
 // and answers an invalid request with an error.
 enum class InvalidMessage {
@@ -141,6 +147,6 @@ struct LeadershipTransferEvent {
 std::string_view ToString(LeadershipTransferEvent::Phase what);
 using NodeEvent = std::variant<ElectionStarted, RoleChanged, LeaderChanged, VoteCast, LogTruncated, CommitAdvanced,
                                PeerLostLog, VotingRightGranted, MessageRejected, VoteRejected, SnapshotTransferEvent,
-                               SnapshotInstalled, ConfigurationChanged, LeadershipTransferEvent>;
+                               SnapshotInstalled, ConfigurationChanged, LeadershipTransferEvent, RemovalLearned>;
 
 }  // namespace raftly

@@ -2,6 +2,8 @@
 // its request, so the core needs this record to interpret it.
 #pragma once
 
+#include <optional>
+
 #include "raft/core/time.h"
 #include "raft/core/types.h"
 
@@ -18,8 +20,10 @@ struct PendingCall {
   LogPosition prev;  // position before the first entry of an append, or the last position in a snapshot
   Index last;        // if the peer accepts an append, it has all entries up to here
   Index match_when_sent;
-
-  bool has_entries() const { return last > prev.index; }
+  uint64_t end_offset = 0;  // the offset in the snapshot at which a chunk ends
+  size_t bytes = 0;         // the size of the entries or of the chunk; 0 for heartbeats and probes
+  // Set for heartbeats only: how many bytes the leader had in flight to all peers when it sent this one.
+  std::optional<size_t> bytes_ahead;
 };
 
 }  // namespace raftly

@@ -1,21 +1,29 @@
 #include "raft/core/progress.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace raftly {
 namespace {
 
-// After this many heartbeat intervals without a reply, an append or a snapshot chunk is sent again.
-constexpr int kAppendTimeoutHeartbeats = 4;
-constexpr int kChunkTimeoutHeartbeats = 20;
+// A reply is overdue if it takes this many heartbeat intervals longer than a round trip.
+constexpr int kOverdueHeartbeats = 2;
+// Replication to a peer is stalled if no data arrives for this many election timeouts, plus the time for transmission.
+constexpr int kStallElectionTimeouts = 4;
+
+// Returns when the reply would have arrived if the peer had answered at once.
+Time AnsweredAt(Time now, const PendingCall& call, Duration processing_time) {
+  return now - std::clamp(processing_time, Duration::zero(), now - call.sent_at);
+}
 
 }  // namespace
 
 Progress::Progress(const Timings& timings, const Limits& limits, Index next, Time now)
-    : timings_(timings), limits_(limits), next_(next), last_contact_(now) {}
+    : timings_(timings), limits_(limits), next_(next), window_(timings.heartbeat, limits), last_contact_(now) {}
 
 void Progress::SetTimings(Time now, const Timings& timings) {
   timings_ = timings;
+  window_.SetHeartbeat(timings.heartbeat);
   last_contact_ = now;  // a shorter election timeout must not make the peer look silent
 }
 
@@ -27,34 +35,87 @@ Progress::State Progress::state() const {
 
 // ---- Sending -------------------------------------------------------------------------------------------------------
 
-Progress::Action Progress::Next(Time now, const Log& log) {
-  if (!in_flight_.empty() && now >= in_flight_.front().sent_at + kAppendTimeoutHeartbeats * timings_.heartbeat)
-    ProbeFrom(std::max(match_, in_flight_.front().prev) + 1);
-  if (now < paused_until_ || !log.Contains(next_) || space_ == DiskSpace::kNone) return Action::kWait;
-  return in_flight_.size() < (probing_ ? 1 : limits_.appends_in_flight) ? Action::kSendEntries : Action::kWait;
+Progress::Action Progress::Next(Time now, const Log& log) const {
+  if (now < paused_until_) return Action::kWait;
+  // A silent peer gets no snapshot, because the log cannot be compacted until the transfer ends.
+  if (!snapshot_ && next_ <= log.base().index) return IsSilent(now) ? Action::kWait : Action::kBeginSnapshot;
+  // A probe must not overtake a chunk that the node is still reading from disk.
+  const bool overdue = now >= probe_deadline_ && !window_.empty() && window_.in_flight().back().sent_at != kNever;
+  if (overdue && !IsSilent(now)) return Action::kSendProbe;
+  if (now < NextSendTime(log)) return Action::kWait;
+  return snapshot_ ? Action::kSendChunk : Action::kSendEntries;
+}
+
+Time Progress::NextSendTime(const Log& log) const {
+  if (space_ == DiskSpace::kNone || (probing_ && !window_.empty())) return kNever;
+  if (!snapshot_) return log.Contains(next_) ? window_.NextSlot() : kNever;
+  if (snapshot_->next_offset >= snapshot_->size || !window_.HasRoomFor(SendWindow::kMinBytes / 2)) return kNever;
+  return std::max(window_.NextSlot(), snapshot_->next_chunk_at);
+}
+
+void Progress::FitIntoWindow(Entries& entries) const {
+  size_t bytes = 0;
+  const auto overflows = [&](const Entry& entry) {
+    const bool first = bytes == 0;
+    bytes += TransmittedBytes(entry);
+    return first ? !window_.HasRoomFor(bytes) : window_.bytes_in_flight() + bytes > window_.size();
+  };
+  entries.erase(std::find_if(entries.begin(), entries.end(), overflows), entries.end());
+}
+
+size_t Progress::NextChunkBytes() const {
+  return std::min<uint64_t>(
+      {window_.NextMessageBytes(), limits_.bytes_per_chunk, snapshot_->size - snapshot_->next_offset});
 }
 
 // A heartbeat normally refers to the last entry that the peer is known to have, so that the peer accepts it. While the
 // leader does not know where the logs match, the heartbeat helps to find out.
-Index Progress::HeartbeatIndex() const { return probing_ && in_flight_.empty() ? next_ - 1 : match_; }
+Index Progress::HeartbeatIndex() const { return probing_ && window_.empty() && !snapshot_ ? next_ - 1 : match_; }
 
 void Progress::Sent(const PendingCall& call, Index commit) {
-  if (call.kind == PendingCall::Kind::kChunk) {
-    if (snapshot_->call) snapshot_->timeout *= 2;
-    snapshot_->call = call.id;
-    snapshot_->resend_at = call.sent_at + snapshot_->timeout;
+  const Time now = call.sent_at;
+  last_sent_ = call.id;
+  commit_sent_ = std::max(commit_sent_, std::min(commit, call.last));
+  if (call.bytes_ahead) return;  // heartbeats are not subject to flow control
+  if (call.bytes == 0 || window_.empty()) probe_deadline_ = ProbeDeadline(now);
+  if (call.bytes == 0) return;
+  if (call.kind == PendingCall::Kind::kAppend) {
+    next_ = call.last + 1;
+    window_.Add(now, {call.id, call.last.value, call.bytes, now});
+    if (stall_deadline_ == kNever) RestartTimeouts(now);
     return;
   }
-  commit_sent_ = std::max(commit_sent_, std::min(commit, call.last));
-  if (!call.has_entries()) return;
-  next_ = call.last + 1;
-  in_flight_.push_back({call.id, call.sent_at, call.prev.index});
+  snapshot_->next_offset = call.end_offset;
+  window_.Add(now, {call.id, call.end_offset, call.bytes, kNever});
+  const bool clients_write = std::exchange(snapshot_->commit_at_last_chunk, commit) < commit;
+  const uint64_t rate =
+      limits_.snapshot_rate == 0 && clients_write ? limits_.busy_snapshot_rate : limits_.snapshot_rate;
+  if (rate > 0) snapshot_->next_chunk_at = now + std::chrono::microseconds(uint64_t{call.bytes} * 1'000'000 / rate);
 }
 
 void Progress::ProbeFrom(Index next) {
   next_ = next;
+  DiscardInFlight();
+}
+
+void Progress::DiscardInFlight() {
   probing_ = true;
-  in_flight_.clear();
+  window_.Clear();
+  last_discarded_ = last_sent_;
+  if (snapshot_) snapshot_->next_offset = snapshot_->offset;
+}
+
+Time Progress::ProbeDeadline(Time now) const {
+  return now + window_.round_trip() + kOverdueHeartbeats * timings_.heartbeat;
+}
+
+// Gives the oldest message in flight its full time again, usually because earlier data has just arrived at the peer.
+void Progress::RestartTimeouts(Time now) {
+  probe_deadline_ = ProbeDeadline(now);
+  stall_deadline_ = kNever;
+  if (window_.empty() || window_.in_flight().front().sent_at == kNever) return;
+  stall_deadline_ = now + std::max(kStallElectionTimeouts * timings_.election_timeout, limits_.network_timeout) +
+                    TransmissionTimeout(window_.in_flight().front().bytes);
 }
 
 bool Progress::TakeCommitNotice() {
@@ -66,7 +127,18 @@ bool Progress::TakeCommitNotice() {
 // ---- Outcomes of calls ---------------------------------------------------------------------------------------------
 
 void Progress::Answered(Time now, const PendingCall& call, const AppendReply& reply) {
-  std::erase_if(in_flight_, [&](const InFlight& sent) { return sent.call == call.id; });
+  if (call.bytes_ahead) {
+    const Duration round_trip = AnsweredAt(now, call, reply.processing_time) - call.sent_at;
+    window_.RecordRoundTrip(round_trip, *call.bytes_ahead);
+    UpdateSlowness(now, round_trip, *call.bytes_ahead);
+  }
+  // The connection is not to blame for missing acknowledgements if the peer's disk is busy or full.
+  if (reply.writing || reply.space == DiskSpace::kNone) RestartTimeouts(now);
+  if (IsSilent(now)) {
+    // The peer is back. Find out at once whether the data in flight was lost while it was away.
+    RestartTimeouts(now);
+    probe_deadline_ = now;
+  }
   space_ = reply.space;
   features_ = reply.features;
   may_vote_ = reply.may_vote;
@@ -76,10 +148,18 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
 
 void Progress::Accepted(Time now, const PendingCall& call, const AppendReply& reply, const Log& log) {
   Answered(now, call, reply);
-  if (!call.has_entries()) UpdateSlowness(now, call);
+  if (call.bytes > 0) {
+    bytes_per_entry_ = call.bytes / (call.last - call.prev.index);
+    append_took_ = now - call.sent_at;
+  }
+  const bool advances = call.last > match_;
   match_ = std::max(match_, call.last);
   next_ = std::max(next_, match_ + 1);
-  if (next_ == match_ + 1) probing_ = false;
+  if (!snapshot_) {
+    window_.Acknowledge(call.id, match_.value, AnsweredAt(now, call, reply.processing_time));
+    if (next_ == match_ + 1) probing_ = false;
+  }
+  if (advances) RestartTimeouts(now);
   paused_until_ = Time::min();
   UpdateCatchUpRound(now, log);
 }
@@ -91,6 +171,8 @@ bool Progress::Rejected(Time now, const PendingCall& call, const AppendReply& re
   if (lost_entries) {
     match_ = round_end_ = {};
     caught_up_ = false;
+  } else if (call.id <= last_discarded_) {
+    return false;
   } else if (call.prev.index <= match_) {
     // The rejection is outdated, because the peer has acknowledged `prev` since. But it may still lack the entries of
     // this append, so send them again.
@@ -103,67 +185,71 @@ bool Progress::Rejected(Time now, const PendingCall& call, const AppendReply& re
   const Index next = ours && ours < call.prev.index ? ours + 1 : reply.conflict_index;
   paused_until_ = Time::min();
   ProbeFrom(std::max(next, match_ + 1));
+  if (call.bytes > 0) RestartTimeouts(now);
   return lost_entries;
 }
 
 void Progress::Lost(Time now, const PendingCall& call, bool leader_rejected, const Log& log) {
-  const bool chunk = call.kind == PendingCall::Kind::kChunk;
-  if (chunk) {
-    if (!snapshot_ || snapshot_->call != call.id) return;
-    snapshot_->call = {};
-  }
   if (leader_rejected) {
     ProbeFrom((match_ ? match_ : log.last().index) + 1);
     return PauseUntil(kNever);
   }
-  if (chunk) return PauseUntil(now + timings_.heartbeat);
-  const auto lost = [&](const InFlight& sent) { return sent.call == call.id; };
-  if (std::none_of(in_flight_.begin(), in_flight_.end(), lost)) return;
-  paused_until_ = now + timings_.heartbeat;
-  ProbeFrom(std::max(match_, call.prev.index) + 1);
+  if (!window_.Contains(call.id)) return;
+  PauseUntil(now + timings_.heartbeat);
+  // While the leader probes, match_ may still be 0. Continuing there would send the peer the whole log.
+  if (!snapshot_) next_ = (probing_ ? std::max(match_, call.prev.index) : match_) + 1;
+  DiscardInFlight();
 }
 
 // ---- Snapshots -----------------------------------------------------------------------------------------------------
 
-// A silent peer gets no snapshot, because the log cannot be compacted until the transfer ends.
-bool Progress::MayBeginSnapshot(Time now, const Log& log) const {
-  return !snapshot_ && now >= paused_until_ && next_ <= log.base().index && !IsSilent(now);
-}
-
-bool Progress::IsChunkDue(Time now) const {
-  return snapshot_ && now >= paused_until_ && (!snapshot_->call || now >= snapshot_->resend_at);
-}
-
 void Progress::BeginSnapshot(Time now, LogPosition last_included, uint64_t size) {
-  snapshot_ = {.last_included = last_included,
-               .size = size,
-               .timeout = kChunkTimeoutHeartbeats * timings_.heartbeat,
-               .advanced_at = now};
+  snapshot_ = {.last_included = last_included, .size = size, .commit_at_last_chunk = kMaxIndex, .advanced_at = now};
+  DiscardInFlight();
+}
+
+void Progress::ChunkSent(Time now, CallId call) {
+  window_.SetSentAt(call, now);
+  probe_deadline_ = ProbeDeadline(now);
+  if (stall_deadline_ == kNever) RestartTimeouts(now);
 }
 
 bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSnapshotReply& reply) {
   last_contact_ = now;
   if (!snapshot_ || snapshot_->last_included != call.prev) return false;
-  if (snapshot_->call == call.id) snapshot_->call = {};
   if (reply.installed) {
     match_ = std::max(match_, call.prev.index);
     next_ = match_ + 1;
-    probing_ = true;
     EndSnapshot();
+    RestartTimeouts(now);
     return true;
+  }
+  // A peer that has all bytes but has not installed the snapshot has an invalid copy, so the transfer starts again.
+  const uint64_t offset = reply.offset < snapshot_->size ? reply.offset : 0;
+  if (offset >= call.end_offset) {
+    window_.Acknowledge(call.id, offset, AnsweredAt(now, call, reply.processing_time));
+    snapshot_->offset = std::max(snapshot_->offset, offset);
+    snapshot_->next_offset = std::max(snapshot_->next_offset, offset);
+    probing_ = false;
+  } else if (call.id > last_discarded_) {
+    snapshot_->offset = offset;
+    DiscardInFlight();
   }
   // If the file is corrupt, the transfer starts again and again. So only an offset that was never reached before counts
   // as progress.
-  if (reply.offset > snapshot_->max_offset) {
-    snapshot_->max_offset = reply.offset;
+  const bool advances = offset > snapshot_->max_offset;
+  if (advances) {
+    snapshot_->max_offset = offset;
     snapshot_->advanced_at = now;
   }
-  // A peer that has all bytes but has not installed the snapshot has an invalid copy, so the transfer starts again.
-  snapshot_->offset = reply.offset < snapshot_->size ? reply.offset : 0;
+  if (advances || call.bytes > 0) RestartTimeouts(now);
   return false;
 }
 
-void Progress::EndSnapshot() { snapshot_.reset(); }
+void Progress::EndSnapshot() {
+  snapshot_.reset();
+  DiscardInFlight();
+}
 
 // ---- The peer's speed ----------------------------------------------------------------------------------------------
 
@@ -178,12 +264,34 @@ void Progress::UpdateCatchUpRound(Time now, const Log& log) {
 // If the current round already takes an election timeout, the peer has fallen behind again or is unreachable.
 bool Progress::IsCaughtUp(Time now) const { return caught_up_ && now < round_began_ + timings_.election_timeout; }
 
+// Two things limit the speed: the link's bandwidth, and the time that the peer needs for each append.
+bool Progress::CanCatchUpWithin(Duration time, const Log& log) const {
+  if (snapshot_ || next_ <= log.base().index) return false;
+  const uint64_t unsent = log.last().index + 1 - next_;
+  const uint64_t at_once = std::max(limits_.appends_in_flight, window_.in_flight().size());
+  if (static_cast<int64_t>(unsent / limits_.entries_per_append / at_once) * append_took_ > time) return false;
+  // Without a measurement, assume that the link is fast enough for one full append.
+  const uint64_t capacity =
+      window_.bandwidth() == 0 ? Limits{}.bytes_per_append : std::max<uint64_t>(window_.BytesIn(time), window_.size());
+  const Index in_memory = std::max(next_, log.first_in_memory());
+  uint64_t bytes = window_.bytes_in_flight() + (in_memory - next_) * bytes_per_entry_;
+  for (Index index = in_memory; log.Contains(index) && bytes <= capacity; ++index)
+    bytes += TransmittedBytes(log.At(index));
+  return bytes <= capacity;
+}
+
+bool Progress::IsFollowingLog(Time now, const Log& log) const {
+  // A short silence does not count while replication works, because a needless snapshot is expensive.
+  const bool responds = !probing_ || (IsReachable(now) && now >= paused_until_);
+  return responds && !IsStalled(now) && space_ != DiskSpace::kNone && match_ && match_ >= log.base().index;
+}
+
 // A heartbeat is slow if it takes eight times as long as the fastest one, and at least a quarter of an election
-// timeout.
-void Progress::UpdateSlowness(Time now, const PendingCall& heartbeat) {
-  const Duration took = now - heartbeat.sent_at;
-  fastest_heartbeat_ = std::min(fastest_heartbeat_, took);
-  if (took < std::max(8 * fastest_heartbeat_, timings_.election_timeout / 4)) {
+// timeout. The time that it may have waited behind the leader's own data does not count: another leader would send as
+// much.
+void Progress::UpdateSlowness(Time now, Duration round_trip, size_t bytes_ahead) {
+  fastest_heartbeat_ = std::min(fastest_heartbeat_, round_trip);
+  if (round_trip - TimeOnSlowestLink(bytes_ahead) < std::max(8 * fastest_heartbeat_, timings_.election_timeout / 4)) {
     slow_since_.reset();
   } else if (!slow_since_) {
     slow_since_ = now;

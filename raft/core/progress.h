@@ -3,18 +3,25 @@
 //
 // The leader asks Next() what to send, and reports each message with Sent(). Later it reports the outcome with
 // Accepted(), Rejected() or Lost().
+//
+// Data is never sent again only because its reply is late: on a slow link, the copies would delay it even more. Instead
+// the leader sends a probe, an empty message that follows the data on the same connection. The reply to the probe shows
+// whether anything is missing.
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <optional>
 
 #include "raft/core/config.h"
 #include "raft/core/log.h"
 #include "raft/core/messages.h"
 #include "raft/core/pending_call.h"
+#include "raft/core/send_window.h"
 
 namespace raftly {
+
+// The estimated size of an entry in an append.
+inline size_t TransmittedBytes(const Entry& entry) { return entry.data.size() + 16; }
 
 class Progress {
  public:
@@ -24,14 +31,14 @@ class Progress {
     kSnapshot,   // the peer needs entries that were compacted, so it receives a snapshot (§7)
     kRejected,   // the peer does not accept this node as its leader, so it gets only heartbeats
   };
-  enum class Action { kWait, kSendEntries };
+  enum class Action { kWait, kSendEntries, kSendProbe, kBeginSnapshot, kSendChunk };
   struct SnapshotTransfer {
     LogPosition last_included;
     uint64_t size = 0;
     uint64_t offset = 0;  // the peer has acknowledged all bytes before this offset
-    CallId call;          // the unanswered call with a chunk; 0: none
-    Time resend_at;
-    Duration timeout{};
+    uint64_t next_offset = 0;
+    Time next_chunk_at = Time::min();  // enforces the rate limit
+    Index commit_at_last_chunk;        // if the commit index has grown since, clients are writing
     uint64_t max_offset = 0;
     Time advanced_at;  // when max_offset last grew, or the transfer began
   };
@@ -40,7 +47,13 @@ class Progress {
   void SetTimings(Time now, const Timings& timings);
 
   // ---- Sending
-  Action Next(Time now, const Log& log);
+  Action Next(Time now, const Log& log) const;
+  // The time at which flow control permits the next entries or chunk. Returns kNever if there is nothing to send, or if
+  // a reply has to arrive first.
+  Time NextSendTime(const Log& log) const;
+  // Removes entries from the end until the rest fits into the next append.
+  void FitIntoWindow(Entries& entries) const;
+  size_t NextChunkBytes() const;
   // The index that the next heartbeat uses as `prev`.
   Index HeartbeatIndex() const;
   // `commit` is the leader's commit index at the time of sending.
@@ -57,9 +70,8 @@ class Progress {
   void Lost(Time now, const PendingCall& call, bool leader_rejected, const Log& log);
 
   // ---- Snapshots
-  bool MayBeginSnapshot(Time now, const Log& log) const;
-  bool IsChunkDue(Time now) const;
   void BeginSnapshot(Time now, LogPosition last_included, uint64_t size);
+  void ChunkSent(Time now, CallId call);
   // Returns true if this reply completes the transfer.
   bool ChunkAnswered(Time now, const PendingCall& call, const InstallSnapshotReply& reply);
   void EndSnapshot();
@@ -73,7 +85,7 @@ class Progress {
   State state() const;
   Index match() const { return match_; }
   Index next() const { return next_; }
-  size_t messages_in_flight() const { return in_flight_.size(); }
+  const SendWindow& window() const { return window_; }
   const std::optional<SnapshotTransfer>& snapshot_transfer() const { return snapshot_; }
   DiskSpace space() const { return space_; }
   uint32_t features() const { return features_; }
@@ -85,21 +97,24 @@ class Progress {
   bool IsReachable(Time now) const { return confirmed_ && !IsSilent(now); }
   // Whether the peer has nearly all of the leader's log (thesis §4.2.1).
   bool IsCaughtUp(Time now) const;
+  // Whether the rest of the log would probably be durable on the peer within this time.
+  bool CanCatchUpWithin(Duration time, const Log& log) const;
+  // Whether the peer is taking entries from the log, so that compacting them would force it to load a snapshot.
+  bool IsFollowingLog(Time now, const Log& log) const;
+  // Whether the leader has long tried to send data, but none has arrived. Heartbeats may still get through.
+  bool IsStalled(Time now) const { return now >= stall_deadline_; }
   // Since when the peer's heartbeats have been slow, or nullopt if the last one was not slow.
   std::optional<Time> slow_since() const { return slow_since_; }
   void RestartSlowTimer(Time now);
 
  private:
-  struct InFlight {
-    CallId call;
-    Time sent_at;
-    Index prev;
-  };
-
   void Answered(Time now, const PendingCall& call, const AppendReply& reply);
   void ProbeFrom(Index next);
+  void DiscardInFlight();
+  void RestartTimeouts(Time now);
+  Time ProbeDeadline(Time now) const;
   void UpdateCatchUpRound(Time now, const Log& log);
-  void UpdateSlowness(Time now, const PendingCall& heartbeat);
+  void UpdateSlowness(Time now, Duration round_trip, size_t bytes_ahead);
 
   Timings timings_;
   Limits limits_;
@@ -107,7 +122,11 @@ class Progress {
   Index match_;  // all entries up to here are durable on the peer
   Index next_;   // the first entry of the next append; always greater than match_
   bool probing_ = true;
-  std::deque<InFlight> in_flight_;
+  SendWindow window_;
+  CallId last_sent_;
+  CallId last_discarded_;  // the data of all calls up to this one is being sent again, so their rejections are ignored
+  Time probe_deadline_ = kNever;
+  Time stall_deadline_ = kNever;
   Time paused_until_ = Time::min();  // kNever in the state kRejected
   std::optional<SnapshotTransfer> snapshot_;
   LogReadBuffer read_buffer_;
@@ -122,6 +141,10 @@ class Progress {
   Index round_end_;
   Time round_began_;
   bool caught_up_ = false;
+
+  // The average entry size and the duration of the last append that the peer has accepted.
+  size_t bytes_per_entry_ = 0;
+  Duration append_took_{};
 
   Duration fastest_heartbeat_ = Duration::max();
   std::optional<Time> slow_since_;

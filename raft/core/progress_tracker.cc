@@ -45,6 +45,23 @@ bool ProgressTracker::PeersHaveSpace(Time now) const {
   });
 }
 
+bool ProgressTracker::IsQuorumStalled(Time now) const {
+  return HasQuorum(electorate_, [=](const Progress* peer) { return !peer || !peer->IsSilent(now); }) &&
+         !HasQuorum(electorate_,
+                    [=](const Progress* peer) { return !peer || (!peer->IsSilent(now) && !peer->IsStalled(now)); });
+}
+
+size_t ProgressTracker::BytesInFlight(Time now) const {
+  size_t bytes = 0;
+  for (const auto& [id, peer] : peers_) bytes += peer.IsSilent(now) ? 0 : peer.window().bytes_in_flight();
+  return bytes;
+}
+
+size_t ProgressTracker::SnapshotTransfers() const {
+  return static_cast<size_t>(
+      std::count_if(begin(), end(), [](const auto& peer) { return peer.second.snapshot_transfer().has_value(); }));
+}
+
 Time ProgressTracker::NetworkSlowSince(Time now) const {
   Time since = Time::min();
   int responding = 0;

@@ -40,6 +40,11 @@ class ProgressTracker {
   bool QuorumHasSpace(DiskSpace needed, DiskSpace ours) const;
   // Whether the responding peers with free disk space form a quorum without the leader.
   bool PeersHaveSpace(Time now) const;
+  // Whether heartbeats reach a quorum, but entries and snapshot chunks do not.
+  bool IsQuorumStalled(Time now) const;
+  // The bytes that are on their way to all responding peers.
+  size_t BytesInFlight(Time now) const;
+  size_t SnapshotTransfers() const;
   // Since when heartbeats to all responding voters have been slow. Returns kNever if they are not slow, or if only one
   // voter responds: in that case, the slow network may be that voter's.
   Time NetworkSlowSince(Time now) const;

@@ -26,7 +26,7 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
       commit_(recovered.snapshot.index),
       snapshot_(recovered.snapshot),
       snapshot_size_(recovered.snapshot_size),
-      configurations_(InitialConfiguration(config_)),
+      configurations_(config_.self, InitialConfiguration(config_)),
       applying_(recovered.snapshot.index) {
   RAFTLY_CHECK(snapshot_.index >= log().base().index && log().Matches(snapshot_),
                "entries are missing between the snapshot and the log");
@@ -68,7 +68,6 @@ Output RaftCore::TakeOutput(bool deliver) {
     StartReadRound();
     Replicate();
     SendCommitToReaders();
-    SendSnapshots();
     SendTimeoutNow();
   } else {
     SendReadIndex();
@@ -92,10 +91,10 @@ void RaftCore::Deliver() {
 Time RaftCore::next_deadline() const {
   const Time transfer = leadership_transfer_ ? leadership_transfer_->deadline : kNever;
   if (role_ != Role::kLeader) {
-    const Time election = !leader_.empty() || MayCampaign() ? election_deadline_ : kNever;
+    const Time election = !leader_.empty() || MayCampaign() || MayHaveBeenRemoved() ? election_deadline_ : kNever;
     return std::min({election, ReadIndexRetryDeadline(), transfer});
   }
-  Time deadline = std::min(leadership_.heartbeat_deadline, transfer);
+  Time deadline = std::min({leadership_.heartbeat_deadline, leadership_.send_deadline, transfer});
   if (!leadership_transfer_) deadline = std::min({deadline, DiskDeadline(), LagDeadline(), SlowNetworkDeadline()});
   if (config_.protections.check_quorum)
     deadline = std::min(deadline, progress_.LastQuorumContact(now_) + config_.timings.election_timeout);
@@ -109,11 +108,14 @@ void RaftCore::On(const TimePassed&) {
     AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLate);
   if (role_ != Role::kLeader) {
     if (now_ < election_deadline_) return;
+    if (MayCampaign()) return OnElectionTimeout();
     // A node that may not start an election forgets its leader instead, so that it stops redirecting clients to it.
-    MayCampaign() ? OnElectionTimeout() : SetLeader({});
+    SetLeader({});
+    if (MayHaveBeenRemoved()) AskWhetherRemoved();
     return;
   }
   CheckQuorum();
+  CheckReplication();
   CheckDisk();
   CheckNetwork();
   if (role_ == Role::kLeader && now_ >= leadership_.heartbeat_deadline) SendHeartbeats();
@@ -122,6 +124,8 @@ void RaftCore::On(const TimePassed&) {
 void RaftCore::On(RequestReceived& input) {
   const auto* vote = std::get_if<VoteRequest>(&input.request);
   if (vote != nullptr) {
+    if (vote->IsInquiry())
+      return Send(Answer{input.call, VoteReply{.excluded_at = configurations_.ExcludedAt(vote->candidate)}});
     const auto error = ValidateMessage(*vote);
     if (!error) return HandleVote(input.call, *vote);
     RecordVoteRejection(
@@ -290,6 +294,7 @@ void RaftCore::SetLeader(const NodeId& leader) {
 
 void RaftCore::RecordLeaderContact(const NodeId& leader) {
   SetLeader(leader);
+  removed_ = false;
   last_leader_contact_ = now_;
   leader_failure_suspected_ = false;
   RestartElectionTimer();

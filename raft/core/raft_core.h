@@ -11,7 +11,7 @@
 //   - load the snapshot `output.load`, if set, into the state machine before it applies `output.committed`;
 //   - apply `output.committed` in order, each entry once;
 //   - store each of `output.chunks`, and then call Step(ChunkStored);
-//   - add the data to each InstallSnapshotRequest before sending it;
+//   - read the data for each Call with `chunk_bytes`, call Step(ChunkSent), and send these calls in order;
 //   - read `output.reads` from disk after all earlier writes, and then call Step(LogReadDone).
 // In return, the core never contradicts a vote, an acknowledgement or a response to a client, even if nodes crash and
 // messages are lost, delayed or duplicated.
@@ -74,6 +74,8 @@ class RaftCore {
   // rejected, and the caller should retry them.
   bool transferring_leadership() const { return leadership_transfer_.has_value(); }
   bool may_vote() const { return state_.hard_state().may_vote; }
+  // Whether this node has learned that it was removed from the cluster. The next message from a leader clears this.
+  bool removed() const { return removed_; }
   // Whether the current term, vote or voting right is not durable yet.
   bool HasUnsyncedHardState() const { return !state_.IsHardStateDurable(); }
   Index commit() const { return commit_; }
@@ -112,6 +114,7 @@ class RaftCore {
   void On(const SpaceChanged& input);
   void On(const SnapshotTaken& input);
   void On(const ChunkStored& input);
+  void On(const ChunkSent& input);
   void On(const ChunkUnavailable& input);
   void On(LogReadDone& input);
   void On(const PeerFailureSuspected& input);
@@ -143,6 +146,9 @@ class RaftCore {
   void SyncProgressWithConfiguration();
   void OnConfigurationsCommitted();
   std::optional<RejectReason> CheckMembershipChange(const Entry& entry) const;
+  bool MayHaveBeenRemoved() const;
+  void AskWhetherRemoved();
+  void OnExcluded(const NodeId& by, Index at);
   bool IsNonMember(const NodeId& node) const;
 
   // Elections (election.cc).
@@ -156,6 +162,7 @@ class RaftCore {
   void CountVote(const NodeId& voter);
   void OnOwnVoteDurable();
   void HandleVote(CallId call, const VoteRequest& request);
+  Answer MakeVoteReply(CallId call, const VoteRequest& request, bool granted) const;
   bool HasLiveLeader() const;
   std::optional<VoteRejection> CheckVote(const VoteRequest& request) const;
   void YieldToCandidate(const NodeId& candidate);
@@ -164,6 +171,7 @@ class RaftCore {
   bool MayCampaign() const;
   void TransferIfPeersHaveSpace();
   void CheckQuorum();
+  void CheckReplication();
   Time DiskDeadline() const;
   void CheckDisk();
   Time LagDeadline() const;
@@ -195,13 +203,13 @@ class RaftCore {
 
   // Snapshots (snapshot.cc).
   void HandleInstallSnapshot(CallId call, InstallSnapshotRequest& request);
-  void AcknowledgeChunkEarly();
   void InstallSnapshot(const ChunkStored& whole);
-  void SendSnapshots();
-  void SendSnapshotChunk(const NodeId& peer, Progress& progress);
+  bool BeginSnapshotTransfer(const NodeId& peer, Progress& progress);
+  void CheckSnapshotTransfer(const NodeId& peer, Progress& progress);
+  void SendSnapshotChunk(const NodeId& peer, Progress& progress, size_t bytes);
   void AbortSnapshotTransfer(const NodeId& peer, Progress& progress);
   void HandleInstallSnapshotReply(const PendingCall& call, const InstallSnapshotReply& reply);
-  void CompactLog(Index through);
+  void CompactLog();
 
   // Log replication (replication.cc).
   void HandleAppend(CallId call, AppendRequest& request);
@@ -210,10 +218,11 @@ class RaftCore {
   void TruncateFrom(Index from, const NodeId& leader);
   void HandleAppendReply(const PendingCall& call, const AppendReply& reply);
   void Replicate();
+  bool SendNext(const NodeId& peer, Progress& progress);
   bool SendEntries(const NodeId& peer, Progress& progress);
   void SendHeartbeats();
   LogPosition PrevLogPosition(Index index) const;
-  void SendAppend(const NodeId& peer, Progress& progress, Index prev, Entries entries);
+  void SendAppend(const NodeId& peer, Progress& progress, Channel channel, Index prev, Entries entries = {});
   Entries EntriesFor(const NodeId& reader, LogReadBuffer& disk, Index from, size_t entries, size_t bytes);
   void ReadAhead(const NodeId& reader, LogReadBuffer& disk, Index from);
   void EvictLogCache();
@@ -251,7 +260,9 @@ class RaftCore {
   LogPosition snapshot_;  // our newest snapshot; it contains at least everything up to log().base()
   uint64_t snapshot_size_ = 0;
   ConfigurationHistory configurations_;
-  Index compactable_;  // the log may be compacted up to here, unless a peer is receiving an older snapshot
+  bool removed_ = false;
+  Index compactable_;      // the log may be compacted up to here, unless a peer still needs these entries
+  Index retention_limit_;  // the log is not kept for a follower that lacks this entry
   SnapshotReceiver receiver_;
 
   Time election_deadline_ = kNever;

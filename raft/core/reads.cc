@@ -53,7 +53,7 @@ void RaftCore::StartReadRound() {
   if (reads_.empty() || reads_.round() || !reads_.NeedsCallAfter(progress_.QuorumConfirmed())) return;
   reads_.BeginRound(now_, last_call_ + 1);
   for (auto& [peer, progress] : progress_) {
-    if (!progress.IsSilent(now_)) SendAppend(peer, progress, progress.match(), {});
+    if (!progress.IsSilent(now_)) SendAppend(peer, progress, Channel::kControl, progress.match());
   }
 }
 
@@ -80,7 +80,7 @@ void RaftCore::CompleteRead(const WaitingRead& read) {
 // heartbeat.
 void RaftCore::SendCommitToReaders() {
   for (auto& [peer, progress] : progress_) {
-    if (progress.TakeCommitNotice()) SendAppend(peer, progress, progress.match(), {});
+    if (progress.TakeCommitNotice()) SendAppend(peer, progress, Channel::kControl, progress.match());
   }
 }
 

@@ -33,15 +33,12 @@ void RaftCore::HandleAppend(CallId call, AppendRequest& request) {
   AppendFromLeader(request);
   SetCommit(std::max(commit_, std::min(leader_commit, log().last().index)));
 
-  Answer accepted = MakeAppendReply(call, {term(), true, {}, {}});
-  // Reply immediately if everything that the reply acknowledges is already durable. Otherwise replies to heartbeats
-  // would wait until a slow disk has written later entries.
-  const bool durable = proven <= stable() && state_.IsHardStateDurable();
-  if (durable) {
-    Send(accepted);
-  } else {
-    SendWhenDurable(accepted);
-  }
+  AppendReply accepted{.term = term(), .success = true};
+  if (proven > stable() || !state_.IsHardStateDurable()) return SendWhenDurable(MakeAppendReply(call, accepted));
+  // Everything that the reply acknowledges is already durable, so send it now. Otherwise replies to heartbeats would
+  // wait until a slow disk has written later entries.
+  accepted.writing = stable() < log().last().index || receiver_.IsStoring();
+  Send(MakeAppendReply(call, accepted));
 }
 
 // Checks whether our log contains the entry before the new ones (§5.3). If not, returns a rejection that tells the
@@ -86,20 +83,47 @@ void RaftCore::TruncateFrom(Index from, const NodeId& leader) {
 // ---- Leader: sending -----------------------------------------------------------------------------------------------
 
 void RaftCore::Replicate() {
+  leadership_.send_deadline = kNever;
   for (auto& [peer, progress] : progress_) {
-    while (progress.Next(now_, log()) == Progress::Action::kSendEntries && SendEntries(peer, progress)) {
+    if (progress.snapshot_transfer()) CheckSnapshotTransfer(peer, progress);
+    while (SendNext(peer, progress)) {
     }
+    if (const Time next = progress.NextSendTime(log()); next > now_)
+      leadership_.send_deadline = std::min(leadership_.send_deadline, next);
   }
 }
 
-// Sends the peer its next entries. Returns false if they must be read from disk first.
+// Returns false if nothing more can be sent to the peer now.
+bool RaftCore::SendNext(const NodeId& peer, Progress& progress) {
+  switch (progress.Next(now_, log())) {
+    case Progress::Action::kSendEntries:
+      return SendEntries(peer, progress);
+    case Progress::Action::kBeginSnapshot:
+      return BeginSnapshotTransfer(peer, progress);
+    case Progress::Action::kSendChunk:
+      SendSnapshotChunk(peer, progress, progress.NextChunkBytes());
+      return true;
+    case Progress::Action::kSendProbe:
+      if (progress.snapshot_transfer()) {
+        SendSnapshotChunk(peer, progress, /*bytes=*/0);
+      } else {
+        SendAppend(peer, progress, Channel::kData, progress.next() - 1);
+      }
+      return true;
+    case Progress::Action::kWait:
+      break;
+  }
+  return false;
+}
+
+// Returns false if the peer's next entry must be read from disk first, or does not fit into the send window.
 bool RaftCore::SendEntries(const NodeId& peer, Progress& progress) {
-  Entries entries = EntriesFor(peer, progress.read_buffer(), progress.next(), config_.limits.entries_per_append,
-                               config_.limits.bytes_per_append);
+  const size_t bytes = std::min(config_.limits.bytes_per_append, progress.window().NextMessageBytes());
+  Entries entries = EntriesFor(peer, progress.read_buffer(), progress.next(), config_.limits.entries_per_append, bytes);
+  progress.FitIntoWindow(entries);
   if (entries.empty()) return false;
-  SendAppend(peer, progress, progress.next() - 1, std::move(entries));
-  ReadAhead(peer, progress.read_buffer(),
-            progress.next());  // read the next entries from disk while the peer stores these
+  SendAppend(peer, progress, Channel::kData, progress.next() - 1, std::move(entries));
+  ReadAhead(peer, progress.read_buffer(), progress.next());
   return true;
 }
 
@@ -108,7 +132,7 @@ void RaftCore::SendHeartbeats() {
   leadership_.heartbeat_deadline = now_ + config_.timings.heartbeat;
   if (!reads_.empty()) reads_.BeginRound(now_, last_call_ + 1);
   for (auto& [peer, progress] : progress_) {
-    SendAppend(peer, progress, progress.HeartbeatIndex(), {});
+    SendAppend(peer, progress, Channel::kControl, progress.HeartbeatIndex());
   }
 }
 
@@ -118,21 +142,25 @@ LogPosition RaftCore::PrevLogPosition(Index index) const {
   return log().HasTermAt(index) ? LogPosition{log().TermAt(index), index} : LogPosition{};
 }
 
-void RaftCore::SendAppend(const NodeId& peer, Progress& progress, Index prev, Entries entries) {
-  const LogPosition position = PrevLogPosition(prev);
-  const PendingCall& call = RegisterCall({.kind = CallKind::kAppend,
-                                          .peer = peer,
-                                          .prev = position,
-                                          .last = position.index + entries.size(),
-                                          .match_when_sent = progress.match()});
+void RaftCore::SendAppend(const NodeId& peer, Progress& progress, Channel channel, Index prev, Entries entries) {
+  PendingCall pending{
+      .kind = CallKind::kAppend, .peer = peer, .prev = PrevLogPosition(prev), .match_when_sent = progress.match()};
+  pending.last = pending.prev.index + entries.size();
+  for (const Entry& entry : entries) pending.bytes += TransmittedBytes(entry);
+  if (channel == Channel::kControl) pending.bytes_ahead = progress_.BytesInFlight(now_);
+  const PendingCall& call = RegisterCall(std::move(pending));
   progress.Sent(call, commit_);
-  Send(Call{call.id, peer,
-            AppendRequest{.term = term(),
-                          .leader = config_.self,
-                          .prev = position,
-                          .entries = std::move(entries),
-                          .commit = config_.protections.clamp_commit_on_send ? std::min(commit_, call.last) : commit_,
-                          .leader_last = log().last().index}});
+  Send(Call{.id = call.id,
+            .to = peer,
+            .request = AppendRequest{.term = term(),
+                                     .leader = config_.self,
+                                     .prev = call.prev,
+                                     .entries = std::move(entries),
+                                     .commit = config_.protections.clamp_commit_on_send ? std::min(commit_, call.last)
+                                                                                        : commit_,
+                                     .leader_last = log().last().index,
+                                     .probe = channel == Channel::kData && call.bytes == 0},
+            .extra_timeout = TransmissionTimeout(channel == Channel::kData ? progress.window().bytes_in_flight() : 0)});
 }
 
 // ---- Leader: replies -----------------------------------------------------------------------------------------------

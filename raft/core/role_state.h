@@ -23,6 +23,7 @@ struct Leadership {
   Index first_index;  // index of the no-op with which this leader's term began
   size_t uncommitted_bytes = 0;
   Time heartbeat_deadline = kNever;
+  Time send_deadline = kNever;  // when flow control permits the next message that is waiting
   // A committed entry that has been missing on the leader's own disk since `disk_lag_since`, or 0 if none is missing.
   Index disk_lag_index;
   Time disk_lag_since;

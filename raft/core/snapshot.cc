@@ -25,16 +25,25 @@ void RaftCore::On(const SnapshotTaken& input) {
     snapshot_size_ = input.size;
   }
   compactable_ = std::max(compactable_, std::min(input.log_through, snapshot_.index));
-  CompactLog(compactable_);
+  retention_limit_ = input.retention_limit;
+  CompactLog();
 }
 
-// Removes entries up to and including `through` from the log. If a peer is receiving a snapshot, keeps the entries that
-// it will need afterwards. Otherwise it would immediately need another snapshot, again and again.
-void RaftCore::CompactLog(Index through) {
+// Compacts the log, but keeps the entries that a peer still has to receive. Otherwise a peer that catches up while
+// clients write would need one snapshot after another.
+void RaftCore::CompactLog() {
+  LogCompacted compacted{.through = std::min(compactable_, applying_)};
   for (const auto& [peer, progress] : progress_) {
-    if (progress.snapshot_transfer()) through = std::min(through, progress.snapshot_transfer()->last_included.index);
+    if (const auto& transfer = progress.snapshot_transfer()) {
+      compacted.snapshots_in_use.insert(transfer->last_included.index);
+      compacted.through = std::min(compacted.through, transfer->last_included.index);
+    } else if (progress.IsFollowingLog(now_, log()) && progress.match() >= retention_limit_ &&
+               space_ == DiskSpace::kAvailable) {
+      compacted.through = std::min(compacted.through, progress.match());
+    }
   }
-  state_.CompactTo(std::min(through, applying_));
+  state_.CompactTo(compacted.through);
+  out_.compacted = std::move(compacted);
 }
 
 // ---- Follower ------------------------------------------------------------------------------------------------------
@@ -49,25 +58,21 @@ void RaftCore::HandleInstallSnapshot(CallId call, InstallSnapshotRequest& reques
   }
   if (space_ == DiskSpace::kNone)
     return Send(Answer{call, std::nullopt});  // an error, so the leader sends the chunk again
+  const bool probe = request.data.empty();
+  if (probe && !receiver_.IsStoring(request.last_included)) {
+    return SendWhenDurable(
+        Answer{call, InstallSnapshotReply{term(), receiver_.StoredBytes(request.last_included), false}});
+  }
   receiver_.Add(call, request);
-  out_.chunks.push_back({call, std::move(request)});
-  AcknowledgeChunkEarly();
-}
-
-// Acknowledges a chunk while the node is still storing it, so that the leader can send the next one. If storing it
-// fails, the reply to the next chunk tells the leader where to continue. The last chunk is acknowledged only after it
-// is stored, because that reply means that the whole snapshot is durable.
-void RaftCore::AcknowledgeChunkEarly() {
-  if (const CallId call = receiver_.AcknowledgeEarly())
-    SendWhenDurable(Answer{call, InstallSnapshotReply{term(), receiver_.offset(), false}});
+  if (!probe) out_.chunks.push_back({call, std::move(request)});
 }
 
 void RaftCore::On(const ChunkStored& input) {
   const auto chunk = receiver_.Stored(input);
   if (!chunk) return;
   if (input.failed) {
-    if (!chunk->answered) Send(Answer{input.call, std::nullopt});  // an error, so the leader sends the chunk again
-    return AcknowledgeChunkEarly();
+    for (const CallId call : chunk->calls) Send(Answer{call, std::nullopt});  // an error, so the leader tries again
+    return;
   }
   // The snapshot contains only committed entries, so it is valid even if another node leads by now. If we have become
   // leader ourselves, our log must contain its last entry (§5.4.3). If it does not, the sender did not belong to this
@@ -80,10 +85,8 @@ void RaftCore::On(const ChunkStored& input) {
     InstallSnapshot(input);
     out_.events.push_back(SnapshotInstalled{input.last_included, chunk->leader});
   }
-  if (!chunk->answered) {
-    SendWhenDurable(Answer{input.call, InstallSnapshotReply{term(), input.offset, input.complete && valid}});
-  }
-  AcknowledgeChunkEarly();
+  const InstallSnapshotReply reply{term(), input.offset, input.complete && valid};
+  for (const CallId call : chunk->calls) SendWhenDurable(Answer{call, reply});
 }
 
 // Figure 13, rules 6 to 8. If our log contains the snapshot's last entry, keep the log, because later entries may have
@@ -108,40 +111,39 @@ void RaftCore::InstallSnapshot(const ChunkStored& complete) {
 
 // ---- Leader --------------------------------------------------------------------------------------------------------
 
-void RaftCore::SendSnapshots() {
-  size_t under_way = 0;
-  for (auto& [peer, progress] : progress_) {
-    if (!progress.snapshot_transfer()) continue;
-    const bool replaced =
-        !config_.protections.finish_snapshot_transfer && progress.snapshot_transfer()->last_included != snapshot_;
-    if (replaced) {
-      progress.EndSnapshot();
-    } else if (now_ >= progress.snapshot_transfer()->advanced_at + config_.limits.snapshot_transfer_timeout) {
-      AbortSnapshotTransfer(peer, progress);
-    } else {
-      ++under_way;
-    }
-  }
-  for (auto& [peer, progress] : progress_) {
-    if (progress.MayBeginSnapshot(now_, log()) && under_way < config_.limits.installations) {
-      ++under_way;
-      progress.BeginSnapshot(now_, snapshot_, snapshot_size_);
-      out_.events.push_back(SnapshotTransferEvent{peer, snapshot_, SnapshotTransferEvent::Phase::kBegun});
-    }
-    if (progress.IsChunkDue(now_)) SendSnapshotChunk(peer, progress);
-  }
+// Returns false if too many other peers are receiving a snapshot.
+bool RaftCore::BeginSnapshotTransfer(const NodeId& peer, Progress& progress) {
+  if (progress_.SnapshotTransfers() >= config_.limits.snapshot_transfers) return false;
+  progress.BeginSnapshot(now_, snapshot_, snapshot_size_);
+  out_.events.push_back(SnapshotTransferEvent{peer, snapshot_, SnapshotTransferEvent::Phase::kBegun});
+  return true;
 }
 
-void RaftCore::SendSnapshotChunk(const NodeId& peer, Progress& progress) {
+void RaftCore::CheckSnapshotTransfer(const NodeId& peer, Progress& progress) {
   const Progress::SnapshotTransfer& transfer = *progress.snapshot_transfer();
-  const PendingCall& call = RegisterCall({.kind = CallKind::kChunk, .peer = peer, .prev = transfer.last_included});
+  if (!config_.protections.finish_snapshot_transfer && transfer.last_included != snapshot_)
+    return progress.EndSnapshot();
+  if (now_ >= transfer.advanced_at + config_.limits.snapshot_transfer_timeout) AbortSnapshotTransfer(peer, progress);
+}
+
+void RaftCore::SendSnapshotChunk(const NodeId& peer, Progress& progress, size_t bytes) {
+  const Progress::SnapshotTransfer& transfer = *progress.snapshot_transfer();
+  InstallSnapshotRequest request{.term = term(),
+                                 .leader = config_.self,
+                                 .last_included = transfer.last_included,
+                                 .offset = transfer.next_offset,
+                                 .size = transfer.size};
+  const PendingCall& call = RegisterCall({.kind = CallKind::kChunk,
+                                          .peer = peer,
+                                          .prev = request.last_included,
+                                          .end_offset = request.offset + bytes,
+                                          .bytes = bytes});
   progress.Sent(call, commit_);
-  Send(Call{call.id, peer,
-            InstallSnapshotRequest{.term = term(),
-                                   .leader = config_.self,
-                                   .last_included = transfer.last_included,
-                                   .offset = transfer.offset,
-                                   .size = transfer.size}});
+  Send(Call{.id = call.id,
+            .to = peer,
+            .request = std::move(request),
+            .extra_timeout = TransmissionTimeout(progress.window().bytes_in_flight()),
+            .chunk_bytes = bytes});
 }
 
 void RaftCore::AbortSnapshotTransfer(const NodeId& peer, Progress& progress) {
@@ -149,7 +151,7 @@ void RaftCore::AbortSnapshotTransfer(const NodeId& peer, Progress& progress) {
       SnapshotTransferEvent{peer, progress.snapshot_transfer()->last_included, SnapshotTransferEvent::Phase::kGivenUp});
   progress.EndSnapshot();
   progress.PauseUntil(now_ + config_.timings.election_timeout);
-  CompactLog(compactable_);
+  CompactLog();
 }
 
 void RaftCore::HandleInstallSnapshotReply(const PendingCall& call, const InstallSnapshotReply& reply) {
@@ -158,13 +160,19 @@ void RaftCore::HandleInstallSnapshotReply(const PendingCall& call, const Install
   AdvanceCommit();
 }
 
+void RaftCore::On(const ChunkSent& input) {
+  const auto found = calls_.find(input.call);
+  if (found == calls_.end() || found->second.kind != CallKind::kChunk) return;
+  progress_.at(found->second.peer).ChunkSent(now_, input.call);
+}
+
 void RaftCore::On(const ChunkUnavailable& input) {
   const auto found = calls_.find(input.call);
   if (found == calls_.end() || found->second.kind != CallKind::kChunk) return;
   const NodeId peer = found->second.peer;
+  calls_.erase(found);
   Progress& progress = progress_.at(peer);
-  if (progress.snapshot_transfer() && progress.snapshot_transfer()->call == input.call)
-    AbortSnapshotTransfer(peer, progress);
+  if (progress.window().Contains(input.call)) AbortSnapshotTransfer(peer, progress);
 }
 
 }  // namespace raftly

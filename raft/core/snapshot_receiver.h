@@ -2,9 +2,11 @@
 // still storing.
 #pragma once
 
-#include <map>
+#include <algorithm>
+#include <deque>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "raft/core/input_output.h"
 
@@ -15,40 +17,32 @@ class SnapshotReceiver {
   struct PendingChunk {
     NodeId leader;
     LogPosition last_included;
-    uint64_t begin = 0;
-    uint64_t end = 0;
-    uint64_t size = 0;
-    bool answered = false;
+    std::vector<CallId> calls;  // the call with the chunk, and then the probes that wait for it
   };
 
-  void Add(CallId call, const InstallSnapshotRequest& chunk) {
-    chunks_.emplace(call, PendingChunk{chunk.leader, chunk.last_included, chunk.offset,
-                                       chunk.offset + chunk.data.size(), chunk.size});
-  }
-  // Returns the call of a chunk that may be acknowledged before it is stored, or 0 if there is none.
-  CallId AcknowledgeEarly() {
-    if (chunks_.size() != 1 || !snapshot_.index) return {};
-    auto& [call, chunk] = *chunks_.begin();
-    const bool follows = chunk.last_included == snapshot_ && chunk.begin == offset_ && chunk.end > chunk.begin;
-    if (chunk.answered || !follows || chunk.end >= chunk.size) return {};
-    chunk.answered = true;
-    offset_ = chunk.end;
-    return call;
+  bool IsStoring() const { return !chunks_.empty(); }
+  bool IsStoring(LogPosition snapshot) const { return IsStoring() && chunks_.back().last_included == snapshot; }
+  uint64_t StoredBytes(LogPosition snapshot) const { return snapshot == snapshot_ ? offset_ : 0; }
+
+  // Adds a chunk or a probe. A probe gets the same answer as the chunk before it, so it requires IsStoring().
+  void Add(CallId call, const InstallSnapshotRequest& request) {
+    if (!request.data.empty()) chunks_.push_back({request.leader, request.last_included});
+    chunks_.back().calls.push_back(call);
   }
   // Removes and returns the chunk that the node has processed. Returns nullopt if the call is unknown.
   std::optional<PendingChunk> Stored(const ChunkStored& stored) {
-    auto chunk = chunks_.extract(stored.call);
-    if (chunk.empty()) return std::nullopt;
-    if (!chunk.mapped().answered || stored.failed || stored.offset != chunk.mapped().end) {
-      snapshot_ = stored.failed || stored.complete ? LogPosition{} : stored.last_included;
-      offset_ = stored.offset;
-    }
-    return std::move(chunk.mapped());
+    const auto found = std::find_if(chunks_.begin(), chunks_.end(),
+                                    [&](const PendingChunk& chunk) { return chunk.calls.front() == stored.call; });
+    if (found == chunks_.end()) return std::nullopt;
+    PendingChunk chunk = std::move(*found);
+    chunks_.erase(found);
+    snapshot_ = stored.failed || stored.complete ? LogPosition{} : stored.last_included;
+    offset_ = stored.offset;
+    return chunk;
   }
-  uint64_t offset() const { return offset_; }
 
  private:
-  std::map<CallId, PendingChunk> chunks_;
+  std::deque<PendingChunk> chunks_;
   LogPosition snapshot_;
   uint64_t offset_ = 0;
 };

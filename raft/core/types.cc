@@ -33,6 +33,8 @@ std::string_view ToString(RoleReason reason) {
       return "leader found";
     case RoleReason::kLostQuorum:
       return "no contact with a quorum";
+    case RoleReason::kReplicationStalled:
+      return "entries do not reach a quorum";
     case RoleReason::kNoSpace:
       return "disk full";
     case RoleReason::kRemoved:

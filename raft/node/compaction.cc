@@ -1,7 +1,6 @@
 // Decides when this node takes a snapshot, and how much of the log is deleted afterwards. Also reads and stores the
 // snapshot chunks that nodes send each other.
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "raft/node/raft_node_impl.h"
@@ -12,15 +11,14 @@ namespace raftly {
 
 // Sends a chunk of a snapshot to a peer. The core has chosen the chunk, but its bytes must be read from disk first.
 void RaftNode::Impl::ReadChunkForPeer(Call call) {
-  auto chunk = std::get<InstallSnapshotRequest>(std::move(call.request));
-  const NodeId to = call.to;
-  snapshots_->FillChunk(
-      to, std::move(chunk),
-      [self = shared_from_this(), call = std::move(call)](absl::StatusOr<InstallSnapshotRequest> filled) mutable {
-        if (!filled.ok()) return self->Enqueue(Input(ChunkUnavailable{call.id}));
-        call.request = *std::move(filled);
-        self->SendCall(std::move(call));
-      });
+  const auto& chunk = std::get<InstallSnapshotRequest>(call.request);
+  const Snapshots::Range range{chunk.last_included.index, chunk.offset, std::exchange(call.chunk_bytes, 0)};
+  snapshots_->ReadChunk(range, [self = shared_from_this(), call = std::move(call)](absl::StatusOr<Bytes> data) mutable {
+    if (!data.ok()) return self->Enqueue(Input(ChunkUnavailable{call.id}));
+    std::get<InstallSnapshotRequest>(call.request).data = *std::move(data);
+    self->Enqueue(Input(ChunkSent{call.id}));
+    self->SendCall(std::move(call));
+  });
 }
 
 void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
@@ -92,23 +90,26 @@ void RaftNode::Impl::MaybeTakeSnapshot() {
   });
 }
 
-// Called once a new snapshot is durable. Deletes old log entries, but keeps those after the oldest remaining snapshot.
-// If the newest snapshot turns out to be corrupt, the node can start from the oldest one.
+// Reports a new, durable snapshot to the core, which then decides how much of the log is compacted.
 void RaftNode::Impl::OnSnapshotTaken(const Snapshots::Info& info) {
   log_sizes_.OnSnapshot(info.last_included.index);
-  if (config_.snapshots.log_bytes == 0) {  // automatic snapshots are disabled, and so is the deletion of log entries
-    Enqueue(Input(SnapshotTaken{info.last_included, Index{}, info.size}));
-    return;
+  SnapshotTaken taken{.last_included = info.last_included, .size = info.size};
+  // If automatic snapshots are disabled, the node keeps its whole log.
+  if (config_.snapshots.log_bytes > 0) {
+    taken.log_through = log_sizes_.CompactionPoint(config_.snapshots.keep_bytes);
+    taken.retention_limit = log_sizes_.CompactionPoint(MaxRetainedLogBytes(config_.snapshots, info.size));
+    log_sizes_.ForgetBefore(taken.retention_limit);
   }
-  const Index through = log_sizes_.CompactionPoint(config_.snapshots.keep_bytes);
-  log_sizes_.ForgetBefore(through);
-  Enqueue(Input(SnapshotTaken{info.last_included, through, info.size}));
-  std::set<Index> needed;
-  for (const auto& [peer, progress] : core_->progress()) {
-    if (progress.snapshot_transfer()) needed.insert(progress.snapshot_transfer()->last_included.index);
-  }
-  snapshots_->Prune(std::move(needed),
-                    [disk = disk_, through](Index oldest) { disk->CompactTo(std::min(oldest, through)); });
+  Enqueue(Input(taken));
+}
+
+// Deletes old snapshots and log segments. The log after the oldest remaining snapshot stays on disk, so that the node
+// can start from that snapshot if the newest one turns out to be corrupt.
+void RaftNode::Impl::DeleteCompactedFiles(LogCompacted compacted) {
+  if (config_.snapshots.log_bytes == 0) return;
+  snapshots_->Prune(std::move(compacted.snapshots_in_use), [disk = disk_, through = compacted.through](Index oldest) {
+    disk->CompactTo(std::min(oldest, through));
+  });
 }
 
 }  // namespace raftly

@@ -14,6 +14,7 @@ class IncomingCalls {
   struct Caller {
     ReplyFn reply;
     bool wants_peer_info = false;  // the reply must contain this node's PeerInfo
+    Time received_at = {};
   };
 
   // Returns the id by which the core's answer will refer to this request.

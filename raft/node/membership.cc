@@ -17,6 +17,8 @@ NodeConfig RaftNode::Impl::WithDefaults(NodeConfig config, uint64_t seed) {
     config.fresh_ids.incarnation = UniqueId(high, random());
   }
   if (config.members_may_change) config.core.parse_configuration = DecodeConfiguration;
+  config.core.limits.bytes_per_chunk =
+      std::min<uint64_t>(config.core.limits.bytes_per_chunk, config.snapshots.chunk_bytes);
   return config;
 }
 

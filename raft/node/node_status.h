@@ -49,6 +49,7 @@ struct NodeStatus {
   Timings timings;
   // False if this node's data directory is new and no committed cluster configuration contains it yet.
   bool may_vote = true;
+  bool removed = false;  // this node has learned that it was removed from the cluster
   // True while the node fetches data from its peers to repair a corrupt log or snapshot. Meanwhile it neither votes nor
   // accepts requests.
   bool repairing = false;

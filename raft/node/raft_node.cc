@@ -40,9 +40,10 @@ absl::Status ErrorOf(const Rejected& rejected) {
   return NotLeaderError(rejected.leader_hint);
 }
 
-bool IsIdentityProbe(const Request& request) {
-  const auto* vote = std::get_if<VoteRequest>(&request);
-  return vote != nullptr && vote->pre_vote && !vote->term && !vote->header.to.empty();
+// Tells the leader how long this node needed for its request, so that it does not mistake a slow disk for a slow link.
+void SetProcessingTime(Reply& reply, Duration time) {
+  if (auto* append = std::get_if<AppendReply>(&reply)) append->processing_time = time;
+  if (auto* chunk = std::get_if<InstallSnapshotReply>(&reply)) chunk->processing_time = time;
 }
 
 }  // namespace
@@ -129,7 +130,6 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
     published_.ShowError(environment_.loop.Now(), *error);
     return item.reply(PeerRejectedError(*error));
   }
-  if (IsIdentityProbe(item.request)) return item.reply(VoteReply{});
   if (auto* forward = std::get_if<ForwardRequest>(&item.request)) {
     return ProposeForwarded(std::move(*forward), std::move(item.reply));
   }
@@ -138,8 +138,9 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   }
   if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&item.request))
     return ServeFetchSnapshot(*chunk, std::move(item.reply));
-  const CallId call = incoming_.Add({std::move(item.reply), header.wants_peer_info});
-  core_->Step(environment_.loop.Now(), RequestReceived{call, std::move(item.request)});
+  const Time now = environment_.loop.Now();
+  const CallId call = incoming_.Add({std::move(item.reply), header.wants_peer_info, now});
+  core_->Step(now, RequestReceived{call, std::move(item.request)});
 }
 
 void RaftNode::Impl::Handle(PeerReply& item) {
@@ -190,12 +191,13 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
       append != nullptr && caller.wants_peer_info) {
     append->peer_info = PeerInfo{identity_.incarnation(), config_.version};
   }
-  use([reply_fn = std::move(caller.reply), answer = std::move(answer)]() mutable {
+  use([&loop = environment_.loop, caller = std::move(caller), answer = std::move(answer)]() mutable {
     if (answer.reply) {
-      reply_fn(*std::move(answer.reply));
+      SetProcessingTime(*answer.reply, loop.Now() - caller.received_at);
+      caller.reply(*std::move(answer.reply));
     } else {
-      reply_fn(answer.rejected.empty() ? absl::UnavailableError("temporarily unavailable, try again")
-                                       : PeerRejectedError(answer.rejected));
+      caller.reply(answer.rejected.empty() ? absl::UnavailableError("temporarily unavailable, try again")
+                                           : PeerRejectedError(answer.rejected));
     }
   });
 }
@@ -216,6 +218,7 @@ void RaftNode::Impl::ProcessOutput() {
   if (output.write) WriteToDisk(std::move(*output.write));
   for (LogReadRequest& log_read : output.reads) disk_->Read(std::move(log_read));
   for (SnapshotChunk& chunk : output.chunks) StoreChunk(std::move(chunk));
+  if (output.compacted) DeleteCompactedFiles(*std::move(output.compacted));
   for (const NodeEvent& event : output.events) {
     if (observer_ != nullptr) observer_->OnEvent(now, event);
     // The peers' versions and incarnations may be outdated by the time this node leads again.
@@ -256,9 +259,8 @@ void RaftNode::Impl::WriteToDisk(Write write) {
 }
 
 void RaftNode::Impl::SendCall(Call&& call) {
-  const auto* chunk = std::get_if<InstallSnapshotRequest>(&call.request);
-  if (chunk != nullptr && chunk->data.empty()) return ReadChunkForPeer(std::move(call));
-  environment_.transport.Call(call.to, std::move(call.request), config_.call_timeout,
+  if (call.chunk_bytes > 0) return ReadChunkForPeer(std::move(call));
+  environment_.transport.Call(call.to, std::move(call.request), config_.call_timeout + call.extra_timeout,
                               [self = shared_from_this(), id = call.id, to = call.to](absl::StatusOr<Reply>&& reply) {
                                 self->Enqueue(PeerReply{id, to, std::move(reply)});
                               });
@@ -321,6 +323,7 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.last_index = core_->log().last().index;
   status.snapshot_index = core_->snapshot().index;
   status.timings = core_->timings();
+  status.removed = core_->removed();
   status.may_vote = core_->may_vote();
   status.has_space = core_->space() == DiskSpace::kAvailable;
   status.cluster_id = identity_.cluster_id();

@@ -166,6 +166,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void LoadState(LogPosition at);
   void MaybeTakeSnapshot();
   void OnSnapshotTaken(const Snapshots::Info& info);
+  void DeleteCompactedFiles(LogCompacted compacted);
   void Apply(Entries committed, Time now);
   void UpdateIdentity(const Entries& committed);
   // Handles the result of NodeIdentity::OnCommitted or OnSnapshot. Saves the cluster id if it is new, or stops the node

@@ -98,7 +98,7 @@ void RaftNode::Impl::SendSnapshotChunk(FetchSnapshotRequest request, ReplyFn rep
   request.last_included = core_->snapshot();
   FetchSnapshotReply answer{
       .term = core_->term(), .last_included = request.last_included, .size = core_->snapshot_size()};
-  snapshots_->ReadChunk(std::move(request),
+  snapshots_->ReadChunk({request.last_included.index, request.offset, config_.snapshots.chunk_bytes},
                         [answer = std::move(answer), reply = std::move(reply)](absl::StatusOr<Bytes> bytes) mutable {
                           if (!bytes.ok()) return reply(absl::UnavailableError(bytes.status().message()));
                           answer.data = *std::move(bytes);

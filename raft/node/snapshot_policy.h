@@ -1,6 +1,7 @@
 // Settings for snapshots: when a node takes one, and how fast it writes and sends it.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -19,12 +20,7 @@ struct SnapshotPolicy {
   // took multiplied by this factor, but at most max_pause.
   int pause_factor = 20;
   Duration max_pause = std::chrono::milliseconds(250);
-  uint64_t chunk_bytes = uint64_t{1} << 20;  // how many bytes of a snapshot are sent in one message
-  uint64_t send_rate = 0;                    // maximum bytes per second that are sent to a peer; 0: unlimited
-  // If clients are active, the node also pauses between the chunks that it sends to a peer, so that most of the network
-  // and the disks remains for clients. The pause is this many times as long as the previous chunk took, but at most
-  // max_pause.
-  int send_pause_factor = 0;
+  uint64_t chunk_bytes = uint64_t{1} << 20;   // the maximum number of snapshot bytes in one message
   Duration retry = std::chrono::seconds(10);  // pause after a failed attempt to take a snapshot
 };
 
@@ -36,6 +32,12 @@ inline bool IsSnapshotDue(const SnapshotPolicy& policy, uint64_t bytes_since_sna
 // Whether to finish a snapshot without further pauses, because the log has grown to four times the intended size.
 inline bool IsSnapshotUrgent(const SnapshotPolicy& policy, uint64_t bytes_since_snapshot) {
   return policy.log_bytes > 0 && bytes_since_snapshot >= 4 * policy.log_bytes;
+}
+
+// How many bytes of compactable log a leader keeps for a follower that is catching up. A follower that lags even more
+// is served faster by a new snapshot.
+inline uint64_t MaxRetainedLogBytes(const SnapshotPolicy& policy, uint64_t snapshot_size) {
+  return policy.keep_bytes + std::max(2 * snapshot_size, 4 * policy.log_bytes);
 }
 
 }  // namespace raftly

@@ -270,52 +270,16 @@ void Snapshots::Load(LogPosition at, absl::AnyInvocable<void(absl::Status)> fail
 
 // ---- Sending a snapshot --------------------------------------------------------------------------------------------
 
-void Snapshots::FillChunk(const NodeId& to, InstallSnapshotRequest chunk,
-                          absl::AnyInvocable<void(absl::StatusOr<InstallSnapshotRequest>)> done) {
-  const Time now = environment_.loop.Now();
-  const Index applied = applier_->applied();
-  Sending& sending = sending_[to];
-  sending.next = std::max(sending.next, now);
-  if (chunk.offset > 0 && applied > sending.applied) {
-    const Duration rest = std::min(policy_.send_pause_factor * (now - sending.sent), policy_.max_pause);
-    sending.next = std::max(sending.next, now + rest);
-  }
-  const Time send_at = sending.next;
-  sending.sent = send_at;
-  sending.applied = applied;
-  if (policy_.send_rate > 0) {
-    sending.next += std::chrono::duration_cast<Duration>(std::chrono::duration<double>(
-        static_cast<double>(policy_.chunk_bytes) / static_cast<double>(policy_.send_rate)));
-  }
-  environment_.snapshots.Post([self = shared_from_this(), chunk = std::move(chunk), done = std::move(done),
-                               wait = send_at > now, send_at]() mutable {
-    absl::StatusOr<InstallSnapshotRequest> filled = self->ReadChunkFromStore(std::move(chunk));
-    if (!wait) return done(std::move(filled));
-    self->environment_.loop.PostAt(
-        send_at, [done = std::move(done), filled = std::move(filled)]() mutable { done(std::move(filled)); });
+void Snapshots::ReadChunk(Range range, absl::AnyInvocable<void(absl::StatusOr<Bytes>)> done) {
+  environment_.snapshots.Post([self = shared_from_this(), range, done = std::move(done)]() mutable {
+    absl::StatusOr<std::string> bytes = self->store_.ReadBytes(range.snapshot, range.offset, range.bytes);
+    if (!bytes.ok()) return done(bytes.status());
+    if (bytes->empty()) {
+      return done(absl::DataLossError(
+          absl::StrCat("the snapshot of index ", range.snapshot.value, " ends before offset ", range.offset)));
+    }
+    done(Bytes(*std::move(bytes)));
   });
-}
-
-void Snapshots::ReadChunk(FetchSnapshotRequest request, absl::AnyInvocable<void(absl::StatusOr<Bytes>)> done) {
-  environment_.snapshots.Post(
-      [self = shared_from_this(), request = std::move(request), done = std::move(done)]() mutable {
-        absl::StatusOr<InstallSnapshotRequest> chunk = self->ReadChunkFromStore(
-            {.term = {}, .leader = {}, .last_included = request.last_included, .offset = request.offset});
-        if (!chunk.ok()) return done(chunk.status());
-        done(std::move(chunk->data));
-      });
-}
-
-absl::StatusOr<InstallSnapshotRequest> Snapshots::ReadChunkFromStore(InstallSnapshotRequest chunk) const {
-  const Index index = chunk.last_included.index;
-  absl::StatusOr<std::string> bytes = store_.ReadBytes(index, chunk.offset, policy_.chunk_bytes);
-  if (!bytes.ok()) return bytes.status();
-  if (bytes->empty()) {
-    return absl::DataLossError(
-        absl::StrCat("the snapshot of index ", index.value, " ends before offset ", chunk.offset));
-  }
-  chunk.data = Bytes(*std::move(bytes));
-  return chunk;
 }
 
 }  // namespace raftly

@@ -7,7 +7,6 @@
 
 #include <atomic>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -79,12 +78,13 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // before. If this fails, nothing more can be applied, and `failed` runs on the loop.
   void Load(LogPosition at, absl::AnyInvocable<void(absl::Status)> failed);
 
-  // Reads a chunk of a snapshot for a peer that repairs itself. `done` runs on the snapshots executor.
-  void ReadChunk(FetchSnapshotRequest request, absl::AnyInvocable<void(absl::StatusOr<Bytes>)> done);
-  // Reads the chunk that the leader sends to `to`. `done` may run on the snapshots executor or on the loop. It runs
-  // later if SnapshotPolicy limits the speed.
-  void FillChunk(const NodeId& to, InstallSnapshotRequest chunk,
-                 absl::AnyInvocable<void(absl::StatusOr<InstallSnapshotRequest>)> done);
+  struct Range {
+    Index snapshot;
+    uint64_t offset = 0;
+    uint64_t bytes = 0;
+  };
+  // Reads a part of a snapshot file for a peer. Reads complete in order, and `done` runs on the snapshots executor.
+  void ReadChunk(Range range, absl::AnyInvocable<void(absl::StatusOr<Bytes>)> done);
 
  private:
   struct SnapshotJob;
@@ -98,7 +98,6 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   void WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::string& bytes, bool last, Duration read_time);
   absl::StatusOr<ChunkStored> AppendChunk(const InstallSnapshotRequest& chunk, const std::string& cluster_id,
                                           EagerLoad eager_load, std::string& configuration);
-  absl::StatusOr<InstallSnapshotRequest> ReadChunkFromStore(InstallSnapshotRequest chunk) const;
 
   const Environment environment_;
   StateMachine& machine_;
@@ -113,13 +112,6 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   std::atomic<bool> stopping_ = false;
   std::atomic<bool> unthrottled_ = false;
   bool taking_ = false;
-  // Limits how fast chunks are sent to a peer.
-  struct Sending {
-    Time next{};
-    Time sent{};
-    Index applied;  // last applied entry when the previous chunk was sent
-  };
-  std::map<NodeId, Sending> sending_;
 
   // Used on the snapshots executor once the node runs. The apply executor also reads snapshot files.
   SnapshotStore store_;

@@ -38,8 +38,7 @@ NodeConfig MakeNodeConfig(const Options& options) {
   config.forward = true;
   config.snapshots.log_bytes = Mebibytes(options.snapshot_log_mib);
   config.snapshots.keep_bytes = Mebibytes(options.keep_log_mib);
-  config.snapshots.send_rate = Mebibytes(options.snapshot_rate_mib);
-  config.snapshots.send_pause_factor = 6;
+  config.core.limits.snapshot_rate = Mebibytes(options.snapshot_rate_mib);
   // The log consists of segment files, which are only deleted as a whole. So a segment must be much smaller than the
   // log size that triggers a snapshot.
   if (options.snapshot_log_mib > 0) {

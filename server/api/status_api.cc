@@ -43,6 +43,7 @@ void RegisterStatusApi(Router& router, const std::function<NodeStatus()>& status
   router.AddPriority("GET", "/readyz", [status](const HttpRequest&) {
     const NodeStatus now = status();
     if (now.repairing) return ErrorResponse(503, "this node is repairing its log with entries from its peers");
+    if (now.removed) return ErrorResponse(503, "this node was removed from the cluster");
     if (now.leader.empty()) return ErrorResponse(503, "no leader is known");
     return now.ready ? Ok() : ErrorResponse(503, "this node has not yet applied what was committed when it started");
   });

@@ -220,6 +220,7 @@ KvResult KvService::RetryUntilDecided(Kind kind, Time deadline,
   while (true) {
     const LeaderTracker::View view = leaders_.view();
     if (view.stopped) return Failure(KvResult::Code::kUnavailable, "the node is stopping");
+    if (view.removed) return Failure(KvResult::Code::kUnavailable, kRemovedMessage);
     if (!view.leader.empty()) {
       const absl::StatusOr<Applied> applied = attempt();
       auto result = kind == Kind::kWrite ? Outcome(applied) : Outcome(kind, applied.status());

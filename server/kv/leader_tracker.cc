@@ -7,9 +7,11 @@ namespace raftly {
 
 void LeaderTracker::OnEvent(Time, const NodeEvent& event) {
   const auto* changed = std::get_if<LeaderChanged>(&event);
-  if (changed == nullptr) return;
+  const bool removed = std::holds_alternative<RemovalLearned>(event);
+  if (changed == nullptr && !removed) return;
   MutexLock lock(mutex_);
-  view_.leader = changed->leader;
+  if (changed != nullptr) view_.leader = changed->leader;
+  view_.removed = removed;
   ++view_.version;
   changed_.NotifyAll();
 }

@@ -10,12 +10,15 @@
 
 namespace raftly {
 
+inline constexpr char kRemovedMessage[] = "this node was removed from the cluster; use another node";
+
 class LeaderTracker : public NodeObserver {
  public:
   struct View {
     NodeId leader;         // id of the leader; empty: unknown
     uint64_t version = 0;  // increases whenever the leader changes
     bool stopped = false;
+    bool removed = false;  // this node was removed from the cluster, so no leader will contact it
   };
 
   void OnEvent(Time, const NodeEvent& event) override;

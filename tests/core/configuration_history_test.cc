@@ -6,7 +6,7 @@ namespace raftly {
 namespace {
 
 TEST(ConfigurationHistory, TruncationRestoresThePreviousConfiguration) {
-  ConfigurationHistory history({.voters = {"a"}});
+  ConfigurationHistory history("a", {.voters = {"a"}});
   history.Append(Index{5}, {.voters = {"b"}});
   EXPECT_FALSE(history.TruncateFrom(Index{6}));
   EXPECT_TRUE(history.TruncateFrom(Index{5}));
@@ -14,7 +14,7 @@ TEST(ConfigurationHistory, TruncationRestoresThePreviousConfiguration) {
 }
 
 TEST(ConfigurationHistory, ACommitForgetsEarlierConfigurations) {
-  ConfigurationHistory history({.voters = {"a"}});
+  ConfigurationHistory history("a", {.voters = {"a"}});
   history.Append(Index{5}, {.voters = {"b"}});
   EXPECT_FALSE(history.CommitTo(Index{4}));
   EXPECT_TRUE(history.IsVoterInAny("a"));

@@ -82,7 +82,8 @@ void CoreChecker::CheckProgress() {
   for (const auto& [peer, progress] : core().progress()) {
     Require(progress.match() < progress.next(), "the next entry to send is already acknowledged");
     Require(progress.next() <= last + 1, "the next entry to send is more than one after the end of the log");
-    Require(progress.messages_in_flight() <= 2, "too many appends in flight");
+    const size_t in_flight = progress.window().in_flight().size();
+    Require(in_flight <= (progress.state() == Progress::State::kProbe ? 1 : 64), "too many appends in flight");
   }
 }
 

@@ -36,6 +36,10 @@ Output DrivenNode::Step(Input input) {
   committed.insert(committed.end(), output.committed.begin(), output.committed.end());
   outcomes.insert(outcomes.end(), output.outcomes.begin(), output.outcomes.end());
   events.insert(events.end(), output.events.begin(), output.events.end());
+  for (const Message& message : output.send) {
+    const auto* call = std::get_if<Call>(&message);
+    if (call != nullptr && call->chunk_bytes > 0) core_->Step(now_, ChunkSent{call->id});
+  }
   return output;
 }
 
@@ -146,9 +150,9 @@ RequestId DrivenNode::Read(bool ask_leader) {
 void DrivenNode::TakeSnapshot(uint64_t index, uint64_t drop_through) {
   RAFTLY_CHECK(index <= core_->applying_index().value, "a snapshot cannot contain entries that were not applied");
   disk_.snapshot = {core_->log().TermAt(Index{index}), Index{index}};
-  std::erase_if(disk_.entries, [&](const Entry& entry) { return entry.index.value <= drop_through; });
-  if (drop_through > disk_.base.index.value) disk_.base = {core_->log().TermAt(Index{drop_through}), {drop_through}};
   Step(SnapshotTaken{disk_.snapshot, Index{drop_through}, 100});
+  disk_.base = std::max(disk_.base, core_->log().base());
+  std::erase_if(disk_.entries, [&](const Entry& entry) { return entry.index <= disk_.base.index; });
 }
 
 void DrivenNode::StoreChunk(uint64_t offset, bool complete) {

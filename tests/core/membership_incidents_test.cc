@@ -111,6 +111,8 @@ TEST(LostDataDirectory, ARestartDoesNotRestoreTheRightToVote) {
 
 // ---- §6, hashicorp/raft #524: a removed server that does not know of its removal ------------------------------------
 
+Reply DeniedAsRemoved(uint64_t term) { return VoteReply{.term = Term{term}, .excluded_at = Index{3}}; }
+
 DrivenNode LeaderOfTwo(const Protections& protections) {
   auto a = Leader({.log = "1:1 1:2=ab/abc 1:3=ab", .protections = protections});
   a.FinishWrites();
@@ -121,27 +123,27 @@ DrivenNode LeaderOfTwo(const Protections& protections) {
 
 TEST(DisruptiveServer, Sec6_ItsHigherTermDoesNotDeposeTheLeader) {
   auto a = LeaderOfTwo(ProtectionsUnderTest());
-  EXPECT_EQ(a.Ask(RequestVote({.term = 9, .candidate = "c", .last = "1:1"})), Denied(2));
+  EXPECT_EQ(a.Ask(RequestVote({.term = 9, .candidate = "c", .last = "1:1"})), DeniedAsRemoved(2));
   EXPECT_EQ(a.core().role(), Role::kLeader);
   EXPECT_EQ(a.core().term(), Term{2});
   auto b = Follower({.self = "b", .log = "1:1 1:2=ab/abc 1:3=ab"});
   b.Ask(Append({.term = 2, .leader = "a", .prev = "1:3", .entries = "2:4", .commit = 4}));
-  EXPECT_EQ(b.Ask(RequestVote({.term = 9, .candidate = "c", .last = "1:1"})), Denied(2));
+  EXPECT_EQ(b.Ask(RequestVote({.term = 9, .candidate = "c", .last = "1:1"})), DeniedAsRemoved(2));
   EXPECT_EQ(b.core().term(), Term{2});
 }
 
 TEST(DisruptiveServer, WithoutStickinessEachOfItsCampaignsDeposesTheLeader) {
   auto a = LeaderOfTwo(Without(&Protections::stickiness));
-  EXPECT_EQ(a.Ask(RequestVote({.term = 9, .candidate = "c", .last = "1:1"})), Denied(9))
+  EXPECT_EQ(a.Ask(RequestVote({.term = 9, .candidate = "c", .last = "1:1"})), DeniedAsRemoved(9))
       << "c's log is out of date, but its term still deposes a";
   EXPECT_EQ(a.core().role(), Role::kFollower);
 }
 
-// A removed server gets no heartbeats, so it keeps asking for pre-votes. The other nodes must deny them, so that the
+// A removed server gets no heartbeats, so it asks for pre-votes. The other nodes must deny them, so that the
 // leader stays in office.
 TEST(DisruptiveServer, Thesis9_6_ItsPreVotesAreRejected) {
   auto a = LeaderOfTwo(ProtectionsUnderTest());
-  EXPECT_EQ(a.Ask(RequestPreVote({.term = 9, .candidate = "c", .last = "1:1"})), Denied(2));
+  EXPECT_EQ(a.Ask(RequestPreVote({.term = 9, .candidate = "c", .last = "1:1"})), DeniedAsRemoved(2));
   EXPECT_TRUE(a.TakeCallsTo("c").empty());
 }
 

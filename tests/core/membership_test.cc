@@ -249,7 +249,7 @@ TEST(Membership, Sec6_ARemovedLeaderLeadsUntilTheNewConfigurationIsCommittedButD
   EXPECT_EQ(EventsOfType<RoleChanged>(a.events).back().reason, RoleReason::kRemoved);
   a.TakeCalls();
   a.Wait(milliseconds(2000));
-  EXPECT_THAT(a.TakeCalls(), IsEmpty()) << "and does not campaign";
+  for (const Call& call : a.TakeCalls()) EXPECT_TRUE(VoteIn(call).IsInquiry()) << "and does not campaign";
 }
 
 // ---- Followers ------------------------------------------------------------------------------------------------------
@@ -292,7 +292,7 @@ TEST(Membership, ALearnerDoesNotCampaign) {
   a.Ask(Append({.prev = "1:2", .commit = 2}));
   a.TakeCalls();
   a.Wait(milliseconds(2000));
-  EXPECT_THAT(a.TakeCalls(), IsEmpty());
+  for (const Call& call : a.TakeCalls()) EXPECT_TRUE(VoteIn(call).IsInquiry());
   EXPECT_EQ(a.core().role(), Role::kFollower);
 }
 
@@ -348,7 +348,8 @@ TEST(Membership, AJoiningNodeWaitsForTheLog) {
 
 TEST(Membership, ASnapshotSetsTheConfiguration) {
   auto a = Follower({.log = "1:1"});
-  a.Receive(InstallSnapshotRequest{.term = Term{2}, .leader = "b", .last_included = {Term{2}, Index{9}}, .size = 10});
+  a.Receive(InstallSnapshotRequest{
+      .term = Term{2}, .leader = "b", .last_included = {Term{2}, Index{9}}, .size = 10, .data = Bytes("0123456789")});
   const SnapshotChunk chunk = a.chunks.front();
   a.Step(ChunkStored{.call = chunk.call,
                      .last_included = chunk.request.last_included,
@@ -369,7 +370,8 @@ TEST(Membership, ASnapshotSetsTheConfiguration) {
 TEST(Membership, ASnapshotWithoutAConfigurationRestoresTheInitialOne) {
   auto a = Follower({.log = "1:1 1:2=abd/abc"});
   ASSERT_EQ(a.core().configuration_index(), Index{2});
-  a.Receive(InstallSnapshotRequest{.term = Term{2}, .leader = "b", .last_included = {Term{2}, Index{9}}, .size = 10});
+  a.Receive(InstallSnapshotRequest{
+      .term = Term{2}, .leader = "b", .last_included = {Term{2}, Index{9}}, .size = 10, .data = Bytes("0123456789")});
   const SnapshotChunk chunk = a.chunks.front();
   a.Step(ChunkStored{
       .call = chunk.call, .last_included = chunk.request.last_included, .offset = 10, .complete = true, .size = 10});

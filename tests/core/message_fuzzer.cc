@@ -180,6 +180,7 @@ Request MessageFuzzer::AnyChunk() {
   if (Chance(500)) request.last_included.index = request.last_included.index + Below(3);
   request.offset = Below(3) * 50;
   request.data = Bytes(std::string(Chance(950) ? 50 : 500, 's'));
+  if (Chance(100)) request.data = {};
   if (Chance(20)) request.offset = Near(0);
   if (Chance(20)) request.size = Near(0);
   return request;
@@ -213,12 +214,16 @@ Reply MessageFuzzer::AnyReply(const Call& call) {
   return std::holds_alternative<InstallSnapshotRequest>(call.request) ? AnySnapshotReply() : AnyAppendReply();
 }
 
-Reply MessageFuzzer::AnyVoteReply() { return VoteReply{.term = TermOfAReply(), .granted = Chance(700)}; }
+Reply MessageFuzzer::AnyVoteReply() {
+  return VoteReply{.term = TermOfAReply(), .granted = Chance(700), .excluded_at = Chance(10) ? AnyIndex() : Index{}};
+}
 
 Reply MessageFuzzer::AnyAppendReply() {
   AppendReply reply{.term = TermOfAReply(), .success = Chance(700)};
   if (Chance(50)) reply.space = static_cast<DiskSpace>(Below(3));
   if (Chance(500)) reply.conflict_index = Chance(600) ? AnyIndex() : Index{1 + Below(3)};
+  reply.writing = Chance(100);
+  if (Chance(100)) reply.processing_time = Duration(Near(0));
   if (Chance(300)) reply.conflict_term = AnyTerm();
   return reply;
 }

@@ -28,7 +28,7 @@ TEST(NewDirectory, NeitherGrantsVotesNorCampaigns) {
   a.Ask(Append({.term = 10, .entries = "10:1=abc", .commit = 1}));
   a.Wait(10s);
   EXPECT_EQ(a.core().role(), Role::kFollower);
-  EXPECT_EQ(a.core().next_deadline(), kNever);
+  EXPECT_TRUE(EventsOfType<ElectionStarted>(a.events).empty());
 }
 
 TEST(NewDirectory, RestartWithoutJoiningDoesNotGrantTheVote) {

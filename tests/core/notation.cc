@@ -47,7 +47,8 @@ struct RequestText {
                 Text(request.last_log), request.leadership_transfer ? ", leadership transfer" : "");
   }
   std::string operator()(const AppendRequest& request) const {
-    return Join(request.entries.empty() ? "Heartbeat" : "Append", " term ", request.term.value, ", after ",
+    const char* const without_entries = request.probe ? "Probe" : "Heartbeat";
+    return Join(request.entries.empty() ? without_entries : "Append", " term ", request.term.value, ", after ",
                 Text(request.prev), request.entries.empty() ? "" : Join(" [", Text(request.entries), "]"), ", commit ",
                 request.commit.value);
   }
@@ -110,6 +111,7 @@ struct EventText {
   std::string operator()(const PeerLostLog& event) const {
     return Join("sees that ", event.peer, " lost its log up to ", event.acknowledged.value);
   }
+  std::string operator()(const RemovalLearned& event) const { return "learns of its removal from " + event.from; }
   std::string operator()(const VotingRightGranted& event) const {
     return Join("may vote, has committed up to ", event.commit.value);
   }

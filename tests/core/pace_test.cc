@@ -86,19 +86,101 @@ TEST(FlowControl, AHeartbeatReplyDoesNotAcknowledgeTheAppendInFlight) {
   EXPECT_EQ(a.core().progress().at("b").match(), Index{1});
 }
 
-TEST(FlowControl, AnUnansweredAppendIsSentAgainAndALateReplyStillCounts) {
+// Lets time pass while the peers answer only heartbeats. Returns the calls to b on the data channel.
+std::vector<Call> AnswerOnlyHeartbeats(DrivenNode& a, Duration duration, bool writing = false) {
+  std::vector<Call> unanswered;
+  for (const Time end = a.now() + duration; a.now() < end && a.core().role() == Role::kLeader; a.Wait(10ms)) {
+    a.FinishWrites();
+    for (const Call& call : a.TakeCalls()) {
+      if (ChannelOf(call.request) == Channel::kControl) {
+        a.Answer(call, AppendReply{.term = Term{1}, .success = true, .writing = writing});
+      } else if (call.to == "b") {
+        unanswered.push_back(call);
+      }
+    }
+  }
+  return unanswered;
+}
+
+TEST(FlowControl, AnOverdueAppendIsSentAgainOnlyIfAProbeIsRejected) {
   auto a = AgreedLeader();
   a.Propose();
-  const auto lost = a.TakeCallsTo("b").at(0);
-  for (int i = 0; i < 3; ++i) {
-    a.Wait(50ms);
-    a.AnswerFrom("c", Accept(1));
-    EXPECT_EQ(EntriesTo(a, "b"), (std::vector<size_t>{0}));
+  a.TakeCalls();
+  const std::vector<Call> probes = AnswerOnlyHeartbeats(a, 500ms);
+  ASSERT_FALSE(probes.empty());
+  for (const Call& probe : probes) {
+    EXPECT_TRUE(AppendIn(probe).entries.empty());
+    EXPECT_EQ(AppendIn(probe).prev.index, Index{2});
   }
-  a.Wait(50ms);
-  EXPECT_EQ(EntriesTo(a, "b"), (std::vector<size_t>{0, 1}));
-  a.Answer(lost, Accept(1));
-  EXPECT_EQ(a.core().progress().at("b").match(), Index{2});
+  a.TakeCalls();
+  for (const Call& probe : probes) a.Answer(probe, Reject({.term = 1, .retry_at = 2}));
+  EXPECT_EQ(EntriesTo(a, "b"), (std::vector<size_t>{1}));
+}
+
+TEST(FlowControl, AnAcceptedProbeReplacesALostReply) {
+  auto a = AgreedLeader();
+  a.Propose();
+  a.Answer(AnswerOnlyHeartbeats(a, 500ms).at(1), Accept(1));
+  EXPECT_EQ(a.core().commit(), Index{2});
+  EXPECT_TRUE(a.core().progress().at("b").window().empty());
+}
+
+TEST(ReplicationWatchdog, ALeaderWhoseEntriesReachNoQuorumStepsDown) {
+  auto a = AgreedLeader();
+  AnswerOnlyHeartbeats(a, 3s);
+  ASSERT_EQ(a.core().role(), Role::kLeader) << "an idle leader sends no entries";
+  a.Propose();
+  AnswerOnlyHeartbeats(a, 3s);
+  ASSERT_EQ(a.core().role(), Role::kFollower);
+  EXPECT_EQ(EventsOfType<RoleChanged>(a.events).back().reason, RoleReason::kReplicationStalled);
+  EXPECT_GT(a.until_deadline(), 2 * Timings{}.election_timeout) << "the other nodes campaign first";
+}
+
+TEST(ReplicationWatchdog, ALargeEntryGetsTimeForASlowLink) {
+  auto a = AgreedLeader();
+  a.Propose(std::string(1 << 20, 'x'));
+  EXPECT_GT(AnswerOnlyHeartbeats(a, 20s).at(0).extra_timeout, 20s);
+  EXPECT_EQ(a.core().role(), Role::kLeader);
+}
+
+TEST(ReplicationWatchdog, SlowDisksOfFollowersCauseNeitherProbesNorAStepDown) {
+  auto a = AgreedLeader();
+  a.Propose();
+  EXPECT_EQ(AnswerOnlyHeartbeats(a, 10s, /*writing=*/true).size(), 1u);
+  EXPECT_EQ(a.core().role(), Role::kLeader);
+}
+
+TEST(FlowControl, LeadershipIsNotTransferredToAPeerWhoseLinkNeedsTooLong) {
+  auto a = AgreedLeader();
+  AnswerOnlyHeartbeats(a, 60ms);
+  a.Propose(std::string(30'000, 'x'));
+  a.AnswerFrom("c", Accept(1));
+  a.Wait(30ms);
+  a.AnswerFrom("b", Accept(1));
+  a.Propose(std::string(300'000, 'x'));
+  a.TransferLeadership("b");
+  EXPECT_FALSE(a.core().transferring_leadership()) << "b needs 300 ms at its 1 MB/s";
+  a.TransferLeadership("c");
+  EXPECT_TRUE(a.core().transferring_leadership());
+}
+
+TEST(LogRetention, KeepsEntriesForAFollowerUntilItFailsOrExceedsTheLimit) {
+  for (const bool fails : {false, true}) {
+    auto a = AgreedLeader();
+    for (int i = 0; i < 4; ++i) {
+      a.Propose();
+      a.FinishWrites();
+      a.AnswerFrom("c", Accept(1));
+    }
+    SnapshotTaken snapshot{.last_included = PositionOf("1:5"), .log_through = Index{5}, .size = 100};
+    EXPECT_EQ(a.Step(snapshot).compacted.value().through, Index{1});
+    if (fails) {
+      a.AnswerFrom("b", kNoAnswer);
+    } else {
+      snapshot.retention_limit = Index{2};
+    }
+    EXPECT_EQ(a.Step(snapshot).compacted.value().through, Index{5});
+  }
 }
 
 TEST(FlowControl, AfterAFailedCallOnlyHeartbeatsAreSent) {

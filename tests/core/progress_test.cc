@@ -20,7 +20,8 @@ class ProgressTest : public testing::Test {
                            .sent_at = now,
                            .prev = {Term{1}, peer.next() - 1},
                            .last = peer.next(),
-                           .match_when_sent = peer.match()};
+                           .match_when_sent = peer.match(),
+                           .bytes = 100};
     peer.Sent(call, Index{});
     return call;
   }
@@ -44,6 +45,16 @@ TEST_F(ProgressTest, ProbesWithOneAppendUntilItIsAccepted) {
 TEST_F(ProgressTest, ContinuesWhereARejectionSuggests) {
   EXPECT_FALSE(peer.Rejected(now, SendEntry(), {.conflict_index = Index{3}}, log));
   EXPECT_EQ(peer.next(), Index{3});
+}
+
+TEST_F(ProgressTest, OneGapCausesOnlyOneRetransmission) {
+  peer.Accepted(now, SendEntry(), {}, log);
+  SendEntry();
+  const PendingCall second = SendEntry(), third = SendEntry();
+  peer.Rejected(now, second, {.conflict_index = Index{7}}, log);
+  SendEntry();
+  peer.Rejected(now, third, {.conflict_index = Index{7}}, log);
+  EXPECT_EQ(peer.Next(now, log), Action::kWait);
 }
 
 TEST_F(ProgressTest, NoticesThatAcknowledgedEntriesWereLost) {

@@ -77,6 +77,14 @@ TEST_F(SlowNetwork, ALeaderThatWasAlwaysFarAwayStaysInOffice) {
   EXPECT_FALSE(StartsTransfer({{"b", kFar}, {"c", kFar}}, milliseconds(5000)));
 }
 
+TEST_F(SlowNetwork, DelaysThatTheLeadersOwnEntriesExplainAreIgnored) {
+  EXPECT_FALSE(StartsTransfer({{"b", kNear}, {"c", kNear}}, milliseconds(500)));
+  for (int i = 0; i < 60; ++i) {
+    a_.Propose(std::string(8000, 'x'));
+    EXPECT_FALSE(StartsTransfer({{"b", kFar}, {"c", kFar}}, milliseconds(60)));
+  }
+}
+
 TEST_F(SlowNetwork, ShortDelaysAreIgnored) {
   for (int i = 0; i < 5; ++i) {
     EXPECT_FALSE(StartsTransfer({{"b", kNear}, {"c", kNear}}, milliseconds(500)));

@@ -39,7 +39,7 @@ std::vector<InstallSnapshotRequest> ChunksTo(DrivenNode& node, const NodeId& pee
   std::vector<InstallSnapshotRequest> chunks;
   for (const Call& call : CallsIn(node.outbox)) {
     const auto* chunk = std::get_if<InstallSnapshotRequest>(&call.request);
-    if (chunk != nullptr && call.to == peer) chunks.push_back(*chunk);
+    if (call.chunk_bytes > 0 && call.to == peer) chunks.push_back(*chunk);
   }
   return chunks;
 }
@@ -140,7 +140,7 @@ TEST(InstallSnapshot, ContinuesAtTheOffsetThatThePeerReports) {
   EXPECT_EQ(ChunksTo(a, "b").back().offset, 20u);
 }
 
-TEST(InstallSnapshot, OneChunkAtATimeIsSentBesideTheHeartbeats) {
+TEST(InstallSnapshot, HeartbeatsContinueWhileAChunkIsInFlight) {
   auto a = Compacted();
   FindEmpty(a, "b");
   for (int i = 0; i < 4; ++i) {
@@ -149,7 +149,8 @@ TEST(InstallSnapshot, OneChunkAtATimeIsSentBesideTheHeartbeats) {
   size_t chunks = 0;
   size_t heartbeats = 0;
   for (const Call& call : a.TakeCallsTo("b")) {
-    std::holds_alternative<InstallSnapshotRequest>(call.request) ? ++chunks : ++heartbeats;
+    if (call.chunk_bytes > 0) ++chunks;
+    if (ChannelOf(call.request) == Channel::kControl) ++heartbeats;
   }
   EXPECT_EQ(chunks, 1u);
   EXPECT_GE(heartbeats, 4u);
@@ -180,16 +181,39 @@ TEST(InstallSnapshot, ALostChunkIsSentAgainAfterAPause) {
   EXPECT_EQ(ChunksTo(a, "b")[0].offset, 40u);
 }
 
-TEST(InstallSnapshot, TheTimeoutOfAnUnansweredChunkDoubles) {
+TEST(InstallSnapshot, AnUnansweredChunkIsFollowedByProbesAndNotByCopies) {
   auto a = Compacted();
   FindEmpty(a, "b");
-  std::vector<int> sent_after;
-  for (int heartbeats = 1; heartbeats <= 150; ++heartbeats) {
-    Beat(a, {"c"});
-    const size_t copies = ChunksTo(a, "b").size() - 1;
-    if (copies > sent_after.size()) sent_after.push_back(heartbeats);
+  for (int i = 0; i < 30; ++i) Beat(a, {"c"});
+  EXPECT_EQ(ChunksTo(a, "b").size(), 1u);
+  std::vector<Call> calls = a.TakeCallsTo("b");
+  std::erase_if(calls, [](const Call& call) { return ChannelOf(call.request) == Channel::kControl; });
+  a.Answer(calls.at(1), Stored(2, 0));
+  EXPECT_EQ(ChunksTo(a, "b").size(), 1u) << "the probe has shown that the chunk was lost";
+}
+
+TEST(InstallSnapshot, RespectsTheRateLimit) {
+  auto a = Compacted(
+      {.log = "1:1 1:2 1:3 1:4 1:5 1:6 1:7 1:8 1:9", .limits = {.bytes_per_chunk = 10, .snapshot_rate = 1000}});
+  FindEmpty(a, "b");
+  AnswerChunks(a, "b", Stored(2, 10));
+  a.Wait(19ms);
+  EXPECT_EQ(ChunksTo(a, "b").size(), 1u);
+  a.Wait(1ms);
+  EXPECT_EQ(ChunksTo(a, "b").size(), 2u);
+}
+
+TEST(InstallSnapshot, SlowsDownWhileClientsWrite) {
+  for (const bool writes : {false, true}) {
+    auto a = Compacted(
+        {.log = "1:1 1:2 1:3 1:4 1:5 1:6 1:7 1:8 1:9", .limits = {.bytes_per_chunk = 10, .busy_snapshot_rate = 1000}});
+    FindEmpty(a, "b");
+    if (writes) a.Propose();
+    a.FinishWrites();
+    a.AnswerFrom("c", Accept(2));
+    AnswerChunks(a, "b", Stored(2, 10));
+    EXPECT_EQ(ChunksTo(a, "b").size(), writes ? 1u : 2u);
   }
-  EXPECT_EQ(sent_after, (std::vector{20, 60, 140}));
 }
 
 // While the leader sends a snapshot, it keeps all later log entries. Otherwise the peer would need another snapshot as
@@ -284,26 +308,6 @@ std::vector<std::string> AnswersOf(DrivenNode& node) {
   return answers;
 }
 
-// A follower acknowledges a chunk before it is on disk, so that the leader can already send the next one. It does so
-// for only one chunk at a time.
-TEST(LoadSnapshot, AChunkThatFollowsTheStoredPartIsAcknowledgedBeforeItIsStored) {
-  auto a = Follower({.log = "1:1"});
-  a.Receive(SmallChunk(0));
-  a.FinishWrites();
-  EXPECT_EQ(AnswersOf(a), std::vector<std::string>{})
-      << "the node does not know yet what an earlier transfer has stored";
-  a.StoreChunk(10, /*complete=*/false);
-  EXPECT_EQ(AnswersOf(a), std::vector<std::string>{"stored up to 10, term 3"});
-  a.Receive(SmallChunk(10));
-  EXPECT_EQ(AnswersOf(a), std::vector<std::string>{"stored up to 20, term 3"});
-  a.Receive(SmallChunk(20));
-  EXPECT_EQ(AnswersOf(a), std::vector<std::string>{});
-  a.StoreChunk(20, /*complete=*/false);
-  EXPECT_EQ(AnswersOf(a), std::vector<std::string>{"stored up to 30, term 3"});
-  a.StoreChunk(30, /*complete=*/false);
-  EXPECT_EQ(AnswersOf(a), std::vector<std::string>{});
-}
-
 TEST(LoadSnapshot, TheLastChunkIsAcknowledgedOnceItIsStored) {
   auto a = Follower({.log = "1:1"});
   a.Receive(SmallChunk(0));
@@ -317,21 +321,11 @@ TEST(LoadSnapshot, TheLastChunkIsAcknowledgedOnceItIsStored) {
   EXPECT_EQ(AnswersOf(a), std::vector<std::string>{"installed, term 3"});
 }
 
-TEST(LoadSnapshot, IfAChunkCannotBeStoredTheNextReplyReportsThat) {
+TEST(LoadSnapshot, AChunkThatCannotBeStoredFailsItsCall) {
   auto a = Follower({.log = "1:1"});
   a.Receive(SmallChunk(0));
-  a.FinishWrites();
-  a.StoreChunk(10, /*complete=*/false);
-  a.Receive(SmallChunk(10));
-  AnswersOf(a);
-  a.Receive(SmallChunk(20));
-  const CallId failed = a.chunks.front().call;
-  a.chunks.erase(a.chunks.begin());
-  a.Step(ChunkStored{.call = failed, .failed = true});
-  EXPECT_EQ(AnswersOf(a), std::vector<std::string>{});
-  // The chunk at offset 10 was not stored, so the one at offset 20 is useless. The disk still has only 10 bytes.
-  a.StoreChunk(10, /*complete=*/false);
-  EXPECT_EQ(AnswersOf(a), std::vector<std::string>{"stored up to 10, term 3"});
+  a.Step(ChunkStored{.call = a.chunks.front().call, .failed = true});
+  EXPECT_EQ(AnswerIn(a.outbox).value().reply, std::nullopt);
 }
 
 // Tests InstallSnapshot rule 7 in Figure 13 of the Raft paper: discard the entire log.

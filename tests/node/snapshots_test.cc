@@ -1,4 +1,4 @@
-// Tests when snapshots are taken, and how fast they are written and sent. The test controls the clock.
+// Tests when snapshots are taken, and how fast they are written. The test controls the clock.
 #include "raft/node/snapshots.h"
 
 #include <gmock/gmock.h>
@@ -103,29 +103,7 @@ class SnapshotsSent : public ::testing::Test {
     loop_.Advance(1ms);
     ASSERT_GT(info_.size, 1000u);
   }
-  // Requests all chunks of the snapshot for this peer, one after another. Records when each chunk is ready to be sent.
-  void SendAll(const NodeId& to) {
-    InstallSnapshotRequest chunk{.last_included = info_.last_included, .offset = sent_[to], .size = info_.size};
-    if (chunk.offset >= info_.size) return;
-    snapshots_->FillChunk(to, std::move(chunk), [this, to](absl::StatusOr<InstallSnapshotRequest> filled) {
-      ASSERT_TRUE(filled.ok()) << filled.status();
-      sent_[to] += filled->data.size();
-      times_[to].push_back(loop_.Now() - begin_);
-      loop_.Pass(chunk_duration_);
-      if (writes_) applier_->SetPosition({{1}, {applier_->applied().value + 1}});
-      SendAll(to);
-    });
-  }
 
-  std::vector<Duration> TimesOf(const NodeId& to) {
-    begin_ = loop_.Now();
-    SendAll(to);
-    loop_.Advance(1s);
-    return times_[to];
-  }
-
-  Duration chunk_duration_{};  // how long a peer needs to receive a chunk
-  bool writes_ = false;        // if true, entries are applied while a chunk is sent
   ManualLoop loop_;
   AtOnce now_;
   FaultyFiles files_;
@@ -135,9 +113,6 @@ class SnapshotsSent : public ::testing::Test {
   std::shared_ptr<Applier> applier_;
   std::shared_ptr<Snapshots> snapshots_;
   Snapshots::Info info_;
-  Time begin_{};
-  std::map<NodeId, uint64_t> sent_;
-  std::map<NodeId, std::vector<Duration>> times_;
 };
 
 // Fixture that measures how long it takes to write a snapshot whose state is saved in ten slices.
@@ -191,50 +166,11 @@ TEST_F(SnapshotsTaken, DoesNotPauseIfTheLogGrowsTooLong) {
   EXPECT_LE(Make({.pause_factor = 20}, /*writes=*/true, /*hurry=*/true), 30ms);
 }
 
-TEST_F(SnapshotsSent, WithoutARateLimitNothingDelaysTheChunks) {
-  Begin({.chunk_bytes = 300});
-  begin_ = loop_.Now();
-  SendAll("b");
-  EXPECT_EQ(times_["b"], std::vector<Duration>(4, Duration(0)));
-  EXPECT_EQ(sent_["b"], info_.size);
-}
-
-TEST_F(SnapshotsSent, RespectsTheRateLimit) {
-  Begin({.chunk_bytes = 300, .send_rate = 3000});
-  begin_ = loop_.Now();
-  SendAll("b");
-  SendAll("c");
-  loop_.Advance(1s);
-  EXPECT_EQ(times_["b"], (std::vector<Duration>{0ms, 100ms, 200ms, 300ms}));
-  EXPECT_EQ(times_["c"], times_["b"]);
-  EXPECT_EQ(sent_["c"], info_.size);
-}
-
-TEST_F(SnapshotsSent, PausesAfterEachChunkWhileClientsWrite) {
-  Begin({.chunk_bytes = 300, .send_pause_factor = 2});
-  chunk_duration_ = 10ms;
-  writes_ = true;
-  EXPECT_EQ(TimesOf("b"), (std::vector<Duration>{0ms, 30ms, 60ms, 90ms}));
-}
-
-TEST_F(SnapshotsSent, APauseHasALimit) {
-  Begin({.max_pause = 5ms, .chunk_bytes = 300, .send_pause_factor = 2});
-  chunk_duration_ = 10ms;
-  writes_ = true;
-  EXPECT_EQ(TimesOf("b"), (std::vector<Duration>{0ms, 15ms, 30ms, 45ms}));
-}
-
-TEST_F(SnapshotsSent, DoesNotPauseWithoutWrites) {
-  Begin({.chunk_bytes = 300, .send_pause_factor = 2});
-  chunk_duration_ = 10ms;
-  EXPECT_EQ(TimesOf("b"), (std::vector<Duration>{0ms, 10ms, 20ms, 30ms}));
-}
-
 TEST_F(SnapshotsSent, AChunkAfterTheEndIsAnError) {
   Begin({.chunk_bytes = 300});
   absl::Status status;
-  snapshots_->FillChunk("b", {.last_included = info_.last_included, .offset = info_.size, .size = info_.size + 1},
-                        [&](const absl::StatusOr<InstallSnapshotRequest>& filled) { status = filled.status(); });
+  snapshots_->ReadChunk({info_.last_included.index, info_.size, 300},
+                        [&](const absl::StatusOr<Bytes>& data) { status = data.status(); });
   EXPECT_TRUE(absl::IsDataLoss(status)) << status;
 }
 

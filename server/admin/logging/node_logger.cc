@@ -196,6 +196,11 @@ void NodeLogger::LogEvent(const VotingRightGranted& event) {
             {{"commit_index", Number(event.commit)}});
 }
 
+void NodeLogger::LogEvent(const RemovalLearned& event) {
+  log_.Warn("this node was removed from the cluster",
+            {{"peer", event.from}, {"configuration_index", Number(event.configuration)}});
+}
+
 void NodeLogger::LogEvent(const MessageRejected& event) {
   const auto suppressed_count = rejections_.Allow(absl::StrCat("from ", event.from, static_cast<int>(event.why)), now_);
   if (!suppressed_count) return;

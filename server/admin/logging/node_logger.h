@@ -40,6 +40,7 @@ class NodeLogger : public NodeObserver {
   void LogEvent(const LogTruncated& event);
   void LogEvent(const CommitAdvanced&) {}  // not logged, because it happens with every write
   void LogEvent(const PeerLostLog& event);
+  void LogEvent(const RemovalLearned& event);
   void LogEvent(const VotingRightGranted& event);
   void LogEvent(const MessageRejected& event);
   void LogEvent(const SnapshotTransferEvent& event);

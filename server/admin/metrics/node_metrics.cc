@@ -152,7 +152,15 @@ NodeMetrics::NodeMetrics(prometheus::Registry& registry, NodeId self)
                 .Register(registry)),
       in_flight_(prometheus::BuildGauge()
                      .Name("raftly_append_in_flight")
-                     .Help("Appends with entries that a peer has not answered yet; 0 unless this node is leader")
+                     .Help("Unanswered appends and snapshot chunks to a peer; 0 unless this node is leader")
+                     .Register(registry)),
+      bytes_in_flight_(prometheus::BuildGauge()
+                           .Name("raftly_peer_in_flight_bytes")
+                           .Help("Bytes that a peer has not acknowledged yet; 0 unless this node is leader")
+                           .Register(registry)),
+      bandwidth_(prometheus::BuildGauge()
+                     .Name("raftly_peer_bandwidth_bytes_per_second")
+                     .Help("The leader's estimate of the bandwidth to a peer; 0 if it has none")
                      .Register(registry)),
       failures_(prometheus::BuildCounter()
                     .Name("raftly_rpc_failures_total")
@@ -176,7 +184,7 @@ void NodeMetrics::OnMembersChanged(const Members& members) {
     peers.push_back(known == peers_.end() ? AddPeer(node) : std::move(*known));
     if (known != peers_.end()) peers_.erase(known);
   }
-  for (Peer& removed : peers_) removed.in_flight.Set(0);
+  for (Peer& removed : peers_) removed.ResetGauges();
   peers_ = std::move(peers);
 }
 
@@ -186,6 +194,8 @@ NodeMetrics::Peer NodeMetrics::AddPeer(const NodeId& peer) {
   return {.id = peer,
           .lag = &lags_.Add(labels, ExponentialBuckets(1, 10)),
           .in_flight = Cached(in_flight_.Add(labels)),
+          .bytes_in_flight = Cached(bytes_in_flight_.Add(labels)),
+          .bandwidth = Cached(bandwidth_.Add(labels)),
           .failures = CounterVec(failures_, labels, "kind", FailureKindNames())};
 }
 
@@ -236,7 +246,9 @@ void NodeMetrics::WatchPeers(Time now, const RaftCore& core) {
   for (const auto& [id, progress] : core.progress()) {
     while (peer != peers_.end() && peer->id < id) ++peer;
     if (peer == peers_.end() || peer->id != id) continue;
-    peer->in_flight.Set(progress.messages_in_flight());
+    peer->in_flight.Set(progress.window().in_flight().size());
+    peer->bytes_in_flight.Set(progress.window().bytes_in_flight());
+    peer->bandwidth.Set(progress.window().bandwidth());
     if (observe_lag) peer->lag->Observe(static_cast<double>(core.log().last().index - progress.match()));
     ++peer;
   }
@@ -244,7 +256,7 @@ void NodeMetrics::WatchPeers(Time now, const RaftCore& core) {
 
 void NodeMetrics::StopLeading() {
   leads_ = false;
-  for (Peer& peer : peers_) peer.in_flight.Set(0);
+  for (Peer& peer : peers_) peer.ResetGauges();
 }
 
 void NodeMetrics::OnCallFailed(const NodeId& peer, const absl::Status& why) { CountFailure(peer, KindOf(why)); }

@@ -66,7 +66,13 @@ class NodeMetrics : public NodeObserver {
     NodeId id;
     prometheus::Histogram* lag;
     Cached in_flight;
+    Cached bytes_in_flight;
+    Cached bandwidth;
     CounterVec failures;
+
+    void ResetGauges() {
+      for (Cached* gauge : {&in_flight, &bytes_in_flight, &bandwidth}) gauge->Set(0);
+    }
   };
 
   Peer AddPeer(const NodeId& peer);
@@ -91,6 +97,8 @@ class NodeMetrics : public NodeObserver {
   CounterVec rejected_;
   prometheus::Family<prometheus::Histogram>& lags_;
   prometheus::Family<prometheus::Gauge>& in_flight_;
+  prometheus::Family<prometheus::Gauge>& bytes_in_flight_;
+  prometheus::Family<prometheus::Gauge>& bandwidth_;
   prometheus::Family<prometheus::Counter>& failures_;
   prometheus::Gauge& members_;
   prometheus::Gauge& learners_;

@@ -30,6 +30,7 @@ HttpResponse LeaderProxy::Run(const HttpRequest& request,
     const LeaderTracker::View view = leaders_.view();
     Time retry_at = until;
     if (view.stopped) return ErrorResponse(503, "the node is stopping");
+    if (view.removed) return ErrorResponse(503, kRemovedMessage);
     if (view.leader == self_) {
       if (auto response = handle_locally()) return *std::move(response);
       retry_at = std::min(until, SteadyNow() + kPause);

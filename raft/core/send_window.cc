@@ -1,0 +1,101 @@
+#include "raft/core/send_window.h"
+
+#include <algorithm>
+
+namespace raftly {
+
+namespace {
+
+// On a link with a long round trip, up to this many messages leave per round trip, evenly spaced.
+constexpr int kMessagesPerRoundTrip = 32;
+constexpr Duration kMinSpacing = std::chrono::milliseconds(1);
+// The window grows by at most this many bytes for each acknowledged byte. Some links let a short burst pass at full
+// speed, so the first measurements can be far too high.
+constexpr size_t kMaxGrowth = 16;
+
+uint64_t WholeMicroseconds(Duration time) { return static_cast<uint64_t>(std::max<int64_t>(time.count() / 1000, 1)); }
+
+}  // namespace
+
+SendWindow::SendWindow(Duration heartbeat, const Limits& limits)
+    : heartbeat_(heartbeat),
+      unpaced_messages_(limits.appends_in_flight),
+      max_size_(limits.bytes_in_flight),
+      size_(std::min(kInitialBytes, max_size_)) {}
+
+// On a short link, few messages are in flight, so that proposals collect into large batches. On a long link, a proposal
+// would then wait for a large part of a round trip before it is even sent. So further messages may follow at intervals.
+Time SendWindow::NextSlot() const {
+  if (in_flight_.size() < unpaced_messages_) return Time::min();
+  const Duration spacing = std::max(round_trip() / kMessagesPerRoundTrip, kMinSpacing);
+  const size_t slots = unpaced_messages_ * static_cast<size_t>(round_trip() / spacing);
+  return in_flight_.size() < slots ? last_added_ + spacing : kNever;
+}
+
+// The permitted queue of half a heartbeat interval holds two messages, so one is always ready when the link is free.
+size_t SendWindow::NextMessageBytes() const {
+  const size_t room = size_ - std::min(size_, bytes_in_flight_);
+  if (bandwidth_ == 0) return room;
+  const Duration time = std::max(heartbeat_ / 4, 2 * round_trip() / kMessagesPerRoundTrip);
+  return std::min<uint64_t>(room, std::max<uint64_t>(BytesIn(time), kMinBytes / 2));
+}
+
+void SendWindow::Add(Time now, const InFlight& message) {
+  in_flight_.push_back(message);
+  bytes_in_flight_ += message.bytes;
+  last_added_ = now;
+}
+
+void SendWindow::SetSentAt(CallId call, Time sent_at) {
+  for (InFlight& message : in_flight_) {
+    if (message.call == call) message.sent_at = sent_at;
+  }
+}
+
+void SendWindow::Acknowledge(CallId call, uint64_t end, Time answered_at) {
+  const bool measurable = round_trip_ && bytes_in_flight_ >= kMinBytes / 2;
+  for (; !empty() && in_flight_.front().end <= end; in_flight_.pop_front()) {
+    const InFlight& message = in_flight_.front();
+    bytes_in_flight_ -= message.bytes;
+    if (message.call != call || message.sent_at == kNever) continue;
+    // A message without any bytes would have been answered after one round trip, but not before the previous message.
+    // The link has spent the remaining time on this message's bytes.
+    const Time earliest = std::max(message.sent_at + round_trip(), last_answered_);
+    if (measurable) RecordTransmission(message.bytes, answered_at - earliest);
+    last_answered_ = std::max(last_answered_, answered_at);
+  }
+}
+
+// The bandwidth is a moving average over one heartbeat interval of transmission time.
+void SendWindow::RecordTransmission(size_t bytes, Duration took) {
+  recent_bytes_ += bytes;
+  recent_time_ +=
+      std::max(took, Duration(bytes));  // limits the result to 1 GB/s, because jitter can make `took` negative
+  bandwidth_ = std::max<uint64_t>(recent_bytes_ * 1'000'000 / WholeMicroseconds(recent_time_), 1);
+  if (recent_time_ > heartbeat_) {
+    recent_time_ = heartbeat_;
+    recent_bytes_ = BytesIn(heartbeat_);
+  }
+  const uint64_t target = std::max<uint64_t>(BytesIn(round_trip() + heartbeat_ / 2), kMinBytes);
+  size_ = std::min<uint64_t>({target, size_ + kMaxGrowth * bytes, max_size_});
+}
+
+// A heartbeat may have waited behind the leader's own data. Counting that wait as round-trip time would enlarge the
+// window, and with it the next wait. So the estimate grows only if there was little data, or the window is minimal.
+void SendWindow::RecordRoundTrip(Duration round_trip, size_t bytes_ahead) {
+  if (!round_trip_ || round_trip < *round_trip_ || std::min(bytes_ahead, size_) <= kMinBytes) round_trip_ = round_trip;
+}
+
+void SendWindow::Clear() {
+  in_flight_.clear();
+  bytes_in_flight_ = 0;
+}
+
+bool SendWindow::Contains(CallId call) const {
+  return std::any_of(in_flight_.begin(), in_flight_.end(),
+                     [=](const InFlight& message) { return message.call == call; });
+}
+
+uint64_t SendWindow::BytesIn(Duration time) const { return bandwidth_ * WholeMicroseconds(time) / 1'000'000; }
+
+}  // namespace raftly

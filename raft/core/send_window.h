@@ -1,0 +1,91 @@
+// Flow control for the entries and snapshot chunks that a leader sends to one peer.
+//
+// The window is the number of bytes that may be unacknowledged: bandwidth × (round trip + half a heartbeat interval).
+// The first part keeps the link busy. The second part is the longest queue that the leader builds up on the link, so
+// that heartbeats still arrive in time. docs/decisions/0046-flow-control.md explains the design.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+
+#include "raft/core/config.h"
+
+namespace raftly {
+
+// How long the bytes take on the slowest link that Raftly supports, which carries 100 KiB/s.
+inline constexpr Duration TimeOnSlowestLink(uint64_t bytes) {
+  return std::chrono::microseconds(bytes * 1'000'000 / (100 << 10));
+}
+// How long to wait for the bytes to arrive. This allows for three transfers that share the slowest link.
+inline constexpr Duration TransmissionTimeout(uint64_t bytes) { return 3 * TimeOnSlowestLink(bytes); }
+
+class SendWindow {
+ public:
+  // The size of the window until the bandwidth has been measured.
+  static constexpr size_t kInitialBytes = 64 << 10;
+  // The window never shrinks below this size, because the timing of fewer bytes measures jitter and not bandwidth.
+  static constexpr size_t kMinBytes = 8 << 10;
+
+  struct InFlight {
+    CallId call;
+    uint64_t end = 0;  // the last index of an append, or the offset after a snapshot chunk
+    size_t bytes = 0;
+    Time sent_at;  // kNever while the node is still reading the chunk from disk
+  };
+
+  SendWindow(Duration heartbeat, const Limits& limits);
+  void SetHeartbeat(Duration heartbeat) { heartbeat_ = heartbeat; }
+
+  // ---- Sending
+  // The earliest time for another message, or kNever if a reply has to arrive first.
+  Time NextSlot() const;
+  // Whether a message of this size fits into the window. An empty window takes a message of any size.
+  bool HasRoomFor(size_t bytes) const { return empty() || bytes_in_flight_ + bytes <= size_; }
+  // The preferred size of the next message.
+  size_t NextMessageBytes() const;
+  void Add(Time now, const InFlight& message);
+  void SetSentAt(CallId call, Time sent_at);
+
+  // ---- Replies
+  // Removes the messages up to `end`, which the reply to `call` has acknowledged. `answered_at` is the time at which
+  // the reply arrived, minus the time that the peer spent on the request.
+  void Acknowledge(CallId call, uint64_t end, Time answered_at);
+  // Records the round trip of a heartbeat that was sent while the leader had `bytes_ahead` bytes in flight.
+  void RecordRoundTrip(Duration round_trip, size_t bytes_ahead);
+  // Forgets the messages in flight, but keeps the measurements.
+  void Clear();
+
+  // ---- State
+  bool empty() const { return in_flight_.empty(); }
+  bool Contains(CallId call) const;
+  const std::deque<InFlight>& in_flight() const { return in_flight_; }
+  size_t bytes_in_flight() const { return bytes_in_flight_; }
+  size_t size() const { return size_; }
+  // Bytes per second, or 0 before the first measurement.
+  uint64_t bandwidth() const { return bandwidth_; }
+  Duration round_trip() const { return round_trip_.value_or(Duration::zero()); }
+  // How many bytes the link carries in this time, at the measured bandwidth.
+  uint64_t BytesIn(Duration time) const;
+
+ private:
+  void RecordTransmission(size_t bytes, Duration took);
+
+  Duration heartbeat_;
+  size_t unpaced_messages_;
+  size_t max_size_;
+
+  std::deque<InFlight> in_flight_;
+  size_t bytes_in_flight_ = 0;
+  size_t size_ = 0;
+  Time last_added_;
+  Time last_answered_ = Time::min();
+
+  std::optional<Duration> round_trip_;
+  // The link recently needed `recent_time_` to transmit `recent_bytes_`. Idle time is not included.
+  uint64_t recent_bytes_ = 0;
+  Duration recent_time_{};
+  uint64_t bandwidth_ = 0;
+};
+
+}  // namespace raftly
