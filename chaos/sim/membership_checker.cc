@@ -55,7 +55,12 @@ void MembershipChecker::OnAppended(const Entry& entry, const NodeId& node, const
 }
 
 void MembershipChecker::CheckOverlap(LogPosition position, const Known& known, const NodeId& node, Held held) {
-  for (const Known* other : ActiveConfigurations(held)) {
+  // Terms never decrease along a log. So once an entry is committed, no further entry of an earlier term can commit,
+  // and
+  // a node whose log ends with such entries cannot win an election (§5.4.1).
+  const auto may_commit = [this](LogPosition at) { return at.term >= last_committed_.term; };
+  if (!may_commit(position)) return;
+  for (const Known* other : ActiveConfigurations([&](LogPosition at) { return may_commit(at) && held(at); })) {
     if (QuorumsIntersect(known.quorum_config, other->quorum_config)) continue;
     report_violation_(absl::StrCat("disjoint quorums: ", Words(known.configuration), " in the log of ", node,
                                    " at index ", position.index.value, " (term ", position.term.value, ") and ",
@@ -67,13 +72,13 @@ void MembershipChecker::CheckOverlap(LogPosition position, const Known& known, c
 std::vector<const MembershipChecker::Known*> MembershipChecker::ActiveConfigurations(Held held) const {
   std::vector<const Known*> all = {&committed()};
   for (const auto& [position, known] : appended_) {
-    if (position.index > last_committed_ && held(position)) all.push_back(&known);
+    if (position.index > last_committed_.index && held(position)) all.push_back(&known);
   }
   return all;
 }
 
 void MembershipChecker::OnCommitted(LogPosition position) {
-  last_committed_ = position.index;
+  last_committed_ = position;
   if (const Known* known = At(position)) committed_[position.index] = *known;
 }
 

@@ -5,8 +5,8 @@
 //   members.OnCommitted(entry.position());
 //
 // The active configurations are the last committed one and all later ones that some log contains. No two of them may
-// have disjoint quorums. Each configuration must also be a valid successor of the one before it in the log. The checker
-// relies only on log entries, not on the configurations that nodes report.
+// have disjoint quorums, unless one can no longer commit. Each configuration must also be a valid successor of the one
+// before it in the log. The checker relies only on log entries, not on the configurations that nodes report.
 #pragma once
 
 #include <functional>
@@ -54,7 +54,7 @@ class MembershipChecker {
   const std::vector<NodeId> ids_;
   const std::function<void(std::string)> report_violation_;
   std::map<LogPosition, Known> appended_;
-  Index last_committed_;
+  LogPosition last_committed_;
   std::map<Index, Known> committed_;  // contains at least the initial configuration, at index 0
 };
 
