@@ -110,6 +110,8 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
                         follows ? entries_after.begin() + static_cast<std::ptrdiff_t>(covered) : entries_after.end());
     complete_ = contents.follows_base = true;
   }
+  // The entries that the snapshot replaces are never compared with a peer's log, so any of them may conflict with it.
+  match_index_ = std::min(match_index_, base().index);
   contents.entries_before.clear();
   contents.base = snapshot;
   first_ = snapshot.index + 1;

@@ -374,5 +374,16 @@ TEST_F(EveryBit, CorruptSegmentHeaderAndMissingSegmentAreRejected) {
   EXPECT_THAT(Rejection(), HasSubstr("a segment between them is missing"));
 }
 
+TEST_F(LogRepairTest, ReplacedRangeIncludesConflictingEntriesThatASnapshotCovers) {
+  WriteSix();
+  CorruptEntry(4);
+  Entries theirs;
+  for (uint64_t i = 1; i <= 5; ++i) theirs.push_back(E(i, 4, "theirs"));
+  auto repair = Repair();
+  repair->StartFromSnapshot(theirs[3].position());
+  ASSERT_TRUE((Peer{.log = theirs, .commit = {5}}.HelpToTheEnd(*repair).ok()));
+  EXPECT_EQ(repair->replaced_from(), Index{1});
+}
+
 }  // namespace
 }  // namespace raftly::testing
