@@ -122,6 +122,7 @@ class ExperimentReader {
   std::vector<std::string> Nodes(const JsonObject& object, std::string_view field) const;
   void ReadMembershipChange(const JsonObject& object, Action& action) const;
   void ReadTimings(const JsonObject& object);
+  void ReadSpeeds(const JsonObject& object);
   void ReadSwarm(const JsonObject& object);
   void ReadMemberChanging(const JsonObject& object);
   Action ReadAction(const JsonObject& object) const;
@@ -224,11 +225,18 @@ void ExperimentReader::ReadTimings(const JsonObject& object) {
   }
 }
 
+void ExperimentReader::ReadSpeeds(const JsonObject& object) {
+  experiment_.link_bytes_per_second = object.GetInRange<uint64_t>("link_bytes_per_second", 0, kMaxValueBytes, 0);
+  experiment_.disk_bytes_per_second = object.GetInRange<uint64_t>("disk_bytes_per_second", 0, kMaxValueBytes, 0);
+  experiment_.ordered_connections = object.Get<bool>("ordered_connections", false);
+}
+
 void ExperimentReader::ReadSwarm(const JsonObject& object) {
   if (object.Has("swarm")) {
     experiment_.swarm = object.GetInRange<uint64_t>("swarm", 0, kMaxExactInteger);
     if (experiment_.non_members > 0) object.Fail("non_members", "cannot be combined with a swarm");
-    for (const char* field : {"spares", "members_change"}) {
+    for (const char* field :
+         {"spares", "members_change", "link_bytes_per_second", "disk_bytes_per_second", "ordered_connections"}) {
       if (object.Has(field)) object.Fail(field, "cannot be combined with a swarm, whose seed decides it");
     }
   }
@@ -265,6 +273,7 @@ Experiment ExperimentReader::Read(const JsonObject& object) {
       object.GetInRange<uint64_t>("entries_per_append", 1, kMaxInFlight, usual.entries_per_append);
   experiment_.appends_in_flight =
       object.GetInRange<uint64_t>("appends_in_flight", 1, kMaxInFlight, usual.appends_in_flight);
+  ReadSpeeds(object);
   ReadSwarm(object);
   experiment_.off = object.Get<std::vector<std::string>>("off", {});
   Protections protections;
@@ -341,6 +350,9 @@ ordered_json ToJson(const Experiment& experiment) {
   if (experiment.entries_per_append != usual.entries_per_append)
     json["entries_per_append"] = experiment.entries_per_append;
   if (experiment.appends_in_flight != usual.appends_in_flight) json["appends_in_flight"] = experiment.appends_in_flight;
+  if (experiment.link_bytes_per_second > 0) json["link_bytes_per_second"] = experiment.link_bytes_per_second;
+  if (experiment.disk_bytes_per_second > 0) json["disk_bytes_per_second"] = experiment.disk_bytes_per_second;
+  if (experiment.ordered_connections) json["ordered_connections"] = true;
   if (experiment.swarm) json["swarm"] = *experiment.swarm;
   if (!experiment.skipped_faults.empty()) json["skipped_faults"] = experiment.skipped_faults;
   if (experiment.members != MembershipChangeMode::kBySeed) {

@@ -109,6 +109,9 @@ struct Experiment {
   uint64_t keep_bytes = 0;      // bytes of old log entries that remain after a snapshot
   size_t entries_per_append = Limits().entries_per_append;
   size_t appends_in_flight = Limits().appends_in_flight;
+  uint64_t link_bytes_per_second = 0;  // bandwidth of each link in each direction; 0: unlimited
+  uint64_t disk_bytes_per_second = 0;  // how fast each disk writes; 0: unlimited
+  bool ordered_connections = false;    // messages arrive in order, and a random loss fails all calls on its connection
   // A simulator seed. If set, the run uses the same random clients, faults and settings as `raftly-sim --seed <swarm>`,
   // and so reproduces that seed's failures. The cluster size and the protections still come from this experiment.
   std::optional<uint64_t> swarm;

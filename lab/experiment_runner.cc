@@ -33,6 +33,9 @@ Settings SettingsOf(const Experiment& experiment) {
   settings.spares = experiment.spares;
   settings.members_may_change = experiment.members_change;
   settings.timings = experiment.timings;
+  settings.bandwidth = {experiment.link_bytes_per_second};
+  settings.disks.throughput = {experiment.disk_bytes_per_second};
+  settings.ordered_connections = experiment.ordered_connections;
   settings.protections = ProtectionsOf(experiment);
   settings.limits.entries_per_append = experiment.entries_per_append;
   settings.limits.appends_in_flight = experiment.appends_in_flight;

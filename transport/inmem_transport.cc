@@ -6,6 +6,38 @@
 #include "transport/gate.h"
 
 namespace raftly {
+namespace {
+
+// Estimates for the fixed fields and the framing of a message, and of each entry, command or result in it.
+constexpr uint64_t kMessageOverhead = 64;
+constexpr uint64_t kItemOverhead = 16;
+
+template <class Item, class Payload>
+uint64_t ItemBytes(const std::vector<Item>& items, Payload Item::*payload) {
+  uint64_t bytes = 0;
+  for (const Item& item : items) bytes += kItemOverhead + (item.*payload).size();
+  return bytes;
+}
+
+uint64_t PayloadBytes(const AppendRequest& append) { return ItemBytes(append.entries, &Entry::data); }
+uint64_t PayloadBytes(const FetchEntriesReply& reply) { return ItemBytes(reply.entries, &Entry::data); }
+uint64_t PayloadBytes(const InstallSnapshotRequest& chunk) { return chunk.data.size(); }
+uint64_t PayloadBytes(const FetchSnapshotReply& chunk) { return chunk.data.size(); }
+uint64_t PayloadBytes(const ForwardRequest& request) {
+  return ItemBytes(request.commands, &ForwardRequest::Command::data);
+}
+uint64_t PayloadBytes(const ForwardReply& reply) { return ItemBytes(reply.results, &ForwardReply::Result::text); }
+uint64_t PayloadBytes(const auto& /*message_of_fixed_size*/) { return 0; }
+
+uint64_t MessageBytes(const auto& request_or_reply) {
+  return kMessageOverhead + std::visit([](const auto& message) { return PayloadBytes(message); }, request_or_reply);
+}
+
+}  // namespace
+
+void InMemEnvelope::CompleteCall(const absl::StatusOr<Reply>& result) const {
+  if (const auto open = calls.lock()) open->Complete(call, result);
+}
 
 // Receives the requests for one node. Shared with the ReplyFns that the node holds, because these may be called after
 // the transport is destroyed.
@@ -43,34 +75,32 @@ void InMemNetwork::ReportPeerFailure(const NodeId& node, const NodeId& peer) {
   if (pass) endpoint->on_peer_failure(peer);
 }
 
-void InMemNetwork::SendRequest(ReturnPath&& path, Request&& request) {
-  if (!carrier_) return DeliverRequest(path, std::move(request));
-  const NodeId from = path.caller;
-  const NodeId to = path.callee;
+void InMemNetwork::SendRequest(const InMemEnvelope& envelope, Request&& request) {
+  if (!carrier_) return DeliverRequest(envelope, std::move(request));
   // Each delivery copies the request, because the carrier may deliver it several times.
-  carrier_(from, to,
-           [this, path = std::move(path), request = std::move(request)] { DeliverRequest(path, Request(request)); });
+  carrier_(envelope, [this, envelope, request = std::move(request)] { DeliverRequest(envelope, Request(request)); });
 }
 
-void InMemNetwork::DeliverRequest(const ReturnPath& path, Request&& request) {
-  const std::shared_ptr<InMemEndpoint> callee = Find(path.callee);
-  const auto reject = [&] { SendReply(path, absl::UnavailableError(absl::StrCat(path.callee, " is not running"))); };
+void InMemNetwork::DeliverRequest(const InMemEnvelope& envelope, Request&& request) {
+  const std::shared_ptr<InMemEndpoint> callee = Find(envelope.callee);
+  const auto reject = [&] {
+    SendReply(envelope, absl::UnavailableError(absl::StrCat(envelope.callee, " is not running")));
+  };
   if (callee == nullptr) return reject();
   Gate::Pass pass(callee->gate);
   if (!pass) return reject();
-  callee->handler(std::move(request), [this, path, callee](absl::StatusOr<Reply>&& reply) {
+  callee->handler(std::move(request), [this, envelope, callee](absl::StatusOr<Reply>&& reply) {
     // Drop the reply if the replying node has stopped: the network may be destroyed by then.
     Gate::Pass reply_pass(callee->gate);
-    if (reply_pass) SendReply(path, std::move(reply));
+    if (reply_pass) SendReply(envelope, std::move(reply));
   });
 }
 
-void InMemNetwork::SendReply(const ReturnPath& path, absl::StatusOr<Reply>&& reply) {
-  Task deliver = [calls = path.calls, call = path.call, reply = std::move(reply)] {
-    if (const auto caller = calls.lock()) caller->Complete(call, reply);
-  };
-  if (!carrier_) return deliver();
-  carrier_(path.callee, path.caller, std::move(deliver));
+void InMemNetwork::SendReply(InMemEnvelope envelope, absl::StatusOr<Reply>&& reply) {
+  if (!carrier_) return envelope.CompleteCall(reply);
+  envelope.is_reply = true;
+  envelope.bytes = reply.ok() ? MessageBytes(*reply) : kMessageOverhead;
+  carrier_(envelope, [envelope, reply = std::move(reply)] { envelope.CompleteCall(reply); });
 }
 
 InMemTransport::InMemTransport(InMemNetwork& network, NodeId self, EventLoop& loop)
@@ -92,7 +122,14 @@ absl::Status InMemTransport::Start(Handler handler) {
 
 void InMemTransport::Call(const NodeId& to, Request request, Duration timeout, ReplyFn done) {
   const CallId call = calls_->Open(timeout, std::move(done));
-  if (call) network_.SendRequest({self_, to, calls_, call}, std::move(request));
+  if (!call) return;
+  const InMemEnvelope envelope{.caller = self_,
+                               .callee = to,
+                               .channel = ChannelOf(request),
+                               .bytes = MessageBytes(request),
+                               .calls = calls_,
+                               .call = call};
+  network_.SendRequest(envelope, std::move(request));
 }
 
 void InMemTransport::Stop() {

@@ -21,13 +21,29 @@ namespace raftly {
 
 struct InMemEndpoint;
 
+// Describes a request or a reply to the carrier, and names the call to which it belongs.
+struct InMemEnvelope {
+  NodeId caller;
+  NodeId callee;
+  Channel channel = Channel::kControl;
+  bool is_reply = false;
+  uint64_t bytes = 0;  // approximate size of the message on a real network
+  std::weak_ptr<OpenCalls> calls;
+  CallId call;
+
+  const NodeId& from() const { return is_reply ? callee : caller; }
+  const NodeId& to() const { return is_reply ? caller : callee; }
+  // Passes `result` to the caller, unless the call has already completed.
+  void CompleteCall(const absl::StatusOr<Reply>& result) const;
+};
+
 // The network that the transports of all nodes connect to. Must outlive its transports and every delivery in progress.
 // Thread-safe.
 class InMemNetwork {
  public:
   // Delivers one request or reply by running `deliver`, now or later and on any thread. The carrier may also not run it
   // (message loss) or run it several times (duplication). If a caller gets several replies, it uses the first.
-  using Carrier = std::function<void(const NodeId& from, const NodeId& to, Task deliver)>;
+  using Carrier = std::function<void(const InMemEnvelope& envelope, Task deliver)>;
 
   // Without a carrier, messages are delivered immediately on the sending thread.
   explicit InMemNetwork(Carrier carrier = nullptr) : carrier_(std::move(carrier)) {}
@@ -39,20 +55,13 @@ class InMemNetwork {
  private:
   friend class InMemTransport;
 
-  struct ReturnPath {
-    NodeId caller;
-    NodeId callee;
-    std::weak_ptr<OpenCalls> calls;
-    CallId call;
-  };
-
   absl::Status Register(const NodeId& node, std::shared_ptr<InMemEndpoint> endpoint);
   void Unregister(const NodeId& node, const std::shared_ptr<InMemEndpoint>& endpoint);
   std::shared_ptr<InMemEndpoint> Find(const NodeId& node);
 
-  void SendRequest(ReturnPath&& path, Request&& request);
-  void DeliverRequest(const ReturnPath& path, Request&& request);
-  void SendReply(const ReturnPath& path, absl::StatusOr<Reply>&& reply);
+  void SendRequest(const InMemEnvelope& envelope, Request&& request);
+  void DeliverRequest(const InMemEnvelope& envelope, Request&& request);
+  void SendReply(InMemEnvelope envelope, absl::StatusOr<Reply>&& reply);
 
   const Carrier carrier_;
   Mutex mutex_;

@@ -133,6 +133,8 @@ void Nemesis::Inject(Fault fault) {
       return InjectFalsePeerFailure(LeaderOrAny());
     case Fault::kTransferLeadership:
       return TransferLeadership();
+    case Fault::kCutDataChannel:
+      return CutDataChannel(LeaderOrAny());
   }
 }
 
@@ -175,6 +177,21 @@ void Nemesis::Isolate(int node) {
     Report(absl::StrCat(cluster_.id(node), " is connected again"));
     Heal(ids);
   });
+}
+
+// Simulates a network that passes small packets and drops large ones. A leader with this fault still reaches its
+// followers with heartbeats, but commits nothing.
+void Nemesis::CutDataChannel(int node) {
+  if (data_channel_is_cut_) return;  // several long cuts would leave no healthy majority to check
+  const auto set_cut = [this, node](bool cut) {
+    data_channel_is_cut_ = cut;
+    Report(absl::StrCat("the data channels of ", cluster_.id(node), cut ? " are cut" : " work again"));
+    cluster_.Disturb(node);
+    for (int i = 0; i < cluster_.size(); ++i) cluster_.link(node, i).data_cut = cluster_.link(i, node).data_cut = cut;
+  };
+  set_cut(true);
+  // Some cuts last until all faults end, so that the liveness checker notices if the leader is not replaced.
+  if (random().Chance(750)) Later(RandomFaultDuration(), [set_cut] { set_cut(false); });
 }
 
 void Nemesis::Partition() {

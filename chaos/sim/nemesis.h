@@ -38,6 +38,7 @@ class Nemesis {
   void Isolate(int node);
   void Partition();
   void CutOneWay();
+  void CutDataChannel(int node);
   void Flap(int from, int to, int times);
   void DegradeLinks();
   void CrashNode(int node);
@@ -70,6 +71,7 @@ class Nemesis {
   uint64_t faults_ = 0;
   uint64_t transfer_count_ = 0;
   bool stopped_ = false;
+  bool data_channel_is_cut_ = false;
   int cuts_ = 0;
 };
 

@@ -27,7 +27,8 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames = {"isolate",
                                                                    "disk-full",
                                                                    "bit-rot",
                                                                    "false-peer-failure",
-                                                                   "transfer-leadership"};
+                                                                   "transfer-leadership",
+                                                                   "cut-data-channel"};
 
 constexpr std::array<int, 10> kSizes = {1, 2, 3, 3, 3, 3, 4, 5, 5, 7};
 

@@ -23,6 +23,7 @@ struct LinkSettings {
   // Messages may overtake each other, because their latencies vary between latency_low and latency_high.
   Duration latency_high = std::chrono::milliseconds(2);
   bool cut = false;
+  bool data_cut = false;  // messages on Channel::kData vanish, while heartbeats and votes arrive
   uint32_t loss_permille = 0;
   uint32_t duplicate_permille = 0;
   uint32_t late_permille = 0;  // share of the messages with an additional delay of up to `late`
@@ -53,8 +54,9 @@ enum class Fault {
   kCorruptLog,
   kFalsePeerFailure,
   kTransferLeadership,
+  kCutDataChannel,
 };
-inline constexpr int kFaultKinds = static_cast<int>(Fault::kTransferLeadership) + 1;
+inline constexpr int kFaultKinds = static_cast<int>(Fault::kCutDataChannel) + 1;
 std::string ToString(Fault fault);
 
 struct Settings {
@@ -70,6 +72,8 @@ struct Settings {
   Limits limits;
   Protections protections;
   LinkSettings links;
+  ByteRate bandwidth;                  // of each link, in each direction
+  bool ordered_connections = false;    // see SimNetwork
   bool drop_in_flight_on_cut = false;  // messages in flight are lost when their link is cut; otherwise they arrive
   WakeupLatency wakeup_latency;
   DiskSettings disks;

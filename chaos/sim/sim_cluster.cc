@@ -17,8 +17,6 @@ std::string WalPath(const NodeId& id) { return absl::StrCat("data/", id, "/raft.
 
 absl::StatusOr<Reply> DownError() { return absl::UnavailableError("the node is down"); }
 
-Actor LinkActor(int from, int to) { return static_cast<Actor>(1000 + from * 100 + to); }
-
 }  // namespace
 
 std::vector<NodeId> SimCluster::Ids(int nodes) {
@@ -39,7 +37,8 @@ SimCluster::SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, c
       failure_report_random_(Mix64(seed ^ 0xe71de7ce)),
       ids_(Ids(settings.nodes + settings.non_members + settings.spares)),
       links_(ids_.size() * ids_.size(), settings.links),
-      network_([this](const NodeId& from, const NodeId& to, Task deliver) { Carry(from, to, std::move(deliver)); }) {
+      network_(scheduler, settings.bandwidth, settings.ordered_connections),
+      endpoints_([this](const InMemEnvelope& envelope, Task deliver) { Carry(envelope, std::move(deliver)); }) {
   for (size_t i = 0; i < ids_.size(); ++i) {
     machines_.push_back(std::make_unique<Machine>(ids_[i], settings.disks, Mix64(seed_ + 100 + i)));
     machines_.back()->clock = {scheduler_.random().Between(Duration(0), settings.clock_offset),
@@ -178,6 +177,7 @@ void SimCluster::EndRun(int node, SimDisk::Crash crash, bool in_a_write) {
   run.TearDown();
   ended_runs_.push_back(std::move(machine.run));
   dying_ = -1;
+  network_.OnCrash(node, machine.refuses_connections);
   // When only the process dies, its machine may refuse connections, which tells the peers about the failure. After a
   // power failure the machine is silent, so the peers get no report.
   if (crash != SimDisk::Crash::kProcess || !machine.refuses_connections) return;
@@ -191,7 +191,7 @@ void SimCluster::EndRun(int node, SimDisk::Crash crash, bool in_a_write) {
 void SimCluster::SchedulePeerFailureReport(int node, int failed_peer, Duration after) {
   scheduler_.At(scheduler_.now() + after, LinkActor(failed_peer, node), [this, node, failed_peer] {
     if (!link(failed_peer, node).cut && !link(node, failed_peer).cut)
-      network_.ReportPeerFailure(ids_[node], ids_[failed_peer]);
+      endpoints_.ReportPeerFailure(ids_[node], ids_[failed_peer]);
   });
 }
 
@@ -342,7 +342,7 @@ bool SimCluster::IsHealthy(int node) const {
 
 bool SimCluster::IsLinkHealthy(int from, int to) const {
   const LinkSettings& way = links_[static_cast<size_t>(from) * machines_.size() + static_cast<size_t>(to)];
-  if (way.cut || way.loss_permille > 0 || way.late_permille > 0) return false;
+  if (way.cut || way.data_cut || way.loss_permille > 0 || way.late_permille > 0) return false;
   const auto concerns = [&](const Rule& rule) {
     return (!rule.from_node || *rule.from_node == ids_[from]) && (!rule.to_node || *rule.to_node == ids_[to]);
   };
@@ -392,8 +392,8 @@ Task SimCluster::TrackDelivery(int from, int to, Task deliver) {
   };
 }
 
-void SimCluster::Carry(const NodeId& from, const NodeId& to, Task deliver) {
-  const int source = IndexOf(from), target = IndexOf(to);
+void SimCluster::Carry(const InMemEnvelope& envelope, Task deliver) {
+  const int source = IndexOf(envelope.from()), target = IndexOf(envelope.to());
   if (source < 0 || target < 0 || source == dying_) return;
   if (!up(source) && !machines_[source]->refuses_connections) return;
   if (observer_ != nullptr) deliver = TrackDelivery(source, target, std::move(deliver));
@@ -401,20 +401,27 @@ void SimCluster::Carry(const NodeId& from, const NodeId& to, Task deliver) {
     if (observer_ != nullptr) observer_->OnLost(number, why);
   };
   const LinkSettings& way = link(source, target);
-  if (way.cut) return lose(SimObserver::Lost::kCut);
+  if (way.cut || (way.data_cut && envelope.channel == Channel::kData)) return lose(SimObserver::Lost::kCut);
   if (to_drop_.contains(messages_)) return lose(SimObserver::Lost::kDropped);
-  if (scheduler_.random().Chance(way.loss_permille)) return lose(SimObserver::Lost::kChance);
+  if (scheduler_.random().Chance(way.loss_permille)) {
+    network_.Lose(source, target, envelope, way.latency_high);
+    return lose(SimObserver::Lost::kChance);
+  }
   if (settings_.drop_in_flight_on_cut) {
     deliver = [&way, lose, deliver = std::move(deliver)]() mutable {
       way.cut ? lose(SimObserver::Lost::kCut) : deliver();
     };
   }
-  if (scheduler_.random().Chance(way.duplicate_permille) && !suppress_duplicate_) {
+  const auto send = [&](Task arrived) {
+    network_.Send(source, target, envelope,
+                  {Latency(way), std::move(arrived), [lose] { lose(SimObserver::Lost::kCut); }});
+  };
+  if (scheduler_.random().Chance(way.duplicate_permille) && !suppress_duplicate_ && !settings_.ordered_connections) {
     auto shared = std::make_shared<Task>(std::move(deliver));
-    scheduler_.At(scheduler_.now() + Latency(way), LinkActor(source, target), [shared] { (*shared)(); });
+    send([shared] { (*shared)(); });
     deliver = [shared] { (*shared)(); };
   }
-  scheduler_.At(scheduler_.now() + Latency(way), LinkActor(source, target), std::move(deliver));
+  send(std::move(deliver));
 }
 
 // ---- Clients -------------------------------------------------------------------------------------------------------

@@ -24,6 +24,7 @@
 #include "chaos/sim/safety_checker.h"
 #include "chaos/sim/settings.h"
 #include "chaos/sim/sim_disk.h"
+#include "chaos/sim/sim_network.h"
 #include "chaos/sim/sim_observer.h"
 #include "chaos/sim/sim_scheduler.h"
 #include "chaos/sim/watch_checker.h"
@@ -107,6 +108,8 @@ class SimCluster {
   // Counts the nodes that cannot be relied on to vote: those that lost their data directory and may not vote yet, and
   // those with corrupt files, which may still lose it.
   int CountNodesWithoutVote() const;
+  // Sets the bandwidth of single links and counts their bytes. Healing does not change the bandwidth.
+  SimNetwork& network() { return network_; }
   NetworkRules& rules(int node) { return machines_[node]->rules; }
   LinkSettings& link(int from, int to) {
     return links_[static_cast<size_t>(from) * machines_.size() + static_cast<size_t>(to)];
@@ -184,7 +187,7 @@ class SimCluster {
   void OnFatal(NodeRun& run, const absl::Status& why);
   void OnRepair(NodeRun& run, const RepairEvent& event);
   void WipeDataDirectory(int node);
-  void Carry(const NodeId& from, const NodeId& to, Task deliver);
+  void Carry(const InMemEnvelope& envelope, Task deliver);
   Task TrackDelivery(int from, int to, Task deliver);
   void NotifyProcessEvent(int node, SimObserver::Process what, const std::string& why = {});
   Duration Latency(const LinkSettings& link);
@@ -199,7 +202,8 @@ class SimCluster {
   Random failure_report_random_;  // draws the times of peer failure reports
   const std::vector<NodeId> ids_;
   std::vector<LinkSettings> links_;
-  InMemNetwork network_;
+  SimNetwork network_;
+  InMemNetwork endpoints_;
   std::vector<std::unique_ptr<Machine>> machines_;
   // Node processes that have ended. They are kept because pending timers and callbacks may still refer to them.
   std::vector<std::unique_ptr<NodeRun>> ended_runs_;

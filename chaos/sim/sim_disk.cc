@@ -32,6 +32,7 @@ class SimDisk::OpenFile : public File {
       return absl::ResourceExhaustedError(absl::StrCat(path_, ": write: No space left on device"));
     }
     Record(*inode_, {.offset = offset, .data = std::string(data)});
+    disk_.uncharged_bytes_ += data.size();
     return absl::OkStatus();
   }
 
@@ -146,9 +147,10 @@ absl::StatusOr<std::unique_ptr<File>> SimDisk::Open(const std::string& path) {
 }
 
 absl::StatusOr<std::string> SimDisk::ReadPart(const std::string& path, uint64_t offset, uint64_t size) {
-  auto whole = Read(path);
-  if (!whole.ok()) return whole;
-  return offset < whole->size() ? whole->substr(offset, size) : std::string();
+  const auto found = files_.find(path);
+  if (found == files_.end()) return absl::NotFoundError(absl::StrCat(path, ": No such file or directory"));
+  const std::string& whole = found->second->current;
+  return offset < whole.size() ? whole.substr(offset, size) : std::string();
 }
 
 absl::StatusOr<std::vector<std::string>> SimDisk::List(const std::string& directory) {
@@ -312,7 +314,8 @@ absl::Status SimDisk::Broken(const std::string& path, const char* call) {
 Duration SimDisk::ServiceTime(Time now) {
   Duration time = random_.Between(settings_.sync_low, settings_.sync_high) + slower_by_;
   if (random_.Chance(settings_.slow_permille)) time += random_.Between(Duration(0), settings_.slow);
-  return std::max(time, stalled_until_ - now);
+  busy_until_ = std::max(busy_until_, now) + settings_.throughput.TimeFor(std::exchange(uncharged_bytes_, 0));
+  return std::max(busy_until_ - now + time, stalled_until_ - now);
 }
 
 void SimDisk::Apply(std::string& image, const Change& change) {

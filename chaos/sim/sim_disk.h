@@ -20,6 +20,7 @@
 #include <string>
 #include <vector>
 
+#include "chaos/sim/byte_rate.h"
 #include "chaos/sim/random.h"
 #include "raft/env/files.h"
 
@@ -32,6 +33,7 @@ struct DiskSettings {
   Duration slow = std::chrono::milliseconds(60);
   uint32_t lost_permille = 500;     // share of the unsynced data that a power failure loses
   uint32_t damaged_permille = 100;  // of the unsynced data that survives a power failure, the share that is corrupted
+  ByteRate throughput = {};         // limits writes only, because reads usually come from the page cache
 };
 
 class SimDisk : public FileSystem {
@@ -60,6 +62,7 @@ class SimDisk : public FileSystem {
   std::unique_ptr<FileSystem> OpenForProcess();
 
   // Returns the duration of the next task that writes and syncs.
+  // It includes the time for the bytes of earlier tasks, because a task's own bytes are unknown until it has run.
   Duration ServiceTime(Time now);
 
   // Begins a crash in the middle of a disk task: until Fail is called, syncs fail and nothing becomes durable.
@@ -137,6 +140,8 @@ class SimDisk : public FileSystem {
   bool tears_ = false;
   Time stalled_until_{};
   Duration slower_by_{};
+  uint64_t uncharged_bytes_ = 0;  // bytes written since the last call of ServiceTime
+  Time busy_until_{};             // when the disk has finished writing all earlier bytes
   std::function<void(Seen, uint64_t)> watch_;
 };
 

@@ -222,7 +222,7 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
       files(cluster.machines_[node_index]->disk.OpenForProcess()),
       machine(cluster.settings_.protections),
       observer(cluster, *this),
-      transport(cluster.network_, cluster.id(node_index), loop),
+      transport(cluster.endpoints_, cluster.id(node_index), loop),
       proxy(transport, cluster.id(node_index), cluster.machines_[node_index]->rules, loop,
             Mix64(cluster.seed_ ^ (number << 8))),
       tap(proxy, cluster, *this),

@@ -1848,6 +1848,11 @@ components:
         keep_bytes: { type: integer, minimum: 0 }
         entries_per_append: { type: integer, minimum: 1, maximum: 1024 }
         appends_in_flight: { type: integer, minimum: 1, maximum: 1024 }
+        link_bytes_per_second: { type: integer, minimum: 0, description: 'Bandwidth of each link; 0: unlimited' }
+        disk_bytes_per_second: { type: integer, minimum: 0, description: 'How fast each disk writes; 0: unlimited' }
+        ordered_connections:
+          type: boolean
+          description: 'Messages arrive in order, and a random loss fails all calls on its connection'
         swarm:
           type: integer
           minimum: 0

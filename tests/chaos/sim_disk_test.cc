@@ -183,5 +183,14 @@ TEST_F(SimDiskTest, AFullDiskAcceptsOnlyWritesToAllocatedSpace) {
   EXPECT_TRUE(file_->Reserve(10, 20).ok());
 }
 
+TEST_F(SimDiskTest, LaterTasksWaitUntilEarlierBytesAreWritten) {
+  using std::chrono::seconds;
+  MakeDisk(1, {.sync_low = {}, .sync_high = {}, .slow_permille = 0, .throughput = {1000}});
+  Write(0, std::string(3000, 'x'));
+  EXPECT_EQ(disk_->ServiceTime(Time()), seconds(3));
+  EXPECT_EQ(disk_->ServiceTime(Time(seconds(1))), seconds(2));
+  EXPECT_EQ(disk_->ServiceTime(Time(seconds(4))), seconds(0));
+}
+
 }  // namespace
 }  // namespace raftly

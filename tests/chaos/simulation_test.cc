@@ -100,6 +100,7 @@ TEST(LivenessChecker, ReportsNothingIfEveryMajorityHasAFault) {
       [](SimCluster& cluster, int node) { cluster.disk(node).SetExtraLatency(milliseconds(1)); },
       [](SimCluster& cluster, int node) { cluster.disk(node).SetFull(true); },
       [](SimCluster& cluster, int node) { cluster.link(node, 2).loss_permille = 1; },
+      [](SimCluster& cluster, int node) { cluster.link(node, 2).data_cut = true; },
       [](SimCluster& cluster, int node) {
         ASSERT_TRUE(cluster.rules(node).Install({.from_node = "n3", .to_node = cluster.id(node)}).ok());
       },

@@ -172,5 +172,17 @@ TEST(Lab, ASnapshotActionTakesASnapshotThatTheNodeLoadsAtItsNextStart) {
   EXPECT_THAT(result.trace, HasSubstr("\"state\":{\"k\":\"v\"}")) << "the restarted node loads the snapshot";
 }
 
+TEST(ExperimentSpeeds, AreSavedAndChangeTheRun) {
+  const auto usual = EventsUpTo(RunExperiment(Parsed(kBusy)).trace, 1000);
+  const json fields = {
+      {"link_bytes_per_second", 10'000}, {"disk_bytes_per_second", 10'000}, {"ordered_connections", true}};
+  for (const auto& field : fields.items()) {
+    json document = json::parse(kBusy);
+    document[field.key()] = field.value();
+    const Experiment saved = Parsed(ToJson(Parsed(document.dump())).dump());
+    EXPECT_NE(EventsUpTo(RunExperiment(saved).trace, 1000), usual) << field.key();
+  }
+}
+
 }  // namespace
 }  // namespace raftly

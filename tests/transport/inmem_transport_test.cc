@@ -125,8 +125,8 @@ struct Mailbag {
   std::deque<Letter> letters;
 
   InMemNetwork::Carrier carrier() {
-    return [this](const NodeId& from, const NodeId& to, Task deliver) {
-      letters.push_back({from, to, std::move(deliver)});
+    return [this](const InMemEnvelope& envelope, Task deliver) {
+      letters.push_back({envelope.from(), envelope.to(), std::move(deliver)});
     };
   }
   Letter Take() {
