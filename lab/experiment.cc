@@ -229,6 +229,12 @@ void ExperimentReader::ReadSpeeds(const JsonObject& object) {
   experiment_.link_bytes_per_second = object.GetInRange<uint64_t>("link_bytes_per_second", 0, kMaxValueBytes, 0);
   experiment_.disk_bytes_per_second = object.GetInRange<uint64_t>("disk_bytes_per_second", 0, kMaxValueBytes, 0);
   experiment_.ordered_connections = object.Get<bool>("ordered_connections", false);
+  const auto bandwidth = object.Find<std::string>("bandwidth");
+  if (!bandwidth) return;
+  if (!object.Has("swarm")) object.Fail("bandwidth", "needs a swarm; other experiments set link_bytes_per_second");
+  if (*bandwidth != "limited" && *bandwidth != "unlimited")
+    object.Fail("bandwidth", "must be \"limited\" or \"unlimited\"");
+  experiment_.bandwidth = *bandwidth == "limited" ? BandwidthMode::kLimited : BandwidthMode::kUnlimited;
 }
 
 void ExperimentReader::ReadSwarm(const JsonObject& object) {
@@ -357,6 +363,9 @@ ordered_json ToJson(const Experiment& experiment) {
   if (!experiment.skipped_faults.empty()) json["skipped_faults"] = experiment.skipped_faults;
   if (experiment.members != MembershipChangeMode::kBySeed) {
     json["members"] = experiment.members == MembershipChangeMode::kAlways ? "always" : "never";
+  }
+  if (experiment.bandwidth != BandwidthMode::kBySeed) {
+    json["bandwidth"] = experiment.bandwidth == BandwidthMode::kLimited ? "limited" : "unlimited";
   }
   json["off"] = experiment.off;
   json["actions"] = ordered_json::array();

@@ -118,6 +118,7 @@ struct Experiment {
   std::vector<uint64_t> skipped_faults;  // sequence numbers of the random faults (see `swarm`) to leave out
   // Whether the random faults include membership changes. Only used if `swarm` is set.
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
+  BandwidthMode bandwidth = BandwidthMode::kBySeed;  // whether a run with `swarm` has limited links
   std::vector<std::string> off;
   std::vector<Action> actions;  // sorted by time; actions at the same time keep their order
 

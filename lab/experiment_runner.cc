@@ -18,7 +18,7 @@ using Fields = Trace::Fields;
 // Derives random settings from the seed in Experiment::swarm, then applies the experiment's cluster size, protections
 // and skipped faults.
 Settings SwarmOf(const Experiment& experiment) {
-  Settings settings = raftly::SettingsOf(*experiment.swarm, experiment.members);
+  Settings settings = raftly::SettingsOf(*experiment.swarm, experiment.members, experiment.bandwidth);
   settings.nodes = experiment.nodes;
   settings.protections = ProtectionsOf(experiment);
   settings.skipped_faults.insert(experiment.skipped_faults.begin(), experiment.skipped_faults.end());

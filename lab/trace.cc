@@ -16,8 +16,14 @@ namespace {
 
 using Fields = Trace::Fields;
 
+// Cuts off the large values of a swarm, which would otherwise make up most of its trace.
+std::string Abbreviated(const std::string& text) {
+  constexpr size_t kMaxBytes = 1000;
+  return text.size() <= kMaxBytes ? text : absl::StrCat(text.substr(0, kMaxBytes), "... (", text.size(), " bytes)");
+}
+
 std::string CommandOf(const Entry& entry) {
-  if (entry.type != EntryType::kConfig) return CommandText(entry);
+  if (entry.type != EntryType::kConfig) return Abbreviated(CommandText(entry));
   const auto members = DecodeConfiguration(entry);
   return members ? absl::StrCat("members ", ToString(*members)) : "the configuration";
 }
@@ -357,15 +363,16 @@ void Trace::OnApplied(int node, const Entry& entry, const KvMachine& machine) {
     const auto value = machine.Get(key);
     Fields changed = fields;
     changed["key"] = key;
-    changed["value"] = value ? Fields(*value) : Fields(nullptr);
+    changed["value"] = value ? Fields(Abbreviated(*value)) : Fields(nullptr);
     Add("apply", changed);
   }
   if (keys.empty()) Add("apply", fields);
 }
 
 void Trace::OnStateLoaded(int node, LogPosition at, const KvMachine& machine) {
-  Add("loaded",
-      {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", Fields(machine.all())}});
+  Fields state = Fields::object();
+  for (const auto& [key, value] : machine.all()) state[key] = Abbreviated(value);
+  Add("loaded", {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", state}});
 }
 
 void Trace::OnFault(uint64_t number, const std::string& what) {

@@ -12,10 +12,20 @@ using namespace std::chrono_literals;
 
 constexpr Duration kEvery = 50ms;
 
+// Returns how long a leader whose data channel is cut may stay in office. It cannot tell the cut from a slow link until
+// the bytes in flight would have arrived at the lowest bandwidth that Raftly supports.
+Duration TimeToNoticeDataCut(const Settings& settings) {
+  if (std::count(settings.faults.begin(), settings.faults.end(), Fault::kCutDataChannel) == 0) return {};
+  constexpr ByteRate kLowestSupported{32 << 10};
+  const uint64_t in_flight = (64 << 10) + 2 * settings.large_value_bytes;
+  return std::max<Duration>(4 * settings.timings.election_timeout, 1s) + kLowestSupported.TimeFor(in_flight);
+}
+
 // Returns how long a healthy majority may go without progress. It allows many election timeouts, because votes may
 // split, an old leader may have to step down, or a follower may have to catch up.
 Duration TimeoutFor(const Settings& settings) {
-  return 3s + 20 * settings.timings.election_timeout + 20 * settings.disks.sync_high;
+  return 3s + 20 * settings.timings.election_timeout + 20 * settings.disks.sync_high + CatchUpAllowance(settings) +
+         TimeToNoticeDataCut(settings);
 }
 
 }  // namespace

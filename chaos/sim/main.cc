@@ -31,12 +31,15 @@ constexpr std::chrono::seconds kShrinkTimeout{10};
 
 enum ExitCode { kPassed = 0, kSafety = 1, kLiveness = 2, kNotDeterministic = 3, kUsage = 64 };
 
-Experiment ExperimentOf(uint64_t seed, const Protections& protections, MembershipChangeMode changing) {
-  const Settings settings = SettingsOf(seed, changing);
-  Experiment experiment{
-      .nodes = settings.nodes, .duration = settings.chaos_duration, .swarm = seed, .members = changing};
+Experiment ExperimentOf(uint64_t seed, const SimOptions& options) {
+  const Settings settings = SettingsOf(seed, options.members, options.bandwidth);
+  Experiment experiment{.nodes = settings.nodes,
+                        .duration = settings.chaos_duration,
+                        .swarm = seed,
+                        .members = options.members,
+                        .bandwidth = options.bandwidth};
   for (const NamedProtection& protection : AllProtections()) {
-    if (!(protections.*(protection.is_on))) experiment.off.emplace_back(protection.name);
+    if (!(options.protections.*(protection.is_on))) experiment.off.emplace_back(protection.name);
   }
   return experiment;
 }
@@ -44,7 +47,7 @@ Experiment ExperimentOf(uint64_t seed, const Protections& protections, Membershi
 // Writes an HTML page that shows the failure of a seed, minimized if possible. Returns its path, or an empty string if
 // it cannot be written.
 std::string MakePage(const std::string& directory, uint64_t seed, const SimOptions& options) {
-  Experiment experiment = ExperimentOf(seed, options.protections, options.members);
+  Experiment experiment = ExperimentOf(seed, options);
   if (const auto shrunk = Shrink(experiment, {.time = kShrinkTimeout}); shrunk.ok()) experiment = shrunk->experiment;
   std::error_code error;
   std::filesystem::create_directories(directory, error);
@@ -85,7 +88,11 @@ class SeedRunner {
   }
 
   SimulationOptions OptionsOf(uint64_t seed, bool trace) const {
-    return {.seed = seed, .protections = options_.protections, .trace = trace, .members = options_.members};
+    return {.seed = seed,
+            .protections = options_.protections,
+            .trace = trace,
+            .members = options_.members,
+            .bandwidth = options_.bandwidth};
   }
 
   bool OutOfTime() const {
@@ -138,12 +145,15 @@ class SeedRunner {
     if (severity(code) > severity(exit_code_)) exit_code_ = code;
     std::string missing = DisabledProtectionNames(options_.protections);
     std::erase(missing, ' ');
-    std::printf("FAILED seed %lu (%s)\n  %s\n  settings: %s\n  reproduce: raftly-sim --seed %lu --trace%s%s%s\n", seed,
-                kind, violation.c_str(), ToString(SettingsOf(seed, options_.members)).c_str(), seed,
-                missing.empty() ? "" : " --without ", missing.c_str(),
+    std::printf("FAILED seed %lu (%s)\n  %s\n  settings: %s\n  reproduce: raftly-sim --seed %lu --trace%s%s%s%s\n",
+                seed, kind, violation.c_str(), ToString(SettingsOf(seed, options_.members, options_.bandwidth)).c_str(),
+                seed, missing.empty() ? "" : " --without ", missing.c_str(),
                 options_.members == MembershipChangeMode::kAlways     ? " --members always"
                 : options_.members == MembershipChangeMode::kDisabled ? " --members never"
-                                                                      : "");
+                                                                      : "",
+                options_.bandwidth == BandwidthMode::kLimited     ? " --bandwidth limited"
+                : options_.bandwidth == BandwidthMode::kUnlimited ? " --bandwidth unlimited"
+                                                                  : "");
   }
 
   static void Print(const std::vector<std::string>& lines, size_t last) {
@@ -197,8 +207,7 @@ int Main(const std::vector<std::string>& arguments) {
     return kPassed;
   }
   if (options->experiment) {
-    std::printf("%s\n",
-                ToJson(ExperimentOf(options->first_seed, options->protections, options->members)).dump(1).c_str());
+    std::printf("%s\n", ToJson(ExperimentOf(options->first_seed, *options)).dump(1).c_str());
     return kPassed;
   }
   return SeedRunner(*options).Run();

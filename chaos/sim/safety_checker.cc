@@ -400,8 +400,8 @@ void SafetyChecker::OnClientAcknowledged(LogPosition at, const std::string& comm
       committed_[at.index.value - 1].data == HashOf(command)) {
     return;
   }
-  ReportViolation(absl::StrCat("acknowledged write: a response reported \"", command, "\" as committed at index ",
-                               at.index.value, " (term ", at.term.value, "), but ",
+  ReportViolation(absl::StrCat("acknowledged write: a response reported \"", command.substr(0, 200),
+                               "\" as committed at index ", at.index.value, " (term ", at.term.value, "), but ",
                                committed ? absl::StrCat("the committed entry is another one, of term ",
                                                         committed_[at.index.value - 1].term.value)
                                          : std::string("nothing is committed there")));

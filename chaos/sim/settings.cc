@@ -1,5 +1,6 @@
 #include "chaos/sim/settings.h"
 
+#include <algorithm>
 #include <array>
 
 #include "absl/strings/str_cat.h"
@@ -165,11 +166,81 @@ void ChooseMembers(Settings& settings, Random random, MembershipChangeMode chang
   settings.quiet_duration = 16s;
 }
 
+// Chooses a bandwidth and a size of values such that the largest append takes 0.01 to 20 heartbeat intervals.
+void ChooseLargestAppend(Settings& settings, Random& random) {
+  constexpr std::array<int64_t, 8> kPercentOfHeartbeat = {1, 3, 10, 30, 100, 300, 1000, 2000};
+  constexpr uint64_t kLowestBandwidth = 100 << 10;
+  const Duration time =
+      settings.timings.heartbeat * kPercentOfHeartbeat[random.Below(kPercentOfHeartbeat.size())] / 100;
+  const auto microseconds = static_cast<uint64_t>(time / 1us);
+  // Large values cost CPU time, so they exceed 32 KiB only if the lowest bandwidth requires it.
+  const uint64_t wanted_bytes = uint64_t{1024} << random.Below(6);
+  settings.bandwidth = {std::max(kLowestBandwidth, wanted_bytes * 1'000'000 / microseconds)};
+  settings.large_value_bytes = settings.bandwidth.per_second * microseconds / 1'000'000;
+  settings.limits.bytes_per_append = std::min<size_t>(settings.limits.bytes_per_append, settings.large_value_bytes);
+}
+
+// Without larger sizes, one large value would fill the log's reserve and need thousands of snapshot chunks.
+void FitSizesToLargeValues(Settings& settings, Random& random) {
+  const uint64_t bytes = settings.large_value_bytes;
+  settings.wal_reserve += 4 * bytes;
+  if (settings.limits.bytes_in_memory > 0) settings.limits.bytes_in_memory += bytes;
+  if (settings.snapshots.log_bytes == 0) return;
+  settings.segment_bytes += bytes;
+  settings.snapshots.log_bytes += bytes;
+  settings.snapshots.slice_bytes += bytes / 4;
+  settings.snapshots.chunk_bytes += bytes >> random.Below(4);
+}
+
+// Lowers the load and extends the timeouts, so that a correct cluster can meet them.
+void FitTimesToBandwidth(Settings& settings) {
+  // An operation needs less than 500 bytes on average, so the ordinary clients use at most a quarter of the capacity.
+  settings.think = std::max(settings.think, (settings.clients + 1) * TransferTime(settings, 2000));
+  // An attempt may get only a third of the client's timeout, and may have to wait behind a large value.
+  const Duration longer = 3 * TransferTime(settings, settings.large_value_bytes);
+  const Duration allowance = CatchUpAllowance(settings);
+  settings.client_timeout += longer;
+  settings.answers.ttl_ms += static_cast<uint64_t>((longer + allowance) / 1ms);
+  settings.quiet_duration += 2 * allowance;
+  if (settings.disks.throughput.limited()) settings.limits.disk_timeout += allowance;
+}
+
+void ChooseBandwidth(Settings& settings, Random random, BandwidthMode mode) {
+  const bool chosen = random.Chance(750);
+  if (mode == BandwidthMode::kUnlimited || (mode == BandwidthMode::kBySeed && !chosen)) return;
+  ChooseLargestAppend(settings, random);
+  if (random.Chance(500)) settings.disks.throughput = {uint64_t{100 << 10} << random.Below(10)};
+  settings.ordered_connections = random.Chance(667);
+  if (random.Chance(250)) settings.faults.push_back(Fault::kCutDataChannel);
+  FitSizesToLargeValues(settings, random);
+  FitTimesToBandwidth(settings);
+}
+
+std::string DescribeBandwidth(const Settings& settings) {
+  if (!settings.bandwidth.limited()) return "";
+  const ByteRate disks = settings.disks.throughput;
+  return absl::StrCat("links of ", settings.bandwidth.per_second >> 10, " KiB/s, ",
+                      disks.limited() ? absl::StrCat("disks of ", disks.per_second >> 10, " KiB/s, ") : std::string(),
+                      settings.ordered_connections ? "ordered connections, " : "", "values of up to ",
+                      settings.large_value_bytes, " bytes, ");
+}
+
 }  // namespace
+
+Duration TransferTime(const Settings& settings, uint64_t bytes) {
+  return settings.bandwidth.TimeFor(bytes) + settings.disks.throughput.TimeFor(bytes);
+}
+
+// A snapshot shows as progress only when it is complete. It contains one large value and the responses that are kept
+// for retries, and it may have to wait behind an earlier transfer.
+Duration CatchUpAllowance(const Settings& settings) {
+  constexpr uint64_t kResponseBytes = 128 << 10;
+  return 2 * TransferTime(settings, settings.large_value_bytes + kResponseBytes);
+}
 
 std::string ToString(Fault fault) { return std::string(kFaultNames[static_cast<size_t>(fault)]); }
 
-Settings SettingsOf(uint64_t seed, MembershipChangeMode changing) {
+Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode bandwidth) {
   Random random(Mix64(seed ^ 0x5e771465));
   Settings settings;
   settings.nodes = kSizes[random.Below(kSizes.size())];
@@ -190,6 +261,7 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing) {
   ChooseForwarding(settings, Random(Mix64(seed ^ 0xf0a3a2d)));
   ChooseTransfers(settings, Random(Mix64(seed ^ 0x4a4d0e)));
   ChooseMembers(settings, Random(Mix64(seed ^ 0x3e3be25)), changing);
+  ChooseBandwidth(settings, Random(Mix64(seed ^ 0xba2d71d)), bandwidth);
   return settings;
 }
 
@@ -205,6 +277,7 @@ std::string ToString(const Settings& settings) {
       ", latency up to ", ms(settings.links.latency_high), ", sync up to ", ms(settings.disks.sync_high), ", loss ",
       settings.links.loss_permille, ", duplicates ", settings.links.duplicate_permille, " and late ",
       settings.links.late_permille, " of 1000, clock drift ", settings.clock_drift_ppm, " ppm, ",
+      DescribeBandwidth(settings),
       settings.snapshots.log_bytes > 0 ? absl::StrCat("snapshots every ", settings.snapshots.log_bytes, " bytes, ")
                                        : std::string("no snapshots, "),
       settings.limits.bytes_in_memory < (size_t{1} << 20)

@@ -88,6 +88,8 @@ struct Settings {
   int keys = 3;
   Duration think = std::chrono::milliseconds(60);
   Duration client_timeout = std::chrono::seconds(1);
+  // Size of the values that an additional client writes to load links and disks; 0: there is no such client.
+  uint64_t large_value_bytes = 0;
   uint32_t read_permille = 450;
   uint32_t delete_permille = 50;
   uint32_t append_permille = 0;  // share of the puts that become appends
@@ -119,8 +121,16 @@ struct Settings {
 
 // Whether a simulation changes the cluster's members. kBySeed leaves the decision to the seed.
 enum class MembershipChangeMode { kBySeed, kAlways, kDisabled };
+// Whether a simulation limits the bandwidth. Only such runs have large values, limited disk throughput, ordered
+// connections and cuts of the data channel.
+enum class BandwidthMode { kBySeed, kLimited, kUnlimited };
 
-Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipChangeMode::kBySeed);
+Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipChangeMode::kBySeed,
+                    BandwidthMode bandwidth = BandwidthMode::kBySeed);
+// Returns how long it takes to send `bytes` to a peer and to write them there, without any latency.
+Duration TransferTime(const Settings& settings, uint64_t bytes);
+// Returns how long a node that catches up may show no progress because links and disks are limited.
+Duration CatchUpAllowance(const Settings& settings);
 std::string ToString(const Settings& settings);
 
 }  // namespace raftly

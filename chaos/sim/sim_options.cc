@@ -13,6 +13,7 @@ namespace raftly {
 const char* const kSimUsage =
     "usage: raftly-sim [--seed N | --seeds A-B] [--trace] [--hashes] [--minutes M] [--threads T] [--verify-every N]\n"
     "                  [--without PROTECTION,PROTECTION] [--members always|never] [--experiment] [--pages DIRECTORY]\n"
+    "                  [--bandwidth limited|unlimited]\n"
     "  --seed N         run this seed\n"
     "  --seeds A-B      run these seeds (default: 1-100)\n"
     "  --trace          print a trace of each run\n"
@@ -22,6 +23,7 @@ const char* const kSimUsage =
     "  --verify-every N  run every N-th seed twice and compare the runs (default: 16; 0: never)\n"
     "  --without P,Q    switch off protections (raft/core/config.h), to see the failures that they prevent\n"
     "  --members always  change members in all seeds, or in none (default: in some of them)\n"
+    "  --bandwidth limited|unlimited  limit the links in all seeds, or in none (default: in some of them)\n"
     "  --experiment     print the seed as an experiment for raftly-lab, without running it\n"
     "  --pages D        for each seed that fails, write a minimal experiment as an HTML page to directory D\n"
     "exit code: 0 all passed, 1 safety violated, 2 liveness violated, 3 not deterministic, 64 bad usage\n";
@@ -62,10 +64,17 @@ absl::Status ParseMembers(const std::string& value, MembershipChangeMode& member
   return absl::OkStatus();
 }
 
+absl::Status ParseBandwidth(const std::string& value, BandwidthMode& bandwidth) {
+  if (value != "limited" && value != "unlimited") return BadValue("bandwidth", value, "limited or unlimited");
+  bandwidth = value == "limited" ? BandwidthMode::kLimited : BandwidthMode::kUnlimited;
+  return absl::OkStatus();
+}
+
 absl::Status Set(const std::string& flag, const std::string& value, SimOptions& options) {
   if (flag == "seeds") return ParseSeeds(value, options);
   if (flag == "without") return ParseWithout(value, options.protections);
   if (flag == "members") return ParseMembers(value, options.members);
+  if (flag == "bandwidth") return ParseBandwidth(value, options.bandwidth);
   if (flag == "minutes") return ParseNumber(flag, value, &options.minutes);
   if (flag == "pages") {
     options.pages = value;

@@ -21,6 +21,7 @@ struct SimOptions {
   uint64_t verify_every = 16;  // check determinism by running every n-th seed twice; 0: never
   Protections protections;     // all protections are enabled, except those named by --without
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
+  BandwidthMode bandwidth = BandwidthMode::kBySeed;
   bool experiment = false;  // do not run first_seed; print it as a JSON input for raftly-lab
   std::string pages;        // directory for HTML pages of the seeds that fail; empty: none
   bool help = false;

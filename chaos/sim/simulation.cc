@@ -130,7 +130,8 @@ class SimulationRun {
     if (all_there && cluster_.StableConfiguration() != nullptr) return false;
     // A membership change needs several writes before it completes, so allow more time for it.
     const bool stable = cluster_.StableConfiguration() != nullptr;
-    scheduler_.RunUntil(scheduler_.now() + 2s + (stable ? Duration(0) : 8 * settings_.disks.sync_high));
+    scheduler_.RunUntil(scheduler_.now() + 2s + CatchUpAllowance(settings_) +
+                        (stable ? Duration(0) : 8 * settings_.disks.sync_high));
     return applied() != before;
   }
 
@@ -191,7 +192,7 @@ class SimulationRun {
 uint64_t ClusterSeedOf(uint64_t seed) { return Mix64(seed ^ 0xc1u); }
 
 SimulationResult RunSimulation(const SimulationOptions& options) {
-  return RunSimulation(options, SettingsOf(options.seed, options.members));
+  return RunSimulation(options, SettingsOf(options.seed, options.members, options.bandwidth));
 }
 
 SimulationResult RunSimulation(const SimulationOptions& options, const Settings& settings) {

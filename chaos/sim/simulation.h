@@ -22,6 +22,7 @@ struct SimulationOptions {
   Protections protections;
   bool trace = false;
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
+  BandwidthMode bandwidth = BandwidthMode::kBySeed;
 };
 
 enum class Verdict {

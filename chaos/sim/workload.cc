@@ -159,6 +159,9 @@ void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<WriteOu
   const bool certainly_not = absl::IsFailedPrecondition(status) || absl::IsAborted(status) ||
                              absl::IsResourceExhausted(status) || absl::IsUnimplemented(status);
   if (certainly_not || operation_.kind == Kind::kGet) return TryElsewhere(LeaderHint(status));
+  // Broken connections fail writes immediately. Wait for the timeout nevertheless, because the linearizability checker
+  // cannot handle many writes of unknown outcome.
+  if (workload_.settings_.ordered_connections && !retries_writes()) return;
   Uncertain();
 }
 
@@ -220,6 +223,25 @@ Workload::~Workload() = default;
 
 void Workload::Begin() {
   for (auto& client : clients_) client->Think();
+  if (settings_.large_value_bytes > 0) ScheduleLargeValue();
+}
+
+// Large values use at most an eighth of the capacity on average. No client reads their key, so they are not part of the
+// history.
+void Workload::ScheduleLargeValue() {
+  // A large value may push the log out of the leader's memory, which costs a disk read for each node.
+  const Duration cost =
+      TransferTime(settings_, settings_.large_value_bytes) + settings_.nodes * settings_.disks.sync_high;
+  const Duration interval = std::max<Duration>(8 * cost, 1s);
+  scheduler_.At(scheduler_.now() + scheduler_.random().Between(Duration(0), 2 * interval), kEnvironment, [this] {
+    if (ending_) return;
+    if (const int leader = cluster_.leader(); leader >= 0) {
+      std::string value = absl::StrCat("v", ++values_);
+      value.resize(settings_.large_value_bytes, '.');
+      cluster_.Propose(leader, PutCommand("large", value), settings_.client_timeout, [](const auto&) {});
+    }
+    ScheduleLargeValue();
+  });
 }
 
 History Workload::history() const {

@@ -30,6 +30,8 @@ class Workload {
   class Client;
   friend class Client;
 
+  void ScheduleLargeValue();
+
   SimScheduler& scheduler_;
   SimCluster& cluster_;
   const Settings settings_;

@@ -1848,6 +1848,10 @@ components:
         keep_bytes: { type: integer, minimum: 0 }
         entries_per_append: { type: integer, minimum: 1, maximum: 1024 }
         appends_in_flight: { type: integer, minimum: 1, maximum: 1024 }
+        bandwidth:
+          type: string
+          enum: [limited, unlimited]
+          description: 'Whether the links of a swarm are limited; by default, the seed decides'
         link_bytes_per_second: { type: integer, minimum: 0, description: 'Bandwidth of each link; 0: unlimited' }
         disk_bytes_per_second: { type: integer, minimum: 0, description: 'How fast each disk writes; 0: unlimited' }
         ordered_connections:

@@ -3,3 +3,5 @@ raftly_test(chaos_test
   LIBS raftly_sim)
 # Both files define helper functions with the same names, so they must not be in one unity build file.
 set_source_files_properties(checker_test.cc checker_versions_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+raftly_test(slow_links_test SLOW SOURCES slow_links_test.cc LIBS raftly_sim)

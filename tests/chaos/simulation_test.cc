@@ -117,5 +117,15 @@ TEST(LivenessChecker, ReportsNothingIfEveryMajorityHasAFault) {
   }
 }
 
+TEST(Simulation, TheLargestValueTakesAHundredthTo20HeartbeatIntervals) {
+  for (uint64_t seed = 1; seed <= 1000; ++seed) {
+    const Settings settings = SettingsOf(seed, MembershipChangeMode::kBySeed, BandwidthMode::kLimited);
+    const Duration time = settings.bandwidth.TimeFor(settings.large_value_bytes);
+    EXPECT_GE(settings.bandwidth.per_second, 100u << 10) << "seed " << seed;
+    EXPECT_GE(time, settings.timings.heartbeat / 101) << "seed " << seed;
+    EXPECT_LE(time, settings.timings.heartbeat * 20) << "seed " << seed;
+  }
+}
+
 }  // namespace
 }  // namespace raftly

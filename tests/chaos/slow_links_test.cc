@@ -1,0 +1,277 @@
+// Measures replication over slow and long links, with three real nodes in simulated time. The tests print their results
+// as ratios to what the links allow.
+#include <gtest/gtest.h>
+
+#include <cstdio>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "chaos/sim/sim_cluster.h"
+#include "tests/support/mutation.h"
+
+namespace raftly {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr uint64_t kKiB = 1 << 10;
+constexpr uint64_t kMiB = 1 << 20;
+
+double Seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
+
+double PrintRatio(const char* what, double measured, double ideal) {
+  std::printf("%s: %.2f, ideal %.2f, ratio %.2f\n", what, measured, ideal, measured / ideal);
+  return measured / ideal;
+}
+
+class SlowLinks : public ::testing::Test, private SimObserver {
+ protected:
+  SlowLinks() {
+    settings_.protections = ProtectionsUnderTest();
+    settings_.timings = {.election_timeout = 300ms, .heartbeat = 50ms};
+    settings_.ordered_connections = true;
+    settings_.links.latency_high = 200us;
+    settings_.disks.sync_high = 500us;
+    settings_.disks.slow_permille = 0;
+    settings_.wakeup_latency.spike_permille = 0;
+  }
+  void TearDown() override { EXPECT_EQ(safety_checker_.violation(), ""); }
+
+  void UseRoundTripOf100Ms() {
+    settings_.links.latency_low = settings_.links.latency_high = 50ms;
+    settings_.timings = {.election_timeout = 1s, .heartbeat = 100ms};
+  }
+
+  void Start() {
+    cluster_ = std::make_unique<SimCluster>(scheduler_, safety_checker_, settings_, 1, nullptr);
+    cluster_->SetObserver(this);
+    for (int node = 0; node < 3; ++node) cluster_->Start(node);
+    EXPECT_TRUE(RunUntil(1min, [&] { return safety_checker_.highest_commit() > Index{}; }));
+    RunFor(1s);
+    leader_ = cluster_->leader();
+    follower_ = (leader_ + 1) % 3;
+    first_term_ = cluster_->status(leader_).term;
+  }
+
+  void RunFor(Duration time) { scheduler_.RunUntil(scheduler_.now() + time); }
+  bool RunUntil(Duration limit, const std::function<bool()>& done) {
+    const Time deadline = scheduler_.now() + limit;
+    while (!done() && !scheduler_.stopped() && scheduler_.now() < deadline) RunFor(2ms);
+    return done();
+  }
+  uint64_t NewTerms() const { return cluster_->status(leader_).term - first_term_; }
+
+  // Writes a value at `leader_`. Runs `then` if the write succeeds.
+  void Put(
+      uint64_t key, uint64_t bytes, Task then = [] {}) {
+    cluster_->Propose(leader_, PutCommand(std::to_string(key), std::string(bytes, 'x')), 1min,
+                      [this, then = std::move(then)](const absl::StatusOr<WriteOutcome>& outcome) mutable {
+                        if (!outcome.ok()) return;
+                        ++acknowledged_;
+                        scheduler_.At(scheduler_.now(), kEnvironment, std::move(then));
+                      });
+  }
+  void PutInALoop(uint64_t bytes) {
+    Put(0, bytes, [this, bytes] { PutInALoop(bytes); });
+  }
+  void PutEvery(Duration interval, uint64_t bytes) {
+    Put(0, bytes);
+    scheduler_.At(scheduler_.now() + interval, kEnvironment, [this, interval, bytes] { PutEvery(interval, bytes); });
+  }
+
+  // Starts the cluster, and writes `values` values to `keys` keys while the follower is down.
+  void MissWrites(uint64_t values, uint64_t value_bytes, uint64_t keys) {
+    Start();
+    cluster_->Crash(follower_, SimDisk::Crash::kProcess);
+    for (uint64_t i = 0; i < values; ++i) Put(1 + i % keys, value_bytes);
+    EXPECT_TRUE(RunUntil(1min, [&] { return acknowledged_ == values; }));
+    RunFor(1min);  // the leader's calls to the follower time out
+    missed_bytes_ = values * value_bytes;
+  }
+  void MissEntries(uint64_t bytes) { MissWrites(bytes / (16 * kKiB), 16 * kKiB, 1); }
+  void MissSnapshot(uint64_t bytes) {
+    // A node compacts its log only if automatic snapshots are enabled.
+    if (settings_.snapshots.log_bytes == 0) settings_.snapshots.log_bytes = 2 * bytes;
+    MissWrites(bytes / kMiB, kMiB, bytes / kMiB);
+    cluster_->node(leader_).TakeSnapshot([](const absl::StatusOr<SnapshotInfo>&) {});
+    RunFor(10s);
+    EXPECT_GT(cluster_->status(leader_).first_index, Index{2});
+  }
+
+  // Restarts the follower behind a limited link. Returns the time from the first entry or chunk until the follower has
+  // received what it missed, divided by the ideal time. Gives up at a ratio of 5.
+  double CatchUpRatio(uint64_t bytes_per_second) {
+    const ByteRate bandwidth{bytes_per_second};
+    SimNetwork& network = cluster_->network();
+    network.SetBandwidth(leader_, follower_, bandwidth);
+    const uint64_t before = network.BytesSent(leader_, follower_);
+    const auto sent = [&] { return network.BytesSent(leader_, follower_) - before; };
+    cluster_->Start(follower_);
+    EXPECT_TRUE(RunUntil(10s, [&] { return sent() >= 16 * kKiB; }));
+    const Time begin = scheduler_.now();
+    const Duration ideal = bandwidth.TimeFor(missed_bytes_);
+    EXPECT_TRUE(RunUntil(5 * ideal, [&] { return FollowerLacksAtMost(0); }));
+    EXPECT_EQ(NewTerms(), 0u);
+    EXPECT_LE(PrintRatio("MiB sent", static_cast<double>(sent()) / kMiB, static_cast<double>(missed_bytes_) / kMiB),
+              1.3);
+    return PrintRatio("seconds", Seconds(scheduler_.now() - begin), Seconds(ideal));
+  }
+  bool FollowerLacksAtMost(uint64_t entries) const {
+    return cluster_->status(follower_).last_index + entries >= safety_checker_.highest_commit();
+  }
+
+  void WriteFiveValuesOf1MiB(uint64_t bytes_per_second) {
+    settings_.bandwidth = {bytes_per_second};
+    Start();
+    const Time begin = scheduler_.now();
+    const Duration ideal = settings_.bandwidth.TimeFor(5 * kMiB);
+    PutInALoop(kMiB);
+    RunUntil(5 * ideal, [&] { return acknowledged_ == 5; });
+    EXPECT_EQ(acknowledged_, 5u);
+    EXPECT_LE(PrintRatio("seconds", Seconds(scheduler_.now() - begin), Seconds(ideal)), 1.3);
+  }
+
+  // Returns the number of writes per client and round trip of 100 ms.
+  double WritesPerRoundTrip(int clients) {
+    UseRoundTripOf100Ms();
+    Start();
+    for (int i = 0; i < clients; ++i) PutAfterShortPauses();
+    RunFor(2s);
+    acknowledged_ = 0;
+    RunFor(3s);
+    return PrintRatio("writes per second", static_cast<double>(acknowledged_) / 3, clients * 10);
+  }
+  // Without the pauses, all clients would write at the same instant and share one append.
+  void PutAfterShortPauses() {
+    scheduler_.At(scheduler_.now() + scheduler_.random().Between(100us, 2ms), kEnvironment,
+                  [this] { Put(0, 100, [this] { PutAfterShortPauses(); }); });
+  }
+
+  // Lets the follower return to a state of 4 MiB over links of 2 MiB/s, while clients write at half of that rate. The
+  // leader takes several snapshots in the time that it needs to send one.
+  void ReturnUnderLoad() {
+    settings_.snapshots.log_bytes = kMiB / 2;
+    settings_.snapshots.keep_bytes = kMiB / 8;
+    settings_.snapshots.chunk_bytes = kMiB / 4;
+    MissWrites(64, 64 * kKiB, 64);
+    for (int node = 0; node < 3; ++node) cluster_->network().SetBandwidth(leader_, node, {2 * kMiB});
+    PutEvery(Duration(1s) / kLoadPerSecond, kMiB / kLoadPerSecond);
+    RunFor(1s);
+    acknowledged_ = 0;
+    cluster_->Start(follower_);
+  }
+  static constexpr int kLoadPerSecond = 32;
+
+  Settings settings_;
+  int leader_ = 0;
+  int follower_ = 0;
+  Term first_term_;
+  uint64_t acknowledged_ = 0;
+  uint64_t missed_bytes_ = 0;
+  int installed_snapshots_ = 0;  // on the follower
+  SimScheduler scheduler_{1};
+  SafetyChecker safety_checker_{scheduler_, SimCluster::Ids(3)};
+  std::unique_ptr<SimCluster> cluster_;
+
+ private:
+  void OnNodeEvent(int node, const NodeEvent& event) override {
+    if (node == follower_ && std::holds_alternative<SnapshotInstalled>(event)) ++installed_snapshots_;
+  }
+};
+
+TEST_F(SlowLinks, EntriesFillALinkOf512KiBPerSecond) {
+  MissEntries(20 * kMiB);
+  EXPECT_LE(CatchUpRatio(512 * kKiB), 1.3);
+}
+
+TEST_F(SlowLinks, EntriesFillALinkOf2MiBPerSecond) {
+  MissEntries(20 * kMiB);
+  EXPECT_LE(CatchUpRatio(2 * kMiB), 1.3);
+}
+
+TEST_F(SlowLinks, EntriesFillALinkOf8MiBPerSecond) {
+  MissEntries(20 * kMiB);
+  EXPECT_LE(CatchUpRatio(8 * kMiB), 1.3);
+}
+
+TEST_F(SlowLinks, EntriesFillALinkWithARoundTripOf100Ms) {
+  UseRoundTripOf100Ms();
+  MissEntries(20 * kMiB);
+  EXPECT_LE(CatchUpRatio(20 * kMiB), 1.5);
+}
+
+TEST_F(SlowLinks, ASnapshotFillsALinkOf128KiBPerSecond) {
+  MissSnapshot(4 * kMiB);
+  EXPECT_LE(CatchUpRatio(128 * kKiB), 1.3);
+}
+
+TEST_F(SlowLinks, ASnapshotFillsALinkOf700KiBPerSecond) {
+  MissSnapshot(10 * kMiB);
+  EXPECT_LE(CatchUpRatio(700 * kKiB), 1.3);
+}
+
+TEST_F(SlowLinks, ASnapshotFillsALinkOf2MiBPerSecond) {
+  MissSnapshot(10 * kMiB);
+  EXPECT_LE(CatchUpRatio(2 * kMiB), 1.3);
+}
+
+TEST_F(SlowLinks, ASnapshotFillsALinkOf20MiBPerSecond) {
+  MissSnapshot(20 * kMiB);
+  EXPECT_LE(CatchUpRatio(20 * kMiB), 1.3);
+}
+
+TEST_F(SlowLinks, ASnapshotFillsALinkWithARoundTripOf100Ms) {
+  UseRoundTripOf100Ms();
+  MissSnapshot(40 * kMiB);
+  EXPECT_LE(CatchUpRatio(20 * kMiB), 1.5);
+}
+
+TEST_F(SlowLinks, ASnapshotArrivesFromALeaderWithASlowDisk) {
+  MissSnapshot(10 * kMiB);
+  cluster_->disk(leader_).SetExtraLatency(1500ms);  // for reading each of the 11 chunks
+  const Time begin = scheduler_.now();
+  cluster_->Start(follower_);
+  EXPECT_TRUE(RunUntil(2min, [&] { return installed_snapshots_ == 1; }));
+  EXPECT_LE(PrintRatio("seconds", Seconds(scheduler_.now() - begin), 11 * 1.5), 3);
+}
+
+TEST_F(SlowLinks, LargeValuesCauseNoElectionAt2MiBPerSecond) {
+  WriteFiveValuesOf1MiB(2 * kMiB);
+  EXPECT_EQ(NewTerms(), 0u);
+}
+
+TEST_F(SlowLinks, LargeValuesCauseNoElectionAt100KiBPerSecond) {
+  WriteFiveValuesOf1MiB(100 * kKiB);
+  EXPECT_EQ(NewTerms(), 0u);
+}
+
+TEST_F(SlowLinks, EachOf64ClientsWritesOncePerRoundTrip) { EXPECT_GE(WritesPerRoundTrip(64), 0.9); }
+
+TEST_F(SlowLinks, EachOf1024ClientsWritesOncePerRoundTrip) { EXPECT_GE(WritesPerRoundTrip(1024), 0.9); }
+
+TEST_F(SlowLinks, ANodeThatReturnsUnderLoadNeedsOneSnapshotAndSlowsNoClient) {
+  ReturnUnderLoad();
+  const Time begin = scheduler_.now();
+  EXPECT_TRUE(RunUntil(30s, [&] { return FollowerLacksAtMost(2); }));
+  const double seconds = Seconds(scheduler_.now() - begin);
+  PrintRatio("seconds", seconds, 4);
+  EXPECT_GE(PrintRatio("writes per second", static_cast<double>(acknowledged_) / seconds, kLoadPerSecond), 0.95);
+  EXPECT_EQ(installed_snapshots_, 1);
+  EXPECT_EQ(NewTerms(), 0u);
+}
+
+TEST_F(SlowLinks, ALeaderWhoseDataChannelIsCutIsReplaced) {
+  Start();
+  for (int i = 0; i < 3; ++i) cluster_->link(leader_, i).data_cut = cluster_->link(i, leader_).data_cut = true;
+  const Time begin = scheduler_.now();
+  const Index committed = safety_checker_.highest_commit();
+  Put(0, 100);
+  EXPECT_TRUE(RunUntil(5s, [&] { return safety_checker_.highest_commit() > committed; }));
+  EXPECT_NE(cluster_->leader(), leader_);
+  // The leader waits for four election timeouts, and its followers for one more.
+  PrintRatio("seconds", Seconds(scheduler_.now() - begin), Seconds(5 * settings_.timings.election_timeout));
+}
+
+}  // namespace
+}  // namespace raftly
