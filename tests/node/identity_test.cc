@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <future>
+
 #include <filesystem>
 #include <random>
 
@@ -236,6 +238,21 @@ TEST_F(IdentifiedCluster, NodesAgreeOnAnIdAndKeepIt) {
       << "the entry with the cluster id is not a command";
   const NodeId leader = cluster_.WaitForLeader();
   EXPECT_EQ(cluster_.at(leader).node.status().cluster_id, agreed);
+}
+
+// A node's log can become corrupt before the node has learned the cluster id.
+TEST_F(IdentifiedCluster, AMemberThatDoesNotKnowTheClusterIdGetsEntriesForARepair) {
+  Restart();
+  AgreedId();
+  const auto fetch_as = [&](const NodeId& from) {
+    std::promise<absl::Status> answer;
+    cluster_.at("node1").inner.Call("node2", FetchEntriesRequest{.from = from, .first = {1}, .anchor = {{1}, {2}}},
+                                    kTimeout,
+                                    [&](const absl::StatusOr<Reply>& reply) { answer.set_value(reply.status()); });
+    return answer.get_future().get();
+  };
+  EXPECT_EQ(fetch_as("node1"), absl::OkStatus());
+  EXPECT_TRUE(absl::IsFailedPrecondition(fetch_as("non-member")));
 }
 
 }  // namespace
