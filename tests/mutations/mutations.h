@@ -1,7 +1,7 @@
 // Mutation tests. Each mutation switches off one protection, together with others that would hide the effect. A named
 // test or the simulator must detect it, because otherwise nothing tests the protection.
 //
-//   make mutants                      prints a table: the protections, what detected the mutation, the number of seeds
+//   make mutants                      prints a table: the protections, what detected the mutation, seeds and CPU time
 //   build/release/bin/mutations_test  runs the mutations as test cases, and tests RunMutation itself
 //
 // - A named test must pass with all protections on, and fail with the protection off (RAFTLY_WITHOUT, see
@@ -39,9 +39,10 @@ const std::vector<Mutation>& AllMutations();
 
 struct MutationResult {
   bool caught = false;
-  std::string by;      // the test or the simulator property that detects the mutation
-  uint64_t seeds = 0;  // number of seeds that the simulator ran; 0 for a named test
-  std::string why;     // the reason if the mutation was not caught
+  std::string by;          // the test or the simulator property that detects the mutation
+  uint64_t seeds = 0;      // number of seeds that the simulator ran; 0 for a named test
+  double cpu_seconds = 0;  // CPU time of these seeds
+  std::string why;         // the reason if the mutation was not caught
 };
 
 // Runs the named test or the simulator in child processes, and returns whether it detects the mutation.

@@ -1,3 +1,5 @@
+#include <sys/resource.h>
+
 #include <csignal>
 
 #include "absl/strings/match.h"
@@ -45,6 +47,16 @@ MutationResult HuntWith(const NamedTest& detector, const std::string& off) {
   return result;
 }
 
+// Returns the CPU time of all child processes that have ended.
+double ChildCpuSeconds() {
+  rusage usage{};
+  getrusage(RUSAGE_CHILDREN, &usage);
+  const auto seconds = [](timeval time) {
+    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+  };
+  return seconds(usage.ru_utime) + seconds(usage.ru_stime);
+}
+
 test::RunResult Run(uint64_t seed, const std::string& off) {
   std::vector<std::string> arguments = {absl::StrCat(RAFTLY_BIN_DIR, "/raftly-sim"), "--verify-every", "0", "--seed",
                                         absl::StrCat(seed)};
@@ -56,8 +68,10 @@ test::RunResult Run(uint64_t seed, const std::string& off) {
 // other properties do not count.
 MutationResult HuntWith(const Simulator& detector, const std::string& off) {
   MutationResult result{.by = detector.property};
+  const double cpu_before = ChildCpuSeconds();
   for (result.seeds = 1; result.seeds <= detector.seeds; ++result.seeds) {
     const test::RunResult mutated = Run(result.seeds, off);
+    result.cpu_seconds = ChildCpuSeconds() - cpu_before;
     if (!absl::StrContains(mutated.out, absl::StrCat("FAILED seed ", result.seeds, " ")) ||
         !absl::StrContains(mutated.out, absl::StrCat("\n  ", detector.property, ":"))) {
       continue;
