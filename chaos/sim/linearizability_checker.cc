@@ -285,6 +285,7 @@ bool Search::IsNew() {
   auto seen = std::find_if(alike.begin(), alike.end(), same);
   if (seen == alike.end()) seen = alike.insert(seen, {.done = done_, .state = state_, .rows = {}});
   const size_t words = guessed_.size();
+  steps_ += seen->rows.size() / 64;  // with many writes of unknown outcome, the next loop takes most of the time
   for (size_t row = 0; row < seen->rows.size(); row += words) {
     bool within = true;
     for (size_t i = 0; within && i < words; ++i) within = (seen->rows[row + i] & ~guessed_[i]) == 0;
