@@ -31,6 +31,10 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames = {"isolate",
                                                                    "transfer-leadership",
                                                                    "cut-data-channel"};
 
+// The share of small seeds. They have three nodes and no transactions, and unless a flag asks for it, neither
+// membership changes nor limited links. So they find basic errors with less CPU time. README.md has the measurement.
+constexpr uint64_t kSmallSeedPermille = 330;
+
 constexpr std::array<int, 10> kSizes = {1, 2, 3, 3, 3, 3, 4, 5, 5, 7};
 
 void ChooseSpeeds(Settings& settings, Random& random) {
@@ -244,6 +248,12 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   Random random(Mix64(seed ^ 0x5e771465));
   Settings settings;
   settings.nodes = kSizes[random.Below(kSizes.size())];
+  const bool small = Random(Mix64(seed ^ 0x53a11)).Chance(kSmallSeedPermille);
+  if (small) {
+    settings.nodes = 3;
+    if (changing == MembershipChangeMode::kBySeed) changing = MembershipChangeMode::kDisabled;
+    if (bandwidth == BandwidthMode::kBySeed) bandwidth = BandwidthMode::kUnlimited;
+  }
   ChooseSpeeds(settings, random);
   ChooseLimits(settings, random);
   ChooseClients(settings, random);
@@ -254,7 +264,7 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   ChooseMemory(settings, random);
   ChooseWriteKinds(settings, Random(Mix64(seed ^ 0xadd0a99e)));
   ChooseSessions(settings, Random(Mix64(seed ^ 0x5e5510)));
-  ChooseFullApiClients(settings, Random(Mix64(seed ^ 0xb011de5)));
+  if (!small) ChooseFullApiClients(settings, Random(Mix64(seed ^ 0xb011de5)));
   WidenSnapshots(settings);
   ChooseDiskTimeout(settings, Random(Mix64(seed ^ 0xd15cfa7)));
   ChooseFalsePeerFailures(settings, Random(Mix64(seed ^ 0xfa15e)));
