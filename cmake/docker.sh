@@ -2,7 +2,7 @@
 # Builds the Docker image and runs the Compose cluster: docker.sh build | up | down | logs [service ...]
 #
 # "up" builds the image if there is none, starts all services and waits until the cluster has a leader. "down" keeps the
-# volumes; docker/README.md explains how to delete them. To use another Debian 12 base image, set
+# volumes; docs/operations/containers.md explains how to delete them. To use another Debian 12 base image, set
 # RAFTLY_BASE=my-registry/debian:12-slim
 set -euo pipefail
 cd "$(dirname "$0")/.."

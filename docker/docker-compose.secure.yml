@@ -6,7 +6,7 @@
 #
 #   curl --cacert docker/tls/ca.crt -H "Authorization: Bearer $(cat docker/tls/read.token)" https://localhost:8001/status
 #
-# To use your own certificates, set RAFTLY_TLS to a folder with the same file names (docker/README.md has details).
+# To use your own certificates, set RAFTLY_TLS to a folder with the same file names (see docs/operations/containers.md).
 x-secure: &secure
   healthcheck:
     test: [CMD, raftly-server, -health-check, "https://localhost:8001/healthz", -tls-ca, /tls/ca.crt]

@@ -6,8 +6,8 @@
 #
 # These nodes do not require authentication, so their ports are reachable from this machine only. RAFTLY_BIND=0.0.0.0
 # makes them reachable from other machines. If clients use host names, list these names, for example
-# RAFTLY_ALLOWED_HOSTS=this.machine,raftly.example.com (IP addresses are always allowed). docker/README.md explains how
-# to add nodes, and how to replace a node whose volume was lost.
+# RAFTLY_ALLOWED_HOSTS=this.machine,raftly.example.com (IP addresses are always allowed).
+# docs/operations/containers.md explains how to add nodes, and how to replace a node whose volume was lost.
 x-node: &node
   image: raftly:${RAFTLY_VERSION:-latest}
   build:

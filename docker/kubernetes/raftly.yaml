@@ -2,7 +2,7 @@
 # To change their number: kubectl scale statefulset raftly --replicas=5
 #
 # Build the image raftly:0.1.0 with `make docker-build`, push it to a registry that the cluster can reach, and set its
-# name below. docker/README.md explains how pods join, leave and are replaced, and what was tested.
+# name below. docs/operations/containers.md explains how pods join, leave and are replaced.
 ---
 # Gives the nodes stable DNS names, such as raftly-0.raftly-peers. They must resolve before a node is ready, because a
 # node needs its peers to become ready.
@@ -92,8 +92,7 @@ spec:
   replicas: 3
   # Start all pods at the same time. After an outage, a single node cannot become ready, because it has no majority.
   podManagementPolicy: Parallel
-  # Keep the volumes: a pod that could not leave the cluster (see docker/README.md) is still a member and needs its
-  # data.
+  # Keep the volumes: a pod that could not leave the cluster is still a member and needs its data.
   persistentVolumeClaimRetentionPolicy: { whenScaled: Retain, whenDeleted: Retain }
   updateStrategy: { type: RollingUpdate }
   selector: { matchLabels: { app.kubernetes.io/name: raftly } }
