@@ -19,7 +19,7 @@ FILTER := $(wordlist 2,$(words $(MAKECMDGOALS)),$(MAKECMDGOALS))
 $(eval $(FILTER):;@:)
 endif
 
-.PHONY: help deps build test test-short test-debug test-asan test-tsan test-web bench load failover context-switches follower-load slow-links startup soak years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web screenshots docker-build docker-up docker-down docker-logs fmt lint clean
+.PHONY: help deps build test test-short test-debug test-asan test-tsan test-web bench load failover context-switches follower-load slow-links startup soak years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web docs screenshots docker-build docker-up docker-down docker-logs fmt lint clean
 
 help:
 	@echo 'make build             build everything; installs missing Debian packages first'
@@ -47,6 +47,7 @@ help:
 	@echo 'make hostile           send millions of invalid messages to the Raft core (MESSAGES=10000000)'
 	@echo 'make fuzz              fuzz all parsers with libFuzzer and sanitizers (MINUTES=1 TARGET=)'
 	@echo 'make web               build web/dist, which is committed and embedded in the server (needs Node)'
+	@echo 'make docs              build the documentation as a site with search in build/site, and check its links'
 	@echo 'make screenshots       create the screenshots of the dashboard for docs/ (needs Node and Chromium)'
 	@echo 'make docker-up         run three nodes, Prometheus and Grafana (docker-build, docker-down, docker-logs)'
 	@echo 'make fmt               format the C++ files'
@@ -161,6 +162,9 @@ fmt:
 
 web:
 	@cmake/web.sh build
+
+docs:
+	@cmake/docs.sh
 
 screenshots:
 	@$(BUILD) raftly-server raftly-lab

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs the Debian 12 packages for the given groups of targets: deps.sh ci|build|web|format|lint|fuzz ...
+# Installs the Debian 12 packages for the given groups of targets: deps.sh ci|build|web|docs|format|lint|fuzz ...
 #
 # Uses apt only if a package is missing. Without root permissions and sudo, it prints the command to run and fails.
 set -euo pipefail
@@ -18,6 +18,7 @@ for group in "$@"; do
       command -v node >/dev/null && command -v npm >/dev/null || packages+=(nodejs npm)
       command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium)
       ;;
+    docs) packages+=(ca-certificates python3 python3-venv) ;;
     format) packages+=(clang-format-14) ;;
     fuzz) packages+=(clang-14 libclang-rt-14-dev) ;;
     lint) packages+=(clang-14 clang-tidy-14 clang-format-14) ;;

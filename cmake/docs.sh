@@ -1,0 +1,20 @@
+#!/bin/bash
+# Builds the documentation as a static site in build/site. Fails if a link leads to a missing file or heading.
+#
+# Installs MkDocs into build/docs-venv the first time, and again when docs/site/requirements.txt has changed.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+venv=build/docs-venv requirements=docs/site/requirements.txt
+if ! cmp -s $requirements $venv/requirements.txt; then
+  cmake/deps.sh docs
+  echo "Installing MkDocs into $venv"
+  python3 -m venv --clear $venv
+  $venv/bin/python -m pip install --quiet --disable-pip-version-check --no-compile --requirement $requirements
+  cp $requirements $venv/
+fi
+
+# Do not add --quiet: MkDocs would not count its warnings, and would accept broken links.
+NO_MKDOCS_2_WARNING=1 $venv/bin/python -m mkdocs build --config-file docs/site/mkdocs.yml
+echo 'The search needs a web server. To read the site at http://localhost:8080/, run:'
+echo '  python3 -m http.server --bind 127.0.0.1 --directory build/site 8080'

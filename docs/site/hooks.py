@@ -1,0 +1,72 @@
+"""Adds the repository's documents to the MkDocs site, together with every file and folder that they link to.
+
+The documents are written to be read in the repository, so they link to source files and folders. On the site, such a
+link leads to a generated page that shows the file or lists the folder. Links to missing files stay as they are, and
+MkDocs reports them.
+"""
+
+import os
+import re
+from pathlib import Path
+
+from mkdocs.structure.files import File, InclusionLevel
+from pygments.lexers import find_lexer_class_for_filename
+
+ROOT = Path(__file__).resolve().parents[2]
+IMAGES = (".png", ".svg")
+# Matches the path of a relative link. Also matches code, without a path, because code can look like a link.
+CODE_OR_LINK = re.compile(r"(`+).*?\1|(?<=\]\()(?P<path>[^\s:#)]+)(?=[#)])", re.DOTALL)
+NOT_SEARCHED = "---\nsearch:\n  exclude: true\n---\n"
+
+
+def on_files(files, config):
+    pending = [ROOT / "README.md", ROOT / config.theme["logo"], *sorted(ROOT.glob("docs/**/*.md"))]
+    while pending:
+        path = pending.pop()
+        uri = page_of(path).relative_to(ROOT).as_posix()
+        if uri in files.src_uris:
+            continue
+        if path.suffix in IMAGES:
+            files.append(File.generated(config, uri, abs_src_path=str(path)))
+        elif path.suffix == ".md":
+            text, targets = rewrite_links(path)
+            files.append(File.generated(config, uri, content=text))
+            pending += targets
+        else:
+            files.append(File.generated(config, uri, content=source_page(path), inclusion=InclusionLevel.NOT_IN_NAV))
+    return files
+
+
+def page_of(path):
+    """Returns the path under which MkDocs knows a file or folder of the repository."""
+    if path.is_dir():
+        return path / ("README.md" if (path / "README.md").exists() else "index.md")
+    return path if path.suffix in (".md", *IMAGES) else path.with_name(path.name + ".md")
+
+
+def rewrite_links(document):
+    """Returns the document's text with links to pages of the site, and the files and folders that it links to."""
+    targets = []
+
+    def rewrite(match):
+        if not match["path"]:
+            return match[0]
+        target = (document.parent / match["path"]).resolve()
+        if not target.exists() or not target.is_relative_to(ROOT):
+            return match[0]
+        page = page_of(target)
+        targets.append(page if page.exists() else target)
+        return os.path.relpath(page, document.parent)
+
+    return CODE_OR_LINK.sub(rewrite, document.read_text(encoding="utf-8")), targets
+
+
+def source_page(path):
+    """Returns a Markdown page that shows a source file or lists a folder."""
+    head = f"{NOT_SEARCHED}# {path.relative_to(ROOT)}\n\n"
+    if path.is_dir():
+        names = sorted(child.name + ("/" if child.is_dir() else "") for child in path.iterdir())
+        return head + "This folder of the repository contains:\n\n" + "".join(f"- `{name}`\n" for name in names)
+    # Pygments would highlight headers as C or Objective-C.
+    lexer = find_lexer_class_for_filename(path.with_suffix(".cc") if path.suffix == ".h" else path)
+    return f"{head}`````{lexer.aliases[0] if lexer else 'text'}\n{path.read_text(encoding='utf-8')}\n`````\n"

@@ -1,0 +1,67 @@
+# Configures the site that `make docs` builds. Pages have the same paths as in the repository; hooks.py adds them.
+site_name: Raftly
+docs_dir: static
+site_dir: ../../build/site
+use_directory_urls: false
+hooks: [hooks.py]
+extra_css: [site.css]
+
+# A broken link, a missing heading, or a page of docs/ that is missing from `nav` fails the build.
+strict: true
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+not_in_nav: |
+  /docs/decisions/0*.md
+  /*/**/README.md
+
+theme:
+  name: material
+  font: false  # the theme would load its fonts from another server
+  logo: web/public/favicon.svg
+  favicon: web/public/favicon.svg
+  features: [content.code.copy, navigation.sections]
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default, primary: black}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: black}
+
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+      # Gives headings the same anchors as GitHub does, so that a link works in both places.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
+
+nav:
+  - Home: README.md
+  - Learn:
+      - Tutorial: docs/tutorial.md
+      - The lab: docs/lab.md
+  - Write an application:
+      - docs/api.md
+      - docs/clients.md
+  - Operate a cluster:
+      - Overview: docs/operations/index.md
+      - Install: docs/operations/install.md
+      - Run in containers: docs/operations/containers.md
+      - Upgrade: docs/operations/upgrade.md
+      - Monitor: docs/operations/monitor.md
+      - Change members: docs/operations/members.md
+      - docs/operations/backup.md
+      - docs/operations/disks.md
+      - docs/operations/recovery.md
+      - Configuration: docs/configuration.md
+      - docs/security.md
+      - Messages: docs/messages.md
+  - Understand Raftly:
+      - docs/architecture.md
+      - docs/formats.md
+      - docs/glossary.md
+      - Decisions: docs/decisions/index.md
+  - Project:
+      - CONTRIBUTING.md
+      - CHANGELOG.md
+      - Report a vulnerability: SECURITY.md
