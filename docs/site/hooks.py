@@ -16,7 +16,7 @@ ROOT = Path(__file__).resolve().parents[2]
 IMAGES = (".png", ".svg")
 # Matches the path of a relative link. Also matches code, without a path, because code can look like a link.
 CODE_OR_LINK = re.compile(r"(`+).*?\1|(?<=\]\()(?P<path>[^\s:#)]+)(?=[#)])", re.DOTALL)
-NOT_SEARCHED = "---\nsearch:\n  exclude: true\n---\n"
+SOURCE_PAGE_SETTINGS = "---\nhide: [toc]\nsearch:\n  exclude: true\n---\n"
 
 
 def on_files(files, config):
@@ -35,6 +35,13 @@ def on_files(files, config):
         else:
             files.append(File.generated(config, uri, content=source_page(path), inclusion=InclusionLevel.NOT_IN_NAV))
     return files
+
+
+def on_page_markdown(markdown, page, **_):
+    # A reader who searches for "disk full" needs the instructions first, and the reasons for the design later.
+    if page.file.src_uri.startswith("docs/decisions/"):
+        page.meta["search"] = {"boost": 0.1}
+    return markdown
 
 
 def page_of(path):
@@ -63,7 +70,7 @@ def rewrite_links(document):
 
 def source_page(path):
     """Returns a Markdown page that shows a source file or lists a folder."""
-    head = f"{NOT_SEARCHED}# {path.relative_to(ROOT)}\n\n"
+    head = f"{SOURCE_PAGE_SETTINGS}# {path.relative_to(ROOT)}\n\n"
     if path.is_dir():
         names = sorted(child.name + ("/" if child.is_dir() else "") for child in path.iterdir())
         return head + "This folder of the repository contains:\n\n" + "".join(f"- `{name}`\n" for name in names)

@@ -5,6 +5,7 @@ site_dir: ../../build/site
 use_directory_urls: false
 hooks: [hooks.py]
 extra_css: [site.css]
+extra_javascript: [search.js]
 
 # A broken link, a missing heading, or a page of docs/ that is missing from `nav` fails the build.
 strict: true
