@@ -7,7 +7,7 @@ set -euo pipefail
 packages=()
 for group in "$@"; do
   case $group in
-    ci) packages+=(git make) ;;
+    ci) packages+=(git make zsh) ;;
     build)
       packages+=(g++ cmake ninja-build pkg-config zlib1g-dev libisal-dev libmimalloc-dev libabsl-dev libgrpc++-dev protobuf-compiler
                  protobuf-compiler-grpc libprotobuf-dev nlohmann-json3-dev libcpp-httplib-dev prometheus-cpp-dev

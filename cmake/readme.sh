@@ -1,5 +1,6 @@
 #!/bin/bash
-# Runs the shell blocks of the README in one shell, with a new data directory: readme.sh [FILE]
+# Runs the shell blocks of a page in one shell, with a new data directory: readme.sh [FILE [bash|zsh]]
+# The defaults are the README and bash.
 #
 # A comment directly above a block marks special cases:
 #   <!-- own terminal -->     the block runs until Ctrl-C: it runs in the background, and the next block waits for the cluster
@@ -11,7 +12,9 @@ set -uo pipefail
 file=$(realpath "${1:-$(dirname "$0")/../README.md}")
 cd "$(dirname "$0")/.."
 
-page=${1:-README}
+shell=${2:-bash}
+page="${1:-README} ($shell)"
+command -v "$shell" >/dev/null || { echo "$page: $shell is not installed" >&2; exit 1; }
 skip() { echo "$page: skipped: $1"; exit 0; }
 for tool in curl pgrep; do
   command -v $tool >/dev/null || skip "$tool is missing (apt-get install --no-install-recommends curl procps)"
@@ -40,10 +43,14 @@ awk -v dir="$home/blocks" '
   NF                             { kind = why = "" }' "$file" >"$home/list"
 not_run=$(grep -c ' not_run ' "$home/list")
 
-# Generate the script that runs the blocks. It overrides the Makefile's BUILD command, so that make builds nothing.
+# Override the BUILD command of the Makefile, so that make builds nothing.
+echo 'make() { command make --no-print-directory BUILD=true "$@"; }' >"$home/functions"
+
+# Generate the script that runs the blocks. It must work in both bash and zsh.
 cat >"$home/run" <<'END'
 : >"$HOME/output"
-make() { command make --no-print-directory BUILD=true "$@"; }
+source "$HOME/functions"
+exec 4>&1
 await_cluster() {
   local deadline=$((SECONDS + 20)) port
   for port in 8001 8002 8003; do
@@ -55,8 +62,11 @@ await_cluster() {
 }
 background_groups=()  # process groups of the shell blocks that run in the background
 stop() {
-  cat "$HOME/output"  # output of the failed block
-  kill -- $(jobs -p) "${background_groups[@]/#/-}" 2>/dev/null
+  set +e
+  trap - ERR EXIT
+  cat "$HOME/output" >&4  # output of the failed block
+  : >"$HOME/output"
+  kill -- $(pgrep -P $$) "${background_groups[@]/#/-}" 2>/dev/null
   wait
 }
 trap stop EXIT
@@ -69,15 +79,16 @@ while read -r n line kind why <&3; do
   echo "--- line $line"
   sed 's/^/$ /' "$HOME/blocks/$n"
   if [[ $kind == background ]]; then
-    set -m
-    (trap : TERM; source "$HOME/blocks/$n") >>"$HOME/background.log" 2>&1 </dev/null 3<&- &
-    set +m
+    setsid "$SHELL" -c "trap : TERM; source ~/functions; source ~/blocks/$n" \
+      >>"$HOME/background.log" 2>&1 </dev/null 3<&- 4>&- &
     background_groups+=($!)
     await_cluster
   else
+    trap 'stop; exit 1' ERR  # zsh skips the EXIT trap if `set -e` ends the shell inside a function
     set -e
     source "$HOME/blocks/$n" >"$HOME/output" 2>&1 </dev/null 3<&-
     set +e
+    trap - ERR
     tail -n 12 "$HOME/output" | cut -c 1-200
     : >"$HOME/output"
   fi
@@ -85,7 +96,9 @@ while read -r n line kind why <&3; do
 done 3<"$HOME/list"
 exit 0
 END
-(cd "$home/raftly" && exec env -i HOME="$home" PATH="$PATH" LANG=C.UTF-8 timeout -k 20 300 bash "$home/run") 2>&1
+(cd "$home/raftly" &&
+  exec env -i HOME="$home" PATH="$PATH" SHELL="$(command -v "$shell")" LANG=C.UTF-8 \
+    timeout -k 20 300 "$shell" "$home/run") 2>&1
 status=$?
 touch "$home/ran"
 ran=$(wc -l <"$home/ran")
