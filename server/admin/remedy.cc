@@ -71,13 +71,11 @@ std::string RemedyFor(const absl::Status& why, FileSystem& files, const Options&
   const std::string restore = absl::StrCat("  ", start, " -restore BACKUP\n");
   std::string text = absl::StrCat("Move the damaged data away:\n  mv ", Quoted(options.data_dir), " ",
                                   Quoted(options.data_dir + ".damaged"), "\n");
-  if (options.peers.empty() && !options.join) {
-    return absl::StrCat(text, "Then start from the latest backup:\n", restore);
-  }
-  return absl::StrCat(text, "Then, if a majority of the voters is running, let the cluster replace it:\n",
-                      ReplaceCommands(options, start),
-                      "Otherwise start a new cluster from the latest backup, which the other nodes can -join:\n",
-                      restore);
+  // A member of a larger cluster can restart without -peers and -join, so the flags do not show whether it is alone.
+  return absl::StrCat(
+      text, "Then, if there are other members and a majority of the voters is running, replace this one:\n",
+      ReplaceCommands(options, start),
+      "Otherwise start a new cluster from the latest backup, which the other nodes can -join:\n", restore);
 }
 
 }  // namespace raftly

@@ -48,8 +48,8 @@ class Remedy : public ::testing::Test {
     Run("raftly-client 127.0.0.1:" + std::to_string(cluster.http_port(node)) + " backup " + file);
     return file;
   }
-  static std::string With(std::string command, const std::string& backup) {
-    return command.replace(command.find("BACKUP"), std::string("BACKUP").size(), backup);
+  static std::string With(std::string command, const std::string& value, const std::string& placeholder = "BACKUP") {
+    return command.replace(command.find(placeholder), placeholder.size(), value);
   }
 
   TemporaryDirectory directory_;
@@ -103,6 +103,26 @@ TEST_F(Remedy, PrintedCommandsReplaceMemberWhileMajorityRuns) {
   }
 }
 
+TEST_F(Remedy, MemberStartedWithoutPeersAndJoinIsOfferedReplacement) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_TRUE(cluster.WaitForLeader());
+  ASSERT_TRUE(cluster.WaitForMembers());
+  ASSERT_EQ(cluster.Put(1, "k", "last value").status, 200);
+  ASSERT_TRUE(cluster.WaitForAgreement());
+  ASSERT_EQ(cluster.Terminate(3), 0);
+  std::filesystem::remove(cluster.Wal(3));
+  const RunResult failed =
+      RunToEnd({ServerBinary(), "-id", cluster.Name(3), "-data-dir", cluster.DataDirectory(3), "-grpc-addr",
+                Local(cluster.grpc_port(3)), "-http-addr", Local(cluster.http_port(3))});
+  const std::vector<std::string> commands = CommandsIn(failed.err);
+  ASSERT_THAT(commands, SizeIs(4)) << failed.err;
+  Run(commands[0]);
+  Run(With(commands[1], Local(cluster.http_port(1)), "MEMBER:PORT"));
+  StartServer(With(commands[2], Local(cluster.http_port(1)), "MEMBER:PORT"));
+  EXPECT_TRUE(Eventually([&] { return cluster.Get(3, "k").Field("value") == "last value"; }));
+}
+
 TEST_F(Remedy, PrintedCommandsStartNewClusterFromBackupWithoutMajority) {
   TestCluster cluster(3);
   cluster.StartAll();
@@ -128,9 +148,9 @@ TEST_F(Remedy, PrintedCommandsRestoreSingleNodeClusterFromBackup) {
   ASSERT_EQ(cluster.Terminate(1), 0);
   CorruptLastEntry(cluster.Wal(1));
   const std::vector<std::string> commands = CommandsIn(PrintedBy(cluster, 1));
-  ASSERT_THAT(commands, SizeIs(2));
+  ASSERT_THAT(commands, SizeIs(4));
   Run(commands[0]);
-  StartServer(With(commands[1], backup));
+  StartServer(With(commands[3], backup));
   EXPECT_TRUE(Eventually([&] { return cluster.Get(1, "k").Field("value") == "last value"; }));
 }
 

@@ -23,6 +23,7 @@ TEST(RemedyCommand, KeepsEmptyValuesAndValuesNamedLikeFlags) {
   Options options;
   options.id = "join";
   options.data_dir = kDirectory;
+  options.http_peers[options.id] = options.http;
   EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), files, options,
                         {"-id", "join", "-peers", "", "--http-peers=join=:8001", "-allowed-hosts", ""}),
               HasSubstr("raftly-server -id join -allowed-hosts '' -restore BACKUP"));
