@@ -33,6 +33,12 @@ absl::Status CheckEmpty(FileSystem& files, const std::string& directory) {
   if (absl::IsNotFound(names.status())) return absl::OkStatus();
   if (!names.ok()) return names.status();
   if (names->empty()) return absl::OkStatus();
+  // A restore writes the identity file last. A node that started without it could serve an empty store.
+  if (const auto identity = ReadIdentity(files, directory); identity.ok() && !identity->has_value()) {
+    return absl::AlreadyExistsError(absl::StrCat(directory, ": is not empty (", names->front(),
+                                                 ") and has no identity file; if an earlier -restore failed, ",
+                                                 "move the directory away and restore again"));
+  }
   return absl::AlreadyExistsError(absl::StrCat(directory, ": is not empty (", names->front(),
                                                "), but -restore needs a new or empty directory; if this ",
                                                "node was restored before, start it without -restore"));

@@ -140,6 +140,23 @@ TEST(Snapshots, NodeWithLostDirectoryInstallsSnapshotAndLearnsClusterId) {
   EXPECT_TRUE(Eventually([&] { return wiped_has(id); })) << id;
 }
 
+TEST_F(Backups, StartWithoutRestoreIsSuggestedOnlyAfterCompleteRestore) {
+  const std::string file = Path("backup");
+  ASSERT_EQ(Backup(1, file).exit, 0);
+  const std::vector<int> ports = FreePorts(2);
+  {
+    const Process server(Restore(file, ports), Path("server"));
+    ASSERT_TRUE(Eventually([&] { return Ask(ports[1], "GET", "/keys/k49").status == 200; }));
+  }
+  EXPECT_THAT(RunToEnd(Restore(file, ports)).err, HasSubstr("start it without -restore"));
+  // A restore writes the identity file last, so an interrupted one leaves none.
+  std::filesystem::remove(Path("new/identity"));
+  const RunResult again = RunToEnd(Restore(file, ports));
+  EXPECT_EQ(again.exit, 1);
+  EXPECT_THAT(again.err, HasSubstr("if an earlier -restore failed"));
+  EXPECT_THAT(again.err, ::testing::Not(HasSubstr("without -restore")));
+}
+
 TEST_F(Backups, RestoreRequiresEmptyDirectoryAndNoPeers) {
   const std::string file = Path("backup");
   ASSERT_EQ(Backup(1, file).exit, 0);
