@@ -20,7 +20,7 @@ none older than an hour, so choose a deadline that is much shorter.
 
 All endpoints must run a version that supports Idempotency-Key. If the cluster responds that one of its members does not
 (501), the client sends plain puts and deletes without a key. It does not retry these once a node may have executed
-them.
+them. It never omits a key that the caller has chosen.
 
 Threads may share a client. Every error is a raftly.Error.
 """
@@ -51,6 +51,8 @@ _UNSUPPORTED_RETRY_TIMEOUT = 2.0
 # closes one while a request is being sent, it is unknown whether the request was executed.
 _REUSE_WITHIN = 20.0
 _MAX_IDLE = 64
+# A server sends these statuses without looking up the idempotency key, so an earlier attempt may have been executed.
+_REJECTS_ONLY_THIS_ATTEMPT = (401, 403, 408, 507)
 # A watch reconnects if nothing arrives for this many seconds. Servers send something at least every 15 seconds.
 _WATCH_READ_TIMEOUT = 30.0
 
@@ -348,6 +350,8 @@ class Client:
         if if_version is not None:
             headers["If-Match"] = f'"{if_version}"'
         key = idempotency_key or secrets.token_hex(16)
+        # A caller that chooses the key may be repeating a write. Without the key, that write would be executed twice.
+        key_optional = key_optional and not idempotency_key
         answer = self._send(method, target, body, headers, key, key_optional and not headers)
         if answer.status == 412:
             conflict = Conflict(answer.describe(), 412)
@@ -373,7 +377,7 @@ class Client:
         read = not key
         sent_key = key
         unknown = False  # whether a server may have executed an earlier attempt
-        distrusted = 0
+        distrusted = set()
         why = "every endpoint is in back-off until after the deadline"
         status = 0
         while True:
@@ -389,8 +393,9 @@ class Client:
             try:
                 answer = self._try(endpoint, method, target, body, headers or {}, sent_key, _clamp(timeout))
             except _NotTrusted as error:
-                why, status, distrusted = str(error), 0, distrusted + 1
-                if distrusted == len(self._endpoints):
+                why, status = str(error), 0
+                distrusted.add(endpoint)
+                if len(distrusted) == len(self._endpoints):
                     break
             except _NotSent as error:
                 why, status = str(error), 0
@@ -410,6 +415,8 @@ class Client:
                     maybe_executed = True
                 elif answer.status not in (429, 501, 503):
                     self._report_success(endpoint)
+                    if unknown and answer.status in _REJECTS_ONLY_THIS_ATTEMPT:
+                        break
                     return answer
             if maybe_executed and not read:
                 unknown = True

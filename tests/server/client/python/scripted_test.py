@@ -4,6 +4,7 @@ import json
 import threading
 import time
 import unittest
+from unittest import mock
 
 from support import RESET, ScriptedServer, main, unused_address, raw_response, raw_event_stream
 
@@ -102,6 +103,30 @@ class Retry(unittest.TestCase):
             with self.assertRaises(raftly.OutcomeUnknown):
                 raftly.Client([server.address]).delete("k")
             self.assertEqual(len(server.requests), 3)
+
+    def test_error_of_write_sent_without_key_contains_no_key(self):
+        with ScriptedServer(raw_response(501), RESET) as server, self.assertRaises(raftly.OutcomeUnknown) as raised:
+            raftly.Client([server.address]).put("k", "v")
+        self.assertEqual(raised.exception.idempotency_key, "")
+
+    def test_key_of_caller_is_kept_after_status_501(self):
+        with ScriptedServer(raw_response(501), raw_response(200)) as server:
+            raftly.Client([server.address]).put("k", "v", idempotency_key="mine")
+            self.assertEqual(server.requests[1].key, "mine")
+
+    def test_rejected_retry_leaves_outcome_unknown(self):
+        for status in (401, 403, 408, 507):
+            with self.subTest(status=status), ScriptedServer(raw_response(504), raw_response(status)) as server:
+                with self.assertRaises(raftly.OutcomeUnknown) as raised:
+                    raftly.Client([server.address], deadline=LONG).add("k")
+                self.assertEqual(raised.exception.status, status)
+                self.assertEqual(raised.exception.idempotency_key, server.requests[0].key)
+
+    def test_one_untrusted_endpoint_does_not_end_retries_at_others(self):
+        with ScriptedServer(*[raw_response(503)] * 4, SUM) as server:
+            client = raftly.Client([unused_address(), server.address], deadline=LONG)
+            with mock.patch.object(client._endpoints[0], "connect", side_effect=raftly._NotTrusted("self-signed")):
+                self.assertEqual(client.add("k", 7).value, "7")
 
     def test_other_writes_retry_status_501_before_failing(self):
         with ScriptedServer(raw_response(501), raw_response(501), SUM) as server:
