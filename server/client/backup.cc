@@ -26,6 +26,12 @@ constexpr size_t kReadBufferBytes = size_t{1} << 20;
 
 absl::Status Ignore(std::string_view) { return absl::OkStatus(); }
 
+// Returns Unavailable if another node may be able to provide the backup.
+absl::Status HttpError(const client::Response& response) {
+  const bool temporary = response.status == 429 || response.status >= 500;
+  return {temporary ? absl::StatusCode::kUnavailable : absl::StatusCode::kUnknown, client::Describe(response)};
+}
+
 absl::Status FileError(const std::string& path, const char* what) {
   return absl::InternalError(absl::StrCat(path, ": ", what, ": ", std::strerror(errno)));
 }
@@ -105,7 +111,7 @@ class Download {
       Restart();
       return Run();
     }
-    if (status != 200) return absl::UnknownError(client::Describe({.status = status, .body = error}));
+    if (status != 200) return HttpError({.status = status, .body = error});
     file.close();
     if (!file) return FileError(path_, "cannot be written");
     if (absl::Status whole = decoder_.Finish(); !whole.ok()) {

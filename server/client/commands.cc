@@ -256,7 +256,7 @@ class Runner {
     return absl::OkStatus();
   }
 
-  // Downloads a snapshot from the first node that responds. If the connection breaks, tries the next node.
+  // Downloads a snapshot from the first node that responds. Tries the next node after a temporary error.
   absl::Status Backup(const std::string& token) {
     const auto opened = OpenEndpoints(token);
     if (!opened.ok()) return opened.status();
@@ -305,8 +305,10 @@ class Runner {
       absl::StrAppend(&message, " (the outcome is unknown; to find out, run the command again with -idempotency-key ",
                       key, ")");
     }
-    if (code == ExitCode::kUnknown && IsMembershipCommand(command_.verb))
-      message += " (the outcome is unknown; check it with \"member list\")";
+    if (code == ExitCode::kUnknown && key.empty()) {
+      const char* check = IsMembershipCommand(command_.verb) ? "member list" : "get";
+      absl::StrAppend(&message, " (the outcome is unknown; check it with \"", check, "\")");
+    }
     std::fprintf(err_, "raftly-client: %s\n", message.c_str());
     return code;
   }

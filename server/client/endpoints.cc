@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <condition_variable>
 #include <mutex>
+#include <set>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -62,6 +63,9 @@ void SleepUntil(Clock::time_point time, const std::stop_token& stop) {
   never.wait_until(lock, stop, time, [] { return false; });
 }
 
+// A server sends these statuses without looking up the idempotency key, so an earlier attempt may have been executed.
+bool RejectsOnlyThisAttempt(int status) { return status == 401 || status == 403 || status == 408 || status == 507; }
+
 absl::Status NotDone(const std::string& why) { return absl::UnavailableError(why); }
 absl::Status Unknown(const std::string& why) { return absl::DeadlineExceededError(why); }
 
@@ -112,11 +116,15 @@ size_t Endpoints::size() const { return endpoints_.size(); }
 const Endpoint& Endpoints::at(size_t index) const { return endpoints_[index].endpoint; }
 
 absl::StatusOr<Response> Endpoints::Send(Request request, Clock::time_point deadline) {
+  return SendInPlace(request, deadline);
+}
+
+absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_point deadline) {
   using Verdict = Attempt::Verdict;
   const Clock::time_point begin = Clock::now();
   const bool read = request.idempotency_key.empty() && !request.at_most_once;
   bool unknown = false;  // whether a server may have executed the request in an earlier attempt
-  size_t distrusted = 0;
+  std::set<size_t> distrusted;
   std::string why = "every endpoint is in back-off until after the deadline";
   while (const auto index = Next(deadline)) {
     auto timeout = deadline - Clock::now();
@@ -128,6 +136,7 @@ absl::StatusOr<Response> Endpoints::Send(Request request, Clock::time_point dead
     switch (attempt.verdict) {
       case Verdict::kFinal:
         ReportSuccess(*index);
+        if (unknown && RejectsOnlyThisAttempt(attempt.answer.status)) return Unknown(why);
         return std::move(attempt.answer);
       case Verdict::kNotDone:
         break;
@@ -147,7 +156,8 @@ absl::StatusOr<Response> Endpoints::Send(Request request, Clock::time_point dead
         if (Clock::now() > begin + kUnsupportedRetryTimeout) return std::move(attempt.answer);
         break;
       case Verdict::kNotTrusted:
-        if (++distrusted == size()) return NotDone(why);
+        distrusted.insert(*index);
+        if (distrusted.size() == size()) return unknown ? Unknown(why) : NotDone(why);
         break;
     }
     ReportFailure(*index, attempt.backoff);

@@ -73,6 +73,8 @@ class Endpoints {
   // Retries the request until a server responds with success or a permanent HTTP error. If `deadline` passes first,
   // returns Unavailable if the request was certainly not executed, or DeadlineExceeded if its outcome is unknown.
   absl::StatusOr<Response> Send(Request request, Clock::time_point deadline);
+  // Like Send, but clears `request.idempotency_key` if the request had to be sent without it (see `key_optional`).
+  absl::StatusOr<Response> SendInPlace(Request& request, Clock::time_point deadline);
   // Sends the request to one endpoint after another, until one responds. Tries each endpoint only once.
   absl::StatusOr<Response> TryEachOnce(const Request& request, Clock::duration timeout);
 

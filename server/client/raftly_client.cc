@@ -40,10 +40,11 @@ absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const Wr
                                  std::chrono::milliseconds deadline) {
   if (request.target == "/keys/") return absl::InvalidArgumentError("the key is empty");
   request.idempotency_key = options.idempotency_key.empty() ? NewIdempotencyKey() : options.idempotency_key;
-  const std::string key = request.idempotency_key;
-  auto answer = endpoints.Send(std::move(request), Clock::now() + deadline);
-  if (!answer.ok()) return AttachIdempotencyKey(answer.status(), key);
-  if (answer->status != 200) return Rejected(*answer, key);
+  // A caller that chooses the key may be repeating a write. Without the key, that write would be executed twice.
+  if (!options.idempotency_key.empty()) request.key_optional = false;
+  auto answer = endpoints.SendInPlace(request, Clock::now() + deadline);
+  if (!answer.ok()) return AttachIdempotencyKey(answer.status(), request.idempotency_key);
+  if (answer->status != 200) return Rejected(*answer, request.idempotency_key);
   return answer;
 }
 

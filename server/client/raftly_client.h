@@ -19,6 +19,7 @@
 //
 // All nodes in `endpoints` must support Idempotency-Key. If another member of the cluster does not (status 501), the
 // client sends unconditional puts and deletes without a key, and never retries one that may have been executed.
+// It never omits a key that the caller has chosen.
 //
 // Errors, as absl::StatusCode:
 //   kUnavailable        no node executed the request before the deadline; it certainly had no effect

@@ -1,6 +1,7 @@
 # Tests the client library against fake servers with predefined responses. tests/cluster uses real servers.
-raftly_test(client_test SOURCES command_line_test.cc members_test.cc requests_test.cc retry_test.cc scripted_server.cc watch_test.cc
-            LIBS raftly::client raftly_client_cli raftly_json raftly_env absl::status absl::statusor)
+raftly_test(client_test SOURCES command_line_test.cc failover_test.cc members_test.cc requests_test.cc retry_test.cc scripted_server.cc
+                                watch_test.cc ../../support/certificates.cc ../../support/process.cc
+            LIBS raftly::client raftly_client_cli raftly_json raftly_env absl::status absl::statusor OpenSSL::SSL)
 
 # Tests the Python client (raftly.py) against fake servers and against a real cluster.
 foreach(test scripted cluster)

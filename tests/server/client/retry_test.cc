@@ -173,6 +173,37 @@ TEST(Retry, WriteWithoutKeyIsNotRetriedAfterUnknownOutcome) {
   EXPECT_EQ(server.requests().size(), 3U) << "status 503 is retried, a lost response is not";
 }
 
+TEST(Retry, ErrorOfWriteSentWithoutKeyContainsNoKey) {
+  for (const std::string& failure : {kReset, RawResponse(507)}) {
+    const ScriptedServer server({RawResponse(501), failure});
+    const auto put = ClientOf({server.address()})->Put("k", "v");
+    ASSERT_FALSE(put.ok());
+    EXPECT_EQ(IdempotencyKeyOf(put.status()), "") << put.status();
+  }
+}
+
+TEST(Retry, KeyOfCallerIsKeptAfterStatus501) {
+  const ScriptedServer server({RawResponse(501), RawResponse(200)});
+  ASSERT_TRUE(ClientOf({server.address()})->Put("k", "v", {.idempotency_key = "mine"}).ok());
+  EXPECT_EQ(KeyOf(server, 1), "mine");
+}
+
+TEST(Retry, RejectedRetryLeavesOutcomeUnknown) {
+  for (const int status : {401, 403, 408, 507}) {
+    const ScriptedServer server({RawResponse(504), RawResponse(status)});
+    const auto add = ClientOf({server.address()})->Add("k", 1);
+    EXPECT_EQ(add.status().code(), absl::StatusCode::kDeadlineExceeded) << add.status();
+    EXPECT_THAT(std::string(add.status().message()), HasSubstr(std::to_string(status)));
+    EXPECT_EQ(IdempotencyKeyOf(add.status()), KeyOf(server, 0));
+  }
+}
+
+TEST(Retry, FailedConditionOfRetrySettlesUnknownOutcome) {
+  const ScriptedServer server({RawResponse(504), RawResponse(412)});
+  const auto put = ClientOf({server.address()})->Put("k", "v", {.if_version = 3});
+  EXPECT_EQ(put.status().code(), absl::StatusCode::kAborted) << put.status();
+}
+
 TEST(Retry, OtherWritesRetryStatus501BeforeFailing) {
   const ScriptedServer soon({RawResponse(501), RawResponse(501), RawResponse(200, kSum)});
   EXPECT_TRUE(ClientOf({soon.address()})->Add("k", 7).ok());

@@ -1,0 +1,65 @@
+// Tests that one node that is busy or has an untrusted certificate does not keep the client from using the others.
+#include <gtest/gtest.h>
+#include <httplib.h>
+
+#include <chrono>
+#include <cstdio>
+#include <thread>
+
+#include "server/client/commands.h"
+#include "server/client/raftly_client.h"
+#include "tests/server/client/scripted_server.h"
+#include "tests/support/certificates.h"
+#include "tests/support/process.h"
+
+namespace raftly::client {
+namespace {
+
+// An HTTPS server whose certificate the client does not trust.
+class UntrustedServer {
+ public:
+  UntrustedServer() {
+    const test::Signed node = test::Authority("foreign").Sign({.names = "IP:127.0.0.1"});
+    const std::string file = directory_.path() + "/node.pem";
+    test::WriteFile(file, node.certificate + node.key);
+    server_ = std::make_unique<httplib::SSLServer>(file.c_str(), file.c_str());
+    port_ = server_->bind_to_any_port("127.0.0.1");
+    thread_ = std::jthread([this] { server_->listen_after_bind(); });
+  }
+  // Requires that a client has connected, because stop() has no effect before the server runs.
+  ~UntrustedServer() { server_->stop(); }
+
+  std::string address() const { return "https://127.0.0.1:" + std::to_string(port_); }
+
+ private:
+  test::TemporaryDirectory directory_;
+  std::unique_ptr<httplib::SSLServer> server_;
+  int port_ = 0;
+  std::jthread thread_;
+};
+
+TEST(Failover, OneUntrustedEndpointDoesNotEndRetriesAtOthers) {
+  const UntrustedServer untrusted;
+  const ScriptedServer busy({RawResponse(503), RawResponse(503), RawResponse(503), RawResponse(200)});
+  const auto client =
+      Client::Open({.endpoints = {untrusted.address(), busy.address()}, .deadline = std::chrono::seconds(60)});
+  const auto put = (*client)->Put("k", "v");
+  EXPECT_TRUE(put.ok()) << put.status();
+}
+
+TEST(Failover, BackupTriesNextNodeOnlyAfterTemporaryError) {
+  const test::TemporaryDirectory directory;
+  for (const int status : {403, 429, 500, 502, 503, 504, 507}) {
+    const ScriptedServer first({RawResponse(status)}), second({RawResponse(status)});
+    const auto command =
+        ParseClientCommand({first.address() + "," + second.address(), "backup", directory.path() + "/backup"});
+    ASSERT_TRUE(command.ok()) << command.status();
+    std::FILE* output = std::tmpfile();
+    EXPECT_NE(RunClientCommand(*command, output, output), ExitCode::kDone);
+    std::fclose(output);
+    EXPECT_EQ(second.requests().size(), status == 403 ? 0U : 1U) << status;
+  }
+}
+
+}  // namespace
+}  // namespace raftly::client
