@@ -47,7 +47,7 @@ def at_least(ratio, unit, ideal, measured):
 
 
 def wait_for(what, condition, seconds=60):
-    """Returns the first true value of `condition`. A failed request counts as false."""
+    """Polls `condition` until it returns a truthy value, and returns that value. Ignores failed requests."""
     deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:
         with contextlib.suppress(OSError):
@@ -71,7 +71,7 @@ class Link:
 
 
 class Cluster(contextlib.ExitStack):
-    """The nodes 1 to 3, their links and their clients. Leaving the `with` block ends them and deletes their files."""
+    """Three servers with their proxies and clients. Leaving the `with` block stops them and deletes their files."""
 
     def __init__(self, options):
         super().__init__()
@@ -136,7 +136,7 @@ class Cluster(contextlib.ExitStack):
         return self.request(node, "PUT", f"/keys/{key}", {"value": "x" * size})
 
     def fill(self, leader, mib):
-        """Writes values of 64 KiB to different keys, and returns how many MiB that were after scaling."""
+        """Writes 64 KiB values to distinct keys, `mib` MiB times the scale factor in all. Returns the MiB written."""
         count = math.ceil(mib * self.scale * 16)
         with ThreadPoolExecutor(8) as pool:
             list(pool.map(lambda i: wait_for("a write", lambda: self.put(leader, f"fill{i}", MIB // 16)), range(count)))
@@ -158,7 +158,7 @@ class Cluster(contextlib.ExitStack):
 
 
 def plain_copy(cluster, mib, mib_per_second, round_trip_ms):
-    """Checks the link itself: the time for a plain TCP copy through it."""
+    """Times a plain TCP copy through the proxy, to check that the proxy delivers the configured bandwidth."""
     size = int(mib * cluster.scale * MIB)
     listener = cluster.enter_context(socket.create_server((HOST, 0)))
     port = Link(cluster, listener.getsockname()[1], mib_per_second, round_trip_ms).port
@@ -170,7 +170,7 @@ def plain_copy(cluster, mib, mib_per_second, round_trip_ms):
 
 
 def lagging_follower(cluster, needs, mib, mib_per_second, round_trip_ms, ratio):
-    """The time from the first append that a returning follower receives until it has applied what it missed."""
+    """Measures how long a restarted follower takes to catch up, counted from the first append that it receives."""
     snapshot = needs == "snapshot"
     flags = ["-snapshot-log-mib", 1, "-keep-log-mib", 0] if snapshot else ["-snapshot-log-mib", 0]
     leader = cluster.create(flags + (LONG_TIMEOUTS if round_trip_ms else []), [3], mib_per_second, round_trip_ms)
@@ -182,7 +182,7 @@ def lagging_follower(cluster, needs, mib, mib_per_second, round_trip_ms, ratio):
     link = cluster.links[3]
     after_handshakes = link.bytes_sent() + 4096
     cluster.start(3)
-    # The node notices a large append only when it is complete, so watch the link as well.
+    # Node 3 reports a leader only after a whole append has arrived, so also watch the proxy's byte count.
     wait_for("the first append", lambda: link.bytes_sent() > after_handshakes or cluster.status(3)["leader_id"])
     yield at_most(ratio, "s", ideal, cluster.catch_up(leader, 10 + 3 * ideal))
     if snapshot:
@@ -191,7 +191,7 @@ def lagging_follower(cluster, needs, mib, mib_per_second, round_trip_ms, ratio):
 
 
 def large_values(cluster):
-    """Whether values of 1 MiB depose a leader whose links carry 2 MiB/s."""
+    """Checks that writing 1 MiB values over 2 MiB/s links causes no elections and no failed writes."""
     leader = cluster.create(["-election-timeout", 300], [1, 2, 3], mib_per_second=2)
     term, failed = cluster.status(leader)["term"], 0
     for i in range(math.ceil(10 * cluster.scale)):
@@ -214,7 +214,7 @@ def three_regions(cluster, clients, ratio):
 
 
 def return_under_load(cluster, mib):
-    """A node that has missed the whole state returns while clients write at half of the maximum rate of three nodes."""
+    """Measures how fast a follower that is far behind catches up while clients write at half the maximum rate."""
     leader = cluster.create(LONG_TIMEOUTS)
     offered = cluster.writes_per_second(leader, 64) / 2
     cluster.kill(3)
@@ -249,7 +249,7 @@ LINE = "{:<24}{:>10}{:>10}  {:<14}{:>6}  {:<11}{}"
 
 
 def run_row(name, options):
-    """Prints the results of a row, and returns whether it meets its requirements."""
+    """Runs the measurement `name`, prints its results, and returns whether they meet the requirements."""
     measure, *arguments = ROWS[name]
     met = True
     try:

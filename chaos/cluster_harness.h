@@ -33,7 +33,7 @@ namespace raftly {
 
 struct HarnessOptions {
   int nodes = 3;
-  int spares = 0;  // how many of `nodes`, counted from the last, are left out of the initial configuration
+  int spares = 0;  // the last `spares` nodes are not in the initial cluster configuration
   uint64_t seed = 1;
   Timings timings;
   Protections protections;

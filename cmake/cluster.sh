@@ -58,8 +58,8 @@ for ((i = 1; i <= nodes; i++)); do
             -http-tls-key "${own[1]}" -tokens "$secrets/tokens.json")
   fi
   command_of[node$i]="$server ${flags[*]}"
-  # Start each server in its own session, so that it does not get Ctrl-C directly, in addition to the SIGTERM of this
-  # script. A second signal would abort its clean shutdown.
+  # Start each server in its own session, so that Ctrl-C reaches only this script, which then sends SIGTERM. A server
+  # that received both signals would abort its clean shutdown.
   setsid "$server" "${flags[@]}" 2>&1 &
   name_of[$!]=node$i
 done

@@ -11,6 +11,6 @@ find_package(nlohmann_json CONFIG REQUIRED)
 find_package(prometheus-cpp CONFIG REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(isal REQUIRED IMPORTED_TARGET libisal)
-# Find cpp-httplib through pkg-config. Only its .pc file lists the preprocessor definitions that Debian's shared library
-# was built with, and they affect the layout of its classes.
+# Find cpp-httplib through pkg-config, to get the preprocessor definitions that Debian built the library with. We must
+# use the same definitions, because they affect the layout of the library's classes.
 pkg_check_modules(httplib REQUIRED IMPORTED_TARGET cpp-httplib)

@@ -1,7 +1,7 @@
 #!/bin/bash
-# Runs three servers under writes at full speed, and kills a random one with kill -9 every few seconds. Every fifth time
-# the killed server also loses its data directory. At the end, checks that no acknowledged write is lost: soak.sh
-# [MINUTES] (default: 10).
+# Runs three servers under writes at full speed, and kills a random one with kill -9 every few seconds. Every fifth kill
+# also deletes the server's data directory. At the end, checks that no acknowledged write is lost. Usage: soak.sh
+# [MINUTES=10]
 #
 # SOAK_FLAGS are the servers' flags. By default they set small limits, so that snapshots are taken and sent all the
 # time. Other variables: SOAK_CONNECTIONS=32 SOAK_SEED

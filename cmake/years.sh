@@ -4,8 +4,8 @@
 # Usage: years.sh [WRITES=10000000] [MIB=1024]
 #
 # First sends WRITES writes of 128 bytes to 10,000 keys. Halfway through, one node loses its data directory. Then fills
-# a new cluster with MIB MiB of state, takes snapshots under load, and replaces nodes with empty ones. Each result is
-# compared with a baseline from the same run. Each measurement under load lasts YEARS_SECONDS (default: 10).
+# a new cluster with MIB MiB of state, takes snapshots under load, and replaces nodes with empty ones. Each measurement
+# under load lasts YEARS_SECONDS (default: 10).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

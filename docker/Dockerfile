@@ -15,7 +15,7 @@ RUN cmake --preset release -DBUILD_TESTING=OFF \
  && cmake --build build/release --parallel ${JOBS} --target raftly-server raftly-client raftly-sim raftly-lab \
  && mkdir -p /out/bin && cd build/release/bin \
  && for binary in raftly-server raftly-client raftly-sim raftly-lab; do strip -o /out/bin/$binary $binary; done
-# List the packages that the final image needs: those with the binaries' shared libraries, and curl for pod.sh.
+# List the runtime packages for the final image: the shared libraries that the binaries use, and curl for pod.sh.
 RUN { for library in $(ldd /out/bin/* | awk '$2 == "=>" { print $1 }' | sort -u); do dpkg-query -S "*/$library"; done; echo curl; } \
   | sed 's/:.*//' | sort -u >/out/packages
 

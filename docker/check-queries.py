@@ -27,7 +27,7 @@ import urllib.request
 
 HERE = pathlib.Path(__file__).resolve().parent
 NODES = ("node1", "node2", "node3")
-LOAD_SECONDS = 90  # how long to run the load before querying; must exceed the time ranges in the queries
+LOAD_SECONDS = 90  # how long to run the load before querying, so that Prometheus has enough samples
 # Matches the threshold at the end of an alert's expression, such as " > 0.5". The script strips the threshold, because
 # the query would otherwise return no data for a healthy cluster.
 COMPARISON = re.compile(r" (==|!=|<=|>=|<|>) [-+0-9.e]+$")

@@ -17,8 +17,8 @@
 
 namespace raftly {
 
-// The expected range of one statistic of a run, such as the number of leader changes, with the incident's protections
-// on and off. Used for failures that no checker reports, such as a stalled cluster.
+// The expected range of a statistic, such as the number of leader changes. It identifies failures that no checker
+// reports, such as a stalled cluster, by comparing runs with the protections on and off.
 struct Measure {
   // The name of the statistic: "acknowledged", "aborted", "leader_changes" or "max_undurable_entries".
   std::string number;

@@ -37,7 +37,7 @@ struct Action {
   enum class Type {
     kCrash,  // kills the process of `node`; all its writes survive, even unsynced ones
     kStop,   // same as kCrash, because the simulator has no graceful stop
-    kStart,  // starts `node`, or all stopped members if `node` is omitted
+    kStart,  // starts `node`, or all stopped members and former members if `node` is omitted
     // Cuts the power of `node`, which loses all unsynced writes. If `torn` is true, it loses only the end of the last
     // write.
     kPowerLoss,
@@ -118,7 +118,8 @@ struct Experiment {
   std::vector<uint64_t> skipped_faults;  // sequence numbers of the random faults (see `swarm`) to leave out
   // Whether the random faults include membership changes. Only used if `swarm` is set.
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
-  BandwidthMode bandwidth = BandwidthMode::kBySeed;  // whether a run with `swarm` has limited links
+  // Whether the links have limited bandwidth. Only used if `swarm` is set.
+  BandwidthMode bandwidth = BandwidthMode::kBySeed;
   std::vector<std::string> off;
   std::vector<Action> actions;  // sorted by time; actions at the same time keep their order
 

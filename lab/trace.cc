@@ -16,7 +16,7 @@ namespace {
 
 using Fields = Trace::Fields;
 
-// Cuts off the large values of a swarm, which would otherwise make up most of its trace.
+// Truncates long text. The large values that random clients write would otherwise make up most of a trace.
 std::string Abbreviated(const std::string& text) {
   constexpr size_t kMaxBytes = 1000;
   return text.size() <= kMaxBytes ? text : absl::StrCat(text.substr(0, kMaxBytes), "... (", text.size(), " bytes)");

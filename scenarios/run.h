@@ -34,8 +34,7 @@ class Run {
 
   // Records a failed precondition if `holds` is false, which makes the run inconclusive. Returns `holds`.
   bool Need(bool holds, const std::string& what);
-  // Records a failed expectation if `holds` is false. Expectations only have to hold in the run with the protections
-  // on.
+  // Records a failed expectation if `holds` is false. Expectations may fail in runs with the protections off.
   void Expect(bool holds, const std::string& what);
   // Adds a result to the summary of the run.
   template <class Value>

@@ -15,7 +15,7 @@ constexpr int kProposals = 5;
 constexpr Duration kTimeout = 20s;
 
 struct Roles {
-  int first = -1;   // the first leader, which makes n5 a voter while both are cut off from the rest
+  int first = -1;   // the first leader; it makes n5 a voter while it can reach only n5
   int second = -1;  // the second leader, which tries to remove the first leader from the cluster
   int supporter = -1;
   int voter = -1;  // votes for the second leader, never hears from it again, and later votes for the first leader

@@ -1,5 +1,5 @@
 // A Gate lets a Stop function guarantee that no callback runs after it returns. Threads enter the gate before they run
-// a callback, and leave it afterwards. Close blocks further entries and waits until all threads have left.
+// a callback, and leave it afterwards. Close turns new threads away and waits until all others have left.
 //
 //   Gate::Pass pass(gate);
 //   if (!pass) return;      // stopped

@@ -13,8 +13,8 @@ std::string PeerAddress(const std::string& address) {
   return address.rfind(':', 0) == 0 ? absl::StrCat("127.0.0.1", address) : address;
 }
 
-// When gRPC gives up a connection and opens a new one. Without this, TCP could wait up to two minutes after a long
-// partition before it retransmits.
+// The timeouts after which gRPC replaces an unresponsive connection. Without them, TCP could wait up to two minutes
+// after a long partition before it retransmits.
 struct Keepalive {
   std::chrono::milliseconds silence;  // gRPC sends a ping after it has received nothing for this long
   // The time limit for the answer to a ping. gRPC also sets it as TCP_USER_TIMEOUT: the kernel closes the connection if
@@ -22,15 +22,17 @@ struct Keepalive {
   std::chrono::milliseconds timeout;
 };
 constexpr Keepalive kControlKeepalive{.silence = std::chrono::seconds(2), .timeout = std::chrono::seconds(2)};
-// On a data connection a ping would wait behind large messages, so it is only the last resort after a long silence.
-// TCP_USER_TIMEOUT detects a partition sooner, and tolerates a link that is merely slow.
+// Keepalive timeout for connections that carry entries and snapshots. Pings are rare there, because they would queue
+// behind large messages. So this value mainly acts as TCP_USER_TIMEOUT, which detects partitions but tolerates slow
+// links.
 constexpr std::chrono::seconds kDataKeepaliveTimeout{3};
 
 grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
   grpc::ChannelArguments arguments;
   arguments.SetMaxReceiveMessageSize(kMaxReceiveBytes);
   arguments.SetMaxSendMessageSize(-1);
-  arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);  // most replies are small, so the probe would only add pings
+  // Turn off gRPC's bandwidth probing. Most replies are small, so it would only add pings.
+  arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
   arguments.SetInt(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kReadAheadBytes);
   // gRPC must not retry: Transport::Call sends a request at most once, and the Raft core decides about retries.
   arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
@@ -43,7 +45,7 @@ grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, static_cast<int>(keepalive.timeout.count()));
   // Connect directly even if the variable http_proxy is set.
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
-  // By default, gRPC channels to the same address may share one TCP connection.
+  // Give each gRPC channel its own TCP connection. By default, channels to the same address may share one.
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   return arguments;
 }
@@ -237,7 +239,7 @@ void GrpcClient::Call(const NodeId& to, const Request& request, Duration timeout
   if (!pass) return done(absl::CancelledError("the transport has stopped"));
   pb::RaftService::Stub& stub = peer->connection(ChannelOf(request)).stub;
   if (const auto* vote = std::get_if<VoteRequest>(&request)) {
-    peer->data->ConnectNow();  // a candidate that wins sends entries next
+    peer->data->ConnectNow();  // connect early, because this node will send entries if it wins the election
     const auto message = Encode(*vote);
     return Start<pb::VoteResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
       return vote->pre_vote ? stub.PrepareAsyncPreVote(context, message, &completions_)
@@ -303,8 +305,8 @@ absl::StatusOr<std::shared_ptr<PeerStream>> GrpcClient::StreamTo(const PeerPtr& 
   MutexLock lock(connection.mutex);
   if (!connection.closed.ok()) return connection.closed;
   if (connection.stream != nullptr) return connection.stream;
-  // While a peer is down, each heartbeat tries a new control stream. Entries follow as soon as one is answered, so the
-  // data connection should be ready by then.
+  // Reconnect the data connection along with the heartbeat stream, because the leader sends entries as soon as a
+  // restarted peer answers a heartbeat.
   if (channel == Channel::kControl) peer->data->ConnectNow();
   auto stream = std::make_shared<PeerStream>(peer->name);
   connection.stream = stream;

@@ -48,14 +48,14 @@ class GrpcClient {
   void Stop();
 
  private:
-  // One TCP connection to a peer, which gRPC opens again when it breaks, and the stream on it.
+  // One TCP connection to a peer, together with its Replicate stream. gRPC reconnects automatically.
   struct Connection {
     explicit Connection(std::shared_ptr<grpc::Channel> to_peer) : channel(std::move(to_peer)), stub(channel) {}
     // Starts to connect, even during gRPC's pause between two attempts. Has no effect on a working connection.
     void ConnectNow() const;
-    // Called when the stream `ended` has ended, so that the next message opens a new one.
+    // Drops the reference to a finished stream, so that the next message opens a new one.
     void Forget(const std::shared_ptr<PeerStream>& ended);
-    // Cancels the stream, which would otherwise keep the connection open forever, and allows no new one.
+    // Cancels the current stream and prevents new ones. An open stream would keep the connection alive forever.
     void Close(const absl::Status& why);
 
     const std::shared_ptr<grpc::Channel> channel;
@@ -73,7 +73,7 @@ class GrpcClient {
     std::string name;  // id and address, for error messages
     std::string target;
     absl::Status unresolved;  // the error that calls fail with until the peer's address is resolved
-    // Both are null until the address is resolved.
+    // Both connections are null until the peer's address is resolved.
     std::unique_ptr<Connection> control;
     std::unique_ptr<Connection> data;
   };

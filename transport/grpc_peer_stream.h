@@ -33,7 +33,7 @@
 
 namespace raftly {
 
-// The error for a request that was never sent because of `why`. See PeerStream::Outgoing::report_unsent.
+// Returns the error for a request that was never sent: Aborted if `report_unsent` is true, otherwise `why` itself.
 absl::Status UnsentError(const absl::Status& why, bool report_unsent);
 
 class PeerStream : public std::enable_shared_from_this<PeerStream> {
@@ -87,7 +87,8 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
     void Fail(const absl::Status& why) { done(UnsentError(why, /*report_unsent=*/send_by != kNever)); }
 
     Time deadline;
-    Time send_by;  // kNever once the request is sent, and for requests without `report_unsent`
+    // The request fails if it is still queued at this time. kNever if it was sent or does not set `report_unsent`.
+    Time send_by;
     ReplyFn done;
   };
   struct Unsent {

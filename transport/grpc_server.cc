@@ -29,8 +29,8 @@ void SilenceGrpc() {
 void SetOptions(grpc::ServerBuilder& builder) {
   builder.SetMaxReceiveMessageSize(kMaxReceiveBytes);
   builder.SetMaxSendMessageSize(-1);
-  // Without the bandwidth probe, gRPC leaves the connection's flow control window at 64 KiB, whatever the streams'
-  // windows are. With it, the window starts at 4 MiB and grows with the link.
+  // Enable gRPC's bandwidth probing, so that the connection's flow control window starts at 4 MiB and grows on fast
+  // links. Otherwise it stays at 64 KiB, even if the streams have larger windows.
   builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 1);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kReadAheadBytes);
   // With SO_REUSEPORT two servers could listen on the same port, and each would get some of the calls.
@@ -230,7 +230,7 @@ void GrpcServer::OnRead(CallId id) {
   }
   const bool received = message.has_value();
   if (received) Handle(id, *std::move(message));
-  // The next read starts only now. It may complete on another thread, and its request must not overtake this one.
+  // Start the next read only after this request was handled. Otherwise another thread could handle the next one first.
   calls_->OnEnd(id, Tag::kRead, received);
 }
 

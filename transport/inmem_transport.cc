@@ -8,7 +8,7 @@
 namespace raftly {
 namespace {
 
-// Estimates for the fixed fields and the framing of a message, and of each entry, command or result in it.
+// Estimated bytes of overhead on a real network, per message and per item (entry, command or result) in a message.
 constexpr uint64_t kMessageOverhead = 64;
 constexpr uint64_t kItemOverhead = 16;
 

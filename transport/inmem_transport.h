@@ -21,7 +21,7 @@ namespace raftly {
 
 struct InMemEndpoint;
 
-// Describes a request or a reply to the carrier, and names the call to which it belongs.
+// The routing information of a request or a reply, including the call that it belongs to.
 struct InMemEnvelope {
   NodeId caller;
   NodeId callee;

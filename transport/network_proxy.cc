@@ -161,8 +161,8 @@ void NetworkProxy::OnPeerFailureSuspected(PeerFailureFn on_peer_failure) {
       [state = state_, on_peer_failure = std::move(on_peer_failure)](const NodeId& peer) {
         Gate::Pass pass(state->gate);
         if (!pass) return;
-        // A dead peer is detected by a connection attempt and its refusal. Treat these as two messages, either of which
-        // the network rules may drop or delay.
+        // Detecting a dead peer takes a round trip: a connection attempt goes out and a refusal comes back. So apply
+        // the network rules in both directions before reporting the failure.
         state->Pass(state->self, peer, [state, peer, on_peer_failure] {
           state->Pass(peer, state->self, [peer, on_peer_failure] { on_peer_failure(peer); });
         });

@@ -20,12 +20,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Like a router, the link queues packets for this long. So it loses no bandwidth if its thread wakes up a little late.
+// The proxy queues this much traffic ahead, so that no bandwidth is lost if its thread wakes up late.
 constexpr Duration kMaxQueueTime = 10ms;
-// A packet contains what the link carries in a millisecond, within these limits.
+// The packet size is the number of bytes that the link carries per millisecond, clamped to these limits.
 constexpr size_t kMinPacketBytes = 1500;
 constexpr size_t kMaxPacketBytes = 64 << 10;
-// Bytes that the link has not taken yet should wait at the sender, not in the proxy's socket.
+// Keep the receive buffer small, so that a backlog builds up at the sender instead of in the proxy.
 constexpr int kReceiveBufferBytes = 128 << 10;
 
 sockaddr_in Loopback(int port) {
@@ -47,7 +47,7 @@ int NewSocket() {
 struct SlowLink::Pipe {
   struct Packet {
     Time due;
-    std::string bytes;  // empty: the source has closed the connection
+    std::string bytes;  // empty if this packet signals that the sender closed the connection
   };
 
   // Writes the packets that are due to the sink. Returns false if the connection has ended.

@@ -21,7 +21,7 @@ class SlowLink {
  public:
   struct Options {
     int target_port = 0;
-    double bytes_per_second = 0;  // 0: unlimited
+    double bytes_per_second = 0;  // 0 means unlimited bandwidth
     Duration round_trip{};
   };
   enum Direction { kToTarget, kFromTarget };
@@ -44,7 +44,7 @@ class SlowLink {
   struct Wire {
     Time busy_until{};
     std::atomic<size_t> bytes{0};
-    std::atomic<int> frozen_through{0};  // the number of the last frozen connection
+    std::atomic<int> frozen_through{0};  // the proxy no longer reads from connections up to this sequence number
   };
   struct Pipe;
   struct Connection;

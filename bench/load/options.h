@@ -21,7 +21,7 @@ struct Options {
   size_t connections = 16;
   std::chrono::milliseconds duration{10'000};
   std::chrono::milliseconds warmup{1'000};
-  double rate = 0;  // operations per second; 0: as fast as the responses arrive
+  double rate = 0;  // operations per second, or 0 to send as fast as the responses arrive
   int gets = 0;     // percentage of reads; all other operations are writes
   bool stale = false;
   size_t key_bytes = 16;

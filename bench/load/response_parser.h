@@ -15,7 +15,7 @@ class ResponseParser {
   // next response.
   State Feed(std::string_view& data);
 
-  const std::string& etag() const { return etag_; }  // ETag of the last complete response; empty: none
+  const std::string& etag() const { return etag_; }  // ETag of the last complete response, if it had one
   int status() const { return status_; }             // status of the last complete response
   bool closes() const { return closes_; }            // whether the server closes the connection after this response
 

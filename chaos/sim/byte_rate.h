@@ -11,7 +11,7 @@ struct ByteRate {
   uint64_t per_second = 0;  // 0: unlimited
 
   bool limited() const { return per_second > 0; }
-  // Requires: `bytes` is at most 16 GiB.
+  // Returns how long it takes to transfer `bytes`, which must be at most 16 GiB.
   Duration TimeFor(uint64_t bytes) const {
     return std::chrono::nanoseconds(limited() ? bytes * 1'000'000'000 / per_second : 0);
   }

@@ -68,8 +68,8 @@ class Search {
   struct Guess {
     MapModel::Move move;
     size_t time_rank = 0;  // position of the write's call among all calls and returns, sorted by time
-    // A transaction of unknown outcome has two elements in guesses_, one for `then` and one for `else`. This is the
-    // index of the other element. The search uses at most one of the two.
+    // A transaction of unknown outcome appears twice in guesses_: once for its `then` branch and once for its `else`
+    // branch. This field holds the index of the opposite branch, so that the search never uses both.
     size_t other_branch = kNone;
   };
   struct Choice {
@@ -84,8 +84,8 @@ class Search {
     bool read_only;
   };
   using Bits = std::vector<uint64_t>;
-  // A cache entry that keeps the search from exploring a state twice. It covers all visits with the same `done` and
-  // `state`. For each visit, `rows` holds a copy of guessed_, the set of linearized writes of unknown outcome.
+  // Remembers a visited search state, so that it is not explored twice. `done` is the set of linearized operations that
+  // got a response. `rows` has one bitmap per visit: the writes of unknown outcome that were linearized then.
   struct Seen {
     Bits done;
     State state;
@@ -178,8 +178,7 @@ void Search::Prepare(const Operations& operations, const Versions& seen) {
 Linearizability Search::Run() {
   Event* event = head_.next;
   size_t guess = 0;
-  // The search succeeds once every operation that got a response is linearized. Writes of unknown outcome may be left
-  // over, because they may never have taken effect.
+  // Only operations that got a response must be linearized: a write of unknown outcome may never have taken effect.
   while (remaining_ > 0) {
     if (++steps_ > budget_) return Linearizability::kUnknown;
     if (event->is_call) {
@@ -257,7 +256,7 @@ bool Search::TryGuess(size_t guess, Event* blocked) {
   return true;
 }
 
-// Undoes choices, newest first, through the first one that is not read-only. Returns the last choice that it undid.
+// Undoes choices, newest first, until it has undone a write or no choice is left. Returns the last choice undone.
 Search::Choice Search::Backtrack() {
   while (true) {
     Choice choice = std::move(choices_.back());
@@ -277,8 +276,8 @@ void Search::Undo(const Choice& choice) {
   ++remaining_;
 }
 
-// Records the current search state, and returns false if exploring it is pointless. That is the case if an earlier
-// visit had the same state_ and done_, and had used only a subset of the current writes of unknown outcome.
+// Records the current search state. Returns false if the search has already reached the same state_ and done_ using a
+// subset of the writes in guessed_, because exploring it again could find nothing new.
 bool Search::IsNew() {
   std::vector<Seen>& alike = seen_[done_hash_ ^ HashOf(state_)];
   const auto same = [this](const Seen& seen) { return seen.done == done_ && seen.state == state_; };

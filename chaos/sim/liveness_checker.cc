@@ -12,8 +12,8 @@ using namespace std::chrono_literals;
 
 constexpr Duration kEvery = 50ms;
 
-// Returns how long a leader whose data channel is cut may stay in office. It cannot tell the cut from a slow link until
-// the bytes in flight would have arrived at the lowest bandwidth that Raftly supports.
+// Returns how long a leader may take to step down when its entries are dropped but its heartbeats arrive. This fault
+// looks like a slow link until the data in flight should have arrived even at the lowest supported bandwidth.
 Duration TimeToNoticeDataCut(const Settings& settings) {
   if (std::count(settings.faults.begin(), settings.faults.end(), Fault::kCutDataChannel) == 0) return {};
   constexpr ByteRate kLowestSupported{32 << 10};

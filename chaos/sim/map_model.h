@@ -4,7 +4,7 @@
 //
 // A key's version is the log index of its last change. If no response reported the version of a write, the model leaves
 // it open until a later response reports the key's version. Versions increase along every valid order, so a write with
-// a known version fits in few places.
+// a known version has few possible positions in the order.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// A requested membership change, as an experiment or the simulator's nemesis describes it.
+// A membership change that a lab experiment or the simulator requests.
 //
 //   node.ChangeMembers([](const Members& now) { return Apply({.learn = {"n4"}, .promote = true}, now); }, ...);
 #pragma once
@@ -16,7 +16,8 @@ struct MembershipChangePlan {
   bool promote = false;         // learners, including those in `learn`, become voters once they have caught up
   std::set<NodeId> vote = {};
   std::set<NodeId> leave = {};
-  // If not empty: a member that lost its data directory and should be added again with its new one (see ReplaceMember).
+  // A member that lost its data directory and should rejoin with an empty one (see ReplaceMember). If this is set, the
+  // rest of the plan is ignored.
   NodeId replace = {};
 };
 

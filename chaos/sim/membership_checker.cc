@@ -55,9 +55,8 @@ void MembershipChecker::OnAppended(const Entry& entry, const NodeId& node, const
 }
 
 void MembershipChecker::CheckOverlap(LogPosition position, const Known& known, const NodeId& node, Held held) {
-  // Terms never decrease along a log. So once an entry is committed, no further entry of an earlier term can commit,
-  // and
-  // a node whose log ends with such entries cannot win an election (§5.4.1).
+  // Ignore uncommitted configurations from a term before that of the last committed entry. They can never commit, and a
+  // node whose log ends in such a term cannot win an election (§5.4.1).
   const auto may_commit = [this](LogPosition at) { return at.term >= last_committed_.term; };
   if (!may_commit(position)) return;
   for (const Known* other : ActiveConfigurations([&](LogPosition at) { return may_commit(at) && held(at); })) {

@@ -17,7 +17,7 @@ namespace raftly {
 
 class MembershipNemesis {
  public:
-  // Membership change n has the id kFirst + n in Settings::skipped_faults, so that it cannot collide with a fault's id.
+  // Offset for the ids of membership changes in Settings::skipped_faults. It keeps them apart from the ids of faults.
   static constexpr uint64_t kFirst = 2'000'000;
 
   // Nothing happens until Begin is called. Random membership changes require Settings::spares > 0. If only

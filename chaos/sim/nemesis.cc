@@ -9,8 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Leadership transfer n has the id kTransfers + n in Settings::skipped_faults, so that it cannot collide with a fault's
-// id.
+// Offset for the ids of leadership transfers in Settings::skipped_faults. It keeps them apart from the ids of faults.
 constexpr uint64_t kTransfers = 1'000'000;
 
 }  // namespace
@@ -182,7 +181,8 @@ void Nemesis::Isolate(int node) {
 // Simulates a network that passes small packets and drops large ones. A leader with this fault still reaches its
 // followers with heartbeats, but commits nothing.
 void Nemesis::CutDataChannel(int node) {
-  if (data_channel_is_cut_) return;  // several long cuts would leave no healthy majority to check
+  // Cut off only one node at a time. Otherwise the liveness checker might have no healthy majority to check.
+  if (data_channel_is_cut_) return;
   const auto set_cut = [this, node](bool cut) {
     data_channel_is_cut_ = cut;
     Report(absl::StrCat("the data channels of ", cluster_.id(node), cut ? " are cut" : " work again"));
@@ -190,7 +190,8 @@ void Nemesis::CutDataChannel(int node) {
     for (int i = 0; i < cluster_.size(); ++i) cluster_.link(node, i).data_cut = cluster_.link(i, node).data_cut = cut;
   };
   set_cut(true);
-  // Some cuts last until all faults end, so that the liveness checker notices if the leader is not replaced.
+  // Leave a quarter of the cuts in place until all faults end. That gives the liveness checker time to notice a leader
+  // that cannot replicate but stays in office.
   if (random().Chance(750)) Later(RandomFaultDuration(), [set_cut] { set_cut(false); });
 }
 

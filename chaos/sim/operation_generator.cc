@@ -24,7 +24,8 @@ uint64_t OperationGenerator::VersionOf(const std::string& key) const {
 }
 
 void OperationGenerator::Change(Operation& operation, uint64_t number, bool adds) {
-  if (operation.kind == Kind::kAdd) return;  // leave additions alone: no other kind of write may touch their key, "sum"
+  // Keep additions unchanged, because their key ("sum") must receive no other kind of write.
+  if (operation.kind == Kind::kAdd) return;
   if (random_.Chance(500)) operation.key = SomeKey();
   const uint64_t dice = random_.Below(1000);
   if (operation.kind == Kind::kGet) return;

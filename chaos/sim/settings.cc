@@ -112,7 +112,7 @@ void ChooseMemory(Settings& settings, Random& random) {
 
 // Turns some writes into appends and additions, because their results reveal a write that was applied twice.
 //
-// Each Choose function from here on gets its own generator, so that changing one does not affect the others' choices.
+// Functions that take `random` by value have a generator of their own, so changing one does not affect the others.
 void ChooseWriteKinds(Settings& settings, Random random) {
   if (!random.Chance(250)) return;
   settings.append_permille = static_cast<uint32_t>(random.Between(int64_t{200}, int64_t{900}));
@@ -170,21 +170,23 @@ void ChooseMembers(Settings& settings, Random random, MembershipChangeMode chang
   settings.quiet_duration = 16s;
 }
 
-// Chooses a bandwidth and a size of values such that the largest append takes 0.01 to 20 heartbeat intervals.
+// Chooses the bandwidth and the size of large values so that sending one value takes 0.01 to 20 heartbeat intervals.
 void ChooseLargestAppend(Settings& settings, Random& random) {
   constexpr std::array<int64_t, 8> kPercentOfHeartbeat = {1, 3, 10, 30, 100, 300, 1000, 2000};
   constexpr uint64_t kLowestBandwidth = 100 << 10;
   const Duration time =
       settings.timings.heartbeat * kPercentOfHeartbeat[random.Below(kPercentOfHeartbeat.size())] / 100;
   const auto microseconds = static_cast<uint64_t>(time / 1us);
-  // Large values cost CPU time, so they exceed 32 KiB only if the lowest bandwidth requires it.
+  // Large values slow down the simulator, so aim for at most 32 KiB. A value is larger only if the bandwidth would
+  // otherwise fall below kLowestBandwidth.
   const uint64_t wanted_bytes = uint64_t{1024} << random.Below(6);
   settings.bandwidth = {std::max(kLowestBandwidth, wanted_bytes * 1'000'000 / microseconds)};
   settings.large_value_bytes = settings.bandwidth.per_second * microseconds / 1'000'000;
   settings.limits.bytes_per_append = std::min<size_t>(settings.limits.bytes_per_append, settings.large_value_bytes);
 }
 
-// Without larger sizes, one large value would fill the log's reserve and need thousands of snapshot chunks.
+// Scales the log and snapshot sizes to the large values. Otherwise a single value could fill the log's preallocated
+// space and need thousands of snapshot chunks.
 void FitSizesToLargeValues(Settings& settings, Random& random) {
   const uint64_t bytes = settings.large_value_bytes;
   settings.wal_reserve += 4 * bytes;
@@ -196,11 +198,12 @@ void FitSizesToLargeValues(Settings& settings, Random& random) {
   settings.snapshots.chunk_bytes += bytes >> random.Below(4);
 }
 
-// Lowers the load and extends the timeouts, so that a correct cluster can meet them.
+// Slows down the clients and extends the timeouts, so that a correct cluster passes despite its limited bandwidth.
 void FitTimesToBandwidth(Settings& settings) {
-  // An operation needs less than 500 bytes on average, so the ordinary clients use at most a quarter of the capacity.
+  // Make clients pause long enough to use at most a quarter of the bandwidth, assuming 500 bytes per operation.
   settings.think = std::max(settings.think, (settings.clients + 1) * TransferTime(settings, 2000));
-  // An attempt may get only a third of the client's timeout, and may have to wait behind a large value.
+  // A request may have to wait behind a large value. Triple that wait, because a client may allow each attempt only a
+  // third of its timeout.
   const Duration longer = 3 * TransferTime(settings, settings.large_value_bytes);
   const Duration allowance = CatchUpAllowance(settings);
   settings.client_timeout += longer;
@@ -235,8 +238,8 @@ Duration TransferTime(const Settings& settings, uint64_t bytes) {
   return settings.bandwidth.TimeFor(bytes) + settings.disks.throughput.TimeFor(bytes);
 }
 
-// A snapshot shows as progress only when it is complete. It contains one large value and the responses that are kept
-// for retries, and it may have to wait behind an earlier transfer.
+// A node shows no progress while it receives a snapshot. Allow time for two snapshots, because one may wait behind
+// another transfer. Each holds one large value and the responses stored for retried writes.
 Duration CatchUpAllowance(const Settings& settings) {
   constexpr uint64_t kResponseBytes = 128 << 10;
   return 2 * TransferTime(settings, settings.large_value_bytes + kResponseBytes);

@@ -72,8 +72,8 @@ struct Settings {
   Limits limits;
   Protections protections;
   LinkSettings links;
-  ByteRate bandwidth;                  // of each link, in each direction
-  bool ordered_connections = false;    // see SimNetwork
+  ByteRate bandwidth;                  // bandwidth of each link, in each direction
+  bool ordered_connections = false;    // messages arrive in order, and one loss breaks the connection
   bool drop_in_flight_on_cut = false;  // messages in flight are lost when their link is cut; otherwise they arrive
   WakeupLatency wakeup_latency;
   DiskSettings disks;
@@ -88,7 +88,7 @@ struct Settings {
   int keys = 3;
   Duration think = std::chrono::milliseconds(60);
   Duration client_timeout = std::chrono::seconds(1);
-  // Size of the values that an additional client writes to load links and disks; 0: there is no such client.
+  // If not 0, an extra client writes values of this size to put load on links and disks.
   uint64_t large_value_bytes = 0;
   uint32_t read_permille = 450;
   uint32_t delete_permille = 50;
@@ -129,7 +129,7 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipCha
                     BandwidthMode bandwidth = BandwidthMode::kBySeed);
 // Returns how long it takes to send `bytes` to a peer and to write them there, without any latency.
 Duration TransferTime(const Settings& settings, uint64_t bytes);
-// Returns how long a node that catches up may show no progress because links and disks are limited.
+// Returns the extra time that a lagging node gets to show progress when link or disk bandwidth is limited.
 Duration CatchUpAllowance(const Settings& settings);
 std::string ToString(const Settings& settings);
 

@@ -105,10 +105,10 @@ class SimCluster {
   // Corrupts each file of the node whose durable contents include `text`, by flipping one bit in the last occurrence.
   // Returns false if there is no such file. `text` must not be empty.
   bool CorruptText(int node, const std::string& text);
-  // Counts the nodes that cannot be relied on to vote: those that lost their data directory and may not vote yet, and
-  // those with corrupt files, which may still lose it.
+  // Counts the nodes that cannot be relied on to vote, either because their files are corrupt or because they lost
+  // their data directory and may not vote yet.
   int CountNodesWithoutVote() const;
-  // Sets the bandwidth of single links and counts their bytes. Healing does not change the bandwidth.
+  // Gives access to the bandwidth and the byte count of each link. Healing a link does not reset its bandwidth.
   SimNetwork& network() { return network_; }
   NetworkRules& rules(int node) { return machines_[node]->rules; }
   LinkSettings& link(int from, int to) {
@@ -117,8 +117,7 @@ class SimCluster {
   void HealLinks();
   // Heals all links and disks, resumes paused nodes, and starts nodes that are down.
   void HealAll();
-  // Drops the n-th message of the run, where n is `number`. Requires SetObserver, because messages are only counted
-  // with an observer.
+  // Drops the message with this sequence number. Requires SetObserver, because messages are not numbered otherwise.
   void DropMessage(uint64_t number) { to_drop_.insert(number); }
 
   // ---- Health

@@ -188,8 +188,8 @@ absl::Status SimDisk::ReplaceAtomically(const std::string& path, std::string_vie
   return absl::OkStatus();
 }
 
-// Makes all directory entries durable, since a simulated disk has only one directory. Does nothing for any other path,
-// such as the parent directory.
+// Makes all directory entries durable, since a simulated disk has only one directory. Does nothing if `path` is not
+// that directory.
 absl::Status SimDisk::SyncDirectory(const std::string& path) {
   if (dying_) return DeadError(path);
   if (!directories_.contains(path)) return absl::OkStatus();

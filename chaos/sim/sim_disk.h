@@ -61,8 +61,8 @@ class SimDisk : public FileSystem {
   // disk must outlive the view.
   std::unique_ptr<FileSystem> OpenForProcess();
 
-  // Returns the duration of the next task that writes and syncs.
-  // It includes the time for the bytes of earlier tasks, because a task's own bytes are unknown until it has run.
+  // Returns the duration of the next task that writes and syncs. The size of a write is unknown until its task has run,
+  // so the time to transfer its bytes is charged to the following task.
   Duration ServiceTime(Time now);
 
   // Begins a crash in the middle of a disk task: until Fail is called, syncs fail and nothing becomes durable.
@@ -87,8 +87,7 @@ class SimDisk : public FileSystem {
   void TearLastWrites() { tears_ = true; }
   void FlipBit(const std::string& path, uint64_t offset, int bit);
 
-  // What happened to unsynced bytes, as reported to the observer: they were synced, their sync failed, or the power
-  // failed first.
+  // Tells the observer whether pending writes were synced, failed to sync, or were still unsynced at a power failure.
   enum class Seen { kSynced, kSyncFailed, kFoundUnsynced };
   void SetObserver(std::function<void(Seen, uint64_t bytes)> watch) { watch_ = std::move(watch); }
 

@@ -37,7 +37,8 @@ void SimNetwork::Send(int from, int to, const InMemEnvelope& envelope, Delivery 
   if (flow.queue.size() == 1) SetTimer(link);
 }
 
-// Divides the time since the last call among the busy flows. Call this before their number changes.
+// Advances the link's transmissions to the current time, sharing the bandwidth equally among them. Call this before a
+// connection starts or stops transmitting.
 void SimNetwork::Transmit(Link& link) {
   const Duration elapsed = scheduler_.now() - std::exchange(link.updated_at, scheduler_.now());
   const int64_t busy = link.CountBusyFlows();
@@ -47,7 +48,8 @@ void SimNetwork::Transmit(Link& link) {
   }
 }
 
-// Waits until the next transmission ends. Call this after the number of busy flows has changed.
+// Sets a timer for when the next message on the link is fully transmitted. Call this after a connection starts or stops
+// transmitting.
 void SimNetwork::SetTimer(Link& link) {
   ++link.timer;
   const int64_t busy = link.CountBusyFlows();

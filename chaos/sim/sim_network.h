@@ -1,14 +1,15 @@
 // The bandwidth and the connections of a simulated network. SimCluster decides which messages are lost or delayed.
 //
-// A connection carries the requests of one Channel from a caller to a callee, and their replies. A link is one
-// direction between two nodes, so it serves four connections. A message waits for the earlier messages of its
-// connection, is transmitted, and arrives after its latency. The connections that have something to transmit get equal
-// shares of the link's bandwidth, as with TCP.
+// Each node opens a control and a data connection (see Channel) to each peer. A link is one direction between two
+// nodes, so it carries the requests of two connections and the replies of two others. A message waits for the earlier
+// messages of its connection, is transmitted, and arrives after its latency. Busy connections share the link's
+// bandwidth equally, as with TCP.
 //
 // Ordered connections behave like gRPC streams: messages arrive in order, and one loss fails all open calls. Otherwise
 // messages overtake each other and are lost one by one, which Raft must also tolerate.
 //
-// The network draws no random numbers. Without limits and order, it adds no event apart from the arrivals.
+// The network draws no random numbers. With unlimited bandwidth and unordered connections, the only events that it
+// schedules are message arrivals.
 #pragma once
 
 #include <array>
@@ -45,29 +46,31 @@ class SimNetwork {
   // ordered connections to it. Otherwise the calls on them time out.
   void OnCrash(int node, bool resets);
 
-  // Applies to the messages that are sent from now on.
+  // Sets the bandwidth of a link. Messages that were already sent are not affected.
   void SetBandwidth(int from, int to, ByteRate bandwidth) { LinkOf(from, to).bandwidth = bandwidth; }
   // The total size of the messages that were passed to Send, including those that still wait.
   uint64_t BytesSent(int from, int to) { return LinkOf(from, to).bytes_sent; }
 
  private:
   struct Transmission {
-    Duration remaining;  // how long the rest of the message would take with the whole bandwidth
+    Duration remaining;  // transmission time left if this message had the link to itself
     Delivery delivery;
   };
   // One direction of a connection.
   struct Flow {
     std::deque<Transmission> queue;  // the first message is being transmitted
     Time last_arrival{};
-    uint64_t breaks = 0;                         // a message is lost if this number changes before it arrives
-    std::map<CallId, InMemEnvelope> open_calls;  // only for the requests of an ordered connection
+    // Counts how often the connection has broken. Messages sent before the latest break are lost.
+    uint64_t breaks = 0;
+    // Unanswered requests, which fail if the connection breaks. Tracked only for ordered connections.
+    std::map<CallId, InMemEnvelope> open_calls;
   };
   struct Link {
     Actor actor = 0;
     ByteRate bandwidth;
     std::array<Flow, 4> flows;
-    Time updated_at{};   // the time to which Transmission::remaining refers
-    uint64_t timer = 0;  // number of the latest timer; earlier ones do nothing
+    Time updated_at{};   // when the progress of the link's transmissions was last updated
+    uint64_t timer = 0;  // id of the latest timer; older timers are ignored when they fire
     uint64_t bytes_sent = 0;
 
     Flow& requests(Channel channel) { return flows[channel == Channel::kControl ? 0 : 1]; }
@@ -85,7 +88,7 @@ class SimNetwork {
   SimScheduler& scheduler_;
   const ByteRate bandwidth_;
   const bool ordered_;
-  std::map<std::pair<int, int>, Link> links_;  // by sender and receiver
+  std::map<std::pair<int, int>, Link> links_;  // keyed by (sender, receiver)
 };
 
 }  // namespace raftly

@@ -51,10 +51,11 @@ class SimCluster::Tap : public Transport {
   void Stop() override { inner_.Stop(); }
 
  private:
-  // What a node commits to if it accepts a request: a vote for `candidate`, or keeping all entries up to `up_to`.
+  // The promise that a node makes by accepting a request: to vote for `candidate`, or to keep all entries up to
+  // `up_to`.
   struct VoteOrAck {
     bool is_vote = false;
-    bool binds = true;  // false if accepting the request commits the node to nothing, as with a pre-vote
+    bool binds = true;  // false if accepting the request promises nothing, as with a pre-vote
     Term term;
     NodeId candidate;
     LogPosition up_to;

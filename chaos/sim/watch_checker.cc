@@ -6,7 +6,7 @@ namespace raftly {
 namespace {
 
 constexpr int kEntriesPerNode = 50;  // the simulated watch client switches nodes after this many entries
-// The simulated watch client leaves a node that applies nothing while other nodes apply this many entries.
+// The simulated watch client switches nodes if its own node is idle while the others apply this many entries.
 constexpr int kMaxLag = 200;
 // The watch client's copy of the keys is compared with the node's state once per this many log entries.
 constexpr uint64_t kCompareEvery = 8;

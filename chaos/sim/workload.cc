@@ -159,8 +159,8 @@ void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<WriteOu
   const bool certainly_not = absl::IsFailedPrecondition(status) || absl::IsAborted(status) ||
                              absl::IsResourceExhausted(status) || absl::IsUnimplemented(status);
   if (certainly_not || operation_.kind == Kind::kGet) return TryElsewhere(LeaderHint(status));
-  // Broken connections fail writes immediately. Wait for the timeout nevertheless, because the linearizability checker
-  // cannot handle many writes of unknown outcome.
+  // A broken connection fails a write immediately, with an unknown outcome. Wait for the timeout before starting the
+  // next operation, because too many such writes overwhelm the linearizability checker.
   if (workload_.settings_.ordered_connections && !retries_writes()) return;
   Uncertain();
 }
@@ -226,10 +226,10 @@ void Workload::Begin() {
   if (settings_.large_value_bytes > 0) ScheduleLargeValue();
 }
 
-// Large values use at most an eighth of the capacity on average. No client reads their key, so they are not part of the
-// history.
+// Schedules the next write of a large value. On average, these writes use at most an eighth of the bandwidth. They are
+// left out of the history, because no client reads their key.
 void Workload::ScheduleLargeValue() {
-  // A large value may push the log out of the leader's memory, which costs a disk read for each node.
+  // A large value may evict entries from the leader's log cache, so allow for one disk read per node.
   const Duration cost =
       TransferTime(settings_, settings_.large_value_bytes) + settings_.nodes * settings_.disks.sync_high;
   const Duration interval = std::max<Duration>(8 * cost, 1s);

@@ -112,7 +112,7 @@ replicas() {
   [[ ! $answer =~ \"spec\":\{\"replicas\":([0-9]+)\} ]] || echo "${BASH_REMATCH[1]}"
 }
 
-# If the StatefulSet was scaled down below this pod, removes the node from the cluster before it gets SIGTERM. Waits
+# Removes the node from the cluster if a scale-down is deleting this pod. Runs before the node gets SIGTERM, and waits
 # until the new configuration is in effect, because the node's vote may be needed until then.
 stop() {
   local replica_count answer

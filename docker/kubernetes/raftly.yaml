@@ -87,8 +87,8 @@ metadata:
   labels: { app.kubernetes.io/name: raftly }
 spec:
   serviceName: raftly-peers
-  # Use an odd number. 0 stops all nodes but keeps them as members. Do not use an autoscaler: more nodes do not speed up
-  # writes.
+  # Use an odd number of replicas. Scaling to 0 stops all nodes but keeps them as members. Do not use an autoscaler,
+  # because more nodes do not speed up writes.
   replicas: 3
   # Start all pods at the same time. After an outage, a single node cannot become ready, because it has no majority.
   podManagementPolicy: Parallel

@@ -154,7 +154,7 @@ tests:
       - { eval_time: 3m, alertname: RaftlyQuorumLost }
       - { eval_time: 3m, alertname: RaftlyNoLeader }
 
-  # -- Two nodes claim to be leader. This is normal for 10 seconds after a partition, but a minute fires the alert. --
+  # -- Two nodes claim to be leader. The alert fires if this lasts a minute, but not if it lasts 10 seconds. --
   - name: two leaders
     interval: 5s
     input_series:

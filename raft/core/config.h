@@ -36,16 +36,17 @@ struct Protections {
   bool configuration_effective_on_append = true;  // §6: a server uses the latest configuration in its log
   bool configuration_rollback = true;             // §6: truncating the log restores the previous configuration
   bool new_directory_cannot_vote = true;  // a node may vote only with the data directory that the configuration names
-  bool pre_vote_on_suspected_failure = true;  // if the leader seems dead, do not wait for the election timeout
-  bool election_jitter = true;                // §5.2: election timeouts are random, and grow after failed elections
-  bool disk_watchdog = true;                  // a leader with a stalled or lagging disk gives up leadership
-  bool network_watchdog = true;               // a leader with a slow network transfers leadership
-  bool replication_watchdog = true;           // a leader steps down if only its heartbeats reach a quorum
-  bool read_confirmation = true;              // thesis §6.4: a read waits until a quorum confirms the leader
-  bool fresh_read_round = true;               // thesis §6.4: only heartbeats sent after a read can confirm it
-  bool sync_before_send = true;               // votes and acknowledgements are sent only after they are durable
-  bool discard_conflicting_log = true;        // Figure 13, rule 7: a snapshot replaces a log that conflicts with it
-  bool reject_stale_snapshot = true;          // a snapshot that ends at or before our commit index is ignored
+  // A follower that campaigns early because the leader seems dead still starts with a pre-vote.
+  bool pre_vote_on_suspected_failure = true;
+  bool election_jitter = true;          // §5.2: election timeouts are random, and grow after failed elections
+  bool disk_watchdog = true;            // a leader with a stalled or lagging disk gives up leadership
+  bool network_watchdog = true;         // a leader with a slow network transfers leadership
+  bool replication_watchdog = true;     // a leader steps down if only its heartbeats reach a quorum
+  bool read_confirmation = true;        // thesis §6.4: a read waits until a quorum confirms the leader
+  bool fresh_read_round = true;         // thesis §6.4: only heartbeats sent after a read can confirm it
+  bool sync_before_send = true;         // votes and acknowledgements are sent only after they are durable
+  bool discard_conflicting_log = true;  // Figure 13, rule 7: a snapshot replaces a log that conflicts with it
+  bool reject_stale_snapshot = true;    // a snapshot that ends at or before our commit index is ignored
   bool durable_snapshot_before_compaction = true;  // the log is compacted only after the snapshot is durable
   bool sync_before_rename = true;                  // a snapshot file gets its final name only after it is durable
   bool configuration_in_snapshot = true;           // a snapshot contains the cluster configuration
@@ -79,8 +80,8 @@ struct Limits {
   size_t entries_per_append = 1024;
   // Maximum total size of the commands in one append. A single larger command is sent alone.
   size_t bytes_per_append = size_t{1} << 20;
-  // How many appends or snapshot chunks a leader sends to a nearby peer without waiting for a reply. A distant peer
-  // gets more (raft/core/send_window.h).
+  // How many unanswered appends or snapshot chunks a leader may have in flight to one peer. More are allowed on links
+  // with high latency (raft/core/send_window.h).
   size_t appends_in_flight = 2;
   // The maximum number of unacknowledged bytes for one peer, however fast its link is.
   size_t bytes_in_flight = size_t{16} << 20;
@@ -103,8 +104,8 @@ struct Limits {
   size_t snapshot_transfers = 2;
   // The maximum number of snapshot bytes in one message.
   size_t bytes_per_chunk = size_t{1} << 20;
-  // A snapshot is sent to a peer with at most this many bytes per second. 0 means: at most `busy_snapshot_rate` while
-  // clients write, so that they keep most of the processors and disks, and otherwise as fast as the link allows.
+  // The rate limit for sending a snapshot to a peer, in bytes per second. If it is 0, `busy_snapshot_rate` applies
+  // while clients are writing, and there is no limit at other times.
   uint64_t snapshot_rate = 0;
   uint64_t busy_snapshot_rate = uint64_t{32} << 20;
   // A follower that suspects that its leader is dead waits for a random time, at most this long, before it asks for

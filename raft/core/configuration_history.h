@@ -66,8 +66,9 @@ class ConfigurationHistory {
   }
 
   NodeId self_;
-  std::deque<Item> history_;            // never empty
-  std::optional<Index> was_member_at_;  // index of the newest forgotten configuration that contained this node
+  std::deque<Item> history_;  // never empty
+  // The index of the newest configuration that included this node and has since been dropped from history_.
+  std::optional<Index> was_member_at_;
 };
 
 }  // namespace raftly

@@ -27,9 +27,9 @@ void RaftCore::OnElectionTimeout() {
     return;
   }
   if (role_ == Role::kCandidate) ++failed_campaigns_;
-  const bool asks_first =
+  const bool use_pre_vote =
       leader_failure_suspected_ ? config_.protections.pre_vote_on_suspected_failure : config_.protections.pre_vote;
-  if (asks_first) {
+  if (use_pre_vote) {
     StartPreVote();
   } else {
     StartElection(RoleReason::kElectionTimeout);
@@ -59,7 +59,7 @@ void RaftCore::StartPreVote() {
   candidacy_.pre_votes.clear();
   // Forget the pre-vote requests, but not the vote requests of our current term: their replies can still make us
   // leader.
-  std::erase_if(calls_, [](const auto& open) { return open.second.kind == CallKind::kPreVote; });
+  std::erase_if(calls_, [](const auto& pending) { return pending.second.kind == CallKind::kPreVote; });
   RestartElectionTimer();
   RequestVotes(/*pre_vote=*/true);
   CountPreVote(config_.self);
@@ -85,16 +85,16 @@ void RaftCore::StartElection(RoleReason reason) {
 }
 
 void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
-  const Term campaign = pre_vote ? term() + 1 : term();
+  const Term election_term = pre_vote ? term() + 1 : term();
   for (const NodeId& peer : configuration().OtherMembers(config_.self)) {
     if (!configuration().IsVoter(peer)) continue;
-    VoteRequest request{.term = campaign,
+    VoteRequest request{.term = election_term,
                         .candidate = config_.self,
                         .last_log = log().last(),
                         .pre_vote = pre_vote,
                         .leadership_transfer = leadership_transfer};
     const CallId id =
-        RegisterCall({.kind = pre_vote ? CallKind::kPreVote : CallKind::kVote, .peer = peer, .term = campaign}).id;
+        RegisterCall({.kind = pre_vote ? CallKind::kPreVote : CallKind::kVote, .peer = peer, .term = election_term}).id;
     if (pre_vote) {
       Send(Call{id, peer, std::move(request)});
     } else {
@@ -103,8 +103,8 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
   }
 }
 
-// `call` shows to which election the reply belongs. The reply's term does not, because a voter answers a pre-vote with
-// its own current term.
+// Uses the term of the request (`call.term`) to match the reply to an election. The reply's term cannot be used,
+// because a voter answers a pre-vote with its own current term.
 void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) {
   if (reply.excluded_at) OnExcluded(call.peer, reply.excluded_at);
   if (!reply.granted) return;
@@ -122,16 +122,16 @@ void RaftCore::CountPreVote(const NodeId& voter) {
   }
 }
 
-// Counts a vote for this node. The other votes can arrive before our own is durable. In that case WriteDone completes
-// the election.
+// Counts a vote for this node. Votes from peers can arrive before the core learns that its own vote is durable. In that
+// case OnOwnVoteDurable completes the election.
 void RaftCore::CountVote(const NodeId& voter) {
   candidacy_.votes.insert(voter);
   if (!candidacy_.votes.contains(config_.self)) return;
   if (HasQuorum(configuration(), [&](const NodeId& node) { return candidacy_.votes.contains(node); })) BecomeLeader();
 }
 
-// The election really begins now, because we send the vote requests only after our own vote is durable. So restart the
-// election timeout, and add the time that this write took: the voters' disks probably need as long.
+// Vote requests are sent only once our own vote is durable, so the election timeout starts now. It is extended by the
+// duration of our disk write, because the voters must also write their votes.
 void RaftCore::OnOwnVoteDurable() {
   vote_took_ = now_ - candidacy_.election_began;
   candidacy_.own_vote_write = {};
@@ -176,8 +176,8 @@ void RaftCore::BecomeFollower(Term new_term, RoleReason reason) {
 
 // ---- Voting --------------------------------------------------------------------------------------------------------
 
-// Whether the leader is probably alive: within the last election timeout, we have heard from it or, if we lead, from a
-// quorum. An election would then only disturb it (thesis §4.2.3).
+// Whether the cluster seems to have a working leader, which an election would only disrupt (thesis §4.2.3). A follower
+// must have heard from the leader within the last election timeout. A leader must have heard from a quorum.
 bool RaftCore::HasLiveLeader() const {
   if (!config_.protections.stickiness) return false;
   if (role_ == Role::kLeader) return now_ < progress_.LastQuorumContact(now_) + config_.timings.election_timeout;
@@ -200,8 +200,8 @@ std::optional<VoteRejection> RaftCore::CheckVote(const VoteRequest& request) con
 }
 
 void RaftCore::HandleVote(CallId call, const VoteRequest& request) {
-  // In a leadership transfer, the leader itself has requested the election. So do not reject it because that leader is
-  // alive (thesis §4.2.3).
+  // In a leadership transfer, the leader itself has requested the election. A live leader is then no reason to reject
+  // the vote (thesis §4.2.3).
   const bool leadership_transfer = request.leadership_transfer && !request.pre_vote;
   if (!leadership_transfer && HasLiveLeader()) {
     // Reject the vote, and do not adopt the request's term (thesis §4.2.3). Otherwise a removed server, or one with an
@@ -240,17 +240,17 @@ Answer RaftCore::MakeVoteReply(CallId call, const VoteRequest& request, bool gra
 // has just granted a pre-vote postpones its own pre-vote. If two nodes ask each other for pre-votes, the one with the
 // greater id withdraws.
 void RaftCore::YieldToCandidate(const NodeId& candidate) {
-  const Duration spread = config_.limits.peer_failure_jitter;
+  const Duration jitter = config_.limits.peer_failure_jitter;
   if (leader_failure_suspected_) {
     // Do not postpone our own pre-vote again and again: ask at the latest one election timeout after the last contact
     // with the leader.
     const Time latest = last_leader_contact_.value_or(now_) + config_.timings.election_timeout;
-    election_deadline_ = std::max(election_deadline_, std::min(now_ + spread, latest));
+    election_deadline_ = std::max(election_deadline_, std::min(now_ + jitter, latest));
   } else if (role_ == Role::kPreCandidate && candidacy_.on_suspicion && candidate < config_.self) {
     candidacy_.on_suspicion = false;
     candidacy_.pre_votes.clear();
-    std::erase_if(calls_, [](const auto& open) { return open.second.kind == CallKind::kPreVote; });
-    election_deadline_ = now_ + spread + RandomDuration(spread);
+    std::erase_if(calls_, [](const auto& pending) { return pending.second.kind == CallKind::kPreVote; });
+    election_deadline_ = now_ + jitter + RandomDuration(jitter);
   }
 }
 
@@ -280,8 +280,8 @@ void RaftCore::CheckQuorum() {
     BecomeFollower(term(), RoleReason::kLostQuorum);
 }
 
-// Heartbeats have their own connection, so they can keep a leader in office that cannot commit anything. Such a leader
-// steps down. It then lets the others campaign first, because with the longest log it would win again.
+// Steps down if heartbeats reach a quorum but entries, which use a separate connection, do not. This node then delays
+// its next election, because it has the longest log and would win again.
 void RaftCore::CheckReplication() {
   if (role_ != Role::kLeader || !config_.protections.replication_watchdog || !progress_.IsQuorumStalled(now_)) return;
   BecomeFollower(term(), RoleReason::kReplicationStalled);
@@ -311,8 +311,8 @@ Time RaftCore::LagDeadline() const {
              : kNever;
 }
 
-// Measures for how long committed entries have been missing on the leader's own disk. This happens if its disk is
-// slower than those of a quorum. The time starts again whenever the disk has reached `leadership_.disk_lag_index`.
+// Tracks how long a committed entry has been waiting to become durable on the leader's own disk. Such a lag arises if a
+// quorum of followers writes faster than the leader.
 void RaftCore::UpdateDiskLag() {
   if (stable() < leadership_.disk_lag_index) return;
   leadership_.disk_lag_index = stable() < commit_ ? commit_ : Index{};

@@ -52,9 +52,10 @@ struct SpaceChanged {
 // This node has taken a snapshot that contains all entries up to `last_included`, and the snapshot is durable.
 struct SnapshotTaken {
   LogPosition last_included;
-  Index log_through;           // compact the log up to here, unless a follower still needs these entries
-  uint64_t size = 0;           // size of the snapshot file
-  Index retention_limit = {};  // a follower that lacks this entry is too far behind to keep the log for it
+  Index log_through;  // compact the log up to here, unless a follower still needs these entries
+  uint64_t size = 0;  // size of the snapshot file
+  // Followers whose match index is below this index lag too far to delay log compaction.
+  Index retention_limit = {};
 };
 // The node has processed a SnapshotChunk. It ignores a chunk that does not begin where the stored part of the snapshot
 // ends.
@@ -96,8 +97,8 @@ struct TransferRequested {
   NodeId to;
 };
 
-// Tells the core whether this node may vote. It may vote only with the data directory that the committed configuration
-// names. With another directory, it would not know its earlier votes.
+// Tells the core whether this node may vote. A node whose data directory was replaced has forgotten its earlier votes,
+// so it may not vote until a committed configuration records the new directory.
 struct VotingRightChanged {
   bool granted = false;
 };
@@ -164,7 +165,8 @@ struct SnapshotChunk {
 // The node must read these entries from its disk, because they are no longer in memory, and then report them with
 // LogReadDone.
 struct LogReadRequest {
-  NodeId reader;  // the peer that needs the entries; empty: our own state machine
+  // The peer that needs the entries, or empty if they are read for this node's state machine.
+  NodeId reader;
   Index from;
   size_t entries = 0;  // read at most this many entries
   size_t bytes = 0;    // limits the total size of their commands; a single entry may exceed it

@@ -30,13 +30,14 @@ void RaftCore::On(const TransferRequested& input) {
   leadership_transfer_->ids.push_back(input.id);
 }
 
-// Returns a reachable voter whose disk has at least as much free space as ours. Prefers more space, then more of the
-// log. If `wanted` is set, considers only that node. Returns an empty id if no voter is suitable.
-NodeId RaftCore::ChooseTransferTarget(const NodeId& wanted) const {
+// Returns a reachable voter that can catch up quickly and whose DiskSpace level is no worse than ours, or an empty id
+// if there is none. Prefers the best level, then the highest match index. If `requested` is set, considers only that
+// node.
+NodeId RaftCore::ChooseTransferTarget(const NodeId& requested) const {
   NodeId best;
   const Progress* best_progress = nullptr;
   for (const auto& [peer, progress] : progress_) {
-    if (!wanted.empty() && peer != wanted) continue;
+    if (!requested.empty() && peer != requested) continue;
     if (!configuration().voters.contains(peer) || progress.space() > space_) continue;
     // Clients cannot write during a transfer, so do not begin one that would time out.
     if (!progress.IsReachable(now_) || !progress.CanCatchUpWithin(config_.timings.election_timeout, log())) continue;
@@ -85,15 +86,16 @@ void RaftCore::CheckNetwork() {
 
 // ---- Leader: TimeoutNow --------------------------------------------------------------------------------------------
 
-// Tells the target to start an election, once it has the leader's whole log. With less, it could lose the election.
+// Tells the transfer target to start an election once it has the leader's whole log. With a shorter log, it could lose
+// the election.
 void RaftCore::SendTimeoutNow() {
   if (!leadership_transfer_ || leadership_transfer_->timeout_now_call) return;
   const NodeId& to = leadership_transfer_->to;
   const Progress* const target = progress_.Find(to);
   if (target == nullptr) return AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLeft);
   if (target->match() < log().last().index) return;
-  // If this leader is not a member any more, the next leader will not send it any messages. So it first commits
-  // everything that its clients wait for.
+  // A removed leader will not hear from the next leader, so it could not answer its waiting clients later. It therefore
+  // commits its whole log first.
   if (!configuration().IsMember(config_.self) && commit_ < log().last().index) return;
   out_.events.push_back(LeadershipTransferEvent{to, term(), LeadershipTransferEvent::Phase::kTimeoutNowSent});
   leadership_transfer_->timeout_now_call = RegisterCall({.kind = CallKind::kTimeoutNow, .peer = to}).id;
@@ -132,9 +134,10 @@ void RaftCore::AbortLeadershipTransfer(LeadershipTransferEvent::Phase why) {
 // Starts an election without a pre-vote, which the other nodes would reject because the leader is alive. Only the
 // leader of our current term may request this.
 void RaftCore::HandleTimeoutNow(CallId call, const TimeoutNowRequest& request) {
-  const bool of_our_leader = request.term == term() && last_leader_term_ == term() && last_leader_ == request.leader;
-  const bool campaigns = of_our_leader && (role_ == Role::kFollower || role_ == Role::kPreCandidate) && MayCampaign() &&
-                         space_ != DiskSpace::kNone && now_ < DiskDeadline();
+  const bool from_current_leader =
+      request.term == term() && last_leader_term_ == term() && last_leader_ == request.leader;
+  const bool campaigns = from_current_leader && (role_ == Role::kFollower || role_ == Role::kPreCandidate) &&
+                         MayCampaign() && space_ != DiskSpace::kNone && now_ < DiskDeadline();
   SendWhenDurable(Answer{call, TimeoutNowReply{term(), campaigns}});
   if (campaigns) StartElection(RoleReason::kLeadershipTransfer);
 }

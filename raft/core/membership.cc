@@ -32,11 +32,11 @@ std::set<NodeId> Configuration::OtherMembers(const NodeId& self) const {
   return others;
 }
 
-Configuration EnterJoint(const Configuration& now, const Configuration& next) {
-  RAFTLY_CHECK(!next.joint() && !now.joint(), "a membership change would begin during another one");
+Configuration EnterJoint(const Configuration& current, const Configuration& next) {
+  RAFTLY_CHECK(!next.joint() && !current.joint(), "a membership change would begin during another one");
   Configuration step = next;
-  if (next.voters == now.voters) return step;
-  step.outgoing = now.voters;
+  if (next.voters == current.voters) return step;
+  step.outgoing = current.voters;
   return step;
 }
 
@@ -49,16 +49,16 @@ std::string ToString(const Configuration& configuration) {
 
 Configuration LeaveJoint(const Configuration& joint) { return {.voters = joint.voters, .learners = joint.learners}; }
 
-std::string CheckTransition(const Configuration& now, const Configuration& next) {
+std::string CheckTransition(const Configuration& current, const Configuration& next) {
   if (next.voters.empty()) return "the configuration has no voters";
   if (!Disjoint(next.learners, next.voters) || !Disjoint(next.learners, next.outgoing))
     return "a learner is also a voter";
   for (const std::set<NodeId>* nodes : {&next.voters, &next.outgoing, &next.learners}) {
     if (nodes->contains(NodeId())) return "a member has an empty id";
   }
-  if (now.joint()) return next == LeaveJoint(now) ? "" : "the membership change in progress must finish first";
-  if (next.joint()) return next.outgoing == now.voters ? "" : "the outgoing voters are not the current voters";
-  return next.voters == now.voters ? "" : "voters can only change through a joint configuration";
+  if (current.joint()) return next == LeaveJoint(current) ? "" : "the membership change in progress must finish first";
+  if (next.joint()) return next.outgoing == current.voters ? "" : "the outgoing voters are not the current voters";
+  return next.voters == current.voters ? "" : "voters can only change through a joint configuration";
 }
 
 // ---- The configuration in effect -----------------------------------------------------------------------------------
@@ -98,7 +98,7 @@ void RaftCore::OnConfigurationChanged() {
 void RaftCore::SyncProgressWithConfiguration() {
   progress_.SetConfiguration(configuration(), config_.self,
                              Progress(config_.timings, config_.limits, log().last().index + 1, now_));
-  std::erase_if(calls_, [&](const auto& open) { return !configuration().IsMember(open.second.peer); });
+  std::erase_if(calls_, [&](const auto& pending) { return !configuration().IsMember(pending.second.peer); });
 }
 
 void RaftCore::OnConfigurationsCommitted() {
@@ -156,8 +156,8 @@ bool RaftCore::MayHaveBeenRemoved() const {
   return !removed_ && configuration_index() && configurations_.LastMemberAt();
 }
 
-// A leader stops sending to a node as soon as it removes it, so the node only notices silence. A voter learns the
-// reason from the replies to its vote requests. A node that does not campaign has to ask.
+// Asks the peers whether this node is still a member, because a leader does not notify a node that it removes. Nodes
+// that campaign need not ask: the replies to their vote requests contain the answer.
 void RaftCore::AskWhetherRemoved() {
   for (const NodeId& peer : configuration().OtherMembers(config_.self)) {
     const CallId id = RegisterCall({.kind = CallKind::kPreVote, .peer = peer}).id;
@@ -166,8 +166,8 @@ void RaftCore::AskWhetherRemoved() {
   RestartElectionTimer();
 }
 
-// A peer's committed configuration at index `at` does not contain this node. That proves a removal only if it is newer
-// than the last configuration that does. Otherwise the peer has simply not heard of this node yet.
+// Called when a peer reports that its committed configuration at index `at` does not include this node. If we know a
+// later configuration that includes us, the peer is merely lagging. Otherwise we were removed.
 void RaftCore::OnExcluded(const NodeId& by, Index at) {
   if (!config_.protections.removal_notice) return;
   const std::optional<Index> member_at = configurations_.LastMemberAt();

@@ -30,18 +30,18 @@ struct Configuration {
   bool operator==(const Configuration&) const = default;
 };
 
-// Returns the configuration with which a change from `now` to `next` begins: a joint one if the voters differ,
+// Returns the configuration with which a change from `current` to `next` begins: a joint one if the voters differ,
 // otherwise `next` itself. Requires: neither argument is joint.
-Configuration EnterJoint(const Configuration& now, const Configuration& next);
+Configuration EnterJoint(const Configuration& current, const Configuration& next);
 // Returns the configuration that ends a membership change: the joint configuration without its old voters.
 Configuration LeaveJoint(const Configuration& joint);
 
 // Returns "a,b,c" or "a,b,c, learners d". A joint configuration gives "a,b,d, outgoing a,b,c".
 std::string ToString(const Configuration& configuration);
 
-// Returns an empty string if a log may contain `next` directly after `now`. Otherwise returns the reason why it may
+// Returns an empty string if a log may contain `next` directly after `current`. Otherwise returns the reason why it may
 // not, as a phrase for error messages.
-std::string CheckTransition(const Configuration& now, const Configuration& next);
+std::string CheckTransition(const Configuration& current, const Configuration& next);
 
 inline constexpr size_t QuorumSize(size_t servers) { return servers / 2 + 1; }
 

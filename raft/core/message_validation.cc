@@ -104,8 +104,8 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const PendingCall& call,
   if (append == nullptr || append->success || theirs > term()) return std::nullopt;
   // A follower adopts its leader's term before it replies. If it rejects an append, its reply contains the index from
   // which the leader should try again.
-  const bool names_index = append->conflict_index && append->conflict_index <= call.prev.index;
-  if (theirs < term() || !names_index) return InvalidMessage::kMalformed;
+  const bool has_valid_hint = append->conflict_index && append->conflict_index <= call.prev.index;
+  if (theirs < term() || !has_valid_hint) return InvalidMessage::kMalformed;
   return std::nullopt;
 }
 
@@ -148,9 +148,9 @@ std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const LogPosition& their
 // entries.
 void RaftCore::RejectMessage(CallId call, const NodeId& from, Term their_term, InvalidMessage why) {
   out_.events.push_back(MessageRejected{from, why, their_term});
-  std::string words = config_.self + " rejects " + (from.empty() ? "a node without an id" : from) + ": ";
-  words.append(ToString(why));
-  Send(Answer{call, std::nullopt, std::move(words)});
+  std::string error_text = config_.self + " rejects " + (from.empty() ? "a node without an id" : from) + ": ";
+  error_text.append(ToString(why));
+  Send(Answer{call, std::nullopt, std::move(error_text)});
 }
 
 }  // namespace raftly

@@ -18,11 +18,11 @@ namespace raftly {
 // Shows whether a request reached the right node of the right cluster. Nodes set and check it
 // (raft/node/node_identity.h); the core ignores it.
 struct MessageHeader {
-  std::string cluster_id;  // the sender's; empty if it does not know its cluster yet
+  // The id of the sender's cluster, or empty if the sender does not know it yet.
+  std::string cluster_id;
   NodeId to;
   std::string incarnation;  // id of the sender's data directory
-  // The id of the receiver's data directory according to the cluster configuration, or empty if that does not contain
-  // it.
+  // The id that the cluster configuration records for the receiver's data directory, or empty if none is recorded.
   std::string to_incarnation = {};
   bool wants_peer_info = false;  // asks the receiver to set AppendReply::peer_info
 
@@ -36,8 +36,8 @@ struct VoteRequest {
   NodeId candidate;
   LogPosition last_log;
   bool pre_vote = false;
-  // The leader itself has requested this election (TimeoutNowRequest), so voters must not reject it because that leader
-  // is alive.
+  // Set if the leader requested this election with TimeoutNow. Voters may then grant their vote even though they still
+  // have a live leader.
   bool leadership_transfer = false;
   MessageHeader header = {};
 
@@ -49,7 +49,8 @@ struct VoteRequest {
 struct VoteReply {
   Term term;  // the voter's current term
   bool granted = false;
-  // If the candidate is not a member, the index of the voter's committed configuration that shows this. Otherwise 0.
+  // The log index of the voter's committed configuration, if the voter does not consider the candidate a member.
+  // Otherwise 0.
   Index excluded_at = {};
 
   bool operator==(const VoteReply&) const = default;
@@ -117,8 +118,9 @@ struct InstallSnapshotRequest {
 
 struct InstallSnapshotReply {
   Term term;
-  uint64_t offset = 0;         // the follower has all bytes before this offset; the leader continues here
-  bool installed = false;      // all that the snapshot contains is durable on the follower
+  uint64_t offset = 0;  // the follower has all bytes before this offset; the leader continues here
+  // True if the follower has installed the snapshot or does not need it.
+  bool installed = false;
   Duration processing_time{};  // how long the follower needed to reply
 
   bool operator==(const InstallSnapshotReply&) const = default;
@@ -297,8 +299,8 @@ struct Call {
 struct Answer {
   CallId id;
   std::optional<Reply> reply;
-  // The reason why this node refuses the request, if it sends no reply. Empty: only a temporary failure, so the peer
-  // should try again.
+  // If `reply` is not set, the reason why the request was refused. An empty string means that the failure is temporary
+  // and the peer should retry.
   std::string rejected = {};
 
   bool operator==(const Answer&) const = default;

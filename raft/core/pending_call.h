@@ -16,9 +16,10 @@ struct PendingCall {
   CallId id;
   NodeId peer;
   Time sent_at = {};
-  Term term;         // the term of the election for which a vote or pre-vote is requested
-  LogPosition prev;  // position before the first entry of an append, or the last position in a snapshot
-  Index last;        // if the peer accepts an append, it has all entries up to here
+  Term term;  // the term of the election for which a vote or pre-vote is requested
+  // For an append, the position before its first entry. For a snapshot chunk, the snapshot's last included entry.
+  LogPosition prev;
+  Index last;  // if the peer accepts an append, it has all entries up to here
   Index match_when_sent;
   uint64_t end_offset = 0;  // the offset in the snapshot at which a chunk ends
   size_t bytes = 0;         // the size of the entries or of the chunk; 0 for heartbeats and probes

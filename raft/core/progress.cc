@@ -8,7 +8,8 @@ namespace {
 
 // A reply is overdue if it takes this many heartbeat intervals longer than a round trip.
 constexpr int kOverdueHeartbeats = 2;
-// Replication to a peer is stalled if no data arrives for this many election timeouts, plus the time for transmission.
+// Replication is stalled if the peer acknowledges no data for this many election timeouts (but at least
+// Limits::network_timeout), plus an allowance for transmission time.
 constexpr int kStallElectionTimeouts = 4;
 
 // Returns when the reply would have arrived if the peer had answered at once.
@@ -37,9 +38,10 @@ Progress::State Progress::state() const {
 
 Progress::Action Progress::Next(Time now, const Log& log) const {
   if (now < paused_until_) return Action::kWait;
-  // A silent peer gets no snapshot, because the log cannot be compacted until the transfer ends.
+  // Do not start a snapshot transfer to an unresponsive peer, because the transfer would hold up log compaction.
   if (!snapshot_ && next_ <= log.base().index) return IsSilent(now) ? Action::kWait : Action::kBeginSnapshot;
-  // A probe must not overtake a chunk that the node is still reading from disk.
+  // If a reply is overdue, ask the peer what it has received. Wait while a snapshot chunk is still being read from disk
+  // (sent_at is kNever), or the question would arrive before the chunk.
   const bool overdue = now >= probe_deadline_ && !window_.empty() && window_.in_flight().back().sent_at != kNever;
   if (overdue && !IsSilent(now)) return Action::kSendProbe;
   if (now < NextSendTime(log)) return Action::kWait;
@@ -68,8 +70,8 @@ size_t Progress::NextChunkBytes() const {
       {window_.NextMessageBytes(), limits_.bytes_per_chunk, snapshot_->size - snapshot_->next_offset});
 }
 
-// A heartbeat normally refers to the last entry that the peer is known to have, so that the peer accepts it. While the
-// leader does not know where the logs match, the heartbeat helps to find out.
+// Normally returns matchIndex, so that the heartbeat passes the peer's consistency check. While the leader is searching
+// for the last matching entry, the heartbeat tests nextIndex - 1 instead.
 Index Progress::HeartbeatIndex() const { return probing_ && window_.empty() && !snapshot_ ? next_ - 1 : match_; }
 
 void Progress::Sent(const PendingCall& call, Index commit) {
@@ -87,9 +89,9 @@ void Progress::Sent(const PendingCall& call, Index commit) {
   }
   snapshot_->next_offset = call.end_offset;
   window_.Add(now, {call.id, call.end_offset, call.bytes, kNever});
-  const bool clients_write = std::exchange(snapshot_->commit_at_last_chunk, commit) < commit;
+  const bool clients_are_writing = std::exchange(snapshot_->commit_at_last_chunk, commit) < commit;
   const uint64_t rate =
-      limits_.snapshot_rate == 0 && clients_write ? limits_.busy_snapshot_rate : limits_.snapshot_rate;
+      limits_.snapshot_rate == 0 && clients_are_writing ? limits_.busy_snapshot_rate : limits_.snapshot_rate;
   if (rate > 0) snapshot_->next_chunk_at = now + std::chrono::microseconds(uint64_t{call.bytes} * 1'000'000 / rate);
 }
 
@@ -109,7 +111,7 @@ Time Progress::ProbeDeadline(Time now) const {
   return now + window_.round_trip() + kOverdueHeartbeats * timings_.heartbeat;
 }
 
-// Gives the oldest message in flight its full time again, usually because earlier data has just arrived at the peer.
+// Restarts the timers that detect an overdue reply and stalled replication, usually after the peer has made progress.
 void Progress::RestartTimeouts(Time now) {
   probe_deadline_ = ProbeDeadline(now);
   stall_deadline_ = kNever;
@@ -132,7 +134,7 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
     window_.RecordRoundTrip(round_trip, *call.bytes_ahead);
     UpdateSlowness(now, round_trip, *call.bytes_ahead);
   }
-  // The connection is not to blame for missing acknowledgements if the peer's disk is busy or full.
+  // A busy or full disk on the peer delays acknowledgements. Do not mistake that for a stalled connection.
   if (reply.writing || reply.space == DiskSpace::kNone) RestartTimeouts(now);
   if (IsSilent(now)) {
     // The peer is back. Find out at once whether the data in flight was lost while it was away.
@@ -196,7 +198,8 @@ void Progress::Lost(Time now, const PendingCall& call, bool leader_rejected, con
   }
   if (!window_.Contains(call.id)) return;
   PauseUntil(now + timings_.heartbeat);
-  // While the leader probes, match_ may still be 0. Continuing there would send the peer the whole log.
+  // Resend after the last acknowledged entry. While probing, repeat the failed append instead, because match_ may still
+  // be 0 and the whole log would be resent.
   if (!snapshot_) next_ = (probing_ ? std::max(match_, call.prev.index) : match_) + 1;
   DiscardInFlight();
 }
@@ -224,7 +227,7 @@ bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSna
     RestartTimeouts(now);
     return true;
   }
-  // A peer that has all bytes but has not installed the snapshot has an invalid copy, so the transfer starts again.
+  // If the peer has received every byte without installing the snapshot, its copy is invalid. Restart from offset 0.
   const uint64_t offset = reply.offset < snapshot_->size ? reply.offset : 0;
   if (offset >= call.end_offset) {
     window_.Acknowledge(call.id, offset, AnsweredAt(now, call, reply.processing_time));
@@ -255,21 +258,22 @@ void Progress::EndSnapshot() {
 
 void Progress::UpdateCatchUpRound(Time now, const Log& log) {
   if (match_ < round_end_) return;
-  // The peer's first reply only begins the first round.
+  // Before the peer's first successful reply, round_end_ is 0 and there is no catch-up round to evaluate.
   if (round_end_) caught_up_ = may_vote_ && now < round_began_ + timings_.election_timeout;
   round_end_ = log.last().index;
   round_began_ = now;
 }
 
-// If the current round already takes an election timeout, the peer has fallen behind again or is unreachable.
+// A peer stops counting as caught up if it needs more than an election timeout to store the leader's recent entries.
 bool Progress::IsCaughtUp(Time now) const { return caught_up_ && now < round_began_ + timings_.election_timeout; }
 
 // Two things limit the speed: the link's bandwidth, and the time that the peer needs for each append.
 bool Progress::CanCatchUpWithin(Duration time, const Log& log) const {
   if (snapshot_ || next_ <= log.base().index) return false;
   const uint64_t unsent = log.last().index + 1 - next_;
-  const uint64_t at_once = std::max(limits_.appends_in_flight, window_.in_flight().size());
-  if (static_cast<int64_t>(unsent / limits_.entries_per_append / at_once) * append_took_ > time) return false;
+  const uint64_t concurrent_appends = std::max(limits_.appends_in_flight, window_.in_flight().size());
+  if (static_cast<int64_t>(unsent / limits_.entries_per_append / concurrent_appends) * append_took_ > time)
+    return false;
   // Without a measurement, assume that the link is fast enough for one full append.
   const uint64_t capacity =
       window_.bandwidth() == 0 ? Limits{}.bytes_per_append : std::max<uint64_t>(window_.BytesIn(time), window_.size());
@@ -281,14 +285,15 @@ bool Progress::CanCatchUpWithin(Duration time, const Log& log) const {
 }
 
 bool Progress::IsFollowingLog(Time now, const Log& log) const {
-  // A short silence does not count while replication works, because a needless snapshot is expensive.
+  // A peer that was replicating normally still counts as responsive during a short silence. Otherwise the leader would
+  // compact entries that the peer needs, and then have to send an expensive snapshot.
   const bool responds = !probing_ || (IsReachable(now) && now >= paused_until_);
   return responds && !IsStalled(now) && space_ != DiskSpace::kNone && match_ && match_ >= log.base().index;
 }
 
-// A heartbeat is slow if it takes eight times as long as the fastest one, and at least a quarter of an election
-// timeout. The time that it may have waited behind the leader's own data does not count: another leader would send as
-// much.
+// A heartbeat is slow if its round trip takes eight times as long as the fastest one, and at least a quarter of an
+// election timeout. Time spent queued behind replicated data is not counted, because a change of leader would not
+// reduce it.
 void Progress::UpdateSlowness(Time now, Duration round_trip, size_t bytes_ahead) {
   fastest_heartbeat_ = std::min(fastest_heartbeat_, round_trip);
   if (round_trip - TimeOnSlowestLink(bytes_ahead) < std::max(8 * fastest_heartbeat_, timings_.election_timeout / 4)) {

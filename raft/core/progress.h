@@ -38,7 +38,8 @@ class Progress {
     uint64_t offset = 0;  // the peer has acknowledged all bytes before this offset
     uint64_t next_offset = 0;
     Time next_chunk_at = Time::min();  // enforces the rate limit
-    Index commit_at_last_chunk;        // if the commit index has grown since, clients are writing
+    // The commit index when the previous chunk was sent. Used to detect whether clients are writing.
+    Index commit_at_last_chunk;
     uint64_t max_offset = 0;
     Time advanced_at;  // when max_offset last grew, or the transfer began
   };
@@ -78,7 +79,8 @@ class Progress {
 
   // ---- Reads that the peer serves
   void AwaitsCommit(Index read_index) { awaited_commit_ = read_index; }
-  // Returns true, once, when a heartbeat would give the peer the commit index that its reads wait for.
+  // Whether to send an extra heartbeat because reads on the peer are waiting for a newer commit index. Returns true at
+  // most once per call of AwaitsCommit.
   bool TakeCommitNotice();
 
   // ---- State
@@ -89,7 +91,7 @@ class Progress {
   const std::optional<SnapshotTransfer>& snapshot_transfer() const { return snapshot_; }
   DiskSpace space() const { return space_; }
   uint32_t features() const { return features_; }
-  // The latest append that the peer has answered in this term, or 0. Such an answer can confirm reads.
+  // The id of the latest append that the peer has answered in this term, or 0. Used to confirm leadership for reads.
   CallId confirmed() const { return confirmed_; }
   // The time of the peer's last reply. Before the first reply, it is the time at which this object was created.
   Time last_contact() const { return last_contact_; }
@@ -99,11 +101,12 @@ class Progress {
   bool IsCaughtUp(Time now) const;
   // Whether the rest of the log would probably be durable on the peer within this time.
   bool CanCatchUpWithin(Duration time, const Log& log) const;
-  // Whether the peer is taking entries from the log, so that compacting them would force it to load a snapshot.
+  // Whether the peer is actively replicating from the log. Compacting entries that it lacks would force a snapshot
+  // transfer.
   bool IsFollowingLog(Time now, const Log& log) const;
-  // Whether the leader has long tried to send data, but none has arrived. Heartbeats may still get through.
+  // Whether the data sent to the peer has gone unacknowledged for too long. Heartbeats may still get through.
   bool IsStalled(Time now) const { return now >= stall_deadline_; }
-  // Since when the peer's heartbeats have been slow, or nullopt if the last one was not slow.
+  // The time at which heartbeats to this peer became slow, or nullopt if the last one was not slow.
   std::optional<Time> slow_since() const { return slow_since_; }
   void RestartSlowTimer(Time now);
 
@@ -124,7 +127,8 @@ class Progress {
   bool probing_ = true;
   SendWindow window_;
   CallId last_sent_;
-  CallId last_discarded_;  // the data of all calls up to this one is being sent again, so their rejections are ignored
+  // Rejections of calls up to this id are outdated, because the leader has already decided to resend their data.
+  CallId last_discarded_;
   Time probe_deadline_ = kNever;
   Time stall_deadline_ = kNever;
   Time paused_until_ = Time::min();  // kNever in the state kRejected

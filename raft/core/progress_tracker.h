@@ -33,8 +33,8 @@ class ProgressTracker {
   Index QuorumMatch(Index ours) const;
   // The latest time at which the leader was in contact with a quorum.
   Time LastQuorumContact(Time now) const;
-  // The latest call for which a quorum has answered that call or a later one. The peer `confirming` counts as if it had
-  // answered all calls.
+  // Returns the highest call id N such that each node of a quorum has answered a call with an id of at least N. The
+  // leader and the peer `confirming` count as having answered every call.
   CallId QuorumConfirmed(const NodeId& confirming = {}) const;
   // Whether a quorum has at least the disk space `needed`. `ours` is the leader's own space.
   bool QuorumHasSpace(DiskSpace needed, DiskSpace ours) const;
@@ -45,8 +45,8 @@ class ProgressTracker {
   // The bytes that are on their way to all responding peers.
   size_t BytesInFlight(Time now) const;
   size_t SnapshotTransfers() const;
-  // Since when heartbeats to all responding voters have been slow. Returns kNever if they are not slow, or if only one
-  // voter responds: in that case, the slow network may be that voter's.
+  // Returns the time since which heartbeats to all responding voters have been slow, or kNever if they are not. Also
+  // returns kNever if only one voter responds, because the problem could be on that voter's side.
   Time NetworkSlowSince(Time now) const;
 
  private:

@@ -60,7 +60,7 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
 void RaftCore::Step(Time now, Input input) {
   RAFTLY_CHECK(now >= now_, "time went back");
   now_ = now;
-  std::visit([this](auto& what) { On(what); }, input);
+  std::visit([this](auto& typed_input) { On(typed_input); }, input);
 }
 
 Output RaftCore::TakeOutput(bool deliver) {
@@ -148,7 +148,7 @@ void RaftCore::On(RequestReceived& input) {
     if (!error) return HandleAppend(input.call, *append);
     RejectMessage(input.call, append->leader, append->term, *error);
   } else {
-    // The node handles all other requests itself, so the core should never receive them.
+    // RaftNode handles all other request types, so the core should never receive them.
     RejectMessage(input.call, SenderOf(input.request), {}, InvalidMessage::kMalformed);
   }
 }
@@ -160,16 +160,16 @@ void RaftCore::On(CallDone& input) {
   calls_.erase(found);
 
   if (!input.reply) return HandleFailedCall(call, input.rejected);
-  const Term theirs = std::visit([](const auto& reply) { return reply.term; }, *input.reply);
+  const Term reply_term = std::visit([](const auto& reply) { return reply.term; }, *input.reply);
   if (const auto error = ValidateMessage(call, *input.reply)) {
-    out_.events.push_back(MessageRejected{call.peer, *error, theirs});
+    out_.events.push_back(MessageRejected{call.peer, *error, reply_term});
     return HandleFailedCall(call, /*rejected=*/true);
   }
   // Handle a ReadIndexReply before comparing terms: it is valid for the waiting reads even if another node leads by
   // now.
   if (call.kind == CallKind::kReadIndex) HandleReadIndexReply(input.call, std::get<ReadIndexReply>(*input.reply));
-  if (theirs > term()) {
-    BecomeFollower(theirs, RoleReason::kHigherTerm);
+  if (reply_term > term()) {
+    BecomeFollower(reply_term, RoleReason::kHigherTerm);
   } else if (const auto* vote = std::get_if<VoteReply>(&*input.reply)) {
     HandleVoteReply(call, *vote);
   } else if (const auto* chunk = std::get_if<InstallSnapshotReply>(&*input.reply)) {
@@ -314,11 +314,9 @@ void RaftCore::ChangeRole(Role to, RoleReason reason) {
   role_ = to;
 }
 
-// Does not use std::uniform_int_distribution, because its result depends on the standard library, and simulations must
-// be repeatable everywhere. The modulo prefers some values, but only by about 10^-11.
-Duration RaftCore::RandomDuration(Duration spread) {
-  return Duration(random_() % static_cast<uint64_t>(spread.count()));
-}
+// Avoids std::uniform_int_distribution, whose results differ between standard libraries, so that simulations are
+// repeatable everywhere. The modulo bias is negligible.
+Duration RaftCore::RandomDuration(Duration limit) { return Duration(random_() % static_cast<uint64_t>(limit.count())); }
 
 // Election timeouts are random, so that two nodes rarely campaign at the same time (§5.2). Each election without a
 // winner doubles the random part, up to 16 times its initial size, so that finally one candidate has enough time to

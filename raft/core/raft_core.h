@@ -135,7 +135,7 @@ class RaftCore {
   void TrackCatchUp(Index leader_last);
   void ChangeRole(Role to, RoleReason reason);
   void RecordLeaderContact(const NodeId& leader);
-  Duration RandomDuration(Duration spread);
+  Duration RandomDuration(Duration limit);
   void RestartElectionTimer();
 
   // Membership changes (membership.cc).
@@ -180,7 +180,7 @@ class RaftCore {
   void CheckNetwork();
 
   // Leadership transfer (leadership_transfer.cc).
-  NodeId ChooseTransferTarget(const NodeId& wanted) const;
+  NodeId ChooseTransferTarget(const NodeId& requested) const;
   void BeginLeadershipTransfer(const NodeId& to, std::optional<RoleReason> why = {});
   void GiveUpLeadership(RoleReason reason);
   void SendTimeoutNow();
@@ -203,7 +203,7 @@ class RaftCore {
 
   // Snapshots (snapshot.cc).
   void HandleInstallSnapshot(CallId call, InstallSnapshotRequest& request);
-  void InstallSnapshot(const ChunkStored& whole);
+  void InstallSnapshot(const ChunkStored& stored);
   bool BeginSnapshotTransfer(const NodeId& peer, Progress& progress);
   void CheckSnapshotTransfer(const NodeId& peer, Progress& progress);
   void SendSnapshotChunk(const NodeId& peer, Progress& progress, size_t bytes);
@@ -223,8 +223,8 @@ class RaftCore {
   void SendHeartbeats();
   LogPosition PrevLogPosition(Index index) const;
   void SendAppend(const NodeId& peer, Progress& progress, Channel channel, Index prev, Entries entries = {});
-  Entries EntriesFor(const NodeId& reader, LogReadBuffer& disk, Index from, size_t entries, size_t bytes);
-  void ReadAhead(const NodeId& reader, LogReadBuffer& disk, Index from);
+  Entries EntriesFor(const NodeId& reader, LogReadBuffer& buffer, Index from, size_t entries, size_t bytes);
+  void ReadAhead(const NodeId& reader, LogReadBuffer& buffer, Index from);
   void EvictLogCache();
   void AdvanceCommit();
   void SetCommit(Index commit);
@@ -243,8 +243,8 @@ class RaftCore {
   void HandleReadIndexReply(CallId id, const ReadIndexReply& reply);
 
   CoreConfig config_;
-  // False if the lab has switched off a rule that safety depends on. The core must then tolerate states that are
-  // otherwise impossible.
+  // False if a lab experiment has switched off any of the Protections other than pre_vote. The core must then tolerate
+  // states that are otherwise impossible.
   bool all_protections_on_ = true;
   Time now_;
   std::mt19937_64 random_;
@@ -261,8 +261,9 @@ class RaftCore {
   uint64_t snapshot_size_ = 0;
   ConfigurationHistory configurations_;
   bool removed_ = false;
-  Index compactable_;      // the log may be compacted up to here, unless a peer still needs these entries
-  Index retention_limit_;  // the log is not kept for a follower that lacks this entry
+  Index compactable_;  // the log may be compacted up to here, unless a peer still needs these entries
+  // Followers whose match index is below this index lag too far to delay log compaction.
+  Index retention_limit_;
   SnapshotReceiver receiver_;
 
   Time election_deadline_ = kNever;

@@ -27,7 +27,7 @@ class ReadOnly {
   // Whether an answer to `call` would leave some reads unconfirmed.
   bool NeedsCallAfter(CallId call) const { return !empty() && reads_.back().first_confirming_call > call; }
 
-  // Removes and returns the oldest read, if the answer to `answered` confirms it.
+  // Removes and returns the oldest read if it arrived before the call `answered` was sent. Otherwise returns nullopt.
   std::optional<WaitingRead> TakeConfirmed(CallId answered) {
     if (empty() || reads_.front().first_confirming_call > answered) return std::nullopt;
     WaitingRead read = std::move(reads_.front());
@@ -44,9 +44,9 @@ class ReadOnly {
     round_began_ = now;
   }
   void EndRound() { round_ = {}; }
-  // The first call of the round in progress, or 0 if no round is in progress.
+  // The id of the first call in the current round of leadership confirmation, or 0 if no round is in progress.
   CallId round() const { return round_; }
-  // The time at which the round in progress has taken `timeout`. Returns kNever if no read waits for a round.
+  // Returns when the current round of leadership confirmation times out, or kNever if no read is waiting for one.
   Time RoundDeadline(Duration timeout) const { return empty() || !round_ ? kNever : round_began_ + timeout; }
 
  private:

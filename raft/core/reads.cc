@@ -26,8 +26,8 @@ void RaftCore::On(const ReadRequested& input) {
   if (role_ == Role::kLeader) ConfirmReads();
 }
 
-// Returns the first call whose answer can confirm a read that arrives now. That is the next call: earlier ones were
-// sent before the read arrived.
+// Returns the id of the next call to a peer. Only replies to that call or later ones can confirm leadership for a read
+// that arrives now.
 CallId RaftCore::FirstConfirmingCall() const {
   return reads_.round() && !config_.protections.fresh_read_round ? reads_.round() : last_call_ + 1;
 }

@@ -27,14 +27,14 @@ void RaftCore::HandleAppend(CallId call, AppendRequest& request) {
     Send(Answer{call, std::nullopt});  // an error, so that the leader sends these entries again later
     return;
   }
-  const Index proven = request.prev.index + request.entries.size();
+  const Index last_matching = request.prev.index + request.entries.size();
   const Index leader_commit =
-      config_.protections.clamp_commit_on_receive ? std::min(request.commit, proven) : request.commit;
+      config_.protections.clamp_commit_on_receive ? std::min(request.commit, last_matching) : request.commit;
   AppendFromLeader(request);
   SetCommit(std::max(commit_, std::min(leader_commit, log().last().index)));
 
   AppendReply accepted{.term = term(), .success = true};
-  if (proven > stable() || !state_.IsHardStateDurable()) return SendWhenDurable(MakeAppendReply(call, accepted));
+  if (last_matching > stable() || !state_.IsHardStateDurable()) return SendWhenDurable(MakeAppendReply(call, accepted));
   // Everything that the reply acknowledges is already durable, so send it now. Otherwise replies to heartbeats would
   // wait until a slow disk has written later entries.
   accepted.writing = stable() < log().last().index || receiver_.IsStoring();
@@ -46,8 +46,7 @@ void RaftCore::HandleAppend(CallId call, AppendRequest& request) {
 std::optional<AppendReply> RaftCore::CheckPrevEntry(const AppendRequest& request) const {
   const LogPosition& prev = request.prev;
   if (prev.index > log().last().index) return AppendReply{term(), false, {}, log().last().index + 1};
-  // We have removed the entry from our log after a snapshot, so it was committed. Every later leader has the same one
-  // (§5.4.3).
+  // The entry at `prev` was compacted, so it is committed and must match the leader's entry (§5.4.3).
   if (prev.index < log().base().index) return std::nullopt;
   if (log().TermAt(prev.index) == prev.term || !config_.protections.log_matching) return std::nullopt;
   const Index first = log().Contains(prev.index) ? log().FirstIndexOfTermAt(prev.index) : prev.index;
@@ -173,7 +172,7 @@ void RaftCore::HandleAppendReply(const PendingCall& call, const AppendReply& rep
   } else if (const Index acknowledged = progress.match(); progress.Rejected(now_, call, reply, log())) {
     out_.events.push_back(PeerLostLog{call.peer, acknowledged});
     // Replies that are still on their way could acknowledge the lost entries again, so ignore them.
-    std::erase_if(calls_, [&](const auto& open) { return open.second.peer == call.peer; });
+    std::erase_if(calls_, [&](const auto& pending) { return pending.second.peer == call.peer; });
   }
   ConfirmReads();
   TransferIfPeersHaveSpace();
@@ -181,68 +180,68 @@ void RaftCore::HandleAppendReply(const PendingCall& call, const AppendReply& rep
 
 // ---- Entries that are not in memory --------------------------------------------------------------------------------
 
-// Returns consecutive entries, beginning with index `from`, from memory or from `disk`, which holds entries that were
-// read from disk. If the first entry is in neither, requests a disk read and returns nothing.
-Entries RaftCore::EntriesFor(const NodeId& reader, LogReadBuffer& disk, Index from, size_t entries, size_t bytes) {
+// Returns consecutive entries starting at `from`, either from the in-memory log or from earlier disk reads in `buffer`.
+// If neither has the first entry, requests a disk read and returns no entries.
+Entries RaftCore::EntriesFor(const NodeId& reader, LogReadBuffer& buffer, Index from, size_t entries, size_t bytes) {
   if (log().IsInMemory(from)) {
-    disk.entries.clear();
+    buffer.entries.clear();
     return log().Slice(from, entries, bytes);
   }
   Entries found = EntriesWithin(from, entries, bytes, [&](Index index) -> const Entry* {
-    const Entry* entry = disk.Find(index);
+    const Entry* entry = buffer.Find(index);
     return entry != nullptr && log().Matches(entry->position()) ? entry : nullptr;
   });
   if (found.empty()) {
-    disk.entries.clear();
-    ReadAhead(reader, disk, from);
+    buffer.entries.clear();
+    ReadAhead(reader, buffer, from);
   }
   return found;
 }
 
-// Requests that the entries from `from` on are read from disk into `disk`. Does nothing if they are in memory, or if
-// `disk` already has them or is waiting for another read.
-void RaftCore::ReadAhead(const NodeId& reader, LogReadBuffer& disk, Index from) {
-  if (disk.reading_from || disk.Find(from) != nullptr || !log().Contains(from) || log().IsInMemory(from)) return;
-  disk.reading_from = from;
+// Requests a disk read that fills `buffer` with the entries starting at `from`. Does nothing if that entry is already
+// available, or if a read for `buffer` is in progress.
+void RaftCore::ReadAhead(const NodeId& reader, LogReadBuffer& buffer, Index from) {
+  if (buffer.reading_from || buffer.Find(from) != nullptr || !log().Contains(from) || log().IsInMemory(from)) return;
+  buffer.reading_from = from;
   out_.reads.push_back({reader, from, config_.limits.entries_per_read, config_.limits.bytes_per_read});
 }
 
 void RaftCore::On(LogReadDone& input) {
   Progress* const peer = progress_.Find(input.reader);
-  const bool ours = input.reader.empty();
-  if (!ours && peer == nullptr) return;
-  LogReadBuffer& disk = ours ? to_deliver_ : peer->read_buffer();
-  const Index from = std::exchange(disk.reading_from, {});
+  const bool for_state_machine = input.reader.empty();
+  if (!for_state_machine && peer == nullptr) return;
+  LogReadBuffer& buffer = for_state_machine ? to_deliver_ : peer->read_buffer();
+  const Index from = std::exchange(buffer.reading_from, {});
   if (input.entries.empty()) {
-    RAFTLY_CHECK(!ours || !all_protections_on_ || from <= applying_,
+    RAFTLY_CHECK(!for_state_machine || !all_protections_on_ || from <= applying_,
                  "an entry that was not applied yet is missing on disk");
     // The disk no longer has the entries, so the peer will need a snapshot. For a short time, send it only heartbeats.
-    if (!ours) peer->PauseUntil(now_ + config_.timings.heartbeat);
+    if (!for_state_machine) peer->PauseUntil(now_ + config_.timings.heartbeat);
     return;
   }
-  disk.entries = std::move(input.entries);
+  buffer.entries = std::move(input.entries);
 }
 
-// Removes entries from memory that are durable on disk. A leader keeps its own uncommitted ones, because SetCommit
-// needs their sizes.
+// Evicts durable entries from memory. A leader keeps the uncommitted entries of its term, because SetCommit needs their
+// sizes.
 void RaftCore::EvictLogCache() {
   const Index through = role_ == Role::kLeader ? std::max(commit_, leadership_.first_index - 1) : log().last().index;
   state_.Evict(through, config_.limits.bytes_in_memory);
   // Entries that are applied, and that all peers have, are rarely read again. So keep fewer of them in memory.
-  Index everywhere = std::min(through, applying_);
-  for (const auto& [peer, progress] : progress_) everywhere = std::min(everywhere, progress.match());
-  state_.Evict(everywhere, config_.limits.bytes_in_memory / 4);
+  Index fully_replicated = std::min(through, applying_);
+  for (const auto& [peer, progress] : progress_) fully_replicated = std::min(fully_replicated, progress.match());
+  state_.Evict(fully_replicated, config_.limits.bytes_in_memory / 4);
 }
 
 // ---- Commit --------------------------------------------------------------------------------------------------------
 
 void RaftCore::AdvanceCommit() {
-  const Index agreed = progress_.QuorumMatch(stable());
-  if (agreed <= commit_) return;
+  const Index quorum_match = progress_.QuorumMatch(stable());
+  if (quorum_match <= commit_) return;
   // An entry of an earlier term is not committed by counting replicas, but only together with a later entry of the
   // current term (§5.4.2, Figure 8).
-  if (config_.protections.current_term_commit && log().TermAt(agreed) != term()) return;
-  SetCommit(agreed);
+  if (config_.protections.current_term_commit && log().TermAt(quorum_match) != term()) return;
+  SetCommit(quorum_match);
   UpdateDiskLag();
   ConfirmReads();
 }
@@ -254,8 +253,8 @@ uint64_t RaftCore::uncommitted_entries() const {
 void RaftCore::SetCommit(Index commit) {
   if (commit <= commit_) return;
   if (role_ == Role::kLeader) {
-    for (Index own = std::max(commit_ + 1, leadership_.first_index); own <= commit; ++own) {
-      leadership_.uncommitted_bytes -= std::min(leadership_.uncommitted_bytes, log().At(own).data.size());
+    for (Index index = std::max(commit_ + 1, leadership_.first_index); index <= commit; ++index) {
+      leadership_.uncommitted_bytes -= std::min(leadership_.uncommitted_bytes, log().At(index).data.size());
     }
   }
   commit_ = commit;

@@ -23,8 +23,8 @@ SendWindow::SendWindow(Duration heartbeat, const Limits& limits)
       max_size_(limits.bytes_in_flight),
       size_(std::min(kInitialBytes, max_size_)) {}
 
-// On a short link, few messages are in flight, so that proposals collect into large batches. On a long link, a proposal
-// would then wait for a large part of a round trip before it is even sent. So further messages may follow at intervals.
+// With low latency, only a few messages may be in flight, so that proposals form large batches. With high latency, that
+// limit would delay proposals too long, so additional messages are allowed at regular intervals.
 Time SendWindow::NextSlot() const {
   if (in_flight_.size() < unpaced_messages_) return Time::min();
   const Duration spacing = std::max(round_trip() / kMessagesPerRoundTrip, kMinSpacing);
@@ -32,7 +32,8 @@ Time SendWindow::NextSlot() const {
   return in_flight_.size() < slots ? last_added_ + spacing : kNever;
 }
 
-// The permitted queue of half a heartbeat interval holds two messages, so one is always ready when the link is free.
+// A message should normally take a quarter of a heartbeat interval to transmit. The window then has room to queue two
+// messages, which keeps the link busy.
 size_t SendWindow::NextMessageBytes() const {
   const size_t room = size_ - std::min(size_, bytes_in_flight_);
   if (bandwidth_ == 0) return room;
@@ -58,8 +59,8 @@ void SendWindow::Acknowledge(CallId call, uint64_t end, Time answered_at) {
     const InFlight& message = in_flight_.front();
     bytes_in_flight_ -= message.bytes;
     if (message.call != call || message.sent_at == kNever) continue;
-    // A message without any bytes would have been answered after one round trip, but not before the previous message.
-    // The link has spent the remaining time on this message's bytes.
+    // Estimate the transmission time as the reply's delay beyond `earliest`, which is when an empty message would have
+    // been answered.
     const Time earliest = std::max(message.sent_at + round_trip(), last_answered_);
     if (measurable) RecordTransmission(message.bytes, answered_at - earliest);
     last_answered_ = std::max(last_answered_, answered_at);
@@ -69,8 +70,8 @@ void SendWindow::Acknowledge(CallId call, uint64_t end, Time answered_at) {
 // The bandwidth is a moving average over one heartbeat interval of transmission time.
 void SendWindow::RecordTransmission(size_t bytes, Duration took) {
   recent_bytes_ += bytes;
-  recent_time_ +=
-      std::max(took, Duration(bytes));  // limits the result to 1 GB/s, because jitter can make `took` negative
+  // Jitter can make `took` negative. Counting at least 1 ns per byte caps the bandwidth at 1 GB/s.
+  recent_time_ += std::max(took, Duration(bytes));
   bandwidth_ = std::max<uint64_t>(recent_bytes_ * 1'000'000 / WholeMicroseconds(recent_time_), 1);
   if (recent_time_ > heartbeat_) {
     recent_time_ = heartbeat_;
@@ -80,8 +81,8 @@ void SendWindow::RecordTransmission(size_t bytes, Duration took) {
   size_ = std::min<uint64_t>({target, size_ + kMaxGrowth * bytes, max_size_});
 }
 
-// A heartbeat may have waited behind the leader's own data. Counting that wait as round-trip time would enlarge the
-// window, and with it the next wait. So the estimate grows only if there was little data, or the window is minimal.
+// Raises the round-trip estimate only if little data was in flight or the window is at its minimum. Otherwise queueing
+// delay would count as latency and enlarge the window, causing even more queueing.
 void SendWindow::RecordRoundTrip(Duration round_trip, size_t bytes_ahead) {
   if (!round_trip_ || round_trip < *round_trip_ || std::min(bytes_ahead, size_) <= kMinBytes) round_trip_ = round_trip;
 }

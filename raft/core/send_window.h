@@ -24,7 +24,7 @@ class SendWindow {
  public:
   // The size of the window until the bandwidth has been measured.
   static constexpr size_t kInitialBytes = 64 << 10;
-  // The window never shrinks below this size, because the timing of fewer bytes measures jitter and not bandwidth.
+  // The minimum window size. With less data in flight, jitter would dominate the bandwidth measurement.
   static constexpr size_t kMinBytes = 8 << 10;
 
   struct InFlight {

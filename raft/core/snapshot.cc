@@ -92,8 +92,8 @@ void RaftCore::On(const ChunkStored& input) {
 // Figure 13, rules 6 to 8. If our log contains the snapshot's last entry, keep the log, because later entries may have
 // been acknowledged. Otherwise discard the whole log. If a part of it remained, our log might never match the leader's
 // again (hashicorp/raft #697).
-void RaftCore::InstallSnapshot(const ChunkStored& complete) {
-  const LogPosition& last_included = complete.last_included;
+void RaftCore::InstallSnapshot(const ChunkStored& stored) {
+  const LogPosition& last_included = stored.last_included;
   if (log().Matches(last_included)) return SetCommit(last_included.index);
   if (!config_.protections.reject_stale_snapshot) commit_ = std::min(commit_, last_included.index - 1);
   if (!config_.protections.discard_conflicting_log && log().Contains(last_included.index)) {
@@ -103,7 +103,7 @@ void RaftCore::InstallSnapshot(const ChunkStored& complete) {
     return SetCommit(last_included.index);
   }
   state_.ResetLog(last_included);
-  ReplaceConfigurations(last_included.index, complete.configuration);
+  ReplaceConfigurations(last_included.index, stored.configuration);
   applying_ = last_included.index;
   out_.load = last_included;
   SetCommit(last_included.index);

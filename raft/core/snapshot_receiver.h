@@ -17,14 +17,16 @@ class SnapshotReceiver {
   struct PendingChunk {
     NodeId leader;
     LogPosition last_included;
-    std::vector<CallId> calls;  // the call with the chunk, and then the probes that wait for it
+    // The calls to answer once the chunk is stored. The first one carried the chunk, and the others ask for progress.
+    std::vector<CallId> calls;
   };
 
   bool IsStoring() const { return !chunks_.empty(); }
   bool IsStoring(LogPosition snapshot) const { return IsStoring() && chunks_.back().last_included == snapshot; }
   uint64_t StoredBytes(LogPosition snapshot) const { return snapshot == snapshot_ ? offset_ : 0; }
 
-  // Adds a chunk or a probe. A probe gets the same answer as the chunk before it, so it requires IsStoring().
+  // Records a request to answer later. A request without data only asks for progress, and is answered together with the
+  // previous chunk. Requires: the request has data, or IsStoring() is true.
   void Add(CallId call, const InstallSnapshotRequest& request) {
     if (!request.data.empty()) chunks_.push_back({request.leader, request.last_included});
     chunks_.back().calls.push_back(call);

@@ -10,10 +10,11 @@ namespace raftly {
 
 class LogSizes {
  public:
-  // To save memory, the size is stored for only about one entry per this many bytes. Results can be off by as much.
+  // To save memory, the log's size is sampled only at intervals of about this many bytes. Results can be off by one
+  // interval.
   static constexpr uint64_t kResolution = uint64_t{64} << 10;
 
-  // Counts entries that are written to the log. Entries that they replace still count, because those remain on disk.
+  // Adds the size of newly written entries. Overwritten entries are not subtracted, because they remain on disk.
   void Append(const Entries& entries);
   void OnSnapshot(Index last_included);
   uint64_t bytes_since_snapshot() const { return total_ - snapshot_.total; }

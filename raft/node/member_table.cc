@@ -23,7 +23,7 @@ bool MemberTable::SwitchTo(const Configuration& configuration, Index index, Inde
   return is_recorded;
 }
 
-// Forgets the reports of nodes that were removed or replaced, so that a new node with the same id does not inherit one.
+// Forgets the PeerInfo of removed or replaced nodes, so that a new node with the same id does not inherit it.
 void MemberTable::ForgetDepartedPeers(const Members& previous) {
   std::erase_if(peer_info_, [&](const auto& report) {
     const auto member = current_->nodes.find(report.first);

@@ -64,8 +64,8 @@ std::optional<Members> PromoteCaughtUpLearners(const Members& current,
   return BuildMembers(EnterJoint(current.configuration, next.configuration), next.nodes);
 }
 
-// Returns the members with the incarnations (ids of data directories) that they have reported, or nullopt if there is
-// nothing to record. A new cluster records none until every member has reported.
+// Returns `current` with newly reported incarnations (ids of data directories) filled in, or nullopt if nothing
+// changes. A new cluster waits until every member has reported its incarnation.
 std::optional<Members> RecordIncarnations(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for) {
   Members next = current;

@@ -56,7 +56,7 @@ absl::StatusOr<bool> NodeIdentity::OnCommitted(const Entry& entry) {
                                       features, ", this version supports ", supported_));
   }
   features_ |= DecodeFeatures(entry);
-  // Entries can arrive here after a newer snapshot. Their members must not replace those of the snapshot.
+  // Do not let an old configuration entry overwrite the members from a newer snapshot.
   if (entry.type == EntryType::kConfig && entry.index >= members_index_) {
     if (auto members = DecodeMembers(entry.data.view())) {
       members_ = std::move(members);

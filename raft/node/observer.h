@@ -68,7 +68,8 @@ class NodeObserver {
   // Called when the state machine has loaded a snapshot. For a snapshot from the leader, the apply executor calls it.
   // For the local snapshot at startup, Start() calls it, or the loop after a repair.
   virtual void OnStateLoaded(LogPosition) {}
-  // Called on the apply executor with the time for which taking a snapshot has just kept entries from being applied.
+  // Called on the apply executor after taking a snapshot has blocked the state machine. The argument is the length of
+  // the pause.
   virtual void OnApplyPaused(Duration) {}
   // Called on the apply executor for each applied entry, in log order.
   virtual void OnApplied(const Entry&) {}

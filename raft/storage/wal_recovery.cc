@@ -210,7 +210,7 @@ class Reader {
     return std::nullopt;
   }
 
-  // Records the corrupt range at offset_ and skips to the next marker record, the next reliable record boundary.
+  // Records the corrupt range at offset_ and skips to the next marker record, where parsing can safely resume.
   // Returns false if no durable data is corrupt, or if it is unknown where the log continues.
   bool SkipCorruptRange() {
     const size_t last = bytes_.find_last_not_of('\0');

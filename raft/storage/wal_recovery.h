@@ -28,7 +28,7 @@ struct CorruptRange {
   bool operator==(const CorruptRange&) const = default;
 };
 
-// What recovery does when a durable record is corrupt. kFail returns an error. kCollect skips the corrupt range and
+// How recovery handles a corrupt durable record. kFail returns an error. kCollect skips the corrupt range and
 // records it for a later repair (log_repair.h).
 enum class OnCorruption { kFail, kCollect };
 

@@ -37,7 +37,7 @@ ClusterJoiner::ClusterJoiner(const Options& options, std::string incarnation, st
       token_(std::move(token)),
       dependencies_(std::move(dependencies)),
       log_(log) {
-  // A restarted node may already be a member, and need not join. So give it time to hear from its leader first.
+  // A restarted node may already be a member. Delay the join request, so that the node can hear from its leader first.
   loop_.Post([this] { ScheduleRetry(kPause); });
 }
 

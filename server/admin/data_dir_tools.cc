@@ -10,8 +10,8 @@ namespace raftly {
 namespace {
 
 constexpr const char* kLostLog = "there is an identity file but no log: its votes and entries are lost";
-// -inspect and -recover cannot print the commands that replace a node's data, because they do not know its addresses.
-// They print this hint instead.
+// The hint that -inspect and -recover print for unusable data. Only the server can print the exact repair commands,
+// because these tools do not know the node's addresses.
 constexpr const char* kSeeServer = "start raftly-server with this directory to see the commands that replace the data";
 
 std::string TextOrNone(const std::string& text) { return text.empty() ? "none" : text; }

@@ -145,8 +145,8 @@ class Server::Impl {
         absl::StrCat("flag -join-token-file: \"", options_.join_token.path, "\": the file is empty"));
   }
 
-  // Delays serving clients after a restart until this node knows a leader, so that they use other nodes meanwhile.
-  // Gives up after kStartupLeaderTimeout, because operators need to see the status even without a leader.
+  // After a restart, waits for a leader before accepting clients, so that clients use other nodes meanwhile. Gives up
+  // after kStartupLeaderTimeout, because operators need to see the status even without a leader.
   void AwaitLeader() {
     const auto can_answer = [this] {
       const NodeStatus now = status();
@@ -191,8 +191,8 @@ class Server::Impl {
     return leader.ok();
   }
 
-  // Waits until the commands that followers have forwarded to this node are answered, so that their clients learn the
-  // outcome. After a leadership transfer, followers keep forwarding here until they hear of the new leader.
+  // Waits until this node has answered the commands that followers forwarded to it, so that clients learn the outcome.
+  // After a leadership transfer, followers keep forwarding here until they hear of the new leader.
   void AwaitForwarded(Time deadline) {
     const Time earliest = Now() + kForwardedGracePeriod;
     while (Now() < deadline && (Now() < earliest || status().open_proposals > 0)) Pause();

@@ -1,4 +1,4 @@
-// /api/chaos injects network faults on this node. /api/cluster/chaos installs a fault on all nodes that it involves.
+// /api/chaos injects network faults on this node. /api/cluster/chaos injects a fault on all affected nodes.
 #pragma once
 
 #include <functional>

@@ -19,7 +19,7 @@ namespace {
 using std::chrono::milliseconds;
 
 // An idle stream sends a keep-alive comment after this time, so that proxies keep the connection open. The API promises
-// one every 5 s, and the HTTP server may be up to a second late.
+// a keep-alive every 5 s, and the timer may fire up to a second late.
 constexpr milliseconds kEventKeepAlive{4'000};
 
 // Parses the query parameter `include`: any of "chaos,log,links,members", in any order.

@@ -15,8 +15,8 @@
 namespace raftly {
 namespace {
 
-// Bodies above this size are parsed on a worker thread, because that takes more than about a millisecond. Simple
-// objects that take the parser's fast path are exempt.
+// Request bodies above this size take about a millisecond or more to parse, so a worker thread parses them. Flat JSON
+// objects (JsonDocument::IsFlat) are fast to parse at any size and need no worker.
 constexpr size_t kMaxInlineParseBytes = size_t{64} << 10;
 constexpr char kIdempotencyKey[] = "Idempotency-Key";
 constexpr size_t kMaxIdempotencyKeyBytes = 64;

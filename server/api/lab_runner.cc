@@ -25,8 +25,8 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
-// The lab process is killed after this time. This is longer than the limit that the process enforces itself, because it
-// may have to wait for a CPU.
+// The server kills the lab process after this time. It allows 2 s more than the lab's own time limit, because the
+// process may have to wait for a CPU.
 constexpr auto kLabTimeout = std::chrono::seconds(kLabSeconds + 2);
 constexpr size_t kMaxOutputBytes = size_t{80} << 20;
 constexpr int kRejected = 2, kOutOfMemory = 3;  // exit codes of raftly-lab

@@ -12,8 +12,8 @@
 
 namespace raftly {
 
-// Returns the last entries of the log, and the node's status read after them. Returns no entries if the node is
-// stopping or does not answer in time.
+// Returns the last entries of the log and the node's status. The status is at least as recent as the entries. Returns
+// no entries if the node is stopping or does not answer in time.
 using TailFn = std::function<std::pair<Entries, NodeStatus>(size_t entries)>;
 
 void RegisterLogApi(Router& router, TailFn tail);

@@ -114,8 +114,8 @@ absl::StatusOr<MembershipRequest> ParseMembershipRequest(const HttpRequest& requ
   return change;
 }
 
-// Rewrites the request body with the host filled in for each address. The leader could not fill it in for a forwarded
-// request, because it does not see the client's IP address.
+// Rewrites the request body so that every address has an explicit host. A missing host means the client's IP address,
+// and the leader cannot see that address in a forwarded request.
 HttpRequest WithAddresses(HttpRequest request, const MembershipRequest& change) {
   request.body = absl::StrCat("{\"id\":", JsonString(change.id), ",\"grpc\":", JsonString(change.member.peer_address),
                               ",\"http\":", JsonString(change.member.client_address),
@@ -140,8 +140,8 @@ HttpResponse NoSuchPath(const HttpRequest& request) {
 
 // ---- Checks and errors ----------------------------------------------------------------------------------------------
 
-// Checks that this leader can reach a majority of the voters in `next`, and returns OutOfRange if it cannot. Returns
-// Aborted, which the caller retries, if a new leader is still waiting for their first replies.
+// Checks that this leader can reach a majority of the voters in `next`, and returns OutOfRange if it cannot. A new
+// leader that is still waiting for the voters' first replies returns Aborted, so that the caller retries.
 absl::Status CheckMajorityReachable(const Members& next, const NodeStatus& status) {
   const auto majority = [&](const auto& counts) {
     return HasQuorum(Configuration{.voters = next.configuration.voters}, [&](const NodeId& node) {
@@ -222,8 +222,8 @@ HttpResponse MembersApi::ReplaceOrPromote(const HttpRequest& request) const {
   if (!change.ok()) return BadRequest(change.status());
   return Change(WithAddresses(request, *change), change->force, [this, id = id, change = *change](const Members& now) {
     Member member = change.member;
-    // Replacing the leader with its own id only changes its addresses. It keeps its data directory, so it must keep
-    // that directory's id (the incarnation).
+    // A request to replace the leader with itself only changes the leader's addresses. The data directory stays the
+    // same, so keep the directory's id (the incarnation).
     if (const NodeStatus status = dependencies_.status(); id == change.id && id == status.id) {
       member.incarnation = status.incarnation;
     }

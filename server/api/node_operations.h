@@ -27,8 +27,8 @@ class NodeOperations {
       : replica_(replica), environment_(environment), data_dir_(std::move(data_dir)) {}
 
   NodeStatus status() const { return replica_.node().status(); }
-  // Returns the last `n` log entries, and the node's status read after them. Returns no entries if the node is stopping
-  // or has not answered within a second.
+  // Returns the last `n` log entries and the node's status. The status is at least as recent as the entries. Returns no
+  // entries if the node is stopping or has not answered within a second.
   std::pair<Entries, NodeStatus> Tail(size_t n) const;
   // Starts a membership change, and waits up to 5 s for the cluster to leave the joint configuration.
   absl::StatusOr<Applied> ChangeMembers(RaftNode::MembersChange change) const;

@@ -15,8 +15,8 @@
 namespace raftly {
 namespace {
 
-// An idle stream sends its current position after this time. This stops proxies from closing the connection. It also
-// lets a client reconnect from a recent position, whose changes are still stored.
+// An idle watch sends its current event id after this time. This stops proxies from closing the connection, and keeps
+// the client's resume position from becoming too old.
 constexpr std::chrono::seconds kWatchKeepAlive{15};
 
 // Wakes a stream when watched keys have changed. Does nothing before the stream begins and after it is destroyed.

@@ -9,6 +9,6 @@ add_library(raftly::client ALIAS raftly_client)
 add_library(raftly_client_cli STATIC backup.cc command_line.cc commands.cc members.cc)
 target_link_libraries(raftly_client_cli PUBLIC raftly::client raftly_http raftly_storage PRIVATE raftly_json absl::strings)
 
-# The command-line client (layer 6).
+# The command-line client.
 add_executable(raftly-client main.cc)
 target_link_libraries(raftly-client PRIVATE raftly_client_cli)

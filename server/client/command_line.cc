@@ -315,7 +315,7 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
   command.verb = verb->second.verb;
   const auto operands = words.TakeOperands(command.verb);
   if (!operands.ok()) return operands.status();
-  // Check the addresses again, because a -ca flag may have followed them, and -ca requires https:// addresses.
+  // Check the server addresses again. A -ca flag may appear later on the command line, and it requires https://.
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
   const auto& [_, min_operands, max_operands] = verb->second;
   if (operands->size() < min_operands || operands->size() > max_operands) {

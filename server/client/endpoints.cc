@@ -146,8 +146,8 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
         if (request.idempotency_key.empty()) return Unknown(why);
         break;
       case Verdict::kUnsupported:
-        // An earlier attempt may have been executed, so we can neither report "unsupported" nor drop the idempotency
-        // key. This server may just be behind, so keep retrying.
+        // If an earlier attempt may have been executed, it is unsafe to report "unsupported" or to drop the idempotency
+        // key. Keep retrying instead, because this server may just be behind.
         if (unknown) break;
         if (request.key_optional && !request.idempotency_key.empty()) {
           request.idempotency_key.clear();

@@ -70,8 +70,8 @@ class Endpoints {
   Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token);
   ~Endpoints();
 
-  // Retries the request until a server responds with success or a permanent HTTP error. If `deadline` passes first,
-  // returns Unavailable if the request was certainly not executed, or DeadlineExceeded if its outcome is unknown.
+  // Retries the request until a server responds with success or a permanent HTTP error, or until `deadline`. Without
+  // such a response, returns DeadlineExceeded for a write that may have been executed, and Unavailable otherwise.
   absl::StatusOr<Response> Send(Request request, Clock::time_point deadline);
   // Like Send, but clears `request.idempotency_key` if the request had to be sent without it (see `key_optional`).
   absl::StatusOr<Response> SendInPlace(Request& request, Clock::time_point deadline);

@@ -32,7 +32,7 @@ class SseParser {
   std::string line_;
   bool after_return_ = false;  // the last byte was '\r', so a '\n' that follows belongs to the same line end
   StreamEvent event_;
-  bool empty_ = true;  // event_ has no field yet
+  bool empty_ = true;  // whether no field of the current event has been parsed yet
 };
 
 }  // namespace raftly::client

@@ -1,4 +1,4 @@
-# The HTTP server and client (layer 4). They do not depend on the key-value store or on Raft.
+# The HTTP server and client. They do not depend on the key-value store or on Raft.
 add_library(raftly_http STATIC
   address.cc client_socket.cc connect_error.cc connections.cc fd_limit.cc http_client.cc http_connection.cc http_message.cc
   http_handler.cc http_server.cc response_stream.cc listener.cc poller.cc request_head.cc request_reader.cc response_writer.cc router.cc

@@ -40,8 +40,8 @@ class ClientSocket {
   // Whether the socket is ready for HTTP. With TLS, the handshake must finish first; Receive performs it.
   virtual bool handshake_done() const { return true; }
   virtual bool encrypted() const { return false; }
-  // Returns the node ids in the client's TLS certificate if the client is another Raftly server, which means that a
-  // peer CA signed the certificate. Returns an empty list for ordinary clients. Requires: handshake_done().
+  // If the client is another Raftly server, returns the node ids in its TLS certificate. Returns an empty list for
+  // ordinary clients, whose certificates are not signed by a peer CA. Requires: handshake_done().
   virtual std::vector<std::string> PeerNames() const { return {}; }
   // The client's IP address; empty if the client has disconnected.
   std::string Address() const;

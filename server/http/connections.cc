@@ -141,8 +141,8 @@ void Connections::Clear() {
     all.swap(all_);
     busy_ = 0;
   }
-  // Destroy the response streams now. Another thread may keep a connection alive a little longer, for example in
-  // ResponseSink::Wake, and the connection's stream must not outlive the object that it reads from.
+  // Destroy the response streams now, so that no stream outlives its data source. The connections themselves may live a
+  // little longer, because another thread may still hold one, for example in ResponseSink::Wake.
   for (auto& [fd, state] : all) state.connection->DropStream();
 }
 

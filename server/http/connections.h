@@ -17,7 +17,7 @@ class HttpConnection;
 // because the system may reuse the number for a new connection.
 class Connections {
  public:
-  // What a connection is waiting for. In the states kHandshake and kRequest it counts as idle, otherwise as busy.
+  // The event that a connection is waiting for. In kHandshake and kRequest it counts as idle, otherwise as busy.
   enum class WaitingFor {
     // The TLS handshake is in progress. A timeout closes the connection.
     kHandshake,

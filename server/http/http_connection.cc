@@ -18,7 +18,7 @@ constexpr size_t kReadBytes = size_t{64} << 10;
 constexpr int kReadsPerTurn = 4;
 // After sending this many chunks of a streamed response, a connection lets the event loop serve other connections.
 constexpr int kMaxChunksPerTurn = 4;
-// A request up to this size is accepted even if all requests together exceed max_buffered_bytes.
+// Requests up to this size are accepted even when the server's request buffers are full (max_buffered_bytes).
 constexpr size_t kSmallRequestBytes = size_t{4} << 10;
 // A client that has read nothing for this long may be disconnected when the server's response buffers are full.
 constexpr std::chrono::milliseconds kStalledClientTimeout{1000};

@@ -41,7 +41,7 @@ class HttpResponder {
  public:
   explicit HttpResponder(std::shared_ptr<ResponseSink> sink) : sink_(std::move(sink)) {}
 
-  // Each HttpResponder can be used once: call exactly one of the following functions.
+  // Sends the response. An HttpResponder may reply only once, through any one of its functions.
   void operator()(ResponseFactory make_response) { std::exchange(sink_, nullptr)->Respond(std::move(make_response)); }
   void operator()(HttpResponse response) {
     (*this)([response = std::move(response)]() mutable { return std::move(response); });

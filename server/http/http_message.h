@@ -35,7 +35,7 @@ struct HttpRequest {
   // When the request arrived (steady clock). If unset, handlers use the current time.
   Time received = {};
   std::shared_ptr<const ClientInfo> client = {};  // null: the request comes from this process
-  // Who sent the request. Null unless HttpApplication::Handle has identified the sender.
+  // The sender of the request. Null unless HttpApplication::Handle has identified the sender.
   std::shared_ptr<const Caller> caller = {};
 
   std::string_view path() const;

@@ -66,7 +66,7 @@ absl::Status HttpServer::Start() {
 void HttpServer::Accept() {
   while (true) {
     pollfd waiting{.fd = listen_fd_, .events = POLLIN, .revents = 0};
-    // Wait for a new client first, because WaitForCapacity may close an idle connection to make room for it.
+    // Wait until a client is connecting. Otherwise WaitForCapacity might close an idle connection for nothing.
     poll(&waiting, 1, -1);
     const Capacity room = WaitForCapacity();
     if (room == Capacity::kNone) return;

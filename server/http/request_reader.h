@@ -42,7 +42,7 @@ class RequestReader {
   bool close_connection() const { return head_.close_connection; }
   // Whether the client waits for "100 Continue" before it sends the body. Returns true only once per request.
   bool TakeExpectation();
-  // Number of bytes of the current request that have been received so far.
+  // Size of the request line, headers and body that have been parsed so far.
   size_t held_bytes() const { return head_bytes_ + head_.request.body.size(); }
 
  private:

@@ -10,7 +10,7 @@
 namespace raftly {
 
 struct ServerUrl {
-  bool secure = false;  // https
+  bool secure = false;  // true for https, false for http
   Address address;
   std::string path = "/";
 

@@ -95,8 +95,8 @@ ClientSocket::IoResult TlsSocket::Receive(char* buffer, size_t size) {
   ERR_clear_error();
   const int max_bytes = static_cast<int>(std::min<size_t>(size, INT_MAX));
   int got = SSL_read(ssl_, buffer, max_bytes);
-  // OpenSSL needs more data, and we only assumed that the socket is empty. Read again to be sure: the client may have
-  // closed the connection, and the poller would not report that a second time.
+  // OpenSSL needs more data, but an earlier short read made us assume that the socket is empty. Read it again, because
+  // the client may have closed the connection, and the poller would not report that a second time.
   while (got <= 0 && drain_assumed_ && SSL_get_error(ssl_, got) == SSL_ERROR_WANT_READ) {
     drained_ = drain_assumed_ = false;
     got = SSL_read(ssl_, buffer, max_bytes);

@@ -11,8 +11,7 @@ WorkerPool::SubmitResult WorkerPool::Submit(Task task) {
   {
     MutexLock lock(mutex_);
     ended.swap(ended_);
-    // Idle threads will take the queued tasks first. So one is free for the new task only if there are more idle
-    // threads than queued tasks.
+    // Queued tasks run first, so a thread is free for the new task only if idle threads outnumber queued tasks.
     const size_t spare = threads_.size() - running_;
     const bool free = waiting_.size() < spare;
     const bool grow = !free && threads_.size() < max_threads_;

@@ -52,8 +52,8 @@ class ChangeLog {
   // Deletes the oldest changes when the total size exceeds `max_bytes`, but never those of the latest entry.
   explicit ChangeLog(size_t max_bytes) : max_bytes_(max_bytes) {}
 
-  // Records the changes made by the log entry at index `at`. `changes` must be sorted by key, and its elements are
-  // moved from. Call this on the apply executor for every applied entry, even one that changes no key.
+  // Records the changes made by the log entry at index `at`, moving them out of `changes`. They must be sorted by key.
+  // Call this on the apply executor for every applied entry, even one that changes no key.
   void Append(Index at, std::span<Change> changes);
   // Call this when a snapshot has replaced the state. `at` is the index of the snapshot's last entry. Deletes all
   // changes, because those between the old state and the snapshot are unknown.

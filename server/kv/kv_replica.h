@@ -28,8 +28,8 @@ struct KvReplicaConfig {
 
 class KvReplica {
  public:
-  // `watch_loop` is the event loop that notifies watchers of changes. It and `environment` must outlive the replica,
-  // but must have stopped running tasks before the replica is destroyed.
+  // `watch_loop` is the event loop that notifies watchers of changes. Both `watch_loop` and `environment` must outlive
+  // the replica. Stop their threads before destroying the replica.
   KvReplica(KvReplicaConfig config, const Environment& environment, EventLoop& watch_loop);
 
   // Call this before Start. `observer` must outlive the replica.

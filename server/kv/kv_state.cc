@@ -38,8 +38,8 @@ KvPair TakePair(std::string_view& bytes) {
   return {std::move(key), std::move(value), version};
 }
 
-// Four of these bytes separate the key-value pairs from the idempotency table in a snapshot. They cannot be mistaken
-// for a key length, because no key is that long.
+// In a snapshot, four 0xFF bytes separate the key-value pairs from the idempotency table. The separator cannot be
+// mistaken for a key length, because no key is that long.
 constexpr char kMark = '\xFF';
 
 }  // namespace

@@ -58,8 +58,8 @@ class KvStore::Reader : public StateExporter {
     return has_table_ && ReadTable(bytes, out);
   }
 
-  // Called before the store changes `key`. Keeps its `current` value (nullopt if absent) if the snapshot still needs
-  // it.
+  // Called before the store changes `key`. If the key is not serialized yet, saves its value for the snapshot.
+  // `current` is nullopt if the key does not exist.
   void SaveOldValue(const std::string& key, const std::optional<Value>& current) {
     if (!begun_ || key > cursor_) old_values_.try_emplace(key, current);
   }
@@ -79,7 +79,7 @@ class KvStore::Reader : public StateExporter {
   }
 
   KvStore& store_;
-  // The store's live map, not a copy. Shared ownership keeps it valid if the store replaces it by loading a snapshot.
+  // The store's live map, not a copy. Shared ownership keeps this map alive even if the store loads a snapshot.
   const std::shared_ptr<const Values> values_;
   // The original values of keys that have changed since the snapshot began and are not serialized yet.
   absl::btree_map<std::string, std::optional<Value>> old_values_;
@@ -131,7 +131,7 @@ std::unique_ptr<StateExporter> KvStore::Save() { return std::make_unique<Reader>
 std::unique_ptr<StateImporter> KvStore::Load(uint32_t, Index at) { return std::make_unique<Writer>(*this, at); }
 
 void KvStore::Replace(std::shared_ptr<Values> values, std::shared_ptr<IdempotencyTable> table, Index applied) {
-  // Snapshot readers keep the old map alive. It no longer changes, so they need no more notifications of writes.
+  // Snapshots in progress keep reading the old map. That map no longer changes, so stop notifying them of writes.
   readers_.clear();
   {
     MutexLock lock(mutex_);
@@ -179,8 +179,8 @@ std::string KvStore::Apply(const Entry& entry) {
   }
   std::string idempotency_key = std::move(command.idempotency_key);
   std::string outcome = ApplyCommand(command, entry.index);
-  // An empty outcome means success, with the entry's own index as the version. A retry has a different index but must
-  // return the original version, so store the version explicitly.
+  // An empty outcome is shorthand for "succeeded, and the version is this entry's index". Store the version explicitly,
+  // because a retry has a different log index but must return the original version.
   if (outcome.empty()) outcome = EncodeOutcome({.kind = WriteOutcome::Kind::kDone, .version = entry.index});
   idempotency_table_->Insert(std::move(idempotency_key), request, outcome);
   idempotency_table_size_ = idempotency_table_->size();

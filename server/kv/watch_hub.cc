@@ -14,8 +14,8 @@ namespace {
 constexpr size_t kMaxBatchChanges = 512;
 constexpr size_t kMaxBatchBytes = size_t{64} << 10;
 
-// After publishing changes, the hub pauses for this multiple of the estimated CPU time that it spent. This limits the
-// hub to about 1/16 of one core.
+// After notifying watchers, the hub pauses for 16 times the estimated CPU time of that work. So it normally uses no
+// more than about 1/16 of one core.
 constexpr int kPauseFactor = 16;
 constexpr Duration kChangeCost = std::chrono::microseconds(1);
 constexpr Duration kWakeCost = std::chrono::microseconds(20);
@@ -50,9 +50,10 @@ struct WatchHub::Subscriber {
 struct WatchHub::Group {
   std::string prefix;
   std::vector<std::shared_ptr<Subscriber>> subscribers;
-  ChangePosition complete_from;  // `frames` caches all of this group's published changes from this position on
+  // Start of the range that `frames` caches. Watchers read earlier changes from the change log instead.
+  ChangePosition complete_from;
   std::deque<Frame> frames;
-  bool touched = false;  // whether the current publishing round must wake this group's watchers
+  bool touched = false;  // whether `subscribers` still have to be woken for new changes
 };
 
 WatchHub::WatchHub(ChangeLog& changes, EventLoop& loop) : changes_(changes), loop_(loop) {
@@ -69,8 +70,8 @@ absl::StatusOr<std::unique_ptr<WatchHub::Watcher>> WatchHub::Watch(std::string p
   MutexLock lock(mutex_);
   if (stopped_) return absl::UnavailableError("the node is stopping");
   const bool first = groups_.empty();
-  // Count the watcher before reading the bounds. OnAppended ignores changes while the count is 0, so the watcher could
-  // otherwise miss a notification.
+  // Count the new watcher before reading the change log's bounds. OnAppended ignores changes while there are no
+  // watchers, so the opposite order could lose a notification.
   ++watchers_;
   const ChangeLog::Bounds bounds = changes_.bounds();
   if (from && *from < bounds.begin) {
@@ -129,8 +130,8 @@ void WatchHub::OnAppended(uint64_t appended) {
 
 void WatchHub::RoundWhenDue() {
   if (loop_.Now() >= next_round_) return Round();
-  // Skip the scheduled publishing round if another one runs before the timer fires, so that the pause after that round
-  // is not cut short.
+  // If Round runs early, before this timer fires, the timer does nothing. Otherwise it would cut short the pause that
+  // follows each call to Round.
   loop_.PostAt(next_round_, [this, after = rounds_] {
     if (rounds_ == after) Round();
   });
@@ -140,13 +141,13 @@ void WatchHub::Round() {
   scheduled_ = urgent_ = false;
   ++rounds_;
   const ChangeLog::Bounds bounds = changes_.bounds();
-  // Reset the backlog before publishing. Otherwise OnAppended would still count the changes that are being published,
-  // and might schedule an unnecessary early round.
+  // Count the changes as published before sending them to the watchers. Otherwise OnAppended might see a large backlog
+  // and schedule an unnecessary call to Round.
   published_bytes_ = bounds.appended;
   {
     MutexLock lock(mutex_);
     if (stopped_) return;
-    // Free the cached events that are older than the previous publishing round. Slow watchers can still read those
+    // Free the cached events, except those from the previous call to Round. Slow watchers can still read the older
     // changes from the change log.
     for (const auto& group : groups_with_frames_) {
       while (!group->frames.empty() && group->frames.front().at < last_begin_) {
@@ -186,7 +187,7 @@ bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
   const ChangeLog::Batch batch = changes_.Read(from, until, "", kMaxBatchChanges, kMaxBatchBytes);
   const ChangePosition begin = changes_.bounds().begin;
   MutexLock lock(mutex_);
-  // While the lock was released, Watch added a first watcher and moved `published_` ahead. Retry from there.
+  // Watch may have advanced `published_` while the lock was released. If so, discard the batch and read again.
   if (published_ != from) return true;
   if (batch.gone) {
     SkipTo(begin, touched);

@@ -76,15 +76,16 @@ class WatchHub {
 
   std::atomic<size_t> watchers_{0};
   std::atomic<bool> scheduled_{false};
-  // Whether publishing was scheduled early, because the change log is close to evicting unpublished changes.
+  // Whether watchers will be notified without the usual pause, because the change log is about to evict unsent changes.
   std::atomic<bool> urgent_{false};
-  // Total bytes that had been appended to the change log when publishing last started. Used to measure the backlog.
+  // Total bytes appended to the change log when Round last started. Changes beyond this total are waiting to be sent to
+  // watchers.
   std::atomic<uint64_t> published_bytes_{0};
   Time next_round_ = {};  // earliest time to publish changes again; used only on loop_
   uint64_t rounds_ = 0;   // how many times Round has run; used only on loop_
-  // The position at which the last publishing round started. Older cached events can be freed. Used only on loop_.
+  // Start of the latest batch of changes sent to watchers. Older cached events can be freed. Used only on loop_.
   ChangePosition last_begin_;
-  // The watcher groups that hold cached events, which a later publishing round must free. Used only on loop_.
+  // The watched prefixes (one Group each) with cached events that must be freed later. Used only on loop_.
   Groups groups_with_frames_;
 
   mutable Mutex mutex_;

@@ -8,7 +8,8 @@
 namespace raftly {
 namespace {
 
-// Two leaders change the voters {a, b, c, d}. The quorum {a, b} of one result and {c, d} of the other are disjoint.
+// Starting from the voters {a, b, c, d}, one leader removes d and another removes a. The two new configurations have
+// the disjoint quorums {a, b} and {c, d}.
 class CompetingConfigurations : public testing::Test {
  protected:
   void AppendInTerm1() { Append({Term{1}, Index{5}}, {"a", "b", "c"}); }

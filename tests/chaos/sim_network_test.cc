@@ -1,4 +1,4 @@
-// Tests when the messages of a simulated network arrive, and what a loss does to their connection.
+// Tests the arrival times of messages in the simulated network, and how a lost message affects its connection.
 #include "chaos/sim/sim_network.h"
 
 #include <gtest/gtest.h>
@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 
 // A link from node 0 to node 1 that transmits one byte per millisecond.
 struct OneLink {
-  using Arrivals = std::vector<int64_t>;  // for each message: its arrival in milliseconds, or kLost
+  using Arrivals = std::vector<int64_t>;  // arrival time of each message in milliseconds, or kLost
   static constexpr int64_t kLost = -1;
 
   explicit OneLink(bool ordered) : network(scheduler, {1000}, ordered) {}

@@ -1,5 +1,5 @@
-// Measures replication over slow and long links, with three real nodes in simulated time. The tests print their results
-// as ratios to what the links allow.
+// Measures replication over links with low bandwidth or high latency, with three real nodes in simulated time. The
+// tests print each result relative to the best result that the links allow.
 #include <gtest/gtest.h>
 
 #include <cstdio>
@@ -86,7 +86,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     cluster_->Crash(follower_, SimDisk::Crash::kProcess);
     for (uint64_t i = 0; i < values; ++i) Put(1 + i % keys, value_bytes);
     EXPECT_TRUE(RunUntil(1min, [&] { return acknowledged_ == values; }));
-    RunFor(1min);  // the leader's calls to the follower time out
+    RunFor(1min);  // wait until the leader's calls to the crashed follower have timed out
     missed_bytes_ = values * value_bytes;
   }
   void MissEntries(uint64_t bytes) { MissWrites(bytes / (16 * kKiB), 16 * kKiB, 1); }
@@ -99,8 +99,8 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     EXPECT_GT(cluster_->status(leader_).first_index, Index{2});
   }
 
-  // Restarts the follower behind a limited link. Returns the time from the first entry or chunk until the follower has
-  // received what it missed, divided by the ideal time. Gives up at a ratio of 5.
+  // Restarts the follower with limited bandwidth. Returns the time that it takes to catch up once data starts to flow,
+  // divided by the shortest time that the bandwidth allows. Gives up at a ratio of 5.
   double CatchUpRatio(uint64_t bytes_per_second) {
     const ByteRate bandwidth{bytes_per_second};
     SimNetwork& network = cluster_->network();
@@ -132,7 +132,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     EXPECT_LE(PrintRatio("seconds", Seconds(scheduler_.now() - begin), Seconds(ideal)), 1.3);
   }
 
-  // Returns the number of writes per client and round trip of 100 ms.
+  // Returns the average number of writes that a client completes per network round trip (100 ms).
   double WritesPerRoundTrip(int clients) {
     UseRoundTripOf100Ms();
     Start();
@@ -142,14 +142,14 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     RunFor(3s);
     return PrintRatio("writes per second", static_cast<double>(acknowledged_) / 3, clients * 10);
   }
-  // Without the pauses, all clients would write at the same instant and share one append.
+  // Writes in a loop, with random pauses. Otherwise all clients would write at the same instant and share one append.
   void PutAfterShortPauses() {
     scheduler_.At(scheduler_.now() + scheduler_.random().Between(100us, 2ms), kEnvironment,
                   [this] { Put(0, 100, [this] { PutAfterShortPauses(); }); });
   }
 
-  // Lets the follower return to a state of 4 MiB over links of 2 MiB/s, while clients write at half of that rate. The
-  // leader takes several snapshots in the time that it needs to send one.
+  // Restarts a follower that has missed 4 MiB of state. The links carry 2 MiB/s and clients write 1 MiB/s, so the
+  // leader takes several new snapshots while it sends one.
   void ReturnUnderLoad() {
     settings_.snapshots.log_bytes = kMiB / 2;
     settings_.snapshots.keep_bytes = kMiB / 8;
@@ -169,7 +169,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
   Term first_term_;
   uint64_t acknowledged_ = 0;
   uint64_t missed_bytes_ = 0;
-  int installed_snapshots_ = 0;  // on the follower
+  int installed_snapshots_ = 0;  // number of snapshots that the follower has installed
   SimScheduler scheduler_{1};
   SafetyChecker safety_checker_{scheduler_, SimCluster::Ids(3)};
   std::unique_ptr<SimCluster> cluster_;
@@ -229,7 +229,7 @@ TEST_F(SlowLinks, ASnapshotFillsALinkWithARoundTripOf100Ms) {
 
 TEST_F(SlowLinks, ASnapshotArrivesFromALeaderWithASlowDisk) {
   MissSnapshot(10 * kMiB);
-  cluster_->disk(leader_).SetExtraLatency(1500ms);  // for reading each of the 11 chunks
+  cluster_->disk(leader_).SetExtraLatency(1500ms);  // delays the read of each of the snapshot's 11 chunks
   const Time begin = scheduler_.now();
   cluster_->Start(follower_);
   EXPECT_TRUE(RunUntil(2min, [&] { return installed_snapshots_ == 1; }));
@@ -269,7 +269,7 @@ TEST_F(SlowLinks, ALeaderWhoseDataChannelIsCutIsReplaced) {
   Put(0, 100);
   EXPECT_TRUE(RunUntil(5s, [&] { return safety_checker_.highest_commit() > committed; }));
   EXPECT_NE(cluster_->leader(), leader_);
-  // The leader waits for four election timeouts, and its followers for one more.
+  // Ideally, failover takes five election timeouts: four until the leader gives up, and one until a follower campaigns.
   PrintRatio("seconds", Seconds(scheduler_.now() - begin), Seconds(5 * settings_.timings.election_timeout));
 }
 

@@ -55,8 +55,8 @@ int Adder::Add(const std::string& key) {
       ++unknown_;
       idempotency_key = client::IdempotencyKeyOf(sum.status());
     } else {
-      // These errors mean that the counter was not incremented. A node returns Unimplemented until all nodes have
-      // reported that they support the add command.
+      // These errors mean that this attempt did not increment the counter. A node returns Unimplemented until all nodes
+      // have reported that they support the add command.
       const bool not_applied = absl::IsUnavailable(sum.status()) || absl::IsUnimplemented(sum.status());
       EXPECT_TRUE(not_applied) << sum.status();
       ++failed_;

@@ -85,8 +85,8 @@ TEST_F(Backups, InterruptedBackupIsResumed) {
   EXPECT_EQ(resumed.exit, 0) << resumed.err;
   EXPECT_THAT(resumed.out, HasSubstr("resumed at"));
   EXPECT_EQ(ReadFile(Path("again")), whole);
-  // Resume from node 2 a backup that was started on node 1. The backup must be valid even if the two nodes have
-  // different snapshots.
+  // Download the first half of a backup from node 1 and resume the download from node 2. The backup must be valid even
+  // if the two nodes have different snapshots.
   WriteFile(Path("other.part"), whole.substr(0, whole.size() / 2));
   EXPECT_EQ(Backup(2, Path("other")).exit, 0);
   EXPECT_EQ(Client({"verify", Path("other")}).exit, 0);

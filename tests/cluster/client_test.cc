@@ -216,8 +216,8 @@ TEST_F(Client, ChangesMembersAndLeader) {
   joined[0]->Signal(SIGCONT);
 }
 
-// If a write gets no response because a majority is down, its outcome is unknown: it may still be applied later. A
-// request with the same idempotency key returns the outcome.
+// If a write gets no response because a majority is down, the write may still be applied later. The client learns the
+// outcome by retrying with the same idempotency key.
 TEST(ClientAlone, AnUnknownOutcomeIsExitStatusFive) {
   TestCluster cluster(3);
   cluster.StartAll();

@@ -230,7 +230,7 @@ TEST_F(Membership, NoWriteIsLostOrFailsWhileAllNodesAreReplaced) {
   for (int old = 1; old <= 3; ++old) {
     const int node = 5 + old;
     const int asked = *voters.rbegin() == old ? *voters.begin() : *voters.rbegin();
-    if (old == 2) cluster_.Kill(old);  // node 2 covers the case that the replaced node is down
+    if (old == 2) cluster_.Kill(old);  // kill node 2 first, to also test replacing a dead node
     EXPECT_EQ(Change(asked, "POST", "/" + cluster_.Name(old) + "/replace", cluster_.MemberJson(node)).status, 200);
     cluster_.StartToJoin(node, asked);
     voters.erase(old);

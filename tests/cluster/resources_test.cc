@@ -1,4 +1,4 @@
-// Tests a server whose log output nobody reads, and one that cannot start threads.
+// Tests how a server behaves if nobody reads its log output, or if it cannot start threads.
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

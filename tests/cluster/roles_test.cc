@@ -22,8 +22,7 @@ std::vector<std::string> RolesIn(const Operation& operation) {
   return operation.security.at(0).at("token").get<std::vector<std::string>>();
 }
 
-// Returns the first role of `needed` that `roles`, a list such as "read,write", does not contain. Returns "" if it
-// contains all of them.
+// Returns the first role in `needed` that is missing from the comma-separated list `roles`, or "" if none is missing.
 std::string Missing(const std::vector<std::string>& needed, const std::string& roles) {
   for (const std::string& role : needed) {
     if (roles.find(role) == std::string::npos) return role;

@@ -16,8 +16,8 @@ namespace {
 
 constexpr int kStreams = 50;
 constexpr int kRounds = 10;
-// How many additional threads or file descriptors are not considered a leak. The counts vary because the server also
-// talks to other nodes.
+// The leak check tolerates this many extra threads or file descriptors. The counts vary because the server also talks
+// to other nodes.
 constexpr int kSlack = 8;
 
 struct Footprint {

@@ -125,8 +125,8 @@ class TestCluster {
   bool WaitForMembers() const;
   // Returns the node's id and addresses as a request body for /api/cluster/members.
   std::string MemberJson(int node) const;
-  // Asks node `asked` to replace the member `node`, and retries until the request is accepted. Use it after restarting
-  // `node` with a new data directory or address.
+  // Sends a request to node `asked` to replace the member `node`, and retries until it is accepted. Call this after
+  // restarting `node` with a new data directory or address.
   bool Replace(int asked, int node) const;
   // Waits until all nodes have the same commit index and have applied everything up to it.
   bool WaitForAgreement() const;

@@ -1,4 +1,4 @@
-// Repeats failures that membership changes have caused in other systems, with and without the rule that prevents them.
+// Reproduces membership bugs of other systems, each with and without the rule that prevents it.
 #include <gtest/gtest.h>
 
 #include "tests/core/driver.h"
@@ -71,8 +71,8 @@ INSTANTIATE_TEST_SUITE_P(RuleOnAndOff, SingleServerChanges, testing::Bool(),
 
 // ---- RethinkDB, 2016: a node that lost its data directory -----------------------------------------------------------
 
-// Node d has lost its data directory and is catching up. Sends it only the start of the log, which ends with an
-// outdated configuration in which d is the only voter.
+// Sends the start of the log to node d, which has lost its data directory. The last entry sent is an outdated
+// configuration in which d is the only voter.
 void SendTheBeginning(DrivenNode& d) {
   d.Ask(Append({.leader = "a", .entries = "1:1 1:2=d/a 1:3=d", .commit = 3, .leader_last = 9}));
   ASSERT_EQ(d.core().configuration(), MembersOf("d"));

@@ -23,7 +23,7 @@ DrivenNode LeaderWithoutMemory(const Limits& limits = kNothingInMemory) {
   return a;
 }
 
-// Simulates a reply from follower b which tells the leader that b's log is empty.
+// Makes follower b report to the leader that b's log is empty.
 void FindEmpty(DrivenNode& node) {
   node.AdvanceClock(50ms);
   node.Step(TimePassed{});

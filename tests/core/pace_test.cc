@@ -86,7 +86,7 @@ TEST(FlowControl, AHeartbeatReplyDoesNotAcknowledgeTheAppendInFlight) {
   EXPECT_EQ(a.core().progress().at("b").match(), Index{1});
 }
 
-// Lets time pass while the peers answer only heartbeats. Returns the calls to b on the data channel.
+// Advances time while the peers answer only heartbeats. Returns the unanswered calls that carry data to peer b.
 std::vector<Call> AnswerOnlyHeartbeats(DrivenNode& a, Duration duration, bool writing = false) {
   std::vector<Call> unanswered;
   for (const Time end = a.now() + duration; a.now() < end && a.core().role() == Role::kLeader; a.Wait(10ms)) {

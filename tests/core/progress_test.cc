@@ -1,4 +1,4 @@
-// Tests the states of a Progress without a core around it.
+// Tests the state transitions of Progress, the leader's record of replication to one peer.
 #include "raft/core/progress.h"
 
 #include <gtest/gtest.h>

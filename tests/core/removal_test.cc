@@ -6,7 +6,7 @@
 namespace raftly {
 namespace {
 
-// Returns a follower of b whose entry 3 is the configuration `members`.
+// Returns a node that follows leader b and has the configuration `members` at log index 3.
 DrivenNode FollowerWithMembers(const std::string& members, bool committed = true) {
   auto a = Follower({.log = "1:1 1:2"});
   a.Ask(AppendRequest{.term = Term{1},

@@ -1,5 +1,4 @@
-// Tests how a leader finds the last entry that its log and a peer's log have in common (§5.3), also if the peer has
-// lost its log.
+// Tests how a leader finds the last entry that it shares with a peer (§5.3), even if the peer has lost its log.
 #include <gtest/gtest.h>
 
 #include <chrono>

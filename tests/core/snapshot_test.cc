@@ -51,7 +51,7 @@ void AnswerChunks(DrivenNode& node, const NodeId& peer, std::optional<Reply> rep
   }
 }
 
-// Simulates a reply from `peer` which tells the leader that the peer's log is empty.
+// Makes `peer` report an empty log to the leader.
 void FindEmpty(DrivenNode& node, const NodeId& peer) {
   node.AdvanceClock(50ms);
   node.Step(TimePassed{});

@@ -19,14 +19,14 @@ namespace raftly::fuzz {
 namespace {
 
 constexpr int kMaxSteps = 64;
-// Each input byte selects a fuzzing step. The values from this one to 95 send a TimeoutNow, FetchEntries or
+// One input byte selects the kind of each fuzzing step. The values 84 to 95 send a TimeoutNow, FetchEntries or
 // FetchSnapshot request.
 constexpr uint8_t kFirstRareRequest = 84;
 
 // ---- Decoding of messages ------------------------------------------------------------------------------------------
 
-// Decodes bytes like the transport. Returns nullopt if they are not a message of this type, or if its contents are
-// invalid. Also checks that the message stays the same when it is encoded and decoded again.
+// Decodes a message as the transport does. Returns nullopt if the bytes are not a valid message of this type. Also
+// checks that the message stays the same when it is encoded and decoded again.
 template <class Message>
 auto Received(std::string_view bytes) {
   Message message;

@@ -26,7 +26,7 @@ constexpr WalOptions kOptions{.reserve_bytes = 64, .low_water_bytes = 64, .segme
 
 constexpr int kMaxFiles = 4;
 
-// The following flags are bits of the fuzzer's first input byte.
+// The following three flags are bits of the fuzzer's second input byte.
 // Correct the checksums of all records before recovery.
 constexpr uint8_t kRightChecksums = 1;
 // Correct the marker records, which state how much of the log was durable.

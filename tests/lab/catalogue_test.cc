@@ -34,7 +34,7 @@ TEST(Catalogue, EveryFileContainsACompleteIncidentWithTheNameOfTheFile) {
   }
 }
 
-// The catalogue must describe all 21 real-world incidents, which Incident::row numbers. At least 18 must be runnable.
+// The catalogue must describe 21 real-world incidents, identified by Incident::row. At least 18 must be runnable.
 TEST(Catalogue, CoversAllIncidentsOfTheList) {
   std::set<int> described, runnable;
   for (const Incident& incident : Incidents()) {

@@ -1,4 +1,5 @@
-// Tests the export to Chrome's trace event format: events have the required fields, and every arrow has a beginning.
+// Tests the export to Chrome's trace event format. Events must have the required fields, and every message arrow must
+// have a start event.
 #include "lab/perfetto.h"
 
 #include <gmock/gmock.h>

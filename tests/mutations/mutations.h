@@ -41,7 +41,7 @@ struct MutationResult {
   bool caught = false;
   std::string by;          // the test or the simulator property that detects the mutation
   uint64_t seeds = 0;      // number of seeds that the simulator ran; 0 for a named test
-  double cpu_seconds = 0;  // CPU time of these seeds
+  double cpu_seconds = 0;  // CPU time that the simulator used for all seeds
   std::string why;         // the reason if the mutation was not caught
 };
 

@@ -1,4 +1,4 @@
-// A peer on the in-memory network whose replies the test determines.
+// A fake peer on the in-memory network. The test decides how it replies.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -7,7 +7,7 @@ namespace {
 
 class MemberTableTest : public ::testing::Test {
  protected:
-  // Records and switches to an uncommitted configuration in which node2 has the given details.
+  // Adds an uncommitted configuration at `index` and makes it current. `node2` is its member record for node2.
   void Append(Index index, const Member& node2) {
     table_.Record(index, EncodeMembers(BuildMembers(both_, {{"node2", node2}})));
     EXPECT_TRUE(table_.SwitchTo(both_, index, /*commit=*/index - 1));

@@ -161,9 +161,9 @@ TEST_F(DamagedNode, FetchesTheMissingEntriesFromAPeerThatHasTheNextEntry) {
 }
 
 TEST_F(DamagedNode, IsRepairedOverALinkOnWhichEveryReplyExceedsTheCallTimeout) {
-  constexpr Duration kTransferTime = std::chrono::seconds(11);  // a little more than 1 MiB at 100 KiB/s
+  constexpr Duration kTransferTime = std::chrono::seconds(11);  // sending 1 MiB at 100 KiB/s takes almost this long
   ScriptedNode server(config_, *files_);
-  Time link_free_at;  // the replies of all peers share one link
+  Time link_free_at;  // when the link, which all peers share, can carry the next reply
   server.transport.peers = [&](const Request& request, ReplyFn reply) {
     link_free_at = std::max(link_free_at, server.loop.Now()) + kTransferTime;
     server.loop.PostAt(link_free_at,

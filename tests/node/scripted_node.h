@@ -1,4 +1,4 @@
-// A real node on a simulated clock, whose peers are played by the test. Single-threaded.
+// Runs a real node on one thread with a simulated clock. The test supplies the messages of the node's peers.
 #pragma once
 
 #include <memory>

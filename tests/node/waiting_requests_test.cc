@@ -35,7 +35,7 @@ class WaitingRequest : public ::testing::Test {
                        files_};
 };
 
-// The node leads. A membership change waits, because node2 has not acknowledged the previous change yet.
+// Fixture with a leader that must delay a membership change, because node2 has not acknowledged the previous change.
 class WaitingChange : public WaitingRequest {
  protected:
   static constexpr Duration kDeadline = 7ms;
@@ -59,7 +59,7 @@ class WaitingChange : public WaitingRequest {
                                server_.loop.Now() + timeout, std::move(done));
     server_.loop.Advance(0ms);
   }
-  // Acknowledges all appends so far, and all later ones immediately.
+  // Acknowledges all pending appends. From then on, each new append is acknowledged immediately.
   void Acknowledge() {
     acknowledging_ = true;
     for (ReplyFn& reply : std::exchange(unacknowledged_, {})) reply(Reply(AppendReply{.term = {1}, .success = true}));
@@ -93,7 +93,8 @@ TEST_F(WaitingChange, FailsAsSoonAsTheNodeStops) {
   EXPECT_EQ(result_, StoppingError());
 }
 
-// KvService retries a write after Aborted. After DeadlineExceeded, it must report that the outcome is unknown.
+// A command that was never sent must fail with Aborted, which tells the caller that a retry is safe. DeadlineExceeded
+// would mean that the outcome is unknown.
 TEST_F(WaitingRequest, AnUnsentCommandIsAbortedEvenIfItsDeadlinePassesMeanwhile) {
   FollowNode2();
   server_.transport.peers = [this](const Request&, ReplyFn reply) {

@@ -123,7 +123,8 @@ TEST(Segments, NewSegmentNeverReusesNameOfNeededOne) {
   EXPECT_EQ(opened.entries, wanted);
 }
 
-// The log must still open if it contains entries that overwrote entries of a segment that compaction has deleted.
+// A new leader overwrites entries of the first segment, and then compaction deletes that segment. The log must still
+// open.
 TEST(Segments, EntryThatReplacedOneInDeletedSegmentIsCoveredBySnapshot) {
   FaultyFiles files;
   {

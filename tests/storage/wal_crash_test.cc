@@ -121,8 +121,7 @@ class History {
     if (!::testing::Test::HasFailure() && possible_.size() > 1) Synced();
   }
 
-  // Takes the result of a log operation. An error means that the simulated power failed, so the function then crashes
-  // the file system and reopens the log.
+  // If `status` is an error, the simulated power has failed. In that case, crashes the file system and reopens the log.
   void CrashIfFailed(const absl::Status& status) {
     if (status.ok()) {
       files_.operations_until_power_loss = -1;

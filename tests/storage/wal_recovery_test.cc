@@ -145,8 +145,8 @@ TEST(WalRecovery, CorruptBatchWithoutProofOfSyncIsCutOff) {
   }
 }
 
-// Recovery checks a large log in parallel, in parts of 1 MiB. Its error must name the first corrupt record in the file,
-// whichever one it finds first.
+// Recovery checks a large log in parallel, in parts of 1 MiB. The error must name the first corrupt record in the file,
+// even if a later one is found sooner.
 TEST(WalRecovery, FirstCorruptRecordOfLargeLogIsNamed) {
   FaultyFiles files;
   {

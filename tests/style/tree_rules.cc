@@ -188,7 +188,7 @@ class DrawFinder {
   bool IsDraw(const std::string& word, size_t begin, bool has_arguments) const {
     const bool of_object = begin > 0 && (code_[begin - 1] == '.' || code_[begin - 1] == '>');
     if (of_object) return word == "Below" || word == "Between" || word == "Chance";
-    // A plain random() calls a standard engine and generates a number. In random().Below(2), it is only an accessor.
+    // A plain random() generates a number. In random().Below(2), however, random() only returns the generator.
     if (word == "random" || word == "random_") return !has_arguments && Next() != '.';
     return drawing_.contains(word);
   }

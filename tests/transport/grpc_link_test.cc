@@ -1,4 +1,4 @@
-// Tests the two connections of GrpcTransport over a link that is slow, stalled or dead.
+// Tests GrpcTransport's control and data connections to a peer, over a link that is slow, stalled or dead.
 #include <gtest/gtest.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -26,7 +26,7 @@ constexpr auto kAborted = absl::StatusCode::kAborted;
 
 Request Heartbeat() { return Append("a"); }
 Request EntryOf(size_t bytes) {
-  const Term term{bytes};  // the encoder relies on entries with the same index and term being equal
+  const Term term{bytes};  // entries with the same index and term must be equal, so vary the term by size
   return AppendRequest{
       .term = term, .leader = "a", .entries = {{.index = {1}, .term = term, .data = Bytes(std::string(bytes, 'x'))}}};
 }
@@ -64,7 +64,7 @@ class GrpcLinkTest : public testing::Test {
     config_.peers = {{"b", host + ":" + std::to_string(port_)}};
     ASSERT_TRUE(a_.emplace(config_).Start([](const Request&, ReplyFn) {}).ok());
   }
-  void TearDown() override { link_.reset(); }  // ends stalled writes, for which Stop would wait
+  void TearDown() override { link_.reset(); }  // otherwise stalled writes would block the transports' Stop
   // Sends a request whose result does not matter.
   void Send(const Request& request) {
     a_->Call("b", request, kLong, [](const absl::StatusOr<Reply>&) {});
@@ -129,14 +129,14 @@ TEST_F(GrpcLinkTest, LargeAndEmptyChunksInFlightArriveInOrder) {
   for (uint64_t i = 0; i < 20; ++i) ASSERT_TRUE(arrived_.Take().value().request == chunk(i)) << i;
 }
 
-// At the limit of unanswered requests, the thread that sends a reply also handles the next request. The transport's own
-// thread must not handle a later request meanwhile.
+// When too many requests are unanswered, the next one waits and is then handled by the thread that sends a reply. The
+// transport's own thread must not handle a later request meanwhile.
 TEST_F(GrpcLinkTest, RequestIsNotOvertakenWhileAnotherThreadHandlesIt) {
   constexpr uint64_t kLimit = 256;
   std::vector<Arrived> held;
   before_arrival_ = [&](const Request& request) {
     if (request != Chunk(kLimit, 0)) return;
-    held[1].reply(InstallSnapshotReply{});  // makes room for the next request
+    held[1].reply(InstallSnapshotReply{});  // drops below the limit of unanswered requests
     held[2].reply = nullptr;
     EXPECT_FALSE(arrived_.Take(50ms));
   };
@@ -148,7 +148,8 @@ TEST_F(GrpcLinkTest, RequestIsNotOvertakenWhileAnotherThreadHandlesIt) {
   EXPECT_TRUE(Eventually([&] { return arrived_.size() == 2; }));
 }
 
-// At 20 MiB/s and a round trip of 100 ms, 2 MiB are sent before the first window update can return.
+// The initial HTTP/2 flow-control window must be large. At 20 MiB/s and a round trip of 100 ms, a node sends 2 MiB
+// before the first window update can arrive.
 TEST_F(GrpcLinkTest, NewConnectionCarries3MiBWithoutWindowUpdate) {
   Start();
   ASSERT_EQ(RoundTrip(EntryOf(1)), kOk);
@@ -180,7 +181,7 @@ TEST_F(GrpcLinkTest, BothConnectionsHaveAShortTcpUserTimeout) {
   ASSERT_EQ(RoundTrip(EntryOf(1)), kOk);
   std::set<int> timeouts_ms;
   for (int fd = 0; fd < 1024; ++fd) {
-    sockaddr_in6 peer{};  // an IPv4 address has its port at the same offset
+    sockaddr_in6 peer{};  // also works for IPv4, because sockaddr_in stores the port at the same offset
     socklen_t size = sizeof peer;
     if (getpeername(fd, reinterpret_cast<sockaddr*>(&peer), &size) != 0 || ntohs(peer.sin6_port) != port_) continue;
     int timeout_ms = 0;
@@ -196,13 +197,13 @@ TEST_F(GrpcLinkTest, ConnectionsCloseWhenTheNameResolvesToAnotherAddress) {
   Start({}, "host-b");
   ASSERT_TRUE(Eventually([&] { return RoundTrip(Heartbeat()) == kOk && RoundTrip(EntryOf(1)) == kOk; }));
   *address = "127.0.0.2";
-  Call(Vote("a"), 1ms);  // the timeout triggers a lookup
+  Call(Vote("a"), 1ms);  // this call times out, which makes the transport resolve the host name again
   EXPECT_TRUE(Eventually([&] { return link_->closed() == link_->accepted(); }));
 }
 
 TEST_F(GrpcLinkTest, ForwardRequestThatDoesNotFitIntoTheQueueIsAborted) {
   Start();
-  Call(Forward(65 << 20));  // more than the stream's queue holds
+  Call(Forward(65 << 20));  // a request of 65 MiB does not fit into the stream's send queue
   EXPECT_EQ(codes_.Take(0s), kAborted);
 }
 

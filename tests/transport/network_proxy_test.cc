@@ -113,8 +113,7 @@ TEST_F(NetworkProxyTest, DropsRequestAtReceiver) {
   ExpectBlackHole();
 }
 
-// The status Aborted tells a follower that its forwarded commands were never sent, so it can fail its clients' requests
-// immediately.
+// The status Aborted tells a follower that its forwarded commands were never sent, so they can safely be retried.
 TEST_F(NetworkProxyTest, DroppedForwardRequestFailsWithAborted) {
   a.Install("a", "b", Drop{});
   a.proxy.Call("b", ForwardRequest{.from = "a"}, 1s, answers.Callback());

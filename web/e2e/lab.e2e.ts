@@ -114,8 +114,8 @@ it("drops a message in flight, and keeps everything before it", async () => {
   const diagram = diagrams().first();
   await diagram.focus();
   const lose = page.getByRole("button", { name: /^Drop message/ });
-  // Find a message in flight, which lasts only about a millisecond. Move to a time when there is a leader, zoom in, and
-  // then step forward until a message appears.
+  // Move to a time when there is a leader, zoom in, and step forward until a message appears. The steps must be small,
+  // because a message is in flight for only about a millisecond.
   for (let i = 0; i < 20; i++) await diagram.press("ArrowRight");
   for (let i = 0; i < 22; i++) await diagram.press("+");
   const message = await eventually("a message in flight", async () => {

@@ -15,8 +15,7 @@ const { state, interrupted } = restore();
 const store = createStore(reduce, state);
 persist(store);
 
-// Whether the event stream has been opened. It is opened only once the user is authorized, or the server would reject
-// it.
+// Whether the event stream has been opened. The page waits until the user is authorized before opening the stream.
 let connected = false;
 const enter = () => {
   if (connected) return;

@@ -18,8 +18,8 @@ namespace {
 constexpr Duration kFinalFlushTimeout = std::chrono::seconds(1);
 constexpr int kPollMs = 100;
 
-// Returns how many bytes to write with one call: as many whole lines as fit into PIPE_BUF, because a pipe accepts these
-// at once. Longer writes could mix the lines of several processes that share the pipe.
+// Returns the size of the next write: as many whole lines as fit into PIPE_BUF. Writes up to that size are atomic, so
+// lines from several processes that share a pipe are not interleaved.
 size_t WriteSize(std::string_view bytes) {
   if (bytes.size() <= PIPE_BUF) return bytes.size();
   const size_t end = bytes.rfind('\n', PIPE_BUF - 1);

@@ -13,9 +13,9 @@
 namespace raftly {
 namespace {
 
-// While there is no leader, elections are logged at growing intervals. This is the first interval.
+// Initial interval between log lines about elections. The interval grows while there is no leader.
 constexpr Duration kMinElectionLogInterval = std::chrono::seconds(1);
-// While there is no leader, elections are logged at growing intervals. This is the longest one.
+// Maximum interval between log lines about elections while there is no leader.
 constexpr Duration kMaxElectionLogInterval = std::chrono::minutes(1);
 
 template <class Tag>
@@ -88,8 +88,8 @@ void NodeLogger::OnStep(Time now, const RaftCore& core) {
   std::vector<NodeId> responded;
   for (const auto& [peer, progress] : core.progress()) {
     const auto failed = unreachable_.find(peer);
-    // A new leader initializes last_contact before any reply arrives. So skip peers that have not answered an append in
-    // this term, which `confirmed` records.
+    // A recent last_contact does not prove that a peer is reachable, because a new leader sets it before any reply
+    // arrives. So skip peers that have not answered an append in this term.
     if (failed == unreachable_.end() || !progress.confirmed()) continue;
     if (progress.last_contact() > failed->second) responded.push_back(peer);
   }

@@ -61,8 +61,8 @@ uint64_t StateNumber(Role role) {
   return 0;
 }
 
-// Maps a proposal's status to its `outcome` label. Unavailable can mean a normal shutdown or a disk failure, so
-// `disk_failed` says which.
+// Maps a proposal's status to its `outcome` label. A shutdown and a disk failure both give the status Unavailable, so
+// `disk_failed` is needed to tell them apart.
 ProposalOutcome OutcomeOf(const absl::Status& status, bool disk_failed) {
   switch (status.code()) {
     case absl::StatusCode::kOk:
@@ -237,8 +237,7 @@ void NodeMetrics::OnStep(Time now, const RaftCore& core) {
 }
 
 void NodeMetrics::WatchPeers(Time now, const RaftCore& core) {
-  // A new leader does not know its peers' match indexes yet, so it waits one interval before it first records their
-  // lag.
+  // A new leader does not know its peers' match indexes yet, so delay the first sample of the replication lag.
   if (!std::exchange(leads_, true)) next_lag_ = now + kLagEvery;
   const bool observe_lag = now >= next_lag_;
   if (observe_lag) next_lag_ = next_lag_ + kLagEvery > now ? next_lag_ + kLagEvery : now + kLagEvery;

@@ -134,8 +134,8 @@ std::shared_ptr<const TokenTable> AccessControl::Tokens() const {
   return tokens_;
 }
 
-// Authenticates a request from another node by its certificate, and returns nullptr for any other sender. The caller is
-// the client named in kCallerHeader. Without that header it is the node itself, with read-only access.
+// Authenticates another node by its TLS certificate, and returns nullptr if the sender is not a node. Returns the
+// client named in kCallerHeader. If that header is absent, returns the node itself, with read-only access.
 std::shared_ptr<const Caller> AccessControl::AuthenticateNode(const HttpRequest& request) const {
   if (request.client == nullptr) return nullptr;
   const auto& presented = request.client->peer_names;

@@ -24,8 +24,8 @@ class AllowedHosts {
   // Checks a Host header. IP addresses are always allowed, because DNS rebinding needs a host name. An empty value is
   // allowed too, because browsers never send one.
   bool AllowsHost(std::string_view host) const;
-  // Whether web pages from `origin`, such as "https://host:port", may send requests. Only the hosts passed to the
-  // constructor as `others` are allowed.
+  // Whether web pages from `origin`, such as "https://host:port", may send cross-origin requests. Only the hosts in the
+  // constructor's `others` list may do so.
   bool AllowsOrigin(std::string_view origin) const;
 
   // Whether `text` is a valid host pattern, such as "name", "name:port", ".domain" or "*".

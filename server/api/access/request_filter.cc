@@ -8,9 +8,8 @@
 namespace raftly {
 namespace {
 
-// Whether the request comes from a web page of another origin. Browsers send Origin with every request that could
-// change something, and with every request whose response a page of another origin wants to read. Other clients usually
-// do not send it.
+// Whether the request comes from a web page of another origin. Browsers send the Origin header with all writes and with
+// cross-origin reads by scripts. Other clients usually omit it.
 bool IsCrossOrigin(const HttpRequest& request) {
   const std::string_view origin = request.header("Origin");
   if (origin.empty()) return false;
@@ -60,7 +59,7 @@ HttpResponse RequestFilter::LimitRejections(const HttpRequest& request, HttpResp
     if (policy_.on_rejected) policy_.on_rejected(request, rejection.status);
     return rejection;
   }
-  // Status 429 slows down attempts to guess a token. If this node uses no tokens, it is not needed.
+  // Rate limiting exists to slow down token guessing, so skip it if this node requires no tokens.
   if (policy_.access == nullptr || !policy_.access->requires_token()) return rejection;
   HttpResponse limited = ErrorResponse(429, "too many rejected requests from this address, retry later");
   limited.headers.emplace_back("Retry-After", "1");

@@ -22,8 +22,8 @@ struct CompletedRequest {
   const HttpRequest* request = nullptr;  // null if the HTTP server rejected the request; valid only during the callback
   std::string_view method;
   std::string_view target;
-  // The matching route, as passed to Router::Add. Empty if the path is unknown or the request was rejected before
-  // routing.
+  // The route that matches the request's path, as passed to Router::Add. Empty if no route matches or `request` is
+  // null.
   std::string_view route;
   bool changes_cluster = false;  // whether this is an administrative request, which goes to the audit log
   int status = 0;

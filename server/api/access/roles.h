@@ -11,7 +11,7 @@
 
 namespace raftly {
 
-// No role includes another. A token may have several roles.
+// The permissions that a token can have. Roles are independent, so kWrite, for example, does not imply kRead.
 enum class AccessRole {
   kRead,     // may read keys, the status, the log, metrics and events
   kWrite,    // may change keys

@@ -24,8 +24,7 @@ struct NodeSummary {
   uint64_t log_bytes = 0;       // size of the log on disk
   std::vector<SnapshotTransferStatus> snapshot_transfers = {};
   bool reachable = false;
-  // Why the node is unreachable. If it is reachable, this is the error from its /status, for example that a peer
-  // belongs to another cluster.
+  // Why the node is unreachable. For a reachable node, holds any error that the node itself reports in /status.
   std::string error = {};
 
   bool operator==(const NodeSummary&) const = default;

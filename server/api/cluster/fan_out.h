@@ -43,8 +43,8 @@ class FanOut {
   FanOut(NodeId self, Nodes nodes, Handler own, PeerClientInterface& peers);
   ~FanOut();
 
-  // Sends each node its request, and returns one result per node. Waits for peers until slightly after kTimeout at
-  // most. The request to this node itself has no timeout.
+  // Sends each node its request, and returns one result per node. Stops waiting for peers shortly after kTimeout. The
+  // request to this node itself has no timeout.
   Bodies Send(const std::map<NodeId, HttpRequest>& requests);
   Bodies Broadcast(const HttpRequest& request);
 

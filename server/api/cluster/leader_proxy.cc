@@ -35,8 +35,7 @@ HttpResponse LeaderProxy::Run(const HttpRequest& request,
       if (auto response = handle_locally()) return *std::move(response);
       retry_at = std::min(until, SteadyNow() + kPause);
     } else if (!request.header(kForwardedHeader).empty()) {
-      // Another node has forwarded this request. Do not forward it again: that node will learn of the new leader
-      // itself.
+      // Never forward a request twice. The node that forwarded this request will find the new leader itself.
       return ErrorResponse(503, "this node is not the leader");
     } else if (!view.leader.empty()) {
       // A response with status 503 means that the request had no effect. So it can be sent to the next leader, if there

@@ -65,8 +65,8 @@ void LinkChanges::Add(const NodeId& node, const std::string& answer) {
     const Counts now{link.Get<uint64_t>("appends"), link.Get<uint64_t>("votes"), link.Get<uint64_t>("losses")};
     if (!document.ok()) return;
     const Counts before = std::exchange(seen->second[ends], now);
-    // Both ends of a link count each request. Use only the sender's count, which includes lost requests. Losses are
-    // counted only by the node where they happen, so add those of both ends.
+    // Sender and receiver both count a request, so use only the sender's count, which includes lost requests. A loss is
+    // counted only by the node that dropped the message, so sum the losses of both nodes.
     const bool sender = ends.first == node;
     const Counts more{.appends = sender ? Since(before.appends, now.appends) : 0,
                       .votes = sender ? Since(before.votes, now.votes) : 0,

@@ -170,7 +170,7 @@ void ClusterWatcher::PollNodes(Topics topics) {
 
 void ClusterWatcher::AskNode(const NodeId& node, Topics topics) {
   const FanOut::Body status = fan_out_.SendTo(node, StatusRequest());
-  // If the status request failed, send this node no further requests and reuse the error.
+  // If the node's status request failed, skip the other requests to it and report the same error for each.
   const auto ask = [&](Topic topic, const HttpRequest& request) -> std::optional<FanOut::Body> {
     if (!topics.Has(topic)) return std::nullopt;
     return status.ok() ? fan_out_.SendTo(node, request) : status;

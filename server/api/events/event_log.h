@@ -76,9 +76,8 @@ class EventLog {
     uint64_t states = 0;
     uint64_t links = 0;
   };
-  // Returns the cursor for a new reader, which gets the current state of its topics and all future events. `last_id` is
-  // the client's Last-Event-ID header. If it is valid, the reader also gets the changes that it missed since that
-  // event.
+  // Returns the cursor for a new reader, which starts with the current state of its topics. `last_id` is the client's
+  // Last-Event-ID header. If that id is valid, the reader also gets the later changes that are still stored.
   Cursor Connect(std::string_view last_id = {}) const;
 
   // Returns the events after the cursor, in order, and advances the cursor.

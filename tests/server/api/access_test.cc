@@ -160,15 +160,15 @@ TEST_F(AccessTest, CallerHeaderIsAcceptedFromNodesOnly) {
   EXPECT_EQ(HandleLocally(request).status, 200);
   request.headers = {{kCallerHeader, "reader;read"}};
   EXPECT_EQ(HandleLocally(request).status, 403);
-  // A request from another node that does not name the original caller has read access only.
+  // A request from a peer node gets only read access if it lacks the header that names the original caller.
   request.headers = {};
   EXPECT_EQ(HandleLocally(request).status, 403);
   request.method = "GET";
   EXPECT_EQ(HandleLocally(request).status, 200);
 }
 
-// The certificate authority of the nodes may also sign certificates for clients or other servers. These must not be
-// treated as nodes.
+// The nodes' certificate authority may also sign certificates for clients or other servers. The holder of such a
+// certificate must not be treated as a node.
 TEST_F(AccessTest, CallerHeaderIsIgnoredIfCertificateNamesNoMember) {
   HttpRequest request{.method = "PUT", .target = "/keys/k", .headers = {{kCallerHeader, "writer;write"}}};
   request.client = std::make_shared<ClientInfo>(

@@ -182,8 +182,8 @@ TEST(LinkChanges, CountsSinceLastTake) {
   changes.Add("b", Links(7, 0));
   EXPECT_THAT(changes.Take(), IsEmpty());
   changes.Add("a", Links(13, 1));
-  // Both ends of a link count the same appends, so b's appends are ignored. They see different losses, so b's losses
-  // are added to a's.
+  // Nodes a and b both count the same appends on their link, so only a's count is used. Each node sees different lost
+  // messages, so the loss counts are added up.
   changes.Add("b", Links(9, 2));
   EXPECT_EQ(ToJson(changes.Take()), R"({"links":[{"from":"a","to":"b","appends":3,"votes":0,"losses":3}]})");
   EXPECT_THAT(changes.Take(), IsEmpty());

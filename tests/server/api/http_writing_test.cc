@@ -32,7 +32,7 @@ using ::testing::Not;
 using namespace std::chrono_literals;
 
 constexpr size_t kMiB = size_t{1} << 20;
-// The size of a response that does not fit into the socket buffers between a client and a server on this machine.
+// A response of this size is too large for the socket buffers of a local connection.
 constexpr size_t kTooMuch = 32 * kMiB;
 // Size of a slow client's socket receive buffer. It is small, so that the server has to hold most of a response.
 constexpr int kSmallBuffer = 4096;

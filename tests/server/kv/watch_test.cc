@@ -315,8 +315,8 @@ TEST(ChangeLogTest, ReadingStopsAtEachLimit) {
   EXPECT_THAT(read({Index{20}}, end, 100, 20), ElementsAre(20)) << "a position in the future is kept";
 }
 
-// The change log never keeps only part of the changes that one Raft entry made. If they exceed its size limit, it keeps
-// them all until the next entry is applied.
+// The store's change log keeps or drops all changes of one Raft entry together. Even if they exceed its size limit, it
+// keeps them until a later entry changes a key.
 TEST(ChangeLogTest, ChangesOfAnEntryAreKeptOrDroppedTogether) {
   ChangeLog log(kSmall);
   std::vector<Change> changes(100, Change{.key = "k", .value = Bytes("v")});

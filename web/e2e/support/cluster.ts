@@ -22,7 +22,7 @@ export interface Access {
   token?: string;
 }
 
-// Creates an access token with the given comma-separated roles. Returns the token and its entry for the token file.
+// Creates an access token with the given comma-separated roles. Returns the token and the entry to put in tokens.json.
 export function newToken(name: string, roles: string): [token: string, line: string] {
   const [token, ...line] = execFileSync(SERVER, ["-new-token", name, roles], { encoding: "utf8" }).split("\n");
   return [token!, line.join("\n")];

@@ -66,8 +66,7 @@ export function openEventStream({ onFrame, onStatus }: EventStreamHandlers): () 
   };
 }
 
-// Parses one event of the stream. Returns undefined if it is malformed. Unknown event types pass, and are ignored
-// later.
+// Parses one event of the stream, or returns undefined if it is malformed. Does not check that the event type is known.
 export function parseFrame(text: string): Frame | undefined {
   try {
     const frame: unknown = JSON.parse(text);

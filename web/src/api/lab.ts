@@ -68,7 +68,7 @@ export interface Incident {
   switches: string[];
   checker: string;
   measure?: string;
-  // Set if the incident cannot be reproduced yet. Names the feature that Raftly would need for it.
+  // The feature that Raftly still lacks to reproduce this incident. Absent if the incident can be reproduced.
   waits_for?: string;
   on?: Experiment;
   off?: Experiment;

@@ -12,8 +12,8 @@ export interface NewMember {
 const BASE = "/api/cluster/members";
 const pathOf = (id: string) => `${BASE}/${encodeURIComponent(id)}`;
 
-// Adds a node to the cluster. Unless `force` is set, the server rejects the change if a majority of the new voters is
-// unreachable, because nothing could be committed afterwards.
+// Adds a node to the cluster. Unless `force` is set, the server rejects the change if too few voters of the resulting
+// configuration are reachable to form a majority.
 export function addMember(node: NewMember, force = false) {
   return request<Members>("POST", BASE, { body: { ...node, force } });
 }

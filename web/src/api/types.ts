@@ -84,7 +84,7 @@ export interface Member {
   http: string;
   role: MemberRole;
   incarnation: string;
-  // Last log index known to be replicated on this member. Only the leader reports it, like `progress` and `version`.
+  // Last log index known to be replicated on this member. Only the leader reports this field and the next two.
   match_index?: number;
   progress?: "probe" | "replicate" | "snapshot";
   version?: string;

@@ -1,7 +1,7 @@
 // GET /api/watch: a stream of changes to keys.
 //
-// This module uses fetch and not EventSource, which hides the status of an error response. The status 410 is important:
-// it means that changes are missing, so the page must list the keys again.
+// This module uses fetch, because EventSource hides the HTTP status of an error response. We need to detect status 410,
+// which means that changes were missed and the page must list the keys again.
 import { toRequestError } from "@/api/request";
 
 export interface KeyChange {
@@ -53,7 +53,7 @@ export async function watchKeys({
   onOpen();
   try {
     for await (const { event, id, data } of events(response.body)) {
-      // Apart from "message", the server sends only "gone", which means that we read too slowly and missed changes.
+      // The only other event type is "gone", which means that the server no longer stores the changes that we need.
       if (event !== "message") return "lost";
       const change = parseChange(data);
       if (change) onChange(change);

@@ -4,7 +4,7 @@
 import { pathOf } from "@/api/keys";
 import { request, RequestError, type ApiResponse } from "@/api/request";
 
-// A write to one key. It succeeds only if the key has `expectedVersion`, where 0 means that the key must not exist.
+// A write to one key. A put or delete succeeds only if the key has `expectedVersion` (0 if the key must not exist).
 export type Write =
   | { op: "put"; key: string; value: string; expectedVersion: number }
   | { op: "delete"; key: string; expectedVersion: number }

@@ -50,8 +50,8 @@ export const leaderCrash: Scenario = {
   },
 };
 
-// Verifies that the new leader can commit, by writing a key. If the isolated node serves this page, no write can reach
-// the new leader, so the function waits for the leader's no-op entry to commit instead.
+// Writes a key to verify that the new leader can commit. If the isolated node serves this page, no write can reach the
+// new leader, so the function only checks that the commit index has advanced since the scenario began.
 async function commitUnder(
   context: ScenarioContext,
   leader: string,

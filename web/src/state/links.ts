@@ -121,7 +121,7 @@ export function nodeFaultOf(chaos: ChaosState | null, node: string, all: readonl
   return kind !== "healthy" && faults.every((fault) => labelOf(fault) === label) ? { kind, label } : undefined;
 }
 
-// Returns the label of the edge between `a` and `b`. Omits faults that the nodes in `faulty` show in their own labels.
+// Returns the label of the edge between `a` and `b`. Omits any fault that is already shown on one of the two nodes.
 export function edgeLabelOf(
   chaos: ChaosState | null,
   a: string,

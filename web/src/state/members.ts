@@ -1,4 +1,4 @@
-// Finds the roles of the cluster's members, and changes of the membership.
+// Looks up the roles of cluster members, and detects membership changes.
 import type { Cluster, ClusterNode, MemberRole, Members } from "@/api/types";
 
 // Returns the role of a node. Until the members are known, every node counts as a voter.

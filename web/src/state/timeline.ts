@@ -92,7 +92,7 @@ function describe(frame: Frame): Pick<TimelineEvent, "kind" | "title" | "detail"
   }
 }
 
-// Adds a timeline entry when the event stream disconnects or reconnects, because cluster events may be missing between.
+// Adds a timeline entry when the event stream disconnects or reconnects, to show where cluster events may be missing.
 function connectionChanged(
   timeline: Timeline,
   { status, at }: { status: Connection["status"]; at: number },

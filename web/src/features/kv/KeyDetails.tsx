@@ -8,7 +8,7 @@ import type { RowActions } from "@/features/kv/rowActions";
 import { useWrite } from "@/features/kv/useWrite";
 import { PrintableText } from "@/features/kv/PrintableText";
 
-// Matches integer values. Only they get an "Add" button, because the server can increment only 64-bit integers.
+// Matches integers. The "Add" button appears only for such values, because the server cannot increment anything else.
 const NUMBER = /^-?\d{1,19}$/;
 
 export function KeyDetails({

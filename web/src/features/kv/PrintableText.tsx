@@ -1,6 +1,6 @@
 import { partsOf } from "@/features/kv/escapes";
 
-// Only this many leading characters are scanned for invisible ones, because values can be very long.
+// Limits how much of a text is searched for invisible characters, because values can be very long.
 const MAX_SCANNED_CHARS = 20_000;
 
 // Shows text that may contain any characters. Invisible characters appear as escapes, and right-to-left text does not

@@ -51,8 +51,8 @@ export function findSpan({ spans }: KeyList, key: string) {
   return spans.find(({ until }) => until === null || compareKeys(key, until) <= 0);
 }
 
-// Returns the list with the changes applied. Ignores keys beyond the loaded range, and changes that it already
-// contains.
+// Returns the list with the changes applied. Skips changes that the list already reflects, and changes to keys beyond
+// the loaded range.
 export function applyChanges(list: KeyList, changes: Iterable<KeyChange>): KeyList {
   const relevant = [...changes].filter(({ key, version }) => version > (findSpan(list, key)?.index ?? Infinity));
   if (relevant.length === 0) return list;

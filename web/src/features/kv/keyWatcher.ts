@@ -45,8 +45,8 @@ export class KeyWatcher {
   // since the list was read.
   #lastId = "";
   #retryMs = FIRST_RETRY_MS;
-  // Changes not yet applied to the list, by key. They are held back while a list request is in flight, because its
-  // response may be older than they are.
+  // Changes not yet applied to the list, by key. Changes wait here while keys are being fetched, so that an older
+  // response cannot overwrite them.
   readonly #pending = new Map<string, KeyChange>();
   #reads = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -149,7 +149,7 @@ export class KeyWatcher {
     this.#retryMs = Math.min(this.#retryMs * 2, MAX_RETRY_DELAY_MS);
   }
 
-  // Runs the list request `read`, and holds back incoming changes until it ends, because its result may lack them.
+  // Calls `read` to fetch keys. Changes that arrive meanwhile are applied later, because the response may miss them.
   async #withFlushPaused<Result>(read: () => Promise<Result>): Promise<Result> {
     ++this.#reads;
     try {

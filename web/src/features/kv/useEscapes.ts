@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { escapeText, needsEscapes, unescapeText } from "@/features/kv/escapes";
 
-// State of a form's text fields, with one shared switch that decides whether they use escape sequences such as \n.
+// Holds the text fields of a form, and a switch that turns escape sequences such as \n on or off for all fields.
 export function useEscapes<Name extends string>(initial: Record<Name, string>) {
   const names = Object.keys(initial) as Name[];
   const map = (texts: Record<Name, string>, change: (text: string) => string) =>

@@ -1,5 +1,5 @@
-// Shows the diagrams of an experiment's two runs, one with and one without the selected protections (safety rules).
-// They share one time cursor and the controls for playback and zoom.
+// Shows the diagram of a simulated run. If the user has disabled protections (safety rules), a second diagram shows the
+// run without them. Both diagrams share the time cursor and the controls for playback and zoom.
 import { useCallback, useEffect, useMemo, useState } from "react";
 import { Button } from "@/components/Button";
 import { classNames } from "@/components/classNames";
@@ -40,7 +40,7 @@ export function Diagrams({ runs, cursor, evidence, chosen, vertical, onTurn, onM
   const move = useCallback((t: number) => onCursor(t), [onCursor]);
   const play = usePlay(end, cursor, move);
 
-  // When the user selects the result of a check, zoom to the trace events that are the evidence for it.
+  // When the user selects a check's result, zoom in on the events that led to that result.
   useEffect(() => {
     const run = evidence && runs[evidence.run];
     const times = evidence?.events.map((event) => run?.trace.events[event]?.t ?? 0) ?? [];

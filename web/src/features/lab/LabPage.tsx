@@ -1,5 +1,5 @@
-// The lab page. It reproduces real-world incidents in the simulator, with and without the safety rule ("protection")
-// that prevents them, and lets the user inspect and edit the runs.
+// The lab page. It simulates a real-world incident with and without the safety rule ("protection") that prevents the
+// incident. The user can inspect and edit both runs.
 import { useCallback, useState } from "react";
 import { isSaved, savePage } from "@/api/lab";
 import { Button } from "@/components/Button";

@@ -46,7 +46,7 @@ export interface Mark {
 
 export interface DiagramData {
   nodes: string[];
-  // Configured duration of the experiment. The trace continues after it, while faults are healed and all keys are read.
+  // Configured duration of the experiment. The trace is longer, because the run then heals faults and reads all keys.
   duration: number;
   end: number;
   messages: Message[];

@@ -40,15 +40,15 @@ export const createSwarmSetup = (swarm: number, nodes: number): ExperimentSetup 
   switches: [],
 });
 
-// Builds a setup from the baseline experiment `on` and the comparison experiment `off`. `switches` gets the protections
-// that only `off` disables.
+// Builds the editor's setup from two experiments. `on` becomes the baseline, and `switches` lists the protections
+// (safety rules) that are enabled in `on` but disabled in `off`.
 export const setupFromRuns = (on: Experiment, off: Experiment | undefined): ExperimentSetup => ({
   experiment: on,
   switches: off ? off.off.filter((name) => !on.off.includes(name)) : [],
 });
 
-// Builds a setup from a shared link, which holds only the experiment with protections disabled. The baseline run
-// enables all of them again or, if the link names an incident, only those that the incident is about.
+// Builds the editor's setup from the experiment in a shared link. Derives the baseline run by re-enabling the disabled
+// protections (safety rules). If the link names an incident, only that incident's protections are re-enabled.
 export function setupFromLink(experiment: Experiment, incidents: Incident[] = []): ExperimentSetup {
   const incident = incidents.find(({ name }) => name === experiment.incident);
   const switches = experiment.off.filter((name) => !incident || incident.switches.includes(name));

@@ -26,7 +26,7 @@ export interface Frame {
   height: number;
   vertical?: boolean;
   view: View;
-  // Indexes of the trace events to highlight as evidence for the check result that the user selected.
+  // Indexes of the trace events to highlight. These events explain the result of the check that the user selected.
   evidence: ReadonlySet<number>;
   difference?: number | undefined;
   // Sequence number of the message that the user selected.

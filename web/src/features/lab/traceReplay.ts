@@ -105,7 +105,7 @@ function applyEvent(node: ReplayedNode, event: TraceEvent): void {
   }
 }
 
-// The state of all nodes is saved every this many events, so that seeking to any time replays at most this many.
+// Number of events between two saved copies of the nodes' state. Seeking replays only the events since the last copy.
 const CHECKPOINT_INTERVAL = 64;
 
 // Computes the state of every node at any time of a trace. It stores checkpoints, so that at() does not replay the

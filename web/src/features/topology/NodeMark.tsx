@@ -12,7 +12,7 @@ interface NodeMarkProps {
   name: string;
   state: string;
   fault: NodeFault | undefined;
-  // Whether a joint configuration is in effect. If so, new voters get a solid ring, and leaving members a dashed one.
+  // Whether a joint configuration is in effect. If so, voters get an outer ring, which is dashed if they are leaving.
   joint: boolean;
   position: NodePosition;
   // Radius of the circle before scaling.
@@ -31,8 +31,7 @@ const DASHES: Partial<Record<NodeStatus, string>> = {
 
 export function NodeMark({ view, name, state, fault, joint, position, radius, scale }: NodeMarkProps) {
   const { node, status, label, role } = view;
-  // If the node was already leader when first drawn, remember its term, to skip the "new leader" animation in that
-  // term.
+  // The node's term if it was already leader when first drawn. The "new leader" animation is skipped for that term.
   const initialLeaderTerm = useRef(status === "leader" ? node.term : undefined);
   const { anchor, x, y } = textAt(position.text, radius);
   return (

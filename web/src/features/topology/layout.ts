@@ -29,9 +29,9 @@ const LINES_HEIGHT = 32;
 const TOP_MARGIN = 14;
 // Distance from the top of a node's circle to the middle of its fault label.
 export const BADGE = 4;
-// Left and right margin of the drawing if captions are below the nodes. It fits half a caption.
+// Left and right margin of the drawing if captions are below the nodes. Leaves room for half a caption's width.
 const SIDE_BELOW = 70;
-// Left and right margin of the drawing if captions are beside the nodes. It fits a whole caption.
+// Left and right margin of the drawing if captions are beside the nodes. Leaves room for a whole caption.
 const SIDE_BESIDE = 108;
 
 // Places the nodes on the corners of a regular polygon, stretched to fill the drawing. With more than three nodes,
@@ -94,7 +94,7 @@ export function arrowOf(from: Point, to: Point): string {
   return "→↘↓↙←↖↑↗"[(eighth + 8) % 8]!;
 }
 
-// Returns where the first line of a node's text starts, relative to the node's centre and before scaling.
+// Returns the anchor point of the first line of a node's caption, relative to the node's centre and before scaling.
 export function textAt(side: TextSide, radius: number): Point & { anchor: "start" | "middle" | "end" } {
   switch (side) {
     case "below":

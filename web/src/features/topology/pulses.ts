@@ -10,7 +10,7 @@ export interface Pulse {
 }
 
 const MAX_PER_LINK = 3;
-// The message animations of one traffic report are staggered over this period, roughly the time between two reports.
+// Messages that are reported together start their animations at different times within this period.
 const SPREAD_MS = 300;
 
 export function pulsesOf(traffic: readonly TrafficFrame[]): Pulse[] {
