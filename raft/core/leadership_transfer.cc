@@ -40,7 +40,8 @@ NodeId RaftCore::ChooseTransferTarget(const NodeId& requested) const {
     if (!requested.empty() && peer != requested) continue;
     if (!configuration().voters.contains(peer) || progress.space() > space_) continue;
     // Clients cannot write during a transfer, so do not begin one that would time out.
-    if (!progress.IsReachable(now_) || !progress.CanCatchUpWithin(config_.timings.election_timeout, log())) continue;
+    if (!progress.IsReachable(now_) || !progress.CanCatchUpWithin(now_, config_.timings.election_timeout, log()))
+      continue;
     const bool better = best_progress == nullptr || progress.space() < best_progress->space() ||
                         (progress.space() == best_progress->space() && progress.match() > best_progress->match());
     if (!better) continue;

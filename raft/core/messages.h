@@ -56,7 +56,8 @@ struct VoteReply {
   bool operator==(const VoteReply&) const = default;
 };
 
-// Entries from the leader's log, which directly follow the position `prev`. A request without entries is a heartbeat.
+// Entries from the leader's log, which directly follow the position `prev`. A request without entries is a heartbeat or
+// a probe.
 struct AppendRequest {
   Term term;
   NodeId leader;

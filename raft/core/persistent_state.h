@@ -3,7 +3,7 @@
 // A node must never contradict a vote or an acknowledgement after a restart. Three rules guarantee that:
 //   1. All changes go through this class, and TakeWrite() includes every change since its last call.
 //   2. The node completes writes in order. So when a write is durable, all changes before it are durable too.
-//   3. While a change is not durable, votes and acknowledgements wait in the next write (SendAfterWrite).
+//   3. A vote or acknowledgement that depends on an unwritten change waits in the next write (SendAfterWrite).
 // In addition, a leader counts its own log for a quorum only up to stable().
 #pragma once
 

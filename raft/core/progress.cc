@@ -38,6 +38,8 @@ Progress::State Progress::state() const {
 
 Progress::Action Progress::Next(Time now, const Log& log) const {
   if (now < paused_until_) return Action::kWait;
+  // Do not read the same entries from disk again and again for a peer that may be down.
+  if (probing_ && IsSilent(now) && !log.IsInMemory(next_)) return Action::kWait;
   // Do not start a snapshot transfer to an unresponsive peer, because the transfer would hold up log compaction.
   if (!snapshot_ && next_ <= log.base().index) return IsSilent(now) ? Action::kWait : Action::kBeginSnapshot;
   // If a reply is overdue, ask the peer what it has received. Wait while a snapshot chunk is still being read from disk
@@ -50,9 +52,9 @@ Progress::Action Progress::Next(Time now, const Log& log) const {
 
 Time Progress::NextSendTime(const Log& log) const {
   if (space_ == DiskSpace::kNone || (probing_ && !window_.empty())) return kNever;
-  if (!snapshot_) return log.Contains(next_) ? window_.NextSlot() : kNever;
+  if (!snapshot_) return log.Contains(next_) ? std::max(window_.NextSlot(), paused_until_) : kNever;
   if (snapshot_->next_offset >= snapshot_->size || !window_.HasRoomFor(SendWindow::kMinBytes / 2)) return kNever;
-  return std::max(window_.NextSlot(), snapshot_->next_chunk_at);
+  return std::max({window_.NextSlot(), paused_until_, snapshot_->next_chunk_at});
 }
 
 void Progress::FitIntoWindow(Entries& entries) const {
@@ -81,10 +83,11 @@ void Progress::Sent(const PendingCall& call, Index commit) {
   if (call.bytes_ahead) return;  // heartbeats are not subject to flow control
   if (call.bytes == 0 || window_.empty()) probe_deadline_ = ProbeDeadline(now);
   if (call.bytes == 0) return;
+  if (window_.empty()) undelivered_bytes_ = std::max(undelivered_bytes_, call.bytes);
   if (call.kind == PendingCall::Kind::kAppend) {
     next_ = call.last + 1;
     window_.Add(now, {call.id, call.last.value, call.bytes, now});
-    if (stall_deadline_ == kNever) RestartTimeouts(now);
+    if (undelivered_since_ == kNever) RestartTimeouts(now);
     return;
   }
   snapshot_->next_offset = call.end_offset;
@@ -114,10 +117,14 @@ Time Progress::ProbeDeadline(Time now) const {
 // Restarts the timers that detect an overdue reply and stalled replication, usually after the peer has made progress.
 void Progress::RestartTimeouts(Time now) {
   probe_deadline_ = ProbeDeadline(now);
-  stall_deadline_ = kNever;
-  if (window_.empty() || window_.in_flight().front().sent_at == kNever) return;
-  stall_deadline_ = now + std::max(kStallElectionTimeouts * timings_.election_timeout, limits_.network_timeout) +
-                    TransmissionTimeout(window_.in_flight().front().bytes);
+  const bool sending = !window_.empty() && window_.in_flight().front().sent_at != kNever;
+  undelivered_since_ = sending ? now : kNever;
+  undelivered_bytes_ = sending ? window_.in_flight().front().bytes : 0;
+}
+
+bool Progress::IsStalled(Time now) const {
+  const Duration timeout = std::max(kStallElectionTimeouts * timings_.election_timeout, limits_.network_timeout);
+  return undelivered_since_ <= now - timeout - TransmissionTimeout(undelivered_bytes_);
 }
 
 bool Progress::TakeCommitNotice() {
@@ -136,10 +143,12 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
   }
   // A busy or full disk on the peer delays acknowledgements. Do not mistake that for a stalled connection.
   if (reply.writing || reply.space == DiskSpace::kNone) RestartTimeouts(now);
+  if (IsSilent(now) || paused_until_ == kNever) paused_until_ = Time::min();
   if (IsSilent(now)) {
     // The peer is back. Find out at once whether the data in flight was lost while it was away.
     RestartTimeouts(now);
     probe_deadline_ = now;
+    if (snapshot_) snapshot_->max_offset = 0;  // after a restart, the peer needs the snapshot from its beginning
   }
   space_ = reply.space;
   features_ = reply.features;
@@ -162,7 +171,6 @@ void Progress::Accepted(Time now, const PendingCall& call, const AppendReply& re
     if (next_ == match_ + 1) probing_ = false;
   }
   if (advances) RestartTimeouts(now);
-  paused_until_ = Time::min();
   UpdateCatchUpRound(now, log);
 }
 
@@ -185,7 +193,6 @@ bool Progress::Rejected(Time now, const PendingCall& call, const AppendReply& re
   // of that term or, if we have none, where the peer suggests.
   const Index ours = reply.conflict_term ? log.LastIndexOf(reply.conflict_term) : Index{};
   const Index next = ours && ours < call.prev.index ? ours + 1 : reply.conflict_index;
-  paused_until_ = Time::min();
   ProbeFrom(std::max(next, match_ + 1));
   if (call.bytes > 0) RestartTimeouts(now);
   return lost_entries;
@@ -214,7 +221,7 @@ void Progress::BeginSnapshot(Time now, LogPosition last_included, uint64_t size)
 void Progress::ChunkSent(Time now, CallId call) {
   window_.SetSentAt(call, now);
   probe_deadline_ = ProbeDeadline(now);
-  if (stall_deadline_ == kNever) RestartTimeouts(now);
+  if (undelivered_since_ == kNever) RestartTimeouts(now);
 }
 
 bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSnapshotReply& reply) {
@@ -268,8 +275,10 @@ void Progress::UpdateCatchUpRound(Time now, const Log& log) {
 bool Progress::IsCaughtUp(Time now) const { return caught_up_ && now < round_began_ + timings_.election_timeout; }
 
 // Two things limit the speed: the link's bandwidth, and the time that the peer needs for each append.
-bool Progress::CanCatchUpWithin(Duration time, const Log& log) const {
+bool Progress::CanCatchUpWithin(Time now, Duration time, const Log& log) const {
   if (snapshot_ || next_ <= log.base().index) return false;
+  if (undelivered_since_ < now - time || (!window_.empty() && window_.in_flight().front().sent_at < now - time))
+    return false;
   const uint64_t unsent = log.last().index + 1 - next_;
   const uint64_t concurrent_appends = std::max(limits_.appends_in_flight, window_.in_flight().size());
   if (static_cast<int64_t>(unsent / limits_.entries_per_append / concurrent_appends) * append_took_ > time)
@@ -296,7 +305,14 @@ bool Progress::IsFollowingLog(Time now, const Log& log) const {
 // reduce it.
 void Progress::UpdateSlowness(Time now, Duration round_trip, size_t bytes_ahead) {
   fastest_heartbeat_ = std::min(fastest_heartbeat_, round_trip);
-  if (round_trip - TimeOnSlowestLink(bytes_ahead) < std::max(8 * fastest_heartbeat_, timings_.election_timeout / 4)) {
+  const Duration limit = std::max(8 * fastest_heartbeat_, timings_.election_timeout / 4);
+  if (round_trip < limit) normal_bandwidth_ = window_.bandwidth();
+  Duration own_delay = TimeOnSlowestLink(bytes_ahead);
+  // The estimate of the bandwidth may be too high, so allow twice as long as it suggests.
+  if (normal_bandwidth_ > 0)
+    own_delay = std::min<Duration>(
+        own_delay, 2 * std::chrono::microseconds(uint64_t{bytes_ahead} * 1'000'000 / normal_bandwidth_));
+  if (round_trip - own_delay < limit) {
     slow_since_.reset();
   } else if (!slow_since_) {
     slow_since_ = now;

@@ -4,7 +4,7 @@
 // The leader asks Next() what to send, and reports each message with Sent(). Later it reports the outcome with
 // Accepted(), Rejected() or Lost().
 //
-// Data is never sent again only because its reply is late: on a slow link, the copies would delay it even more. Instead
+// Data is not sent again while its call is still open: on a slow link, the copies would delay it even more. Instead
 // the leader sends a probe, an empty message that follows the data on the same connection. The reply to the probe shows
 // whether anything is missing.
 #pragma once
@@ -59,7 +59,7 @@ class Progress {
   Index HeartbeatIndex() const;
   // `commit` is the leader's commit index at the time of sending.
   void Sent(const PendingCall& call, Index commit);
-  // Sends only heartbeats until this time, or until the peer's next reply.
+  // The peer gets only heartbeats until this time, unless it returns from silence earlier.
   void PauseUntil(Time until) { paused_until_ = std::max(paused_until_, until); }
   LogReadBuffer& read_buffer() { return read_buffer_; }
 
@@ -100,12 +100,12 @@ class Progress {
   // Whether the peer has nearly all of the leader's log (thesis §4.2.1).
   bool IsCaughtUp(Time now) const;
   // Whether the rest of the log would probably be durable on the peer within this time.
-  bool CanCatchUpWithin(Duration time, const Log& log) const;
+  bool CanCatchUpWithin(Time now, Duration time, const Log& log) const;
   // Whether the peer is actively replicating from the log. Compacting entries that it lacks would force a snapshot
   // transfer.
   bool IsFollowingLog(Time now, const Log& log) const;
   // Whether the data sent to the peer has gone unacknowledged for too long. Heartbeats may still get through.
-  bool IsStalled(Time now) const { return now >= stall_deadline_; }
+  bool IsStalled(Time now) const;
   // The time at which heartbeats to this peer became slow, or nullopt if the last one was not slow.
   std::optional<Time> slow_since() const { return slow_since_; }
   void RestartSlowTimer(Time now);
@@ -130,7 +130,9 @@ class Progress {
   // Rejections of calls up to this id are outdated, because the leader has already decided to resend their data.
   CallId last_discarded_;
   Time probe_deadline_ = kNever;
-  Time stall_deadline_ = kNever;
+  // The leader has been trying to deliver a message since this time, including retries. kNever if it is not trying.
+  Time undelivered_since_ = kNever;
+  size_t undelivered_bytes_ = 0;
   Time paused_until_ = Time::min();  // kNever in the state kRejected
   std::optional<SnapshotTransfer> snapshot_;
   LogReadBuffer read_buffer_;
@@ -151,6 +153,7 @@ class Progress {
   Duration append_took_{};
 
   Duration fastest_heartbeat_ = Duration::max();
+  uint64_t normal_bandwidth_ = 0;  // the estimated bandwidth when heartbeats were last fast
   std::optional<Time> slow_since_;
 
   Time last_contact_;

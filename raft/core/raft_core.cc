@@ -237,6 +237,7 @@ void RaftCore::On(const TimingsChanged& input) {
 void RaftCore::On(const SpaceChanged& input) {
   if (space_ == input.space) return;
   space_ = input.space;
+  if (log().base().index < compactable_) CompactLog();  // a full disk cannot keep entries for slow peers
   if (role_ == Role::kLeader) {
     TransferIfPeersHaveSpace();
   } else if (space_ != DiskSpace::kAvailable && role_ != Role::kFollower) {

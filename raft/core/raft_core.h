@@ -210,6 +210,7 @@ class RaftCore {
   void AbortSnapshotTransfer(const NodeId& peer, Progress& progress);
   void HandleInstallSnapshotReply(const PendingCall& call, const InstallSnapshotReply& reply);
   void CompactLog();
+  bool MayKeepLogAfter(Index index) const;
 
   // Log replication (replication.cc).
   void HandleAppend(CallId call, AppendRequest& request);

@@ -12,6 +12,7 @@ constexpr Duration kMinSpacing = std::chrono::milliseconds(1);
 // The window grows by at most this many bytes for each acknowledged byte. Some links let a short burst pass at full
 // speed, so the first measurements can be far too high.
 constexpr size_t kMaxGrowth = 16;
+constexpr size_t kRoundTripSamples = 8;
 
 uint64_t WholeMicroseconds(Duration time) { return static_cast<uint64_t>(std::max<int64_t>(time.count() / 1000, 1)); }
 
@@ -81,10 +82,16 @@ void SendWindow::RecordTransmission(size_t bytes, Duration took) {
   size_ = std::min<uint64_t>({target, size_ + kMaxGrowth * bytes, max_size_});
 }
 
-// Raises the round-trip estimate only if little data was in flight or the window is at its minimum. Otherwise queueing
-// delay would count as latency and enlarge the window, causing even more queueing.
+// A heartbeat may have waited behind the leader's own data. Counting that wait as round-trip time would enlarge the
+// window, and with it the next wait. But if the round trip really grows, the window collapses until the estimate
+// follows. So the estimate grows in two cases: the link was idle, or the leader has long sent as little as it can.
 void SendWindow::RecordRoundTrip(Duration round_trip, size_t bytes_ahead) {
-  if (!round_trip_ || round_trip < *round_trip_ || std::min(bytes_ahead, size_) <= kMinBytes) round_trip_ = round_trip;
+  if (!round_trip_ || round_trip < *round_trip_ || bytes_ahead <= kMinBytes) round_trip_ = round_trip;
+  if (in_flight_.size() > 1 && size_ > kMinBytes) return throttled_round_trips_.clear();
+  throttled_round_trips_.push_back(round_trip);
+  if (throttled_round_trips_.size() < kRoundTripSamples) return;
+  round_trip_ = *std::min_element(throttled_round_trips_.begin(), throttled_round_trips_.end());
+  throttled_round_trips_.clear();
 }
 
 void SendWindow::Clear() {

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <vector>
 
 #include "raft/core/config.h"
 
@@ -82,6 +83,7 @@ class SendWindow {
   Time last_answered_ = Time::min();
 
   std::optional<Duration> round_trip_;
+  std::vector<Duration> throttled_round_trips_;  // recent samples, taken while the leader sent as little as it can
   // The link recently needed `recent_time_` to transmit `recent_bytes_`. Idle time is not included.
   uint64_t recent_bytes_ = 0;
   Duration recent_time_{};

@@ -37,13 +37,17 @@ void RaftCore::CompactLog() {
     if (const auto& transfer = progress.snapshot_transfer()) {
       compacted.snapshots_in_use.insert(transfer->last_included.index);
       compacted.through = std::min(compacted.through, transfer->last_included.index);
-    } else if (progress.IsFollowingLog(now_, log()) && progress.match() >= retention_limit_ &&
-               space_ == DiskSpace::kAvailable) {
+    } else if (progress.IsFollowingLog(now_, log()) && MayKeepLogAfter(progress.match())) {
       compacted.through = std::min(compacted.through, progress.match());
     }
   }
   state_.CompactTo(compacted.through);
   out_.compacted = std::move(compacted);
+}
+
+// A slow peer must not fill the leader's disk.
+bool RaftCore::MayKeepLogAfter(Index index) const {
+  return index >= (space_ == DiskSpace::kAvailable ? retention_limit_ : compactable_);
 }
 
 // ---- Follower ------------------------------------------------------------------------------------------------------
@@ -123,7 +127,8 @@ void RaftCore::CheckSnapshotTransfer(const NodeId& peer, Progress& progress) {
   const Progress::SnapshotTransfer& transfer = *progress.snapshot_transfer();
   if (!config_.protections.finish_snapshot_transfer && transfer.last_included != snapshot_)
     return progress.EndSnapshot();
-  if (now_ >= transfer.advanced_at + config_.limits.snapshot_transfer_timeout) AbortSnapshotTransfer(peer, progress);
+  const bool stalled = now_ >= transfer.advanced_at + config_.limits.snapshot_transfer_timeout;
+  if (stalled || !MayKeepLogAfter(transfer.last_included.index)) AbortSnapshotTransfer(peer, progress);
 }
 
 void RaftCore::SendSnapshotChunk(const NodeId& peer, Progress& progress, size_t bytes) {

@@ -102,6 +102,19 @@ TEST_F(Membership, ClusterGrowsFromOneToThreeAndNewNodesLearnAllMembers) {
   }
 }
 
+TEST_F(Membership, ARemovedNodeTellsClientsThatItWasRemoved) {
+  Grow(3);
+  for (const int node : {3, 1}) {
+    ASSERT_EQ(Change(2, "DELETE", "/" + cluster_.Name(node)).status, 200);
+    EXPECT_TRUE(
+        Eventually([&] { return cluster_.Ask(node, "GET", "/readyz").body.find("was removed") != std::string::npos; }));
+    for (const Answer& answer : {cluster_.Put(node, "key", "value"), cluster_.Get(node, "key")}) {
+      EXPECT_EQ(answer.status, 503);
+      EXPECT_THAT(answer.body, HasSubstr("was removed"));
+    }
+  }
+}
+
 TEST_F(Membership, LearnerServesReadsAndVotesOnlyAfterPromotion) {
   Grow(2);
   const std::string member_json = cluster_.MemberJson(3);

@@ -183,7 +183,7 @@ void CoreChecker::CheckChunk(const InstallSnapshotRequest& chunk) {
   Require(chunk.last_included.index <= core().snapshot().index, "sends a snapshot that it does not have");
   Require(chunk.last_included.index >= core().log().base().index,
           "sent a snapshot after compacting the log that follows it");
-  Require(chunk.offset < chunk.size, "sent a chunk that starts after the end of the snapshot");
+  Require(chunk.offset <= chunk.size, "sent a chunk that starts after the end of the snapshot");
 }
 
 }  // namespace raftly

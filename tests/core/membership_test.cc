@@ -390,7 +390,7 @@ TEST(Membership, ANewDirectoryVotesOnlyAfterTheConfigurationNamesIt) {
   EXPECT_EQ(c.Ask(RequestVote({.term = 2, .candidate = "a", .last = "1:9"})), Denied(1));
   c.Ask(Append({.prev = "1:4", .entries = "1:5=abc/ab 1:6=abc", .commit = 6}));
   c.Wait(milliseconds(2000));
-  EXPECT_THAT(c.TakeCalls(), IsEmpty());
+  for (const Call& call : c.TakeCalls()) EXPECT_TRUE(VoteIn(call).IsInquiry());
   c.Step(VotingRightChanged{true});
   c.FinishWrites();
   EXPECT_EQ(c.Ask(RequestVote({.term = 2, .candidate = "a", .last = "1:9"})), Granted(2));

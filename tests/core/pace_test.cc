@@ -164,6 +164,14 @@ TEST(FlowControl, LeadershipIsNotTransferredToAPeerWhoseLinkNeedsTooLong) {
   EXPECT_TRUE(a.core().transferring_leadership());
 }
 
+TEST(FlowControl, LeadershipIsNotTransferredToAPeerWhoseDiskHangs) {
+  auto a = AgreedLeader();
+  a.Propose();
+  AnswerOnlyHeartbeats(a, 200ms, /*writing=*/true);
+  a.TransferLeadership("b");
+  EXPECT_FALSE(a.core().transferring_leadership());
+}
+
 TEST(LogRetention, KeepsEntriesForAFollowerUntilItFailsOrExceedsTheLimit) {
   for (const bool fails : {false, true}) {
     auto a = AgreedLeader();
@@ -194,14 +202,14 @@ TEST(FlowControl, AfterAFailedCallOnlyHeartbeatsAreSent) {
   EXPECT_EQ(EntriesTo(a, "b"), (std::vector<size_t>{0, 2}));
 }
 
-TEST(FlowControl, AReplyEndsThePause) {
+TEST(FlowControl, AHeartbeatReplyDoesNotEndThePauseAfterAFailedAppend) {
   auto a = AgreedLeader();
   a.Wait(50ms);
   const auto heartbeat = a.TakeCallsTo("b").at(0);
   a.Propose();
   a.AnswerFrom("b", kNoAnswer);
   a.Answer(heartbeat, Accept(1));
-  EXPECT_EQ(EntriesTo(a, "b"), (std::vector<size_t>{1}));
+  EXPECT_TRUE(a.TakeCallsTo("b").empty()) << "otherwise each read would cause another attempt";
 }
 
 TEST(FlowControl, ADeadPeerGetsOneAppendPerHeartbeat) {

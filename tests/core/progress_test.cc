@@ -15,13 +15,13 @@ class ProgressTest : public testing::Test {
   ProgressTest() {
     for (Index index{1}; index <= Index{10}; ++index) log.Append({.index = index, .term = Term{1}});
   }
-  PendingCall SendEntry() {
+  PendingCall SendEntry(size_t bytes = 100) {
     const PendingCall call{.id = ++last_call,
                            .sent_at = now,
                            .prev = {Term{1}, peer.next() - 1},
                            .last = peer.next(),
                            .match_when_sent = peer.match(),
-                           .bytes = 100};
+                           .bytes = bytes};
     peer.Sent(call, Index{});
     return call;
   }
@@ -70,11 +70,24 @@ TEST_F(ProgressTest, RepeatsALostAppendAfterAHeartbeatInterval) {
   EXPECT_EQ(peer.next(), Index{6});
 }
 
+TEST_F(ProgressTest, ReadsNoEntriesFromDiskForASilentPeer) {
+  log.Evict(Index{10}, 0);
+  peer.Lost(now, SendEntry(), /*leader_rejected=*/false, log);
+  EXPECT_EQ(peer.Next(now + Timings{}.election_timeout, log), Action::kWait);
+}
+
+TEST_F(ProgressTest, ALargerRetryGetsMoreTimeBeforeItCountsAsStalled) {
+  peer.Lost(now, SendEntry(), /*leader_rejected=*/false, log);
+  EXPECT_TRUE(peer.IsStalled(now + std::chrono::seconds(2)));
+  SendEntry(1 << 20);
+  EXPECT_FALSE(peer.IsStalled(now + std::chrono::seconds(2)));
+}
+
 TEST_F(ProgressTest, SendsNothingToAPeerThatRejectsTheLeader) {
   peer.Lost(now, SendEntry(), /*leader_rejected=*/true, log);
   log.Append({.index = Index{11}, .term = Term{1}});
   EXPECT_EQ(peer.state(), State::kRejected);
-  EXPECT_EQ(peer.Next(now + std::chrono::hours(1), log), Action::kWait);
+  EXPECT_EQ(peer.Next(now + 2 * Timings{}.heartbeat, log), Action::kWait);
 }
 
 TEST_F(ProgressTest, ContinuesAfterAnInstalledSnapshot) {

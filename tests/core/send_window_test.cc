@@ -19,8 +19,8 @@ class SendWindowTest : public testing::Test {
         window.RecordRoundTrip(round_trip + std::max(link_free, now) - now, window.bytes_in_flight());
       for (; !replies.empty() && replies.front().first <= now; replies.pop_front())
         window.Acknowledge(replies.front().second, replies.front().second.value, replies.front().first);
-      while (now >= window.NextSlot() && window.HasRoomFor(1000)) {
-        const size_t bytes = window.NextMessageBytes();
+      while (now >= window.NextSlot() && window.HasRoomFor(entry_bytes)) {
+        const size_t bytes = std::max(window.NextMessageBytes(), entry_bytes);
         ++last_call;
         window.Add(now, {last_call, last_call.value, bytes, now});
         link_free = std::max(link_free, now) + Duration(bytes * 1'000'000'000 / bandwidth);
@@ -34,6 +34,7 @@ class SendWindowTest : public testing::Test {
   SendWindow window{/*heartbeat=*/50ms, Limits{}};
   Time now, link_free;
   CallId last_call;
+  size_t entry_bytes = 1000;
   std::deque<std::pair<Time, CallId>> replies;
 };
 
@@ -55,9 +56,12 @@ TEST_F(SendWindowTest, FollowsTheBandwidthDownAndUp) {
 }
 
 TEST_F(SendWindowTest, RecoversAfterTheRoundTripHasGrown) {
-  Saturate(20 * kMegabyte, 1ms, 1s);
-  Saturate(20 * kMegabyte, 100ms, 3s);
-  EXPECT_GT(Saturate(20 * kMegabyte, 100ms, 1s), 0.9);
+  for (const size_t bytes : {1000u, 64'000u}) {
+    entry_bytes = bytes;
+    Saturate(20 * kMegabyte, 1ms, 1s);
+    Saturate(20 * kMegabyte, 100ms, 3s);
+    EXPECT_GT(Saturate(20 * kMegabyte, 100ms, 1s), 0.9) << bytes;
+  }
 }
 
 TEST_F(SendWindowTest, AnOversizedMessageIsSentAlone) {

@@ -85,6 +85,16 @@ TEST_F(SlowNetwork, DelaysThatTheLeadersOwnEntriesExplainAreIgnored) {
   }
 }
 
+TEST_F(SlowNetwork, EntriesDoNotExplainDelaysOnALinkThatWasFast) {
+  bool transfers = false;
+  for (int i = 0; i < 100 && !transfers; ++i) {
+    const Duration distance = i < 10 ? milliseconds(0) : milliseconds(90);
+    a_.Propose(std::string(8000, 'x'));
+    transfers = StartsTransfer({{"b", distance}, {"c", distance}}, milliseconds(60));
+  }
+  EXPECT_TRUE(transfers);
+}
+
 TEST_F(SlowNetwork, ShortDelaysAreIgnored) {
   for (int i = 0; i < 5; ++i) {
     EXPECT_FALSE(StartsTransfer({{"b", kNear}, {"c", kNear}}, milliseconds(500)));

@@ -229,6 +229,13 @@ TEST(InstallSnapshot, ANewerSnapshotDoesNotReplaceATransferThatMakesProgress) {
   EXPECT_EQ(Text(AppendIn(a.TakeCallsTo("b").back()).entries), "1:9 2:10");
 }
 
+TEST(InstallSnapshot, ATransferThatHoldsBackTooMuchOfTheLogIsAborted) {
+  auto a = Compacted();
+  FindEmpty(a, "b");
+  a.Step(SnapshotTaken{PositionOf("2:10"), Index{10}, 100, /*retention_limit=*/Index{9}});
+  EXPECT_EQ(a.log(), "");
+}
+
 TEST(InstallSnapshot, AStalledTransferIsAbortedAndItsLogIsCompacted) {
   Limits limits;
   limits.snapshot_transfer_timeout = 3s;

@@ -70,6 +70,7 @@ const std::vector<Mutation>& AllMutations() {
       {"pre_vote_on_suspected_failure", NamedTest{"core_test", "Evidence.FalseEvidenceDoesNotDeposeTheLeader"}},
       {"election_jitter", NamedTest{"core_test", "Election.Sec5_2_TimeoutsAreRandomInOneToTwoElectionTimeouts"}},
       {"replication_watchdog", NamedTest{"core_test", "ReplicationWatchdog.ALeaderWhoseEntriesReachNoQuorumStepsDown"}},
+      {"replication_watchdog", NamedTest{"slow_links_test", "SlowLinks.ALeaderWhoseDataChannelIsCutIsReplaced"}},
       {"network_watchdog", NamedTest{"core_test", "SlowNetwork.ALeaderFarFromAllPeersTransfersLeadership"}},
       {"disk_watchdog", NamedTest{"core_test", "DiskWatchdog.ALeaderWithAStalledDiskStepsDown"}},
       {"read_confirmation", NamedTest{"core_test", "Read.Thesis6_4_AQuorumConfirmsTheLeaderFirst"}},

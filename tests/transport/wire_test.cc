@@ -204,6 +204,13 @@ TEST(Wire, VoteResponse) {
   ExpectGolden<pb::VoteResponse>(VoteReply{.term = {7}, .granted = true}, "08 07  10 01");
   ExpectGolden<pb::VoteResponse>(VoteReply{.term = {7}, .granted = false}, "08 07");
   ExpectGolden<pb::VoteResponse>(VoteReply{}, "");
+  ExpectGolden<pb::VoteResponse>(VoteReply{.excluded_at = {9}}, "a0 06 09");
+}
+
+TEST(Wire, RepliesCarryTheFieldsForFlowControl) {
+  ExpectGolden<pb::AppendEntriesResponse>(AppendReply{.writing = true, .processing_time = Duration(5)},
+                                          "c8 06 01  d0 06 05");
+  ExpectGolden<pb::SnapshotResponse>(InstallSnapshotReply{.processing_time = Duration(5)}, "20 05");
 }
 
 TEST(Wire, AppendEntriesRequest) {

@@ -200,6 +200,7 @@ TEST_F(MetricsTest, AppendsInFlightAreZeroAfterLeaderStepsDown) {
   DrivenNode a = Leader();
   Observe(a);
   EXPECT_EQ(value("raftly_append_in_flight{peer=\"b\"}"), 1) << "the leader's no-op";
+  EXPECT_EQ(value("raftly_peer_in_flight_bytes{peer=\"b\"}"), 16);
   a.AnswerFrom("b", Accept(a.core().term().value));
   Observe(a);
   EXPECT_THAT(lines(), IsSupersetOf<std::string>(
