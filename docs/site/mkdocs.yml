@@ -53,6 +53,7 @@ nav:
       - Change members: docs/operations/members.md
       - docs/operations/backup.md
       - docs/operations/disks.md
+      - docs/operations/networks.md
       - docs/operations/recovery.md
       - Configuration: docs/configuration.md
       - docs/security.md

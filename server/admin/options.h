@@ -46,7 +46,7 @@ struct Options {
   int watch_cache_mib = 32;  // size of the cache of recent key changes, which lets watchers resume
   uint64_t idempotency_keys = 100'000;
   uint64_t idempotency_minutes = 60;
-  int snapshot_rate_mib = 0;  // maximum speed of sending snapshots to a peer, in MiB/s; 0: unlimited
+  int snapshot_rate_mib = 0;  // maximum speed of sending snapshots to a peer, in MiB/s; 0: automatic
   LogLevel log_level = LogLevel::kInfo;
   bool chaos = true;
   std::vector<std::string> allowed_hosts;  // host names to accept in addition to DefaultAllowedHosts
