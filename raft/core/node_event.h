@@ -112,7 +112,7 @@ struct MessageRejected {
 };
 // A leader sends a snapshot to a peer that needs entries which the log no longer contains (§7).
 struct SnapshotTransferEvent {
-  enum class Phase { kBegun, kDone, kGivenUp };
+  enum class Phase { kBegun, kDone, kAborted };
   NodeId peer;
   LogPosition last_included;
   Phase what = Phase::kBegun;

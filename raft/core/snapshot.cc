@@ -153,7 +153,7 @@ void RaftCore::SendSnapshotChunk(const NodeId& peer, Progress& progress, size_t 
 
 void RaftCore::AbortSnapshotTransfer(const NodeId& peer, Progress& progress) {
   out_.events.push_back(
-      SnapshotTransferEvent{peer, progress.snapshot_transfer()->last_included, SnapshotTransferEvent::Phase::kGivenUp});
+      SnapshotTransferEvent{peer, progress.snapshot_transfer()->last_included, SnapshotTransferEvent::Phase::kAborted});
   progress.EndSnapshot();
   progress.PauseUntil(now_ + config_.timings.election_timeout);
   CompactLog();

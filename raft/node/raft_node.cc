@@ -225,7 +225,7 @@ void RaftNode::Impl::ProcessOutput() {
     if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
     // The transfer may have failed because our snapshot file is unreadable, so take a new snapshot.
     const auto* transfer = std::get_if<SnapshotTransferEvent>(&event);
-    if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kGivenUp) snapshot_schedule_.Expedite();
+    if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kAborted) snapshot_schedule_.Expedite();
   }
   // Publish the status first, so that a client never sees a status that is older than the result it has received.
   Publish();

@@ -94,12 +94,12 @@ absl::Status SnapshotDecoder::Feed(std::string_view bytes, OnBlock on_block) {
     const size_t more = std::min(needed_ - partial_.size(), bytes.size());
     partial_.append(bytes.substr(0, more));
     bytes.remove_prefix(more);
-    if (const size_t taken = TakePart(partial_, on_block)) {
+    if (const size_t taken = DecodePart(partial_, on_block)) {
       offset_ += taken;
       partial_.clear();
     }
   }
-  while (const size_t taken = TakePart(bytes, on_block)) {
+  while (const size_t taken = DecodePart(bytes, on_block)) {
     bytes.remove_prefix(taken);
     offset_ += taken;
   }
@@ -107,7 +107,7 @@ absl::Status SnapshotDecoder::Feed(std::string_view bytes, OnBlock on_block) {
   return status_;
 }
 
-size_t SnapshotDecoder::TakePart(std::string_view bytes, OnBlock on_block) {
+size_t SnapshotDecoder::DecodePart(std::string_view bytes, OnBlock on_block) {
   if (!status_.ok() || bytes.empty()) return 0;
   if (ended_) return Fail("there is more data after the end");
   if (!has_header_) return TakeHeader(bytes);

@@ -82,7 +82,7 @@ class SnapshotDecoder {
  private:
   // Decodes the next part of the file (header, block or trailer) from the start of `bytes`. Returns the number of bytes
   // consumed, or 0 if the part is incomplete or corrupt.
-  size_t TakePart(std::string_view bytes, OnBlock on_block);
+  size_t DecodePart(std::string_view bytes, OnBlock on_block);
   size_t TakeHeader(std::string_view bytes);
   size_t TakeBlock(std::string_view bytes, OnBlock on_block);
   size_t TakeEnd(std::string_view bytes);

@@ -247,7 +247,7 @@ TEST(InstallSnapshot, AStalledTransferIsAbortedAndItsLogIsCompacted) {
   }
   EXPECT_EQ(a.log(), "");
   ASSERT_EQ(EventsOf<SnapshotTransferEvent>(a).size(), 2u);
-  EXPECT_EQ(EventsOf<SnapshotTransferEvent>(a)[1].what, Phase::kGivenUp);
+  EXPECT_EQ(EventsOf<SnapshotTransferEvent>(a)[1].what, Phase::kAborted);
   a.TakeCallsTo("b");
   // Peer b was silent so far, and now starts to reply.
   for (int i = 0; i < 4; ++i) {
@@ -282,7 +282,7 @@ TEST(InstallSnapshot, ATransferIsAbortedIfTheSnapshotCannotBeRead) {
   for (const Call& call : a.TakeCallsTo("b")) {
     if (std::holds_alternative<InstallSnapshotRequest>(call.request)) a.Step(ChunkUnavailable{call.id});
   }
-  EXPECT_EQ(EventsOf<SnapshotTransferEvent>(a)[1].what, Phase::kGivenUp);
+  EXPECT_EQ(EventsOf<SnapshotTransferEvent>(a)[1].what, Phase::kAborted);
 }
 
 // ---- Receiving a snapshot -------------------------------------------------------------------------------------------

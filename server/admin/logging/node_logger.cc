@@ -235,7 +235,7 @@ void NodeLogger::LogEvent(const SnapshotTransferEvent& event) {
       return log_.Info("sending a snapshot to a peer", fields);
     case Phase::kDone:
       return log_.Info("snapshot sent to a peer", fields);
-    case Phase::kGivenUp:
+    case Phase::kAborted:
       return log_.Warn("snapshot transfer to a peer aborted: it will be retried", fields);
   }
 }

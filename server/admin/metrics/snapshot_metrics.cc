@@ -15,7 +15,7 @@ prometheus::Family<prometheus::Counter>& TakenFamily(prometheus::Registry& regis
 }
 
 // The label values for the phases of sending a snapshot, in the order of SnapshotTransferEvent::Phase.
-std::vector<std::string> SentOutcomes() { return {"begun", "done", "given_up"}; }
+std::vector<std::string> SentOutcomes() { return {"begun", "done", "aborted"}; }
 
 }  // namespace
 
