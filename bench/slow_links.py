@@ -182,7 +182,8 @@ def lagging_follower(cluster, needs, mib, mib_per_second, round_trip_ms, ratio):
     link = cluster.links[3]
     after_handshakes = link.bytes_sent() + 4096
     cluster.start(3)
-    # Node 3 reports a leader only after a whole append has arrived, so also watch the proxy's byte count.
+    # Start timing when the leader begins to send data to node 3. On a slow link, the proxy's byte count shows this
+    # first, because node 3 reports a leader only after a whole append has arrived.
     wait_for("the first append", lambda: link.bytes_sent() > after_handshakes or cluster.status(3)["leader_id"])
     yield at_most(ratio, "s", ideal, cluster.catch_up(leader, 10 + 3 * ideal))
     if snapshot:
@@ -224,7 +225,7 @@ def return_under_load(cluster, mib):
     time.sleep(2)
     started, committed = time.monotonic(), cluster.status(leader)["commit_index"]
     cluster.start(3)
-    # The leader keeps committing, so the node has caught up when it lags by less than 0.2 s.
+    # Under load, node 3 always lags a little. It counts as caught up once it is less than 0.2 s behind the leader.
     wait_for("node 3 to keep up", lambda: cluster.catch_up(leader, 180) < 0.2, 180)
     seconds = time.monotonic() - started
     yield Result("s", 0, seconds, "<= 60 s", seconds <= 60)
@@ -242,7 +243,8 @@ ROWS = {
     "entries-20MiB/s-100ms": (lagging_follower, "entries", 20, 20, 100, 1.5),
     "large-values": (large_values,),
     "regions-64-clients": (three_regions, 64, 0.9),
-    "regions-1024-clients": (three_regions, 1024, None),  # no requirement, because the machine's CPU may be the limit
+    # None means that any throughput passes: with this many clients, the CPU may be the bottleneck.
+    "regions-1024-clients": (three_regions, 1024, None),
     "return-under-load": (return_under_load, 1024),
 }
 LINE = "{:<24}{:>10}{:>10}  {:<14}{:>6}  {:<11}{}"

@@ -76,7 +76,7 @@ class ClusterHarness {
   // Proposes `command` at `node`. `done` runs exactly once, unless the harness is destroyed first. It receives
   // FailedPrecondition if the node is down, and Unavailable if the node dies before it has responded.
   virtual void Propose(int node, const std::string& command, Duration timeout, ProposeCallback done) = 0;
-  // A linearizable read.
+  // Starts a linearizable read of `key` at `node`, and passes the result to `done`.
   virtual void Read(int node, const std::string& key, Duration timeout, ReadCallback done) = 0;
   // A stale read: returns the value from the node's own state machine, without contacting other nodes. Requires
   // up(node).

@@ -112,7 +112,7 @@ FaultInjector::Fault FaultInjector::OneWay(int from, int to) {
                  {{from, way}, {to, way}});
 }
 
-// Delays messages at `node` only. With a second rule at the other end of a link, each message would be delayed twice.
+// Installs the delay on `node` only. Installing it on the peers too would delay each message twice.
 FaultInjector::Fault FaultInjector::Delay(int node, Duration delay, Duration jitter) {
   return Install(
       absl::StrCat("delay of ", Milliseconds(delay), " +- ", Milliseconds(jitter), " at ", harness_.id(node)),

@@ -48,8 +48,8 @@ class SimHarness : public ClusterHarness {
 
  private:
   SimScheduler scheduler_;
-  // A dummy scheduler for the safety checker, which stops its scheduler at the first violation. With the real one, a
-  // scenario could not continue after a violation.
+  // The safety checker stops the scheduler that it was given when it finds a violation. It gets this dummy instead of
+  // scheduler_, so that a scenario can continue after a violation.
   SimScheduler checker_scheduler_;
   SafetyChecker safety_checker_;
   SimCluster cluster_;

@@ -101,7 +101,7 @@ struct ThreadHarness::Server {
         node(harness.ConfigOf(node_index),
              Environment{loop, disk, snapshots, apply, harness.disk(node_index), transport, seed}, store, &observer) {}
 
-  // Ends the process as if it was killed, unless RaftNode::Stop was called before.
+  // Stops the node's threads abruptly, as if its process was killed. For a clean shutdown, call RaftNode::Stop first.
   ~Server() {
     transport.Stop();
     loop.Stop();

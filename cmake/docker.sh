@@ -23,7 +23,8 @@ compose() {
   fi
 }
 
-# Builds the image. Packs the build context with tar, because Docker's classic builder would include build/.
+# Builds the image. Packs the build context with tar to leave out the paths in docker/Dockerfile.dockerignore, such as
+# build/. Docker's classic builder does not read that file.
 build() {
   local version revision excluded=()
   version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)

@@ -17,8 +17,8 @@
 
 namespace raftly {
 
-// The expected range of a statistic, such as the number of leader changes. It identifies failures that no checker
-// reports, such as a stalled cluster, by comparing runs with the protections on and off.
+// Detects a failure that no checker reports, such as a stalled cluster, by a statistic of the run. The statistic must
+// be in the `on_` range when the protections are on, and in the `off_` range when they are off.
 struct Measure {
   // The name of the statistic: "acknowledged", "aborted", "leader_changes" or "max_undurable_entries".
   std::string number;
@@ -47,7 +47,7 @@ struct Incident {
   bool runs() const { return waits_for.empty(); }
 };
 
-// All incidents, sorted by `row`; those with row 0 come last.
+// Returns all incidents, ordered by the sort key Incident::row. Incidents whose key is 0 come last.
 const std::vector<Incident>& Incidents();
 // Returns nullptr if there is no incident of this name.
 const Incident* FindIncident(std::string_view name);

@@ -32,12 +32,12 @@ inline constexpr size_t kMaxActions = 10'000;
 inline constexpr size_t kMaxExperimentBytes = size_t{4} << 20;
 
 struct Action {
-  // Names in backticks are the action's JSON fields. Client operations and kMember are sent to `node` and accept
-  // `timeout_ms`. Writes also accept `retries`.
+  // Names in backticks are the action's JSON fields. Reads, writes and membership changes are requests to `node`, with
+  // an optional `timeout_ms`. Writes also accept `retries`.
   enum class Type {
     kCrash,  // kills the process of `node`; all its writes survive, even unsynced ones
     kStop,   // same as kCrash, because the simulator has no graceful stop
-    kStart,  // starts `node`, or all stopped members and former members if `node` is omitted
+    kStart,  // starts `node`; without `node`, starts every stopped node that is or was a member
     // Cuts the power of `node`, which loses all unsynced writes. If `torn` is true, it loses only the end of the last
     // write.
     kPowerLoss,
@@ -54,15 +54,17 @@ struct Action {
     kSlowDisk,     // adds `ms` milliseconds to every disk sync of `node`; 0 restores normal speed
     kFullDisk,     // fills the disk of `node`, or frees the space again if `full` is false
     kFailSync,     // makes the next disk sync of `node` fail
-    kFlipBit,      // flips a bit in the files of `node`: within `text` if that is given, otherwise at random
-    kPut,          // sets `key` to `value`
-    kAppend,       // appends `value` to the value of `key`
-    kAdd,          // adds `number` to the value of `key`
-    kDelete,       // deletes `key`
-    kGet,          // reads `key`
-    kHeal,         // restores the links of `node`, or all links if `node` is omitted
-    kSnapshot,     // makes `node` take a snapshot
-    kSetTimeout,   // sets the election timeout of `node` to `ms` milliseconds
+    // Flips a bit on the disk of `node`, where the string `text` is stored. Without `text`, flips a random bit of its
+    // log or of a snapshot.
+    kFlipBit,
+    kPut,         // sets `key` to `value`
+    kAppend,      // appends `value` to the value of `key`
+    kAdd,         // adds `number` to the value of `key`
+    kDelete,      // deletes `key`
+    kGet,         // reads `key`
+    kHeal,        // restores the links of `node`, or all links if `node` is omitted
+    kSnapshot,    // makes `node` take a snapshot
+    kSetTimeout,  // sets the election timeout of `node` to `ms` milliseconds
     // Asks `node` for the membership change that the fields `learn`, `promote`, `vote`, `leave` or `replace` describe.
     kMember,
     kLoseDirectory,  // deletes the data directory of `node`, and restarts the node if it was running
@@ -81,10 +83,10 @@ struct Action {
   std::string value;
   std::string text;
   int64_t number = 0;
-  Duration time{};  // the JSON field `ms` or `timeout_ms`, depending on the type
-  bool on = false;  // the JSON field `full`, `torn` or `promote`, depending on the type
-  // How often a client retries a write that fails or gets no response. If this is not 0, the write has an
-  // Idempotency-Key.
+  Duration time{};  // value of the JSON field `ms` or `timeout_ms`, whichever this action has
+  bool on = false;  // value of the JSON field `full` (kFullDisk), `torn` (kPowerLoss) or `promote` (kMember)
+  // How many times a client retries a write that fails or gets no response. A write with retries carries an idempotency
+  // key, so that it is executed at most once.
   int retries = 0;
 
   bool operator==(const Action&) const = default;
@@ -99,8 +101,8 @@ struct Experiment {
   int non_members = 0;
   // Extra nodes that a membership change can add to the cluster. They stay down until an action starts them.
   int spares = 0;
-  // Allows actions that change the membership; `spares` > 0 allows them too. Off by default, because it adds messages
-  // to the trace.
+  // Actions that change the membership require this flag or `spares` > 0. The flag is off by default, because setting
+  // it makes the nodes send extra messages, which appear in the trace.
   bool members_change = false;
   uint64_t seed = 1;
   Duration duration = std::chrono::seconds(3);
@@ -111,7 +113,9 @@ struct Experiment {
   size_t appends_in_flight = Limits().appends_in_flight;
   uint64_t link_bytes_per_second = 0;  // bandwidth of each link in each direction; 0: unlimited
   uint64_t disk_bytes_per_second = 0;  // how fast each disk writes; 0: unlimited
-  bool ordered_connections = false;    // messages arrive in order, and a random loss fails all calls on its connection
+  // Makes connections behave like streams: messages arrive in order, and a randomly lost message fails all pending
+  // calls on its connection.
+  bool ordered_connections = false;
   // A simulator seed. If set, the run uses the same random clients, faults and settings as `raftly-sim --seed <swarm>`,
   // and so reproduces that seed's failures. The cluster size and the protections still come from this experiment.
   std::optional<uint64_t> swarm;

@@ -25,7 +25,7 @@
 
 namespace raftly {
 
-// The ids of the members, the non-members and the spares, in this order.
+// Returns the ids of all nodes: first the initial members, then Experiment::non_members, then Experiment::spares.
 std::vector<NodeId> IdsOf(const Experiment& experiment);
 
 class ExperimentRunner : public Trace {
@@ -137,8 +137,8 @@ class ExperimentRunner : public Trace {
 
   const Experiment& experiment_;
   SimScheduler& scheduler_;
-  // A dummy scheduler for the safety checker, which stops its scheduler at the first violation. It lets an experiment
-  // continue after a violation. Unused if Experiment::swarm is set, because such runs should stop, as in raftly-sim.
+  // At the first violation, the safety checker stops the scheduler that it was given. It gets this dummy, so that the
+  // experiment continues. If Experiment::swarm is set, it gets the real scheduler, and the run stops as in raftly-sim.
   SimScheduler checker_scheduler_;
   SafetyChecker safety_checker_;
   std::vector<Invocation> invocations_;

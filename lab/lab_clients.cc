@@ -123,8 +123,8 @@ History ExperimentRunner::history() const {
   return history;
 }
 
-// Offset for the trace ids of the random clients' operations. It keeps them apart from the operations that the
-// experiment lists, whose ids start at 0.
+// In the trace, operations of the simulator's random clients are numbered from here. So their numbers do not collide
+// with those of the experiment's own operations, which start at 0.
 constexpr uint64_t kFirstOfTheSwarm = 1'000'000;
 
 void ExperimentRunner::OnCall(int node, const Operation& operation) {

@@ -159,7 +159,7 @@ bool TakeLimit(std::vector<std::string>& arguments, const std::string& option, d
   if (error != std::errc() || end != text.data() + text.size() || limit == 0) return false;
   const rlimit bound{.rlim_cur = limit * unit, .rlim_max = limit * unit};
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-  // Sanitizers reserve more address space than any useful limit, so do not limit it here.
+  // Skip the address space limit in sanitizer builds, because sanitizers reserve huge amounts of address space.
   const bool applies = resource != RLIMIT_AS;
 #else
   constexpr bool applies = true;

@@ -18,7 +18,8 @@ std::string Embedded(std::string_view begin, std::string_view end) {
   return {};
 }
 
-// Escape text that would end the script element or begin an HTML comment.
+// These two functions escape text for an HTML <script> element, so that the text cannot end the element early. In JSON,
+// "<!--" is escaped too.
 std::string JsonWithinScript(const std::string& json) { return absl::StrReplaceAll(json, {{"<", "\\u003c"}}); }
 std::string CodeWithinScript(const std::string& code) {
   return absl::StrReplaceAll(code, {{"</script", "<\\/script"}});

@@ -10,8 +10,8 @@ namespace raftly {
 
 // Renders a page that compares the incident's runs with and without its protections. Requires incident.runs().
 std::string RenderPage(const Incident& incident);
-// Renders a page with the experiment's run. If the experiment disables protections, a second run with them enabled is
-// added for comparison. For an experiment that belongs to an incident, only that incident's protections are re-enabled.
+// Renders a page with the experiment's run. If the experiment switches protections off, the page also shows a run with
+// them on. If it names an incident, this second run switches on only the protections in Incident::switches.
 std::string RenderPage(const Experiment& experiment);
 
 }  // namespace raftly

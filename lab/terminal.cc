@@ -22,7 +22,8 @@ std::string Names(const json& event, const char* field) {
   return absl::StrJoin(names, ", ");
 }
 
-// Describes the membership change that an action requests, for example ": n4 to learn: n1 to leave".
+// Describes an action's membership change, as a suffix for its line of output. For example, adding n4 as a learner and
+// removing n1 gives ": n4 to learn: n1 to leave".
 std::string DescribeMembershipChange(const json& action) {
   std::string words;
   for (const char* what : {"learn", "vote", "leave"}) {

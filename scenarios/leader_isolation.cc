@@ -62,8 +62,8 @@ void Script(Run& run) {
   const Run::Operations attempts = WriteInIsolation(run, old_leader);
   if (!run.WaitForLeader([&] { return harness.leader() != old_leader; }, "the majority elects a new leader")) return;
   const int new_leader = harness.leader();
-  // The new leader writes as many entries as the old one, so that they replace the old leader's entries at the same
-  // indexes.
+  // Send the new leader as many writes as the isolated leader got. Its entries will then overwrite the isolated
+  // leader's entries when the partition heals.
   if (!run.Put(new_leader, "majority", "kept-", 1, kAttempts) || !WriteAccount(run, new_leader, "new")) return;
 
   run.Set("baseline_commit", baseline);
@@ -98,8 +98,8 @@ Scenario LeaderIsolation() {
       .name = "leader-isolation-write-loss",
       .test = "TestChaosLeaderIsolation",
       .incidents = {"stale-read", "acknowledged-by-index"},
-      // Switch off check_quorum. Otherwise the isolated leader would step down and reject its clients before the
-      // failure could occur.
+      // `masks` lists the protections to switch off. With check_quorum on, the isolated leader would step down and
+      // reject its clients before the failure could occur.
       .masks = {"check_quorum", "stickiness"},
       .script = Script,
   };

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 
 // Timeout for each step of a scenario. It is generous, because runs on real threads may share a busy machine.
 constexpr Duration kTimeout = 20s;
-// Much longer than a working leader needs to confirm a read.
+// Timeout for the reads at the end of a run. It is much longer than a healthy leader needs to answer.
 constexpr Duration kReadTimeout = 5s;
 
 }  // namespace
@@ -54,8 +54,8 @@ bool Run::HasConverged() const {
 bool Run::Agree() {
   const Time deadline = harness.now() + kTimeout;
   while (harness.now() < deadline && harness.RunUntil([this] { return HasConverged(); }, deadline - harness.now())) {
-    // HasConverged does not read the status of all nodes at the same moment. So compare the last entries of all logs
-    // too, and then call HasConverged again.
+    // HasConverged reads the nodes one after the other, so it can miss a change that happens meanwhile. To confirm its
+    // result, check that all logs end with the same entry, and then call it again.
     std::vector<LogPosition> ends;
     for (int node = 0; node < harness.size(); ++node) {
       if (!harness.up(node)) continue;
@@ -101,8 +101,8 @@ bool Run::CommitUpTo(int node, Index index) {
 }
 
 bool Run::ChangeMembers(int node, const Configuration& members, Duration timeout) {
-  // The leader rejects a change while a node does not support membership changes or a new learner lags behind. So
-  // repeat the request until it succeeds.
+  // The leader may reject the change at first, for example while a new learner is still catching up. So repeat the
+  // request until it succeeds. `open` is true while a request is in flight.
   const auto open = std::make_shared<bool>(false);
   const auto change = [members](Members now) -> absl::StatusOr<Members> {
     now.configuration = members;

@@ -34,7 +34,8 @@ class Run {
 
   // Records a failed precondition if `holds` is false, which makes the run inconclusive. Returns `holds`.
   bool Need(bool holds, const std::string& what);
-  // Records a failed expectation if `holds` is false. Expectations may fail in runs with the protections off.
+  // Records a failed expectation if `holds` is false. This fails the scenario only in the run that has the safety
+  // mechanisms under test switched on.
   void Expect(bool holds, const std::string& what);
   // Adds a result to the summary of the run.
   template <class Value>
@@ -58,8 +59,8 @@ class Run {
   // Writes entries until `node`, which must be the leader, has committed everything up to `index`.
   bool CommitUpTo(int node, Index index);
 
-  // Asks `node` to change the configuration to `members`, until its log contains that configuration, committed or not.
-  // Returns false after `timeout`, without recording a failed precondition.
+  // Repeatedly asks `node` to change the configuration to `members`. Returns true once the change is in the node's log,
+  // even if uncommitted. Returns false after `timeout`, which does not count as a failed precondition (see Need).
   bool ChangeMembers(int node, const Configuration& members, Duration timeout);
 
   int CountAcknowledged(const Operations& operations) const;

@@ -21,8 +21,8 @@ namespace raftly {
 struct Scenario {
   std::string name;  // name on the command line, such as "split-brain-2011"
   std::string test;  // heading in the report, such as "TestChaosSplitBrain"
-  // The incidents in lab/incidents that this scenario reproduces. The script runs once more for each of them, with that
-  // incident's protections off, and must then violate the guarantee that the incident names.
+  // The incidents in lab/incidents that this scenario reproduces. Each incident names protections to switch off, and a
+  // guarantee that breaks without them. The script gets an extra run per incident, which must violate that guarantee.
   std::vector<std::string> incidents;
   // Protections that are switched off in every run of this scenario, because they would hide the failure that it
   // demonstrates.
@@ -33,7 +33,7 @@ struct Scenario {
   int spares = 0;  // number of nodes that are not in the initial cluster configuration
 };
 
-// All scenarios, in the order in which they are listed.
+// Returns all scenarios, in display order.
 const std::vector<Scenario>& Scenarios();
 // Returns nullptr if there is no scenario of this name.
 const Scenario* FindScenario(std::string_view name);

@@ -15,7 +15,7 @@ constexpr int kProposals = 5;
 constexpr Duration kTimeout = 20s;
 
 struct Roles {
-  int first = -1;   // the first leader; it makes n5 a voter while it can reach only n5
+  int first = -1;   // the first leader; promotes the new node n5 to voter while cut off from all other nodes
   int second = -1;  // the second leader, which tries to remove the first leader from the cluster
   int supporter = -1;
   int voter = -1;  // votes for the second leader, never hears from it again, and later votes for the first leader
@@ -51,8 +51,8 @@ std::vector<FaultInjector::Fault> CutBetween(Run& run, const std::vector<int>& s
   return cuts;
 }
 
-// Lets node `second` become leader with the vote of `voter`. After its vote, `voter` receives nothing from the new
-// leader.
+// Gets `roles.second` elected. As soon as `roles.voter` has voted, blocks the new leader's messages to it, so that it
+// receives none of that leader's entries.
 bool ElectSecond(Run& run, const Roles& roles, std::vector<FaultInjector::Fault>& cuts) {
   ClusterHarness& harness = run.harness;
   const Timings usual = harness.options().timings;

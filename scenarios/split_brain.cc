@@ -56,7 +56,8 @@ Scenario SplitBrain() {
       .name = "split-brain-2011",
       .test = "TestChaosSplitBrain",
       .incidents = {"ack-before-quorum"},
-      // Switch off check_quorum: with it, the old leader would step down before it could acknowledge a write.
+      // `masks` lists the protections to switch off. With check_quorum on, the isolated leader would step down before
+      // it could acknowledge a write.
       .masks = {"check_quorum", "stickiness"},
       .remark =
           "The name refers to another incident (make lab: /lab/recovery-storm), which was not a split brain of a "

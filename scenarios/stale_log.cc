@@ -20,9 +20,9 @@ bool AssembleWithLeaderElsewhere(Run& run) {
          run.Need(run.harness.leader() != kStaleNode, "the node that will fall behind is not the leader");
 }
 
-// Delays the next election of `node`, so that the node with the stale log campaigns first. A very long election timeout
-// keeps `node` passive until leader stickiness (thesis §4.2.3) has worn off. The timeout is then lowered, but stays
-// above that of the stale node.
+// Delays the next election of `node`, so that the node with the stale log campaigns first. A node rejects vote requests
+// for one election timeout after it last heard from a leader (thesis §4.2.3). So first let time pass under a very long
+// timeout. Then set a timeout that is shorter than the elapsed time, but longer than the stale node's.
 void HoldBack(ClusterHarness& harness, int node) {
   const Timings usual = harness.options().timings;
   harness.SetTimings(node, {.election_timeout = 50 * usual.election_timeout, .heartbeat = usual.heartbeat});

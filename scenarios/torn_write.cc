@@ -10,12 +10,12 @@ using namespace std::chrono_literals;
 
 constexpr Index kBeforeCrash{10};
 constexpr Index kMissed{15};  // the cluster commits up to this index while the crashed node is down
-// The cluster commits up to this index after the node with the torn write has recovered. The other follower is down by
-// then, so these entries depend on the recovered node's copy.
+// After the crashed follower has recovered, the other follower is stopped and the cluster commits up to this index. The
+// new entries are then stored only on the leader and the recovered follower.
 constexpr Index kAfterwards{20};
 
-// Writes a torn record for `entry` to the node's log, cut off in the middle of the command. Returns the number of bytes
-// written. Preallocated zeros follow these bytes, so the record's length still looks valid.
+// Simulates an interrupted write: appends only the first part of the record for `entry` to the node's log. Returns the
+// number of bytes written. Recovery will read preallocated zeros in place of the missing part.
 size_t TearAt(Run& run, int node, const Entry& entry, FaultInjector::Fault& torn) {
   const size_t kept = FaultInjector::RecordBytes(entry) - entry.data.size() / 2 - 4;
   torn = run.inject.TearTail(node, entry, kept);
@@ -38,8 +38,8 @@ bool Recover(Run& run, int node, int leader, FaultInjector::Fault& crash) {
   return true;
 }
 
-// Cuts the power of the leader and of `node`. Then only `node` and `other` restart. `other` lacks the last writes, so
-// they survive only if `node` still has them.
+// Cuts the power of the leader and of `node`, then starts `node` and the follower `other`, which was already down.
+// `other` missed the latest entries, so they survive only if `node` recovers them from its disk.
 bool SecondCrash(Run& run, int node, int leader, int other) {
   ClusterHarness& harness = run.harness;
   auto leader_down = run.inject.Crash(leader);
@@ -52,7 +52,7 @@ bool SecondCrash(Run& run, int node, int leader, int other) {
   // Wait until no message from the dead leader can arrive any more.
   harness.RunFor(harness.options().timings.heartbeat);
   if (!run.Start(other)) return false;
-  // `leader_down` restarts the old leader when this function returns, after the two others have elected a leader.
+  // The old leader stays down during this election. The destructor of `leader_down` restarts it afterwards.
   return run.WaitForLeader([&] { return harness.leader() != leader; }, "the two survivors elect a leader") &&
          run.Agree();
 }

@@ -6,8 +6,8 @@ namespace raftly {
 
 class Completion {
  public:
-  // Called when the operation has finished, on the thread that serves the queue or by an InlineCompletion. `ok` has the
-  // meaning that grpc::CompletionQueue::Next documents.
+  // Called when the operation has finished. Normally runs on the thread that polls the completion queue; see
+  // inline_completion.h for the exception. `ok` has the same meaning as in grpc::CompletionQueue::Next.
   virtual void OnDone(bool ok) = 0;
 
  protected:

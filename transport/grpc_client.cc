@@ -13,8 +13,8 @@ std::string PeerAddress(const std::string& address) {
   return address.rfind(':', 0) == 0 ? absl::StrCat("127.0.0.1", address) : address;
 }
 
-// The timeouts after which gRPC replaces an unresponsive connection. Without them, TCP could wait up to two minutes
-// after a long partition before it retransmits.
+// The timeouts after which gRPC replaces an unresponsive connection. Keeping the old connection would delay recovery
+// from a long partition, because TCP waits up to two minutes between retransmissions.
 struct Keepalive {
   std::chrono::milliseconds silence;  // gRPC sends a ping after it has received nothing for this long
   // The time limit for the answer to a ping. gRPC also sets it as TCP_USER_TIMEOUT: the kernel closes the connection if
@@ -22,22 +22,23 @@ struct Keepalive {
   std::chrono::milliseconds timeout;
 };
 constexpr Keepalive kControlKeepalive{.silence = std::chrono::seconds(2), .timeout = std::chrono::seconds(2)};
-// Keepalive timeout for connections that carry entries and snapshots. Pings are rare there, because they would queue
-// behind large messages. So this value mainly acts as TCP_USER_TIMEOUT, which detects partitions but tolerates slow
-// links.
+// Keepalive::timeout for data connections, which carry entries and snapshots. These connections rarely send pings,
+// because a ping would wait behind large messages. So this value mainly acts as TCP_USER_TIMEOUT. It expires during a
+// partition, but not on a slow link, where TCP acknowledgements keep arriving.
 constexpr std::chrono::seconds kDataKeepaliveTimeout{3};
 
 grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
   grpc::ChannelArguments arguments;
   arguments.SetMaxReceiveMessageSize(kMaxReceiveBytes);
   arguments.SetMaxSendMessageSize(-1);
-  // Turn off gRPC's bandwidth probing. Most replies are small, so it would only add pings.
+  // Turn off gRPC's bandwidth probing, which sends pings to tune the receive window. The client mostly receives small
+  // replies, so it needs no such tuning.
   arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
   arguments.SetInt(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kReadAheadBytes);
   // gRPC must not retry: Transport::Call sends a request at most once, and the Raft core decides about retries.
   arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
-  // By default the pause between two connection attempts grows to two minutes, and a restarted peer would get no
-  // messages for that long. MIN_RECONNECT_BACKOFF also limits how long one attempt may take.
+  // Limit the pause between connection attempts to one second. By default it grows to two minutes, and a restarted peer
+  // would get no messages for that long. Despite its name, MIN_RECONNECT_BACKOFF is the timeout of one attempt.
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
   arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 1000);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
@@ -305,8 +306,8 @@ absl::StatusOr<std::shared_ptr<PeerStream>> GrpcClient::StreamTo(const PeerPtr& 
   MutexLock lock(connection.mutex);
   if (!connection.closed.ok()) return connection.closed;
   if (connection.stream != nullptr) return connection.stream;
-  // Reconnect the data connection along with the heartbeat stream, because the leader sends entries as soon as a
-  // restarted peer answers a heartbeat.
+  // A new control stream may mean that the peer has restarted, so reconnect the data connection now, too. The leader
+  // will need it to send entries as soon as the peer answers a heartbeat.
   if (channel == Channel::kControl) peer->data->ConnectNow();
   auto stream = std::make_shared<PeerStream>(peer->name);
   connection.stream = stream;

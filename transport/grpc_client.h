@@ -51,7 +51,7 @@ class GrpcClient {
   // One TCP connection to a peer, together with its Replicate stream. gRPC reconnects automatically.
   struct Connection {
     explicit Connection(std::shared_ptr<grpc::Channel> to_peer) : channel(std::move(to_peer)), stub(channel) {}
-    // Starts to connect, even during gRPC's pause between two attempts. Has no effect on a working connection.
+    // Starts to connect now, without waiting for gRPC's reconnect backoff. Has no effect on a working connection.
     void ConnectNow() const;
     // Drops the reference to a finished stream, so that the next message opens a new one.
     void Forget(const std::shared_ptr<PeerStream>& ended);
@@ -64,7 +64,8 @@ class GrpcClient {
     std::shared_ptr<PeerStream> stream ABSL_GUARDED_BY(mutex);  // null: no stream is open
     absl::Status closed ABSL_GUARDED_BY(mutex);                 // OK until Close is called
   };
-  // A peer's address and connections. When the address changes or resolves differently, a new object replaces this one.
+  // A peer's address and connections. The whole object is replaced when the peer gets a new address, or when its host
+  // name resolves to other IP addresses.
   struct Peer {
     Connection& connection(Channel channel) const { return channel == Channel::kControl ? *control : *data; }
 

@@ -100,8 +100,8 @@ absl::StatusOr<std::shared_ptr<PeerCredentials>> PeerCredentials::Create(const T
 }
 
 PeerCredentials::~PeerCredentials() {
-  // Releasing the provider normally stops the gRPC thread that reloads the certificate files. If a channel or server
-  // still holds the provider, that thread keeps running but can no longer open the files.
+  // Release the provider before closing the certificate files, to stop the gRPC thread that reloads them. If a channel
+  // or server still holds the provider, that thread keeps running, and its reloads fail.
   provider_.reset();
   if (identity_fd_ >= 0) close(identity_fd_);
   if (ca_fd_ >= 0) close(ca_fd_);

@@ -56,7 +56,7 @@ class GrpcServer::Incoming {
   }
   virtual ~Incoming() = default;
 
-  // Creates the Incoming object for the next call of the same method.
+  // Creates a new Incoming object that waits for the next call of this RPC method. Each object serves only one call.
   virtual void AwaitNext(GrpcServer& server) = 0;
   // Whether the call is a stream, which carries several messages.
   virtual bool streams() const { return false; }

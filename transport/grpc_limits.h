@@ -12,8 +12,9 @@ inline constexpr int kMaxReceiveBytes = 64 << 20;
 // The initial flow control window of a stream: how many bytes a peer may send before we have read them.
 inline constexpr int kReadAheadBytes = 4 << 20;
 
-// How long a data connection may be silent before it is suspected to be dead. A peer cannot reply until it has received
-// the whole message, and the largest entry (3 MiB) takes 31 seconds at 100 KiB/s.
+// A connection that carries entries and snapshots is suspected to be dead after it has received nothing for this long.
+// The limit is high because a peer replies only once it has the whole message. Sending the largest entry (3 MiB) takes
+// 31 seconds at 100 KiB/s.
 inline constexpr std::chrono::milliseconds kMaxDataSilence = std::chrono::seconds(60);
 
 }  // namespace raftly

@@ -11,8 +11,8 @@
 namespace raftly {
 namespace {
 
-// Limits for the queue of unsent requests. The queue grows long only if the peer stops reading, because the Raft core
-// already limits the number of appends in flight.
+// Limits for the queue of unsent requests. They matter only if the peer stops reading. Otherwise the queue stays short,
+// because the Raft core limits the number of appends in flight.
 constexpr size_t kMaxQueuedMessages = 4096;
 constexpr size_t kMaxOutgoingBytes = size_t{64} << 20;
 

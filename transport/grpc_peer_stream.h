@@ -33,18 +33,19 @@
 
 namespace raftly {
 
-// Returns the error for a request that was never sent: Aborted if `report_unsent` is true, otherwise `why` itself.
+// Returns the error for a request that could not be sent because of `why`. If `report_unsent` is true, the error is
+// Aborted, which tells the caller that a retry is safe. Otherwise it is `why` itself.
 absl::Status UnsentError(const absl::Status& why, bool report_unsent);
 
 class PeerStream : public std::enable_shared_from_this<PeerStream> {
  public:
-  // A request to send. `encode` serializes it; Send calls it with the number that identifies the request on this
-  // stream.
+  // A request to send. Send assigns the request a number that is unique on this stream, and calls `encode(number)` to
+  // serialize it.
   struct Outgoing {
     absl::FunctionRef<grpc::ByteBuffer(uint64_t number)> encode;
     size_t bytes = 0;  // approximate size of the request
-    // If true, a request that was never sent fails with Aborted, so the caller knows that it had no effect. It waits in
-    // the queue for at most half of its timeout, which leaves the caller time to retry.
+    // If true, the request fails with Aborted if it was never sent, so the caller knows that it had no effect. Such a
+    // request also waits in the send queue for at most half of its timeout, which leaves the caller time to retry.
     bool report_unsent = false;
   };
   // Called once when the stream has ended, on the thread that polls the gRPC completion queue. By then all pending
@@ -64,7 +65,8 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   void Cancel(absl::Status why);
 
  private:
-  // A gRPC operation. Keeps the stream alive while it is in progress.
+  // An asynchronous gRPC operation, such as a read or a write. Keeps the PeerStream alive until the operation
+  // completes.
   class Operation final : public Completion {
    public:
     using Then = void (PeerStream::*)(bool ok);
@@ -87,7 +89,8 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
     void Fail(const absl::Status& why) { done(UnsentError(why, /*report_unsent=*/send_by != kNever)); }
 
     Time deadline;
-    // The request fails if it is still queued at this time. kNever if it was sent or does not set `report_unsent`.
+    // The request fails if it has not been sent by this time. The value is kNever once the request is sent, and for
+    // requests without Outgoing::report_unsent.
     Time send_by;
     ReplyFn done;
   };

@@ -140,7 +140,8 @@ void Resolver::State::Run() {
   }
 }
 
-// Waits until a lookup is due. Returns an empty peer id once the resolver has stopped.
+// Waits until some peer's host name is due for a lookup, and returns that peer and its name. Returns an empty peer id
+// once the resolver has stopped.
 std::pair<NodeId, Resolver::State::Name> Resolver::State::Next() {
   MutexLock lock(mutex);
   while (!stopped) {

@@ -29,7 +29,8 @@ struct HostAndPort {
 };
 HostAndPort SplitAddress(const std::string& address);
 
-// The gRPC target of a numeric address; nullopt if the address contains a host name.
+// Converts an address such as "10.0.0.7:7002" to gRPC's target syntax, "ipv4:10.0.0.7:7002". Returns nullopt if the
+// address has a host name instead of an IP address.
 std::optional<std::string> NumericTarget(const std::string& address);
 
 class Resolver {

@@ -33,13 +33,13 @@ void SetOptions(grpc::ServerBuilder& builder) {
   // links. Otherwise it stays at 64 KiB, even if the streams have larger windows.
   builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 1);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kReadAheadBytes);
-  // With SO_REUSEPORT two servers could listen on the same port, and each would get some of the calls.
+  // Disable SO_REUSEPORT. It would let two servers listen on the same port, and each would get some of the calls.
   builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
   // Allow the keepalive pings that peers send every two seconds. By default gRPC closes connections that ping so often.
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 500);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PING_STRIKES, 0);
-  // Detect callers that have vanished, to free their connections and calls. The timeout is long because the answer to a
-  // ping may wait behind a large message. These pings also keep an idle data connection from being silent.
+  // Ping callers, so that the connections and calls of dead ones are freed. The timeout is long because the answer to a
+  // ping may wait behind a large message. The pings also show the caller that an idle connection still works.
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, 10'000);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, static_cast<int>(kMaxDataSilence.count()));
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
@@ -47,7 +47,8 @@ void SetOptions(grpc::ServerBuilder& builder) {
 
 }  // namespace
 
-// All Incoming objects by id. gRPC operations may be started only while `mutex` is held and `stopped` is false.
+// The server's incoming calls, by id. To start a gRPC operation on a call, hold `mutex` and check that `stopped` is
+// false.
 struct GrpcServer::Calls {
   grpc::CompletionQueue* queue = nullptr;  // set by Listen, before any call can arrive
   Gate answering;                          // lets Stop wait for threads that are sending a reply
@@ -73,8 +74,8 @@ struct GrpcServer::Calls {
     if (Incoming* call = Find(id)) call->Answer(number, reply);
   }
 
-  // Called when the handler destroys its reply callback without calling it. Unlike Answer, this must not use
-  // InlineCompletion to run other callbacks, because the calling thread may hold arbitrary locks.
+  // Called when the request handler destroys its reply callback without calling it. Do not use InlineCompletion here:
+  // it would run completion callbacks on this thread, which may hold arbitrary locks.
   void OnReplyDropped(CallId id) {
     Gate::Pass pass(answering);
     if (!pass) return;
@@ -87,7 +88,7 @@ struct GrpcServer::Calls {
     if (Incoming* call = Find(id)) call->ReadNext();
   }
 
-  // Called when the arrival of a call has been handled. From now on, the Incoming object may be destroyed.
+  // Called when OnReceived has finished using a new call. Until then, the call is kept alive even if it has ended.
   void OnHandled(CallId id) {
     std::unique_ptr<Incoming> ended;  // declared before the lock, so that the call is destroyed after unlocking
     MutexLock lock(mutex);
@@ -103,8 +104,9 @@ struct GrpcServer::Calls {
     return ended;
   }
 
-  // Records that a gRPC operation has finished, and destroys the call if nothing else is pending on it. Returns the
-  // leader's id if the call was a stream of appends that broke, and an empty id otherwise.
+  // Records that a gRPC operation on a call has finished. Destroys the call if it has ended and has no operations left.
+  // If the call was a leader's stream of appends and has broken, returns the leader's id. Otherwise returns an empty
+  // id.
   NodeId OnEnd(CallId id, Tag::What what, bool ok) {
     std::unique_ptr<Incoming> ended;  // declared before the lock, so that the call is destroyed after unlocking
     MutexLock lock(mutex);
@@ -204,7 +206,7 @@ void GrpcServer::OnReceived(CallId id, bool ok) {
       MutexLock lock(calls_->mutex);
       call = calls_->open.at(id).get();
     }
-    // `call` is valid without the lock, because it is not destroyed before OnHandled.
+    // Using `call` without the lock is safe: it is kept alive until OnHandled, at the end of this function.
     call->AwaitNext(*this);
     if (call->streams()) {
       calls_->Read(id);
@@ -234,8 +236,8 @@ void GrpcServer::OnRead(CallId id) {
   calls_->OnEnd(id, Tag::kRead, received);
 }
 
-// The ReplyFn of one request. If the handler destroys it without a reply, the request no longer counts as unanswered,
-// so that the server can read further requests from the stream.
+// The reply callback (ReplyFn) of one request. The server stops reading a stream that has too many unanswered requests.
+// So if this callback is destroyed without being called, it removes its request from that count.
 class GrpcServer::Replier {
  public:
   Replier(std::shared_ptr<Calls> calls, CallId id, uint64_t number)

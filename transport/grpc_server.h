@@ -31,7 +31,7 @@ class GrpcServer {
 
   // Opens the port. Must be called once. Returns the same errors as GrpcTransport::Start.
   absl::Status Listen(const std::string& address);
-  // Called when a stream from a leader broke. `leader` is the sender of the last append on it.
+  // Called when an incoming stream of appends breaks. `leader` is the node that sent the stream's last append.
   using OnStreamBroken = std::function<void(const NodeId& leader)>;
   // Starts to handle requests. Must be called once, after Listen. Both callbacks run on this server's thread, or on a
   // thread that sends a reply.
@@ -66,8 +66,8 @@ class GrpcServer {
   void OnEvent(CallId id, int what, bool ok);
   void OnReceived(CallId id, bool ok);
   void OnRead(CallId id);
-  // With mutual TLS: replaces the request in `message` by an error if the caller's certificate does not name its
-  // sender.
+  // Checks that the caller's TLS certificate belongs to the node that the request claims to be from. If not, replaces
+  // the request in `message` with a PermissionDenied error. Does nothing without TLS.
   template <class Numbered>
   void CheckSender(const Incoming& call, Numbered& message) const;
   template <class Numbered>

@@ -38,7 +38,8 @@ struct GrpcTransportConfig {
   // Called when a message was rejected because the sender's certificate does not name `claimed`, the node that the
   // message claims to be from. Runs on the transport's thread and must not block.
   std::function<void(const NodeId& claimed, const std::string& why)> on_identity_mismatch = {};
-  // After this time without a byte from the peer, a data connection is pinged, and replaced if there is no answer.
+  // If a Channel::kData connection receives nothing for this long, the transport pings the peer. If the ping gets no
+  // answer, the transport reconnects.
   std::chrono::milliseconds max_data_silence = kMaxDataSilence;
 };
 
@@ -59,7 +60,7 @@ class GrpcTransport : public Transport {
   // Calls Stop.
   ~GrpcTransport() override;
 
-  // A peer is suspected to have failed if a stream of its appends breaks and its machine then refuses connections.
+  // The callback runs if the stream of appends from a leader breaks and that leader's machine then refuses connections.
   void OnPeerFailureSuspected(PeerFailureFn on_peer_failure) override { on_peer_failure_ = std::move(on_peer_failure); }
   void SetPeers(const std::map<NodeId, std::string>& addresses) override;
   // Returns InvalidArgument if the listen address has no port, and Unavailable if the transport cannot listen on it

@@ -42,8 +42,9 @@ void InMemEnvelope::CompleteCall(const absl::StatusOr<Reply>& result) const {
 // Receives the requests for one node. Shared with the ReplyFns that the node holds, because these may be called after
 // the transport is destroyed.
 struct InMemEndpoint {
-  Gate gate;                   // keeps callbacks from running after the node's transport has stopped
-  Transport::Handler handler;  // set before the endpoint is registered
+  Gate gate;  // keeps callbacks from running after the node's transport has stopped
+  // Needs no lock, because it is set before the endpoint is added to the network.
+  Transport::Handler handler;
   Transport::PeerFailureFn on_peer_failure = [](const NodeId&) {};
 };
 
@@ -90,7 +91,7 @@ void InMemNetwork::DeliverRequest(const InMemEnvelope& envelope, Request&& reque
   Gate::Pass pass(callee->gate);
   if (!pass) return reject();
   callee->handler(std::move(request), [this, envelope, callee](absl::StatusOr<Reply>&& reply) {
-    // Drop the reply if the replying node has stopped: the network may be destroyed by then.
+    // Drop the reply if the replying node has stopped, because this InMemNetwork may no longer exist.
     Gate::Pass reply_pass(callee->gate);
     if (reply_pass) SendReply(envelope, std::move(reply));
   });

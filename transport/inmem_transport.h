@@ -45,7 +45,7 @@ class InMemNetwork {
   // (message loss) or run it several times (duplication). If a caller gets several replies, it uses the first.
   using Carrier = std::function<void(const InMemEnvelope& envelope, Task deliver)>;
 
-  // Without a carrier, messages are delivered immediately on the sending thread.
+  // All messages pass through `carrier`. If it is null, they are delivered immediately on the sending thread.
   explicit InMemNetwork(Carrier carrier = nullptr) : carrier_(std::move(carrier)) {}
 
   // Reports to `node` that the process of `peer` seems to be dead (Transport::OnPeerFailureSuspected). The callback
@@ -68,9 +68,9 @@ class InMemNetwork {
   std::map<NodeId, std::shared_ptr<InMemEndpoint>> nodes_ ABSL_GUARDED_BY(mutex_);
 };
 
-// The transport of one node. A call to a node that is not running fails with Unavailable, as soon as the carrier
-// delivers the error. If a handler destroys its ReplyFn without calling it, the caller's request times out. Stop must
-// not be called from a callback.
+// The transport of one node. A call to a node that is not running fails with Unavailable. The network's Carrier can
+// delay or lose this error like any other reply. If a handler destroys its ReplyFn without calling it, the caller's
+// request times out. Stop must not be called from a callback.
 class InMemTransport : public Transport {
  public:
   // `network` and `loop` must outlive the transport. The clock of `loop` determines when calls time out.

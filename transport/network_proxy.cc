@@ -41,8 +41,8 @@ class NetworkProxy::Links {
   }
 
  private:
-  // Returns the link's counters, or nullptr if it is new and there are already kMaxLinks links. The limit is necessary
-  // because any client can send requests with invented node names.
+  // Returns the counters of the link from `from` to `to`, and creates them if needed. Returns nullptr if that would
+  // exceed kMaxLinks. The limit bounds memory use, because any client can send requests with invented node names.
   LinkTraffic* Find(const NodeId& from, const NodeId& to) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     const auto ends = std::make_pair(from, to);
     const auto found = links_.find(ends);
@@ -80,8 +80,9 @@ struct NetworkProxy::State : std::enable_shared_from_this<State> {
   EventLoop& loop;
   const std::shared_ptr<OpenCalls> calls;  // requests that this node has sent
   Links links;
-  Gate gate;        // keeps callbacks from using `inner`, `rules` and `loop` after Stop
-  Handler handler;  // set before `inner` is started
+  Gate gate;  // keeps callbacks from using `inner`, `rules` and `loop` after Stop
+  // Handles incoming requests. Needs no lock, because it is set before the wrapped transport starts.
+  Handler handler;
   Mutex mutex;
   std::mt19937_64 random ABSL_GUARDED_BY(mutex);
 };

@@ -70,7 +70,7 @@ struct MessageFault {
 // The network rules of one node. Thread-safe.
 class NetworkRules {
  public:
-  // `self` is the prefix of generated rule ids: "<self>-<action>-<n>".
+  // `self` is this node's id. It is used to generate rule ids of the form "<self>-<action>-<n>".
   explicit NetworkRules(NodeId self) : self_(std::move(self)) {}
 
   // Installs all rules or none. A rule with the same id as an existing one replaces it at the same position. Returns

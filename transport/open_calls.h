@@ -30,8 +30,8 @@ class OpenCalls : public std::enable_shared_from_this<OpenCalls> {
   CallId Open(Duration timeout, ReplyFn done);
   // Runs the call's `done` on this thread, unless the call has already completed.
   void Complete(CallId call, absl::StatusOr<Reply> result);
-  // Completes all open calls with Cancelled, in the order in which they were opened. After it returns, no `done` runs.
-  // Must not be called from a `done`. Idempotent.
+  // Completes all open calls with Cancelled, oldest first. Their `done` callbacks have all run when Close returns. Must
+  // not be called from such a callback. Idempotent.
   void Close();
 
  private:
@@ -52,7 +52,8 @@ class OpenCalls : public std::enable_shared_from_this<OpenCalls> {
   std::map<CallId, PendingCall> calls_ ABSL_GUARDED_BY(mutex_);
   // The deadline of each call in calls_, the earliest first.
   std::set<std::pair<Time, CallId>> deadlines_ ABSL_GUARDED_BY(mutex_);
-  // When the timer is due. One timer serves all calls, because most of them complete long before their deadline.
+  // The time of the next check for timed-out calls. All calls share one timer, because most of them complete long
+  // before their deadline.
   Time armed_ ABSL_GUARDED_BY(mutex_) = kNever;
 };
 

@@ -36,7 +36,8 @@ class PeerProbe {
   ThreadLoop loop_{"raftly-probe"};
 };
 
-// Returns whether all addresses of a numeric gRPC target refuse connections. Waits up to a second for each address.
+// Returns whether every IP address in `target`, such as "ipv4:10.0.0.7:7002,10.0.0.8:7002", refuses TCP connections.
+// Waits up to a second for each address.
 bool RefusesConnections(const std::string& target);
 
 }  // namespace raftly

@@ -19,7 +19,7 @@ namespace raftly {
 
 struct TlsFile {
   std::string flag = {};  // flag name without the dash, for error messages
-  std::string path = {};  // empty: not configured
+  std::string path = {};  // empty if the flag is not set
 };
 
 struct TlsFiles {

@@ -11,7 +11,7 @@ export default defineConfig(({ mode }) => ({
   plugins: [react(), tailwindcss()],
   resolve: { alias: { "@": new URL("./src", import.meta.url).pathname } },
   build: {
-    // The lab is built second, and must not delete the dashboard's files.
+    // `npm run build` writes the dashboard and then the lab to one directory, so the lab's build must not empty it.
     emptyOutDir: mode !== "lab",
     rollupOptions: {
       input: mode === "lab" ? "lab.html" : "index.html",
@@ -32,7 +32,7 @@ export default defineConfig(({ mode }) => ({
   test: {
     restoreMocks: true,
     unstubGlobals: true,
-    // Only component tests (*.test.tsx) run in jsdom by default, because it is slow to set up.
+    // jsdom is slow to set up, so by default only component tests (*.test.tsx) use it.
     projects: [
       { extends: true, test: { name: "logic", environment: "node", include: ["src/**/*.test.ts"] } },
       {

@@ -1,5 +1,5 @@
-// raftly-link runs a SlowLink in front of a local port. It prints its own port. Then it answers each line of input
-// with the number of bytes that were sent to the target so far, and ends when the input does.
+// raftly-link runs a SlowLink proxy that forwards to TARGET_PORT, and prints the port on which the proxy listens. For
+// each line on standard input, it prints how many bytes clients have sent so far. It exits at the end of the input.
 #include <chrono>
 #include <iostream>
 #include <string>

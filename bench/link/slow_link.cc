@@ -20,7 +20,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The proxy queues this much traffic ahead, so that no bandwidth is lost if its thread wakes up late.
+// The proxy reads ahead until it has enough bytes to keep the link busy for this long. This way, the link does not go
+// idle when the proxy's thread wakes up late.
 constexpr Duration kMaxQueueTime = 10ms;
 // The packet size is the number of bytes that the link carries per millisecond, clamped to these limits.
 constexpr size_t kMinPacketBytes = 1500;
@@ -32,7 +33,8 @@ sockaddr_in Loopback(int port) {
   return {.sin_family = AF_INET, .sin_port = htons(static_cast<uint16_t>(port)), .sin_addr = {htonl(INADDR_LOOPBACK)}};
 }
 
-// Accepted sockets inherit these options from their listener.
+// Creates a TCP socket with TCP_NODELAY and a small receive buffer. If it is used for listening, the accepted sockets
+// inherit both options.
 int NewSocket() {
   const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   const int on = 1;
@@ -50,7 +52,7 @@ struct SlowLink::Pipe {
     std::string bytes;  // empty if this packet signals that the sender closed the connection
   };
 
-  // Writes the packets that are due to the sink. Returns false if the connection has ended.
+  // Writes each packet whose arrival time has come to the socket `sink`. Returns false if the connection has ended.
   bool Deliver() {
     sink_full = false;
     while (!packets.empty() && packets.front().due <= SteadyNow()) {

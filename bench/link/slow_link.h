@@ -3,8 +3,8 @@
 //   SlowLink link({.target_port = 7001, .bytes_per_second = 2 << 20, .round_trip = 100ms});
 //   absl::StatusOr<int> port = link.Start();
 //
-// Each direction has the full bandwidth, and the connections share it equally. The proxy terminates TCP, so it does not
-// imitate packet loss, slow start or the round trip of TCP's handshake.
+// Each direction has the full bandwidth, and the connections share it equally. The proxy copies bytes between two local
+// TCP connections, so it does not imitate packet loss, slow start or the round trip of TCP's handshake.
 #pragma once
 
 #include <array>
@@ -31,7 +31,8 @@ class SlowLink {
 
   // Starts the proxy's thread, and returns the port on which it listens. Call it once.
   absl::StatusOr<int> Start();
-  // The connections that exist now stay open, but take no more bytes in `direction`. Thread-safe.
+  // Simulates a stall: the proxy stops reading in `direction` on all existing connections, but keeps them open. Later
+  // connections are not affected. Thread-safe.
   void Freeze(Direction direction) { wires_[direction].frozen_through = accepted(); }
   // How many connections the proxy has made to the target, and how many of them have ended. Thread-safe.
   int accepted() const { return accepted_; }
@@ -44,7 +45,8 @@ class SlowLink {
   struct Wire {
     Time busy_until{};
     std::atomic<size_t> bytes{0};
-    std::atomic<int> frozen_through{0};  // the proxy no longer reads from connections up to this sequence number
+    // Connections are numbered in the order in which they were accepted. Freeze has stalled those up to this number.
+    std::atomic<int> frozen_through{0};
   };
   struct Pipe;
   struct Connection;

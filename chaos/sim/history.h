@@ -50,7 +50,7 @@ struct Operation {
   std::optional<std::string> found = {};  // add and append: the key's new value, if the response contains it
 
   std::shared_ptr<const Transaction> transaction = {};
-  bool succeeded = false;  // for a committed transaction: true if its conditions held and `then` ran
+  bool succeeded = false;  // true if this is a committed transaction whose conditions held
   std::vector<Result> results = {};
 };
 

@@ -50,8 +50,8 @@ class KvMachine : public StateMachine {
   std::vector<CachedHash> cached_hashes_;  // one element per key, sorted by key, from the last call of hash()
 };
 
-// These functions encode commands with short keys and values. Unlike the functions in server/kv/command.h, they cannot
-// report an error.
+// Shorthands for the encoders in server/kv/command.h. They return an empty string instead of an error, so use them only
+// with keys and values that are known to be valid.
 std::string PutCommand(std::string_view key, std::string_view value, Condition condition = {});
 std::string AppendCommand(std::string_view key, std::string_view word, Condition condition = {});
 

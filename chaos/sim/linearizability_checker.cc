@@ -26,7 +26,7 @@ using State = MapModel::State;
 constexpr size_t kShown = 6;  // a violation report lists at most this many operations before the failing one
 constexpr size_t kNone = SIZE_MAX;
 
-// Maps a write that got no response to its version, if another operation saw the written value and its version.
+// The versions of writes of unknown outcome, as far as the responses to other operations reveal them.
 using Versions = std::map<const Operation*, uint64_t>;
 
 bool Returned(const Operation& operation) {
@@ -40,8 +40,8 @@ uint64_t HashOf(const State& state) {
   return hash;
 }
 
-// A backtracking search for a linearization of the operations on one group of keys. It adds a write of unknown outcome
-// to the order only when it gets stuck on an operation that did get a response.
+// A backtracking search for a linearization of the operations on one group of keys. It tries the operations that got a
+// response first. Only when they lead no further does it assume that a write of unknown outcome took effect.
 class Search {
  public:
   Search(const Operations& operations, const Versions& seen, uint64_t budget) : model_(operations), budget_(budget) {
@@ -55,8 +55,8 @@ class Search {
   Operations Contradicting() const;
 
  private:
-  // The call or the return of an operation that has a response. The events form a doubly linked list in chronological
-  // order. Placing an operation in the order removes its two events from the list.
+  // The call or the return of an operation that has a response. The events form a doubly linked list, sorted by time.
+  // When the search linearizes an operation, it removes the operation's two events from the list.
   struct Event {
     size_t operation = 0;
     size_t time_rank = 0;  // position among all calls and returns, sorted by time
@@ -79,8 +79,8 @@ class Search {
     // of unknown outcome, it is the return event at which the search was stuck.
     Event* event;
     size_t guess;  // for a write of unknown outcome: its index in guesses_; otherwise kNone
-    // True for a read or a rejected write that left the model unchanged. Linearizing such an operation later cannot
-    // help, so backtracking tries no alternative for it.
+    // True if the operation is a read or a rejected write, and left the model unchanged. Moving such an operation to a
+    // later position never resolves a dead end, so backtracking does not try that.
     bool read_only;
   };
   using Bits = std::vector<uint64_t>;
@@ -123,8 +123,8 @@ class Search {
   // Known versions (log indexes) of the writes not linearized yet. These writes must be linearized in version order.
   std::multiset<uint64_t> pending_versions_;
 
-  Operations best_;                          // the longest valid order found so far
-  const Operation* best_blocked_ = nullptr;  // the operation at which the longest order (best_) got stuck
+  Operations best_;                          // the longest partial linearization found so far
+  const Operation* best_blocked_ = nullptr;  // the operation that could not be appended to best_
 };
 
 void Search::Prepare(const Operations& operations, const Versions& seen) {
@@ -194,7 +194,7 @@ Linearizability Search::Run() {
       guess = taken ? 0 : guess + 1;
       continue;
     }
-    // Dead end: no operation can come next. Remember the longest order for the violation report, then backtrack.
+    // Dead end: no operation can come next. Keep the longest partial linearization for the report, then backtrack.
     if (choices_.size() >= best_.size()) {
       best_.clear();
       for (const Choice& choice : choices_) best_.push_back(choice.move.operation);
@@ -216,8 +216,8 @@ std::optional<uint64_t> Search::WriteVersionOf(const MapModel::Move& move) {
   return changes ? move.own_version() : std::nullopt;
 }
 
-// Appends the operation to the order. Returns false if it is impossible in the current state, or if it leads to a
-// search state that was already visited.
+// Linearizes `move` as the next operation, and records that by setting `bit` in `bits`. Returns false if the operation
+// is impossible in the current state, or leads to a search state that was already visited.
 bool Search::Enter(const MapModel::Move& move, Bits& bits, size_t bit) {
   const std::optional<uint64_t> write_version = WriteVersionOf(move);
   if (write_version && *write_version > *pending_versions_.begin()) return false;
@@ -276,15 +276,16 @@ void Search::Undo(const Choice& choice) {
   ++remaining_;
 }
 
-// Records the current search state. Returns false if the search has already reached the same state_ and done_ using a
-// subset of the writes in guessed_, because exploring it again could find nothing new.
+// Records the current search state. Returns false if an earlier visit had the same state_ and done_, and had used only
+// a subset of the writes in guessed_. That visit had all the choices that remain now, so there is nothing new to find.
 bool Search::IsNew() {
   std::vector<Seen>& alike = seen_[done_hash_ ^ HashOf(state_)];
   const auto same = [this](const Seen& seen) { return seen.done == done_ && seen.state == state_; };
   auto seen = std::find_if(alike.begin(), alike.end(), same);
   if (seen == alike.end()) seen = alike.insert(seen, {.done = done_, .state = state_, .rows = {}});
   const size_t words = guessed_.size();
-  steps_ += seen->rows.size() / 64;  // with many writes of unknown outcome, the next loop takes most of the time
+  // Count the loop below towards the step limit: it is slow if there are many writes of unknown outcome.
+  steps_ += seen->rows.size() / 64;
   for (size_t row = 0; row < seen->rows.size(); row += words) {
     bool within = true;
     for (size_t i = 0; within && i < words; ++i) within = (seen->rows[row + i] & ~guessed_[i]) == 0;
@@ -374,8 +375,8 @@ std::vector<Part> PartsOf(const History& history) {
   return all;
 }
 
-// Speeds up the search by removing puts and appends of unknown outcome whose text no client has read. Removes nothing
-// if such a write could matter in another way: to an addition, a transaction or a rejected write.
+// Speeds up the search: removes each put or append of unknown outcome if no client has read its text. Removes nothing
+// if an addition, a transaction or a rejected write might have depended on such a write.
 void LeaveOutUnread(Operations& operations) {
   std::set<std::string> reads;
   std::set<char> append_first_chars;
@@ -454,8 +455,8 @@ bool MayHaveWritten(const Operation& operation, const ReportedValue& reported) {
   return false;
 }
 
-// Finds the versions of writes of unknown outcome: if only one write can have created a reported value, that write has
-// the reported version.
+// Infers the versions of writes of unknown outcome. If a response reports a value with its version, and only one write
+// can have produced the value, then this is the version of that write.
 Versions SeenVersions(const Operations& operations) {
   Versions versions;
   for (const ReportedValue& reported : ReportedValues(operations)) {

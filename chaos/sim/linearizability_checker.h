@@ -9,9 +9,9 @@
 // occur in the same transaction are checked together. A write of unknown outcome may take effect at any time after its
 // call, or never. A read of unknown outcome is ignored.
 //
-// The budget counts steps, not time, so equal histories always give equal verdicts. The cost can double with each
-// addition or transaction of unknown outcome, and grows with the number of concurrent writes whose versions no
-// response reveals.
+// The search for each group of keys gives up after `steps_per_part` steps. There is no time limit, so equal histories
+// always give equal verdicts. Each addition or transaction of unknown outcome can double the number of steps needed.
+// Concurrent writes also add steps if no response reveals their versions.
 #pragma once
 
 #include <cstdint>

@@ -12,8 +12,9 @@ using namespace std::chrono_literals;
 
 constexpr Duration kEvery = 50ms;
 
-// Returns how long a leader may take to step down when its entries are dropped but its heartbeats arrive. This fault
-// looks like a slow link until the data in flight should have arrived even at the lowest supported bandwidth.
+// Returns how long a leader may take to step down when its entries are dropped but its heartbeats arrive. At first the
+// leader cannot tell this from a slow link. It waits about three times as long as the slowest supported link would need
+// to deliver the entries in flight.
 Duration TimeToNoticeDataCut(const Settings& settings) {
   if (std::count(settings.faults.begin(), settings.faults.end(), Fault::kCutDataChannel) == 0) return {};
   constexpr ByteRate kLowestSupported{32 << 10};
@@ -45,8 +46,8 @@ void LivenessChecker::Check() {
   scheduler_.At(scheduler_.now() + kEvery, kEnvironment, [this] { Check(); });
 }
 
-// Finds the smallest majorities of the current configuration. A change of the configuration restarts their timeouts,
-// because new members need time to catch up.
+// Recomputes majorities_ if the active configurations have changed. Each majority then gets a full timeout to make
+// progress, because new members need time to catch up.
 void LivenessChecker::FindMajorities() {
   std::vector<QuorumConfig> active_configs;
   for (const MembershipChecker::Known* known : cluster_.safety_checker().ActiveConfigurations())
@@ -118,8 +119,8 @@ bool LivenessChecker::IsComplete(const Majority& majority) const {
                      [&](int node) { return (connected_to_[node] & majority.set) == majority.set; });
 }
 
-// Returns a number that grows when an entry is committed, or when the shortest log of the majority grows. A minimal
-// majority cannot commit anything until the node with that log has caught up.
+// Returns a number that grows when `majority` commits an entry, or when the shortest log among its nodes grows.
+// Catching up counts as progress, because a minimal majority needs every one of its nodes to commit.
 uint64_t LivenessChecker::ProgressOf(const Majority& majority) const {
   uint64_t committed = 0;
   uint64_t shortest = UINT64_MAX;

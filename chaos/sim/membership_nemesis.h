@@ -17,7 +17,7 @@ namespace raftly {
 
 class MembershipNemesis {
  public:
-  // Offset for the ids of membership changes in Settings::skipped_faults. It keeps them apart from the ids of faults.
+  // Added to a membership change's number to form its id in Settings::skipped_faults, so that no fault has the same id.
   static constexpr uint64_t kFirst = 2'000'000;
 
   // Nothing happens until Begin is called. Random membership changes require Settings::spares > 0. If only

@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Offset for the ids of leadership transfers in Settings::skipped_faults. It keeps them apart from the ids of faults.
+// In Settings::skipped_faults, the n-th leadership transfer has the id kTransfers + n, which no fault uses.
 constexpr uint64_t kTransfers = 1'000'000;
 
 }  // namespace
@@ -40,8 +40,8 @@ void Nemesis::PlanTransfers() {
   });
 }
 
-// Asks the leader to transfer leadership to a random node, which may be down, lagging or isolated, or to a node of the
-// leader's choice. A failed transfer has no effect.
+// Asks the leader to transfer leadership. The target is either picked at random or left to the leader. A random target
+// may be down, lagging or isolated, so the transfer may fail. Such a failure is ignored.
 void Nemesis::TransferLeadership() {
   const int to = static_cast<int>(transfers_.Below(static_cast<uint64_t>(cluster_.size()) + 1));
   const int leader = cluster_.leader();
@@ -280,8 +280,8 @@ void Nemesis::CrashNode(int node) {
   Restart(node, random().Chance(300) ? random().Between(1ms, 50ms) : RandomFaultDuration());
 }
 
-// Simulates a network device that breaks connections and refuses new ones for a moment, so that some nodes suspect that
-// a running node has failed.
+// Tells some peers that `node` seems to have died, although it has not. In reality, this happens when a network device
+// briefly breaks connections and refuses new ones.
 void Nemesis::InjectFalsePeerFailure(int node) {
   Report(absl::StrCat(cluster_.id(node), " is wrongly suspected to have failed"));
   for (int i = 0; i < cluster_.size(); ++i) {
@@ -323,8 +323,9 @@ void Nemesis::DiskFault(Fault fault, int node) {
   }
 }
 
-// Flips a bit in the node's durable data and crashes the node. Does nothing unless there are at least three voters, all
-// running and allowed to vote, because acknowledged entries could otherwise be lost.
+// Flips a bit in the node's durable data and crashes the node. The node may lose all its data as a result, so others
+// must hold the acknowledged entries. Hence this requires at least three voters, all running and allowed to vote, and
+// does nothing otherwise.
 void Nemesis::CorruptLog(int node) {
   const Configuration* members = cluster_.StableConfiguration();
   if (members == nullptr || members->voters.size() < 3 || !members->voters.contains(cluster_.id(node))) return;

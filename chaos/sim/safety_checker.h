@@ -79,7 +79,8 @@ class SafetyChecker {
     std::vector<Term> terms;       // terms of the log entries, starting at index 1
     LogPosition durable;           // highest entry that the node reported as durable; kept across restarts
     std::map<Term, NodeId> votes;  // votes that the node sent, by term; kept across restarts
-    Term last_vote_term;           // survives restarts, but not the loss of the data directory
+    // The highest term in which the node has voted. Kept across restarts, but reset if the data directory is lost.
+    Term last_vote_term;
     // True from the loss of the node's data directory until it may vote again, even across restarts. Meanwhile the
     // checker assumes that the node has every entry, because a leader may still count its earlier acknowledgements.
     bool lost_data = false;
@@ -119,7 +120,7 @@ class SafetyChecker {
   void CheckRole(Node& node, const RaftCore& core);
   void CheckLeader(Node& node, const RaftCore& core);
   void CheckCommit(Node& node, const RaftCore& core);
-  // Returns nullptr if no log ever contained the entry.
+  // Returns the checker's record of the entry at `position`, or nullptr if no log ever contained that entry.
   const Known* KnownAt(LogPosition position) const;
   void CheckCommitted(const Node& node, LogPosition position, Term seen_in);
   bool MayCampaign(const Node& node) const;

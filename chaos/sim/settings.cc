@@ -31,8 +31,8 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames = {"isolate",
                                                                    "transfer-leadership",
                                                                    "cut-data-channel"};
 
-// The share of small seeds. They have three nodes and no transactions, and unless a flag asks for it, neither
-// membership changes nor limited links. So they find basic errors with less CPU time. README.md has the measurement.
+// The share of seeds that run a simpler simulation, which finds basic bugs in less CPU time (measured in README.md).
+// Such a run has three nodes and no transactions. It changes members or limits bandwidth only if a flag asks for that.
 constexpr uint64_t kSmallSeedPermille = 330;
 
 constexpr std::array<int, 10> kSizes = {1, 2, 3, 3, 3, 3, 4, 5, 5, 7};
@@ -112,7 +112,8 @@ void ChooseMemory(Settings& settings, Random& random) {
 
 // Turns some writes into appends and additions, because their results reveal a write that was applied twice.
 //
-// Functions that take `random` by value have a generator of their own, so changing one does not affect the others.
+// Like several functions below, this one gets a random generator of its own. Drawing more numbers from it therefore
+// does not shift the numbers that the other functions draw.
 void ChooseWriteKinds(Settings& settings, Random random) {
   if (!random.Chance(250)) return;
   settings.append_permille = static_cast<uint32_t>(random.Between(int64_t{200}, int64_t{900}));
@@ -131,7 +132,8 @@ void ChooseFullApiClients(Settings& settings, Random random) {
   settings.transaction_permille = static_cast<uint32_t>(random.Between(int64_t{50}, int64_t{400}));
   if (!random.Chance(700)) return;
   settings.clock_every = random.Between(500ms, 5s);
-  // Keep enough responses, so that none is evicted while its client may still retry the write.
+  // The state machine stores responses to answer retried writes. Set its limits so high that no response is evicted
+  // while the client may still retry.
   settings.answers.keys = static_cast<uint64_t>(random.Between(int64_t{1000}, int64_t{3000}));
   settings.answers.ttl_ms = static_cast<uint64_t>((settings.client_timeout + random.Between(2s, 5s)) / 1ms);
 }
@@ -166,7 +168,7 @@ void ChooseMembers(Settings& settings, Random random, MembershipChangeMode chang
   settings.spares = kPool - settings.nodes;
   settings.change_every = random.Between(300ms, 3000ms);
   if (settings.cut_leader_inbound || settings.disks.sync_low >= 50ms) return;
-  // Allow time for the last membership change to complete, because it consists of several log entries.
+  // Lengthen the fault-free phase at the end of the run: an unfinished membership change may need several more commits.
   settings.quiet_duration = 16s;
 }
 
@@ -177,16 +179,16 @@ void ChooseLargestAppend(Settings& settings, Random& random) {
   const Duration time =
       settings.timings.heartbeat * kPercentOfHeartbeat[random.Below(kPercentOfHeartbeat.size())] / 100;
   const auto microseconds = static_cast<uint64_t>(time / 1us);
-  // Large values slow down the simulator, so aim for at most 32 KiB. A value is larger only if the bandwidth would
-  // otherwise fall below kLowestBandwidth.
+  // Large values slow down the simulator, so pick a size of at most 32 KiB and derive the bandwidth from it. If that
+  // gives less than kLowestBandwidth, raise both the bandwidth and the size.
   const uint64_t wanted_bytes = uint64_t{1024} << random.Below(6);
   settings.bandwidth = {std::max(kLowestBandwidth, wanted_bytes * 1'000'000 / microseconds)};
   settings.large_value_bytes = settings.bandwidth.per_second * microseconds / 1'000'000;
   settings.limits.bytes_per_append = std::min<size_t>(settings.limits.bytes_per_append, settings.large_value_bytes);
 }
 
-// Scales the log and snapshot sizes to the large values. Otherwise a single value could fill the log's preallocated
-// space and need thousands of snapshot chunks.
+// Raises the size limits of the log and of snapshots according to large_value_bytes. Otherwise a single value could
+// fill the log's preallocated space and need thousands of snapshot chunks.
 void FitSizesToLargeValues(Settings& settings, Random& random) {
   const uint64_t bytes = settings.large_value_bytes;
   settings.wal_reserve += 4 * bytes;
@@ -200,10 +202,11 @@ void FitSizesToLargeValues(Settings& settings, Random& random) {
 
 // Slows down the clients and extends the timeouts, so that a correct cluster passes despite its limited bandwidth.
 void FitTimesToBandwidth(Settings& settings) {
-  // Make clients pause long enough to use at most a quarter of the bandwidth, assuming 500 bytes per operation.
+  // Limit the clients to a quarter of the bandwidth. An operation has about 500 bytes, so the average pause between
+  // operations is long enough to transfer 4 * 500 bytes for every client.
   settings.think = std::max(settings.think, (settings.clients + 1) * TransferTime(settings, 2000));
-  // A request may have to wait behind a large value. Triple that wait, because a client may allow each attempt only a
-  // third of its timeout.
+  // A request may have to wait until a large value has been transferred. Add three times that wait to the client
+  // timeout, because a single attempt may get only a third of the timeout.
   const Duration longer = 3 * TransferTime(settings, settings.large_value_bytes);
   const Duration allowance = CatchUpAllowance(settings);
   settings.client_timeout += longer;
@@ -238,8 +241,8 @@ Duration TransferTime(const Settings& settings, uint64_t bytes) {
   return settings.bandwidth.TimeFor(bytes) + settings.disks.throughput.TimeFor(bytes);
 }
 
-// A node shows no progress while it receives a snapshot. Allow time for two snapshots, because one may wait behind
-// another transfer. Each holds one large value and the responses stored for retried writes.
+// A node shows no progress while it receives a snapshot. Allow twice the transfer time of a snapshot, because the link
+// may be busy with another transfer first. A snapshot holds one large value and the responses kept for retried writes.
 Duration CatchUpAllowance(const Settings& settings) {
   constexpr uint64_t kResponseBytes = 128 << 10;
   return 2 * TransferTime(settings, settings.large_value_bytes + kResponseBytes);

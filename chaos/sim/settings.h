@@ -100,8 +100,8 @@ struct Settings {
   // How many of the clients also send conditional writes and transactions (OperationGenerator). These clients always
   // use Idempotency-Keys.
   int full_api_clients = 0;
-  uint32_t condition_permille = 0;    // share of conditional writes, for the clients counted in full_api_clients
-  uint32_t transaction_permille = 0;  // share of transactions, for the clients counted in full_api_clients
+  uint32_t condition_permille = 0;    // share of a full-API client's writes that are conditional
+  uint32_t transaction_permille = 0;  // share of a full-API client's writes that are transactions
   // How often the leader writes the current time to the log, which lets Idempotency-Keys expire. 0 means never.
   Duration clock_every{};
   // Limits how many responses the state machine keeps for answering retried writes, and for how long.
@@ -114,20 +114,20 @@ struct Settings {
   Duration chaos_duration = std::chrono::seconds(20);  // after this time all faults end
   // Length of the quiet phase after the faults, in which the cluster must make progress.
   Duration quiet_duration = std::chrono::seconds(8);
-  // If true, the leader can send messages but receives none after all other faults have ended. The other nodes must
-  // still elect a stable leader. Modelled on Cloudflare's outage of November 2020.
+  // If true, all links to the leader are cut once the other faults have ended, so that it can send but not receive. The
+  // other nodes must still elect a stable leader. Modelled on Cloudflare's outage of November 2020.
   bool cut_leader_inbound = false;
 };
 
 // Whether a simulation changes the cluster's members. kBySeed leaves the decision to the seed.
 enum class MembershipChangeMode { kBySeed, kAlways, kDisabled };
-// Whether a simulation limits the bandwidth. Only such runs have large values, limited disk throughput, ordered
-// connections and cuts of the data channel.
+// Whether a simulation limits the bandwidth of links. Large values, limited disk throughput, ordered connections and
+// Fault::kCutDataChannel occur only in runs with limited bandwidth.
 enum class BandwidthMode { kBySeed, kLimited, kUnlimited };
 
 Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipChangeMode::kBySeed,
                     BandwidthMode bandwidth = BandwidthMode::kBySeed);
-// Returns how long it takes to send `bytes` to a peer and to write them there, without any latency.
+// Returns how long it takes to send `bytes` over a link and then write them to disk. Latencies are not included.
 Duration TransferTime(const Settings& settings, uint64_t bytes);
 // Returns the extra time that a lagging node gets to show progress when link or disk bandwidth is limited.
 Duration CatchUpAllowance(const Settings& settings);

@@ -254,8 +254,8 @@ void SimCluster::SkewClock(int node, int64_t drift_ppm) {
 
 // ---- Disks ---------------------------------------------------------------------------------------------------------
 
-// Returns a random log segment or snapshot file of the node, or the first log segment if there are fewer than two
-// files.
+// Returns the path of one of the node's log segments or snapshots, chosen at random. If the node has fewer than two
+// such files, returns the path of the first log segment.
 std::string SimCluster::SomeLogFile(int node) {
   const std::string directory = absl::StrCat("data/", ids_[node]);
   std::vector<std::string> paths;
@@ -272,8 +272,8 @@ bool SimCluster::CorruptLog(int node) {
   const std::string bytes = machine.disk.DurableContents(path);
   uint64_t provable = 0;
   uint64_t at = 0;
-  // Find the part of the log that was certainly synced: each marker record in it states up to which offset the file was
-  // synced. Stop at the first invalid record.
+  // Find out how much of the file was certainly synced. The log contains wal::Marker records, which store the offset up
+  // to which the file had been synced. Use the last marker before the first invalid record.
   for (auto frame = wal::ReadFrame(bytes, at); frame && wal::ChecksumMatches(*frame);
        frame = wal::ReadFrame(bytes, at)) {
     const auto record = wal::Parse(frame->data);
@@ -370,7 +370,8 @@ void SimCluster::NotifyProcessEvent(int node, SimObserver::Process what, const s
   if (observer_ != nullptr) observer_->OnProcess(node, what, why);
 }
 
-// Assigns a number to a message and reports it to the observer. The returned task also reports its delivery.
+// Numbers the message that is being sent, and reports it to the observer. Returns `deliver` wrapped in a task that also
+// reports whether the message arrived.
 Task SimCluster::TrackDelivery(int from, int to, Task deliver) {
   // If `sending_` is empty, no node sent this message: it is the network's error reply to a request for a stopped node.
   SimObserver::Message message = sending_.has_value()

@@ -198,7 +198,7 @@ class SimCluster {
   const Settings settings_;
   const uint64_t seed_;
   const Trace trace_;
-  Random failure_report_random_;  // draws the times of peer failure reports
+  Random failure_report_random_;  // picks how long each peer takes to notice that a node has crashed
   const std::vector<NodeId> ids_;
   std::vector<LinkSettings> links_;
   SimNetwork network_;
@@ -213,7 +213,7 @@ class SimCluster {
   int dying_ = -1;  // the node whose process is ending; its messages are dropped
 
   SimObserver* observer_ = nullptr;
-  // The message that a node is sending right now, kept so that TrackDelivery can report it. Unset without an observer.
+  // The message that a node is sending right now. TrackDelivery reports it to observer_. Unused if observer_ is null.
   std::optional<SimObserver::Message> sending_;
   // Set while a forwarded command is being sent. The link must not duplicate this message, because the command would be
   // applied twice.

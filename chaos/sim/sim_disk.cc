@@ -183,7 +183,7 @@ absl::Status SimDisk::ReplaceAtomically(const std::string& path, std::string_vie
   Record(*inode, {.offset = 0, .data = std::string(contents)});
   absl::Status synced = SyncInode(path, *inode);
   if (!synced.ok()) return synced;
-  // The replacement is durable immediately. Other tests cover a crash during a replacement.
+  // Make the new file visible and durable in one step. A crash between the two is not simulated; other tests cover it.
   listed_[path] = files_[path] = std::move(inode);
   return absl::OkStatus();
 }
@@ -292,8 +292,8 @@ absl::Status SimDisk::SyncInode(const std::string& path, Inode& inode) {
   if (dying_) return DeadError(path);
   if (std::exchange(fail_next_sync_, false)) {
     NotifyObserver(Seen::kSyncFailed, inode);
-    // After a failed sync, part of the data may be on disk. The rest is lost unless the program writes it again,
-    // because the operating system no longer treats it as unsynced.
+    // A failed sync stores only a random part of the changes. Later syncs do not retry the rest, because a real
+    // operating system marks the pages as clean even if writing them failed.
     for (const Change& change : inode.changes) SurviveInPart(inode.durable, change);
     inode.changes.clear();
     return Broken(path, "sync");

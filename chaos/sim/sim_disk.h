@@ -38,9 +38,9 @@ struct DiskSettings {
 
 class SimDisk : public FileSystem {
  public:
-  // With kProcess, only the process dies, so its unsynced writes stay in the page cache and a later sync makes them
-  // durable. Writes whose sync has already failed are an exception (Rebello et al., ATC'20).
-  // With kPower, the machine loses power, and only synced data is certain to survive.
+  // With kProcess, only the process dies. Its unsynced writes stay in the page cache, and a later sync makes them
+  // durable, unless an earlier sync of these writes has failed (Rebello et al., ATC'20). With kPower, the machine loses
+  // power, and only synced data is certain to survive.
   enum class Crash { kProcess, kPower };
 
   SimDisk(DiskSettings settings, uint64_t seed)
@@ -57,8 +57,8 @@ class SimDisk : public FileSystem {
   absl::Status SyncDirectory(const std::string& path) override;
   absl::StatusOr<std::unique_ptr<FileLock>> Lock(const std::string& path) override;
 
-  // Returns a view of the disk for one process. After the next crash (Fail) or Wipe, all calls on the view fail. The
-  // disk must outlive the view.
+  // Returns the file system through which one process uses this disk. It stops working at the next call of Fail or
+  // Wipe. The disk must outlive it.
   std::unique_ptr<FileSystem> OpenForProcess();
 
   // Returns the duration of the next task that writes and syncs. The size of a write is unknown until its task has run,
@@ -87,7 +87,8 @@ class SimDisk : public FileSystem {
   void TearLastWrites() { tears_ = true; }
   void FlipBit(const std::string& path, uint64_t offset, int bit);
 
-  // Tells the observer whether pending writes were synced, failed to sync, or were still unsynced at a power failure.
+  // The callback given to SetObserver learns the fate of written bytes: they were synced, their sync failed, or they
+  // were still unsynced when the power failed.
   enum class Seen { kSynced, kSyncFailed, kFoundUnsynced };
   void SetObserver(std::function<void(Seen, uint64_t bytes)> watch) { watch_ = std::move(watch); }
 

@@ -28,7 +28,7 @@ inline Actor LinkActor(int from, int to) { return static_cast<Actor>(1000 + from
 
 class SimNetwork {
  public:
-  // One of the two tasks runs: `lost` if the message is discarded on its way, otherwise `arrived`.
+  // Tells Send how to deliver a message. `arrived` runs when it arrives. If it is discarded, `lost` runs instead.
   struct Delivery {
     Duration latency{};
     Task arrived;
@@ -39,11 +39,11 @@ class SimNetwork {
       : scheduler_(scheduler), bandwidth_(bandwidth), ordered_(ordered) {}
 
   void Send(int from, int to, const InMemEnvelope& envelope, Delivery delivery);
-  // Call this instead of Send for a message that is lost. An ordered connection then discards all its messages, and its
-  // open calls fail after `delay`. The next request opens it again.
+  // Call this instead of Send for a message that is lost. If connections are ordered, the loss breaks the connection:
+  // its messages are discarded, and its unanswered requests fail after `delay`. The next request reconnects.
   void Lose(int from, int to, const InMemEnvelope& envelope, Duration delay);
-  // Discards the messages that a crashed node has not transmitted yet. If `resets` is true, its machine also breaks the
-  // ordered connections to it. Otherwise the calls on them time out.
+  // Discards the messages that the crashed `node` has not transmitted yet. If `resets` is true, also breaks the ordered
+  // connections to the node, like a TCP reset. Otherwise the peers' unanswered requests time out.
   void OnCrash(int node, bool resets);
 
   // Sets the bandwidth of a link. Messages that were already sent are not affected.

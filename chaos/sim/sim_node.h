@@ -91,7 +91,7 @@ struct SimCluster::NodeRun {
   NetworkProxy proxy;
   Tap tap;
   std::unique_ptr<RaftNode> node;
-  // As in the server, these two objects periodically write the current time to the log. Both are null if
+  // `clock` periodically proposes the current time through `consensus`, as in the real server. Both are null if
   // Settings::clock_every is 0.
   std::unique_ptr<RaftConsensus> consensus;
   std::unique_ptr<ClusterClock> clock;

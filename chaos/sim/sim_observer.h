@@ -38,7 +38,7 @@ class SimObserver {
     kDown,
   };
   virtual void OnSent(const Message&) {}
-  // A message arrives more than once if the link duplicates it.
+  // Called when a message arrives, and again for each duplicate that the link delivers.
   virtual void OnArrived(uint64_t /*number*/) {}
   virtual void OnLost(uint64_t /*number*/, Lost) {}
 
@@ -55,10 +55,10 @@ class SimObserver {
 
   // ---- Random clients (Workload) and faults (Nemesis)
 
-  // OnFault receives a fault's sequence number, starting at 1, when the fault begins. Follow-up reports, such as the
-  // end of a fault, have the number 0.
   virtual void OnCall(int /*node*/, const Operation&) {}
   virtual void OnAnswer(const Operation&) {}
+  // When a fault begins, `number` is its sequence number, starting at 1. In later reports about the fault, such as its
+  // end, `number` is 0.
   virtual void OnFault(uint64_t /*number*/, const std::string& /*what*/) {}
 };
 

@@ -22,7 +22,7 @@ struct SimOptions {
   Protections protections;     // all protections are enabled, except those named by --without
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
   BandwidthMode bandwidth = BandwidthMode::kBySeed;
-  bool experiment = false;  // do not run first_seed; print it as a JSON input for raftly-lab
+  bool experiment = false;  // if true, print the run of first_seed as JSON input for raftly-lab
   std::string pages;        // directory for HTML pages of the seeds that fail; empty: none
   bool help = false;
 };

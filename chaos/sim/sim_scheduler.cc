@@ -54,7 +54,7 @@ void SimScheduler::AfterEvents(uint64_t events, std::function<void()> action) {
 }
 
 void SimScheduler::Close() {
-  // Destroying a task may post new tasks. They are ignored, because `closed_` is already set.
+  // Set this first: the tasks destroyed below may post new tasks from their destructors, and those must be ignored.
   closed_ = true;
   countdown_ = 0;
   countdown_action_ = nullptr;

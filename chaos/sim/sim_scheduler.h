@@ -19,7 +19,8 @@ namespace raftly {
 
 class SimExecutor;
 
-// Identifies the source of an event: the environment, an executor or a link. SimScheduler::hash() depends on it.
+// Identifies the source of an event: an executor, a link, or kEnvironment for everything else, such as faults. The
+// source of each event is mixed into SimScheduler::hash().
 using Actor = uint32_t;
 inline constexpr Actor kEnvironment = 0;
 
@@ -118,7 +119,8 @@ class SimExecutor : public EventLoop {
   Time Now() const override { return Local(scheduler_.now()); }
   void PostAt(Time time, Task task) override;
 
-  // Changes the speed of the clock from now on. Timers that are already set still fire at the same simulated time.
+  // Changes the speed of this executor's clock without making it jump, and returns the new offset and drift. Timers
+  // that are already set still fire at the same simulated time.
   ClockError SetDrift(int64_t ppm) {
     const Time shown = Now();
     clock_.drift_ppm = ppm;
@@ -131,8 +133,8 @@ class SimExecutor : public EventLoop {
   // Stops the executor because its process has died. Timers and tasks that the scheduler has not delivered yet are
   // dropped. Tasks that are already queued here, or are posted later, run only through RunPendingTask.
   void Die() { dying_ = true; }
-  // Runs the first task of the backlog. Returns false if there is none. Used to shut down the objects of a dead
-  // process.
+  // Runs the oldest queued task. Returns false if there is none. Used to finish the tasks of a dead process, so that
+  // its objects can be destroyed.
   bool RunPendingTask();
   // Discards all pending tasks and all tasks that are posted later.
   void Discard();

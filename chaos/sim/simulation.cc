@@ -71,8 +71,7 @@ class SimulationRun {
     nemesis_.Stop();
     const Time half = scheduler_.now() + settings_.quiet_duration / 2;
     scheduler_.RunUntil(scheduler_.now() + settings_.quiet_duration / 4);
-    // Cut the leader's incoming links only if the other nodes that may vote form a majority. Otherwise they could not
-    // elect a new leader.
+    // Some runs now cut all links to the leader. Skip that if too few other nodes can vote to elect a new leader.
     const Configuration* members = cluster_.StableConfiguration();
     const int size = members == nullptr ? 0 : static_cast<int>(members->voters.size());
     const bool others_form_majority = size - cluster_.CountNodesWithoutVote() - 1 > size / 2;
@@ -105,8 +104,8 @@ class SimulationRun {
     for (int i = 0; i < cluster_.size(); ++i) cluster_.link(i, node).loss_permille = 1000;
   }
 
-  // Returns the voters and learners of the last committed configuration. Leaves out the node that CutInboundLinks cut
-  // off, because it cannot catch up.
+  // Returns the voters and learners of the last committed configuration. If a node's incoming links were cut
+  // (cut_node_), it is left out, because it can never catch up.
   std::vector<int> Members() const {
     std::vector<int> members;
     for (int i = 0; i < cluster_.size(); ++i) {

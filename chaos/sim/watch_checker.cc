@@ -37,7 +37,8 @@ void WatchChecker::OnApplied(int node_index, const Entry& entry, const KvMachine
   }
   for (const Change& change : run.changes) Receive(change);
   next_ = run.next;
-  // Compare the client's copy with the node's state only if the client has received all changes up to this entry.
+  // Every kCompareEvery entries, check that the watch client's copy of the keys equals the node's state. Skip the check
+  // if the client has not yet received all changes up to this entry.
   if (next_ != end || entry.index.value % kCompareEvery != 0 || copy_ == ListOf(machine)) return;
   report_violation_(
       absl::StrCat("watch: after index ", entry.index.value,

@@ -159,8 +159,8 @@ void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<WriteOu
   const bool certainly_not = absl::IsFailedPrecondition(status) || absl::IsAborted(status) ||
                              absl::IsResourceExhausted(status) || absl::IsUnimplemented(status);
   if (certainly_not || operation_.kind == Kind::kGet) return TryElsewhere(LeaderHint(status));
-  // A broken connection fails a write immediately, with an unknown outcome. Wait for the timeout before starting the
-  // next operation, because too many such writes overwhelm the linearizability checker.
+  // A broken connection fails writes immediately, and their outcome is unknown. Too many such writes overwhelm the
+  // linearizability checker. So slow the client down: ignore the error and let the operation time out.
   if (workload_.settings_.ordered_connections && !retries_writes()) return;
   Uncertain();
 }
@@ -229,7 +229,8 @@ void Workload::Begin() {
 // Schedules the next write of a large value. On average, these writes use at most an eighth of the bandwidth. They are
 // left out of the history, because no client reads their key.
 void Workload::ScheduleLargeValue() {
-  // A large value may evict entries from the leader's log cache, so allow for one disk read per node.
+  // Estimate how long one large value keeps the cluster busy. Include one disk access per node, because the value may
+  // push entries out of the leader's cache, and the leader must then read them back to replicate them.
   const Duration cost =
       TransferTime(settings_, settings_.large_value_bytes) + settings_.nodes * settings_.disks.sync_high;
   const Duration interval = std::max<Duration>(8 * cost, 1s);

@@ -63,8 +63,8 @@ begun() {
   [[ $answer =~ \"begun\":\ *\" ]]
 }
 
-# Records that this pod creates the cluster, first on its volume and then in the ConfigMap. With this order, a pod that
-# dies between the two steps still creates the cluster at its next start.
+# Records that this pod creates the cluster. Writes to the pod's volume before the ConfigMap: in the other order, a
+# crash in between would leave the pod waiting for a cluster that was never created.
 begin() {
   touch "$DATA/begins"
   sync "$DATA/begins" "$DATA"
@@ -78,7 +78,7 @@ enrol() {
   local ours answer last_logged=
   ours="{\"id\":\"$ID\",\"grpc\":\"${GRPC//@/$ordinal}\",\"http\":\"${HTTP//@/$ordinal}\"}"
   until answer=$(members); do
-    # A node that has data does not wait for the cluster, because its peers may need its vote to elect a leader.
+    # If this node already has data, start it without waiting: the cluster may need its vote to elect a leader.
     [[ ! -e $DATA/identity ]] || return 0
     [[ $answer == "$last_logged" ]] || say "waiting for a cluster at $JOIN: $answer"
     last_logged=$answer

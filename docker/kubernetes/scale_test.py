@@ -25,7 +25,7 @@ MARKER = f"/api/v1{NAMESPACE}/configmaps/raftly-cluster"
 
 class Api(http.server.BaseHTTPRequestHandler):
     def answer(self, status, body):
-        # Indented, because the real API server may also format its JSON with spaces.
+        # Indent the JSON to test that pod.sh accepts whitespace, which the real Kubernetes API server may send.
         text = json.dumps(body, indent=2).encode()
         self.send_response(status)
         self.send_header("Content-Length", str(len(text)))

@@ -14,7 +14,8 @@ from pygments.lexers import find_lexer_class_for_filename
 
 ROOT = Path(__file__).resolve().parents[2]
 IMAGES = (".png", ".svg")
-# Matches the path of a relative link. Also matches code, without a path, because code can look like a link.
+# Matches a relative Markdown link's target (group `path`), or code in backticks. Code is matched only to skip it,
+# because it may contain text that looks like a link.
 CODE_OR_LINK = re.compile(r"(`+).*?\1|(?<=\]\()(?P<path>[^\s:#)]+)(?=[#)])", re.DOTALL)
 SOURCE_PAGE_SETTINGS = "---\nhide: [toc]\nsearch:\n  exclude: true\n---\n"
 
@@ -38,7 +39,7 @@ def on_files(files, config):
 
 
 def on_page_markdown(markdown, page, **_):
-    # A reader who searches for "disk full" needs the instructions first, and the reasons for the design later.
+    # Rank design decisions low in search results: a reader who searches for "disk full" needs the instructions first.
     if page.file.src_uri.startswith("docs/decisions/"):
         page.meta["search"] = {"boost": 0.1}
     return markdown

@@ -24,24 +24,29 @@ struct Protections {
   bool log_matching = true;  // §5.3: a follower rejects entries if its log lacks the entry before them
   bool clamp_commit_on_send = true;  // the commit index in an append never exceeds the index of the append's last entry
   bool clamp_commit_on_receive = true;
-  bool match_proposal_term = true;             // a proposal is identified by index and term, not by index alone
-  bool lower_in_flight_writes = true;          // entries that were truncated during their write do not count as durable
-  bool pre_vote = true;                        // thesis §9.6: a node first asks whether it could win an election
-  bool check_quorum = true;                    // thesis §6.2: a leader that loses contact with a quorum steps down
-  bool stickiness = true;                      // thesis §4.2.3: no vote while a leader is alive
-  bool member_check = true;                    // §6: no vote for a non-member
-  bool removal_notice = true;                  // a node stops campaigning when a peer reports that it was removed
-  bool joint_consensus = true;                 // §6: voters change only through a joint configuration
-  bool no_op_before_membership_change = true;  // Ongaro, 2015: a new leader first commits an entry of its own term
+  // A proposal succeeds only if the entry committed at its index also has its term.
+  bool match_proposal_term = true;
+  // If entries are truncated while being written, the end of that write does not mark their replacements as durable.
+  bool lower_in_flight_writes = true;
+  bool pre_vote = true;         // thesis §9.6: a node first asks whether it could win an election
+  bool check_quorum = true;     // thesis §6.2: a leader that loses contact with a quorum steps down
+  bool stickiness = true;       // thesis §4.2.3: no vote while a leader is alive
+  bool member_check = true;     // §6: a node does not vote for a candidate outside its cluster
+  bool removal_notice = true;   // a node stops campaigning when a peer reports that it was removed
+  bool joint_consensus = true;  // §6: voters change only through a joint configuration
+  // A new leader changes the membership only after it has committed an entry of its own term (Ongaro, 2015).
+  bool no_op_before_membership_change = true;
   bool configuration_effective_on_append = true;  // §6: a server uses the latest configuration in its log
   bool configuration_rollback = true;             // §6: truncating the log restores the previous configuration
-  bool new_directory_cannot_vote = true;  // a node may vote only with the data directory that the configuration names
+  // A node whose data directory was replaced may not vote until the cluster configuration records the new directory.
+  bool new_directory_cannot_vote = true;
   // A follower that campaigns early because the leader seems dead still starts with a pre-vote.
   bool pre_vote_on_suspected_failure = true;
-  bool election_jitter = true;          // §5.2: election timeouts are random, and grow after failed elections
-  bool disk_watchdog = true;            // a leader with a stalled or lagging disk gives up leadership
-  bool network_watchdog = true;         // a leader with a slow network transfers leadership
-  bool replication_watchdog = true;     // a leader steps down if only its heartbeats reach a quorum
+  bool election_jitter = true;   // §5.2: election timeouts are random, and grow after failed elections
+  bool disk_watchdog = true;     // a leader with a stalled or lagging disk gives up leadership
+  bool network_watchdog = true;  // a leader with a slow network transfers leadership
+  // A leader steps down if its heartbeats reach a quorum but its entries do not.
+  bool replication_watchdog = true;
   bool read_confirmation = true;        // thesis §6.4: a read waits until a quorum confirms the leader
   bool fresh_read_round = true;         // thesis §6.4: only heartbeats sent after a read can confirm it
   bool sync_before_send = true;         // votes and acknowledgements are sent only after they are durable
@@ -52,14 +57,16 @@ struct Protections {
   bool configuration_in_snapshot = true;           // a snapshot contains the cluster configuration
   bool atomic_snapshot_index = true;               // a snapshot's state and its index are captured atomically
   bool finish_snapshot_transfer = true;            // a newer snapshot does not interrupt a transfer in progress
-  bool verify_checksums = true;                    // log on disk: corrupt entries are detected
-  bool truncate_torn_tail = true;     // log on disk: an interrupted write at the end is cut off at the next start
+  bool verify_checksums = true;                    // checksums detect corrupt entries in the log files
+  bool truncate_torn_tail = true;                  // at startup, a half-written record at the end of the log is removed
   bool sync_failure_is_fatal = true;  // a failed sync is not retried, because a retry could falsely succeed
-  bool repair_log_matching = true;    // §5.3: a corrupt log is repaired only from a log that matches it
-  bool preallocate_log = true;        // log on disk: space is allocated before data is written
-  bool deduplication = true;          // key-value store: a retried command is not executed again
-  bool idempotency_table_in_snapshots = true;  // key-value store: snapshots contain the responses for retries
-  bool evaluate_conditions_on_apply = true;    // a write's condition is evaluated when the write is applied
+  // §5.3: when corrupt entries are fetched from a peer, the two logs are compared by index and term, not only by index.
+  bool repair_log_matching = true;
+  bool preallocate_log = true;  // disk space for the log is allocated before entries are written
+  bool deduplication = true;    // key-value store: a retried command is not executed again
+  // Snapshots of the key-value store include the saved responses with which it answers retried commands.
+  bool idempotency_table_in_snapshots = true;
+  bool evaluate_conditions_on_apply = true;  // a write's condition is evaluated when the write is applied
 
   bool operator==(const Protections&) const = default;
 };
@@ -104,8 +111,8 @@ struct Limits {
   size_t snapshot_transfers = 2;
   // The maximum number of snapshot bytes in one message.
   size_t bytes_per_chunk = size_t{1} << 20;
-  // The rate limit for sending a snapshot to a peer, in bytes per second. If it is 0, `busy_snapshot_rate` applies
-  // while clients are writing, and there is no limit at other times.
+  // Rate limits for sending a snapshot to a peer, in bytes per second. A `snapshot_rate` above 0 always applies.
+  // Otherwise the rate is limited only while clients are writing, to `busy_snapshot_rate`.
   uint64_t snapshot_rate = 0;
   uint64_t busy_snapshot_rate = uint64_t{32} << 20;
   // A follower that suspects that its leader is dead waits for a random time, at most this long, before it asks for
@@ -126,17 +133,17 @@ struct CoreConfig {
   // The other voters of a new cluster. Ignored once the log or a snapshot contains a cluster configuration. If empty,
   // this node is the only voter, unless `joins` is set.
   std::vector<NodeId> peers;
-  // This node joins an existing cluster. With a new data directory it may not vote until VotingRightChanged permits it,
-  // because a node with the same id may have voted and acknowledged entries before.
+  // True if this node joins an existing cluster. If its data directory is new, an earlier node with the same id may
+  // have voted and acknowledged entries. So it may not vote until the core gets the input VotingRightChanged.
   bool joins = false;
-  // Returns the cluster configuration in an entry of type kConfig, or nullopt if the entry contains something else. The
-  // pointer may be null if the membership never changes.
+  // A function that parses an entry of type kConfig. It returns nullopt if the entry contains no cluster configuration.
+  // May be left null if the membership never changes.
   std::optional<Configuration> (*parse_configuration)(const Entry& entry) = nullptr;
   Timings timings;
   Limits limits;
   Protections protections;
-  // The optional kinds of commands that this node's state machine supports, one bit each. Followers report theirs to
-  // the leader.
+  // A bit mask of the optional command types that this node's state machine supports. Each follower reports its mask to
+  // the leader, because such a command may be proposed only if all nodes support it.
   uint32_t features = 0;
 };
 

@@ -52,13 +52,13 @@ void RaftCore::StartPreVote() {
   out_.events.push_back(ElectionStarted{Role::kPreCandidate, term() + 1, reason, leader_});
   ChangeRole(Role::kPreCandidate, RoleReason::kElectionTimeout);
   candidacy_.on_suspicion = leader_failure_suspected_;
-  // Forget that we have heard from this leader. Otherwise we would reject the vote requests of other nodes because the
-  // leader seems to be alive.
+  // If the leader is probably dead, forget when we last heard from it. Otherwise HasLiveLeader() would make us reject
+  // the vote requests of other candidates.
   if (leader_failure_suspected_) last_leader_contact_.reset();
   SetLeader({});
   candidacy_.pre_votes.clear();
-  // Forget the pre-vote requests, but not the vote requests of our current term: their replies can still make us
-  // leader.
+  // Ignore late replies to earlier pre-votes. Keep waiting for replies to real vote requests: a pre-vote does not
+  // change our term, so late votes can still make us leader.
   std::erase_if(calls_, [](const auto& pending) { return pending.second.kind == CallKind::kPreVote; });
   RestartElectionTimer();
   RequestVotes(/*pre_vote=*/true);
@@ -122,8 +122,8 @@ void RaftCore::CountPreVote(const NodeId& voter) {
   }
 }
 
-// Counts a vote for this node. Votes from peers can arrive before the core learns that its own vote is durable. In that
-// case OnOwnVoteDurable completes the election.
+// Counts a vote for this node, which becomes leader once it has a quorum and its own vote. OnOwnVoteDurable adds its
+// own vote, possibly after the votes of the peers have arrived.
 void RaftCore::CountVote(const NodeId& voter) {
   candidacy_.votes.insert(voter);
   if (!candidacy_.votes.contains(config_.self)) return;
@@ -236,14 +236,13 @@ Answer RaftCore::MakeVoteReply(CallId call, const VoteRequest& request, bool gra
   return {call, VoteReply{term(), granted, configurations_.ExcludedAt(request.candidate)}};
 }
 
-// When a leader's process dies, several followers notice it within milliseconds. To avoid a split vote, a follower that
-// has just granted a pre-vote postpones its own pre-vote. If two nodes ask each other for pre-votes, the one with the
-// greater id withdraws.
+// Lets `candidate`, to which we have just granted a pre-vote, campaign first. This applies only if we suspect that the
+// leader has died: several followers notice that at once, and could split the vote. If our own pre-vote has not begun,
+// we postpone it. If it has begun and the candidate's id is smaller than ours, we cancel it and retry later.
 void RaftCore::YieldToCandidate(const NodeId& candidate) {
   const Duration jitter = config_.limits.peer_failure_jitter;
   if (leader_failure_suspected_) {
-    // Do not postpone our own pre-vote again and again: ask at the latest one election timeout after the last contact
-    // with the leader.
+    // Limit the delay, so that repeated requests cannot postpone our pre-vote forever.
     const Time latest = last_leader_contact_.value_or(now_) + config_.timings.election_timeout;
     election_deadline_ = std::max(election_deadline_, std::min(now_ + jitter, latest));
   } else if (role_ == Role::kPreCandidate && candidacy_.on_suspicion && candidate < config_.self) {
@@ -280,16 +279,16 @@ void RaftCore::CheckQuorum() {
     BecomeFollower(term(), RoleReason::kLostQuorum);
 }
 
-// Steps down if heartbeats reach a quorum but entries, which use a separate connection, do not. This node then delays
-// its next election, because it has the longest log and would win again.
+// Steps down if our entries no longer reach a quorum. Heartbeats use a separate connection and may still arrive, so
+// CheckQuorum would not notice. Also delays our next campaign, because with the longest log we would win again.
 void RaftCore::CheckReplication() {
   if (role_ != Role::kLeader || !config_.protections.replication_watchdog || !progress_.IsQuorumStalled(now_)) return;
   BecomeFollower(term(), RoleReason::kReplicationStalled);
   election_deadline_ += 4 * config_.timings.election_timeout;
 }
 
-// The time at which our disk counts as stalled, or kNever if no write is in flight. A full disk does not count as
-// stalled.
+// Returns when our disk will count as stalled unless it completes a write first. Returns kNever if the disk is idle or
+// full.
 Time RaftCore::DiskDeadline() const {
   if (!config_.protections.disk_watchdog || !state_.busy_since() || space_ == DiskSpace::kNone) return kNever;
   return *state_.busy_since() + config_.limits.disk_timeout;

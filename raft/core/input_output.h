@@ -54,7 +54,7 @@ struct SnapshotTaken {
   LogPosition last_included;
   Index log_through;  // compact the log up to here, unless a follower still needs these entries
   uint64_t size = 0;  // size of the snapshot file
-  // Followers whose match index is below this index lag too far to delay log compaction.
+  // The leader postpones log compaction for a lagging follower only if that follower has reached this index.
   Index retention_limit = {};
 };
 // The node has processed a SnapshotChunk. It ignores a chunk that does not begin where the stored part of the snapshot
@@ -68,11 +68,11 @@ struct ChunkStored {
   bool failed = false;
   std::optional<Configuration> configuration = {};  // the cluster configuration in the complete snapshot, if any
 };
-// The node has read the snapshot chunk for this call from disk, and passes it to the transport now.
+// The node has read a snapshot chunk from disk, as Call::chunk_bytes requested, and is now sending it.
 struct ChunkSent {
   CallId call;
 };
-// The node could not read the snapshot chunk that this call should send: the snapshot was deleted or is corrupt.
+// The node could not read the chunk that Call::chunk_bytes requested, because the snapshot was deleted or is corrupt.
 struct ChunkUnavailable {
   CallId call;
 };
@@ -115,7 +115,8 @@ struct Write {
   // If set, discard the whole log on disk before writing `entries`. The next entry then follows this position (Figure
   // 13, rule 7).
   std::optional<LogPosition> reset_log_to;
-  Entries entries;  // if the log already has an entry at the same index, first remove that entry and all later ones
+  // The entries to append. If the log on disk already contains the index of the first one, truncate it there first.
+  Entries entries;
   std::vector<Message> send_when_durable;  // votes and acknowledgements; send them once this write is durable
 };
 
@@ -141,7 +142,7 @@ enum class RejectReason {
 struct Rejected {
   RequestId id;
   RejectReason why = RejectReason::kNotLeader;
-  NodeId leader_hint;  // the node to ask instead; empty: unknown
+  NodeId leader_hint;  // the node to ask instead; empty if the leader is unknown
 };
 // The read may be served once the state machine has applied the log up to `at_least`.
 struct ReadReady {
@@ -169,7 +170,7 @@ struct LogReadRequest {
   NodeId reader;
   Index from;
   size_t entries = 0;  // read at most this many entries
-  size_t bytes = 0;    // limits the total size of their commands; a single entry may exceed it
+  size_t bytes = 0;    // read at most this many bytes of commands, but at least one entry
 };
 
 // The core has compacted its log, so the node may delete log segments and old snapshots.
@@ -197,7 +198,8 @@ struct RecoveredState {
   HardState hard_state;
   LogPosition base;  // position before the first entry of the log
   Entries entries;   // the log, without gaps
-  // The snapshot that the state machine has loaded. Requires: it ends at `base`, at the last entry, or between them.
+  // The last entry covered by the snapshot that the state machine has loaded. Requires: base.index <= snapshot.index <=
+  // last().index.
   LogPosition snapshot = {};
   uint64_t snapshot_size = 0;
   std::optional<Configuration> configuration = {};  // the cluster configuration in the snapshot, if any

@@ -30,9 +30,9 @@ void RaftCore::On(const TransferRequested& input) {
   leadership_transfer_->ids.push_back(input.id);
 }
 
-// Returns a reachable voter that can catch up quickly and whose DiskSpace level is no worse than ours, or an empty id
-// if there is none. Prefers the best level, then the highest match index. If `requested` is set, considers only that
-// node.
+// Chooses the next leader, or returns an empty id if no voter qualifies. A voter must be reachable, be able to catch up
+// quickly, and have a disk no fuller than ours (compared as DiskSpace values). The emptiest disk wins, then the highest
+// match index. If `requested` is not empty, only that node is considered.
 NodeId RaftCore::ChooseTransferTarget(const NodeId& requested) const {
   NodeId best;
   const Progress* best_progress = nullptr;
@@ -76,8 +76,8 @@ Time RaftCore::SlowNetworkDeadline() const {
   return since == kNever ? kNever : since + leadership_.network_timeout;
 }
 
-// Transfers leadership if the network has been slow for too long. Each attempt doubles the time until the next one,
-// because a transfer briefly delays writes.
+// Transfers leadership if the network has been slow for too long. The wait between attempts doubles each time, because
+// every attempt briefly blocks client writes.
 void RaftCore::CheckNetwork() {
   if (role_ != Role::kLeader || leadership_transfer_ || now_ < SlowNetworkDeadline()) return;
   leadership_.network_timeout *= 2;

@@ -12,8 +12,8 @@
 
 namespace raftly {
 
-// Returns consecutive entries, beginning with index `from`. Stops at a limit or when `find` returns null. `max_bytes`
-// limits the total size of the commands, but a single entry may exceed it.
+// Collects consecutive entries from index `from` on, until `find(index)` returns null. Returns at most `max_entries`
+// entries with at most `max_bytes` of commands. The first entry is returned even if it is larger.
 template <class Find>
 Entries EntriesWithin(Index from, size_t max_entries, size_t max_bytes, Find find) {
   Entries entries;
@@ -29,7 +29,7 @@ Entries EntriesWithin(Index from, size_t max_entries, size_t max_bytes, Find fin
 // Entries that were read from disk because they are no longer in memory. Either a peer or our own state machine needs
 // them.
 struct LogReadBuffer {
-  Index reading_from;  // first index of the disk read in progress; 0: none
+  Index reading_from;  // first index of the disk read in progress; 0 if no read is in progress
   Entries entries;
 
   const Entry* Find(Index index) const {
@@ -48,7 +48,7 @@ class Log {
   Index first() const { return base_.index + 1; }
   LogPosition last() const;
   bool Contains(Index index) const { return index > base_.index && index <= last_index(); }
-  // Whether the log contains an entry with this index and term. Also true for the base.
+  // Whether `position` equals base() or the index and term of an entry in the log.
   bool Matches(LogPosition position) const {
     return HasTermAt(position.index) && TermAt(position.index) == position.term;
   }
@@ -61,10 +61,11 @@ class Log {
   Index first_in_memory() const { return evicted_ + 1; }
   // Requires: IsInMemory(index).
   const Entry& At(Index index) const;
-  // Estimated memory use of an entry in addition to its command. Not a sizeof, which differs between C++ libraries:
-  // simulations must evict the same entries everywhere.
+  // Estimated bytes of memory per entry, not counting its command. It is a fixed number because sizeof(Entry) differs
+  // between C++ libraries, and a simulation must behave the same on every platform.
   static constexpr size_t kPerEntry = 128;
-  size_t bytes_in_memory() const { return bytes_; }  // commands, plus kPerEntry for each entry
+  // The total size of the commands in memory, plus kPerEntry for each entry in memory.
+  size_t bytes_in_memory() const { return bytes_; }
 
   // Requires: entry.index == last().index + 1.
   void Append(Entry entry);
@@ -83,15 +84,15 @@ class Log {
   // Returns all entries from `from` to the end of the log, or nothing if `from` is not in memory.
   Entries From(Index from) const;
 
-  // Returns the first index after the base that has the same term as `index`. Requires: Contains(index).
+  // Returns the index of the log's first entry with the term TermAt(index). Requires: Contains(index).
   Index FirstIndexOfTermAt(Index index) const;
-  // Returns the index of the last entry with this term, which may be the base. Returns 0 if there is none.
+  // Returns the index of the last entry with this term, or 0 if there is none. base() counts as an entry here.
   Index LastIndexOf(Term term) const;
 
  private:
   // Consecutive entries with the same term. Terms change rarely, so a few runs describe the whole log.
   struct TermRun {
-    Index first;  // the run ends where the next one begins, or at the end of the log
+    Index first;  // index of the first of these entries; they extend to the next TermRun or the end of the log
     Term term;
   };
 
@@ -102,7 +103,7 @@ class Log {
   LogPosition base_;
   Index evicted_;  // last index that is not in memory; base_.index <= evicted_
   std::deque<Entry> entries_;
-  std::deque<TermRun> runs_;  // together they cover all entries after the base
+  std::deque<TermRun> runs_;  // the terms of all entries in the log, including those that are only on disk
   size_t bytes_ = 0;
 };
 

@@ -81,8 +81,8 @@ void RaftCore::RollBackConfigurations(Index from) {
 // Uses the configuration from a snapshot, and forgets all earlier ones.
 void RaftCore::ReplaceConfigurations(Index at, std::optional<Configuration> configuration) {
   if (!configuration) {
-    // A snapshot without a configuration shows that the membership never changed before it. So any configurations in
-    // our log were never committed: return to the initial one.
+    // A snapshot lacks a configuration only if no membership change was committed up to its last entry. So discard the
+    // uncommitted configurations from our log, and return to the initial configuration.
     return RollBackConfigurations(Index{1});
   }
   configurations_.Reset(at, *std::move(configuration));
@@ -145,8 +145,9 @@ std::optional<RejectReason> RaftCore::CheckMembershipChange(const Entry& entry) 
 // Whether our log shows that `node` is not a member of this cluster.
 bool RaftCore::IsNonMember(const NodeId& node) const {
   if (node.empty() || node == config_.self) return true;
-  // This check works only before the first membership change, because later our log may not contain the newest members
-  // yet. After a change, the nodes compare their cluster ids instead (raft/node/node_identity.h).
+  // Reject an unknown node only if we helped to create the cluster and know of no membership change. Otherwise it may
+  // be a new member that our log does not list yet. Nodes of other clusters are still rejected by their cluster id
+  // (raft/node/node_identity.h).
   return !configuration_index() && !config_.joins && !configuration().IsMember(node);
 }
 

@@ -36,7 +36,8 @@ Configuration EnterJoint(const Configuration& current, const Configuration& next
 // Returns the configuration that ends a membership change: the joint configuration without its old voters.
 Configuration LeaveJoint(const Configuration& joint);
 
-// Returns "a,b,c" or "a,b,c, learners d". A joint configuration gives "a,b,d, outgoing a,b,c".
+// Lists the voters, then any other members: "a,b,c" or "a,b,c, learners d". A joint configuration also lists the old
+// voters: "a,b,d, outgoing a,b,c".
 std::string ToString(const Configuration& configuration);
 
 // Returns an empty string if a log may contain `next` directly after `current`. Otherwise returns the reason why it may
@@ -45,8 +46,8 @@ std::string CheckTransition(const Configuration& current, const Configuration& n
 
 inline constexpr size_t QuorumSize(size_t servers) { return servers / 2 + 1; }
 
-// Whether `holds` is true for a majority of the voters. In a joint configuration, it must also be true for a majority
-// of the old voters. `Deciders` is a Configuration or a ProgressTracker::Electorate.
+// Whether `holds(voter)` is true for a majority of the voters and, in a joint configuration, also for a majority of the
+// old voters. `deciders` supplies both sets; it is a Configuration or a ProgressTracker::Electorate.
 template <class Deciders, class Holds>
 bool HasQuorum(const Deciders& deciders, Holds holds) {
   const auto majority = [&](const auto& voters) {
@@ -61,8 +62,7 @@ template <class Deciders, class T, class Value>
 T QuorumValue(const Deciders& deciders, T none, Value value) {
   const auto reached = [&](const auto& voters) {
     if (voters.empty()) return none;
-    // An array on the stack is enough for most clusters. This function runs at nearly every step, so it should not
-    // allocate memory.
+    // This function is called very often, so avoid a heap allocation unless there are more than 8 voters.
     std::array<T, 8> few;
     std::vector<T> many(voters.size() > few.size() ? voters.size() : 0);
     T* const values = many.empty() ? few.data() : many.data();

@@ -60,7 +60,8 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const AppendRequest& req
   if (IsNonMember(request.leader)) return InvalidMessage::kNonMember;
   if (request.term > kMaxTerm || request.prev.index > kMaxIndex) return InvalidMessage::kOutOfRange;
   if (!WellFormed(request)) return InvalidMessage::kMalformed;
-  if (request.term < term()) return std::nullopt;  // valid: an old leader learns the new term from our reply
+  // Do not treat a request from an old term as invalid: its sender needs a normal reply to learn the new term.
+  if (request.term < term()) return std::nullopt;
   if (ConflictsWithLeader(request.term, request.leader)) return InvalidMessage::kSecondLeader;
   return CheckAgainstLog(request);
 }
@@ -74,7 +75,8 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const InstallSnapshotReq
     return InvalidMessage::kMalformed;
   if (request.term < term()) return std::nullopt;
   if (ConflictsWithLeader(request.term, request.leader)) return InvalidMessage::kSecondLeader;
-  // All entries in a snapshot are committed. So if we have also committed its last entry, ours must have the same term.
+  // A snapshot covers only committed entries. If we have committed an entry at `last.index`, it must therefore be the
+  // same entry, with the term `last.term`.
   if (all_protections_on_ && last.index <= commit_ && log().HasTermAt(last.index) &&
       log().TermAt(last.index) != last.term) {
     return InvalidMessage::kConflictsWithCommitted;
@@ -102,8 +104,8 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const PendingCall& call,
   if (theirs > kMaxTerm || (read != nullptr && read->commit > kMaxIndex)) return InvalidMessage::kOutOfRange;
   const auto* append = std::get_if<AppendReply>(&reply);
   if (append == nullptr || append->success || theirs > term()) return std::nullopt;
-  // A follower adopts its leader's term before it replies. If it rejects an append, its reply contains the index from
-  // which the leader should try again.
+  // The follower has rejected an append. A correct follower has adopted our term by then, and names an index between 1
+  // and `call.prev.index` from which we should retry. Any other rejection is malformed.
   const bool has_valid_hint = append->conflict_index && append->conflict_index <= call.prev.index;
   if (theirs < term() || !has_valid_hint) return InvalidMessage::kMalformed;
   return std::nullopt;
@@ -120,8 +122,8 @@ bool RaftCore::ConflictsWithLeader(Term their_term, const NodeId& leader) const 
 // them, it was not elected by this cluster.
 std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const AppendRequest& request) const {
   if (!all_protections_on_) return std::nullopt;
-  // Check the length of the log only for a new leader. A message from the current leader may be old, from a time when
-  // its log was shorter.
+  // The leader's log must reach our commit index. Check this only if the request begins a new term for us: a delayed
+  // request of the current term may date from a time when the leader's log was shorter.
   if (request.term > term() && request.leader_last < commit_) {
     return InvalidMessage::kConflictsWithCommitted;
   }

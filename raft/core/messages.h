@@ -49,8 +49,8 @@ struct VoteRequest {
 struct VoteReply {
   Term term;  // the voter's current term
   bool granted = false;
-  // The log index of the voter's committed configuration, if the voter does not consider the candidate a member.
-  // Otherwise 0.
+  // Lets a removed candidate learn of its removal: the log index of the voter's committed configuration, which does not
+  // list the candidate. It is 0 if the voter considers the candidate a member.
   Index excluded_at = {};
 
   bool operator==(const VoteReply&) const = default;
@@ -68,8 +68,8 @@ struct AppendRequest {
   Index commit;
   Index leader_last;
   MessageHeader header = {};
-  // If true, this append uses the data channel even without entries, so that it arrives after all earlier entries. Only
-  // the sender's transport reads this field: it is not transmitted.
+  // Marks an empty append that checks whether earlier entries have arrived. Unlike a heartbeat, it uses the same
+  // connection as those entries, so it cannot overtake them. This field is not transmitted.
   bool probe = false;
 
   bool operator==(const AppendRequest&) const = default;
@@ -94,8 +94,8 @@ struct AppendReply {
   uint32_t features = 0;                    // the follower's CoreConfig::features
   bool may_vote = true;                     // the follower's HardState::may_vote
   std::optional<PeerInfo> peer_info = {};   // set if the request has MessageHeader::wants_peer_info
-  // The follower is still writing data that it has received, so its other replies may be late although nothing was
-  // lost.
+  // True while the follower is writing received data to disk. It tells the leader that missing acknowledgements may
+  // just be late, not lost.
   bool writing = false;
   // How long the follower needed to reply, mostly for its disk. The leader subtracts this when it measures the link.
   Duration processing_time{};
@@ -131,7 +131,9 @@ struct InstallSnapshotReply {
 // index, it can serve the reads that it received before this request.
 struct ReadIndexRequest {
   NodeId from;
-  Term term;  // the follower's current term: it has not voted in a later one
+  // The follower's current term. If it equals the leader's term, the follower has not voted for a newer leader, so the
+  // read needs no heartbeats if the two nodes form a quorum.
+  Term term;
   MessageHeader header = {};
 
   bool operator==(const ReadIndexRequest&) const = default;
@@ -139,7 +141,7 @@ struct ReadIndexRequest {
 
 struct ReadIndexReply {
   Term term;
-  std::optional<Index> commit;  // nullopt if the receiver is not leader
+  std::optional<Index> commit;  // the leader's commit index; nullopt if the replying node is not the leader
 
   bool operator==(const ReadIndexReply&) const = default;
 };
@@ -161,11 +163,11 @@ struct TimeoutNowReply {
   bool operator==(const TimeoutNowReply&) const = default;
 };
 
-// A peer's answer to a node that has lost log entries: whether the peer's log contains the anchor, which is the first
-// intact entry after the lost ones (raft/storage/log_repair.h).
+// A node that has lost log entries identifies them by the first intact entry after them, called the anchor
+// (raft/storage/log_repair.h). The peer that it asks for the lost entries answers with this status.
 enum class AnchorStatus {
-  kHeld,       // the peer has the anchor, and so exactly the entries that were lost before it (§5.3)
-  kReplaced,   // the peer has committed a different entry at the anchor's index, and returns that one, too
+  kHeld,       // the peer has the anchor, so its earlier entries equal the lost ones (Log Matching, §5.3)
+  kReplaced,   // the peer has committed another entry at the anchor's index, and also sends that entry
   kCompacted,  // the peer has removed some of the requested entries from its log, because a snapshot contains them
   kMissing,    // the peer's log ends before the anchor, or has a different, uncommitted entry there
 };
@@ -184,11 +186,11 @@ struct FetchEntriesRequest {
 struct FetchEntriesReply {
   Term term;
   AnchorStatus anchor = AnchorStatus::kMissing;
-  // Position of the entry before the request's `first`. Set only if `anchor` is kHeld or kReplaced.
+  // Position of the entry just before the requested ones. Set only if `anchor` is kHeld or kReplaced.
   LogPosition previous;
   Entries entries;       // as many of the requested entries as fit into one message
   Index first_index;     // the first index in the peer's log
-  LogPosition snapshot;  // the peer's newest snapshot; index 0: none
+  LogPosition snapshot;  // last entry that the peer's newest snapshot covers; index 0 if it has no snapshot
 
   bool operator==(const FetchEntriesReply&) const = default;
 };
@@ -198,7 +200,7 @@ struct FetchEntriesReply {
 struct FetchSnapshotRequest {
   NodeId from;
   Index at_least;
-  LogPosition last_included;  // the snapshot to read from; index 0: the newest
+  LogPosition last_included;  // identifies the snapshot by its last entry; index 0 asks for the newest snapshot
   uint64_t offset = 0;
   MessageHeader header = {};
 
@@ -207,7 +209,7 @@ struct FetchSnapshotRequest {
 
 struct FetchSnapshotReply {
   Term term;
-  LogPosition last_included;  // index 0: the peer has no such snapshot
+  LogPosition last_included;  // the snapshot's last entry; index 0 if the peer lacks the requested snapshot
   uint64_t size = 0;          // size of the whole snapshot file
   Bytes data = {};
 
@@ -226,7 +228,7 @@ struct ForwardRequest {
   };
   NodeId from;
   std::vector<Command> commands;
-  Duration timeout{};  // time left until the latest deadline that the clients have set
+  Duration timeout{};  // time until all of these commands have timed out for their clients
   MessageHeader header = {};
 
   bool operator==(const ForwardRequest&) const = default;
@@ -290,18 +292,20 @@ struct Call {
   Request request;
   // The node adds this to its usual timeout, because large messages need time on a slow link.
   Duration extra_timeout{};
-  // If not 0, the node must read this many bytes of the snapshot into the InstallSnapshotRequest before sending it.
+  // The core leaves InstallSnapshotRequest::data empty. Before sending such a request, the node must fill it with this
+  // many bytes of the snapshot file. It is 0 if there is nothing to read.
   size_t chunk_bytes = 0;
 
   bool operator==(const Call&) const = default;
 };
 
-// This node's answer to a RequestReceived with the same id. Without a reply, the call fails at the peer.
+// This node's answer to a peer's request. `id` repeats RequestReceived::call. If `reply` is nullopt, the peer gets an
+// error.
 struct Answer {
   CallId id;
   std::optional<Reply> reply;
-  // If `reply` is not set, the reason why the request was refused. An empty string means that the failure is temporary
-  // and the peer should retry.
+  // The error message for the peer if `reply` is nullopt. It is empty for a temporary failure, after which the peer
+  // should retry.
   std::string rejected = {};
 
   bool operator==(const Answer&) const = default;

@@ -18,7 +18,7 @@ struct ElectionStarted {
   Role role = Role::kCandidate;  // kPreCandidate for a pre-vote, kCandidate for an election
   Term term;                     // the term of the election
   ElectionReason reason = ElectionReason::kTimeout;
-  NodeId last_leader;  // the leader until now; empty: none known
+  NodeId last_leader;  // the leader that this node followed before; empty if it knew no leader
 };
 enum class RoleReason {
   kElectionTimeout,
@@ -30,8 +30,10 @@ enum class RoleReason {
   kReplicationStalled,
   kNoSpace,
   kDiskStalled,
-  kDiskLags,     // only for a leadership transfer: committed entries are missing on the leader's own disk
-  kNetworkSlow,  // only for a leadership transfer: the leader's heartbeats to all peers are slow
+  // The leader starts a leadership transfer because its own disk is late in storing committed entries.
+  kDiskLags,
+  // The leader starts a leadership transfer because its heartbeats to all responding voters are slow.
+  kNetworkSlow,
   kRemoved,
   kLeadershipTransfer,
 };
@@ -43,7 +45,7 @@ struct RoleChanged {
   RoleReason reason = RoleReason::kElectionTimeout;
 };
 struct LeaderChanged {
-  NodeId leader;  // empty: none known
+  NodeId leader;  // empty if this node now knows no leader
   Term term;
 };
 struct VoteCast {
@@ -55,10 +57,10 @@ enum class VoteRejection {
   kInvalidMessage,
   kLeaderAlive,    // thesis §4.2.3: we are in contact with a leader, or lead ourselves
   kOldTerm,        // §5.1: the request's term is lower than ours
-  kNoVotingRight,  // the cluster configuration does not name our data directory
+  kNoVotingRight,  // our data directory is new, and the cluster configuration does not record it yet
   kLogBehind,      // §5.4.1: the candidate's log is less up to date than ours
   kVotedForOther,  // §5.2: we voted for another candidate in this term
-  kDiskBusy,       // pre-votes only: our own term or vote is not durable yet
+  kDiskBusy,       // we reject pre-votes while our own term or vote is still being written to disk
 };
 std::string_view ToString(VoteRejection why);
 struct VoteRejected {
@@ -73,7 +75,7 @@ struct VoteRejected {
 struct LogTruncated {
   Index from;  // index of the first truncated entry
   uint64_t entries;
-  NodeId leader;  // the node whose entries replace them; empty: a snapshot replaces them
+  NodeId leader;  // the leader whose entries replace the truncated ones; empty if a snapshot replaces them
 };
 struct CommitAdvanced {
   Index commit;
@@ -83,7 +85,7 @@ struct PeerLostLog {
   NodeId peer;
   Index acknowledged;
 };
-// The cluster configuration now names this node's data directory, so this node may vote.
+// This node may vote from now on, because the cluster configuration has recorded the id of its new data directory.
 struct VotingRightGranted {
   Index commit;
 };
@@ -100,7 +102,7 @@ enum class InvalidMessage {
   kMalformed,               // the message contradicts itself, for example by entries with gaps or decreasing terms
   kSecondLeader,            // another node already leads in this term
   kConflictsWithCommitted,  // the sender's log lacks or contradicts entries that we have committed
-  kConflictingEntry,        // a leader seems to have changed an entry that it created, which no leader does
+  kConflictingEntry,        // the message implies that a leader changed its own entry, which Raft forbids
   kUnexpectedReply,
 };
 inline constexpr size_t kInvalidMessageKinds = 7;
@@ -122,10 +124,10 @@ struct SnapshotInstalled {
   LogPosition last_included;
   NodeId leader;
 };
-// Another cluster configuration takes effect: a new one from the log or a snapshot, or the previous one, because the
-// newer one was removed from the log.
+// This node has switched to another cluster configuration. Either it got a new one from an entry or a snapshot, or a
+// log truncation brought an earlier one back.
 struct ConfigurationChanged {
-  Index at;  // index of the entry or snapshot that contains it; 0: the initial configuration
+  Index at;  // index of the entry or snapshot that contains `configuration`; 0 for the initial configuration
   Configuration configuration;
 };
 struct LeadershipTransferEvent {
@@ -137,10 +139,11 @@ struct LeadershipTransferEvent {
     kRejected,        // the target cannot start an election
     kLeft,            // the target is no longer a member
   };
-  NodeId to;  // the transfer target; with kDone, the new leader
+  NodeId to;  // the transfer target or, in phase kDone, the node that actually became leader
   Term term;
   Phase what = Phase::kBegun;
-  // With kBegun: the reason why the leader itself started the transfer, or nullopt if it was requested.
+  // Why the leader decided on its own to transfer leadership. Set only in phase kBegun, and not for a transfer that was
+  // started by TransferRequested.
   std::optional<RoleReason> why = {};
 };
 // Returns the words before the target's id in a log line, such as "leadership transferred to".

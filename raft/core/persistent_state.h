@@ -39,7 +39,7 @@ class PersistentState {
   // ---- Writes
   // Holds the message back until all changes so far are durable.
   void SendAfterWrite(Message message) { NextWrite().send_when_durable.push_back(std::move(message)); }
-  // Makes sure that TakeWrite() returns a write, and returns the id that this write will have.
+  // Forces the next TakeWrite() to return a write, even if nothing has changed. Returns the id of that write.
   WriteId ScheduleWrite() { return NextWrite().id; }
   // Combines all changes since the last call into one write. Returns nullopt if there is nothing to write.
   std::optional<Write> TakeWrite(Time now);
@@ -71,7 +71,7 @@ class PersistentState {
 
   // Invariant: stable_ <= submitted_ <= log_.last().index.
   Index stable_;
-  Index submitted_;  // TakeWrite() has returned all entries up to here
+  Index submitted_;  // entries up to this index were passed on for writing, but may not be durable yet
   bool hard_state_changed_ = false;
   std::optional<Write> next_write_;
   WriteId last_write_;

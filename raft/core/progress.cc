@@ -6,7 +6,7 @@
 namespace raftly {
 namespace {
 
-// A reply is overdue if it takes this many heartbeat intervals longer than a round trip.
+// A reply is overdue once we have waited for one network round trip plus this many heartbeat intervals.
 constexpr int kOverdueHeartbeats = 2;
 // Replication is stalled if the peer acknowledges no data for this many election timeouts (but at least
 // Limits::network_timeout), plus an allowance for transmission time.
@@ -25,7 +25,8 @@ Progress::Progress(const Timings& timings, const Limits& limits, Index next, Tim
 void Progress::SetTimings(Time now, const Timings& timings) {
   timings_ = timings;
   window_.SetHeartbeat(timings.heartbeat);
-  last_contact_ = now;  // a shorter election timeout must not make the peer look silent
+  // Restart the silence timer. Otherwise a shorter election timeout could at once make the peer count as unresponsive.
+  last_contact_ = now;
 }
 
 Progress::State Progress::state() const {
@@ -42,8 +43,8 @@ Progress::Action Progress::Next(Time now, const Log& log) const {
   if (probing_ && IsSilent(now) && !log.IsInMemory(next_)) return Action::kWait;
   // Do not start a snapshot transfer to an unresponsive peer, because the transfer would hold up log compaction.
   if (!snapshot_ && next_ <= log.base().index) return IsSilent(now) ? Action::kWait : Action::kBeginSnapshot;
-  // If a reply is overdue, ask the peer what it has received. Wait while a snapshot chunk is still being read from disk
-  // (sent_at is kNever), or the question would arrive before the chunk.
+  // If a reply is overdue, send a probe: an empty request that asks the peer what it has received. Do not send it while
+  // the latest snapshot chunk is still being read from disk (sent_at is kNever): it would overtake that chunk.
   const bool overdue = now >= probe_deadline_ && !window_.empty() && window_.in_flight().back().sent_at != kNever;
   if (overdue && !IsSilent(now)) return Action::kSendProbe;
   if (now < NextSendTime(log)) return Action::kWait;
@@ -72,15 +73,16 @@ size_t Progress::NextChunkBytes() const {
       {window_.NextMessageBytes(), limits_.bytes_per_chunk, snapshot_->size - snapshot_->next_offset});
 }
 
-// Normally returns matchIndex, so that the heartbeat passes the peer's consistency check. While the leader is searching
-// for the last matching entry, the heartbeat tests nextIndex - 1 instead.
+// Returns the prevLogIndex for the next heartbeat. Normally this is matchIndex, which passes the peer's consistency
+// check. While the leader is searching for the last matching entry and has no data in flight, it is nextIndex - 1.
 Index Progress::HeartbeatIndex() const { return probing_ && window_.empty() && !snapshot_ ? next_ - 1 : match_; }
 
 void Progress::Sent(const PendingCall& call, Index commit) {
   const Time now = call.sent_at;
   last_sent_ = call.id;
   commit_sent_ = std::max(commit_sent_, std::min(commit, call.last));
-  if (call.bytes_ahead) return;  // heartbeats are not subject to flow control
+  // Only heartbeats have `bytes_ahead` set. The flow control below does not apply to them.
+  if (call.bytes_ahead) return;
   if (call.bytes == 0 || window_.empty()) probe_deadline_ = ProbeDeadline(now);
   if (call.bytes == 0) return;
   if (window_.empty()) undelivered_bytes_ = std::max(undelivered_bytes_, call.bytes);
@@ -148,7 +150,8 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
     // The peer is back. Find out at once whether the data in flight was lost while it was away.
     RestartTimeouts(now);
     probe_deadline_ = now;
-    if (snapshot_) snapshot_->max_offset = 0;  // after a restart, the peer needs the snapshot from its beginning
+    // The peer may have restarted and lost its partial snapshot, so chunks that it gets again count as progress.
+    if (snapshot_) snapshot_->max_offset = 0;
   }
   space_ = reply.space;
   features_ = reply.features;
@@ -176,7 +179,8 @@ void Progress::Accepted(Time now, const PendingCall& call, const AppendReply& re
 
 bool Progress::Rejected(Time now, const PendingCall& call, const AppendReply& reply, const Log& log) {
   Answered(now, call, reply);
-  // If the peer had acknowledged `prev` before this append was sent, it has lost entries since.
+  // The peer says that it lacks the entry `call.prev`. If it had acknowledged that entry before we sent this append, it
+  // must have lost part of its log.
   const bool lost_entries = call.prev.index && call.prev.index <= call.match_when_sent;
   if (lost_entries) {
     match_ = round_end_ = {};
@@ -184,8 +188,8 @@ bool Progress::Rejected(Time now, const PendingCall& call, const AppendReply& re
   } else if (call.id <= last_discarded_) {
     return false;
   } else if (call.prev.index <= match_) {
-    // The rejection is outdated, because the peer has acknowledged `prev` since. But it may still lack the entries of
-    // this append, so send them again.
+    // The rejection is outdated: the peer has meanwhile acknowledged `call.prev`, the entry that it was missing. Send
+    // the rejected entries again, unless the peer has acknowledged them too.
     if (call.last > match_) ProbeFrom(match_ + 1);
     return false;
   }
@@ -205,8 +209,8 @@ void Progress::Lost(Time now, const PendingCall& call, bool leader_rejected, con
   }
   if (!window_.Contains(call.id)) return;
   PauseUntil(now + timings_.heartbeat);
-  // Resend after the last acknowledged entry. While probing, repeat the failed append instead, because match_ may still
-  // be 0 and the whole log would be resent.
+  // Normally, resend everything after match_. But while we are still searching for the last matching entry (probing_),
+  // match_ may be 0. Then resume where the failed append began, to avoid resending the whole log.
   if (!snapshot_) next_ = (probing_ ? std::max(match_, call.prev.index) : match_) + 1;
   DiscardInFlight();
 }
@@ -245,8 +249,8 @@ bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSna
     snapshot_->offset = offset;
     DiscardInFlight();
   }
-  // If the file is corrupt, the transfer starts again and again. So only an offset that was never reached before counts
-  // as progress.
+  // Count only a new highest offset as progress. Otherwise the transfer of a corrupt snapshot file, which restarts
+  // again and again, would never time out.
   const bool advances = offset > snapshot_->max_offset;
   if (advances) {
     snapshot_->max_offset = offset;
@@ -265,7 +269,8 @@ void Progress::EndSnapshot() {
 
 void Progress::UpdateCatchUpRound(Time now, const Log& log) {
   if (match_ < round_end_) return;
-  // Before the peer's first successful reply, round_end_ is 0 and there is no catch-up round to evaluate.
+  // A catch-up round ends when the peer has all entries that the leader had at the start of the round (thesis §4.2.1).
+  // A short round shows that the peer has caught up. round_end_ is 0 if no round has begun yet.
   if (round_end_) caught_up_ = may_vote_ && now < round_began_ + timings_.election_timeout;
   round_end_ = log.last().index;
   round_began_ = now;
@@ -283,7 +288,7 @@ bool Progress::CanCatchUpWithin(Time now, Duration time, const Log& log) const {
   const uint64_t concurrent_appends = std::max(limits_.appends_in_flight, window_.in_flight().size());
   if (static_cast<int64_t>(unsent / limits_.entries_per_append / concurrent_appends) * append_took_ > time)
     return false;
-  // Without a measurement, assume that the link is fast enough for one full append.
+  // `capacity` is how many bytes we can send within `time`. If the bandwidth is still unknown, assume one full append.
   const uint64_t capacity =
       window_.bandwidth() == 0 ? Limits{}.bytes_per_append : std::max<uint64_t>(window_.BytesIn(time), window_.size());
   const Index in_memory = std::max(next_, log.first_in_memory());
@@ -294,21 +299,22 @@ bool Progress::CanCatchUpWithin(Time now, Duration time, const Log& log) const {
 }
 
 bool Progress::IsFollowingLog(Time now, const Log& log) const {
-  // A peer that was replicating normally still counts as responsive during a short silence. Otherwise the leader would
-  // compact entries that the peer needs, and then have to send an expensive snapshot.
+  // Outside of probing, a short silence of the peer is tolerated. Otherwise the leader would compact entries that the
+  // peer still needs, and then have to send an expensive snapshot.
   const bool responds = !probing_ || (IsReachable(now) && now >= paused_until_);
   return responds && !IsStalled(now) && space_ != DiskSpace::kNone && match_ && match_ >= log.base().index;
 }
 
-// A heartbeat is slow if its round trip takes eight times as long as the fastest one, and at least a quarter of an
-// election timeout. Time spent queued behind replicated data is not counted, because a change of leader would not
-// reduce it.
+// Tracks since when heartbeats to this peer have been slow. A round trip is slow if it reaches both of two limits: 8
+// times the fastest round trip so far, and a quarter of an election timeout. Time spent queued behind our own data
+// (`bytes_ahead`) does not count, because another leader would have the same delay.
 void Progress::UpdateSlowness(Time now, Duration round_trip, size_t bytes_ahead) {
   fastest_heartbeat_ = std::min(fastest_heartbeat_, round_trip);
   const Duration limit = std::max(8 * fastest_heartbeat_, timings_.election_timeout / 4);
   if (round_trip < limit) normal_bandwidth_ = window_.bandwidth();
   Duration own_delay = TimeOnSlowestLink(bytes_ahead);
-  // The estimate of the bandwidth may be too high, so allow twice as long as it suggests.
+  // Compute from the measured bandwidth how long the heartbeat was queued behind our own data. Double the result,
+  // because the measured bandwidth may be too high.
   if (normal_bandwidth_ > 0)
     own_delay = std::min<Duration>(
         own_delay, 2 * std::chrono::microseconds(uint64_t{bytes_ahead} * 1'000'000 / normal_bandwidth_));

@@ -37,7 +37,8 @@ class Progress {
     uint64_t size = 0;
     uint64_t offset = 0;  // the peer has acknowledged all bytes before this offset
     uint64_t next_offset = 0;
-    Time next_chunk_at = Time::min();  // enforces the rate limit
+    // The earliest time at which the rate limit for snapshots allows the next chunk.
+    Time next_chunk_at = Time::min();
     // The commit index when the previous chunk was sent. Used to detect whether clients are writing.
     Index commit_at_last_chunk;
     uint64_t max_offset = 0;
@@ -55,11 +56,11 @@ class Progress {
   // Removes entries from the end until the rest fits into the next append.
   void FitIntoWindow(Entries& entries) const;
   size_t NextChunkBytes() const;
-  // The index that the next heartbeat uses as `prev`.
+  // The prevLogIndex for the next heartbeat.
   Index HeartbeatIndex() const;
   // `commit` is the leader's commit index at the time of sending.
   void Sent(const PendingCall& call, Index commit);
-  // The peer gets only heartbeats until this time, unless it returns from silence earlier.
+  // The peer gets only heartbeats before `until`. The pause ends early if an unresponsive peer answers again.
   void PauseUntil(Time until) { paused_until_ = std::max(paused_until_, until); }
   LogReadBuffer& read_buffer() { return read_buffer_; }
 
@@ -79,8 +80,8 @@ class Progress {
 
   // ---- Reads that the peer serves
   void AwaitsCommit(Index read_index) { awaited_commit_ = read_index; }
-  // Whether to send an extra heartbeat because reads on the peer are waiting for a newer commit index. Returns true at
-  // most once per call of AwaitsCommit.
+  // Whether to send an extra heartbeat now, to give the peer the commit index that its reads are waiting for. Returns
+  // true at most once per call of AwaitsCommit.
   bool TakeCommitNotice();
 
   // ---- State
@@ -101,12 +102,12 @@ class Progress {
   bool IsCaughtUp(Time now) const;
   // Whether the rest of the log would probably be durable on the peer within this time.
   bool CanCatchUpWithin(Time now, Duration time, const Log& log) const;
-  // Whether the peer is actively replicating from the log. Compacting entries that it lacks would force a snapshot
-  // transfer.
+  // Whether the peer is actively replicating from the log. The leader delays log compaction for such a peer, which
+  // would otherwise need a snapshot.
   bool IsFollowingLog(Time now, const Log& log) const;
   // Whether the data sent to the peer has gone unacknowledged for too long. Heartbeats may still get through.
   bool IsStalled(Time now) const;
-  // The time at which heartbeats to this peer became slow, or nullopt if the last one was not slow.
+  // Since when heartbeats to this peer have been slow (defined at UpdateSlowness). nullopt if the latest one was fast.
   std::optional<Time> slow_since() const { return slow_since_; }
   void RestartSlowTimer(Time now);
 
@@ -127,13 +128,15 @@ class Progress {
   bool probing_ = true;
   SendWindow window_;
   CallId last_sent_;
-  // Rejections of calls up to this id are outdated, because the leader has already decided to resend their data.
+  // The last call sent before the leader decided to resend all data in flight. If the peer rejects this call or an
+  // earlier one, there is no need to resend again.
   CallId last_discarded_;
   Time probe_deadline_ = kNever;
   // The leader has been trying to deliver a message since this time, including retries. kNever if it is not trying.
   Time undelivered_since_ = kNever;
   size_t undelivered_bytes_ = 0;
-  Time paused_until_ = Time::min();  // kNever in the state kRejected
+  // The peer gets only heartbeats before this time. kNever while the peer refuses this leader (State::kRejected).
+  Time paused_until_ = Time::min();
   std::optional<SnapshotTransfer> snapshot_;
   LogReadBuffer read_buffer_;
 
@@ -142,18 +145,19 @@ class Progress {
   uint32_t features_ = 0;
   bool may_vote_ = true;
 
-  // A catch-up round ends when the peer has all entries that the leader had when the round began. A peer is caught up
-  // if its last round took less than an election timeout (thesis §4.2.1).
+  // The peer's speed is measured in rounds (thesis §4.2.1). A round ends when the peer reaches round_end_, which was
+  // the leader's last index at round_began_. The peer is caught up if that took less than an election timeout.
   Index round_end_;
   Time round_began_;
   bool caught_up_ = false;
 
-  // The average entry size and the duration of the last append that the peer has accepted.
+  // Two measurements of the last non-empty append that the peer accepted: its average entry size and its reply time.
   size_t bytes_per_entry_ = 0;
   Duration append_took_{};
 
   Duration fastest_heartbeat_ = Duration::max();
-  uint64_t normal_bandwidth_ = 0;  // the estimated bandwidth when heartbeats were last fast
+  // The bandwidth estimate at the time of the latest heartbeat that was answered quickly.
+  uint64_t normal_bandwidth_ = 0;
   std::optional<Time> slow_since_;
 
   Time last_contact_;

@@ -33,8 +33,9 @@ class ProgressTracker {
   Index QuorumMatch(Index ours) const;
   // The latest time at which the leader was in contact with a quorum.
   Time LastQuorumContact(Time now) const;
-  // Returns the highest call id N such that each node of a quorum has answered a call with an id of at least N. The
-  // leader and the peer `confirming` count as having answered every call.
+  // Returns the highest call id N such that each node of a quorum has answered call N or a later one. This confirms our
+  // leadership for reads that arrived before call N was sent. The leader and the peer `confirming` count as having
+  // answered every call.
   CallId QuorumConfirmed(const NodeId& confirming = {}) const;
   // Whether a quorum has at least the disk space `needed`. `ours` is the leader's own space.
   bool QuorumHasSpace(DiskSpace needed, DiskSpace ours) const;
@@ -42,11 +43,11 @@ class ProgressTracker {
   bool PeersHaveSpace(Time now) const;
   // Whether heartbeats reach a quorum, but entries and snapshot chunks do not.
   bool IsQuorumStalled(Time now) const;
-  // The bytes that are on their way to all responding peers.
+  // The total of bytes sent but not yet acknowledged. Unresponsive peers are not counted.
   size_t BytesInFlight(Time now) const;
   size_t SnapshotTransfers() const;
-  // Returns the time since which heartbeats to all responding voters have been slow, or kNever if they are not. Also
-  // returns kNever if only one voter responds, because the problem could be on that voter's side.
+  // If heartbeats to all responding voters are slow, returns since when, and otherwise kNever. Also returns kNever if
+  // only one voter responds, because that voter's network could be the slow one rather than the leader's.
   Time NetworkSlowSince(Time now) const;
 
  private:

@@ -37,8 +37,8 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
   RAFTLY_CHECK(config_.limits.entries_per_append > 0 && config_.limits.appends_in_flight > 0,
                "the limits allow no appends with entries");
 
-  // A node that joins with an empty data directory must not vote yet. With an earlier directory, a node with the same
-  // id may have voted and acknowledged entries.
+  // A node that joins with an empty data directory must not vote yet. It may have lost an earlier directory, and so
+  // have forgotten the votes that it gave and the entries that it acknowledged.
   const bool is_new = config_.joins && !term() && !log().last().index;
   if (is_new && config_.protections.new_directory_cannot_vote) state_.SetVotingRight(false);
   const Index configured_through = recovered.configuration ? snapshot_.index : log().base().index;
@@ -47,11 +47,12 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
   OnConfigurationsCommitted();
   out_.events.clear();  // loading the saved state is not an event
   Protections needed = config_.protections;
-  needed.pre_vote = true;  // safety does not depend on pre-votes
+  // Leave pre_vote out of the comparison below, because Raft is safe without pre-votes.
+  needed.pre_vote = true;
   all_protections_on_ = needed == Protections{};
   if (all_protections_on_ && term() < log().last().term) {
-    // The log was corrupt, and its repair fetched entries of a later term from a peer. This node may have voted in that
-    // term before, so it must not vote in it again.
+    // The log has a later term than the saved one if it was repaired with entries from a peer. Our vote in that term
+    // may have been lost, so record a vote for ourselves. That keeps us from voting for a second candidate.
     state_.SetTermAndVote(log().last().term, config_.self);
   }
   RestartElectionTimer();
@@ -193,7 +194,8 @@ void RaftCore::On(const WriteDone& input) {
     OnOwnVoteDurable();
   } else if (vote_write_ && vote_write_ <= input.id) {
     vote_write_ = {};
-    RestartElectionTimer();  // the candidate gets our vote only now, so give it a full election timeout to win
+    // Our vote for another node is sent only now that it is durable. Give that node a full election timeout to win.
+    RestartElectionTimer();
   }
   if (role_ == Role::kLeader) {
     AdvanceCommit();
@@ -207,7 +209,8 @@ void RaftCore::On(Proposed& input) {
   if (leadership_transfer_) return reject(RejectReason::kTransferInProgress);
   const DiskSpace needed = input.frees_space ? DiskSpace::kReserve : DiskSpace::kAvailable;
   if (space_ > needed || !progress_.QuorumHasSpace(needed, space_)) return reject(RejectReason::kNoSpace);
-  // The limits do not apply to configuration entries: they are few, and a membership change must be able to finish.
+  // Configuration entries are exempt from the limits on uncommitted entries. They are rare, and a membership change
+  // must be able to finish.
   const bool limited = input.type == EntryType::kNormal;
   if (limited && (uncommitted_entries() >= config_.limits.uncommitted_entries ||
                   leadership_.uncommitted_bytes + input.data.size() > config_.limits.uncommitted_bytes)) {
@@ -237,7 +240,8 @@ void RaftCore::On(const TimingsChanged& input) {
 void RaftCore::On(const SpaceChanged& input) {
   if (space_ == input.space) return;
   space_ = input.space;
-  if (log().base().index < compactable_) CompactLog();  // a full disk cannot keep entries for slow peers
+  // If the disk has become full, free the entries that were kept only for lagging peers.
+  if (log().base().index < compactable_) CompactLog();
   if (role_ == Role::kLeader) {
     TransferIfPeersHaveSpace();
   } else if (space_ != DiskSpace::kAvailable && role_ != Role::kFollower) {
@@ -255,7 +259,8 @@ const PendingCall& RaftCore::RegisterCall(PendingCall call) {
   return calls_.emplace_hint(calls_.end(), last_call_, std::move(call))->second;
 }
 
-// Sends the message only after our term, vote and log are durable. Otherwise we could contradict it after a crash.
+// Sends the message only after our term, vote and log are durable. Otherwise a crash could make us forget a vote or an
+// entry that the message has confirmed.
 void RaftCore::SendWhenDurable(Message message) {
   if (state_.IsAllDurable() || !config_.protections.sync_before_send) {
     Send(std::move(message));
@@ -283,7 +288,8 @@ void RaftCore::SetLeader(const NodeId& leader) {
   if (leader_ == leader) return;
   leader_ = leader;
   leader_failure_suspected_ = false;
-  leader.empty() ? RejectReads() : reads_.EndRound();  // a new leader can still confirm the waiting reads
+  // Without a leader, the waiting reads fail. With a new leader, they keep waiting and their confirmation starts over.
+  leader.empty() ? RejectReads() : reads_.EndRound();
   if (!leader.empty()) {
     failed_campaigns_ = 0;
     last_leader_term_ = term();
@@ -301,8 +307,8 @@ void RaftCore::RecordLeaderContact(const NodeId& leader) {
   RestartElectionTimer();
 }
 
-// Sets catch_up_target_ to the end of the leader's log when we first hear from the leader of a term. Once we have
-// committed everything up to there, we have caught up, and later leaders do not change the target.
+// Records how far this node must commit to have caught up after its start: to the end of the leader's log at first
+// contact. Each new term's leader sets this target again, until the node has reached the target once.
 void RaftCore::TrackCatchUp(Index leader_last) {
   if (catch_up_term_ == term() || (catch_up_target_ && commit_ >= *catch_up_target_)) return;
   catch_up_term_ = term();
@@ -319,9 +325,9 @@ void RaftCore::ChangeRole(Role to, RoleReason reason) {
 // repeatable everywhere. The modulo bias is negligible.
 Duration RaftCore::RandomDuration(Duration limit) { return Duration(random_() % static_cast<uint64_t>(limit.count())); }
 
-// Election timeouts are random, so that two nodes rarely campaign at the same time (§5.2). Each election without a
-// winner doubles the random part, up to 16 times its initial size, so that finally one candidate has enough time to
-// win.
+// Election timeouts are random, so that two nodes rarely campaign at the same time (§5.2). The range of the random part
+// doubles after each election without a winner, at most kDoublings times. This spreads the campaigns out until one
+// candidate has enough time to win.
 void RaftCore::RestartElectionTimer() {
   constexpr uint32_t kDoublings = 4;
   const Duration jitter =

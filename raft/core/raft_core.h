@@ -2,7 +2,7 @@
 //
 //   core.Step(now, Proposed{id, "x=1"});
 //   core.Step(now, CallDone{call, reply});
-//   Output output = core.TakeOutput();      // one for any number of steps
+//   Output output = core.TakeOutput();      // the combined output of both steps
 //
 // Not thread-safe. The owner of a core must
 //   - send `output.send` immediately, and write each `output.write` to disk, in order;
@@ -48,7 +48,7 @@ namespace raftly {
 
 class RaftCore {
  public:
-  // Equal arguments and equal steps give equal outputs: `seed` determines all random numbers.
+  // All random numbers come from `seed`, so the same arguments and the same Step calls always give the same outputs.
   RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, Time now);
 
   // Requires: `now` never decreases.
@@ -256,14 +256,15 @@ class RaftCore {
   // The last known leader and its term. They remain set after the leader has timed out.
   Term last_leader_term_;
   NodeId last_leader_;
-  Index commit_;  // never decreases while all protections are on
+  // The commit index. It can decrease only in experiments that switch off a safety rule (see Protections).
+  Index commit_;
   DiskSpace space_ = DiskSpace::kAvailable;
   LogPosition snapshot_;  // our newest snapshot; it contains at least everything up to log().base()
   uint64_t snapshot_size_ = 0;
   ConfigurationHistory configurations_;
   bool removed_ = false;
   Index compactable_;  // the log may be compacted up to here, unless a peer still needs these entries
-  // Followers whose match index is below this index lag too far to delay log compaction.
+  // Log compaction waits for a lagging follower only if the follower's match index is at least this index.
   Index retention_limit_;
   SnapshotReceiver receiver_;
 
@@ -271,8 +272,10 @@ class RaftCore {
   std::optional<Time> last_leader_contact_;
   bool leader_failure_suspected_ = false;  // the leader seems to be dead, and has sent nothing since
   WriteId vote_write_;                     // the write that makes our vote for another node durable; 0: none in flight
-  Duration vote_took_{};                   // how long the last write of our own vote took
-  uint32_t failed_campaigns_ = 0;          // consecutive elections without a winner
+  // How long our last vote for ourselves took to become durable. A candidate adds this to its election timeout, because
+  // the voters must write their votes too.
+  Duration vote_took_{};
+  uint32_t failed_campaigns_ = 0;  // consecutive elections without a winner
 
   Candidacy candidacy_;
   Leadership leadership_;
@@ -283,8 +286,9 @@ class RaftCore {
   std::map<CallId, PendingCall> calls_;
   ReadOnly reads_;
 
-  Index applying_;            // the state machine was given all entries up to here, one by one or in a snapshot
-  LogReadBuffer to_deliver_;  // the next entries to apply, if they are no longer in memory
+  Index applying_;  // the state machine was given all entries up to here, one by one or in a snapshot
+  // The next entries to apply, read back from disk because they were evicted from the in-memory log.
+  LogReadBuffer to_deliver_;
   std::optional<Index> catch_up_target_;
   Term catch_up_term_;  // the term in which catch_up_target_ was set
   Output out_;

@@ -24,7 +24,7 @@ class ReadOnly {
  public:
   void Add(WaitingRead read) { reads_.push_back(std::move(read)); }
   bool empty() const { return reads_.empty(); }
-  // Whether an answer to `call` would leave some reads unconfirmed.
+  // Whether some read arrived after `call` was sent, so that only a later call can confirm leadership for that read.
   bool NeedsCallAfter(CallId call) const { return !empty() && reads_.back().first_confirming_call > call; }
 
   // Removes and returns the oldest read if it arrived before the call `answered` was sent. Otherwise returns nullopt.

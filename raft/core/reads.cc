@@ -34,8 +34,9 @@ CallId RaftCore::FirstConfirmingCall() const {
 
 // ---- Leader --------------------------------------------------------------------------------------------------------
 
-// A follower asks for our commit index. If it asks in our term, its request also confirms our leadership: it had not
-// voted in a later term when its reads arrived. So in a cluster of three servers, no other confirmation is needed.
+// Handles a follower's request for our commit index. A request in our term proves that the follower had not helped to
+// elect a newer leader when its reads arrived. In a cluster of three, we and the follower form a quorum, so no
+// heartbeats are needed.
 void RaftCore::HandleReadIndex(CallId call, const ReadIndexRequest& request) {
   const WaitingRead read{
       .id = {}, .follower = request.from, .follower_call = call, .first_confirming_call = FirstConfirmingCall()};
@@ -46,8 +47,8 @@ void RaftCore::HandleReadIndex(CallId call, const ReadIndexRequest& request) {
   ConfirmReads();
 }
 
-// Sends heartbeats that confirm all waiting reads. Reads that arrive later wait until these heartbeats are answered,
-// and then share the next ones. Peers that have been silent for an election timeout get no extra heartbeats, because
+// Sends one round of heartbeats to confirm our leadership for all waiting reads. Only one round runs at a time, so
+// reads that arrive meanwhile share the next round. Skips peers that have been silent for an election timeout, because
 // unanswered calls to them would pile up.
 void RaftCore::StartReadRound() {
   if (reads_.empty() || reads_.round() || !reads_.NeedsCallAfter(progress_.QuorumConfirmed())) return;

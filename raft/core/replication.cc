@@ -69,7 +69,8 @@ void RaftCore::AppendFromLeader(AppendRequest& request) {
 
 void RaftCore::TruncateFrom(Index from, const NodeId& leader) {
   if (from <= commit_) {
-    // Only possible if the lab has switched a protection off. Otherwise message_validation.cc has rejected the request.
+    // message_validation.cc rejects requests that would truncate committed entries. So this is reached only in
+    // experiments that switch off a safety rule (see Protections).
     RAFTLY_CHECK(!all_protections_on_, "a committed entry would be truncated");
     commit_ = from - 1;
     applying_ = std::min(applying_, commit_);
@@ -135,8 +136,8 @@ void RaftCore::SendHeartbeats() {
   }
 }
 
-// Returns the position of the entry at `index`. If the log no longer contains its term, returns index 0, which matches
-// every log.
+// Returns prevLogTerm and prevLogIndex for an append that follows the entry at `index`. If that entry's term is no
+// longer known, returns index 0, which passes every follower's consistency check.
 LogPosition RaftCore::PrevLogPosition(Index index) const {
   return log().HasTermAt(index) ? LogPosition{log().TermAt(index), index} : LogPosition{};
 }
@@ -171,7 +172,8 @@ void RaftCore::HandleAppendReply(const PendingCall& call, const AppendReply& rep
     AdvanceCommit();
   } else if (const Index acknowledged = progress.match(); progress.Rejected(now_, call, reply, log())) {
     out_.events.push_back(PeerLostLog{call.peer, acknowledged});
-    // Replies that are still on their way could acknowledge the lost entries again, so ignore them.
+    // The peer has lost entries that it had acknowledged. Forget all open calls to it, because a delayed reply from
+    // before the loss would make those entries count as replicated again.
     std::erase_if(calls_, [&](const auto& pending) { return pending.second.peer == call.peer; });
   }
   ConfirmReads();
@@ -198,8 +200,8 @@ Entries RaftCore::EntriesFor(const NodeId& reader, LogReadBuffer& buffer, Index 
   return found;
 }
 
-// Requests a disk read that fills `buffer` with the entries starting at `from`. Does nothing if that entry is already
-// available, or if a read for `buffer` is in progress.
+// Requests a disk read that fills `buffer` with the entries starting at `from`. Does nothing if the entry at `from` is
+// already in memory, or if a read for `buffer` is in progress.
 void RaftCore::ReadAhead(const NodeId& reader, LogReadBuffer& buffer, Index from) {
   if (buffer.reading_from || buffer.Find(from) != nullptr || !log().Contains(from) || log().IsInMemory(from)) return;
   buffer.reading_from = from;

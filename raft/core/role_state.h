@@ -24,7 +24,8 @@ struct Leadership {
   size_t uncommitted_bytes = 0;
   Time heartbeat_deadline = kNever;
   Time send_deadline = kNever;  // when flow control permits the next message that is waiting
-  // A committed entry that has been missing on the leader's own disk since `disk_lag_since`, or 0 if none is missing.
+  // Used to detect that the leader's disk is slow. At `disk_lag_since`, the entry at this index was committed but not
+  // yet durable on the leader. 0 if the leader's disk does not lag.
   Index disk_lag_index;
   Time disk_lag_since;
   Duration network_timeout{};  // how long heartbeats may be slow before the leader transfers leadership

@@ -6,7 +6,7 @@ namespace raftly {
 
 namespace {
 
-// On a link with a long round trip, up to this many messages leave per round trip, evenly spaced.
+// When many messages are in flight, further ones are spaced evenly, at most this many per round trip (see NextSlot).
 constexpr int kMessagesPerRoundTrip = 32;
 constexpr Duration kMinSpacing = std::chrono::milliseconds(1);
 // The window grows by at most this many bytes for each acknowledged byte. Some links let a short burst pass at full
@@ -24,8 +24,9 @@ SendWindow::SendWindow(Duration heartbeat, const Limits& limits)
       max_size_(limits.bytes_in_flight),
       size_(std::min(kInitialBytes, max_size_)) {}
 
-// With low latency, only a few messages may be in flight, so that proposals form large batches. With high latency, that
-// limit would delay proposals too long, so additional messages are allowed at regular intervals.
+// Returns the earliest time for sending the next message, or kNever if a reply must arrive first. Only a few messages
+// may be in flight without a delay, so that waiting proposals form large batches. On a link with a long round trip,
+// waiting for a reply would take too long, so further messages may follow at regular intervals.
 Time SendWindow::NextSlot() const {
   if (in_flight_.size() < unpaced_messages_) return Time::min();
   const Duration spacing = std::max(round_trip() / kMessagesPerRoundTrip, kMinSpacing);
@@ -33,8 +34,8 @@ Time SendWindow::NextSlot() const {
   return in_flight_.size() < slots ? last_added_ + spacing : kNever;
 }
 
-// A message should normally take a quarter of a heartbeat interval to transmit. The window then has room to queue two
-// messages, which keeps the link busy.
+// Normally sizes a message so that transmitting it takes a quarter of a heartbeat interval. The window allows half an
+// interval of queued data, so two messages can be queued, which keeps the link busy.
 size_t SendWindow::NextMessageBytes() const {
   const size_t room = size_ - std::min(size_, bytes_in_flight_);
   if (bandwidth_ == 0) return room;
@@ -60,18 +61,19 @@ void SendWindow::Acknowledge(CallId call, uint64_t end, Time answered_at) {
     const InFlight& message = in_flight_.front();
     bytes_in_flight_ -= message.bytes;
     if (message.call != call || message.sent_at == kNever) continue;
-    // Estimate the transmission time as the reply's delay beyond `earliest`, which is when an empty message would have
-    // been answered.
+    // An empty message would have been answered at `earliest`. Any further delay counts as the time needed to transmit
+    // this message's bytes.
     const Time earliest = std::max(message.sent_at + round_trip(), last_answered_);
     if (measurable) RecordTransmission(message.bytes, answered_at - earliest);
     last_answered_ = std::max(last_answered_, answered_at);
   }
 }
 
-// The bandwidth is a moving average over one heartbeat interval of transmission time.
+// Updates the bandwidth estimate and the window size. The estimate is a moving average over the latest transmissions
+// that together took about one heartbeat interval.
 void SendWindow::RecordTransmission(size_t bytes, Duration took) {
   recent_bytes_ += bytes;
-  // Jitter can make `took` negative. Counting at least 1 ns per byte caps the bandwidth at 1 GB/s.
+  // Count at least 1 ns per byte (1 GB/s), because `took` is an estimate that network jitter can make negative.
   recent_time_ += std::max(took, Duration(bytes));
   bandwidth_ = std::max<uint64_t>(recent_bytes_ * 1'000'000 / WholeMicroseconds(recent_time_), 1);
   if (recent_time_ > heartbeat_) {
@@ -82,9 +84,12 @@ void SendWindow::RecordTransmission(size_t bytes, Duration took) {
   size_ = std::min<uint64_t>({target, size_ + kMaxGrowth * bytes, max_size_});
 }
 
-// A heartbeat may have waited behind the leader's own data. Counting that wait as round-trip time would enlarge the
-// window, and with it the next wait. But if the round trip really grows, the window collapses until the estimate
-// follows. So the estimate grows in two cases: the link was idle, or the leader has long sent as little as it can.
+// Updates the round-trip estimate. A shorter sample is always accepted. A longer one may only mean that the heartbeat
+// was queued behind the leader's own data. Accepting it would enlarge the window and make that queue even longer.
+//
+// But ignoring a real rise in latency would shrink the window far too much. So the estimate rises in two cases:
+// - Almost no data was in flight ahead of the heartbeat.
+// - For kRoundTripSamples samples in a row, the window had its minimum size or held at most one message.
 void SendWindow::RecordRoundTrip(Duration round_trip, size_t bytes_ahead) {
   if (!round_trip_ || round_trip < *round_trip_ || bytes_ahead <= kMinBytes) round_trip_ = round_trip;
   if (in_flight_.size() > 1 && size_ > kMinBytes) return throttled_round_trips_.clear();

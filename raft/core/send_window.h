@@ -1,8 +1,8 @@
 // Flow control for the entries and snapshot chunks that a leader sends to one peer.
 //
 // The window is the number of bytes that may be unacknowledged: bandwidth × (round trip + half a heartbeat interval).
-// The first part keeps the link busy. The second part is the longest queue that the leader builds up on the link, so
-// that heartbeats still arrive in time. docs/decisions/0046-flow-control.md explains the design.
+// One round trip's worth of data keeps the link busy. The rest is queued on the link, where it delays a heartbeat by
+// about half an interval. docs/decisions/0046-flow-control.md explains the design.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +14,11 @@
 
 namespace raftly {
 
-// How long the bytes take on the slowest link that Raftly supports, which carries 100 KiB/s.
+// The time to transmit `bytes` at 100 KiB/s, the lowest supported link speed.
 inline constexpr Duration TimeOnSlowestLink(uint64_t bytes) {
   return std::chrono::microseconds(bytes * 1'000'000 / (100 << 10));
 }
-// How long to wait for the bytes to arrive. This allows for three transfers that share the slowest link.
+// The timeout for transmitting `bytes`. It suffices even if three transfers share the slowest supported link.
 inline constexpr Duration TransmissionTimeout(uint64_t bytes) { return 3 * TimeOnSlowestLink(bytes); }
 
 class SendWindow {
@@ -66,7 +66,7 @@ class SendWindow {
   // Bytes per second, or 0 before the first measurement.
   uint64_t bandwidth() const { return bandwidth_; }
   Duration round_trip() const { return round_trip_.value_or(Duration::zero()); }
-  // How many bytes the link carries in this time, at the measured bandwidth.
+  // How many bytes can be transmitted within `time`, at the measured bandwidth.
   uint64_t BytesIn(Duration time) const;
 
  private:
@@ -83,7 +83,8 @@ class SendWindow {
   Time last_answered_ = Time::min();
 
   std::optional<Duration> round_trip_;
-  std::vector<Duration> throttled_round_trips_;  // recent samples, taken while the leader sent as little as it can
+  // Consecutive round-trip samples, taken while the window had its minimum size or held at most one message.
+  std::vector<Duration> throttled_round_trips_;
   // The link recently needed `recent_time_` to transmit `recent_bytes_`. Idle time is not included.
   uint64_t recent_bytes_ = 0;
   Duration recent_time_{};

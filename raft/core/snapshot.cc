@@ -1,5 +1,5 @@
 // Decides when to send a snapshot to which peer, and how a received snapshot changes the log (§7 and Figure 13). The
-// node itself reads and writes the snapshot files.
+// core does no I/O: RaftNode reads and writes the snapshot files.
 #include <algorithm>
 
 #include "raft/core/raft_core.h"
@@ -45,7 +45,8 @@ void RaftCore::CompactLog() {
   out_.compacted = std::move(compacted);
 }
 
-// A slow peer must not fill the leader's disk.
+// Whether compaction may be delayed to keep the entries after `index` for a lagging peer. The delay is limited, so that
+// a slow peer cannot fill the leader's disk.
 bool RaftCore::MayKeepLogAfter(Index index) const {
   return index >= (space_ == DiskSpace::kAvailable ? retention_limit_ : compactable_);
 }
@@ -56,7 +57,8 @@ void RaftCore::HandleInstallSnapshot(CallId call, InstallSnapshotRequest& reques
   if (request.term < term()) return SendWhenDurable(Answer{call, InstallSnapshotReply{term(), 0, false}});
   if (request.term > term() || role_ != Role::kFollower) BecomeFollower(request.term, RoleReason::kLeaderFound);
   RecordLeaderContact(request.leader);
-  // We already have everything that the snapshot contains, so the message was delayed or duplicated.
+  // If we have already committed everything in the snapshot, report it as installed without storing it. Such a request
+  // was delayed or duplicated.
   if (request.last_included.index <= commit_ && config_.protections.reject_stale_snapshot) {
     return SendWhenDurable(Answer{call, InstallSnapshotReply{term(), request.size, true}});
   }
@@ -78,9 +80,9 @@ void RaftCore::On(const ChunkStored& input) {
     for (const CallId call : chunk->calls) Send(Answer{call, std::nullopt});  // an error, so the leader tries again
     return;
   }
-  // The snapshot contains only committed entries, so it is valid even if another node leads by now. If we have become
-  // leader ourselves, our log must contain its last entry (§5.4.3). If it does not, the sender did not belong to this
-  // cluster.
+  // A snapshot contains only committed entries, so it stays valid if the leader has changed during the transfer. But a
+  // leader has all committed entries (§5.4.3). So if we now lead and lack the snapshot's last entry, the snapshot came
+  // from another cluster and must not be installed.
   const bool valid = role_ != Role::kLeader || log().Matches(input.last_included);
   const bool stale = input.last_included.index <= commit_ && config_.protections.reject_stale_snapshot;
   if (input.complete && !stale && valid) {
@@ -93,9 +95,9 @@ void RaftCore::On(const ChunkStored& input) {
   for (const CallId call : chunk->calls) SendWhenDurable(Answer{call, reply});
 }
 
-// Figure 13, rules 6 to 8. If our log contains the snapshot's last entry, keep the log, because later entries may have
-// been acknowledged. Otherwise discard the whole log. If a part of it remained, our log might never match the leader's
-// again (hashicorp/raft #697).
+// Adjusts the log to a received snapshot (Figure 13, rules 6 to 8). Keeps a log that contains the snapshot's last
+// entry, because we may have acknowledged later entries. Discards any other log completely, because leftover entries
+// could keep it from ever matching the leader's log (hashicorp/raft #697).
 void RaftCore::InstallSnapshot(const ChunkStored& stored) {
   const LogPosition& last_included = stored.last_included;
   if (log().Matches(last_included)) return SetCommit(last_included.index);

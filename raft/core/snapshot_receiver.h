@@ -17,7 +17,8 @@ class SnapshotReceiver {
   struct PendingChunk {
     NodeId leader;
     LogPosition last_included;
-    // The calls to answer once the chunk is stored. The first one carried the chunk, and the others ask for progress.
+    // The calls to answer once the chunk is stored. The first call carried the chunk. Any others are requests without
+    // data, with which the leader asks how many bytes are stored.
     std::vector<CallId> calls;
   };
 
@@ -25,8 +26,8 @@ class SnapshotReceiver {
   bool IsStoring(LogPosition snapshot) const { return IsStoring() && chunks_.back().last_included == snapshot; }
   uint64_t StoredBytes(LogPosition snapshot) const { return snapshot == snapshot_ ? offset_ : 0; }
 
-  // Records a request to answer later. A request without data only asks for progress, and is answered together with the
-  // previous chunk. Requires: the request has data, or IsStoring() is true.
+  // Records a request to answer later. A request without data asks how many bytes are stored, and is answered once the
+  // most recent chunk is stored. Requires: the request has data, or IsStoring() is true.
   void Add(CallId call, const InstallSnapshotRequest& request) {
     if (!request.data.empty()) chunks_.push_back({request.leader, request.last_included});
     chunks_.back().calls.push_back(call);

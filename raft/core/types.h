@@ -91,13 +91,14 @@ using Entries = std::vector<Entry>;
 // The state that must be durable before a server responds to RPCs (§5.2, Figure 2).
 struct HardState {
   Term term;
-  NodeId voted_for;      // empty: no vote in this term
-  bool may_vote = true;  // if false, this node neither votes nor campaigns until VotingRightChanged permits it
+  NodeId voted_for;  // empty: no vote in this term
+  // If false, this node neither votes nor campaigns. The core's input VotingRightChanged changes this value.
+  bool may_vote = true;
 
   bool operator==(const HardState&) const = default;
 };
 
-// Free disk space for the log, from most to least.
+// How much disk space is left for the log. A higher value means less space.
 enum class DiskSpace : uint32_t {
   kAvailable = 0,
   kReserve = 1,  // the disk is full, except for space that is reserved for commands that delete data

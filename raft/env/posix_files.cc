@@ -169,8 +169,8 @@ class PosixFile : public File {
     return absl::OkStatus();
   }
 
-  // Fills a block of the preallocated space after `end` with zeros. Syncing data into space that has never been written
-  // is about a third slower.
+  // Speeds up later syncs by writing a block of zeros into the preallocated space after `end`. A sync is about a third
+  // slower if its data goes to disk blocks that were never written before.
   void ZeroAhead(uint64_t end) {
     zeroed_ = std::max(zeroed_, end);
     if (zeroed_ - end >= kZeroBlock || zeroed_ >= allocated_) return;
@@ -213,8 +213,8 @@ class PosixFileSystem : public FileSystem {
   absl::Status CreateDirectory(const std::string& path) override {
     const std::string parent = ParentOf(path);
     if (IsDirectory(path)) {
-      // Sync the parent, in case an earlier run created `path` and then crashed. PermissionDenied is harmless, because
-      // we cannot have created `path` in a directory that we may not open.
+      // An earlier run may have created `path` and crashed before syncing the parent, so sync the parent now. Ignore
+      // PermissionDenied: if we may not open the parent, someone else has created `path`.
       absl::Status synced = SyncDirectory(parent);
       return absl::IsPermissionDenied(synced) ? absl::OkStatus() : synced;
     }

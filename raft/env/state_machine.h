@@ -25,16 +25,16 @@ class StateExporter {
   virtual bool Read(size_t bytes, std::string& out) = 0;
 };
 
-// Receives a new state, part by part. The machine keeps its current state until Finish is called, and may apply entries
-// to it meanwhile.
+// Receives the state from a snapshot, part by part. Until Finish is called, the state machine keeps its old state and
+// may go on applying entries.
 class StateImporter {
  public:
   virtual ~StateImporter() = default;
   // Receives the next bytes of the state. The parts may have any size. Returns DataLoss if StateMachine::Save did not
   // produce these bytes.
   virtual absl::Status Write(std::string_view bytes) = 0;
-  // Replaces the machine's state with the received one. If that is incomplete, returns DataLoss, and the machine keeps
-  // its current state.
+  // Replaces the state machine's state with the received state. Returns DataLoss and changes nothing if the received
+  // state is incomplete.
   virtual absl::Status Finish() = 0;
 };
 

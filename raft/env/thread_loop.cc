@@ -65,7 +65,8 @@ class ThreadLoop::Impl {
     running_here = outer;
     MutexLock lock(mutex_);
     busy_ = false;
-    // Notify before releasing the lock. Once the loop's own thread sees that busy_ is false, the loop may be destroyed.
+    // Notify while holding the lock. Once the lock is released, a stopping loop can finish and be destroyed, together
+    // with wake_.
     if (stopped_ || due_ || !inbox_.tasks.empty()) wake_.NotifyOne();
   }
 
@@ -155,8 +156,7 @@ class ThreadLoop::Impl {
     task();
   }
 
-  // Runs the timers that are due now. Timers that become due during this call must wait until the queued tasks have
-  // run.
+  // Runs the timers that are due. Reads the clock only once, so that a stream of timers cannot starve the queued tasks.
   static void RunDue(std::vector<Timer>& heap) {
     if (heap.empty()) return;
     const Time now = SteadyNow();

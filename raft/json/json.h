@@ -56,8 +56,8 @@ class JsonDocument {
   JsonDocument(const JsonDocument&) = delete;
   JsonDocument& operator=(const JsonDocument&) = delete;
 
-  // Whether `text` is an object whose few fields are all strings or integers. Such documents take a fast path that
-  // parses them about ten times faster.
+  // Whether `text` is an object with only a few fields, each a string or an integer. Such documents take a fast path
+  // that parses them about ten times faster.
   static bool IsFlat(std::string_view text);
 
   JsonObject object();
@@ -86,8 +86,8 @@ class JsonDocument {
   JsonDocument() = default;
   template <class T>
   bool Read(Value& value, T& out);
-  // Stores an error with the path and position of `value`. If a field of `value` is missing, `field` is its name.
-  // Always returns false.
+  // Records the error `what` with the path and position of `value`. To report a missing field, pass the enclosing
+  // object as `value` and the field's name as `field`. Always returns false.
   bool Fail(const Value& value, std::string_view field, std::string_view what,
             absl::StatusCode code = absl::StatusCode::kInvalidArgument);
   std::string PositionOf(size_t offset) const;
@@ -143,7 +143,7 @@ class JsonObject {
   // Reports an error in a field, for example "must be shorter than the election timeout". If `name` is empty, the error
   // is in the object itself.
   void Fail(std::string_view name, std::string_view what) const;
-  // Reports the error `why` in a field, and keeps its code. Does nothing if `why` is OK.
+  // Reports an error in the field `name`, with the message and the status code of `why`. Does nothing if `why` is OK.
   void Fail(std::string_view name, const absl::Status& why) const;
   // Reports an error if the object contains a field that the caller has not tried to read. So call this last.
   void RejectUnknownFields() const;

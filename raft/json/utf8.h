@@ -14,8 +14,8 @@ bool IsUtf8(std::string_view text);
 // A SIMD vector of 16 bytes. vector_size is a GCC and clang extension that works on every processor.
 using ByteBlock = uint8_t __attribute__((vector_size(16)));
 
-// Scans `text` in blocks of 16 bytes, and returns the number of bytes before the first block that is incomplete or
-// contains a match. `stops_at` returns a mask that is non-zero for each matching byte of a block.
+// Skips whole 16-byte blocks at the front of `text`, and returns the number of bytes skipped. Stops before the first
+// block for which `stops_at` returns a mask with a non-zero byte, or when fewer than 16 bytes remain.
 template <class Predicate>
 size_t SkipBlocks(std::string_view text, const Predicate& stops_at) {
   size_t skipped = 0;

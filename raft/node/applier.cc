@@ -5,8 +5,8 @@
 namespace raftly {
 namespace {
 
-// A batch within these limits is applied on the loop's thread if the state machine is idle, which saves waking another
-// thread. A larger batch would block the loop for too long.
+// Small batches, up to these limits, are applied directly on the event loop's thread if the state machine is idle. That
+// saves waking another thread. A larger batch would block the event loop for too long.
 constexpr size_t kQuickApplyEntries = 64;
 constexpr size_t kQuickApplyBytes = size_t{64} << 10;
 

@@ -51,8 +51,9 @@ class Applier : public std::enable_shared_from_this<Applier> {
   StateMachine& state_machine_;
   NodeObserver* const observer_;
 
-  LogPosition position_;              // used only on the apply executor
-  std::atomic<uint64_t> applied_{0};  // index of position_, which other threads may read
+  LogPosition position_;  // used only on the apply executor
+  // A copy of position_.index that any thread may read.
+  std::atomic<uint64_t> applied_{0};
   std::atomic<size_t> queued_batches_{0};
   Mutex mutex_;
   Task on_batch_applied_ ABSL_GUARDED_BY(mutex_);

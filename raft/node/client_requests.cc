@@ -25,7 +25,7 @@ absl::Status RaftNode::Impl::CheckCapacity(size_t command_bytes) const {
   return repairing_ ? RepairingError() : limiter_.CheckProposal(command_bytes);
 }
 
-// Counts a proposal towards the limits until the returned callback, which wraps `done`, is called.
+// Counts a proposal towards NodeLimits. Returns a callback that stops counting the proposal and then calls `done`.
 ProposalCompletion::Callback RaftNode::Impl::TrackProposal(size_t bytes, ProposalCompletion::Callback done) {
   limiter_.AddProposal(bytes);
   return [self = shared_from_this(), bytes, begin = environment_.loop.Now(),

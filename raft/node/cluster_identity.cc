@@ -39,8 +39,8 @@ void RaftNode::Impl::OnIdentityLearned(const absl::StatusOr<bool>& learned) {
 }
 
 void RaftNode::Impl::ProposeClusterId() {
-  // Propose nothing before an entry of this leader's term is committed: an earlier leader may already have given the
-  // cluster an id.
+  // Wait until an entry of this leader's term is committed. Only then does it know whether an earlier leader has
+  // already given the cluster an id.
   if (core_->role() != Role::kLeader || delivered_term_ != core_->term()) return;
   // If the first proposal failed, for example because the disk was full, propose the id again, but only after a pause.
   const Time now = environment_.loop.Now();
@@ -63,8 +63,8 @@ RaftNode::Impl::ProposeRequest RaftNode::Impl::ConfigurationProposal(std::string
   return item;
 }
 
-// Proposes an entry that enables the features (CoreConfig::features) which all members have reported. Later leaders can
-// then accept commands that need these features even while a member is down.
+// Proposes a log entry that records the features (CoreConfig::features) which all members support. With this record, a
+// later leader can accept commands that need these features even if a member is down and cannot be asked.
 void RaftNode::Impl::ProposeClusterFeatures() {
   const uint32_t supported = config_.core.features;
   if ((supported & ~identity_.features()) == 0) return;

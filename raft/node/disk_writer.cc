@@ -50,8 +50,8 @@ void DiskWriter::Drain() {
     return;
   }
   if (!jobs.empty()) Done(jobs);
-  // Report a full disk only after the completed writes. Otherwise a leader could react to the full disk before it knows
-  // that these entries are durable.
+  // Report the disk space after Done() has reported the finished writes. A leader must know which of its entries are
+  // durable before it reacts to a full disk.
   ReportSpace(wal_->space());
   if (wal_->space() != DiskSpace::kAvailable) RetryLater();
 }
@@ -66,7 +66,7 @@ void DiskWriter::Done(std::deque<Job>& jobs) {
   SealLater();
 }
 
-// Sets a timer that calls SealIfIdle. All writes share one timer, because a busy log would otherwise need thousands.
+// Sets a timer that calls SealIfIdle, unless one is already set. A timer per write would mean thousands under load.
 void DiskWriter::SealLater() {
   if (std::exchange(seal_timer_set_, true)) return;
   environment_.loop.PostAt(last_done_at_ + timings_.seal_after, [self = shared_from_this(), id = last_done_] {
@@ -97,7 +97,8 @@ absl::Status DiskWriter::WriteAll(const std::deque<Job>& jobs) {
     entries += job.write.entries.size();
     if (absl::Status status = wal_->Append(job.write.hard_state, job.write.entries); !status.ok()) return status;
   }
-  if (!wrote) return absl::OkStatus();  // no sync is needed: the messages depend only on earlier writes
+  // Skip the sync if the jobs only carry messages to send. The earlier writes that they waited for are already durable.
+  if (!wrote) return absl::OkStatus();
   const Time begin = environment_.loop.Now();
   absl::Status status = wal_->Sync();
   if (status.ok() && observer_ != nullptr) observer_->OnSynced(entries, environment_.loop.Now() - begin);
@@ -141,8 +142,8 @@ void DiskWriter::RetryLater() {
   });
 }
 
-// Seals the log if nothing was written after the write `last`. The seal is a record which proves that all earlier
-// records were durable, so that the next start can tell corruption from an interrupted write.
+// Appends a marker (a seal) to the log if nothing was written after the write `last`. All records before a seal were
+// durable, so damage found there at the next start is corruption and not an interrupted write.
 void DiskWriter::SealIfIdle(WriteId last) {
   if (finished_ || space_ == DiskSpace::kNone) return;
   if (last != last_done_) return SealLater();
@@ -150,7 +151,7 @@ void DiskWriter::SealIfIdle(WriteId last) {
     MutexLock lock(mutex_);
     if (!queue_.empty()) return;
   }
-  // A full disk is not fatal here: without the seal, the next start recovers the log as it would after a crash.
+  // Ignore a full disk, because sealing is optional. The next start recovers an unsealed log as it would after a crash.
   if (absl::Status status = wal_->Seal(); !status.ok() && !absl::IsResourceExhausted(status)) Fail(status);
 }
 

@@ -24,7 +24,8 @@ std::vector<RequestId> ForwardQueue::TakeExpired(Time now) {
 }
 
 std::optional<ForwardQueue::Batch> ForwardQueue::TakeBatch(Term term) {
-  // An earlier leader may never answer, so its batches no longer count towards the limit.
+  // In a new term, stop counting the batches sent to the previous leader. It may never answer them, and they would hold
+  // up new batches.
   if (std::exchange(term_, term) != term) batches_in_flight_ = 0;
   if (empty() || batches_in_flight_ >= kMaxBatchesInFlight) return std::nullopt;
   Batch batch;

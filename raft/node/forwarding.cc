@@ -27,8 +27,8 @@ absl::StatusOr<Applied> AppliedBy(const NodeId& leader, ForwardReply::Result res
   return absl::Status(static_cast<absl::StatusCode>(result.code), absl::StrCat(leader, ": ", result.text));
 }
 
-// Converts the error of a call that forwarded commands into the error for their clients. The outcome is unknown unless
-// the commands were never sent or the leader refused the call.
+// Returns the error for clients after forwarding their commands has failed with `why`. If the call was never sent or
+// the leader refused it, the commands were not applied. After any other failure, their outcome is unknown.
 absl::Status OutcomeWithoutReply(const NodeId& leader, const absl::Status& why) {
   if (absl::IsAborted(why) || IsPeerRejected(why)) return why;
   if (absl::IsNotFound(why)) return absl::AbortedError(why.message());  // nothing was sent, so the client may try again
@@ -63,7 +63,7 @@ class RaftNode::Impl::ForwardedCommands {
  private:
   std::atomic<size_t> remaining_;
   std::atomic<size_t> bytes_{0};
-  // Needs no lock, because each command has its own result, and only the last one to complete sends the reply.
+  // Needs no lock: each command writes only its own element of `results`, and the reply is sent after all have done so.
   ForwardReply answer_;
   ReplyFn reply_;
 };
@@ -111,7 +111,7 @@ void RaftNode::Impl::ForwardCommands(Time now) {
     while (auto batch = forward_queue_.TakeBatch(core_->term())) ForwardBatch(*std::move(batch), now);
     return;
   }
-  // There is no leader to forward to. This node's core accepts the commands if it leads, and otherwise rejects them.
+  // The commands are not forwarded, so propose them locally. The core rejects them unless this node is the leader.
   for (ForwardQueue::Command& command : forward_queue_.TakeAll())
     ProposeHere(command.id, std::move(command.data), command.effect, command.features);
 }

@@ -9,7 +9,8 @@
 
 namespace raftly {
 
-// Tells its callers when to wake the loop, so that many items share one wake-up. Thread-safe.
+// A thread-safe queue. Push and EndBatch tell their caller whether to wake the event loop, so that many items can share
+// one wake-up.
 template <class Item>
 class Inbox {
  public:

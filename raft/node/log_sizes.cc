@@ -11,7 +11,8 @@ void LogSizes::Append(const Entries& entries) {
   while (!samples_.empty() && samples_.back().index >= entries.front().index) samples_.pop_back();
   for (const Entry& entry : entries) {
     total_ += Wal::MaxEncodedSize(std::nullopt, absl::MakeConstSpan(&entry, 1));
-    // The last sample moves along with the end of the log until it is kResolution away from the previous sample.
+    // Keep the samples about kResolution bytes apart: while the last gap is smaller, replace the newest sample instead
+    // of adding one.
     if (samples_.size() > 1 && total_ - samples_[samples_.size() - 2].total < kResolution) samples_.pop_back();
     samples_.push_back({entry.index, total_});
   }

@@ -19,8 +19,8 @@ class LogSizes {
   void OnSnapshot(Index last_included);
   uint64_t bytes_since_snapshot() const { return total_ - snapshot_.total; }
 
-  // Returns the last entry that can be compacted if `keep_bytes` of the entries in the newest snapshot must stay in the
-  // log. Returns 0 if there is no such entry.
+  // Returns the index up to which the log can be compacted, or 0 if nothing can be compacted. The index lies about
+  // `keep_bytes` before the last entry that the newest snapshot covers.
   Index CompactionPoint(uint64_t keep_bytes) const;
   void ForgetBefore(Index index);
 
@@ -32,7 +32,8 @@ class LogSizes {
 
   std::deque<Sample> samples_;  // ordered by index
   uint64_t total_ = 0;
-  Sample snapshot_;  // the last entry in the newest snapshot
+  // The index and the byte total at the last entry that the newest snapshot covers.
+  Sample snapshot_;
 };
 
 }  // namespace raftly

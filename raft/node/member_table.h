@@ -16,10 +16,11 @@ class MemberTable {
   // `first_members` provides the addresses until the log or a snapshot contains a configuration.
   explicit MemberTable(std::map<NodeId, Member> first_members) : first_members_(std::move(first_members)) {}
 
-  // Stores the members that the log entry or snapshot at `index` contains, if any.
+  // Stores the member list in `encoded`, which comes from the log entry or snapshot at `index`. Does nothing if
+  // `encoded` contains no member list.
   void Record(Index index, std::string_view encoded);
-  // Makes `configuration`, which the log contains at `index`, the current one. Returns false if no matching members
-  // were recorded for that index. The table then uses the addresses that it already knows.
+  // Makes `configuration`, from the log entry at `index`, the current configuration. The addresses come from the member
+  // list that Record has stored for `index`. Without a matching list, reuses the known addresses and returns false.
   bool SwitchTo(const Configuration& configuration, Index index, Index commit);
 
   // The members of the current configuration, which may not be committed yet. Null before the first SwitchTo.
@@ -36,7 +37,8 @@ class MemberTable {
   void ForgetDepartedPeers(const Members& previous);
 
   const std::map<NodeId, Member> first_members_;
-  // The latest committed configuration and all later ones. If the log is truncated, one of them becomes current again.
+  // The latest committed configuration and all later ones, by log index. The older ones are kept because a log
+  // truncation can remove the newest.
   std::map<Index, Members> recorded_;
   std::shared_ptr<const Members> current_;
   Index index_;

@@ -43,8 +43,9 @@ std::map<NodeId, std::string> RaftNode::Impl::AddressesOf(const std::map<NodeId,
   return addresses;
 }
 
-// Tells the core whether this node may vote. It loses this right when a configuration names another data directory for
-// it, and regains it when a configuration with its current directory is committed.
+// Tells the core whether this node may vote. A configuration records the id of each member's data directory. If the id
+// recorded for this node is not its actual one, the node stops voting at once. It may vote again once a configuration
+// with the actual id is committed.
 void RaftNode::Impl::UpdateVotingRight() {
   if (!config_.core.protections.new_directory_cannot_vote) return;
   const auto self_member = members().nodes.find(config_.core.self);
@@ -65,7 +66,8 @@ MessageHeader RaftNode::Impl::HeaderFor(const NodeId& to) const {
 }
 
 void RaftNode::Impl::UpdatePeerInfo(const NodeId& peer, const absl::StatusOr<Reply>& reply) {
-  // An unreachable peer may be restarting with another program version, so ask for its PeerInfo again.
+  // An unreachable peer may be restarting with another program version. Forget its PeerInfo, so that later requests ask
+  // for it again.
   if (!reply.ok()) return member_table_.ForgetPeerInfo(peer);
   const auto* append = std::get_if<AppendReply>(&*reply);
   if (append != nullptr && append->peer_info) member_table_.SetPeerInfo(peer, *append->peer_info);
@@ -99,8 +101,8 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   const auto reject = [&](absl::Status why) { item.done(std::move(why)); };
   if (!config_.members_may_change) return reject(MembershipChangesDisabledError());
   if (core_->role() != Role::kLeader) return reject(NotLeaderError(core_->leader()));
-  // A change must start from a committed configuration. The leader also appends configurations on its own, which a
-  // client cannot foresee, so the request waits for the commit instead of failing.
+  // A change can start only when the current configuration is committed. If possible, queue the request until then
+  // instead of failing it: the leader also appends configurations automatically, so a client cannot pick a safe moment.
   if (core_->configuration_index() > core_->commit() || core_->configuration_index() != member_table_.index()) {
     const bool may_wait = !members().configuration.joint() && environment_.loop.Now() < item.deadline &&
                           waiting_changes_.size() < kMaxWaitingChanges;
@@ -125,7 +127,8 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   for (auto& [node, member] : next->nodes) known.insert_or_assign(node, std::move(member));
   Members proposed = BuildMembers(step, known);
   proposed.joining = std::move(next->joining);
-  // Bypass the inbox. Otherwise a second change in the inbox would be computed from the same, outdated members.
+  // Handle the proposal directly instead of queueing it in the inbox. Otherwise another queued change could run first,
+  // and would be computed from members that lack this change.
   ProposeRequest proposal =
       ConfigurationProposal(EncodeMembers(proposed), item.deadline, std::move(item.done), Effect::kShrinksState);
   Handle(proposal);
@@ -150,7 +153,8 @@ void RaftNode::Impl::AdvanceMembershipChange() {
   if (!config_.members_may_change || core_->role() != Role::kLeader || delivered_term_ != core_->term()) return;
   if (member_table_.index() > core_->commit()) return;
   const Time now = environment_.loop.Now();
-  // If the last step was rejected or its entry was replaced, propose it again, but only after a pause.
+  // If a step was already proposed from this configuration, wait before proposing it again. A repetition is needed only
+  // if that proposal was rejected or its log entry was overwritten.
   if (!membership_step_pacer_.MayPropose(now, member_table_.index())) return;
   const auto next = NextMembershipStep(
       members(), [this](const NodeId& node) { return MemberReportFor(node); },

@@ -25,8 +25,8 @@ std::string Canonical(const std::string& address) {
   return address;
 }
 
-// Returns an error if another member already has one of the addresses of `member`. Ignores the member `replaced`, which
-// `node` replaces (empty: none).
+// Returns an error if another member already uses one of the addresses in `member`. If `node` replaces a member,
+// `replaced` is that member's id, and its addresses may be reused.
 absl::Status CheckAddressesUnused(const Members& current, const NodeId& node, const Member& member,
                                   const NodeId& replaced) {
   for (const auto& [other, known] : current.nodes) {
@@ -65,7 +65,7 @@ std::optional<Members> PromoteCaughtUpLearners(const Members& current,
 }
 
 // Returns `current` with newly reported incarnations (ids of data directories) filled in, or nullopt if nothing
-// changes. A new cluster waits until every member has reported its incarnation.
+// changes. In a new cluster, no incarnation is recorded until every member has reported one.
 std::optional<Members> RecordIncarnations(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for) {
   Members next = current;
@@ -86,7 +86,7 @@ absl::StatusOr<Members> AddMember(const Members& current, const NodeId& node, Me
   if (node.empty()) return absl::InvalidArgumentError("a member needs an id");
   if (const auto known = current.nodes.find(node); known != current.nodes.end()) {
     const bool same_directory = !member.incarnation.empty() && member.incarnation == known->second.incarnation;
-    // A learner does not vote, so its data directory can be replaced immediately.
+    // Adding an existing learner with a new data directory replaces that learner. This is safe: learners do not vote.
     if (!same_directory && !member.incarnation.empty() && current.configuration.learners.contains(node)) {
       return ReplaceMember(current, node, node, std::move(member));
     }

@@ -23,8 +23,8 @@ namespace raftly {
 absl::StatusOr<Members> AddMember(const Members& current, const NodeId& node, Member member, bool stays_learner);
 // Replaces the member `old` by `node`.
 //
-// If `old` is a voter with another id, `node` first joins as a learner. Once it has caught up, it becomes a voter in
-// the same step in which `old` is removed. If `old` is a learner, it is replaced immediately.
+// If `old` and `node` differ and `old` is a voter, `node` first joins as a learner. Once `node` has caught up, one step
+// makes it a voter and removes `old`. If `old` is a learner, it is replaced immediately.
 //
 // If `old` and `node` are the same id and the incarnation (the id of the data directory) is unchanged, only the
 // addresses change. With a new incarnation, the member is removed and then added again.
@@ -42,8 +42,9 @@ struct MemberReport {
 // Returns the members after the next automatic step of a membership change, or nullopt if there is nothing to do.
 // Requires: the configuration `current` is committed.
 //
-// The steps are, in this order: leave a joint configuration, add joining nodes as learners, make learners that have
-// caught up voters, and record the ids of the members' data directories. `joint` is Protections::joint_consensus.
+// The steps are, in this order: leave a joint configuration, add joining nodes as learners, promote caught-up learners
+// to voters, and record the ids of the members' data directories. If `joint` (Protections::joint_consensus) is false,
+// promotions skip the joint configuration.
 std::optional<Members> NextMembershipStep(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for, bool joint);
 

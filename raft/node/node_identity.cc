@@ -31,12 +31,13 @@ absl::Status NodeIdentity::CheckAgainstLog(const Wal::OpenResult& opened) {
   if (!found.ok()) return found.status();
   if (!*found) {
     identity_ = {.cluster_id = {}, .node_id = self_, .incarnation = fresh_.incarnation};
-    // If the disk is full, the new log is empty. Do not write the identity file then: the next start would find an
-    // identity without a log, and report a lost log.
+    // A new log has 0 bytes if the disk was too full to create it. Then fail without writing the identity file.
+    // Otherwise the next start would find an identity without a log, and conclude that the log was lost.
     if (opened.log->stats().end == 0) return absl::ResourceExhaustedError(directory_ + ": no disk space for a new log");
     return WriteIdentity(files_, directory_, identity_);
   }
-  // Only the first cluster id in the log counts, so a compacted log cannot be checked.
+  // The cluster's id is the first one ever written to the log. Skip the check if compaction may have removed that
+  // entry, or if there is nothing to compare.
   if (opened.entries.empty() || opened.entries.front().index != Index{1} || cluster_id().empty()) {
     return absl::OkStatus();
   }
@@ -85,8 +86,8 @@ absl::StatusOr<bool> NodeIdentity::OnSnapshot(Index last_included, const std::st
 
 std::optional<std::string> NodeIdentity::ClusterIdProposal() const {
   if (fresh_.cluster_id.empty() || log_names_cluster_) return std::nullopt;
-  // The identity file may contain a cluster id that is missing in the log, because the log was truncated. Then propose
-  // the same id again.
+  // Prefer the cluster id in the identity file to a new one. The file can have an id that the log has lost through
+  // truncation.
   return EncodeConfiguration(cluster_id().empty() ? fresh_.cluster_id : cluster_id(), 0);
 }
 

@@ -42,8 +42,8 @@ class NodeIdentity {
   // Reads the identity file. Returns false if there is none. Returns DataLoss if the file is corrupt, or
   // FailedPrecondition if the directory belongs to another node.
   absl::StatusOr<bool> LoadFile();
-  // Checks that the log belongs to the cluster in the identity file. Writes that file durably if the directory is new.
-  // Requires: the directory is locked.
+  // Checks that the log and the identity file contain the same cluster id. If there is no identity file yet, creates it
+  // durably. Requires: the data directory is locked.
   absl::Status CheckAgainstLog(const Wal::OpenResult& opened);
 
   const std::string& cluster_id() const { return identity_.cluster_id; }
@@ -61,9 +61,9 @@ class NodeIdentity {
   // the caller must then make it durable. Returns an error if the log belongs to another cluster, or needs features
   // that this program does not support.
   absl::StatusOr<bool> OnCommitted(const Entry& entry);
-  // Returns the command that gives the cluster its id, or nullopt if the cluster has one or this node may not propose
-  // one. Requires: this node leads, and an entry of its own term was committed, so no earlier entry can still contain
-  // an id.
+  // Returns the command that gives the cluster its id. Returns nullopt if an id is already committed, or if
+  // FreshIds::cluster_id is empty. Requires: this node leads and has committed an entry of its own term. Until then, it
+  // could overlook an id that an earlier leader has proposed.
   std::optional<std::string> ClusterIdProposal() const;
   // Returns the command which records that all nodes support `features`.
   std::string FeaturesProposal(uint32_t features) const { return EncodeConfiguration({}, features_ | features); }
@@ -74,8 +74,8 @@ class NodeIdentity {
   std::optional<std::string> CheckHeader(const NodeId& from, const MessageHeader& header) const;
 
  private:
-  // Whether `node` is a member with the data directory `incarnation`, or a member whose directory is not recorded yet.
-  // Requests from such a node are accepted even if they contain no cluster id.
+  // Whether `node` is a member and `incarnation` matches the id recorded for its data directory. If no id is recorded
+  // yet, any incarnation matches. Requests from such a node are accepted even without a cluster id.
   bool IsKnownDirectory(const NodeId& node, const std::string& incarnation) const;
   absl::Status ClusterMismatchError(Index index, const std::string& id) const;
   absl::Status IdentityError(const std::string& why) const;

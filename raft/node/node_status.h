@@ -47,7 +47,8 @@ struct NodeStatus {
   Index last_index;
   Index snapshot_index;  // index of the last entry in the newest snapshot; 0: no snapshot
   Timings timings;
-  // False if this node's data directory is new and no committed cluster configuration contains it yet.
+  // False after this node has joined with a new data directory, until a committed configuration records the id of that
+  // directory. Meanwhile the node neither votes nor campaigns.
   bool may_vote = true;
   bool removed = false;  // this node has learned that it was removed from the cluster
   // True while the node fetches data from its peers to repair a corrupt log or snapshot. Meanwhile it neither votes nor

@@ -53,11 +53,11 @@ class NodeObserver {
   // Called on the disk executor when log entries have become durable. If `entries` is 0, only the term or the vote was
   // written.
   virtual void OnSynced(size_t /*entries*/, Duration /*took*/) {}
-  // Called when the repair of a corrupt log or snapshot has made progress: on the loop, on the disk executor or by
-  // Start().
+  // Reports the progress of repairing a corrupt log or snapshot. Called on the loop, on the disk executor, or from
+  // RaftNode::Start.
   virtual void OnRepair(const RepairEvent&) {}
-  // Called when a snapshot is corrupt: by Start(), or on the disk executor during a repair. The node then tries an
-  // older snapshot.
+  // Reports a corrupt snapshot. The node then tries an older one. Called from RaftNode::Start, or on the disk executor
+  // during a repair.
   virtual void OnSnapshotDamaged(const absl::Status&) {}
   // Called on the loop when a snapshot from the leader was rejected: a chunk could not be stored, or the complete
   // snapshot is invalid.
@@ -65,11 +65,11 @@ class NodeObserver {
   // Called on the loop when this node has taken a snapshot of its state, or has failed to.
   virtual void OnSnapshotTaken(LogPosition /*last_included*/, uint64_t /*bytes*/, Duration /*took*/,
                                const absl::Status&) {}
-  // Called when the state machine has loaded a snapshot. For a snapshot from the leader, the apply executor calls it.
-  // For the local snapshot at startup, Start() calls it, or the loop after a repair.
+  // Reports that the state machine has loaded a snapshot. Called on the apply executor for a snapshot from the leader.
+  // Called from RaftNode::Start for the snapshot loaded at startup, or on the loop if a repair has delayed the startup.
   virtual void OnStateLoaded(LogPosition) {}
-  // Called on the apply executor after taking a snapshot has blocked the state machine. The argument is the length of
-  // the pause.
+  // No entries are applied while the node reads a slice of its state for a snapshot. Called on the apply executor after
+  // each such pause, with the length of the pause.
   virtual void OnApplyPaused(Duration) {}
   // Called on the apply executor for each applied entry, in log order.
   virtual void OnApplied(const Entry&) {}

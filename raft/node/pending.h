@@ -74,17 +74,18 @@ class PendingRequests {
 
   // Records that the read may be served once the entry at `index` is applied. Does nothing if the read has expired.
   void SetReadIndex(RequestId id, Index index);
-  // Removes and returns a read that needs no entry after `through`. Returns nullopt if there is no such read.
+  // Removes and returns a read whose read index is at most `through`. Returns nullopt if there is no such read.
   std::optional<ConfirmedRead> TakeReadUpTo(Index through);
 
   // Returns the committed entries, each with the callbacks of the clients that wait for it. Fails a proposal with
-  // Aborted if another leader's entry has taken its place in the log. `match_term` is Protections::match_proposal_term.
+  // Aborted if another leader's entry has taken its place in the log. Experiments switch this check off by passing
+  // false for `match_term` (Protections::match_proposal_term).
   std::vector<CommittedEntry> Commit(Entries committed, bool match_term);
 
   // Fails the proposals up to index `through` with DeadlineExceeded. Call this when a snapshot has replaced these
   // entries: it is then unknown whether their commands were applied.
   void Skip(Index through);
-  // Fails all requests whose deadline has passed with DeadlineExceeded.
+  // Fails every expired request with DeadlineExceeded.
   void Expire(Time now);
   Time next_deadline() const;
   void FailAll(const absl::Status& why);
@@ -108,7 +109,8 @@ class PendingRequests {
 
   RequestId last_id_;
   std::map<RequestId, Proposal> proposals_;
-  std::multimap<Index, RequestId> by_index_;  // proposals in the log; two of different terms can share an index
+  // The appended proposals, by log index. After a log truncation, proposals from different terms can share an index.
+  std::multimap<Index, RequestId> by_index_;
   std::map<RequestId, Read> reads_;
   std::set<std::pair<Index, RequestId>> reads_by_index_;
   Deadlines deadlines_;

@@ -8,17 +8,17 @@
 
 namespace raftly {
 
-// `basis` is the index of the configuration from which a proposal was computed, if any. A proposal with another basis
-// is not a repetition, so it need not wait.
+// Enforces a pause before the same proposal is made again. For a proposal computed from a cluster configuration, pass
+// that configuration's log index as `basis`. With a different `basis`, a proposal counts as new and need not wait.
 class ProposalPacer {
  public:
   bool MayPropose(Time now, Index basis = {}) const { return basis != basis_ || now >= retry_at_; }
-  // Blocks repetitions until the proposal's deadline.
+  // Records a proposal. MayPropose then returns false for the same `basis` until `deadline`.
   void OnProposed(Time deadline, Index basis = {}) {
     retry_at_ = deadline;
     basis_ = basis;
   }
-  // Allows a repetition at `retry_at`, if that is before the deadline of the failed proposal.
+  // Records that the proposal has failed, so it may be made again at `retry_at`. Never lengthens the wait.
   void OnFailed(Time retry_at) { retry_at_ = std::min(retry_at_, retry_at); }
 
  private:

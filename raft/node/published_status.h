@@ -38,7 +38,8 @@ class PublishedStatus {
     log_ = std::move(log);
   }
 
-  // The caller passes the index of the last applied entry, because the state machine advances between updates.
+  // Returns a copy of the status. The caller supplies `applied`, the index of the last applied entry, because the state
+  // machine may have applied more entries since the status was published.
   NodeStatus Get(Index applied) const {
     const uint64_t log_bytes = wal_stats().end;
     MutexLock lock(mutex_);

@@ -40,7 +40,8 @@ absl::Status ErrorOf(const Rejected& rejected) {
   return NotLeaderError(rejected.leader_hint);
 }
 
-// Tells the leader how long this node needed for its request, so that it does not mistake a slow disk for a slow link.
+// Records in the reply how long this node took to handle the request. The leader subtracts this time from the round
+// trip, so that it does not mistake a slow disk for a slow link.
 void SetProcessingTime(Reply& reply, Duration time) {
   if (auto* append = std::get_if<AppendReply>(&reply)) append->processing_time = time;
   if (auto* chunk = std::get_if<InstallSnapshotReply>(&reply)) chunk->processing_time = time;
@@ -87,8 +88,8 @@ void RaftNode::Impl::Abandon() {
   published_.SetLog(nullptr);
 }
 
-// Fails a request that arrives after the node has stopped. Proposals and reads fail automatically when `item` is
-// destroyed.
+// Fails a request that arrives after the node has stopped. Proposals and reads need no code here, because destroying
+// `item` calls their callbacks with StoppingError.
 void RaftNode::Impl::Reject(Item item) {
   if (auto* from_peer = std::get_if<PeerRequest>(&item)) from_peer->reply(StoppingError());
   if (auto* tail = std::get_if<LogTailRequest>(&item)) tail->done({});
@@ -112,8 +113,8 @@ void RaftNode::Impl::PostDrain() {
   environment_.loop.RunOrPost([self = shared_from_this()] { self->Drain(); });
 }
 
-// Runs one iteration of the loop. Timers also call this instead of ProcessOutput alone. Otherwise a request could
-// expire with an unknown outcome while its result is already in the inbox.
+// Handles all items in the inbox, and then the core's output. Timers call this too, so that the inbox is emptied before
+// deadlines are checked. Otherwise a request could time out although its result is waiting in the inbox.
 void RaftNode::Impl::Drain() {
   std::vector<Item> items = inbox_.TakeAll();
   for (Item& item : items) {
@@ -221,9 +222,9 @@ void RaftNode::Impl::ProcessOutput() {
   if (output.compacted) DeleteCompactedFiles(*std::move(output.compacted));
   for (const NodeEvent& event : output.events) {
     if (observer_ != nullptr) observer_->OnEvent(now, event);
-    // The peers' versions and incarnations may be outdated by the time this node leads again.
+    // Forget what the peers have reported about themselves. It may be outdated by the time this node leads again.
     if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
-    // The transfer may have failed because our snapshot file is unreadable, so take a new snapshot.
+    // If sending a snapshot to a peer was aborted, take a new snapshot, because our file may be unreadable.
     const auto* transfer = std::get_if<SnapshotTransferEvent>(&event);
     if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kAborted) snapshot_schedule_.Expedite();
   }

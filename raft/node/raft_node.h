@@ -49,8 +49,8 @@ struct NodeConfig {
   // The addresses of this node and its peers at the first start. Ignored once the log or a snapshot contains a cluster
   // configuration.
   std::map<NodeId, Member> first_members;
-  // Enables ChangeMembers. All nodes must use the same value, because a node with false ignores the membership changes
-  // in its log.
+  // Enables ChangeMembers. If this is false, the node also ignores the membership changes in its log, so all nodes must
+  // use the same value.
   bool members_may_change = false;
   std::string version = {};  // version of this program, which the leader shows in its status
   // The directory for the log, the snapshots and the identity file. The node creates it if it is missing, and locks it
@@ -60,17 +60,17 @@ struct NodeConfig {
   WalOptions wal;
   NodeLimits limits;
   SnapshotPolicy snapshots;
-  // Time limit for a call to a peer. A late reply is still useful, so this should be longer than any network delay that
-  // the lab injects. Lost messages are sent again much earlier.
+  // Time limit for a call to a peer. Choose it longer than any network delay, including injected ones, because a late
+  // reply is still useful. The node does not wait for this limit before it resends lost messages.
   Duration call_timeout = std::chrono::seconds(5);
-  // After this time without writes, the node writes a marker at the end of its log, which proves that all earlier
-  // records were durable. At the next start, it can then tell corruption from an interrupted write.
+  // After this time without writes, the node appends a marker (a seal) to its log. All records before a seal were
+  // durable, so damage found there at the next start is corruption and not an interrupted write.
   Duration seal_after = std::chrono::milliseconds(100);
   // If true, a follower forwards proposals to the leader, and serves linearizable reads after asking the leader for its
   // commit index. If false, Propose and Read fail with FailedPrecondition unless this node leads.
   bool forward = false;
-  // The repair of a corrupt log or snapshot fails once all peers have reported for this long that they lack the data.
-  // It does not fail immediately, because a lagging peer may still receive the data.
+  // A node repairs a corrupt log or snapshot with data from its peers. If every peer keeps answering that it lacks this
+  // data, the repair fails after this time. The wait gives a lagging peer a chance to receive the data.
   Duration repair_timeout = std::chrono::minutes(1);
   // How often the node looks for free space while its disk is full.
   Duration space_retry = std::chrono::milliseconds(500);
@@ -99,7 +99,8 @@ enum class Effect { kGrowsState, kShrinksState };
 
 class RaftNode {
  public:
-  // The objects in `environment`, `state_machine` and `observer` must outlive the node. `observer` may be null.
+  // `state_machine`, `observer` and everything that `environment` refers to must outlive the node. `observer` may be
+  // null.
   RaftNode(NodeConfig config, Environment environment, StateMachine& state_machine, NodeObserver* observer);
   // Fails all open requests with Unavailable. Requires: no task of the node is running, or will run, on the
   // environment's executors. Call Stop() first, otherwise the data directory is left as after a crash.
@@ -142,8 +143,8 @@ class RaftNode {
   // Wakes the node for the requests made with Batching::kBatched. Call it after the last request of each batch.
   void EndBatch();
   // Computes the new members from the current ones (raft/node/membership_steps.h). Runs on the node's loop. If it
-  // returns an error, ChangeMembers fails with that error. While an earlier change is in progress, `now` contains a
-  // joint configuration; the result must not introduce one.
+  // returns an error, ChangeMembers fails with that error. The function must not create a joint configuration (§6)
+  // itself, but `now` may contain one from an earlier change that is still in progress.
   using MembersChange = absl::AnyInvocable<absl::StatusOr<Members>(const Members& now)>;
   // Changes the cluster members. Only the leader can do this. `done` receives OK once the first step of the change is
   // committed and applied. The leader completes the remaining steps automatically.

@@ -116,7 +116,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
 
   class ForwardedCommands;
 
-  // The result of reading the data directory. Either `damage` is set, or `opened` and possibly `snapshot`.
+  // The result of reading the data directory. If the directory needs a repair, only `damage` is set. Otherwise `opened`
+  // holds the log, and `snapshot` is set if a snapshot was loaded.
   struct DirectoryContents {
     std::optional<Wal::OpenResult> opened;
     std::optional<Snapshots::Info> snapshot;
@@ -233,7 +234,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   struct StartReport {
     Time started_at;
     bool log_repaired = false;
-    std::optional<LogTruncated> truncation;  // the entries that a repair from a local snapshot has discarded
+    // Set if log entries were discarded when the node repaired its corrupt log from one of its own snapshots.
+    std::optional<LogTruncated> truncation;
   };
   StartReport start_report_;
 
@@ -248,8 +250,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   bool halted_ = false;
   LogSizes log_sizes_;
   SnapshotSchedule snapshot_schedule_{config_.snapshots};
-  // The term of the last entry passed to the state machine. Once it equals the current term, the leader has seen
-  // everything that earlier leaders committed.
+  // The term of the last entry passed to the state machine. A leader proposes the cluster id, features and automatic
+  // membership steps only once this is the current term. By then it has seen all that earlier leaders committed.
   Term delivered_term_;
   ProposalPacer cluster_id_pacer_;
   ProposalPacer features_pacer_;

@@ -10,9 +10,10 @@
 namespace raftly {
 namespace {
 
-// How often the observer is told that no peer can help.
+// While no peer supplies the missing data, the repair reports this to the NodeObserver at this interval.
 constexpr Duration kReportInterval = std::chrono::minutes(1);
-// How long the transport waits for a reply. This is enough for several of the largest replies at 100 KiB/s.
+// The transport's timeout for a repair request. Even a 100 KiB/s link carries several maximum-size replies in this
+// time.
 constexpr Duration kMaxReplyTime = std::chrono::minutes(5);
 
 std::string At(LogPosition position) {
@@ -78,7 +79,7 @@ void Repair::FetchChunk(LogPosition snapshot, uint64_t offset) {
 }
 
 // Sends a request to the current peer, and moves on to the next peer after reply_timeout_. The call itself stays open
-// much longer, because only a late reply can tell a slow link from a dead peer.
+// much longer: a late reply shows that the peer is slow rather than dead, and OnCallDone then raises reply_timeout_.
 void Repair::Send(Request request) {
   const CallId call = ++awaited_call_;
   const Time sent_at = environment_.loop.Now();
@@ -94,7 +95,8 @@ void Repair::Send(Request request) {
   environment_.transport.Call(peer(), std::move(request), kMaxReplyTime, done);
 }
 
-// Runs twice per call: for the transport's result and for the timeout. The repair acts on whichever comes first.
+// Runs twice per call: when the transport delivers its result, and when the timer set by Send fires. Only the first of
+// the two advances the repair.
 void Repair::OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& reply) {
   if (reply.ok()) reply_timeout_ = std::max(reply_timeout_, 2 * (environment_.loop.Now() - sent_at));
   if (call != awaited_call_) return;

@@ -28,8 +28,8 @@ namespace raftly {
 
 // Describes what is corrupt or missing in a data directory, so that Repair can fetch it from peers.
 struct DirectoryDamage {
-  // Records the cluster id and the newest members found in intact entries. The repair needs them to reach the peers,
-  // because the -peers flag may be outdated or missing.
+  // Records the cluster id and the members in an intact log entry, unless newer members are already known. The repair
+  // needs both to contact the peers, because the -peers command-line flag may be outdated or missing.
   void CollectClusterInfo(const Entry& entry);
   void CollectClusterInfo(const Entries& entries) {
     for (const Entry& entry : entries) CollectClusterInfo(entry);
@@ -52,8 +52,9 @@ class Repair : public std::enable_shared_from_this<Repair> {
   struct Config {
     NodeId self;
     std::vector<NodeId> peers;
-    Duration call_timeout{};  // the shortest time to wait for a reply before the next peer is asked
-    // The repair fails if all peers have reported for this long that they do not have the data.
+    // The initial time to wait for a peer's reply before asking the next peer. Slow replies lengthen the wait.
+    Duration call_timeout{};
+    // If every peer keeps answering that it lacks the missing data, the repair fails after this time.
     Duration timeout{};
     Duration retry = std::chrono::seconds(1);  // pause between rounds; a round asks each peer once
   };
@@ -104,11 +105,17 @@ class Repair : public std::enable_shared_from_this<Repair> {
   CallId awaited_call_;                            // the results of earlier calls are ignored
   Duration reply_timeout_ = config_.call_timeout;  // grows to twice the time that the slowest reply took
   size_t peer_index_ = 0;
-  uint64_t offset_ = 0;                         // offset of the requested chunk in the snapshot
-  std::map<NodeId, std::string> peer_answers_;  // each peer's answer in this round, for messages
-  bool all_lack_data_ = true;                   // every peer asked in this round lacks the data
-  Time all_lack_data_since_ = kNever;           // kNever unless all peers lacked the data in the last round
-  Time next_report_at_ = Time::min();           // when to tell the observer again that no peer can help
+  uint64_t offset_ = 0;  // offset of the requested chunk in the snapshot
+  // The repair asks the peers in rounds, each peer once per round. These answers from the current round are quoted in
+  // progress reports and errors.
+  std::map<NodeId, std::string> peer_answers_;
+  // True while every peer asked in the current round has answered that it lacks the missing data.
+  bool all_lack_data_ = true;
+  // Since when all peers have kept answering that they lack the missing data. kNever unless they all did in the last
+  // completed round.
+  Time all_lack_data_since_ = kNever;
+  // The earliest time for the next RepairEvent which reports that the repair is still waiting for data.
+  Time next_report_at_ = Time::min();
 };
 
 }  // namespace raftly

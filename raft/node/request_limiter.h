@@ -10,8 +10,8 @@
 
 namespace raftly {
 
-// Thread-safe. Callers add a request before they check it, so that two threads cannot both take the last free slot. A
-// rejected request must therefore be removed like any other.
+// Thread-safe. Callers first add a request to the count and then check the limits, so that two threads cannot both take
+// the last free slot. They must therefore remove the request again even if the check rejects it.
 class RequestLimiter {
  public:
   explicit RequestLimiter(const NodeLimits& limits) : limits_(limits) {}

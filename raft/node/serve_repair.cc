@@ -20,8 +20,8 @@ bool ContainsAll(const Log& log, const Entries& entries) {
 
 }  // namespace
 
-// Returns nullopt if this node may send its data to the peer, otherwise the reason why not. The peer must belong to the
-// same cluster. If it does not know its cluster id, it must be a member.
+// Returns the reason for refusing a peer's repair request, or nullopt to serve it. The request must carry our cluster
+// id. A request without a cluster id is also served if its sender is a member of our configuration.
 std::optional<std::string> RaftNode::Impl::CheckRepairRequest(const NodeId& from, const MessageHeader& header) const {
   if (header.cluster_id == identity_.cluster_id()) return std::nullopt;
   if (header.cluster_id.empty() && core_->configuration().OtherMembers(config_.core.self).contains(from))

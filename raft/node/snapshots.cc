@@ -11,8 +11,9 @@ namespace raftly {
 // snapshots executor writes the previous one to disk.
 struct Snapshots::SnapshotJob {
   SnapshotHeader header;
-  std::unique_ptr<StateExporter> reader;          // used on the apply executor; null once everything is read
-  std::unique_ptr<SnapshotStore::Writer> writer;  // used on the snapshots executor, like the following fields
+  std::unique_ptr<StateExporter> reader;  // used on the apply executor; null once everything is read
+  // The following fields are used on the snapshots executor.
+  std::unique_ptr<SnapshotStore::Writer> writer;
   bool ended = false;
   Index applied;  // the applied index when the previous slice was written
   Time begun;
@@ -145,7 +146,7 @@ void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::s
     outcome = status;
   }
   job->writer.reset();
-  // Destroy the reader on the apply executor, because it belongs to the state machine.
+  // The reader refers to the state machine, so destroy it where the state machine runs: on the apply executor.
   environment_.apply.Post([self = shared_from_this(), job, outcome = std::move(outcome)]() mutable {
     job->reader.reset();
     self->environment_.loop.Post([self, job, outcome = std::move(outcome)]() mutable {
@@ -171,7 +172,8 @@ void Snapshots::Prune(std::set<Index> needed, absl::AnyInvocable<void(Index)> do
         // Ignore errors: files that cannot be deleted now are deleted after the next snapshot.
         self->store_.Prune(needed).IgnoreError();
         const std::vector<Index>& kept = self->store_.indexes();
-        // With only one snapshot, keep the whole log, so that the state can be rebuilt if the snapshot is corrupt.
+        // `done` deletes the log up to the oldest snapshot. Skip that while there is only one snapshot: if it turns out
+        // to be corrupt, the state must be rebuilt from the log.
         if (kept.size() >= SnapshotStore::kRetainedSnapshots) done(kept.front());
       });
 }
@@ -205,7 +207,8 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
   stored.offset = receiver_->offset();
   const bool is_first_chunk = stored.offset == 0;
   const absl::Status added = receiver_->Append(chunk.offset, chunk.data.view());
-  if (absl::IsOutOfRange(added)) return stored;  // `stored` tells the sender where to continue
+  // The chunk does not continue the bytes received so far. `stored.offset` tells the sender where to resume.
+  if (absl::IsOutOfRange(added)) return stored;
   if (!added.ok()) {
     receiver_.reset();
     return added;
@@ -213,7 +216,8 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
   stored.offset = receiver_->offset();
   if (eager_load == EagerLoad::kEnabled) {
     environment_.apply.Post([self = shared_from_this(), at = chunk.last_included, is_first_chunk, end = stored.offset] {
-      if (is_first_chunk) self->eager_loader_.reset();  // the snapshot is sent again from the start, so load it again
+      // The transfer may have restarted, so discard anything that was loaded during an earlier attempt.
+      if (is_first_chunk) self->eager_loader_.reset();
       self->LoadEagerly(at, end);
     });
   }
@@ -240,8 +244,9 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
   return stored;
 }
 
-// Feeds the snapshot that is being received to the state machine, up to offset `end`. The bytes are read back from the
-// file, so that chunks do not pile up in memory. Runs on the apply executor. Load reports any error later.
+// Lets the state machine load a snapshot, up to offset `end`, while the rest is still arriving. The bytes are read back
+// from the file, so that chunks do not pile up in memory. Errors are ignored here, because Snapshots::Load reports them
+// later. Runs on the apply executor.
 void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
   if (stopping_ || at.index <= applier_->position().index)
     return eager_loader_.reset();  // stop loading: the state machine does not need this snapshot any more

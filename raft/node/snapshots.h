@@ -44,11 +44,11 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
         observer_(observer),
         store_(environment.files, std::move(directory), protections.sync_before_rename) {}
 
-  // Loads the newest intact snapshot into the state machine, before the node runs. Quarantines corrupt snapshots and
-  // tries older ones. Returns nullopt if there is no snapshot and the log is complete without one.
+  // Loads the newest intact snapshot into the state machine, before the node runs. Renames corrupt snapshots and tries
+  // older ones. Returns nullopt if there is no snapshot and the log is complete without one.
   //
-  // `log_base` is the position before the first entry in the log. Returns DataLoss if no intact snapshot reaches it, or
-  // Unimplemented if a newer version or another state machine wrote the snapshot.
+  // The log starts after `log_base`, so a snapshot must cover all entries up to there. Returns DataLoss if no intact
+  // one does. Returns Unimplemented if a newer version or another state machine wrote the snapshot.
   absl::StatusOr<std::optional<Info>> Open(LogPosition log_base);
 
   // Returns the header of the newest snapshot, even if the rest of it is corrupt. Call this only before the node runs.
@@ -58,24 +58,25 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // Only one snapshot may be in progress.
   void Take(std::string configuration, absl::AnyInvocable<void(absl::StatusOr<Info>)> done);
   bool taking() const { return taking_; }
-  // Lets the snapshot in progress continue without further pauses. May be called from any thread.
+  // A busy node pauses between the parts of a snapshot that it writes. This call turns the pauses off for the current
+  // snapshot. May be called from any thread.
   void StopThrottling() { unthrottled_ = true; }
   // Cancels the snapshot that is being taken, and the one that is being loaded. May be called from any thread.
   void Stop();
-  // Deletes old snapshots, except those that are `needed` for peers. Then calls `done` on the snapshots executor with
-  // the last index of the oldest remaining snapshot, up to which the log may be deleted. Does not call `done` if fewer
-  // than SnapshotStore::kRetainedSnapshots remain.
+  // Deletes old snapshots, but keeps those in `needed`, which peers still use. If at least
+  // SnapshotStore::kRetainedSnapshots remain, calls `done` on the snapshots executor with the oldest one's last index.
+  // The caller may then compact the log up to that index.
   void Prune(std::set<Index> needed, absl::AnyInvocable<void(Index)> done);
 
   // Whether the state machine may load a snapshot while its chunks are still arriving.
   enum class EagerLoad { kDisabled, kEnabled };
-  // Stores a chunk of a snapshot that another node sends. `done` runs on the loop. It receives an error if the chunk
-  // could not be stored, or if the complete snapshot is invalid or does not belong to the cluster `cluster_id` (empty:
-  // unknown).
+  // Stores a chunk of a snapshot from another node, then calls `done` on the node's event loop. Fails if the chunk
+  // cannot be written or the snapshot is invalid. Unless `cluster_id` is empty, also rejects a snapshot from a
+  // different cluster.
   void Store(InstallSnapshotRequest chunk, std::string cluster_id, EagerLoad eager_load,
              absl::AnyInvocable<void(absl::StatusOr<ChunkStored>, std::string configuration)> done);
-  // Loads the received snapshot `at` into the state machine, after all entries that were passed to Applier::Apply
-  // before. If this fails, nothing more can be applied, and `failed` runs on the loop.
+  // Loads the received snapshot that ends at `at` into the state machine. Entries already queued with Applier::Apply
+  // are applied first. If loading fails, nothing more can be applied, and `failed` runs on the node's event loop.
   void Load(LogPosition at, absl::AnyInvocable<void(absl::Status)> failed);
 
   struct Range {
@@ -83,7 +84,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
     uint64_t offset = 0;
     uint64_t bytes = 0;
   };
-  // Reads a part of a snapshot file for a peer. Reads complete in order, and `done` runs on the snapshots executor.
+  // Reads a part of a snapshot file for a peer, then calls `done` on the snapshots executor. Results arrive in the
+  // order of the calls.
   void ReadChunk(Range range, absl::AnyInvocable<void(absl::StatusOr<Bytes>)> done);
 
  private:
@@ -104,8 +106,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   const StateMachine::Format format_ = machine_.format();
   const std::shared_ptr<Applier> applier_;
   const SnapshotPolicy policy_;
-  // If false, entries may be applied between saving the state and reading its index, so the snapshot claims to contain
-  // entries that it lacks. False only in the lab (Protections::atomic_snapshot_index).
+  // Whether a snapshot's state and its last index are captured in one step. Only lab experiments turn this off. Entries
+  // can then be applied between the two steps, and the snapshot claims to contain entries that it lacks.
   const bool atomic_snapshot_index_;
   NodeObserver* const observer_;
 

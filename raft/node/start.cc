@@ -110,8 +110,8 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::AssessDamage(c
   return ReadDirectory();
 }
 
-// Looks for the members in the newest snapshot's header, even if the snapshot is corrupt. Asking the wrong nodes for
-// help does no harm, because the repair checks all data that it receives.
+// Reads the cluster members from the newest snapshot's header, to find peers that can supply lost data. The rest of the
+// snapshot may be corrupt. An outdated member list is safe, because the repair checks all data that it receives.
 void RaftNode::Impl::CollectClusterInfoFromSnapshots(DirectoryDamage& damage) const {
   const std::optional<SnapshotHeader> header = snapshots_->NewestHeader();
   if (!header) return;
@@ -133,7 +133,8 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
     recovered.configuration = DecodeConfiguration({.type = EntryType::kConfig, .data = Bytes(snapshot.configuration)});
     const absl::StatusOr<bool> learned = identity_.OnSnapshot(snapshot.last_included.index, snapshot.configuration);
     if (!learned.ok()) return learned.status();
-    // Ignore errors: the snapshot contains the cluster id, too.
+    // Save the cluster id if it was just learned from the snapshot. A failed write is harmless, because the next start
+    // finds the id in the snapshot again.
     if (*learned) WriteIdentity(environment_.files, config_.data_dir, identity_.identity()).IgnoreError();
     log_sizes_.OnSnapshot(snapshot.last_included.index);
   }
@@ -215,7 +216,7 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::RepairLog(Dire
   if (damage.log != nullptr && damage.log->complete()) {
     if (absl::Status status = damage.log->Finish(); !status.ok()) return status;
   }
-  damage = {};  // releases the lock on the directory
+  damage = {};  // unlocks the data directory, so that ReadDirectory can lock it again
   return ReadDirectory();
 }
 

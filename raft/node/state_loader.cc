@@ -19,7 +19,8 @@ absl::Status CheckLoadable(const SnapshotHeader& header, const StateMachine::For
 }
 
 absl::Status StateLoader::Feed(std::string_view bytes) {
-  size_ += bytes.size();  // count the bytes even after an error, so that the caller does not read them again
+  // Callers use size() as the offset of their next read, so advance it even after an error.
+  size_ += bytes.size();
   if (!status_.ok()) return status_;
   status_ = decoder_.Feed(bytes, [this](std::string_view block) {
     absl::Status status = BeginState();
@@ -40,7 +41,8 @@ absl::Status StateLoader::BeginState() {
 
 absl::StatusOr<SnapshotHeader> StateLoader::Finish() {
   if (status_.ok()) status_ = decoder_.Finish();
-  if (status_.ok()) status_ = BeginState();  // Feed does not call BeginState if the state is empty
+  // Feed calls BeginState for the first data block. An empty snapshot has no blocks, so call it here too.
+  if (status_.ok()) status_ = BeginState();
   if (status_.ok()) status_ = writer_->Finish();
   if (!status_.ok()) return status_;
   return decoder_.header();

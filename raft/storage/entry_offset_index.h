@@ -19,9 +19,9 @@ class EntryOffsetIndex {
 
     bool operator==(const Location&) const = default;
   };
-  // A byte range of the log files. It contains the entries from `begin.index` up to but not including `end->index`, or
-  // to the end of the log if `end` is not set. Any entries in it with higher indexes have been overwritten and must be
-  // ignored.
+  // A byte range of the log files. It holds the entries with indexes in [begin.index, end->index). Without `end`, it
+  // extends to the end of the log. The bytes may also contain stale entries from `end->index` on, left by a log
+  // truncation. Readers must ignore those.
   struct LocationRange {
     Location begin;
     std::optional<Location> end;

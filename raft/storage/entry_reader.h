@@ -15,8 +15,8 @@ absl::Status DurableDataLossError(const std::string& path, const std::string& wh
 
 class EntryReader {
  public:
-  // Collects entries, beginning with index `from`, until one of the limits is reached. Collects at least one entry,
-  // however large it is.
+  // Collects entries from index `from` on, up to `max_entries` and `max_bytes`. The first entry is collected regardless
+  // of its size.
   EntryReader(Index from, size_t max_entries, size_t max_bytes, bool verify_checksums)
       : next_(from), max_entries_(max_entries), max_bytes_(max_bytes), verify_checksums_(verify_checksums) {}
 

@@ -96,8 +96,8 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
   if (complete_) return;
   const bool covers_anchor = snapshot.index >= anchor().index;
   if (!covers_anchor && snapshot.index < first_) return;  // the snapshot covers no missing entry
-  // If the log contains the snapshot's last entry, keep the entries after it. Otherwise discard the whole log (Figure
-  // 13, rules 6 and 7).
+  // The snapshot may cover the whole corrupt part. Then treat it as InstallSnapshot does (Raft paper, Figure 13, rules
+  // 6 and 7): if the log has the snapshot's last entry, keep the entries after it. Otherwise discard the whole log.
   if (covers_anchor) {
     Entries& entries_after = contents.entries;
     const uint64_t covered = snapshot.index - anchor().index + 1;
@@ -110,7 +110,8 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
                         follows ? entries_after.begin() + static_cast<std::ptrdiff_t>(covered) : entries_after.end());
     complete_ = contents.follows_base = true;
   }
-  // The entries that the snapshot replaces are never compared with a peer's log, so any of them may conflict with it.
+  // Our entries before the corrupt part are dropped here, and can no longer be compared with a peer's log. Lower
+  // match_index_, so that they do not count as matching.
   match_index_ = std::min(match_index_, base().index);
   contents.entries_before.clear();
   contents.base = snapshot;
@@ -131,8 +132,8 @@ absl::Status LogRepair::AddEntries(AnchorStatus anchor_status, LogPosition previ
   const uint64_t kept = previous.index - base().index;
   const Term ours = kept == 0 ? base().term : entries_before[kept - 1].term;
   if (previous.term != ours) {
-    // The peer's log differs from ours even before the missing entries, because the corrupt records had replaced some
-    // of our earlier entries. So request those, too.
+    // Our entry just before the missing ones conflicts with the peer's. This happens if it was overwritten by a record
+    // that is now corrupt. Start the next fetch further back, unless we are already at the start of our log.
     if (kept == 0) return absl::InvalidArgumentError("its log differs from ours at the beginning of our log");
     const Index back{std::min(step_.value, kept)};
     first_ = Index{first_.value - back.value};

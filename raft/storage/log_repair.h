@@ -80,12 +80,14 @@ class LogRepair {
   // Makes the repaired log start after `snapshot`, so that the missing entries which it covers need not be fetched.
   // Does nothing if it covers none of them. Requires: the snapshot is durable on this node.
   void StartFromSnapshot(LogPosition snapshot);
-  // Adds entries fetched from a peer. They must start at first(), directly after `previous`. `anchor` tells whether the
-  // peer has our first intact entry after the corrupt range (kHeld) or has committed a different one (kReplaced). Only
-  // with kReplaced may `entries` include that index. Returns InvalidArgument if they are not the requested entries.
+  // Adds entries fetched from a peer. They must start at first(); `previous` is the peer's entry just before them.
+  // Returns InvalidArgument if they are not the requested entries.
   //
-  // Keep fetching from first() until complete() is true. first() moves back if the peer's log diverges from ours
-  // earlier.
+  // The argument `anchor` describes the peer's log at the index of anchor(), our first intact entry after the gap:
+  // - kHeld: the peer has the same entry. `entries` must end before that index.
+  // - kReplaced: the peer has committed a different entry. `entries` may include it.
+  //
+  // Keep fetching from first() until complete() is true. first() decreases if `previous` conflicts with our log.
   absl::Status AddEntries(AnchorStatus anchor, LogPosition previous, const Entries& entries);
   uint64_t entries_fetched() const { return entries_fetched_; }
   // The index from which the repair replaced intact local entries with a peer's entries or a snapshot. 0 if it replaced
@@ -111,8 +113,8 @@ class LogRepair {
   std::unique_ptr<FileLock> lock_;
   wal::RecoveredLog found_;
   Index first_;
-  // How many entries further back the next fetch starts if the peer's log conflicts with ours. Doubles after each
-  // conflict.
+  // When the peer's log conflicts with ours, the next fetch starts this many entries earlier. The value doubles after
+  // each conflict.
   Index step_{1};
   bool complete_ = false;
   Index match_index_{kMaxIndex};  // our intact entries up to this index are known to match the peer's log

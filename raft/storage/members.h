@@ -41,7 +41,7 @@ struct Members {
   bool operator==(const Members&) const = default;
 };
 
-// Returns the nodes of `configuration`, with their details from `nodes`.
+// Builds the member list for `configuration`. Looks up each member's addresses and other details in `nodes`.
 Members BuildMembers(const Configuration& configuration, const std::map<NodeId, Member>& nodes);
 
 std::string EncodeMembers(const Members& members);

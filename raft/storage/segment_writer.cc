@@ -13,8 +13,8 @@ namespace {
 // The write buffer is freed after use if it is larger than this.
 constexpr size_t kMaxRetainedBufferBytes = size_t{4} << 20;
 
-// Writes the may_vote record before the term and vote. In this order, a recovery that finds the term and vote after a
-// corrupt range has also found may_vote.
+// Writes the hard state as two records: first the may_vote flag, then the term and vote. The order matters: if the term
+// and vote lie after a corrupt part of the log, recovery assumes that the flag has survived too.
 void AppendHardState(std::string& out, const HardState& hard_state) {
   AppendMayVote(out, hard_state.may_vote);
   AppendState(out, hard_state);
@@ -113,7 +113,7 @@ absl::Status SegmentWriter::Seal(const HardState* repeat) {
   if (absl::Status status = Sync(); !status.ok()) return status;
   if (sealed_ || !options_.sync) return absl::OkStatus();
   absl::Status status = WriteMarker(repeat);
-  // If the disk has no space for the hard state, write only the marker.
+  // The extra copy of the term and vote (`repeat`) is optional. If it does not fit on the disk, retry without it.
   return repeat != nullptr && absl::IsResourceExhausted(status) ? WriteMarker() : status;
 }
 

@@ -45,8 +45,8 @@ class SegmentWriter {
   absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries,
                       EntryOffsetIndex& entry_offsets);
   absl::Status Sync();
-  // Appends a marker record, which tells recovery that all earlier records were durable. If `repeat` is set, also
-  // writes another copy of that term and vote, so that they survive corruption of earlier records.
+  // Appends a marker record, which tells recovery that all earlier records were durable. `repeat` may point to the
+  // current term and vote. They are then written again, so that they survive corruption of earlier records.
   absl::Status Seal(const HardState* repeat = nullptr);
   // Frees the preallocated space. Requires: all appended records were written by Sync or Seal.
   absl::Status ReleasePreallocation();
@@ -54,7 +54,7 @@ class SegmentWriter {
   uint64_t end() const { return end_; }            // where the records in the file end
   uint64_t reserved() const { return reserved_; }  // size of the file, including preallocated space
   const absl::Status& status() const { return status_; }
-  // Makes all later calls return this error.
+  // Marks the writer as failed: all later operations report the error in `status`.
   absl::Status Fail(absl::Status status);
 
  private:

@@ -16,8 +16,7 @@ constexpr size_t kSizeBytes = 4;
 constexpr size_t kCrcBytes = 4;
 constexpr size_t kEndFields = 8 + 8 + 4;
 
-// Reads numbers and strings from the front of the header fields. If the fields are too short, returns zeros and empty
-// strings.
+// Reads the numbers and strings of a snapshot header one by one. Reading past the end returns 0 or an empty string.
 class FieldReader {
  public:
   explicit FieldReader(std::string_view rest) : rest_(rest) {}

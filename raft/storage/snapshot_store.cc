@@ -17,8 +17,8 @@ constexpr std::string_view kTemporarySuffix = ".tmp";
 constexpr std::string_view kQuarantineSuffix = ".damaged";
 constexpr size_t kDigits = 20;
 
-// A snapshot that this node takes is synced each time this many bytes have been written. One large sync at the end
-// would stall the syncs of the log.
+// While this node writes its own snapshot, it syncs the file after every kSyncEvery bytes. One large sync at the end
+// would keep the disk busy and delay writes to the Raft log.
 constexpr uint64_t kSyncEvery = uint64_t{1} << 20;
 // While a snapshot is being received, background writeback is started each time this many bytes have arrived. The file
 // is synced only at the end.

@@ -139,8 +139,8 @@ absl::Status SegmentedWal::Close() {
 
 // ---- Segments ------------------------------------------------------------------------------------------------------
 
-// Whether the current segment has reached its size limit and the next segment's file name is unused. Files are named
-// after their first index, so the name may already exist if the log was truncated and has grown back to that index.
+// Returns true if the current segment is full, unless the new segment's file name is already taken. That can happen
+// after a log truncation, because each file is named after its first log index.
 bool SegmentedWal::ShouldStartSegment() const {
   if (file_->end() < options_.segment_bytes || !file_->status().ok()) return false;
   const std::string path = wal::SegmentPath(directory_, last_.index + 1);
@@ -167,7 +167,8 @@ absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
   if (segment.discarded_log) {
     for (const ClosedSegment& closed : closed_segments_) discarded_log.push_back(closed.path);
     discarded_log.push_back(path_);
-    std::erase(discarded_log, path);  // do not delete this file: the new segment has the same name
+    // If an old segment had the same name, the rename has just replaced it. Do not delete the new file.
+    std::erase(discarded_log, path);
     closed_segments_.clear();
     entry_offsets_.Clear();
   } else {
@@ -191,8 +192,8 @@ absl::StatusOr<std::unique_ptr<wal::SegmentWriter>> SegmentedWal::Begin(const st
   auto writer = std::make_unique<wal::SegmentWriter>(*std::move(file), options_, wal::SegmentEnd{}, 0);
   if (absl::Status status = writer->Reserve(wal::kSegmentRecordBytes + MaxEncodedSize(hard_state_, {})); !status.ok())
     return status;
-  // On a nearly full disk, the new segment may get less preallocated space than the current one (a greater DiskSpace
-  // value means less space). Keep the current segment then, because switching would give up its space.
+  // On a nearly full disk, stay with the current segment if the new one would have a worse DiskSpace level. A higher
+  // level means less preallocated space.
   if (writer->space() > file_->space())
     return absl::ResourceExhaustedError(absl::StrCat(path, ": not enough disk space for a new segment"));
   if (absl::Status status = writer->Begin(segment, hard_state_); !status.ok()) return status;
@@ -262,8 +263,9 @@ absl::Status SegmentedWal::ReadRange(const wal::EntryOffsetIndex::LocationRange&
 
 // ---- Opening -------------------------------------------------------------------------------------------------------
 
-// Opens the last log file at startup and makes all its records durable. Records that are not known to be durable are
-// rewritten first, because after a failed sync the kernel may consider their pages clean and never write them.
+// Opens the last log file at startup and makes all its records durable. A sync alone is not enough: after an earlier
+// sync has failed, the kernel may treat unwritten data as written. So first rewrite all records that may not be on
+// disk.
 absl::StatusOr<std::unique_ptr<File>> OpenForAppend(FileSystem& files, const std::string& directory,
                                                     const std::string& path, std::string_view bytes,
                                                     const wal::SegmentEnd& found) {
@@ -304,7 +306,7 @@ absl::StatusOr<Wal::OpenResult> Wal::Open(FileSystem& files, const std::string& 
   const uint64_t size = last.recovery.torn_tail ? last.recovery.end : last.size;
   auto segment = std::make_unique<wal::SegmentWriter>(*std::move(file), options, last.recovery, size);
   auto log = std::make_unique<SegmentedWal>(files, directory, options, *std::move(lock), std::move(segment), *found);
-  // The node may start on a full disk. The file's initial marker record is then written by the first append.
+  // Ignore a full disk, so that the node can still start. The first append then writes the missing marker record.
   if (absl::Status status = log->WriteFirstMarker(); !status.ok() && !absl::IsResourceExhausted(status)) return status;
   return OpenResult{.log = std::move(log),
                     .hard_state = std::move(found->contents.hard_state),

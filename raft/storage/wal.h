@@ -47,7 +47,7 @@ struct WalOptions {
 // An interrupted write at the end of the log. It was never acknowledged, so Wal::Open removes it.
 struct TornTail {
   uint64_t offset = 0;  // where the interrupted write begins
-  uint64_t bytes = 0;   // size of the interrupted write, without the zeros at its end
+  uint64_t bytes = 0;   // size of the interrupted write, up to its last non-zero byte
 };
 
 struct WalStats {
@@ -66,12 +66,13 @@ class Wal {
 
   virtual ~Wal() = default;
 
-  // Makes sure that the disk has space for `bytes` of records. If possible, also keeps low_water_bytes and
-  // delete_reserve_bytes free after them. If the disk is too full for the records, returns ResourceExhausted and
-  // changes nothing.
+  // Preallocates disk space for `bytes` of new records. Returns ResourceExhausted and changes nothing if they do not
+  // fit. Also tries to preallocate the spare space that WalOptions asks for (low_water_bytes + delete_reserve_bytes).
   virtual absl::Status Reserve(uint64_t bytes) = 0;
-  // How much preallocated space was left after the last Reserve. The result is kNone below low_water_bytes, kReserve
-  // below low_water_bytes + delete_reserve_bytes, and otherwise kAvailable.
+  // Tells how much preallocated space was left after the last call of Reserve:
+  // - kNone: less than WalOptions::low_water_bytes.
+  // - kReserve: at least that much, but less than low_water_bytes + delete_reserve_bytes.
+  // - kAvailable: at least that sum.
   virtual DiskSpace space() const = 0;
   // Returns an upper bound for the size of these records on disk. Pass it to Reserve before appending them.
   static uint64_t MaxEncodedSize(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries);
@@ -91,14 +92,14 @@ class Wal {
   // Deletes the log files that contain only entries up to `through`. Requires: there is a durable snapshot that
   // contains these entries.
   virtual absl::Status CompactTo(Index through) = 0;
-  // Reads entries, beginning with index `from`, until one of the limits is reached, but at least one. Returns NotFound
-  // if the log files do not contain `from`, or DataLoss if they are corrupt there.
+  // Reads entries from index `from` on, up to `max_entries` and `max_bytes`. The first entry is returned regardless of
+  // its size. Returns NotFound if the log files do not contain `from`, or DataLoss if they are corrupt there.
   virtual absl::StatusOr<Entries> Read(Index from, size_t max_entries, size_t max_bytes) = 0;
   // Calls Seal and frees the preallocated space. If the disk is full, the space is kept, because the node might not get
   // it back after a restart. Must be the last call.
   virtual absl::Status Close() = 0;
 
-  // Returns the sizes of the log. May be called from any thread.
+  // Returns how much disk space the log uses. May be called from any thread.
   virtual WalStats stats() const = 0;
 };
 

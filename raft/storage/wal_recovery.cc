@@ -78,14 +78,15 @@ class Reader {
   }
 
  private:
-  // Processes the records from offset_ up to the first corrupt one.
+  // Processes the records from offset_ up to the first corrupt one. The checksums before the offset `checked` have
+  // already been verified.
   absl::Status TakeRecords(uint64_t checked) {
     while (const auto frame = ReadFrame(bytes_, offset_)) {
       const bool intact = offset_ < checked || ChecksumMatches(*frame);
       if (!intact && options_.verify_checksums) break;
       if (const char* error = ApplyRecord(frame->data)) {
-        // The checksum is valid, so an interrupted write is not the cause. Do not cut the log off here: later records
-        // may have been acknowledged.
+        // An invalid record with a correct checksum cannot come from an interrupted write. Report an error instead of
+        // truncating the log, because later records may have been acknowledged.
         if (intact) return CorruptionError(error);
         break;
       }
@@ -95,8 +96,8 @@ class Reader {
     return absl::OkStatus();
   }
 
-  // Copies a command into a block of memory that it shares with other commands. This is faster than one allocation for
-  // each command. Without a copy, a single command would keep the whole file in memory.
+  // Copies a command out of the file's buffer, so that its entry does not keep the whole file in memory. Many commands
+  // share one block of memory, to save allocations.
   Bytes Copy(std::string_view command) {
     if (command.empty()) return {};
     if (chunk_ == nullptr || chunk_->capacity() - chunk_->size() < command.size()) {
@@ -129,8 +130,8 @@ class Reader {
   }
   const char* Apply(const EntryView& entry) {
     Entries& entries = contents_.entries;
-    // After a corrupt range, the first entry may have any index. Later entries may begin again at a lower index, if the
-    // log was truncated.
+    // A corrupt range hides an unknown number of entries, so the first entry after it may have any index. The same
+    // holds for an entry whose index is below all those read since that range.
     const bool any_index_allowed = !contents_.follows_base && (entries.empty() || entry.index < entries.front().index);
     if (!entry.index || entry.index > kMaxIndex || (!any_index_allowed && entry.index > contents_.last().index + 1)) {
       return "leaves a gap in the log's indexes";
@@ -138,8 +139,8 @@ class Reader {
     if (!entry.term) return "contains an entry without a term";
     if (entry.term > kMaxTerm) return kImpossibleTerm;
     if (entry.index <= contents_.base.index) {
-      // This entry overwrites one in a segment that has since been compacted. A snapshot therefore covers its index,
-      // and the recovered log starts after it.
+      // This entry's index lies in the compacted part of the log, so a snapshot covers it. Like any overwrite, it
+      // truncates all higher indexes. Drop the entries read so far, and let the log start after this entry.
       entries.clear();
       contents_.entries_before.clear();
       contents_.follows_base = true;
@@ -201,8 +202,8 @@ class Reader {
       return absl::StrCat("a marker at offset ", marker->offset, " shows that everything before ", marker->synced_to,
                           " was durable");
     }
-    // The first record of a file is durable before any other record is written. So if the file has other records, the
-    // first one was durable.
+    // A file's first record is synced before anything else is written. So if the first record is the unreadable one,
+    // any data after it proves that it was durable.
     const size_t last = bytes_.find_last_not_of('\0');
     if (offset_ == 0 && last != std::string_view::npos && last >= kMarkerRecordBytes) {
       return "it is followed by data that is written only after this record is durable";

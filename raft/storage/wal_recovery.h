@@ -45,12 +45,12 @@ struct WalContents {
   bool follows_base = true;
   // The entries before the first corrupt range. Used only if follows_base is false.
   Entries entries_before;
-  // False if no term and vote were found after the last corrupt range, so that the latest vote may be lost.
+  // False if no record with the term and vote follows the last corrupt range. The node's latest vote may then be lost.
   bool has_hard_state = true;
 
   LogPosition last() const { return entries.empty() ? base : entries.back().position(); }
-  // Whether the log read so far can end at `previous`, the position after which the next segment starts. If not, a
-  // segment in between is missing.
+  // Detects a missing segment. `previous` is the entry that the next segment's header names as its predecessor. Returns
+  // true if the log read so far ends with that entry, or if corruption hides where it ends.
   bool MayEndAt(LogPosition previous) const { return (!follows_base && entries.empty()) || previous == last(); }
 };
 

@@ -78,7 +78,7 @@ class Recovery {
     absl::StatusOr<std::unique_ptr<FileLock>> lock = dependencies_.files.Lock(directory_ + "/raft.lock");
     if (!lock.ok()) return lock.status();
     lock_ = *std::move(lock);
-    // Read the directory again, because a server may have changed it before releasing the lock.
+    // The first inspection ran without the lock, so a server may have changed the directory since. Inspect it again.
     report = InspectDataDirectory(dependencies_.files, directory_);
     if (!report.ok()) return report.status();
     report_ = *std::move(report);
@@ -106,8 +106,8 @@ class Recovery {
     return std::nullopt;
   }
 
-  // Returns the data directory id (incarnation) that the cluster configuration records for `node`, because peers accept
-  // only that id. Generates a new id if none is recorded.
+  // Returns the incarnation (the id of a data directory) for the new identity file of `node`. Reuses the one in the
+  // cluster configuration, because peers accept no other. Generates a new one if the configuration has none.
   std::string IncarnationOf(const NodeId& node) const {
     if (report_.members_in_log) {
       const auto known = report_.members_in_log->nodes.find(node);

@@ -1,5 +1,5 @@
-// Recognizes addresses of this machine and of this node. If -peers contained the node's own address, the node would
-// talk to itself instead of the peer.
+// Recognizes addresses of this machine and of this node, for example to catch a -peers flag that gives this node's own
+// address for a peer.
 #pragma once
 
 #include <string>

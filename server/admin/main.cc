@@ -90,8 +90,8 @@ sigset_t BlockSignals() {
 void ExitOnSecondSignal(sigset_t stop) {
   std::thread([stop] {
     const auto deadline = std::chrono::steady_clock::now() + kStopTimeout;
-    // EINTR does not mean a second signal: the wait is also interrupted when the process is suspended or a debugger
-    // attaches.
+    // Keep waiting after EINTR. It occurs without a stop signal, for example when a debugger attaches or the process is
+    // suspended.
     for (auto left = kStopTimeout; left.count() > 0;) {
       const timespec timeout{.tv_sec = left.count() / 1'000'000'000, .tv_nsec = left.count() % 1'000'000'000};
       if (sigtimedwait(&stop, nullptr, &timeout) != -1 || errno != EINTR) break;

@@ -246,7 +246,7 @@ absl::Status CheckRequired(const Options& options) {
   return absl::OkStatus();
 }
 
-// Returns an error if some of the given files are configured, but not all of them.
+// The TLS files in `files` only work together. Returns an error if the flags set some of them but not all.
 absl::Status CheckTls(const std::vector<TlsFile>& files) {
   const TlsFile* configured = nullptr;
   const TlsFile* missing = nullptr;
@@ -284,8 +284,8 @@ absl::Status CheckJoin(const Options& options) {
     return FlagError("join", url, "-join finds out the members from the cluster: remove -peers");
   if (!options.restore.empty())
     return FlagError("join", url, "-restore starts a new cluster: use either -join or -restore");
-  // The join request can use HTTPS only if this node is configured for HTTPS itself. Otherwise the request and its
-  // token would be sent unencrypted.
+  // Reject an https:// URL for -join if this node has no HTTPS configuration. The node would send the join request,
+  // including its access token, unencrypted.
   if (options.join->secure && !options.http_tls.configured())
     return FlagError("join", url, "HTTPS needs -http-tls-cert, -http-tls-key and -tls-ca on this node as well");
   return absl::OkStatus();

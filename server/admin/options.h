@@ -39,14 +39,16 @@ struct Options {
   Timings timings;
   bool pre_vote = true;
   int reserve_mib = 16;
-  std::string restore;        // path of a backup; empty: do not restore
+  std::string restore;        // backup file to restore at startup; empty without -restore
   int snapshot_log_mib = 64;  // log size that triggers a snapshot; 0: no automatic snapshots
   int keep_log_mib = 16;
   int log_cache_mib = 64;
-  int watch_cache_mib = 32;  // size of the cache of recent key changes, which lets watchers resume
+  // Size of the cache of recent key changes. A watching client that reconnects gets the changes it missed from there.
+  int watch_cache_mib = 32;
   uint64_t idempotency_keys = 100'000;
   uint64_t idempotency_minutes = 60;
-  int snapshot_rate_mib = 0;  // maximum speed of sending snapshots to a peer, in MiB/s; 0: automatic
+  // Limit for sending a snapshot to a peer, in MiB/s. With 0, a default limit applies, but only while clients write.
+  int snapshot_rate_mib = 0;
   LogLevel log_level = LogLevel::kInfo;
   bool chaos = true;
   std::vector<std::string> allowed_hosts;  // host names to accept in addition to DefaultAllowedHosts

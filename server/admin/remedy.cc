@@ -71,7 +71,8 @@ std::string RemedyFor(const absl::Status& why, FileSystem& files, const Options&
   const std::string restore = absl::StrCat("  ", start, " -restore BACKUP\n");
   std::string text = absl::StrCat("Move the damaged data away:\n  mv ", Quoted(options.data_dir), " ",
                                   Quoted(options.data_dir + ".damaged"), "\n");
-  // A member of a larger cluster can restart without -peers and -join, so the flags do not show whether it is alone.
+  // Print both remedies, because we cannot tell whether the cluster has other members. The flags do not show it: any
+  // member can restart without -peers and -join.
   return absl::StrCat(
       text, "Then, if there are other members and a majority of the voters is running, replace this one:\n",
       ReplaceCommands(options, start),

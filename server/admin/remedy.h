@@ -10,8 +10,8 @@
 
 namespace raftly {
 
-// Returns repair instructions with shell commands, or an empty string unless `why` is DataLoss. `arguments` is this
-// server's command line. Words in capitals, such as BACKUP, are placeholders for the operator to fill in.
+// If `why` is DataLoss, returns repair instructions with shell commands. Otherwise returns an empty string. `arguments`
+// is this server's command line. In the result, words such as BACKUP are placeholders for the operator.
 std::string RemedyFor(const absl::Status& why, FileSystem& files, const Options& options,
                       const std::vector<std::string>& arguments);
 

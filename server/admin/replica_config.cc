@@ -39,8 +39,8 @@ NodeConfig MakeNodeConfig(const Options& options) {
   config.snapshots.log_bytes = Mebibytes(options.snapshot_log_mib);
   config.snapshots.keep_bytes = Mebibytes(options.keep_log_mib);
   config.core.limits.snapshot_rate = Mebibytes(options.snapshot_rate_mib);
-  // The log consists of segment files, which are only deleted as a whole. So a segment must be much smaller than the
-  // log size that triggers a snapshot.
+  // Keep the log's segment files small compared with the log size that triggers a snapshot. Compaction deletes only
+  // whole files, so large ones would delay freeing disk space.
   if (options.snapshot_log_mib > 0) {
     config.wal.segment_bytes = std::clamp(config.snapshots.log_bytes / 4, Mebibytes(1), config.wal.segment_bytes);
   }

@@ -6,8 +6,8 @@
 
 namespace raftly {
 
-// Each call generates new random ids for the cluster and the data directory. The node uses them only if its data
-// directory is new.
+// Builds the replica's configuration from the flags. The result includes new random ids for the cluster and the data
+// directory, which the node uses only if its data directory is new.
 KvReplicaConfig ReplicaConfig(const Options& options);
 
 }  // namespace raftly

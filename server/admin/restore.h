@@ -10,9 +10,9 @@
 
 namespace raftly {
 
-// `fresh.cluster_id` becomes the id of the new cluster, so that its nodes and those of the original cluster reject each
-// other. Returns AlreadyExists if the directory is not empty. Returns DataLoss, before creating anything, if the backup
-// is corrupt or incomplete.
+// Creates the data directory `directory` from the file `backup`. The restored cluster gets the new id
+// `fresh.cluster_id`, so that its nodes cannot mix with those of the original cluster. Returns AlreadyExists if the
+// directory is not empty. Returns DataLoss, before creating anything, if the backup is corrupt or incomplete.
 absl::Status RestoreBackup(FileSystem& files, const std::string& backup, const std::string& directory,
                            const NodeId& self, const FreshIds& fresh);
 

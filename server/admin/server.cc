@@ -25,9 +25,10 @@ namespace {
 using std::chrono::milliseconds;
 
 // Time limits for the steps of a shutdown. Their sum must stay below the 5 s after which main.cc forces an exit.
-constexpr milliseconds kDrain{2000};               // how long a shutdown waits for requests in progress
-constexpr milliseconds kFinalDrainTimeout{500};    // how long a shutdown waits to send the last responses
-constexpr milliseconds kForwardedGracePeriod{50};  // minimum time that a stopping leader waits for forwarded commands
+constexpr milliseconds kDrain{2000};             // how long a shutdown waits for requests in progress
+constexpr milliseconds kFinalDrainTimeout{500};  // how long a shutdown waits to send the last responses
+// After transferring leadership, a stopping node waits at least this long for commands that followers still forward.
+constexpr milliseconds kForwardedGracePeriod{50};
 constexpr milliseconds kShutdownTransferTimeout{1500};  // how long a shutdown waits for the leadership transfer
 // How long a starting server waits for a leader before it accepts clients. An election usually takes less time.
 constexpr milliseconds kStartupLeaderTimeout{500};
@@ -85,7 +86,7 @@ class Server::Impl {
   absl::Status Start() {
     if (!credentials_.status().ok()) return credentials_.status();
     if (auto status = ReadJoinToken(); !status.ok()) return status;
-    // Bind the HTTP port before opening the data directory. If the port is taken, this server may already be running.
+    // Bind the HTTP port first, so that a server started twice by mistake fails before it touches the data directory.
     if (auto status = http_.Bind(); !status.ok()) return status;
     if (auto status = replica_.Start(); !status.ok()) return status;
     api_.Start();
@@ -170,8 +171,8 @@ class Server::Impl {
         log_);
   }
 
-  // Returns whether this node is a member of the cluster. A removed node may not know that it was removed, so the
-  // result is false while the node has no leader.
+  // Returns true if this node knows a leader and is in the member list with its current data directory. Without a
+  // leader, the list cannot be trusted: the node may have been removed without learning of it.
   bool IsMember() {
     const NodeStatus now = status();
     if (now.leader.empty()) return false;
@@ -191,8 +192,8 @@ class Server::Impl {
     return leader.ok();
   }
 
-  // Waits until this node has answered the commands that followers forwarded to it, so that clients learn the outcome.
-  // After a leadership transfer, followers keep forwarding here until they hear of the new leader.
+  // Waits until this node has answered the commands that followers forwarded to it. Even if none is pending, waits for
+  // kForwardedGracePeriod, because followers keep sending commands here until they hear of the new leader.
   void AwaitForwarded(Time deadline) {
     const Time earliest = Now() + kForwardedGracePeriod;
     while (Now() < deadline && (Now() < earliest || status().open_proposals > 0)) Pause();

@@ -24,8 +24,8 @@ class Server {
   Server(const Options& options, const Logger& log, std::function<void(const absl::Status& why)> on_fatal);
   ~Server();
 
-  // Reads the data directory, connects to the cluster and starts to serve clients. Call once. Errors name the cause,
-  // and the address, file or directory.
+  // Reads the data directory, connects to the cluster and starts to serve clients. Call once. An error message gives
+  // the cause and names the affected address or path.
   absl::Status Start();
   // The paths of the HTTP API, as passed to Router::Add.
   std::vector<std::string> paths() const;

@@ -16,8 +16,8 @@ namespace raftly {
 
 class Telemetry {
  public:
-  // Starts to observe the replica, and adds the route /metrics to the API. Requires: all other routes were added
-  // before, because each gets its own metrics. All arguments must outlive this object.
+  // Starts to observe the replica, and adds the route /metrics to the API. Add all other routes first, because this
+  // constructor creates the request metrics for each existing route. All arguments must outlive this object.
   Telemetry(const Options& options, const Logger& log, KvReplica& replica, Api& api);
 
   // Counts and logs a response of the HTTP API. Callable from any thread.

@@ -62,11 +62,12 @@ class Api {
   // More routes can be added before the HTTP server starts.
   Router& router() { return router_; }
   NodeOperations& node() { return node_; }
-  // Replaces the access tokens. Null: all requests are allowed. Thread-safe.
+  // Replaces the access tokens. Passing null turns authentication off. Thread-safe.
   void SetTokens(std::shared_ptr<const TokenTable> tokens) { access_.SetTokens(std::move(tokens)); }
   size_t event_streams() const { return watcher_.streams(); }
 
-  // Starts the thread that polls the cluster for event streams. Call once, after the replica has started.
+  // Starts the thread that polls the nodes and feeds the clients' event streams. Call once, after the replica has
+  // started.
   void Start() { watcher_.Start(); }
   // Step 1 of 3 to stop the API: ends the event streams.
   void EndStreams() { events_.Stop(); }

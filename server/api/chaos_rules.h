@@ -17,10 +17,10 @@ std::string ToJson(absl::Span<const Rule> rules);
 // Reads the field "rules" of a request body. `nodes` are the node ids that a rule may contain.
 absl::StatusOr<std::vector<Rule>> ParseRules(const std::string& body, absl::Span<const NodeId> nodes);
 
-// Reads "delay_ms" and "jitter_ms", which may be fractions.
+// Reads the JSON fields "delay_ms" and "jitter_ms". Values such as 0.5 are allowed.
 Delay ReadDelay(const JsonObject& object);
 
-// Reads a field that must be one of `nodes`.
+// Reads the node id in the JSON field `field`. The id must be one of `nodes`.
 NodeId ReadNode(const JsonObject& object, std::string_view field, absl::Span<const NodeId> nodes);
 
 }  // namespace raftly

@@ -18,15 +18,15 @@ HttpRequest PostTo(const char* target, std::string body) {
   return request;
 }
 
-// Rules that apply `action` to all messages to and from `node`. Their ids are derived from the fault and the node, so a
-// repeated request replaces the earlier rules.
+// Returns two fault rules that apply `action` to all messages to and from `node`. The rule ids depend only on `name`
+// and `node`, so installing the same fault again replaces the earlier rules.
 std::vector<Rule> BothDirections(const std::string& name, const NodeId& node, decltype(Rule::action) action) {
   const std::string id = absl::StrCat(name, "-", node);
   return {{.id = id + "-out", .from_node = node, .to_node = {}, .action = action},
           {.id = id + "-in", .from_node = {}, .to_node = node, .action = action}};
 }
 
-// One node's part of the response: the ids of its installed rules, or the error.
+// Returns a JSON object with the ids of the fault rules that `node` has installed, or with an error if that failed.
 std::string RowJson(const NodeId& node, const FanOut::Body& body) {
   std::vector<std::string> installed;
   absl::Status status = body.status();
@@ -55,8 +55,8 @@ HttpResponse ClusterChaosApi::State() {
   return {.body = MergeRules(fan_out_.Broadcast({.method = "GET", .target = "/api/chaos/rules"}))};
 }
 
-// Installs the rules on every node, so that both ends of each link drop messages. If one end cannot be reached now, the
-// other one still cuts the link.
+// Drops all messages to and from one node. Every node gets the drop rules, so a link is cut even if only one of its two
+// ends can be reached now.
 HttpResponse ClusterChaosApi::Isolate(const HttpRequest& request) {
   JsonDocument body(request.body);
   const NodeId node = ReadNode(body.object(), "node", fan_out_.nodes());

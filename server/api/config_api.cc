@@ -71,8 +71,8 @@ HttpResponse ConfigApi::ChangeAll(const HttpRequest& request) {
     MutexLock lock(mutex_);
     own = timings_;
   }
-  // If the values are invalid for this node, the whole request fails. If only another node rejects them, its row in the
-  // response contains the error.
+  // Reject the whole request if the new timings are invalid for this node. If only another node rejects them, the
+  // request succeeds, and the response lists the error for that node.
   const auto timings = Parse(request.body, own);
   if (!timings.ok()) return BadRequest(timings.status());
   HttpRequest change{.method = "POST", .target = "/api/config"};

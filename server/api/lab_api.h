@@ -1,4 +1,4 @@
-// /api/lab (docs/lab.md): lists the catalogue of incidents, and runs experiments in a separate process.
+// /api/lab (docs/lab.md): lists predefined failure scenarios ("incidents"), and runs simulations in a separate process.
 #pragma once
 
 #include <optional>
@@ -25,7 +25,7 @@ class LabApi {
 
   LabRunner processes_;
   Mutex mutex_;
-  // The catalogue of incidents, as returned by raftly-lab. Cached, because it never changes.
+  // The output of `raftly-lab catalogue`, which lists the predefined failure scenarios. Cached, as it never changes.
   std::optional<std::string> list_ ABSL_GUARDED_BY(mutex_);
   std::optional<std::string> protections_ ABSL_GUARDED_BY(mutex_);
 };

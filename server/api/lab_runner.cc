@@ -25,8 +25,8 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
-// The server kills the lab process after this time. It allows 2 s more than the lab's own time limit, because the
-// process may have to wait for a CPU.
+// The server kills raftly-lab after this time. kLabSeconds is the limit that raftly-lab enforces on itself; the extra 2
+// s allow for waiting for a CPU.
 constexpr auto kLabTimeout = std::chrono::seconds(kLabSeconds + 2);
 constexpr size_t kMaxOutputBytes = size_t{80} << 20;
 constexpr int kRejected = 2, kOutOfMemory = 3;  // exit codes of raftly-lab
@@ -62,8 +62,8 @@ struct SocketPair {
   }
 };
 
-// Writes the input of the process and reads its output, until the process has closed its outputs or the deadline has
-// passed.
+// Feeds a child process its standard input and collects its output, until the child has closed its stdout and stderr or
+// a deadline has passed.
 class ProcessIo {
  public:
   ProcessIo(SocketPair& in, SocketPair& out, SocketPair& error, const std::string& input)

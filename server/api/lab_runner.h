@@ -1,4 +1,5 @@
-// Runs the lab in a separate process, so that no experiment can affect the node.
+// Runs raftly-lab, the program that simulates cluster failures, as a child process. This way an experiment that crashes
+// does not take the real node down with it.
 //
 //   LabRunner lab(LabProgram());
 //   auto output = lab.Run({"run", "-"}, experiment);   // "-": read the input
@@ -27,9 +28,10 @@ class LabRunner {
  public:
   explicit LabRunner(std::string program) : program_(std::move(program)) {}
 
-  // Runs the program with `input` and returns its output, even if the experiment violated safety. Blocking. Returns
-  // InvalidArgument if the input is invalid, ResourceExhausted if too many experiments are running, DeadlineExceeded if
-  // this one needs too much time, memory or output, and Unimplemented if the program is not installed.
+  // Runs raftly-lab with `input` on its standard input, blocks until it ends, and returns its output. An experiment
+  // that finds a safety violation is not an error. Returns InvalidArgument if the input is invalid, ResourceExhausted
+  // if too many experiments are running, DeadlineExceeded if this one needs too much time, memory or output, and
+  // Unimplemented if raftly-lab is not installed.
   absl::StatusOr<std::string> Run(const std::vector<std::string>& arguments, const std::string& input);
 
  private:

@@ -10,8 +10,8 @@
 
 namespace raftly {
 
-// Registers the route. On the leader, the handler calls `transfer`, which must block until the leadership transfer has
-// ended. `leader_proxy` must outlive the router.
+// Registers POST /api/cluster/leader. On the leader, the handler calls `transfer`, which must block until the
+// leadership transfer has ended. `leader_proxy` must outlive the router.
 void RegisterLeaderApi(Router& router, const LeaderProxy& leader_proxy,
                        std::function<absl::StatusOr<NodeId>(const NodeId& to)> transfer);
 

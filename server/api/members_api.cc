@@ -114,8 +114,8 @@ absl::StatusOr<MembershipRequest> ParseMembershipRequest(const HttpRequest& requ
   return change;
 }
 
-// Rewrites the request body so that every address has an explicit host. A missing host means the client's IP address,
-// and the leader cannot see that address in a forwarded request.
+// Rebuilds the request body from `change`, in which an address like ":8001" has been completed with the client's IP
+// address. Do this before forwarding the request, because the leader cannot see the original client's address.
 HttpRequest WithAddresses(HttpRequest request, const MembershipRequest& change) {
   request.body = absl::StrCat("{\"id\":", JsonString(change.id), ",\"grpc\":", JsonString(change.member.peer_address),
                               ",\"http\":", JsonString(change.member.client_address),
@@ -140,8 +140,9 @@ HttpResponse NoSuchPath(const HttpRequest& request) {
 
 // ---- Checks and errors ----------------------------------------------------------------------------------------------
 
-// Checks that this leader can reach a majority of the voters in `next`, and returns OutOfRange if it cannot. A new
-// leader that is still waiting for the voters' first replies returns Aborted, so that the caller retries.
+// Checks that this leader can reach a majority of the voters in `next`, the proposed membership. Returns Aborted, so
+// that the caller retries, if the answer depends on voters whose first reply is still pending. Returns OutOfRange if no
+// majority is reachable.
 absl::Status CheckMajorityReachable(const Members& next, const NodeStatus& status) {
   const auto majority = [&](const auto& counts) {
     return HasQuorum(Configuration{.voters = next.configuration.voters}, [&](const NodeId& node) {
@@ -222,8 +223,8 @@ HttpResponse MembersApi::ReplaceOrPromote(const HttpRequest& request) const {
   if (!change.ok()) return BadRequest(change.status());
   return Change(WithAddresses(request, *change), change->force, [this, id = id, change = *change](const Members& now) {
     Member member = change.member;
-    // A request to replace the leader with itself only changes the leader's addresses. The data directory stays the
-    // same, so keep the directory's id (the incarnation).
+    // Replacing the leader with itself is a way to change its addresses. The leader keeps its data directory, so it
+    // must also keep its `incarnation`, which identifies that directory.
     if (const NodeStatus status = dependencies_.status(); id == change.id && id == status.id) {
       member.incarnation = status.incarnation;
     }

@@ -32,8 +32,8 @@ absl::StatusOr<Applied> NodeOperations::ChangeMembers(RaftNode::MembersChange ch
   replica_.node().ChangeMembers(std::move(change), deadline,
                                 [&done](absl::StatusOr<Applied> applied) { done.set_value(std::move(applied)); });
   absl::StatusOr<Applied> begun = done.get_future().get();
-  // Wait until the cluster has left the joint configuration. Until then a quorum may need a removed voter, and the
-  // caller may be about to shut that voter down.
+  // Wait until the cluster has left the joint configuration. The caller may shut a removed voter down as soon as we
+  // return, but the joint configuration may still need that voter for a quorum.
   const LeaderTracker& leaders = replica_.leaders();
   const auto joint = [this] { return status().members->configuration.joint(); };
   while (begun.ok() && joint() && loop.Now() < deadline) {

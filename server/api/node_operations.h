@@ -19,7 +19,8 @@ namespace raftly {
 // Calls functions of the node and waits for their results. Thread-safe.
 class NodeOperations {
  public:
-  // How long to wait for a leadership transfer. Always enough, because a transfer ends within an election timeout.
+  // How long to wait for a leadership transfer. A transfer ends within one election timeout, so this is the largest
+  // election timeout that can be set at run time, plus a margin.
   static constexpr std::chrono::milliseconds kTransferTimeout{kMaxLiveElectionTimeoutMs + 1000};
 
   // `replica` and `environment` must outlive this object.

@@ -62,7 +62,7 @@ HttpResponse SnapshotApi::Backup(const HttpRequest& request) {
   uint64_t from = offset->value_or(0);
   Index snapshot_index{index->value_or(0)};
   if (!index->has_value()) {
-    // The backup must contain all writes that were acknowledged before the request.
+    // Wait until this node has applied all writes acknowledged so far, so that the backup contains them.
     const KvResult caught_up = dependencies_.service.ReadBarrier(dependencies_.service.Now() + kPeerTimeout);
     if (caught_up.code != KvResult::Code::kOk) return ToErrorResponse(caught_up);
     const auto taken = dependencies_.take_snapshot();
@@ -87,7 +87,8 @@ HttpResponse SnapshotApi::Backup(const HttpRequest& request) {
   response.headers = {{"Raftly-Index", std::to_string(at.index.value)},
                       {"Raftly-Term", std::to_string(at.term.value)},
                       {"Raftly-Cluster", dependencies_.cluster_id()}};
-  // If a read fails, the download ends early. The backup then lacks its trailer, so a restore rejects it as incomplete.
+  // If reading the snapshot fails, the download just ends early. This is safe: the downloaded file then lacks the
+  // trailer that ends every snapshot, so a restore rejects it.
   response.stream = ReadAhead([read_snapshot = dependencies_.read_snapshot, snapshot_index, from]() mutable {
     auto chunk = read_snapshot(snapshot_index, from, kChunkBytes);
     if (chunk.ok()) from += chunk->size();

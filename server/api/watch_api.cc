@@ -15,8 +15,8 @@
 namespace raftly {
 namespace {
 
-// An idle watch sends its current event id after this time. This stops proxies from closing the connection, and keeps
-// the client's resume position from becoming too old.
+// A watch that has sent nothing for this long sends its current position as an event id. This stops proxies from
+// closing the connection. It also keeps a reconnecting client from asking for old changes that were already evicted.
 constexpr std::chrono::seconds kWatchKeepAlive{15};
 
 // Wakes a stream when watched keys have changed. Does nothing before the stream begins and after it is destroyed.
@@ -51,7 +51,8 @@ class WatchStream : public ResponseStream {
     const bool first = last_written_ == Time();
     if (first) out = "retry: 1000\n";
     if (first || now >= next_wakeup()) {
-      // Send an event id without data. The client remembers the id for reconnecting, but does not dispatch an event.
+      // At the start and as a keep-alive, tell the client where to resume if it has to reconnect. The event has only an
+      // id and no data, so the client does not report it as a change.
       absl::StrAppend(&out, "id: ", ToEventId(watcher_->position()), "\n\n");
       last_written_ = now;
       return ReadResult::kData;
@@ -75,8 +76,8 @@ class WatchStream : public ResponseStream {
   Time last_written_ = {};
 };
 
-// Returns the position at which the stream starts, or nullopt to start at the next change. Browsers that reconnect
-// repeat the original query, and send their position in the header Last-Event-ID.
+// Returns the position at which the watch starts, or nullopt to report only new changes. The Last-Event-ID header
+// overrides the `from` parameter, because a browser that reconnects still sends its original `from`.
 absl::StatusOr<std::optional<ChangePosition>> BeginOf(const HttpRequest& request) {
   if (const std::string_view last = request.header("Last-Event-ID"); !last.empty()) {
     const auto position = ParseEventId(last);

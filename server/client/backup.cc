@@ -26,7 +26,8 @@ constexpr size_t kReadBufferBytes = size_t{1} << 20;
 
 absl::Status Ignore(std::string_view) { return absl::OkStatus(); }
 
-// Returns Unavailable if another node may be able to provide the backup.
+// Converts an HTTP error response to a status. Temporary errors become Unavailable, so that the caller tries another
+// node.
 absl::Status HttpError(const client::Response& response) {
   const bool temporary = response.status == 429 || response.status >= 500;
   return {temporary ? absl::StatusCode::kUnavailable : absl::StatusCode::kUnknown, client::Describe(response)};
@@ -148,7 +149,7 @@ absl::StatusOr<BackupReport> TakeBackup(const Address& server, httplib::Client& 
   download.Resume();
   absl::StatusOr<BackupReport> report = download.Run();
   if (!report.ok()) {
-    // Delete a corrupt file. Otherwise the next call would continue this download.
+    // Delete the partial file if it is corrupt, so that the next backup starts afresh instead of resuming from it.
     if (absl::IsDataLoss(report.status())) std::remove(part.c_str());
     return report;
   }

@@ -131,7 +131,8 @@ class ArgumentReader {
  public:
   ArgumentReader(const std::vector<std::string>& words, ClientCommand& command) : words_(words), command_(command) {}
 
-  // Reads the flags before the command or the address. Returns InvalidArgument if a flag is not valid there.
+  // Reads flags up to the next word that is not a flag. Only global flags may come before the command name, so any
+  // other flag returns InvalidArgument.
   absl::Status TakeLeadingFlags() {
     while (at_ < words_.size() && words_[at_].rfind('-', 0) == 0) {
       const std::string& word = words_[at_];
@@ -315,7 +316,7 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
   command.verb = verb->second.verb;
   const auto operands = words.TakeOperands(command.verb);
   if (!operands.ok()) return operands.status();
-  // Check the server addresses again. A -ca flag may appear later on the command line, and it requires https://.
+  // Check the server addresses again now that all flags are parsed, because the -ca flag requires https://.
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
   const auto& [_, min_operands, max_operands] = verb->second;
   if (operands->size() < min_operands || operands->size() > max_operands) {

@@ -44,7 +44,8 @@ struct ClientCommand {
   std::chrono::milliseconds deadline{10'000};
   bool json = false;
 
-  std::optional<uint64_t> if_version = {};  // write only if the key has this version; 0: only if it does not exist
+  // Write only if the key currently has this version. Version 0 means that the key must not exist.
+  std::optional<uint64_t> if_version = {};
   std::string idempotency_key = {};
   bool stale = false;
 
@@ -67,7 +68,8 @@ struct ClientCommand {
   bool operator==(const ClientCommand&) const = default;
 };
 
-// `arguments` is the command line without the program's name. Returns InvalidArgument with a one-line message.
+// Parses `arguments`, the command line without the program's name. If it is invalid, returns InvalidArgument with a
+// one-line message.
 absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>& arguments);
 
 std::string ClientUsage();

@@ -148,7 +148,7 @@ class Runner {
         return client.Watch({.prefix = key, .from = command_.from, .last_id = command_.last_id},
                             [this](const client::Change& change) {
                               PrintLine(command_.json ? Json(change) : ToText(change));
-                              // Return false, which ends the watch, if the program that reads our output has exited.
+                              // End the watch if the output cannot be written, for example to a closed pipe.
                               return std::fflush(out_) == 0;
                             });
       case Verb::kTransaction:
@@ -243,7 +243,8 @@ class Runner {
     if (!endpoints.ok()) return endpoints.status();
     const auto answer = (*endpoints)->Send(MembersRequest(command_), client::Clock::now() + command_.deadline);
     if (!answer.ok()) return answer.status();
-    // Handle status 412 here, because client::Rejected would report it as a version conflict on a key.
+    // Here 412 means that the cluster refused the change. client::Rejected would mistake it for a key's version
+    // conflict.
     if (answer->status == 412) return absl::FailedPreconditionError(client::Describe(*answer));
     if (answer->status != 200) return client::Rejected(*answer);
     const auto read = FormatMembersResponse(command_, answer->body);

@@ -31,8 +31,8 @@ constexpr seconds kMaxRetryAfter{3'600};
 // How long to keep retrying after "501 Not Implemented". A cluster that has just started answers 501 until the leader
 // has learned which features all members support.
 constexpr seconds kUnsupportedRetryTimeout{2};
-// Connections that have been idle for longer are not reused. The server closes idle connections after a minute, and a
-// request that raced with the close would have an unknown outcome.
+// Reuse a connection only if it has been idle for less than this, well below the server's idle timeout of a minute. If
+// the server closed the connection just as we sent a write, we could not tell whether the write was executed.
 constexpr seconds kReuseWithin{20};
 constexpr size_t kMaxIdle = 64;
 
@@ -63,7 +63,8 @@ void SleepUntil(Clock::time_point time, const std::stop_token& stop) {
   never.wait_until(lock, stop, time, [] { return false; });
 }
 
-// A server sends these statuses without looking up the idempotency key, so an earlier attempt may have been executed.
+// Whether the HTTP status says nothing about earlier attempts of the same write. The server sends these statuses
+// without checking the idempotency key, so the write may already have been executed.
 bool RejectsOnlyThisAttempt(int status) { return status == 401 || status == 403 || status == 408 || status == 507; }
 
 absl::Status NotDone(const std::string& why) { return absl::UnavailableError(why); }
@@ -128,7 +129,7 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
   std::string why = "every endpoint is in back-off until after the deadline";
   while (const auto index = Next(deadline)) {
     auto timeout = deadline - Clock::now();
-    // If there are other endpoints, leave time to try one of them.
+    // Use only half of the remaining time, so that another endpoint can still be tried if this one hangs.
     if (size() > 1) timeout /= 2;
     Attempt attempt =
         TryEndpoint(*index, request, std::clamp<Clock::duration>(timeout, kMinAttemptTimeout, kMaxAttemptTimeout));
@@ -146,8 +147,9 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
         if (request.idempotency_key.empty()) return Unknown(why);
         break;
       case Verdict::kUnsupported:
-        // If an earlier attempt may have been executed, it is unsafe to report "unsupported" or to drop the idempotency
-        // key. Keep retrying instead, because this server may just be behind.
+        // Keep retrying if an earlier attempt may have been executed. Reporting "unsupported" would imply that the
+        // write had no effect, and resending it without the idempotency key could execute it twice. This server may
+        // simply not know yet that the cluster supports the request.
         if (unknown) break;
         if (request.key_optional && !request.idempotency_key.empty()) {
           request.idempotency_key.clear();
@@ -248,7 +250,7 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
       attempt.verdict = Verdict::kUnsupported;
       break;
     case 500:
-    case 502:  // sent by a proxy, which may already have forwarded the request
+    case 502:  // Bad Gateway: a proxy may have delivered the request before it failed
     case 504:
       attempt.verdict = Verdict::kUnknown;
       break;

@@ -70,10 +70,12 @@ class Endpoints {
   Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token);
   ~Endpoints();
 
-  // Retries the request until a server responds with success or a permanent HTTP error, or until `deadline`. Without
-  // such a response, returns DeadlineExceeded for a write that may have been executed, and Unavailable otherwise.
+  // Retries the request until a server responds with success or a permanent HTTP error. Gives up at `deadline`, or
+  // earlier if a retry would be unsafe or useless. It then returns DeadlineExceeded for a write that may have been
+  // executed, and Unavailable for any other request.
   absl::StatusOr<Response> Send(Request request, Clock::time_point deadline);
-  // Like Send, but clears `request.idempotency_key` if the request had to be sent without it (see `key_optional`).
+  // Like Send, but lets the caller see whether the idempotency key was omitted (see Request::key_optional): in that
+  // case, `request.idempotency_key` is empty afterwards.
   absl::StatusOr<Response> SendInPlace(Request& request, Clock::time_point deadline);
   // Sends the request to one endpoint after another, until one responds. Tries each endpoint only once.
   absl::StatusOr<Response> TryEachOnce(const Request& request, Clock::duration timeout);

@@ -15,7 +15,7 @@ client::Request MembersRequest(const ClientCommand& command);
 
 struct MembersOutput {
   std::string text;       // the formatted response, without a newline at the end
-  std::string hint = {};  // additional information for the user; may be empty
+  std::string hint = {};  // advice for the user, printed to stderr; may be empty
 };
 
 // Formats `body`, the JSON of a successful response, as text for the user. Returns InvalidArgument, naming the field,

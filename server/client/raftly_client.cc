@@ -40,7 +40,8 @@ absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const Wr
                                  std::chrono::milliseconds deadline) {
   if (request.target == "/keys/") return absl::InvalidArgumentError("the key is empty");
   request.idempotency_key = options.idempotency_key.empty() ? NewIdempotencyKey() : options.idempotency_key;
-  // A caller that chooses the key may be repeating a write. Without the key, that write would be executed twice.
+  // Never omit an idempotency key that the caller supplied. The caller may be retrying an earlier write, which could
+  // then be executed twice.
   if (!options.idempotency_key.empty()) request.key_optional = false;
   auto answer = endpoints.SendInPlace(request, Clock::now() + deadline);
   if (!answer.ok()) return AttachIdempotencyKey(answer.status(), request.idempotency_key);

@@ -55,12 +55,12 @@ class Endpoints;
 
 struct ClientOptions {
   // Addresses of one or more nodes of one cluster: "host:port", ":port" (this machine), "http://host:port" or
-  // "https://host:port". The client uses the first one that responds, until it fails.
+  // "https://host:port". The client stays with the first node that responds, and switches when that node fails.
   std::vector<std::string> endpoints = {};
-  std::string token = {};  // authentication token; empty: none
+  std::string token = {};  // authentication token; leave it empty to send no token
   // For https endpoints: a PEM file with certificate authorities to trust in addition to those of the operating system.
   std::string ca_certificates = {};
-  // Time limit for a call, including retries. Servers respond within five seconds.
+  // Time limit for a call, including retries. Allow for a server taking up to five seconds to answer one attempt.
   std::chrono::milliseconds deadline{10'000};
 };
 
@@ -111,8 +111,8 @@ struct Step {
   int64_t delta = 0;       // for kAdd: the number to add
 };
 
-// The steps in `then` are executed if every key in `conditions` has the version given there (0: the key does not
-// exist), otherwise the steps in `otherwise`. Each list may have up to 128 elements.
+// An atomic if-then-else. If all `conditions` hold, the `then` steps run. If not, the `otherwise` steps run. A
+// condition holds if its key has the given version; a missing key has version 0. Each list may have up to 128 elements.
 struct Transaction {
   struct Comparison {
     std::string key = {};
@@ -156,8 +156,8 @@ struct Change {
 // Sends requests to a cluster; see the top of this file. Thread-safe. Every call except Watch ends by its deadline.
 class Client {
  public:
-  // Does not connect yet. Returns InvalidArgument if an address or the file with the certificate authorities is
-  // invalid.
+  // Creates a client without connecting to any node. Returns InvalidArgument if `options.endpoints` or
+  // `options.ca_certificates` is invalid.
   static absl::StatusOr<std::unique_ptr<Client>> Open(ClientOptions options);
   ~Client();
   Client(const Client&) = delete;

@@ -13,7 +13,8 @@ namespace raftly::client {
 // Returns the version in the HTTP header ETag, or 0 if there is none.
 uint64_t ParseETag(const std::string& etag);
 
-// Converts an HTTP error response to a status. `key` is the Idempotency-Key of the request; empty: none.
+// Converts an HTTP error response to a status. If the request had an Idempotency-Key, pass it as `key` to attach it to
+// the status.
 absl::Status Rejected(const Response& answer, const std::string& key = {});
 // Adds the Idempotency-Key of a failed write to its status, from which IdempotencyKeyOf reads it.
 absl::Status AttachIdempotencyKey(absl::Status status, const std::string& key);

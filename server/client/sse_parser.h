@@ -10,7 +10,7 @@
 namespace raftly::client {
 
 struct StreamEvent {
-  std::string name = {};  // type of the event; empty for a change of a key
+  std::string name = {};  // the "event:" field, such as "gone"; empty in events that report a changed key
   std::string id = {};
   std::string data = {};
 };
@@ -18,7 +18,7 @@ struct StreamEvent {
 // Parses a stream of Server-Sent Events (text/event-stream) as the HTML standard defines it.
 class SseParser {
  public:
-  // Maximum size of an event. A value of 1 MiB can need 6 MiB, if every byte is escaped as \u0000.
+  // Maximum size of an event. It leaves ample room for the largest value: 1 MiB, or up to 6 MiB after JSON escaping.
   static constexpr size_t kMaxEventBytes = size_t{16} << 20;
 
   // Parses more bytes of the stream, and calls `on_event` for each complete event. Returns ResourceExhausted if an
@@ -32,7 +32,7 @@ class SseParser {
   std::string line_;
   bool after_return_ = false;  // the last byte was '\r', so a '\n' that follows belongs to the same line end
   StreamEvent event_;
-  bool empty_ = true;  // whether no field of the current event has been parsed yet
+  bool empty_ = true;  // true until the first field of the current event is parsed
 };
 
 }  // namespace raftly::client

@@ -23,12 +23,12 @@ constexpr size_t kMaxErrorBytes = 4096;
 
 class Stream {
  public:
-  // Run keeps `last_id` set to the id of the last event received, so that the watch can resume on a new connection.
+  // The stream writes the id of each event to `last_id`, so that the watch can resume there on a new connection.
   Stream(std::string& last_id, const std::function<bool(const Change&)>& on_change)
       : last_id_(last_id), on_change_(on_change) {}
 
-  // Receives changes until the stream ends, and returns the reason. If that is Unavailable or OutOfRange, another
-  // server may be able to continue.
+  // Receives changes until the stream ends, and returns why it ended. After Unavailable or OutOfRange, the caller can
+  // try to continue the watch on another server.
   absl::Status Run(httplib::Client& client, const std::string& target, const std::stop_token& stop) {
     const std::stop_callback closing(stop, [&] { client.stop(); });
     const auto on_head = [&](const httplib::Response& response) {
@@ -62,7 +62,8 @@ class Stream {
 
   absl::Status Take(const StreamEvent& event) {
     if (finished_) return absl::OkStatus();
-    // The server no longer stores the changes that this client needs next. Another server may still have them.
+    // A "gone" event means that this server no longer stores the changes that we need next. Return Unavailable, so that
+    // the watch tries another server.
     if (event.name == "gone") return absl::UnavailableError("the server ended the stream: " + event.data);
     if (!event.data.empty()) {
       const auto change = ReadChange(event.id, event.data);

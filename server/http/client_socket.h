@@ -16,7 +16,7 @@ namespace raftly {
 class ClientSocket {
  public:
   enum class IoStatus {
-    kReady,       // another call may transfer more immediately
+    kReady,       // the caller can call Receive or Send again without waiting for a poller event
     kWouldBlock,  // nothing more can be transferred until the poller reports an event
     kClosed,      // the client has disconnected, or Receive has reached the end of the input
   };

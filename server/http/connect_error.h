@@ -8,8 +8,8 @@
 
 namespace raftly {
 
-// Connects again and returns the system's error: "connection refused", "no route to host", "unknown host: …", "no
-// answer within 3 s". Returns "cannot connect" if the connection succeeds this time. Blocks for the DNS lookup, and
+// Explains a failed connection to `server` by trying to connect once more. Returns a text such as "connection refused"
+// or "no answer within 3 s", or the generic "cannot connect" if this attempt succeeds. Blocks for the DNS lookup, and
 // then for at most `timeout` per address of the host.
 std::string DescribeConnectError(const Address& server, std::chrono::milliseconds timeout);
 

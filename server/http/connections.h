@@ -23,13 +23,14 @@ class Connections {
     kHandshake,
     // Waiting for the client to send a request or to disconnect. A timeout closes the connection.
     kRequest,
-    // Waiting for a handler's response, or for more data from a response stream. A timeout polls the stream again.
+    // Waiting for a handler's response, or for more data from a response stream. On a timeout, the connection stays
+    // open and calls ResponseStream::Next again.
     kResponse,
     // Waiting for the client to read more of the response. A timeout disconnects the client.
     kClientRead,
   };
 
-  // Adds a connection, which counts as busy at first. Returns false if the server is stopping.
+  // Adds a connection. Until Set is called, it is not treated as idle. Returns false if the server is stopping.
   bool Add(int fd, std::shared_ptr<HttpConnection> connection);
   void Remove(int fd);
   size_t size() const;
@@ -42,8 +43,8 @@ class Connections {
   // Closes the connection that has spent the longest time in the state `waiting_for`, if it entered that state before
   // the time `before`. Returns false if there is no such connection.
   bool CloseLongestWaiting(WaitingFor waiting_for, Time before);
-  // Closes the oldest connection that became idle before the time `before`. Connections that are still in their TLS
-  // handshake are closed first. Returns false if there is none to close.
+  // Closes one connection that has been idle since before the time `before`. Picks the oldest unfinished TLS handshake,
+  // or else the connection that has waited longest for a request. Returns false if no connection qualifies.
   bool CloseIdle(Time before) {
     return CloseLongestWaiting(WaitingFor::kHandshake, before) || CloseLongestWaiting(WaitingFor::kRequest, before);
   }

@@ -9,8 +9,8 @@ namespace raftly {
 // a server. Ignores errors.
 void RaiseDescriptorLimit();
 
-// Returns how many file descriptors are available for client connections: at least 16 and fewer than 65,536. The result
-// excludes `spare` descriptors and those that the node needs for its log, snapshots and peers.
+// Returns how many file descriptors are available for client connections: at least 16 and fewer than 65,536. Starts
+// from the process's limit, subtracts a reserve for Raft's log, snapshots and peers, and then subtracts `spare`.
 size_t DescriptorsForConnections(size_t spare);
 
 }  // namespace raftly

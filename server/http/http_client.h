@@ -14,8 +14,9 @@ enum class Error;
 
 namespace raftly {
 
-// Creates a client for `server`, using plain HTTP if `tls` is null. Otherwise `tls` holds the client certificate and
-// additional trusted CAs, and the server's certificate must match its host name. Fails only if `tls` is invalid.
+// Creates a client for `server`. If `tls` is null, the client uses plain HTTP. For HTTPS, `tls` holds the client
+// certificate and additional trusted CAs, and the server's certificate must match the host in `server`. Fails only if
+// `tls` is invalid.
 absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& server, const TlsMaterial* tls);
 
 // Returns the field "error" of a response body, or an empty string if there is none.

@@ -22,7 +22,8 @@ constexpr int kMaxChunksPerTurn = 4;
 constexpr size_t kSmallRequestBytes = size_t{4} << 10;
 // A client that has read nothing for this long may be disconnected when the server's response buffers are full.
 constexpr std::chrono::milliseconds kStalledClientTimeout{1000};
-// How long a closing connection keeps discarding input. Closing with unread input would cause a TCP reset.
+// After its last response, a connection reads and discards input for up to this long. Closing a socket with unread
+// input causes a TCP reset, which could make the client lose that response.
 constexpr std::chrono::milliseconds kLinger{1000};
 // A closing connection discards at most this much input while it waits for the client to disconnect.
 constexpr size_t kMaxDiscardedBytes = size_t{16} << 20;
@@ -84,7 +85,8 @@ void HttpConnection::Read() {
     const auto [bytes, status] = socket_->Receive(buffer.data(), buffer.size());
     if (in_handshake_ && socket_->handshake_done()) OnHandshakeDone();
     if (status == ClientSocket::IoStatus::kClosed) return OnEnd();
-    // If the client has hung up, no further event will arrive. Keep reading until Receive reports the end of the input.
+    // The poller reports a client's hang-up only once (edge-triggered epoll). So after a hang-up, keep reading until
+    // Receive returns kClosed instead of waiting for another event.
     readable_ = status == ClientSocket::IoStatus::kReady || (hung_up_ && bytes > 0);
     if (bytes > 0 && !ProcessBytes({buffer.data(), bytes})) return;
   }
@@ -242,8 +244,9 @@ void HttpConnection::Write() {
   Wake();
 }
 
-// Called when the server's response buffers are full. Pauses this connection's stream until the next timer tick. To
-// free memory, disconnects the client that has been stalled longest, if it has read nothing for kStalledClientTimeout.
+// Called when the server holds too much unsent response data. Pauses this connection's streamed response for up to
+// about a second. To free memory, also disconnects the client that has gone longest without reading, provided that it
+// has read nothing for kStalledClientTimeout.
 void HttpConnection::WaitForBufferSpace() {
   const Time now = SteadyNow();
   shared_.connections.CloseLongestWaiting(WaitingFor::kClientRead, now - kStalledClientTimeout);

@@ -39,7 +39,7 @@ class HttpConnection : public Poller::EventHandler,
   };
 
   // `poller` and `shared` must outlive the connection. Set `priority_only` if the server is at its connection limit.
-  // The connection then serves only non-blocking requests, such as health checks, and answers all others with 503.
+  // The connection then serves only requests that can be answered at once, such as health checks. All others get 503.
   HttpConnection(std::unique_ptr<ClientSocket> socket, bool priority_only, Poller& poller, ServerState& shared);
 
   int fd() const { return socket_->fd(); }
@@ -103,7 +103,7 @@ class HttpConnection : public Poller::EventHandler,
   std::shared_ptr<const ClientInfo> client_;  // the client's address and TLS identity; null until the first request
   bool request_started_ = false;              // part of a request has arrived
   std::string pipelined_;                     // bytes received after the request that is being answered
-  std::string out_;                           // response data; its first `sent_` bytes were already sent
+  std::string out_;                           // response buffer; the bytes from offset `sent_` on are still unsent
   size_t sent_ = 0;
   bool blocked_ = false;                    // the socket's send buffer is full
   bool close_after_response_ = false;       // this response is the last one on the connection

@@ -41,7 +41,7 @@ class HttpResponder {
  public:
   explicit HttpResponder(std::shared_ptr<ResponseSink> sink) : sink_(std::move(sink)) {}
 
-  // Sends the response. An HttpResponder may reply only once, through any one of its functions.
+  // Sends the response. Reply only once: after a call to operator() or RunOnWorker, neither may be called again.
   void operator()(ResponseFactory make_response) { std::exchange(sink_, nullptr)->Respond(std::move(make_response)); }
   void operator()(HttpResponse response) {
     (*this)([response = std::move(response)]() mutable { return std::move(response); });
@@ -59,8 +59,8 @@ using HttpHandler = std::function<void(const HttpRequest& request, HttpResponder
 // A function that returns the response instead of passing it to a callback.
 using SyncHttpHandler = std::function<HttpResponse(const HttpRequest& request)>;
 
-// Creates a handler that runs `function` on the event loop. The function may only read memory, and must return within a
-// millisecond.
+// Creates a handler that runs `function` on the event loop. To avoid stalling other connections, `function` must only
+// read in-memory state (no disk or network access) and must return within a millisecond.
 HttpHandler NonBlocking(SyncHttpHandler function);
 // Converts a function to a handler. The function may block, for example on the disk or on other nodes: it runs on a
 // worker thread.

@@ -25,7 +25,7 @@ struct ClientInfo {
   std::vector<std::string> peer_names = {};
 };
 
-struct Caller;  // identifies the sender of a request; defined outside this folder
+struct Caller;  // identifies the sender of a request; defined in server/api/access/roles.h
 
 struct HttpRequest {
   std::string method = {};
@@ -56,7 +56,7 @@ struct HttpResponse {
 
 // Returns a response with the JSON body {"error": message}.
 HttpResponse ErrorResponse(int status, std::string_view message);
-// A response with status 400 and the message of `status`.
+// Returns a "400 Bad Request" response whose error text is `status.message()`.
 HttpResponse BadRequest(const absl::Status& status);
 
 }  // namespace raftly

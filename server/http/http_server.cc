@@ -26,8 +26,8 @@ constexpr milliseconds kMinIdleBeforeEviction{1000};
 constexpr int kNoDescriptorsPauseMs = 10;
 // How often a server with too many connections looks for idle ones to close.
 constexpr milliseconds kEvictionInterval{100};
-// How long idle connections stay open during a graceful shutdown. This lets an active client send one more request and
-// get a response with "Connection: close".
+// How long idle connections stay open during a graceful shutdown. A request that arrives in this time is still
+// answered, with "Connection: close", so the client learns of the close without a failed request.
 constexpr milliseconds kDrainGracePeriod{100};
 
 size_t PollersFor(size_t configured) {
@@ -66,7 +66,7 @@ absl::Status HttpServer::Start() {
 void HttpServer::Accept() {
   while (true) {
     pollfd waiting{.fd = listen_fd_, .events = POLLIN, .revents = 0};
-    // Wait until a client is connecting. Otherwise WaitForCapacity might close an idle connection for nothing.
+    // WaitForCapacity may close an idle connection to make room, so call it only once a new client is connecting.
     poll(&waiting, 1, -1);
     const Capacity room = WaitForCapacity();
     if (room == Capacity::kNone) return;
@@ -113,8 +113,8 @@ void HttpServer::StopAccepting() {
 
 bool HttpServer::Drain(Time deadline) {
   StopAccepting();
-  // Keep idle connections open briefly. If we closed one while a request is in flight, the client could not tell
-  // whether the request was executed.
+  // Wait briefly before closing idle connections, because a request may already be on its way. If we closed its
+  // connection now, the client could not tell whether the request was executed.
   if (!connections_.stopping()) {
     connections_.DisableKeepAlive();
     connections_.WaitUntilFewerThan(1, std::min<Time>(deadline, SteadyNow() + kDrainGracePeriod));

@@ -39,7 +39,8 @@ struct HttpServerConfig {
   TlsContext* tls = nullptr;  // must outlive the server; null means plain HTTP
   // Maximum number of regular client connections. 0 means as many as the file descriptor limit allows.
   size_t max_connections = 0;
-  // Extra connections beyond max_connections. They serve only non-blocking requests, such as health checks.
+  // Number of extra connections allowed beyond max_connections, so that an overloaded server can still be monitored.
+  // They serve only requests that can be answered at once, such as health checks.
   size_t reserved_connections = 32;
   // Maximum number of concurrent TLS handshakes. Beyond it, the oldest handshake is aborted.
   size_t max_handshakes = 1024;

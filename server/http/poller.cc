@@ -73,7 +73,8 @@ void Poller::Post(Task task) {
 }
 
 void Poller::Stop() {
-  // The discarded tasks are destroyed after the lock is released, because a task's destructor may call Post.
+  // Holds the tasks that will never run, so that they are destroyed outside the lock. A task's destructor may call
+  // Post, which takes the same lock.
   std::vector<Task> dropped;
   {
     MutexLock lock(mutex_);

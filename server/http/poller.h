@@ -53,8 +53,8 @@ class Poller : public Executor {
 
   const Handlers handlers_;
   const int epoll_;
-  // Writing to this eventfd wakes the poller's thread. It is a shared_ptr because a concurrent Post may still write to
-  // it after the poller is destroyed.
+  // Writing to this eventfd wakes the poller's thread. Post writes to it after unlocking, when another thread may
+  // already have destroyed the poller. So Post holds a copy of this shared_ptr to keep the eventfd open.
   const std::shared_ptr<const int> wake_;
   Mutex mutex_;
   std::vector<Task> posted_ ABSL_GUARDED_BY(mutex_);

@@ -105,8 +105,8 @@ void ForEachItem(const HttpHeaders& headers, std::string_view name, const Functi
   }
 }
 
-// RFC 9112, section 3.2.2: the target of a request may be an absolute URL, as for a proxy. The host in the URL then
-// replaces the header Host.
+// Handles a request line with a full URL, such as "GET http://host/path" (RFC 9112, section 3.2.2). Removes the scheme
+// and host from the target, and stores that host in the Host header.
 OptionalError TakeAbsoluteTarget(HttpRequest& request) {
   const size_t scheme = request.target.find("://");
   if (scheme == std::string::npos) return HttpError{400, "the request target is not a path"};

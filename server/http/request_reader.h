@@ -40,7 +40,8 @@ class RequestReader {
   const HttpError& rejection() const { return rejection_; }
   // Whether the client wants to close the connection after this response.
   bool close_connection() const { return head_.close_connection; }
-  // Whether the client waits for "100 Continue" before it sends the body. Returns true only once per request.
+  // Returns true if the server should send "100 Continue", because the client waits for that before it sends the body.
+  // Further calls for the same request return false.
   bool TakeExpectation();
   // Size of the request line, headers and body that have been parsed so far.
   size_t held_bytes() const { return head_bytes_ + head_.request.body.size(); }

@@ -8,7 +8,8 @@
 namespace raftly {
 namespace {
 
-// A stream that prefetches its next chunk on a worker thread. A read in progress keeps the stream alive.
+// A stream that prefetches its next chunk on a worker thread. The worker holds a shared_ptr to the stream, so the
+// stream cannot be destroyed during a read.
 class ReadAheadStream : public ResponseStream, public std::enable_shared_from_this<ReadAheadStream> {
  public:
   explicit ReadAheadStream(std::function<absl::StatusOr<std::string>()> read) : read_(std::move(read)) {}

@@ -13,21 +13,22 @@
 
 namespace raftly {
 
-// Produces the body of a streamed response. Used by one thread at a time. The connection releases the stream when it
-// ends or the client disconnects.
+// Produces the body of a streamed response. Used by one thread at a time. The connection releases this object once the
+// body has ended or the client has disconnected.
 class ResponseStream {
  public:
   enum class ReadResult {
     kData,     // Next produced a chunk, which may be empty; call Next again for more
     kPending,  // no data yet; call Next again after ResponseSink::Wake or at next_wakeup()
-    // The stream has finished or failed. The client must be able to detect truncation from the data itself.
+    // The stream has finished or failed. Both just close the connection, so the body's own format must show the client
+    // whether it is complete.
     kEnd,
   };
 
   virtual ~ResponseStream() = default;
   // Called once, before Next. Keep `sink` to announce new data later with `sink->Wake()`.
   virtual void Begin(std::weak_ptr<ResponseSink> sink) = 0;
-  // Stores the next data in `out`, which is empty. Must not block.
+  // Writes the next chunk of the body to `out`. The caller passes an empty string. Must not block.
   virtual ReadResult Next(std::string& out) = 0;
   // When to call Next again after it returned kPending, even if nothing wakes the stream. The time is on the steady
   // clock, and the call may be about a second late.

@@ -10,9 +10,10 @@ namespace raftly {
 
 // The parts of a response that depend on the connection and the request, not on the handler.
 struct Framing {
-  const HttpHeaders& headers;          // default headers, which the response's own headers override
-  std::chrono::seconds keep_alive{0};  // idle timeout to announce; 0 sends "Connection: close" instead
-  bool head_only = false;              // the request was HEAD: the headers describe the body, but it is not sent
+  const HttpHeaders& headers;  // default headers, which the response's own headers override
+  // The idle timeout to send in the Keep-Alive header. If it is 0, "Connection: close" is sent instead.
+  std::chrono::seconds keep_alive{0};
+  bool head_only = false;  // the request was HEAD: the headers describe the body, but it is not sent
 };
 
 // Returns the bytes to send for `response`. For a streamed response, these are only the status line and the headers. A

@@ -35,8 +35,8 @@ void Configure(SSL_CTX* context) {
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_read_ahead(context, 1);
   SSL_CTX_set_alpn_select_cb(context, SelectProtocol, nullptr);
-  // Clients store their own session state in tickets, so the server needs no session cache. Tickets become invalid when
-  // Replace creates a new context.
+  // Clients resume TLS sessions with session tickets, which they store themselves, so the server needs no session
+  // cache. Reloading the certificates (TlsContext::Replace) invalidates all tickets.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_session_id_context(context, kSession, sizeof kSession - 1);
   SSL_CTX_set_num_tickets(context, 1);

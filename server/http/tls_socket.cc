@@ -40,8 +40,8 @@ TlsSocket::TlsSocket(int fd, const SslContext& context, SslContext peers)
 
 TlsSocket::~TlsSocket() { SSL_free(ssl_); }
 
-// OpenSSL calls this function to read from the socket. After a short read it assumes that the socket is empty
-// (`drained_`), which saves a system call.
+// OpenSSL calls this function to read from the socket. If a read returns fewer bytes than requested, we assume that the
+// socket is now empty and set `drained_`. This saves the system call that would confirm it.
 int TlsSocket::ReadWire(BIO* bio, char* buffer, int size) {
   auto& self = *static_cast<TlsSocket*>(BIO_get_data(bio));
   BIO_clear_retry_flags(bio);
@@ -95,8 +95,8 @@ ClientSocket::IoResult TlsSocket::Receive(char* buffer, size_t size) {
   ERR_clear_error();
   const int max_bytes = static_cast<int>(std::min<size_t>(size, INT_MAX));
   int got = SSL_read(ssl_, buffer, max_bytes);
-  // OpenSSL needs more data, but an earlier short read made us assume that the socket is empty. Read it again, because
-  // the client may have closed the connection, and the poller would not report that a second time.
+  // OpenSSL needs more data, but ReadWire has only guessed that the socket is empty. Read the socket again to be sure.
+  // Otherwise we could miss that the client has hung up, which the edge-triggered poller reports only once.
   while (got <= 0 && drain_assumed_ && SSL_get_error(ssl_, got) == SSL_ERROR_WANT_READ) {
     drained_ = drain_assumed_ = false;
     got = SSL_read(ssl_, buffer, max_bytes);

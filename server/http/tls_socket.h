@@ -1,4 +1,4 @@
-// A client socket with TLS. The handshake runs within Receive, one step per event, and never blocks.
+// A client socket with TLS. It never blocks: each call to Receive advances the handshake as far as it can.
 #pragma once
 
 #include <openssl/ssl.h>
@@ -19,7 +19,7 @@ class TlsSocket : public ClientSocket {
   ~TlsSocket() override;
 
   IoResult Receive(char* buffer, size_t size) override;
-  // If it returns kWouldBlock, the next call must start with the same data.
+  // After Send has returned kWouldBlock, OpenSSL requires the next call's `data` to begin with the same unsent bytes.
   IoResult Send(std::string_view data) override;
   void ShutdownWrite() override;
   bool handshake_done() const override { return handshake_done_; }
@@ -39,8 +39,8 @@ class TlsSocket : public ClientSocket {
   const SslContext peers_;
   bool handshake_done_ = false;
   bool failed_ = false;         // TLS has failed: nothing more can be sent or received
-  bool drained_ = false;        // the kernel has no more data until the poller reports an event
-  bool drain_assumed_ = false;  // `drained_` was inferred from a short read, not confirmed by EWOULDBLOCK
+  bool drained_ = false;        // the socket seems to have no more data, so ReadWire does not read it
+  bool drain_assumed_ = false;  // `drained_` is only a guess: the last read returned fewer bytes than requested
   bool ended_ = false;          // the client has closed its sending side
 };
 

@@ -45,7 +45,7 @@ class WorkerPool {
   mutable Mutex mutex_;
   CondVar ready_;
   std::deque<Task> waiting_ ABSL_GUARDED_BY(mutex_);
-  size_t running_ ABSL_GUARDED_BY(mutex_) = 0;  // threads that run a task
+  size_t running_ ABSL_GUARDED_BY(mutex_) = 0;  // number of threads that are busy with a task
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
   Threads threads_ ABSL_GUARDED_BY(mutex_);
   Threads ended_ ABSL_GUARDED_BY(mutex_);  // finished threads that must still be joined

@@ -1,5 +1,5 @@
-// Calculates the effect of a command on the current values, without changing the store. This happens when the log entry
-// is applied, because the current values are known only then.
+// Calculates the effect of a key-value command, without changing the store. The effect depends on the keys' current
+// values, so it can be calculated only when the command's log entry is applied.
 #pragma once
 
 #include <functional>

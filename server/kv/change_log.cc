@@ -53,8 +53,8 @@ void ChangeLog::Append(Index at, std::span<Change> changes) {
       bounds_.appended += SizeOf(change);
     }
     bounds_.end = {at + 1};
-    // Keep all changes of the latest entry, even if they alone exceed the limit. Otherwise no watcher could receive
-    // them.
+    // Evict old changes until the rest fits in `max_bytes_`. Always keep those of the newest log entry, however large,
+    // or they would be gone before any watcher could read them.
     while (bytes_ > max_bytes_ && changes_.front().index != changes_.back().index) EvictOldest();
     appended = bounds_.appended;
   }

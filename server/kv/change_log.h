@@ -19,15 +19,14 @@
 
 namespace raftly {
 
-// The change of one key by one log entry. A transaction causes a change for each key that it modifies, in byte order of
-// the keys.
+// One key that a log entry has written or deleted. A transaction produces one Change per modified key, sorted by key.
 struct Change {
   std::string key = {};
   std::optional<Bytes> value = {};  // nullopt: the key was deleted
   // Index of the log entry that made the change. ChangeLog::Append fills in `index`, `sub_index` and `last`.
   Index index = {};
   uint32_t sub_index = 0;  // position of this change among all changes of the same entry
-  bool last = true;        // whether this is the entry's last change
+  bool last = true;        // whether this is the last change made by the log entry at `index`
 };
 
 // A cursor in the sequence of changes. It points just before change number `sub_index` (counted from 0) of the log
@@ -53,13 +52,13 @@ class ChangeLog {
   explicit ChangeLog(size_t max_bytes) : max_bytes_(max_bytes) {}
 
   // Records the changes made by the log entry at index `at`, moving them out of `changes`. They must be sorted by key.
-  // Call this on the apply executor for every applied entry, even one that changes no key.
+  // Call this for every applied entry, even one that changes no key, on the executor that applies log entries.
   void Append(Index at, std::span<Change> changes);
-  // Call this when a snapshot has replaced the state. `at` is the index of the snapshot's last entry. Deletes all
-  // changes, because those between the old state and the snapshot are unknown.
+  // Call this when a snapshot has replaced the key-value state. `at` is the index of the snapshot's last entry. Deletes
+  // all stored changes: a snapshot does not list the changes that led to it, so the history would have a gap.
   void Reset(Index at);
-  // Sets a callback that runs on the apply executor after every Append and Reset. It receives the total size in bytes
-  // of all changes ever appended. Call this before the first Append.
+  // Sets a callback that every Append and Reset calls, on the executor that applies log entries. The callback receives
+  // the total size in bytes of all changes ever appended. Call Listen before the first Append.
   void Listen(std::function<void(uint64_t appended)> listener) { listener_ = std::move(listener); }
 
   struct Bounds {

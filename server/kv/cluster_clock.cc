@@ -25,7 +25,8 @@ struct ClusterClock::State : std::enable_shared_from_this<State> {
     {
       MutexLock lock(mutex);
       if (stopped) return;
-      // A failed clock update needs no retry, because the next tick proposes a newer time.
+      // The leader proposes the current time, so that stored idempotency keys can expire. A failed proposal is ignored,
+      // because the next tick proposes a newer time.
       if (store.idempotency_key_count() > 0 && consensus.status().role == Role::kLeader) {
         consensus.Propose(
             EncodeClock(wall_clock_ms(), limits), loop.Now() + interval, [](const auto&) {}, Batching::kImmediate,

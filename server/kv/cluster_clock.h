@@ -14,8 +14,8 @@ namespace raftly {
 
 class ClusterClock {
  public:
-  // How often the leader proposes the current time. An idempotency key may outlive its time to live by up to twice this
-  // interval.
+  // How often the leader writes the current time to the Raft log. Idempotency keys expire by that time, so a key may
+  // expire up to two intervals late.
   static constexpr Duration kDefaultInterval = std::chrono::seconds(30);
 
   // All references must outlive the clock. `wall_clock_ms` returns the milliseconds since 1970.

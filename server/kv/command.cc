@@ -90,8 +90,9 @@ std::string_view WithoutIdempotencyKey(std::string_view command, std::string_vie
   return command.substr(0, command.size() - field.size());
 }
 
-// All nodes must decode an entry in the same way, even if they run different versions. So any change to what counts as
-// a valid command, including the limits in raft/json/json.h, needs a new feature bit that all nodes must support.
+// All nodes must decode an entry in the same way, even if they run different versions of Raftly. If you change which
+// commands are valid, add a feature bit, so that the change is used only once all nodes support it (see
+// RaftNode::Propose). This also applies to changes of the limits in raft/json/json.h.
 Command DecodeCommand(std::string_view data) {
   if (data.empty()) return {};  // a new leader appends an empty entry, which changes nothing
   JsonDocument document(data);

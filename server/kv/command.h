@@ -40,7 +40,7 @@ struct Command {
   int64_t delta = 0;       // for kAdd: the number to add
   std::optional<uint64_t> if_version = {};
   std::shared_ptr<const Transaction> transaction = {};
-  std::string idempotency_key = {};      // the request's Idempotency-Key; empty: none
+  std::string idempotency_key = {};      // the request's Idempotency-Key header, or empty if it had none
   uint64_t now_ms = 0;                   // for kClock: the new time, in milliseconds since 1970
   IdempotencyTable::Limits limits = {};  // for kClock: the maximum number and age of idempotency keys
 

@@ -44,8 +44,8 @@ class IdempotencyTable {
   const Record* Find(std::string_view key) const;
   // Stores the result of a write. The table must not contain the key yet.
   void Insert(std::string key, uint64_t request, std::string answer);
-  // Advances the table's clock to `now_ms`, but never moves it back. Then deletes the oldest results until the count
-  // and age `limits` are met.
+  // Advances the table's clock to `now_ms`, but never moves it back. Then deletes the oldest results while the table
+  // exceeds `limits`, which give the maximum number and age of results.
   void SetClock(uint64_t now_ms, Limits limits);
 
   size_t size() const { return by_key_.size(); }
@@ -84,8 +84,9 @@ class IdempotencyTable {
   void DropOldest();
   void Trim();
 
-  // The records in insertion order, in copy-on-write chunks that snapshot readers share. Appending needs no copy,
-  // because a reader ignores records that were added after it was created.
+  // The records in insertion order, split into chunks. Snapshot readers share these chunks, so a shared chunk is copied
+  // before one of its records is modified. Appending needs no copy, because each reader ignores records that are newer
+  // than the reader.
   std::deque<std::shared_ptr<std::vector<Record>>> chunks_;
   uint64_t base_ = 0;   // sequence number of the first record in chunks_; records are numbered in insertion order
   uint64_t begin_ = 0;  // sequence number of the oldest record that has not been deleted

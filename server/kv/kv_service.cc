@@ -14,11 +14,11 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Pause before a rejected request is retried, unless the leader changes earlier. A leader can reject a request and
-// remain the leader, for example while it has not committed an entry of its term yet.
+// Maximum time to wait for a new leader before retrying a rejected request. The wait is short because the same leader
+// may accept the retry, for example once it has committed the first entry of its term.
 constexpr Duration kRetryPause = milliseconds(20);
-// How long a write waits for another leader if this node's disk is full. (This node cannot become the leader without
-// free disk space.)
+// A node whose disk is full cannot become the leader. A write on such a node waits at most this long for another node
+// to be elected, and then fails.
 constexpr Duration kFullDiskTimeout = milliseconds(1000);
 // How long to keep waiting after a request's deadline before reporting a timeout. This is only a safety net, because
 // the Raft node normally completes every request by its deadline.
@@ -202,7 +202,8 @@ std::optional<KvResult> KvService::Outcome(Kind kind, const absl::Status& status
   if (IsDiskFull(status)) return Failure(KvResult::Code::kDiskFull, Text(status));
   if (absl::IsResourceExhausted(status)) return Failure(KvResult::Code::kUnavailable, Text(status));
   if (Retriable(status)) return std::nullopt;
-  // A failed read is always kUnavailable, because it changed nothing. A failed write may have been applied.
+  // After any other error, a write may or may not have been applied, so report kUnknown. A read changes nothing, so
+  // report kUnavailable, which tells the client that a retry is safe.
   return Failure(kind == Kind::kRead ? KvResult::Code::kUnavailable : KvResult::Code::kUnknown, Text(status));
 }
 

@@ -28,7 +28,8 @@ struct KvResult {
   enum class Code {
     kOk,        // the write was committed and applied, or the read succeeded
     kNotFound,  // the key to read does not exist
-    // A write whose condition does not hold; `version` is the key's version, or 0 if there is no such key.
+    // The write was not applied, because it expected another version of the key. `version` is the key's actual version,
+    // or 0 if the key does not exist.
     kPreconditionFailed,
     kIdempotencyKeyReused,  // the Idempotency-Key was used before, for another request
     kConflict,              // an add failed, because the value is not an integer or the sum would overflow
@@ -69,7 +70,7 @@ class KvService {
   KvService(Consensus& consensus, const KvStore& store, LeaderTracker& leaders);
 
   KvResult Write(const KvWrite& write, Time deadline);
-  // Reads a key. The result contains all writes that were acknowledged before the call (linearizable read).
+  // Reads a key linearizably: the result reflects every write that was acknowledged before the call.
   KvResult Get(std::string_view key, Time deadline);
   // Waits until this node's state contains all writes that were acknowledged before the call. Returns kOk without a
   // value.
@@ -90,8 +91,8 @@ class KvService {
 
   Time Now() const { return consensus_.Now(); }
   NodeStatus status() const { return consensus_.status(); }
-  // Makes blocked and later calls of Write, Get and ReadBarrier fail instead of waiting for a leader. Does not affect
-  // pending proposals: the node completes them when it stops.
+  // Makes Write, Get and ReadBarrier fail instead of waiting for a leader, including calls that are already waiting.
+  // Writes that were already proposed are not affected: the Raft node completes them when it stops.
   void Stop() { leaders_.Stop(); }
 
  private:
@@ -105,9 +106,9 @@ class KvService {
   // applied and should be retried.
   static std::optional<KvResult> Outcome(Kind kind, const absl::Status& status);
   static std::optional<KvResult> Outcome(const absl::StatusOr<Applied>& applied);
-  // Waits until the leader changes or the deadline passes. `seen` is the last LeaderTracker::View::version that the
-  // caller read. Returns false if a write should give up, because this node's disk is full and no leader appeared
-  // within kFullDiskTimeout.
+  // Waits until the leader changes or the deadline passes. `seen` is the LeaderTracker::View::version that the caller
+  // last read. If this node's disk is full, a write waits for at most kFullDiskTimeout. Returns false only if that
+  // shorter wait times out while the disk is still full.
   bool AwaitLeader(uint64_t seen, Kind kind, Time deadline) const;
 
   Consensus& consensus_;

@@ -11,8 +11,9 @@ namespace {
 constexpr size_t kSize = sizeof(uint32_t);
 constexpr size_t kVersion = sizeof(uint64_t);
 
-// Returns the encoded size of the first key-value pair in `bytes`. If a length field is cut off, returns the number of
-// bytes needed to read that field instead.
+// Returns the encoded size of the first key-value pair in `bytes`. The size is unknown if `bytes` is too short to
+// contain both length fields. The result is then a lower bound: the offset at which the first incomplete length field
+// ends.
 size_t PairSize(std::string_view bytes) {
   size_t size = 0;
   for (int strings = 0; strings < 2; ++strings) {
@@ -74,8 +75,8 @@ std::optional<KvPair> KvPairReader::Next() {
     return std::nullopt;
   }
   if (partial_.empty() && PairSize(rest_) <= rest_.size()) return TakePair(rest_);
-  // The pair spans several chunks, so collect it in `partial_`. Recompute its size after each copy, because the new
-  // bytes may contain the length of the key or value.
+  // The pair spans several chunks, so collect it in `partial_`. PairSize returns only a lower bound until the lengths
+  // of both the key and the value have arrived, so call it again after each copy.
   size_t size = PairSize(partial_);
   while (size > partial_.size() && !rest_.empty()) {
     const size_t more = std::min(size - partial_.size(), rest_.size());

@@ -41,8 +41,8 @@ class KvPairReader {
   std::optional<KvPair> Next();
   // Returns whether all bytes were parsed, so that no incomplete pair is left.
   bool done() const { return partial_.empty() && rest_.empty(); }
-  // Returns the bytes of the serialized idempotency table that were read so far, or nullopt if the table has not begun
-  // yet.
+  // In a snapshot, the idempotency table follows the key-value pairs. Returns the table's bytes that were read so far,
+  // or nullopt if the reader has not reached the table.
   const std::optional<std::string>& table_bytes() const { return table_bytes_; }
 
  private:

@@ -131,7 +131,8 @@ std::unique_ptr<StateExporter> KvStore::Save() { return std::make_unique<Reader>
 std::unique_ptr<StateImporter> KvStore::Load(uint32_t, Index at) { return std::make_unique<Writer>(*this, at); }
 
 void KvStore::Replace(std::shared_ptr<Values> values, std::shared_ptr<IdempotencyTable> table, Index applied) {
-  // Snapshots in progress keep reading the old map. That map no longer changes, so stop notifying them of writes.
+  // Snapshot readers that are still running keep using the old map of values. Later writes go to the new map, so these
+  // readers no longer need to be told about writes.
   readers_.clear();
   {
     MutexLock lock(mutex_);

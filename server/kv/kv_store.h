@@ -41,8 +41,8 @@ class KvStore : public StateMachine {
   explicit KvStore(const Protections& protections = {}, size_t change_bytes = kDefaultChangeLogBytes);
   ~KvStore() override;
 
-  // Implements StateMachine. The node calls these functions on the apply executor. Apply returns an encoded
-  // WriteOutcome.
+  // These functions implement StateMachine. The Raft node calls them on the executor that applies committed entries
+  // (the "apply executor"). Apply returns an encoded WriteOutcome.
   std::string Apply(const Entry& entry) override;
   Format format() const override;
   std::unique_ptr<StateExporter> Save() override;
@@ -103,8 +103,8 @@ class KvStore : public StateMachine {
   const bool deduplication_;
   const bool table_in_snapshots_;
   mutable Mutex mutex_;
-  // Only the apply executor modifies the values, and it holds `mutex_` to do so. It may read them without the lock, but
-  // all other threads must lock.
+  // Modified only on the apply executor, with `mutex_` held. Code on that executor may therefore read the values
+  // without locking. All other threads must hold `mutex_` to read them.
   std::shared_ptr<Values> values_;
   Index applied_ ABSL_GUARDED_BY(mutex_);
   std::shared_ptr<IdempotencyTable> idempotency_table_;  // used only on the apply executor

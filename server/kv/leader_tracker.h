@@ -15,7 +15,7 @@ inline constexpr char kRemovedMessage[] = "this node was removed from the cluste
 class LeaderTracker : public NodeObserver {
  public:
   struct View {
-    NodeId leader;         // id of the leader; empty: unknown
+    NodeId leader;         // id of the leader, or empty if no leader is known
     uint64_t version = 0;  // increases whenever the leader changes
     bool stopped = false;
     bool removed = false;  // this node was removed from the cluster, so no leader will contact it

@@ -14,8 +14,8 @@ namespace {
 constexpr size_t kMaxBatchChanges = 512;
 constexpr size_t kMaxBatchBytes = size_t{64} << 10;
 
-// After notifying watchers, the hub pauses for 16 times the estimated CPU time of that work. So it normally uses no
-// more than about 1/16 of one core.
+// Limits the hub to about 1/16 of a CPU core in normal operation. After notifying watchers, the hub estimates how much
+// CPU time that took, multiplies the estimate by this factor, and pauses for that long.
 constexpr int kPauseFactor = 16;
 constexpr Duration kChangeCost = std::chrono::microseconds(1);
 constexpr Duration kWakeCost = std::chrono::microseconds(20);
@@ -50,7 +50,8 @@ struct WatchHub::Subscriber {
 struct WatchHub::Group {
   std::string prefix;
   std::vector<std::shared_ptr<Subscriber>> subscribers;
-  // Start of the range that `frames` caches. Watchers read earlier changes from the change log instead.
+  // `frames` caches this prefix's published changes from this position on. A watcher that needs earlier changes reads
+  // them from the change log.
   ChangePosition complete_from;
   std::deque<Frame> frames;
   bool touched = false;  // whether `subscribers` still have to be woken for new changes
@@ -130,8 +131,8 @@ void WatchHub::OnAppended(uint64_t appended) {
 
 void WatchHub::RoundWhenDue() {
   if (loop_.Now() >= next_round_) return Round();
-  // If Round runs early, before this timer fires, the timer does nothing. Otherwise it would cut short the pause that
-  // follows each call to Round.
+  // OnAppended may trigger an urgent call to Round before this timer fires. That call starts a new pause, so the timer
+  // is then outdated and must do nothing.
   loop_.PostAt(next_round_, [this, after = rounds_] {
     if (rounds_ == after) Round();
   });
@@ -141,8 +142,8 @@ void WatchHub::Round() {
   scheduled_ = urgent_ = false;
   ++rounds_;
   const ChangeLog::Bounds bounds = changes_.bounds();
-  // Count the changes as published before sending them to the watchers. Otherwise OnAppended might see a large backlog
-  // and schedule an unnecessary call to Round.
+  // Update this counter before the changes are sent. Otherwise OnAppended, which can run concurrently, would still
+  // count them as unpublished and might schedule an unnecessary call to Round.
   published_bytes_ = bounds.appended;
   {
     MutexLock lock(mutex_);
@@ -177,7 +178,8 @@ void WatchHub::Round() {
   next_round_ = loop_.Now() + std::max<Duration>(kMinDelay, (changes * kChangeCost + woken * kWakeCost) * kPauseFactor);
 }
 
-// Publishes some of the changes before `until` to the watchers. Returns false if there are no more changes to publish.
+// Makes the next batch of changes available to watchers, stopping at `until`. Adds the groups that must be woken to
+// `touched`, and the number of changes to `changes`. Returns false once `until` is reached.
 bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
   ChangePosition from;
   {
@@ -187,7 +189,8 @@ bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
   const ChangeLog::Batch batch = changes_.Read(from, until, "", kMaxBatchChanges, kMaxBatchBytes);
   const ChangePosition begin = changes_.bounds().begin;
   MutexLock lock(mutex_);
-  // Watch may have advanced `published_` while the lock was released. If so, discard the batch and read again.
+  // Another thread may have called Watch() and advanced `published_` while the lock was released. The batch is then
+  // outdated, so return true to make the caller try again.
   if (published_ != from) return true;
   if (batch.gone) {
     SkipTo(begin, touched);

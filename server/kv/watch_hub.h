@@ -33,7 +33,8 @@ namespace raftly {
 class WatchHub {
  public:
   enum class ReadResult {
-    kData,     // Next appended zero or more events; call it again for more
+    // Call Next again right away. This call may or may not have appended events.
+    kData,
     kPending,  // no new changes; call Next again after the watcher's `wake` callback has run
     kEnd,      // the watch has ended, and Next will never return more text
   };
@@ -50,7 +51,7 @@ class WatchHub {
   absl::StatusOr<std::unique_ptr<Watcher>> Watch(std::string prefix, std::optional<ChangePosition> from,
                                                  std::function<void()> wake);
   size_t watchers() const { return watchers_; }
-  // Makes all watchers return kEnd.
+  // Ends all watches: wakes every watcher, and makes Watcher::Next return kEnd from now on.
   void Stop();
 
  private:
@@ -76,16 +77,21 @@ class WatchHub {
 
   std::atomic<size_t> watchers_{0};
   std::atomic<bool> scheduled_{false};
-  // Whether watchers will be notified without the usual pause, because the change log is about to evict unsent changes.
+  // True while an immediate call to Round is queued. The hub queues one when the change log is about to evict changes
+  // that have not been sent to the watchers yet.
   std::atomic<bool> urgent_{false};
-  // Total bytes appended to the change log when Round last started. Changes beyond this total are waiting to be sent to
-  // watchers.
+  // The change log counts all bytes that were ever appended to it. This is that count at the time the hub last began to
+  // publish. Subtracting it from the current count gives the size of the unpublished changes.
   std::atomic<uint64_t> published_bytes_{0};
   Time next_round_ = {};  // earliest time to publish changes again; used only on loop_
-  uint64_t rounds_ = 0;   // how many times Round has run; used only on loop_
-  // Start of the latest batch of changes sent to watchers. Older cached events can be freed. Used only on loop_.
+  // Counts the calls to Round, so that a timer can tell whether Round has run since the timer was set. Used only on
+  // loop_.
+  uint64_t rounds_ = 0;
+  // The change log position at which the latest call to Round began to publish. The next call frees the cached events
+  // before this position. Used only on loop_.
   ChangePosition last_begin_;
-  // The watched prefixes (one Group each) with cached events that must be freed later. Used only on loop_.
+  // The watcher groups that have cached events (Group::frames). Round goes through this list to free old events. Used
+  // only on loop_.
   Groups groups_with_frames_;
 
   mutable Mutex mutex_;

@@ -93,7 +93,8 @@ TEST(Generator, ServerStallCountsInLatencyOfAllOperationsDueDuringIt) {
   });
   const Result result = Measured(HundredPuts({server.address()}));
   EXPECT_EQ(result.puts.count(), 100u);
-  // Even the fastest write waited 100 ms, because the last one was due at 99 ms and the server stalled until 200 ms.
+  // Latency counts from the time for which a write was scheduled. All writes were scheduled in the first 100 ms, and
+  // the server stalled for 200 ms, so every latency is at least 100 ms.
   EXPECT_GE(result.puts.Quantile(0), milliseconds(100));
 }
 

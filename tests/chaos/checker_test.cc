@@ -159,8 +159,9 @@ TEST(Checker, SearchStaysShortWithManyConcurrentAppends) {
   EXPECT_EQ(CheckLinearizable(history, 1'000'000).result, Linearizability::kViolated);
 }
 
-// Records the history of a real register, in which each operation takes effect at a random time between its call and
-// its return. The checker must accept this history, and reject it after a stale read is added.
+// Generates histories that are linearizable by construction: each operation is applied to a single variable at a random
+// time between its call and its return. The checker must accept each history, and reject it after a stale read is
+// added.
 TEST(Checker, AcceptsRandomHistoriesOfARealRegisterButNoStaleRead) {
   for (uint64_t seed = 1; seed <= 200; ++seed) {
     Random random(seed);

@@ -1,4 +1,4 @@
-// Tests which configurations must have overlapping quorums.
+// Tests that MembershipChecker reports two configurations with disjoint quorums, but only if both can commit entries.
 #include "chaos/sim/membership_checker.h"
 
 #include <gtest/gtest.h>

@@ -106,8 +106,9 @@ TEST(LivenessChecker, ReportsNothingIfEveryMajorityHasAFault) {
       },
   };
   for (size_t i = 0; i < faults.size(); ++i) {
-    // Inject the fault into nodes 0 and 1, so that no two of the three nodes form a healthy majority. Some faults leave
-    // the link between nodes 0 and 1 intact, so also make that link lose messages.
+    // No liveness violation may be reported unless two of the three nodes are healthy and well connected. To rule out
+    // every pair, inject the fault into nodes 0 and 1. Some faults do not affect the link between these two, so also
+    // make that link lossy.
     const std::string reported = Idle().Verdict([&](SimCluster& cluster) {
       faults[i](cluster, 0);
       faults[i](cluster, 1);

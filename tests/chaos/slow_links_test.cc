@@ -80,7 +80,8 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     scheduler_.At(scheduler_.now() + interval, kEnvironment, [this, interval, bytes] { PutEvery(interval, bytes); });
   }
 
-  // Starts the cluster, and writes `values` values to `keys` keys while the follower is down.
+  // Starts the cluster and crashes a follower. Then performs writes that the follower misses. `values` is the number of
+  // writes, and `keys` is the number of different keys that they use.
   void MissWrites(uint64_t values, uint64_t value_bytes, uint64_t keys) {
     Start();
     cluster_->Crash(follower_, SimDisk::Crash::kProcess);
@@ -99,8 +100,8 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     EXPECT_GT(cluster_->status(leader_).first_index, Index{2});
   }
 
-  // Restarts the follower with limited bandwidth. Returns the time that it takes to catch up once data starts to flow,
-  // divided by the shortest time that the bandwidth allows. Gives up at a ratio of 5.
+  // Restarts the follower on a link with limited bandwidth, and measures how long it takes to catch up once data flows.
+  // Returns measured time / ideal time, so 1 means that the link was fully used. The test fails if the ratio exceeds 5.
   double CatchUpRatio(uint64_t bytes_per_second) {
     const ByteRate bandwidth{bytes_per_second};
     SimNetwork& network = cluster_->network();
@@ -148,8 +149,8 @@ class SlowLinks : public ::testing::Test, private SimObserver {
                   [this] { Put(0, 100, [this] { PutAfterShortPauses(); }); });
   }
 
-  // Restarts a follower that has missed 4 MiB of state. The links carry 2 MiB/s and clients write 1 MiB/s, so the
-  // leader takes several new snapshots while it sends one.
+  // Restarts a follower that has missed 4 MiB of state and needs a snapshot. The links carry 2 MiB/s and clients write
+  // 1 MiB/s, so the leader takes several newer snapshots before the transfer ends.
   void ReturnUnderLoad() {
     settings_.snapshots.log_bytes = kMiB / 2;
     settings_.snapshots.keep_bytes = kMiB / 8;
@@ -269,7 +270,8 @@ TEST_F(SlowLinks, ALeaderWhoseDataChannelIsCutIsReplaced) {
   Put(0, 100);
   EXPECT_TRUE(RunUntil(5s, [&] { return safety_checker_.highest_commit() > committed; }));
   EXPECT_NE(cluster_->leader(), leader_);
-  // Ideally, failover takes five election timeouts: four until the leader gives up, and one until a follower campaigns.
+  // Compare with the ideal failover time of five election timeouts. The leader gives up leadership after four timeouts
+  // without replication, and a follower campaigns one timeout later.
   PrintRatio("seconds", Seconds(scheduler_.now() - begin), Seconds(5 * settings_.timings.election_timeout));
 }
 

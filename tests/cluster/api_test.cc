@@ -103,7 +103,7 @@ TEST_F(Api, ValuesOverOneMebibyteAre413) {
 }
 
 TEST_F(Api, EscapedValueOverTwoMebibytesIs413) {
-  // JSON encodes each of these control characters with six bytes, so the request body has 3 MiB.
+  // The value has only 512 KiB, but JSON escapes each of its bytes as six characters. The resulting 3 MiB are too much.
   EXPECT_EQ(cluster().Put(1, "escaped", std::string(size_t{1} << 19, '\x01')).status, 413);
 }
 

@@ -111,8 +111,8 @@ TEST_F(Backups, CorruptOrTruncatedBackupIsRejectedWithoutCreatingData) {
   }
 }
 
-// A node normally learns the cluster id from a log entry. Here that entry is compacted, so the node must learn the id
-// although it only receives a snapshot.
+// A node normally learns the cluster id from a log entry. In this test, compaction has removed that entry. The wiped
+// node receives a snapshot instead, and must still learn the id.
 TEST(Snapshots, NodeWithLostDirectoryInstallsSnapshotAndLearnsClusterId) {
   TestCluster cluster(3,
                       {"-election-timeout", "400", "-heartbeat", "80", "-snapshot-log-mib", "1", "-keep-log-mib", "0"});
@@ -149,7 +149,7 @@ TEST_F(Backups, StartWithoutRestoreIsSuggestedOnlyAfterCompleteRestore) {
     ASSERT_TRUE(Eventually([&] { return Ask(ports[1], "GET", "/keys/k49").status == 200; }));
   }
   EXPECT_THAT(RunToEnd(Restore(file, ports)).err, HasSubstr("start it without -restore"));
-  // A restore writes the identity file last, so an interrupted one leaves none.
+  // Simulate an interrupted restore by deleting the identity file, which a restore writes last.
   std::filesystem::remove(Path("new/identity"));
   const RunResult again = RunToEnd(Restore(file, ports));
   EXPECT_EQ(again.exit, 1);

@@ -94,7 +94,8 @@ TEST_F(HttpsCluster, ChangedCertificateIsUsedWithoutRestart) {
     return Ask(cluster_.http_port(1), "GET", "/healthz", "", milliseconds(2000), {}, trusting_the_new).status;
   };
   EXPECT_EQ(status(), 0);
-  // Let the nodes trust both certificate authorities from now on, so that they can still reach each other.
+  // Node 1 is about to get a certificate from a second authority. Make all nodes trust both authorities first, so that
+  // they can still reach node 1.
   files_.Write("ca.crt", files_.foreign.certificate() + files_.ours.certificate());
   files_.Write("node1", files_.foreign.Sign({.names = CertificateFiles::NamesOf("node1")}));
   EXPECT_TRUE(Eventually([&] { return status() == 200; })) << cluster_.ErrorOutput(1);

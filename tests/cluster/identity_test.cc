@@ -111,7 +111,7 @@ TEST(IdentityOfCluster, PeerAddressOfAnotherClusterDisturbsNeitherCluster) {
   EXPECT_TRUE(ours.process(3).running());
   EXPECT_EQ(ours.Get(3, "k").Field("value"), "ours");
   EXPECT_EQ(ours.Status(3).Field("term"), term);
-  // The new cluster still has a majority: it expects three nodes, and two of them work.
+  // The misconfigured cluster must accept writes too, because its nodes 1 and 2 are a majority without node 3.
   EXPECT_TRUE(Eventually([&] { return theirs.Put(1, "k", "theirs").status == 200; }));
 }
 

@@ -24,8 +24,8 @@ class TransferLeadership : public ::testing::Test {
   Answer Ask(int node, const std::string& to) {
     return cluster_.Ask(node, "POST", "/api/cluster/leader", "{\"id\":\"" + to + "\"}");
   }
-  // Asks `node` to transfer leadership to `to`. Retries on status 503, which a new leader returns until the transfer
-  // target has responded to it.
+  // Asks `node` to transfer leadership to the node `to`. Retries on status 503, because a newly elected leader refuses
+  // the transfer until it has heard from `to`.
   Answer AskUntilDone(int node, const std::string& to) {
     Answer answer;
     Eventually([&] { return (answer = Ask(node, to)).status != 503; });

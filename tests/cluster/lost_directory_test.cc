@@ -20,7 +20,8 @@ TEST(LostDirectory, NodeVotesAgainAfterItIsReplaced) {
   std::filesystem::remove_all(cluster.DataDirectory(wiped));
   ASSERT_EQ(cluster.Put(leader, "meanwhile", "v").status, 200);
 
-  // The cluster does not accept the node with its new data directory until an operator replaces the old member.
+  // The node restarts with an empty data directory. The cluster must reject it until an operator registers the new
+  // directory, which cluster.Replace does below.
   cluster.Start(wiped);
   EXPECT_TRUE(Eventually([&] {
     return cluster.ErrorOutput(wiped).find("replace it as a member of the cluster") != std::string::npos;

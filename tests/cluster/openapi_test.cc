@@ -56,8 +56,8 @@ class OpenApi : public ::testing::Test {
     return Ask(cluster_->http_port(1), method, target, body, kTimeout, headers);
   }
 
-  // Returns the path and query of the operation's example. The names of asset files contain a hash, so the name of an
-  // existing file is read from the dashboard's page.
+  // Returns the path and query to request for this operation, normally from its example in the OpenAPI document. Asset
+  // file names contain a hash that can change, so for /assets/{file} a real name is taken from the dashboard's HTML.
   static std::string TargetOf(const Operation& operation) {
     if (operation.path != "/assets/{file}") return operation.target;
     const std::string page = AskNode("GET", "/").body;
@@ -93,7 +93,8 @@ TEST_F(OpenApi, ResponsesMatchTheSpecWhileNodesAreDown) {
   alone.Start(1);
   ASSERT_TRUE(Eventually([&] { return alone.Status(1).status == 200; }));
   for (const Operation& operation : ServerApiSpec().operations()) {
-    // Test only the operations that collect data from all nodes, because they do not need a leader.
+    // There is no leader, so test only the /api/cluster operations that work without one. Operations that need a leader
+    // are recognized by their documented status 503.
     if (operation.path.rfind("/api/cluster", 0) != 0 || operation.Describes(503)) continue;
     const Answer answer = Ask(alone.http_port(1), operation.method, operation.target, operation.body);
     EXPECT_EQ(answer.status, 200) << operation.name();

@@ -56,7 +56,8 @@ class Remedy : public ::testing::Test {
   std::unique_ptr<Process> server_;
 };
 
-// Corrupts the last entry of a log. Peers cannot repair it, because no later entry proves what it contained.
+// Corrupts the last entry of a log file. The server cannot repair this from its peers: it would need an intact later
+// entry to verify that a peer's copy is the same entry.
 void CorruptLastEntry(const std::string& path) {
   std::string log = ReadFile(path);
   size_t last = 0;

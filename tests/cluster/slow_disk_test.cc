@@ -62,8 +62,8 @@ TEST_F(SlowDisks, LeaderWithStalledDiskStepsDown) {
   const int other = hung % 3 + 1;
   ASSERT_EQ(cluster.Put(other, "k", "before").status, 200);
   Syncs("600000 node" + std::to_string(hung));
-  // Writes still succeed, because the other two nodes are a majority. So only the leader itself can notice that its
-  // disk is stalled.
+  // The leader's disk is now stalled, but writes still succeed, because the two followers are a majority. The followers
+  // have no reason to start an election, so the leader must give up leadership by itself.
   ASSERT_EQ(cluster.Put(other, "k", "during").status, 200);
   ASSERT_TRUE(Eventually([&] {
     const auto leader = cluster.Leader();

@@ -113,7 +113,8 @@ TEST_F(Watch, WatchFromDiscardedIndexIs410) {
     EXPECT_EQ(cluster_.Ask(1, "GET", "/api/watch?from=" + from).status, 400) << from;
   }
   EXPECT_EQ(From(1, "", "nonsense")->status(), 400);
-  // After a restart, a node can report only the changes since its last snapshot.
+  // A restarted node no longer knows the changes before its last snapshot. Take a snapshot and restart node 1, so that
+  // a watch from index 1 must fail.
   ASSERT_EQ(cluster_.Put(1, "k", "v").status, 200);
   ASSERT_TRUE(cluster_.WaitForAgreement());
   ASSERT_EQ(cluster_.Ask(1, "POST", "/api/snapshot").status, 200);

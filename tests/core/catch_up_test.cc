@@ -1,5 +1,5 @@
-// Tests how committed entries are passed to the state machine, and which of them a restarted node must apply before it
-// has caught up.
+// Tests how committed entries are passed to the state machine. Also tests up to which index a restarted node must apply
+// entries to count as caught up.
 #include <gtest/gtest.h>
 
 #include "tests/core/driver.h"

@@ -30,7 +30,7 @@ class CoreChecker {
     uint64_t leadership_transfers = 0;  // number of leadership transfers to or from the node
   };
 
-  // `node` must be node a of a cluster of `servers` nodes. It must outlive the checker.
+  // `node` must have the id "a" and must outlive the checker. `servers` is the number of nodes in the cluster.
   CoreChecker(DrivenNode& node, size_t servers) : node_(node), term_(node.core().term()) {
     for (size_t i = 1; i < servers; ++i) peers_.emplace_back(1, static_cast<char>('a' + i));
   }
@@ -64,7 +64,7 @@ class CoreChecker {
   void Require(bool holds, const char* what) {
     if (!holds && violation_.empty()) violation_ = what;
   }
-  // Returns a pseudo-random number below `n`. It selects the entry for a spot check.
+  // Returns a pseudo-random number below `n`. Some checks use it to examine one random entry instead of the whole log.
   uint64_t Any(uint64_t n) { return (sample_state_ += 0x9E3779B97F4A7C15) % n; }
 
   const RaftCore& core() const { return node_.core(); }

@@ -64,8 +64,9 @@ class DrivenNode {
   // Tells the core that the oldest pending snapshot chunk is stored. `offset` is the number of snapshot bytes that are
   // now on disk, and `complete` says whether they are the whole snapshot.
   void StoreChunk(uint64_t offset, bool complete = true);
-  void Crash();                    // restarts the node; only the data on its disk remains
-  void LoseDirectory(bool joins);  // restarts the node with an empty disk
+  void Crash();  // restarts the node; only the data on its disk remains
+  // Restarts the node with an empty disk. If `joins` is true, the node starts as one that joins an existing cluster.
+  void LoseDirectory(bool joins);
   void BecomeLeader();
 
   // ---- State and output
@@ -82,7 +83,8 @@ class DrivenNode {
   Entries committed;
   std::vector<SnapshotChunk> chunks;
   std::vector<LogReadRequest> reads;
-  std::vector<LogPosition> loads;  // last included entry of each snapshot that the state machine had to load
+  // The snapshots that the core told the state machine to load, each given by the position of its last entry.
+  std::vector<LogPosition> loads;
   std::vector<RequestOutcome> outcomes;
   std::vector<NodeEvent> events;
 
@@ -122,8 +124,8 @@ std::vector<Message> MessagesAfterWrite(const Output& output);
 const AppendRequest& AppendIn(const Call& call);
 const VoteRequest& VoteIn(const Call& call);
 
-// Returns the default protections (switchable safety rules) with the given ones disabled. A mutation test may disable
-// more.
+// Returns the protections (safety rules that can be switched off) with the given ones turned off. For example:
+// Without(&Protections::pre_vote). Any protection that a mutation test has turned off stays off too.
 template <class... Switches>
 Protections Without(Switches... switches) {
   Protections protections = ProtectionsUnderTest();

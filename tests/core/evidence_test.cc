@@ -73,8 +73,8 @@ TEST(Evidence, OnlyANodeWithEvidenceGrantsVotesDespiteARecentHeartbeat) {
   EXPECT_EQ(unsuspecting.Ask(RequestVote({.term = 2, .candidate = "c"})), Denied(1));
 }
 
-// Node a suspects that the leader is dead, but loses its pre-vote because node c does not suspect that yet. When c
-// later starts its own pre-vote, a must still grant it.
+// Node a suspects that the leader is dead and asks for pre-votes. Node c refuses, because it still trusts the leader.
+// When c later asks for pre-votes itself, a must grant c's request.
 TEST(Evidence, ANodeThatLostAPreVoteStillGrantsOneToAnother) {
   auto a = FollowerOfB();
   a.Step(PeerFailureSuspected{"b"});

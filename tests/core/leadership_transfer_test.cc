@@ -97,7 +97,8 @@ TEST(LeadershipTransfer, ATargetThatCannotCampaignEndsTheTransferImmediately) {
   EXPECT_EQ(EventsOfType<LeadershipTransferEvent>(a.events).at(2).what, LeadershipTransferEvent::Phase::kRejected);
 }
 
-// A TimeoutNow call can fail although the target has received it and won the election.
+// The leader must continue the transfer when its TimeoutNow call fails. The target may have received the request
+// anyway, and may even have won the election.
 TEST(LeadershipTransfer, AFailedCallDoesNotEndTheTransferAndALateReplyDoesNotEndTheNextOne) {
   auto a = ElectedLeader();
   a.TransferLeadership("b");

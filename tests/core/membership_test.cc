@@ -220,7 +220,8 @@ TEST(Membership, ALearnerGetsTheLogButDoesNotCountForAQuorum) {
   EXPECT_EQ(a.core().commit(), Index{1});
   a.AnswerFrom("b", Accept(1));
   EXPECT_EQ(a.core().commit(), Index{2});
-  // Only d replies from now on. It is a learner, so the leader must step down.
+  // From now on only the learner d replies. Learners do not count towards a quorum, so the leader loses its quorum and
+  // must step down.
   for (int i = 0; i < 4; ++i) {
     a.Wait(milliseconds(50));
     a.AnswerFrom("d", Accept(1));
@@ -296,8 +297,8 @@ TEST(Membership, ALearnerDoesNotCampaign) {
   EXPECT_EQ(a.core().role(), Role::kFollower);
 }
 
-// Only node a has the configuration entry that removes a. No other node's log is up to date enough to win an election,
-// so a must still campaign. The simulator found this case.
+// Node a has an uncommitted entry that removes a from the cluster. Node b lacks that entry, so b still needs a's vote,
+// and cannot get it with a shorter log. Unless a campaigns, no leader is ever elected. The simulator found this case.
 TEST(Membership, Thesis4_2_2_ARemovedNodeCampaignsUntilItsRemovalIsCommittedButDoesNotCount) {
   auto a = Follower({.servers = 2, .log = "1:1 1:2=b/ab 1:3=b"});
   a.TimeOut();
@@ -366,7 +367,8 @@ TEST(Membership, ASnapshotSetsTheConfiguration) {
   EXPECT_EQ(a.core().configuration(), MembersOf("abd+e"));
 }
 
-// Installing the snapshot discards a log that contains an uncommitted membership change, so the change must be undone.
+// The follower's log contains an uncommitted membership change. Installing a snapshot discards that log. The snapshot
+// has no configuration of its own, so the follower must return to its initial configuration.
 TEST(Membership, ASnapshotWithoutAConfigurationRestoresTheInitialOne) {
   auto a = Follower({.log = "1:1 1:2=abd/abc"});
   ASSERT_EQ(a.core().configuration_index(), Index{2});

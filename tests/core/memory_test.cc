@@ -57,7 +57,8 @@ TEST(LogInMemory, KeepsEntriesThatAreNotDurable) {
   EXPECT_FALSE(a.core().log().IsInMemory(Index{4}));
 }
 
-// As long as a peer lacks entries, the leader will probably have to send them, so it keeps more of the log in memory.
+// While a peer lacks entries, the leader caches entries up to its memory limit, because it will probably have to send
+// them. Once all peers have caught up, it shrinks the cache to a quarter of that limit.
 TEST(LogInMemory, ShrinksToAQuarterOfTheLimitOnceAllPeersHaveTheEntries) {
   Limits limits;
   limits.bytes_in_memory = 4 * Log::kPerEntry;
@@ -65,13 +66,15 @@ TEST(LogInMemory, ShrinksToAQuarterOfTheLimitOnceAllPeersHaveTheEntries) {
   a.FinishWrites();
   a.AnswerFrom("c", Accept(2));
   EXPECT_EQ(a.core().log().first_in_memory(), Index{2}) << "b has not replied";
-  // FinishWrites also completes log reads. The leader is reading entry 1, which it has evicted from memory.
+  // The leader has evicted entry 1 from memory and is reading it back from disk. Complete that read. (Despite its name,
+  // FinishWrites also completes reads.)
   a.FinishWrites();
   a.AnswerFrom("b", Accept(2));
   EXPECT_EQ(a.core().log().first_in_memory(), Index{5});
 }
 
-// The leader needs its uncommitted entries in memory to know their total size.
+// A leader tracks the total size of its uncommitted entries. It subtracts each entry's size when the entry commits, so
+// the entry must stay in memory until then.
 TEST(LogInMemory, KeepsUncommittedEntriesOfALeader) {
   auto a = LeaderWithoutMemory();
   a.Propose("x");

@@ -36,8 +36,8 @@ MessageFuzzer::MessageFuzzer(uint64_t seed, bool tracing)
 std::string MessageFuzzer::Run(int steps) {
   for (int i = 0; i < steps && checker_.violation().empty(); ++i) {
     Step();
-    // Like a real node, call Step until the core has delivered all committed entries. The LogReadDone input is only a
-    // dummy.
+    // The core delivers committed entries in batches, one batch per input. Feed it a dummy input until it has delivered
+    // them all.
     while (core().HasCommittedEntries()) node_.Step(LogReadDone{.reader = "nobody", .entries = {}});
     if (tracing_) NoteEvents();
     checker_.Check();

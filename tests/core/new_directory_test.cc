@@ -1,5 +1,6 @@
-// Tests that a node with a new data directory may not vote until the cluster configuration contains the directory's id.
-// The node has lost the record of its earlier votes, so it could otherwise vote twice in a term.
+// Tests voting after a node has lost its data directory. The node has forgotten its votes, so it could vote twice in a
+// term. Each data directory therefore has an id, and the node may not vote until the cluster configuration lists its
+// new id.
 #include <gtest/gtest.h>
 
 #include <chrono>

@@ -86,7 +86,8 @@ TEST(FlowControl, AHeartbeatReplyDoesNotAcknowledgeTheAppendInFlight) {
   EXPECT_EQ(a.core().progress().at("b").match(), Index{1});
 }
 
-// Advances time while the peers answer only heartbeats. Returns the unanswered calls that carry data to peer b.
+// Advances time by `duration`. The peers answer heartbeats, but ignore calls that carry data. Returns the calls that
+// peer b ignored. If `writing` is true, the replies say that the peer is still writing to its disk.
 std::vector<Call> AnswerOnlyHeartbeats(DrivenNode& a, Duration duration, bool writing = false) {
   std::vector<Call> unanswered;
   for (const Time end = a.now() + duration; a.now() < end && a.core().role() == Role::kLeader; a.Wait(10ms)) {

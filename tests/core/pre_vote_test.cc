@@ -98,7 +98,8 @@ TEST(PreVote, ANodeThatWasCutOffDoesNotDeposeTheLeader) {
   for (const bool pre_vote : {true, false}) {
     Protections protections;
     protections.pre_vote = pre_vote;
-    // Disable leader stickiness, because it would keep the leader in office even without pre-vote.
+    // With stickiness, nodes reject vote requests while they have a live leader. Turn it off, so that this test shows
+    // the effect of pre-vote alone.
     protections.stickiness = false;
     VirtualCluster cluster({.protections = protections});
     cluster.Elect("a");

@@ -193,8 +193,8 @@ TEST(RandomWalks, WithEqualSeedsAreEqual) {
   EXPECT_EQ(one.trace(), two.trace());
 }
 
-// Proves that the random walks can find errors: if a protection is switched off, at least one of the seeds must violate
-// a property.
+// Proves that the random walks can find bugs. With one of Raft's safety rules switched off, at least one walk must
+// report a violation.
 TEST(RandomWalks, FindAViolationWithoutAProtection) {
   for (const auto protection : {&Protections::log_matching, &Protections::quorum_commit}) {
     Protections protections = Without(protection, &Protections::pre_vote, &Protections::stickiness);

@@ -15,7 +15,7 @@ int RoundTrips(DrivenNode& leader, DrivenNode& follower) {
   int trips = 0;
   for (; follower.log() != leader.log() && trips < 100; ++trips) {
     const auto calls = leader.TakeCallsTo("b");
-    // Return -1 if the leader breaks the rule that it sends exactly one append at a time while the logs differ.
+    // While the logs differ, the leader must send exactly one append at a time. The result -1 reports that it did not.
     if (calls.size() != 1) return -1;
     leader.Answer(calls[0], follower.Ask(calls[0].request));
   }

@@ -104,7 +104,8 @@ Limits WithDiskTimeout(Duration timeout) {
   return limits;
 }
 
-// Lets node a lead for `duration`. Its peers accept every append, but refuse to take over leadership.
+// Runs the leader `a` for `duration`. Its peers accept every append, but reject leadership transfers. `others` is the
+// disk space that the peers report.
 void Lead(DrivenNode& a, Duration duration, DiskSpace others = DiskSpace::kAvailable) {
   const AppendReply accepted{.term = a.core().term(), .success = true, .space = others};
   for (Duration passed{}; passed < duration && a.core().role() == Role::kLeader; passed += milliseconds(50)) {

@@ -216,8 +216,8 @@ TEST(InstallSnapshot, SlowsDownWhileClientsWrite) {
   }
 }
 
-// While the leader sends a snapshot, it keeps all later log entries. Otherwise the peer would need another snapshot as
-// soon as it has installed this one.
+// While a snapshot transfer makes progress, the leader keeps the entries after that snapshot (up to a limit), even if
+// it takes a newer one. Without these entries, the peer would need a second snapshot right after the first.
 TEST(InstallSnapshot, ANewerSnapshotDoesNotReplaceATransferThatMakesProgress) {
   auto a = Compacted();
   FindEmpty(a, "b");
@@ -425,8 +425,8 @@ TEST(LoadSnapshot, TheLastChunkChangesNothingIfTheLogHasCaughtUp) {
   EXPECT_EQ(a.log(), "1:1 1:2 1:3 1:4");
 }
 
-// A node becomes leader while it is receiving a snapshot. A leader already has all committed entries (§5.4.3). So if
-// the snapshot contains entries that the leader lacks, it is invalid.
+// A node becomes leader while it is receiving a snapshot that goes beyond its log. The node must not load the snapshot.
+// A valid snapshot contains only committed entries, and a leader already has all of those (§5.4.3).
 TEST(LoadSnapshot, ALeaderDoesNotLoadASnapshotWithEntriesThatItsLogLacks) {
   auto a = Follower({.log = "1:1 1:2"});
   a.Receive(ChunkOf("1:9", 1));

@@ -41,7 +41,8 @@ std::string EncodeAgain(const Command& command) {
   return "";
 }
 
-// Compares the contents of transactions. Command::operator== compares only their addresses.
+// Returns whether two commands are equal, including the contents of their transactions. Command::operator== is not
+// suitable, because it compares transactions by pointer.
 bool Same(const Command& a, const Command& b) {
   if ((a.transaction == nullptr) != (b.transaction == nullptr)) return false;
   if (a.transaction != nullptr && !(*a.transaction == *b.transaction)) return false;
@@ -117,7 +118,8 @@ void FuzzCommand(std::string_view input) {
 
 std::vector<std::string> CommandSeeds() {
   const auto entries = [](const std::vector<std::string>& commands) {
-    // The first input byte configures FuzzCommand. The value 9 selects 10-byte chunks and a snapshot after command 2.
+    // FuzzCommand derives its snapshot settings from the first input byte. With the value 9, it takes a snapshot after
+    // the second command and copies the snapshot in chunks of 10 bytes.
     std::string input(1, '\x09');
     for (const std::string& command : commands) AppendChunk(input, command);
     return input;

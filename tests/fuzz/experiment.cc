@@ -1,5 +1,5 @@
-// Fuzzes the documents that describe experiments. Valid ones can be written and parsed again, invalid ones are rejected
-// with a useful error, and a few short experiments are run.
+// Fuzzes the parser of failure experiments. A valid experiment must survive being serialized and parsed again. An
+// invalid one must be rejected with a useful error. A few short experiments are also run.
 #include <chrono>
 #include <string>
 #include <vector>
@@ -15,8 +15,8 @@
 namespace raftly::fuzz {
 namespace {
 
-// Running an experiment costs as much as parsing several hundred, so the fuzzer runs only one in this many small
-// experiments.
+// The fuzzer runs only one in 256 of the small experiments that it parses, because running is several hundred times
+// slower than parsing.
 constexpr size_t kRunOneOf = 256;
 constexpr int kFewNodes = 3;
 constexpr size_t kMaxActions = 8;

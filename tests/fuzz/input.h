@@ -1,4 +1,4 @@
-// Splits a fuzzer's input into the values that a target needs, from the beginning to the end.
+// Reads a fuzzer's raw input from front to back, as single bytes and strings for a fuzz target to use.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Fuzzes JSON request bodies: general documents, network fault rules and timings. Whatever is accepted can be written
-// and parsed again without a change.
+// Fuzzes the parsers of JSON request bodies: general documents, network fault rules and timings. Every accepted input
+// must stay the same when it is serialized and parsed again.
 #include <algorithm>
 #include <chrono>
 #include <string>

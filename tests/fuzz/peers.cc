@@ -123,7 +123,7 @@ class CoreFuzzer {
 
   void Receive(uint8_t kind, std::string_view bytes) {
     auto request = RequestOf(kind, bytes);
-    // RaftNode handles these requests, so they do not reach the core.
+    // Skip malformed requests. Also skip the request types that a real node handles in RaftNode, outside the core.
     if (!request || std::holds_alternative<ForwardRequest>(*request) ||
         std::holds_alternative<FetchEntriesRequest>(*request) ||
         std::holds_alternative<FetchSnapshotRequest>(*request)) {
@@ -147,8 +147,8 @@ class CoreFuzzer {
     node_.Step(CallDone{call.id, *std::move(reply)});
   }
 
-  // Completes at most one disk operation. CoreChecker runs after each step, and could not check a step that both loads
-  // a snapshot and commits entries.
+  // Completes at most one disk operation. With several, one fuzzing step could both load a snapshot and commit entries,
+  // and CoreChecker cannot check that combination.
   void RunDisk(uint8_t what) {
     if (node_.disk_is_busy() && what < 190) return what % 4 == 0 ? node_.StoreWrite() : node_.FinishWrite();
     if (!node_.reads.empty() && what < 195) return node_.FinishRead();

@@ -17,7 +17,8 @@
 
 #include "tests/fuzz/targets.h"
 
-// Only g++ defines this macro. Builds with clang use libFuzzer instead.
+// This function registers a callback that runs when AddressSanitizer aborts the test. Only g++ defines the macro below.
+// That is enough, because clang builds run the fuzz targets with libFuzzer.
 #ifdef __SANITIZE_ADDRESS__
 extern "C" void __sanitizer_set_death_callback(void (*callback)());
 #endif

@@ -26,12 +26,14 @@ constexpr WalOptions kOptions{.reserve_bytes = 64, .low_water_bytes = 64, .segme
 
 constexpr int kMaxFiles = 4;
 
-// The following three flags are bits of the fuzzer's second input byte.
-// Correct the checksums of all records before recovery.
+// The second byte of the fuzzer's input holds three flags, which control how the log is prepared for recovery.
+//
+// If set, the checksums of all records are made valid.
 constexpr uint8_t kRightChecksums = 1;
-// Correct the marker records, which state how much of the log was durable.
+// If set, the offsets in marker records are made valid. A marker record stores its own offset, and the offset up to
+// which the log was synced.
 constexpr uint8_t kRightMarkers = 2;
-// Write the log as several segment files instead of one file.
+// If set, the log is written as several segment files instead of one file.
 constexpr uint8_t kSegments = 4;
 
 // Walks through a fuzzed log and corrects its checksums, its marker records, or both, as `flags` specifies.

@@ -105,7 +105,8 @@ TEST(JsonDocument, RejectsDeepNestingAndTooManyValues) {
   EXPECT_THAT(ErrorOf(many + ",0]}"), HasSubstr("more than 200000 values"));
 }
 
-// Parses a JSON object with these members. Returns the name and value of each field except "n", or "invalid".
+// Parses a JSON object with these members. Returns the names and values of its fields, or "invalid" if parsing fails.
+// Omits the field "n", which the test below adds only to force the general parser.
 std::string Fields(const std::string& members) {
   const std::string text = "{" + members + "}";
   JsonDocument document(text);

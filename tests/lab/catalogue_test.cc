@@ -34,7 +34,8 @@ TEST(Catalogue, EveryFileContainsACompleteIncidentWithTheNameOfTheFile) {
   }
 }
 
-// The catalogue must describe 21 real-world incidents, identified by Incident::row. At least 18 must be runnable.
+// The real-world incidents are numbered from 1 to 21 (Incident::row). The catalogue must describe all of them, and have
+// a runnable experiment for at least 18.
 TEST(Catalogue, CoversAllIncidentsOfTheList) {
   std::set<int> described, runnable;
   for (const Incident& incident : Incidents()) {

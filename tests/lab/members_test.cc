@@ -86,7 +86,8 @@ TEST(MembershipActions, AChangeThatNamesTheLeaderIsSkippedIfThereIsNone) {
   EXPECT_THAT(EventsOf(result, "change"), IsEmpty());
 }
 
-// The added nodes are down during the experiment. The final checks pass because the runner starts all members first.
+// The added nodes n4 and n5 are down during the experiment. The checks at its end must still pass, because
+// RunExperiment starts all members before these checks.
 TEST(MembershipActions, AddingNodesThatAreNotRunningViolatesNoGuarantee) {
   const LabResult result = RunExperiment(
       Parsed(R"("nodes": 3, "spares": 2)", R"({"at_ms": 500, "do": "member", "node": "L", "learn": ["n4", "n5"]})"));
@@ -153,8 +154,8 @@ TEST(MembershipActions, AreRepeatableAndDoNotChangeEarlierEvents) {
   EXPECT_FALSE(other.has_violation());
 }
 
-// Runs the incident with all protections on, unless a mutation test disables some. Returns an empty string if the
-// failure was prevented, and otherwise a description of what went wrong.
+// Runs the named incident from the lab's catalogue with all protections on, except those that a mutation test disables.
+// Returns "" if the protections prevented the incident, and otherwise a description of what went wrong.
 std::string AnomalyOfIncident(const char* incident) {
   Experiment experiment = FindIncident(incident)->experiment;
   const Protections protections = ProtectionsUnderTest();

@@ -1,4 +1,4 @@
-// Tests the lab's own HTTP server, which needs no cluster, and the lab's pages that are saved as single files.
+// Tests the lab's HTTP server, which runs without a cluster, and the export of an experiment as a self-contained page.
 #include "lab/serve.h"
 
 #include <gmock/gmock.h>

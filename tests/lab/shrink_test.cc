@@ -58,7 +58,8 @@ TEST(Shrink, FailsIfTheExperimentViolatesNoGuarantee) {
   EXPECT_TRUE(absl::IsFailedPrecondition(Shrink(FindIncident("ack-before-quorum")->experiment).status()));
 }
 
-// Uses the random clients and faults of a simulator seed that violates a guarantee.
+// This experiment lists no actions. Instead, "swarm": 6 generates the random clients and faults of simulator seed 6,
+// which lead to a violation.
 TEST(Shrinking, ShortensARandomExperiment) {
   const auto failing = ParseExperiment(
       R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 10000, "swarm": 6, "off": ["vote_persistence"], "actions": []})");

@@ -39,7 +39,8 @@ TEST(Swarm, FindsTheSameViolationsAsTheSimulator) {
     Experiment experiment = SwarmOf(seed, settings.nodes, {"vote_persistence"});
     experiment.duration = settings.chaos_duration;
     const LabResult here = RunExperiment(experiment);
-    // The simulator and the lab end the faults in different ways, so compare only violations before the faults end.
+    // Compare only safety violations that occur while faults are being injected. After that, the two runs differ,
+    // because the simulator and the lab heal the faults in different ways.
     if (simulated.verdict != Verdict::kSafety || simulated.simulated >= settings.chaos_duration) continue;
     ++found;
     const auto promises = std::find_if(here.verdicts.begin(), here.verdicts.end(),
@@ -91,7 +92,7 @@ TEST(Swarm, SimulatorPrintsASeedAsAnExperiment) {
   EXPECT_THAT(experiment->off, UnorderedElementsAre("match_proposal_term", "pre_vote"));
 }
 
-// With `--members always`, raftly-sim changes the members in every run, not only with some seeds.
+// Normally the seed decides whether a simulator run includes membership changes. `--members always` forces them.
 TEST(Swarm, WithMembershipChangesFindsTheSameViolationsAsTheSimulator) {
   const test::RunResult printed =
       test::RunToEnd({absl::StrCat(RAFTLY_BIN_DIR, "/raftly-sim"), "--seed", "4", "--members", "always", "--without",

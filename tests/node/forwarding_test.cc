@@ -67,7 +67,7 @@ TEST_F(Forwarding, ManySimultaneousWritesEachGetTheirOwnResult) {
   const Time deadline = cluster_.at(follower_).loop.Now() + kTimeout;
   std::vector<std::promise<absl::StatusOr<Applied>>> promises(kMany);
   for (int i = 0; i < kMany; ++i) {
-    // Some commands are so large that several of them do not fit into one message.
+    // Make every 500th command large, so that the follower cannot forward all commands in one message.
     node.Propose(absl::StrCat(i, std::string(i % 500 == 0 ? 900'000 : 10, 'x')), deadline,
                  [&promise = promises[i]](absl::StatusOr<Applied> applied) { promise.set_value(std::move(applied)); });
   }
@@ -118,7 +118,7 @@ class Features : public ::testing::Test {
  protected:
   static constexpr uint32_t kNew = 1;
 
-  // Starts three nodes. If `all_new` is false, node3 does not support the new feature.
+  // Starts three nodes. Node1 and node2 support the feature kNew; node3 supports it only if `all_new` is true.
   void Start(bool all_new) {
     for (const NodeId& id : cluster_.ids()) {
       if (cluster_.running(id)) cluster_.Stop(id);

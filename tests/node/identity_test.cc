@@ -240,7 +240,8 @@ TEST_F(IdentifiedCluster, NodesAgreeOnAnIdAndKeepIt) {
   EXPECT_EQ(cluster_.at(leader).node.status().cluster_id, agreed);
 }
 
-// A node's log can become corrupt before the node has learned the cluster id.
+// A node's log can become corrupt before the node has learned the cluster id. So peers must answer a member's request
+// for entries even if the request has no cluster id.
 TEST_F(IdentifiedCluster, AMemberThatDoesNotKnowTheClusterIdGetsEntriesForARepair) {
   Restart();
   AgreedId();

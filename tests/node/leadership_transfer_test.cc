@@ -82,7 +82,8 @@ TEST_F(LeadershipTransfer, ASecondTransferToAnotherNodeAlreadyExists) {
     server.node.TransferLeadership(follower_, server.loop.Now() + kTimeout, report(first));
     server.node.TransferLeadership(other, server.loop.Now() + kTimeout, report(second));
   });
-  // The first transfer may fail, because its target has not replied to the leader yet. Then the second one may succeed.
+  // Expect the second transfer to be rejected only if the first one succeeded. The first can fail immediately, if its
+  // target has not replied to the leader yet.
   const absl::Status result = second.get_future().get();
   if (first.get_future().get().ok()) {
     EXPECT_TRUE(absl::IsAlreadyExists(result)) << result;

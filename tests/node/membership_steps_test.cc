@@ -106,8 +106,8 @@ TEST(ReplaceMember, ANewNodeReplacesTheOldOneInOneJointChange) {
               ::testing::ElementsAre("a,b,c, learners d", "a,b,d, outgoing a,b,c", "a,b,d"));
 }
 
-// When a member gets a new data directory, its old directory must leave the configuration first. Otherwise the same
-// server could vote twice.
+// A member that has a new data directory must first be removed from the configuration, and then added again. Otherwise
+// the same server could vote twice, once with each directory.
 TEST(ReplaceMember, ANewDirectoryIsAddedOnlyAfterTheOldOneIsRemoved) {
   const auto members = ReplaceMember(Abc(), "c", "c", At("c"));
   ASSERT_EQ(Error(members), "none");
@@ -165,8 +165,8 @@ TEST(Changes, OfUnknownNodesAreRejected) {
   EXPECT_TRUE(absl::IsAlreadyExists(ReplaceMember(Abc(), "a", "b", At("b")).status()));
 }
 
-// A new cluster must record the incarnations (data directory ids) of all members in one step. If it recorded only some,
-// it would reject the other members.
+// The configuration of a new cluster must record the incarnations (data directory ids) of all members in one step. If
+// it recorded only some, the members without a recorded incarnation would be rejected.
 TEST(NextMembershipStep, TheFirstIncarnationsAreRecordedAllTogether) {
   Members first = Abc();
   for (auto& [node, member] : first.nodes) member.incarnation.clear();

@@ -103,8 +103,8 @@ TEST_F(MembershipTest, ANodeThatLostItsDirectoryMayVoteAgainOnceItIsReplaced) {
   EXPECT_THAT(cluster_.WaitForAgreement(written_.size()), IsSupersetOf(written_));
 }
 
-// The leader sometimes starts a membership change on its own. Clients cannot foresee that, so a change that a client
-// requests meanwhile must wait instead of failing.
+// A membership change that is requested while another one is uncommitted must wait instead of failing. Clients cannot
+// avoid such overlaps, because the leader also starts changes on its own.
 TEST_F(MembershipTest, AChangeWaitsUntilTheCurrentConfigurationIsCommitted) {
   const auto add_learner = [](const std::string& node) {
     return [node](Members now) {
@@ -135,7 +135,7 @@ TEST_F(MembershipTest, ALeaderCanRemoveItselfAndAnotherNodeTakesOver) {
   rest.erase(leader);
   cluster_.WaitForMembers(rest);
   Write(5, 10);
-  // Allow repeated commands: if the outcome of a write is unknown, Write sends it again.
+  // Check for a superset, because a command may be applied twice: Write sends it again if its outcome is unknown.
   EXPECT_TRUE(Eventually([&] {
     const auto commands = cluster_.at(*rest.begin()).state.commands();
     return ::testing::Value(commands, IsSupersetOf(written_));

@@ -288,8 +288,8 @@ TEST(RaftNode, AFullDiskThatOnlyASyncDetectsStopsTheNodeAndIsReported) {
   disk.syncs_fail = true;
   EXPECT_TRUE(Eventually([&] { return watcher.fatal == 1; }));
   disk.syncs_fail = false;
-  // Retry until requests fail with the expected error, because the event loop learns of the disk failure later than the
-  // observer.
+  // Proposals must now fail with Unavailable. Retry until they do, because `watcher` is told of the disk failure before
+  // the node's event loop is.
   EXPECT_TRUE(Eventually([&] {
     std::promise<absl::Status> completed;
     server.node.Propose("x", server.loop.Now() + kTimeout,
@@ -330,7 +330,8 @@ TEST(RaftNode, FailedCallsAreReportedOneAtATimeWhereverTheyFail) {
   NodeConfig config = directory.config("node1");
   directory.Stop("node1");
   config.core.peers = {"nobody"};
-  // Disable pre-vote, so that the node sends real vote requests. These are sent, and fail, on the disk thread.
+  // Disable pre-vote, so that the node sends real vote requests. The disk thread sends them after syncing the vote.
+  // They fail because the peer does not exist, so the disk thread calls the observer, too.
   config.core.protections.pre_vote = false;
   Server server(network, disk, config, 1, &watcher);
   ASSERT_TRUE(server.node.Start().ok());

@@ -310,7 +310,8 @@ class RepairFromPeers : public ::testing::Test {
   void Write(size_t count) {
     for (size_t i = 0; i < count; ++i) cluster_.ProposeUntilDone("command " + std::to_string(written_++) + ".");
   }
-  // Writes `count` commands with at least two syncs, so that intact records follow if a test corrupts the first ones.
+  // Writes `count` commands, the last one with a separate sync. If a test then corrupts an earlier command, the intact
+  // records after it show that the damage is not an interrupted write.
   void WriteInBatches(size_t count) {
     Write(count - 1);
     cluster_.WaitForAgreement(written_);
@@ -402,7 +403,8 @@ TEST_F(RepairFromPeers, IfAllSnapshotsAreCorruptThatOfAPeerReplacesThem) {
   ExpectRepaired("node3");
 }
 
-// The node needs its peers for the repair, but their names are stored only in its corrupt snapshots.
+// A node that joined the cluster later knows its peers only from its snapshots, once its log is compacted. Even if the
+// snapshots are corrupt, it must read the peers' names from them to ask for a repair.
 TEST_F(RepairFromPeers, ANodeThatJoinedAsksTheMembersThatItsCorruptSnapshotsName) {
   NodeCluster cluster(3, nullptr, /*members_may_change=*/true);
   ASSERT_TRUE(cluster.StartToJoin("node4").ok());

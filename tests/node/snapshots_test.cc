@@ -149,8 +149,8 @@ class SnapshotsTaken : public ::testing::Test {
 
 TEST_F(SnapshotsTaken, DoesNotPauseWithoutWrites) { EXPECT_EQ(Make({}, /*writes=*/false), 10ms); }
 
-// The snapshot is saved in ten slices, each followed by a 20 ms pause. Two slices are in progress at a time, so the
-// total is about 100 ms.
+// The snapshot is saved in ten slices. Each takes 1 ms and is followed by a 20 ms pause. The node works on two slices
+// at a time, so their pauses overlap and the total is about 100 ms.
 TEST_F(SnapshotsTaken, PausesWhileClientsWrite) {
   const Duration took = Make({.pause_factor = 20}, /*writes=*/true);
   EXPECT_GE(took, 80ms);
@@ -282,8 +282,8 @@ TEST_F(SnapshotsReceived, ANewTransferKeepsNothingOfThePreviousOne) {
   EXPECT_EQ(machine_.state, "bbbbbbbb");
 }
 
-// The state machine does not support the version of this snapshot. The loader must still count the bytes that it
-// receives.
+// The loader fails because the snapshot's version is too new. Its size() must still count every byte that it was fed,
+// because the node uses size() as the offset at which to continue reading the snapshot.
 TEST_F(SnapshotsReceived, AFailedLoaderStillCountsTheBytes) {
   const std::string file = FileOf("abcdef");
   StateLoader loader(machine_, {"letters", 0}, kReceivedAt.index, "the snapshot received");

@@ -120,8 +120,8 @@ TEST_F(LogRepairTest, EntriesBetweenTwoCorruptRangesAreFetchedToo) {
   EXPECT_EQ(Open(files_).entries, six_);
 }
 
-// A new leader overwrote entries 2 to 4. The record of the new entry 2 is corrupt, so the file no longer shows that the
-// old entry 2 is obsolete.
+// A new leader overwrote entries 2 to 4. The record of the new entry 2 is corrupt, so the old entries 2 to 4, which are
+// still in the file, look valid. The repair must replace them with the peer's entries.
 TEST_F(LogRepairTest, EntriesReplacedWithinCorruptRangeAreReplacedAgain) {
   Entries now{E(1, 1), E(2, 2, "b2"), E(3, 2, "b3"), E(4, 2, "b4"), E(5, 2, "b5")};
   {
@@ -295,7 +295,8 @@ TEST_F(LogRepairTest, CrashAtAnyStepLeavesCorruptOrRepairedLog) {
 
 // ---- Corruption at every position -----------------------------------------------------------------------------------
 
-// Fixture that writes a log of several files and overwrites entries repeatedly. `all_` holds the resulting entries.
+// Fixture for a log that spans several files, and in which new leaders have overwritten entries twice. `all_` holds the
+// entries of the final log.
 class EveryBit : public LogRepairTest {
  protected:
   void WriteHistory() {

@@ -43,7 +43,7 @@ TEST(EntryOffsetIndex, HasLocationWhereEntriesWereReplaced) {
 TEST(EntryOffsetIndex, HasOneLocationPer64KiBOfSmallEntries) {
   wal::EntryOffsetIndex entry_offsets;
   for (uint64_t index = 1; index <= 3000; ++index) entry_offsets.Add(Index{index}, index * 100);
-  // The index stores one file offset per 64 KiB. With 100-byte entries, the second offset is that of entry 657.
+  // EntryOffsetIndex stores one file offset per 64 KiB. Entry 657 is the first that lies at least 64 KiB after entry 1.
   EXPECT_EQ(entry_offsets.Find(Index{1})->end->index, Index{657});
 }
 

@@ -161,7 +161,7 @@ class History {
   WalOptions options_;
   FaultyFiles files_;
   std::optional<Wal::OpenResult> opened_;
-  // The possible states of the log after a crash: first the last synced state, then one more for each later record.
+  // All contents that the log may have after a crash. Element i is the synced log plus the first i unsynced records.
   std::vector<Contents> possible_ = {{}};
   uint64_t term_ = 0;
   Index snapshot_index_;  // index of the last entry that a snapshot covers

@@ -77,7 +77,8 @@ void ExpectRejected(const std::string& damaged, uint64_t record_offset) {
   EXPECT_EQ(files.writes + files.syncs, 0);
 }
 
-// Returns the offset up to which the log is known to be durable, according to its last marker record.
+// Returns how many bytes of the log are known to be synced. The log must end with a marker record, which stores this
+// number.
 uint64_t ProvenIn(const std::string& bytes, const std::map<uint64_t, Contents>& by_end) {
   const auto record = wal::Parse(wal::ReadFrame(bytes, std::prev(by_end.end(), 2)->first)->data);
   return std::get<wal::Marker>(*record).synced_to;
@@ -233,8 +234,8 @@ TEST(WalRecovery, DecreasingTermIsRejected) {
 }
 
 TEST(WalRecovery, MisplacedMarkerWithValidChecksumIsRejected) {
-  // The marker record contains a wrong offset, but its checksum is correct. An interrupted write cannot cause that, so
-  // the log must be rejected.
+  // A marker record stores its own file offset. Here that offset is wrong, but the checksum is correct. An interrupted
+  // write cannot cause that, so the log must be rejected.
   const std::string good = Golden("raftly.wal.hex");
   ExpectRejected(good + Record(wal::Marker{.offset = 7, .synced_to = 0}), good.size());
 }
@@ -248,8 +249,8 @@ TEST(WalRecovery, CopiedMarkerIsNoProofOfSync) {
   EXPECT_EQ(files.Contents(kLog), good);
 }
 
-// Logs of the original Go implementation lack Raftly's marker records and must be rejected. Recovery must not mistake a
-// very short Go log for an interrupted write and truncate it.
+// A log written by the original Go implementation must be rejected. It is recognized by its lack of marker records.
+// Even if such a log is very short, recovery must not mistake it for an interrupted write and truncate it.
 TEST(WalRecovery, LogWithoutMarkersIsRejectedAsAnotherProgramsLog) {
   const std::string bytes = Golden("go.wal.hex");
   uint64_t end = 0;
@@ -287,7 +288,8 @@ TEST(WalRecovery, EmptyOrZeroedFileIsAnEmptyLog) {
   }
 }
 
-// Returns a log whose last command has a flipped bit. No marker record follows to prove that the command was durable.
+// Returns a log whose last command has a flipped bit. The marker record that declared this command durable is cut off,
+// so the damage looks like an interrupted write.
 std::string WithDamagedCommand() {
   std::string log = Golden("raftly.wal.hex");
   log.resize(ProvenIn(log, ContentsByEnd(log)));

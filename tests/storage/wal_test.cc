@@ -192,8 +192,8 @@ TEST(Wal, FailedWriteIsFinal) {
   EXPECT_EQ(opened.log->Sync(), failure);
 }
 
-// Normally Reserve detects that the disk is full, and the log stays usable. If only a write or sync detects it, all
-// later operations must fail, too.
+// A full disk is normally detected in advance by Reserve, and the log stays usable. But once a write or sync has failed
+// on a full disk, all later operations must fail, too.
 TEST(Wal, FullDiskReportedByWriteIsFinal) {
   FaultyFiles files;
   auto opened = Open(files);
@@ -226,7 +226,7 @@ TEST(Wal, SpaceIsPreallocatedInSteps) {
   const uint64_t end = opened.log->stats().end;
   ASSERT_TRUE(opened.log->Reserve(10).ok());
   EXPECT_EQ(opened.log->stats().reserved, end + 1000);
-  // This leaves exactly low_water_bytes (100) of preallocated space, so the file does not grow yet.
+  // The file grows when fewer than low_water_bytes (100) would remain preallocated. Reserving 900 leaves exactly 100.
   ASSERT_TRUE(opened.log->Reserve(900).ok());
   EXPECT_EQ(opened.log->stats().reserved, end + 1000);
   ASSERT_TRUE(opened.log->Reserve(901).ok());
@@ -245,7 +245,7 @@ TEST(Wal, SyncIntoPreallocatedSpaceDoesNotGrowTheFile) {
 
 TEST(Wal, FullDiskAcceptsOnlyRecordsThatFit) {
   FaultyFiles files;
-  // Open writes one marker record. The disk then gets room for that record plus 300 bytes.
+  // Leave 300 bytes free on the disk, after the marker record that Open writes at the start of a new log.
   auto opened = Open(files);
   files.capacity = wal::kMarkerRecordBytes + 300;
   EXPECT_TRUE(opened.log->Reserve(200).ok());

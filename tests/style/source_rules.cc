@@ -260,7 +260,8 @@ std::string CodeOf(std::string_view text) {
         } else if (rest[0] == '"') {
           in = In::kString;
         } else if (rest[0] == '\'' && (i == 0 || std::isalnum(static_cast<unsigned char>(text[i - 1])) == 0)) {
-          in = In::kCharacter;  // the condition above excludes digit separators, as in 1'000'000
+          // An apostrophe begins a character literal, unless it is a digit separator, as in 1'000'000.
+          in = In::kCharacter;
         }
         break;
       case In::kLineComment:

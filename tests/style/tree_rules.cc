@@ -34,8 +34,8 @@ struct TypeDefinition {
   size_t line;
 };
 
-// Adds all types that are defined directly in a named namespace. Types in anonymous namespaces may have the same name
-// as types in other files.
+// Adds to `types` each type that `code` defines directly in a named namespace. Skips anonymous namespaces, because
+// their types cannot clash with those of other files.
 void FindTypes(const std::string& path, std::string_view code,
                std::map<std::string, std::vector<TypeDefinition>>& types) {
   static const std::regex opens_namespace(R"(\bnamespace\s+([\w:]+)\s*$)");
@@ -109,7 +109,8 @@ class DrawFinder {
     // Whether the next call is chained to the last random number call, as in Draw().Draw(). Chained calls have a
     // defined order.
     bool object = false;
-    // Name of the function that was last called or declared directly inside the current brackets.
+    // The function name last seen at this nesting level. If a block of code follows, it is taken as that function's
+    // body.
     std::string function;
     const auto draw = [&](size_t at) {
       if (drawn && !object) found_.push_back(at);
@@ -143,7 +144,8 @@ class DrawFinder {
           if (inside.draws) draw(begin);
           continue;
         }
-        // Ignore the body of a lambda that is passed as an argument. It does not run while the arguments are evaluated.
+        // A block of code inside parentheses is the body of a lambda argument. Ignore it, because it does not run while
+        // the arguments are evaluated.
         if (close == ')') continue;
         if (inside.draws && !function.empty()) drawing_.insert(function);
         part.draws |= inside.draws;
@@ -184,7 +186,8 @@ class DrawFinder {
     return c == ':' ? !doubled : (c == '&' || c == '|') && doubled;
   }
 
-  // Whether the call of `word` at `begin` draws a random number. Its arguments have already been read.
+  // Whether the call of the function `word` at offset `begin` generates a random number. `at_` must already point past
+  // the call's arguments.
   bool IsDraw(const std::string& word, size_t begin, bool has_arguments) const {
     const bool of_object = begin > 0 && (code_[begin - 1] == '.' || code_[begin - 1] == '>');
     if (of_object) return word == "Below" || word == "Between" || word == "Chance";

@@ -25,8 +25,8 @@ class FaultyFiles : public FileSystem {
   bool fail_writes = false;
   bool fail_syncs = false;
   bool fail_one_sync = false;  // fails the next sync only; a retry succeeds
-  // If true, writes fail with "no space left" even in reserved space. If fail_syncs is also true, syncs fail with that
-  // error instead.
+  // If true, writes fail with "no space left", even in reserved space. If fail_syncs is also true, writes succeed and
+  // syncs fail with "no space left".
   bool enospc_on_write = false;
   // The simulated power fails after this many modifying operations, and all later ones return errors. A negative value
   // disables the failure.

@@ -26,7 +26,9 @@ constexpr auto kAborted = absl::StatusCode::kAborted;
 
 Request Heartbeat() { return Append("a"); }
 Request EntryOf(size_t bytes) {
-  const Term term{bytes};  // entries with the same index and term must be equal, so vary the term by size
+  // Use the size as the term. All these entries have index 1, and Raft requires that different entries at the same
+  // index have different terms.
+  const Term term{bytes};
   return AppendRequest{
       .term = term, .leader = "a", .entries = {{.index = {1}, .term = term, .data = Bytes(std::string(bytes, 'x'))}}};
 }
@@ -116,7 +118,9 @@ TEST_F(GrpcLinkTest, HeartbeatsAloneSufficeToDetectADeadLeader) {
   Start();
   b_.SetPeers({{"a", ":" + std::to_string(a_->bound_port())}});
   ASSERT_EQ(RoundTrip(Heartbeat()), kOk);
-  link_->Freeze(SlowLink::kToTarget);  // b must not see the stream break before a has closed its port
+  // When the stream breaks, b checks whether a's port refuses connections. Freeze the link, so that b notices the break
+  // only after that port is closed.
+  link_->Freeze(SlowLink::kToTarget);
   a_.reset();
   link_.reset();
   EXPECT_EQ(codes_.Take(), kUnavailable);
@@ -129,14 +133,15 @@ TEST_F(GrpcLinkTest, LargeAndEmptyChunksInFlightArriveInOrder) {
   for (uint64_t i = 0; i < 20; ++i) ASSERT_TRUE(arrived_.Take().value().request == chunk(i)) << i;
 }
 
-// When too many requests are unanswered, the next one waits and is then handled by the thread that sends a reply. The
-// transport's own thread must not handle a later request meanwhile.
+// The receiver holds back a request while 256 earlier ones are unanswered. The thread that next sends a reply then runs
+// the handler for that request. Until the handler returns, the transport's own thread must not handle a later request.
 TEST_F(GrpcLinkTest, RequestIsNotOvertakenWhileAnotherThreadHandlesIt) {
   constexpr uint64_t kLimit = 256;
   std::vector<Arrived> held;
   before_arrival_ = [&](const Request& request) {
     if (request != Chunk(kLimit, 0)) return;
-    held[1].reply(InstallSnapshotReply{});  // drops below the limit of unanswered requests
+    // Finish two more requests, so that the limit on unanswered requests no longer holds back the last one.
+    held[1].reply(InstallSnapshotReply{});
     held[2].reply = nullptr;
     EXPECT_FALSE(arrived_.Take(50ms));
   };

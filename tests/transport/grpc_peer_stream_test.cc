@@ -230,8 +230,8 @@ TEST_F(PeerStreamTest, ServerStopsReadingAtTheLimitOfUnansweredMessages) {
   for (uint64_t i = 1; i <= kMany; ++i) EXPECT_EQ(NextCode().second, kOk);
 }
 
-// A network rule can drop the reply to a message. Then this message must no longer count towards the limit of
-// unanswered messages.
+// A receiver stops reading the stream when too many requests are unanswered. A request whose reply is discarded, as by
+// an injected network fault, must no longer count as unanswered.
 TEST_F(PeerStreamTest, DroppedRepliesDoNotBlockTheStream) {
   constexpr uint64_t kDropped = 600;
   for (uint64_t term = 1; term <= kDropped; ++term) {

@@ -49,7 +49,8 @@ struct ResolverTest : testing::Test {
                                             result.Put({peer, std::move(target)});
                                           });
   }
-  // Repeats the lookup, as failed calls would do, until the resolver reports a new target.
+  // Keeps asking the resolver to look up peer b again, as the transport does after failed calls. Returns the next
+  // address that the resolver reports.
   std::string NextTarget() {
     while (true) {
       resolver->ResolveAgain("b");

@@ -121,8 +121,8 @@ TEST_F(GrpcTls, ReplacedCertificatesApplyToNewConnectionsOnly) {
   const auto own = Credentials(authority, authority.Sign({.names = "DNS:a"}));
   Voter a(own, {{"b", b.address()}});
   ASSERT_TRUE(a.Ask("b", AppendOf("a")).ok());
-  // Node b does not trust the new certificate of a. The open stream must continue, but new connections must be
-  // rejected.
+  // Switch node a to a certificate that node b does not trust. The open stream must keep working, but b must reject new
+  // connections.
   const Signed strange = foreign.Sign({.names = "DNS:a"});
   ASSERT_TRUE(own->Replace({strange.certificate, strange.key, authority.certificate()}).ok());
   absl::Status as_new;

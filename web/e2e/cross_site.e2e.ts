@@ -48,7 +48,8 @@ beforeEach(async () => {
     )
     .toBe(200);
   theirs = await context.newPage();
-  // For a browser, localhost and 127.0.0.1 are different sites. Different ports of one host would be the same site.
+  // Load the attacker's page from localhost, which browsers treat as a different site from the cluster's 127.0.0.1. A
+  // different port alone would not make it a different site.
   await theirs.goto(`http://localhost:${(elsewhere.address() as AddressInfo).port}/`);
 });
 afterEach(() => context.close());

@@ -86,7 +86,7 @@ it("groups the catalogue by rule and by system", async () => {
 
 it("runs a random seed of the simulator, whose faults are in the trace", async () => {
   await open("/lab/free");
-  // Let the page choose 4 as its random seed.
+  // Stub Math.random, so that the "Surprise me" button always picks seed 4.
   await page.addInitScript(() => {
     Math.random = () => 3.5e-6;
   });
@@ -269,7 +269,7 @@ it("shows the server's error", async () => {
   await page.reload();
   await page.getByRole("alert").waitFor();
   await expect.poll(() => page.getByRole("alert").textContent()).toContain('field "format" must be 1');
-  // The console must contain no errors except the failed request, which browsers always log.
+  // The server rejected the experiment with status 400, which the browser logs. No other error is allowed.
   expect(pageErrors.every((line) => line.includes("400"))).toBe(true);
   pageErrors.length = 0;
 });

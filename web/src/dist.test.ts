@@ -13,7 +13,7 @@ const PAGES = [
   { page: "lab", html: "lab.html" },
 ];
 
-// The lazy script contains some tabs of the dashboard. It loads after the rest of the page.
+// The "lazy script" holds the dashboard tabs that are loaded after the rest of the page (app/lazyTabs.ts).
 it("has one script and one style sheet per page, and one lazy script, all named by their content", () => {
   expect(assets.map((name) => name.replace(/[0-9a-f]{8}/, "#")).sort()).toEqual([
     "dashboard-#.css",

@@ -97,7 +97,7 @@ void LogWriter::Run(const std::shared_ptr<State>& state) {
       lines.swap(state->waiting);
       state->writing = true;
       const uint64_t unreported = state->dropped - std::exchange(state->reported, state->dropped);
-      // Report the number of dropped lines after the queued lines, because the dropped ones were newer.
+      // Append the notice about dropped lines last. This keeps the log in order, because the queued lines are older.
       if (unreported > 0) lines += state->notice(unreported);
     }
     state->WriteOut(lines);

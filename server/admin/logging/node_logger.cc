@@ -88,8 +88,8 @@ void NodeLogger::OnStep(Time now, const RaftCore& core) {
   std::vector<NodeId> responded;
   for (const auto& [peer, progress] : core.progress()) {
     const auto failed = unreachable_.find(peer);
-    // A recent last_contact does not prove that a peer is reachable, because a new leader sets it before any reply
-    // arrives. So skip peers that have not answered an append in this term.
+    // Skip peers that have not answered an AppendEntries request in this term. Their last_contact() proves nothing,
+    // because a new leader initializes it before any reply arrives.
     if (failed == unreachable_.end() || !progress.confirmed()) continue;
     if (progress.last_contact() > failed->second) responded.push_back(peer);
   }

@@ -188,7 +188,7 @@ void NodeMetrics::OnMembersChanged(const Members& members) {
   peers_ = std::move(peers);
 }
 
-// If a removed peer joins again, its counters continue from their old values.
+// Creates the metrics for `peer`. If it was a member before, the registry returns its old counters with their values.
 NodeMetrics::Peer NodeMetrics::AddPeer(const NodeId& peer) {
   const prometheus::Labels labels = {{"peer", peer}};
   return {.id = peer,

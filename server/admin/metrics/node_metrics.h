@@ -80,8 +80,8 @@ class NodeMetrics : public NodeObserver {
   void StopLeading();
   void CountFailure(const NodeId& peer, size_t kind);
 
-  // Prometheus reads the gauges in the order of their creation. The applied index is read first, so that it never
-  // appears to be above the committed index.
+  // Keep applied_index_ before committed_index_. Gauges are read in the order of their creation, and in the opposite
+  // order a scrape could show an applied index above the committed index.
   prometheus::Gauge& applied_index_;
   prometheus::Gauge& committed_index_;
   prometheus::Gauge& recovery_duration_;

@@ -134,8 +134,9 @@ std::shared_ptr<const TokenTable> AccessControl::Tokens() const {
   return tokens_;
 }
 
-// Authenticates another node by its TLS certificate, and returns nullptr if the sender is not a node. Returns the
-// client named in kCallerHeader. If that header is absent, returns the node itself, with read-only access.
+// Identifies the caller of a request from another node. Returns nullptr unless the sender's TLS certificate belongs to
+// a node of this cluster. The caller is the client named in kCallerHeader. Without that header, the caller is the
+// sending node, with read-only access.
 std::shared_ptr<const Caller> AccessControl::AuthenticateNode(const HttpRequest& request) const {
   if (request.client == nullptr) return nullptr;
   const auto& presented = request.client->peer_names;
@@ -188,8 +189,8 @@ AccessControl::Decision AccessControl::Authorize(const HttpRequest& request, boo
   return decision;
 }
 
-// Checks the token of a request that starts a session. Invalid tokens are rejected here, so that they are counted and
-// logged like those of other requests.
+// Checks the token in a login request. The check is here and not in the login handler, so that failed logins are
+// rate-limited and logged like other rejected requests.
 AccessControl::Decision AccessControl::DecideLogin(const HttpRequest& request, const TokenTable& tokens) const {
   const auto token = ParseLoginToken(request);
   if (!token.ok()) return {.rejection = NoToken(token.status())};

@@ -1,4 +1,4 @@
-// Limits the rejected requests of each client address, to slow down attempts to guess a token.
+// Detects client addresses whose requests are rejected too often, to slow down attempts to guess a token.
 #pragma once
 
 #include <cstddef>

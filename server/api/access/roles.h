@@ -16,7 +16,7 @@ enum class AccessRole {
   kRead,     // may read keys, the status, the log, metrics and events
   kWrite,    // may change keys
   kOperate,  // may change settings, members and the leader, take snapshots, and download backups of all data
-  kChaos,    // may inject faults and run lab experiments, which use this machine's CPU
+  kChaos,    // may inject faults and run lab experiments (simulations that consume the server's CPU time)
 };
 using AccessRoles = std::set<AccessRole>;
 
@@ -37,8 +37,8 @@ struct RequiredAccess {
   bool changes = false;
 };
 
-// Returns the access that a request needs. Returns nullopt if the table has no such route: then nobody may use it.
-// `path` has no query, and may be percent-encoded.
+// Looks up the roles that a request needs in the route table in roles.cc. Returns nullopt for an unlisted route, which
+// nobody may use. `path` has no query, and may be percent-encoded.
 std::optional<RequiredAccess> FindRequiredAccess(std::string_view method, std::string_view path);
 
 // The person or program on whose behalf a request is handled.

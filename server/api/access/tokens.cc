@@ -58,7 +58,8 @@ TokenTable::Entry ReadEntry(const JsonObject& object) {
   if (!FromHex(object.Get<std::string>("sha256"), entry.digest)) {
     object.Fail("sha256", "must be 64 hexadecimal digits");
   }
-  object.RejectUnknownFields();  // if a misspelled "prefixes" were ignored, the token would give access to all keys
+  // Catch typos: silently ignoring a misspelled "prefixes" field would give the token access to all keys.
+  object.RejectUnknownFields();
   entry.caller = std::make_shared<const Caller>(std::move(caller));
   return entry;
 }

@@ -13,8 +13,8 @@ namespace {
 
 absl::string_view View(std::string_view text) { return {text.data(), text.size()}; }
 
-// Checks that `node` itself has responded: the field `name` of the response must contain its id. Returns an error
-// message, or "" if the id is correct.
+// Checks that `answer` came from `node`, and not from another node at its address. `name` is the JSON field that holds
+// the responder's id. Returns an error message, or "" if the id matches.
 std::string CheckResponder(JsonDocument& answer, std::string_view name, const NodeId& node) {
   const auto id = answer.object().Get<std::string>(name);
   if (!answer.ok()) return absl::StrCat("invalid response: ", answer.status().message());

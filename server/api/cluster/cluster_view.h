@@ -51,9 +51,8 @@ ClusterView FetchClusterView(FanOut& fan_out);
 // The response of GET /api/cluster.
 std::string ToJson(const ClusterView& view);
 
-// Combines the responses of all nodes into `{"<name>":[row, row…]}`. Each row is the JSON object that a node returned.
-// If a node did not respond, its row is {"node":…,<blank>,"error":…}, where `blank` contains empty values for the
-// missing fields, such as `"rules":[]`.
+// Combines the JSON responses of all nodes into one array: `{"<name>":[…]}`. A node that did not respond appears as
+// {"node":…,<blank>,"error":…}. `blank` is JSON text with empty values for the usual fields, such as `"rules":[]`.
 std::string MergeResponses(std::string_view name, const FanOut::Bodies& bodies, std::string_view blank);
 std::string MergeRules(const FanOut::Bodies& bodies);    // for GET /api/cluster/chaos/state
 std::string MergeLogs(const FanOut::Bodies& bodies);     // for GET /api/cluster/log

@@ -13,7 +13,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-// Send waits this long beyond the request timeout, so that requests that time out can still report their errors.
+// FanOut::Send waits for kTimeout plus this margin, so that a request that times out can still report its own error.
 constexpr milliseconds kGrace{50};
 
 absl::Status NoAnswer(const std::string& why) { return absl::UnavailableError(why); }

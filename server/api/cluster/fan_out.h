@@ -69,8 +69,8 @@ class FanOut {
   PeerClientInterface& peers_;
   Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
-  // One thread pool per peer, for sending requests to it. Pools of removed peers are never freed, because there are few
-  // of them.
+  // One thread pool per peer, for sending requests to that peer. A pool is kept even after its peer has left the
+  // cluster; that happens too rarely to waste much memory.
   std::map<NodeId, std::shared_ptr<WorkerPool>> threads_ ABSL_GUARDED_BY(mutex_);
 };
 

@@ -35,11 +35,12 @@ HttpResponse LeaderProxy::Run(const HttpRequest& request,
       if (auto response = handle_locally()) return *std::move(response);
       retry_at = std::min(until, SteadyNow() + kPause);
     } else if (!request.header(kForwardedHeader).empty()) {
-      // Never forward a request twice. The node that forwarded this request will find the new leader itself.
+      // Another node forwarded this request, believing that we are the leader. Do not forward it again: that node will
+      // find the real leader itself.
       return ErrorResponse(503, "this node is not the leader");
     } else if (!view.leader.empty()) {
-      // A response with status 503 means that the request had no effect. So it can be sent to the next leader, if there
-      // is one soon.
+      // If the leader answers 503, the request had no effect and is safe to repeat. In that case, wait briefly for a
+      // leader change, and retry if one happens.
       HttpResponse response = Forward(request, view.leader);
       const Time next_by = std::min(until, SteadyNow() + kNextLeader);
       if (response.status != 503 || leaders_.Await(view.version, next_by).version == view.version) return response;

@@ -1,5 +1,5 @@
 // Executes requests that only the leader can handle, no matter which node receives them. The leader handles them
-// itself. Any other node forwards them to the leader, and waits for one if none is known.
+// itself. Any other node waits until it knows the leader, and then forwards them.
 #pragma once
 
 #include <functional>
@@ -12,7 +12,8 @@
 
 namespace raftly {
 
-// Names the node that forwarded a request to the leader. Such a request is not forwarded again.
+// A node adds this header, with its own id, when it forwards a request to the leader. A request that has the header is
+// never forwarded again.
 inline constexpr char kForwardedHeader[] = "Raftly-Forwarded";
 
 class LeaderProxy {

@@ -17,11 +17,11 @@ namespace raftly {
 
 class MemberAddresses : public NodeObserver {
  public:
-  // `addresses`: the HTTP addresses that are known from the flags.
+  // `addresses` holds the members' HTTP addresses as given on the command line.
   MemberAddresses(NodeId self, const std::vector<NodeId>& others, std::map<NodeId, Address> addresses);
 
-  // Runs on the node's event loop, the first time within RaftNode::Start. A member without a valid address in `members`
-  // keeps its previous one.
+  // Updates the members and their addresses. A member without a valid address in `members` keeps its previous address.
+  // Runs on the node's event loop. The first call happens during RaftNode::Start.
   void OnMembersChanged(const Members& members) override;
 
   // All functions below are thread-safe.

@@ -19,8 +19,8 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-// Connections that have been idle for longer are not reused. Servers close idle connections after a minute, and a write
-// that raced with the close would have an unknown outcome.
+// Reuse a connection only if it has been idle for less than this, well below the server's idle timeout of a minute. If
+// the server closed the connection just as we sent a write, we could not tell whether the write was executed.
 constexpr std::chrono::seconds kReuseWithin{20};
 constexpr size_t kMaxIdlePerPeer = 64;
 constexpr milliseconds kConnectTimeout{500};

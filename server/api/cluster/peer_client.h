@@ -30,8 +30,8 @@ struct PeerResponse {
 class PeerClientInterface {
  public:
   virtual ~PeerClientInterface() = default;
-  // Sends `request` unchanged and never retries it. If `request.caller` is set, adds a header that tells the peer on
-  // whose behalf the request is made.
+  // Sends `request` once, without retries. If `request.caller` is set, adds a header that tells the peer on whose
+  // behalf the request is made. The rest of the request is sent unchanged.
   virtual PeerResponse Call(const NodeId& peer, const HttpRequest& request, std::chrono::milliseconds timeout) = 0;
 };
 

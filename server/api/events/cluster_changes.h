@@ -1,4 +1,4 @@
-// Compares successive views of the cluster and reports the changes.
+// Compares each poll of the cluster's nodes with the previous poll, and reports the differences, such as a new leader.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +17,10 @@ namespace raftly {
 
 class ClusterChanges {
  public:
-  // Returns the events leader_change, term_change, node_down and node_up since the previous view. The first view causes
-  // no events.
+  // Compares `view`, the cluster's current status, with the one passed to the previous call. Returns the differences as
+  // leader_change, term_change, node_down and node_up events. The first call returns no events.
   std::vector<Event> Next(const ClusterView& view);
-  // Forgets the previous view: the next one counts as the first.
+  // Forgets all earlier calls to Next, so the following call returns no events.
   void Reset() { *this = {}; }
 
  private:
@@ -56,7 +56,7 @@ class LinkChanges {
   Links since_;
 };
 
-// Returns {"links":[{from,to,appends,votes,losses}…]}.
+// Returns {"links":[…]} with one object per link. Each has the fields from, to, appends, votes and losses.
 std::string ToJson(const LinkChanges::Links& links);
 
 }  // namespace raftly

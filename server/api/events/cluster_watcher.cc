@@ -26,13 +26,14 @@ size_t IndexOf(Topic topic) { return static_cast<size_t>(topic); }
 
 HttpRequest Get(const std::string& target) { return {.method = "GET", .target = target}; }
 
-// Asks a node for its own member list. The header prevents it from forwarding the request to the leader.
+// Builds a request for a node's own member list. kForwardedHeader marks the request as already forwarded, so the node
+// answers it instead of passing it to the leader.
 HttpRequest MembersRequest(const NodeId& self) {
   return {.method = "GET", .target = "/api/cluster/members", .headers = {{kForwardedHeader, self}}};
 }
 
-// Collects one field of NodeResponses, selected by the member pointer `member`, from all nodes. Returns nullopt if any
-// node has no result in that field yet.
+// Returns every node's response to one kind of request. `member` selects the kind, for example &NodeResponses::log.
+// Returns nullopt if that field is still unset for any node.
 template <class SeenT, class MemberT>
 std::optional<FanOut::Bodies> Gather(const std::map<NodeId, SeenT>& responses, MemberT member) {
   FanOut::Bodies bodies;
@@ -125,7 +126,7 @@ bool ClusterWatcher::WaitForSubscribers() {
     return subscriber_counts_[IndexOf(Topic::kStatus)] == 0 && steady_clock::now() >= last_left_ + kLinger;
   };
   if (idle()) {
-    // Delete the old responses: they would be outdated when the next subscriber arrives.
+    // Nobody is subscribed, so polling pauses. Discard its results, which would be outdated when it resumes.
     ForgetAll();
     for (auto& [node, responses] : responses_) responses = {.request_in_flight = responses.request_in_flight};
   }

@@ -32,14 +32,15 @@ class ClusterWatcher {
   static constexpr std::chrono::milliseconds kStatusEvery{500};  // how often the status is published
   // How often fault rules, logs, traffic and members are polled.
   static constexpr std::chrono::milliseconds kDetailsEvery{250};
-  // Polling continues for this long after the last stream has ended, so that a page that reconnects misses nothing.
+  // Polling continues for this long after the last client has disconnected, so that a client that reconnects soon
+  // misses no events.
   static constexpr std::chrono::milliseconds kLinger{30'000};
 
   // `fan_out` and `events` must outlive this object.
   ClusterWatcher(FanOut& fan_out, EventLog& events);
   ~ClusterWatcher();
 
-  // While a subscription exists, its topics are polled.
+  // As long as this object exists, the watcher polls the kinds of state (status, log, …) that were passed to Watch.
   class TopicSubscription {
    public:
     TopicSubscription(ClusterWatcher& watcher, Topics topics) : watcher_(watcher), topics_(topics) {}
@@ -51,7 +52,8 @@ class ClusterWatcher {
     ClusterWatcher& watcher_;
     const Topics topics_;
   };
-  // Thread-safe. Returns ResourceExhausted if there are kMaxStreams streams already.
+  // Subscribes one client's event stream to `topics`. Returns ResourceExhausted if there are kMaxStreams streams
+  // already. Thread-safe.
   absl::StatusOr<std::unique_ptr<TopicSubscription>> Watch(Topics topics);
   size_t streams() const;
 
@@ -63,7 +65,8 @@ class ClusterWatcher {
   using TimePoint = std::chrono::steady_clock::time_point;
   static constexpr size_t kTopics = 5;
 
-  // One node's latest response to each polled endpoint. A field is nullopt until its first request has completed.
+  // The latest results of polling one node, with one field per kind of request. A field is nullopt while there is no
+  // result for it.
   struct NodeResponses {
     bool request_in_flight = false;
     std::optional<FanOut::Body> status;
@@ -77,7 +80,8 @@ class ClusterWatcher {
   void Run();
   // Blocks until there is a subscriber. Returns false if the watcher is stopped.
   bool WaitForSubscribers();
-  // Sends requests to every node that has no request in progress, and waits briefly for the responses.
+  // Asks the nodes for the state selected by `topics`, and waits briefly for the responses. Skips a node whose previous
+  // poll is still in progress.
   void PollNodes(Topics topics);
   void AskNode(const NodeId& node, Topics topics);
   Topics SubscribedTopics() const;

@@ -1,5 +1,5 @@
-// Holds the events that streams of /api/events still have to send: the latest state of each topic, and the most recent
-// changes.
+// Holds the events that /api/events sends to its clients. State events describe one topic, such as the nodes' status or
+// their logs. Change events report something that has happened, such as a leader change.
 //
 // Slow readers never cause events to queue up: a new state replaces the old one, and only a limited number of changes
 // is kept. A slow reader therefore skips events. A reader that reconnects gets the changes that it missed, if they are
@@ -45,7 +45,7 @@ class Topics {
 struct Event {
   std::string_view type;
   int64_t timestamp_ms = 0;
-  NodeId node = {};  // the node that the event is about; empty: none
+  NodeId node = {};  // the node that the event is about; empty if it is not about one node
   std::string data;  // JSON
 };
 
@@ -64,20 +64,21 @@ class EventLog {
 
   void AddChange(const Event& change);
   void AddLinks(const Event& links);
-  // Replaces the latest state of `topic`. Use AddLinks for kLinks instead, because traffic counts are increments that
-  // must not replace each other.
+  // Stores `state` in place of the previous event for `topic`. For Topic::kLinks, call AddLinks instead: each of those
+  // events counts the messages since the previous one, so replacing an event would lose counts.
   void SetLatestState(Topic topic, const Event& state);
-  // Removes the state of a topic that is no longer polled, because it would be outdated for the next reader.
+  // Discards the state stored by SetLatestState. Call it when `topic` is no longer polled, so that a client that
+  // connects later does not get outdated data.
   void RemoveState(Topic topic);
 
-  // The position of one reader: the ids of the last events that it got.
+  // Records how far one client has read. For each kind of event, only those with a higher id are still to be sent.
   struct Cursor {
     uint64_t changes = 0;
     uint64_t states = 0;
     uint64_t links = 0;
   };
-  // Returns the cursor for a new reader, which starts with the current state of its topics. `last_id` is the client's
-  // Last-Event-ID header. If that id is valid, the reader also gets the later changes that are still stored.
+  // Returns the cursor for a client that has just connected. Reading from it first yields the current cluster state. If
+  // `last_id`, the client's Last-Event-ID header, is valid, it also yields the stored change events after that id.
   Cursor Connect(std::string_view last_id = {}) const;
 
   // Returns the events after the cursor, in order, and advances the cursor.

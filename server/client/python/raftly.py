@@ -47,11 +47,12 @@ _MAX_RETRY_AFTER = 3600.0
 # How long to keep retrying after "501 Not Implemented". A cluster that has just started answers 501 until the leader
 # has learned which features all members support.
 _UNSUPPORTED_RETRY_TIMEOUT = 2.0
-# The server closes idle connections after a minute. Do not reuse connections that are nearly that old: if the server
-# closes one while a request is being sent, it is unknown whether the request was executed.
+# Reuse a connection only if it has been idle for less than this many seconds, well below the server's idle timeout of a
+# minute. If the server closed the connection just as we sent a request, we could not tell whether it was executed.
 _REUSE_WITHIN = 20.0
 _MAX_IDLE = 64
-# A server sends these statuses without looking up the idempotency key, so an earlier attempt may have been executed.
+# HTTP statuses that say nothing about earlier attempts of the same write. The server sends them without checking the
+# idempotency key, so the write may already have been executed.
 _REJECTS_ONLY_THIS_ATTEMPT = (401, 403, 408, 507)
 # A watch reconnects if nothing arrives for this many seconds. Servers send something at least every 15 seconds.
 _WATCH_READ_TIMEOUT = 30.0
@@ -97,7 +98,7 @@ class VersionedValue(NamedTuple):
 
 class KeyValue(NamedTuple):
     key: str
-    value: Optional[str]  # None if called with values=False
+    value: Optional[str]  # None if the keys were listed with values=False
     version: int
 
 
@@ -312,8 +313,8 @@ class Client:
                 else:
                     gone, opened = 0, True
                     for name, event_id, data in _events(response):
-                        # The server ended the stream, because this client is too slow or because it no longer stores
-                        # the next changes. Another server may still have them.
+                        # The server sends "gone" if this client reads too slowly or needs changes that are no longer
+                        # stored. Treat it as a lost connection, to try another server.
                         if name == "gone":
                             raise _ConnectionLost("the server ended the stream: " + data)
                         # An event without data only updates the position in the stream.
@@ -350,7 +351,8 @@ class Client:
         if if_version is not None:
             headers["If-Match"] = f'"{if_version}"'
         key = idempotency_key or secrets.token_hex(16)
-        # A caller that chooses the key may be repeating a write. Without the key, that write would be executed twice.
+        # Never omit an idempotency key that the caller supplied. The caller may be retrying an earlier write, which
+        # could then be executed twice.
         key_optional = key_optional and not idempotency_key
         answer = self._send(method, target, body, headers, key, key_optional and not headers)
         if answer.status == 412:
@@ -498,7 +500,8 @@ class Client:
         with self._lock:
             if self._endpoints[self._preferred] is endpoint:
                 self._preferred = (self._preferred + 1) % len(self._endpoints)
-            # Concurrent calls often fail for the same reason, so do not extend a backoff that is already running.
+            # Do not extend a backoff that is already running. Otherwise one outage would count once per concurrent
+            # call.
             if endpoint.ready > now:
                 return
             backoff = min(_INITIAL_BACKOFF * 2 ** min(endpoint.failures, 6), _MAX_BACKOFF)

@@ -1,4 +1,5 @@
-// Tests that log lines cannot be forged by their content, and that logging never blocks on a slow or missing reader.
+// Tests that a logged value cannot fake additional log lines, and that logging never blocks if the output is read
+// slowly or not at all.
 #include "server/admin/logging/log.h"
 
 #include <fcntl.h>

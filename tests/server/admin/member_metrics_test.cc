@@ -31,7 +31,8 @@ TEST(MemberMetrics, FollowMembershipChanges) {
                                  "raftly_append_in_flight{peer=\"d\"} 0", "raftly_append_in_flight{peer=\"e\"} 0"}));
   Follow(metrics, {.voters = {"a", "c", "d"}});
   EXPECT_THAT(MetricLines(metrics), IsSupersetOf<std::string>({"raftly_learners 0", "raftly_members_changing 0"}));
-  // The metrics of the removed member b still exist, but its failures are not counted until it is a member again.
+  // Node b has been removed. Its metrics are still exported, but failed calls to b count only once it is a member
+  // again.
   const auto failed = [](int times) {
     return "raftly_rpc_failures_total{kind=\"unreachable\",peer=\"b\"} " + std::to_string(times);
   };

@@ -63,7 +63,8 @@ TEST(Options, ParsesAllowedHostsAndChaos) {
 TEST(Options, PeerWithoutHttpAddressCausesWarning) {
   const auto options = Parse(std::string(kGood) + "-peers node2=:7002 -http-peers node1=:8001");
   ASSERT_TRUE(options.ok()) << options.status();
-  // Expect one warning about node2, and one that HTTP is served on all interfaces without protection.
+  // The first warning says that node2 has no HTTP address. The second is unrelated: HTTP is served on all interfaces
+  // without protection.
   ASSERT_EQ(options->warnings.size(), 2u);
   EXPECT_THAT(options->warnings[0], HasSubstr("node2"));
 }

@@ -160,7 +160,7 @@ TEST_F(AccessTest, CallerHeaderIsAcceptedFromNodesOnly) {
   EXPECT_EQ(HandleLocally(request).status, 200);
   request.headers = {{kCallerHeader, "reader;read"}};
   EXPECT_EQ(HandleLocally(request).status, 403);
-  // A request from a peer node gets only read access if it lacks the header that names the original caller.
+  // A peer that forwards a request names the original caller in kCallerHeader. Without this header, it may only read.
   request.headers = {};
   EXPECT_EQ(HandleLocally(request).status, 403);
   request.method = "GET";

@@ -182,8 +182,8 @@ TEST(LinkChanges, CountsSinceLastTake) {
   changes.Add("b", Links(7, 0));
   EXPECT_THAT(changes.Take(), IsEmpty());
   changes.Add("a", Links(13, 1));
-  // Nodes a and b both count the same appends on their link, so only a's count is used. Each node sees different lost
-  // messages, so the loss counts are added up.
+  // Nodes a and b both report counters for the link from a to b. Both count the same appends, so only a's increase is
+  // used (13 - 10). They see different lost messages, so their losses are added up (1 + 2).
   changes.Add("b", Links(9, 2));
   EXPECT_EQ(ToJson(changes.Take()), R"({"links":[{"from":"a","to":"b","appends":3,"votes":0,"losses":3}]})");
   EXPECT_THAT(changes.Take(), IsEmpty());

@@ -1,4 +1,4 @@
-// Tests how responses are written to slow clients and to clients that do not read, and responses that are streams.
+// Tests how the server writes ordinary and streamed responses, especially to clients that read slowly or not at all.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -121,7 +121,8 @@ class Script {
   std::string content_ ABSL_GUARDED_BY(mutex_);
   bool ended_ ABSL_GUARDED_BY(mutex_) = false;
   size_t clients_ ABSL_GUARDED_BY(mutex_) = 0;
-  size_t given_ ABSL_GUARDED_BY(mutex_) = 0;  // bytes that the current clients have taken from the stream
+  // Total bytes that the server has read from this stream for the clients that are still connected.
+  size_t given_ ABSL_GUARDED_BY(mutex_) = 0;
   size_t max_buffered_ ABSL_GUARDED_BY(mutex_) = 0;
   std::vector<std::weak_ptr<ResponseSink>> sinks_ ABSL_GUARDED_BY(mutex_);
 };
@@ -219,7 +220,8 @@ TEST_F(HttpWriting, TotalSizeIsLimitedIfManyStreamsHaveDataAtOnce) {
   ASSERT_TRUE(script_.AwaitClients(idle_clients.size()));
   script_.AppendContent(std::string(kMiB, '#'));
   ASSERT_TRUE(Serves());
-  // The streams may produce more than the limit of 4 MiB, because data in the kernel's buffers does not count.
+  // Allow twice the server's limit of 4 MiB. max_buffered() includes the bytes in the kernel's socket buffers, but the
+  // server's limit does not.
   EXPECT_LE(script_.max_buffered(), 8 * kMiB);
   EXPECT_TRUE(script_.AwaitClients(0)) << "all streams must be closed in the end";
   EXPECT_LE(script_.max_buffered(), 8 * kMiB);
@@ -230,7 +232,7 @@ TEST_F(HttpWriting, DrainWaitsForSlowReaderButStopDoesNot) {
   const auto first = Client(Get("/large"));
   first->Until("#");
   EXPECT_FALSE(http_->Drain(SteadyNow()));
-  // Drain waits until the client has read the response, so another thread must read it.
+  // Read the response on another thread, because Drain blocks this thread until the response has been sent.
   std::string rest;
   std::thread reader([&] { rest = first->Rest(); });
   EXPECT_TRUE(http_->Drain(SteadyNow() + 60s));
@@ -326,8 +328,8 @@ TEST_F(HttpWriting, StopEndsStreams) {
   EXPECT_THAT(client->Rest(), Not(HasSubstr("late")));
 }
 
-// Downloads two backups. In one case the client reads more slowly than the disk, and in the other a disk read fails
-// halfway.
+// Downloads two backups. The first must arrive completely, although the client reads slowly. The second must be cut
+// off, because a simulated disk read fails halfway.
 TEST_F(HttpWriting, BackupIsCompleteForSlowReaderAndTruncatedOnReadError) {
   const auto backup = [](bool whole) {
     return NonBlocking([whole](const HttpRequest&) {

@@ -88,7 +88,7 @@ TEST(LabProgramTest, MissingProgramGets501) {
   }
 }
 
-// Runs shell scripts instead of raftly-lab.
+// Fixture that replaces the program raftly-lab with a shell script, to simulate ways in which it can misbehave.
 class BadLab : public ::testing::Test {
  protected:
   BadLab() { std::filesystem::create_directories(home_); }
@@ -139,7 +139,8 @@ TEST_F(BadLab, ThirdConcurrentRunIsRejected) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(9);
   while (!begun() && std::chrono::steady_clock::now() < deadline) std::this_thread::yield();
   EXPECT_TRUE(absl::IsResourceExhausted(lab.Run({}, "").status()));
-  const std::ofstream opened(go);  // both scripts are waiting for this file to exist
+  // Let the two running scripts finish: they wait until the file `go` exists.
+  const std::ofstream opened(go);
   for (std::thread& one : two) one.join();
   EXPECT_TRUE(lab.Run({}, "").ok()) << "a new run is accepted once the others have ended";
 }

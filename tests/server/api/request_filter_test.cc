@@ -89,7 +89,8 @@ TEST_F(RequestFilterTest, OriginBehindProxyMustBeAllowed) {
   EXPECT_EQ(Status({"raftly.example.com:80"}, "POST", proxied), 403);
   EXPECT_EQ(Status({".example.com"}, "POST", proxied), 200);
   EXPECT_EQ(Status({"other.example.com"}, "POST", proxied), 403);
-  // These requests come through a proxy that forwards the browser's Host header unchanged.
+  // Other proxies forward the browser's Host header unchanged. Then that host name must be on the list of allowed
+  // hosts.
   EXPECT_EQ(Status({}, "GET", {{"Host", "raftly.example.com"}}), 403);
   EXPECT_EQ(Status({"raftly.example.com"}, "GET", {{"Host", "raftly.example.com"}}), 200);
   EXPECT_EQ(Status({".example.com"}, "GET", {{"Host", "example.com"}}), 403);

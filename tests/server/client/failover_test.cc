@@ -1,4 +1,4 @@
-// Tests that one node that is busy or has an untrusted certificate does not keep the client from using the others.
+// Tests that the client moves on to other nodes if one node is busy or has an untrusted certificate.
 #include <gtest/gtest.h>
 #include <httplib.h>
 
@@ -26,7 +26,8 @@ class UntrustedServer {
     port_ = server_->bind_to_any_port("127.0.0.1");
     thread_ = std::jthread([this] { server_->listen_after_bind(); });
   }
-  // Requires that a client has connected, because stop() has no effect before the server runs.
+  // Destroy the server only after a client has connected. Before that, its thread may not be listening yet. Then stop()
+  // would have no effect, and joining the thread would hang.
   ~UntrustedServer() { server_->stop(); }
 
   std::string address() const { return "https://127.0.0.1:" + std::to_string(port_); }

@@ -265,7 +265,7 @@ TEST_F(HttpServerTest, TotalSizeOfBufferedRequestsIsLimited) {
   }
   EXPECT_THAT(both, HasSubstr("HTTP/1.1 503"));
   EXPECT_THAT(both, HasSubstr("HTTP/1.1 400"));
-  // Small requests still succeed, and the two closed requests no longer count towards the limit.
+  // The server must have freed the buffers of both requests. So neither a small nor a large request gets 503 now.
   const RawClient third(port());
   third.Send(kWait);
   EXPECT_THAT(third.Until("waited"), HasSubstr("200 OK"));
@@ -334,7 +334,8 @@ TEST_F(HttpServerTest, IdleConnectionIsClosedForNewOne) {
   const RawClient idle_timeout(port());
   idle_timeout.Send(kWait);
   idle_timeout.Until("waited");
-  // The server closes the first connection only after it has been idle for a while, so retry until then.
+  // Retry until a new client is served. The server closes the first connection to make room, but only after that
+  // connection has been idle for a while.
   bool served = false;
   for (const auto limit = std::chrono::steady_clock::now() + 60s;
        !served && std::chrono::steady_clock::now() < limit;) {

@@ -130,7 +130,7 @@ TEST_F(Https, UnfinishedHandshakesDisplaceOnlyEachOther) {
     if (i % 20 != 0) continue;
     EXPECT_THAT(Ask(), HasSubstr("200 OK"));
   }
-  // The server must have closed the 150 oldest connections with an unfinished handshake.
+  // The server limits the number of unfinished handshakes by closing the oldest. At least the first 150 must be closed.
   for (size_t i = 0; i < 150; ++i) EXPECT_EQ(half[i]->Rest(), "") << i;
   resting.Send(kAskWho);
   EXPECT_THAT(resting.Until("from=127.0.0.1"), HasSubstr("200 OK"));

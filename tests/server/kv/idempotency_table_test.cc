@@ -46,8 +46,8 @@ TEST(IdempotencyTable, DropsKeysThatExpiredByTheReplicatedClock) {
   EXPECT_EQ(table.clock_ms(), 6000u) << "the clock of a new leader may be behind";
 }
 
-// The table's clock is not advanced while the table is empty, so the next update can jump by years. That jump must not
-// expire keys that were just inserted.
+// A key's time to live begins at the first SetClock after its insertion. The clock is not updated while the table is
+// empty, so it can be years behind. Counting from that old time would expire new keys immediately.
 TEST(IdempotencyTable, TimeToLiveBeginsWhenTheClockAdvancesNext) {
   IdempotencyTable table;
   const IdempotencyTable::Limits limits{.keys = 1000, .ttl_ms = 3'600'000};

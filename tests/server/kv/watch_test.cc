@@ -1,5 +1,5 @@
-// Tests watches of keys: changes arrive in order, without gaps or repetitions, even if watchers reconnect, and at a
-// limited cost.
+// Tests watches of keys. Changes must arrive in order, without gaps or repetitions, even if watchers reconnect. Also
+// tests the limits on the load that watchers cause.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -242,8 +242,8 @@ TEST_F(WatchTest, RoundsAreLessFrequentWithManyWatchers) {
   EXPECT_GE(crowd[0]->woken - before, 90) << "a single watcher is woken for almost every change";
 }
 
-// Watchers are normally woken at a scheduled time. If they have to be woken earlier, the scheduled wake-up must be
-// cancelled.
+// Watchers are woken together at a scheduled time, or earlier if new changes threaten to overflow the change log. Such
+// an early wake-up must cancel the scheduled one.
 TEST_F(WatchTest, UrgentRoundReplacesTheScheduledOne) {
   std::vector<std::unique_ptr<Client>> crowd;
   for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("k"));
@@ -315,8 +315,8 @@ TEST(ChangeLogTest, ReadingStopsAtEachLimit) {
   EXPECT_THAT(read({Index{20}}, end, 100, 20), ElementsAre(20)) << "a position in the future is kept";
 }
 
-// The store's change log keeps or drops all changes of one Raft entry together. Even if they exceed its size limit, it
-// keeps them until a later entry changes a key.
+// One Raft entry can change many keys. The change log keeps or drops these changes together. The newest changes are
+// always kept, even if they alone exceed the log's size limit.
 TEST(ChangeLogTest, ChangesOfAnEntryAreKeptOrDroppedTogether) {
   ChangeLog log(kSmall);
   std::vector<Change> changes(100, Change{.key = "k", .value = Bytes("v")});

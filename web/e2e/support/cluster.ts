@@ -18,7 +18,7 @@ export interface Timings {
 export interface Access {
   // Additional command-line flags for every server.
   flags: readonly string[];
-  // The token that the tests use for their own requests, without a browser.
+  // The access token for requests that tests send directly to the servers, bypassing the browser.
   token?: string;
 }
 
@@ -28,7 +28,7 @@ export function newToken(name: string, roles: string): [token: string, line: str
   return [token!, line.join("\n")];
 }
 
-// These timings are so long that a busy machine does not cause elections.
+// A long election timeout, so that an overloaded test machine does not trigger unwanted elections.
 const SLOW_TIMINGS: Timings = { election_timeout_ms: 1000, heartbeat_ms: 100 };
 
 const running = new Set<ChildProcess>();
@@ -83,7 +83,7 @@ export class TestCluster {
     return { grpc: `127.0.0.1:${grpc}`, http: `127.0.0.1:${http}` };
   }
 
-  // Starts a node whose addresses were reserved. It contacts the node `via` to join the cluster.
+  // Starts a new node, which joins the cluster by contacting the node `via`. Call reserveAddresses(name) first.
   join(name: string, via = this.names[0]!): void {
     this.#start(name, ["-join", this.url(via)]);
   }

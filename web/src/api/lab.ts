@@ -37,7 +37,7 @@ export interface Experiment {
   non_members?: number;
   // Number of additional nodes with empty data directories. Actions can start them and add them as members.
   spares?: number;
-  // Whether the experiment may contain membership changes. They are always allowed if `spares` is set.
+  // Allows actions that change the cluster's membership. Not needed if `spares` is set, which allows them too.
   members_change?: boolean;
   seed: number;
   duration_ms: number;

@@ -1,7 +1,7 @@
 // Sends HTTP requests to the node that served this page.
 
-// How long to wait for a response. The server itself gives up after at most 12 s, so its error message normally arrives
-// in time.
+// How long to wait for a response. This exceeds the server's own timeout (at most 12 s), so that the user normally sees
+// the server's error message.
 const TIMEOUT_MS = 15_000;
 
 export interface ApiResponse<Data> {

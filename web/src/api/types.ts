@@ -84,7 +84,8 @@ export interface Member {
   http: string;
   role: MemberRole;
   incarnation: string;
-  // Last log index known to be replicated on this member. Only the leader reports this field and the next two.
+  // Last log index known to be replicated on this member. Only the leader reports `match_index`, `progress` and
+  // `version`.
   match_index?: number;
   progress?: "probe" | "replicate" | "snapshot";
   version?: string;

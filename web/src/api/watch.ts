@@ -53,7 +53,7 @@ export async function watchKeys({
   onOpen();
   try {
     for await (const { event, id, data } of events(response.body)) {
-      // The only other event type is "gone", which means that the server no longer stores the changes that we need.
+      // The server sends "message" for a change, and "gone" if it has discarded changes that we have not received.
       if (event !== "message") return "lost";
       const change = parseChange(data);
       if (change) onChange(change);
@@ -71,7 +71,7 @@ interface ServerSentEvent {
   data: string;
 }
 
-// Parses a stream of server-sent events. Lines must end with \n, as this server sends them.
+// Parses a stream of server-sent events. Supports only \n line endings, which is what the Raftly server sends.
 async function* events(body: ReadableStream<Uint8Array>): AsyncGenerator<ServerSentEvent> {
   const reader = body.getReader();
   const decoder = new TextDecoder();

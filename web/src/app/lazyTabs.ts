@@ -1,3 +1,3 @@
-// The tabs whose script loads after the rest of the page.
+// These tabs are bundled into a separate script, which loads after the rest of the page.
 export { KvTab } from "@/features/kv/KvTab";
 export { MembersTab } from "@/features/members/MembersTab";

@@ -1,8 +1,8 @@
 import { lazy, type ComponentType } from "react";
 import { Button } from "@/components/Button";
 
-// Returns a component whose script loads after the page. If it cannot be loaded, for example because the server has
-// been upgraded in the meantime, an error is shown in its place.
+// Like React.lazy, but shows an error in place of the component if its script fails to load. That can happen if the
+// server was upgraded after the page was opened.
 export function lazyWithFallback<Props>(load: () => Promise<ComponentType<Props>>) {
   return lazy(async (): Promise<{ default: ComponentType<Props> }> => {
     try {

@@ -5,7 +5,7 @@ export interface Size {
   height: number;
 }
 
-// Returns the size of an element's content box, and updates it when it changes.
+// Returns a ref to attach to an element, and the current size of that element's content box.
 export function useSize<Element extends HTMLElement>(): [RefObject<Element>, Size] {
   const ref = useRef<Element>(null);
   const [size, setSize] = useState<Size>({ width: 0, height: 0 });

@@ -20,8 +20,8 @@ export async function healWithRetries(): Promise<string[]> {
   }
 }
 
-// Repeats healWithRetries until it succeeds, and never throws. Giving up while the node that serves this page is down
-// would leave the faults active on the other nodes.
+// Repeats healWithRetries until it succeeds, and never throws. Requests fail while the node that serves this page is
+// down, but the other nodes still have their faults, so this function must not give up.
 export async function healUntilDone(): Promise<string[]> {
   for (;;) {
     try {

@@ -50,8 +50,9 @@ export const leaderCrash: Scenario = {
   },
 };
 
-// Writes a key to verify that the new leader can commit. If the isolated node serves this page, no write can reach the
-// new leader, so the function only checks that the commit index has advanced since the scenario began.
+// Verifies that the new leader can commit, normally by writing a key. If this page is served by the isolated old leader
+// (`cutOff`), it cannot write. Then the function waits until the new leader's commit index is higher than the commit
+// index at the start of the scenario.
 async function commitUnder(
   context: ScenarioContext,
   leader: string,

@@ -24,8 +24,8 @@ export class Recorder implements Recording {
   readonly #stop: () => void;
   readonly #losses = new Map<string, number>();
   #lastSequence: number;
-  // The node that the scenario has isolated. If it is the leader, the time without a leader begins at once, even before
-  // the nodes report the fault.
+  // The node that the scenario has isolated. It stops counting as a leader for leaderlessMs() immediately, even before
+  // the cluster reports the isolation.
   #cutOff = "";
   #leaderlessSince: number | null = null;
   #leaderlessMs = 0;

@@ -17,8 +17,7 @@ export interface ScenarioRunner {
 export function createRunner(store: AppStore): ScenarioRunner {
   let running: { abort: AbortController; context: ScenarioExecution } | undefined;
 
-  // Heal the faults when the page is closed. The browser still sends the request, but the page cannot receive the
-  // response.
+  // Remove the scenario's faults if the user closes the page. `keepalive` lets the request outlive the page.
   window.addEventListener("pagehide", () => {
     if (running?.context.mayHaveFaults) void healAll({ keepalive: true }).catch(() => undefined);
   });

@@ -1,5 +1,5 @@
-// A scenario is an experiment with a real cluster that the user starts. The page lists its steps in advance, and marks
-// them when they are complete.
+// A scenario is a scripted experiment that the user can run on the real cluster. The page lists the scenario's steps in
+// advance, and marks each one when it is complete.
 import type { ApiResponse } from "@/api/request";
 import type { Fault } from "@/api/chaos";
 import type { Cluster, ClusterNode } from "@/api/types";

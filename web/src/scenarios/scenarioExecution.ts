@@ -11,10 +11,10 @@ import { installedRules } from "@/state/links";
 import { votersOf } from "@/state/members";
 import type { AppStore, State } from "@/state/state";
 
-// How long to wait for a condition while the scenario has no fault active.
+// Default timeout of waitUntil. While an injected fault is active, the time left until it is healed is used instead.
 const TIMEOUT_MS = 15_000;
-// How long a starting scenario waits for earlier faults to disappear. The page may still show faults that were just
-// healed.
+// A scenario requires a cluster without faults. It waits this long for that, because the page learns with some delay
+// that earlier faults were healed.
 const FAULTS_CLEARED_TIMEOUT_MS = 3000;
 
 export class ScenarioExecution implements ScenarioContext {

@@ -93,7 +93,8 @@ export function edgeFaultOf(chaos: ChaosState | null, a: string, b: string, rule
   return { kind, label: labelOf(both), ...(direction && { direction }), forward, backward };
 }
 
-// Returns a filter for the rules that affect all messages from or to the node. The rules may be installed on any node.
+// Returns a filter for the fault rules that target `node` as a whole, rather than its link to one particular peer.
+// These rules may be installed on any node.
 function rulesTargeting(node: string): RuleFilter {
   return (rule, owner) =>
     (rule.from_node === node && !rule.to_node) ||

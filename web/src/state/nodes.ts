@@ -9,7 +9,7 @@ export type NodeStatus = "leader" | "follower" | "learner" | "leaving" | "candid
 export interface NodeView {
   node: ClusterNode;
   status: NodeStatus;
-  // Display text for the Raft state that the node reports. Unlike `status`, it is not overridden by a partition.
+  // The node's state as text, such as "Leader". Unlike `status`, it still names that state if the node is partitioned.
   label: string;
   role: MemberRole;
 }

@@ -1,4 +1,4 @@
-// The scenario that is running, and the latest run of each scenario.
+// Holds the progress of the running scenario, and the latest result of each scenario.
 
 // How a scenario ended. "unexpected" means that the cluster did not behave as predicted, and "failed" that an error
 // stopped the run.

@@ -71,7 +71,8 @@ function isRetried(node: ts.Node): boolean {
   );
 }
 
-// Returns the name of the function that contains the syntax node; undefined if that is the body of a test or a hook.
+// Returns the name of the nearest named function around the syntax node. Returns undefined if there is none, as in the
+// anonymous callback of a test.
 function helperOf(node: ts.Node): string | undefined {
   const name = ancestors(node).map((each) => {
     if (!ts.isFunctionLike(each)) return undefined;

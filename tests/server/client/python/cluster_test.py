@@ -52,7 +52,8 @@ class KillMinusNine(unittest.TestCase):
     def test_each_add_is_applied_and_watched_exactly_once(self):
         with Cluster() as cluster:
             nodes = cluster.addresses
-            # The third adder has a short deadline, so that many of its additions have an unknown outcome.
+            # Each Adder is a thread that increments counters. The third has a short deadline, so that it often has to
+            # retry without knowing whether its increment was applied.
             adders = [Adder(nodes[i:] + nodes[:i], f"adder{i}", 0.2 if i == 2 else TIMEOUT) for i in range(3)]
             seen = []
 

@@ -13,7 +13,7 @@ interface KeyRowProps {
   // Whether another client deleted the key while the user was editing it.
   gone: boolean;
   expanded: boolean;
-  // The entry that is being edited, as it was when editing began.
+  // This row's entry as it was when the user began to edit it; undefined if the row is not being edited.
   edited: KeyEntry | undefined;
   permissionError: string | undefined;
   actions: RowActions;
@@ -27,7 +27,7 @@ export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, permis
   useEffect(() => {
     if (expanded) item.current?.scrollIntoView?.({ block: "nearest" });
   }, [expanded]);
-  // When the form for editing closes, move the focus to the row. Otherwise keyboard users would lose their place.
+  // Used to detect that the edit form has closed. The row then takes the focus, so keyboard users keep their place.
   const wasEdited = useRef(false);
   useEffect(() => {
     if (wasEdited.current && !edited && document.activeElement === document.body)

@@ -17,12 +17,13 @@ export interface KeyList {
 
 export const EMPTY_KEY_LIST: KeyList = { rows: [], spans: [] };
 
-// Returns the key after which the next page begins; null if all keys have been read.
+// Keys are loaded in pages. Returns the key after which to request the next page; null if there is no next page.
 export function getNextCursor({ spans }: KeyList): string | null {
   return spans.at(-1)?.until ?? null;
 }
 
-// Returns the log index at which the first keys were listed. To keep the list current, watch all changes after it.
+// Returns the log index at which the first page of keys was read. Later pages are at least as recent, so a watch for
+// changes after this index misses nothing.
 export function oldestIndex({ spans }: KeyList): number {
   return spans[0]?.index ?? 0;
 }

@@ -15,7 +15,7 @@ import {
 export const PAGE_SIZE = 100;
 // The highest number of keys that the server returns at once.
 const MAX_PAGE_SIZE = 1_000;
-// Incoming changes are collected and applied to the list at most once per this interval.
+// How long to collect key changes from the server before applying them to the list in one batch.
 const FLUSH_INTERVAL_MS = 100;
 const FIRST_RETRY_MS = 250;
 const MAX_RETRY_DELAY_MS = 5_000;
@@ -96,7 +96,7 @@ export class KeyWatcher {
       const page = await this.#withFlushPaused(() =>
         listKeys({ prefix: this.prefix, after, limit: PAGE_SIZE }, signal),
       );
-      // The list may have been reloaded during the request. Append the new keys only if it still ends at `after`.
+      // Append the page only if it still continues the list, which may have been reloaded during the request.
       if (getNextCursor(this.#watchedKeys.list) === after)
         this.#set({ list: appendPage(this.#watchedKeys.list, page), error: "" });
     } catch (error) {
@@ -149,7 +149,8 @@ export class KeyWatcher {
     this.#retryMs = Math.min(this.#retryMs * 2, MAX_RETRY_DELAY_MS);
   }
 
-  // Calls `read` to fetch keys. Changes that arrive meanwhile are applied later, because the response may miss them.
+  // Runs `read`, which fetches keys, and holds back incoming key changes meanwhile. The fetched keys may not reflect
+  // these changes, so the changes must be applied afterwards.
   async #withFlushPaused<Result>(read: () => Promise<Result>): Promise<Result> {
     ++this.#reads;
     try {

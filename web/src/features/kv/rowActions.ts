@@ -1,7 +1,7 @@
 import type { KeyEntry } from "@/api/keys";
 import type { KeyChange } from "@/api/watch";
 
-// Functions that the row of a key calls to update the list of keys.
+// Callbacks that the key list passes to each of its rows.
 export interface RowActions {
   toggle(key: string): void;
   // Opens the form for editing the entry; closes it if `entry` is undefined.

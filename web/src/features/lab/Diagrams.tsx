@@ -40,7 +40,8 @@ export function Diagrams({ runs, cursor, evidence, chosen, vertical, onTurn, onM
   const move = useCallback((t: number) => onCursor(t), [onCursor]);
   const play = usePlay(end, cursor, move);
 
-  // When the user selects a check's result, zoom in on the events that led to that result.
+  // Each run is checked for correctness. When the user selects one of these checks, zoom in on the trace events that
+  // explain its result (`evidence`).
   useEffect(() => {
     const run = evidence && runs[evidence.run];
     const times = evidence?.events.map((event) => run?.trace.events[event]?.t ?? 0) ?? [];

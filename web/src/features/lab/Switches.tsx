@@ -1,4 +1,5 @@
-// Lets the user choose protections (safety rules) to disable. The lab compares a run with them to a run without them.
+// Lets the user disable protections (safety rules). The lab then compares two runs: one with these protections enabled,
+// and one with them disabled.
 import type { Protection } from "@/api/lab";
 import { classNames } from "@/components/classNames";
 

@@ -14,8 +14,8 @@ const PAPER = "Raft paper and thesis only";
 // Compares numbers by value, so that "Raft 5.4.2" comes before "Raft 10".
 const collator = new Intl.Collator("en", { numeric: true });
 
-// Returns the groups of incidents with their headings. An incident with several rules or systems appears in several
-// groups.
+// Groups the incidents by Raft rule or by affected system, as [heading, incidents] pairs. An incident can be in several
+// groups. The order "first" yields a single group without a heading.
 export function grouped(incidents: Incident[], order: Order): [string, Incident[]][] {
   if (order === "first") return [["", incidents]];
   const groups = new Map<string, Incident[]>();

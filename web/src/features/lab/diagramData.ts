@@ -22,7 +22,8 @@ export interface RoleInterval {
   // The node's role, such as "Leader"; "down" or "paused" if the node is not running.
   role: string;
   term: number;
-  // The node's status in its own configuration, such as "learner" or "not a member"; undefined for a regular voter.
+  // The node's membership as the node itself sees it, such as "learner" or "not a member". Undefined for a regular
+  // voter.
   nonVoterRole?: string | undefined;
 }
 

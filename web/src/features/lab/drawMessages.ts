@@ -2,8 +2,8 @@
 import { laneOf, xOf, type Frame, type Palette } from "@/features/lab/geometry";
 import type { Message, DiagramData } from "@/features/lab/diagramData";
 
-// Returns the start and the end of a message's line. The line of a lost message ends half-way, unless the receiver was
-// down.
+// Returns the start and the end of a message's line. If the network lost the message, the line stops half-way. If the
+// message was lost because the receiver was down, the line reaches the receiver.
 export function lineOf(
   message: Message,
   diagram: DiagramData,

@@ -47,8 +47,9 @@ export const setupFromRuns = (on: Experiment, off: Experiment | undefined): Expe
   switches: off ? off.off.filter((name) => !on.off.includes(name)) : [],
 });
 
-// Builds the editor's setup from the experiment in a shared link. Derives the baseline run by re-enabling the disabled
-// protections (safety rules). If the link names an incident, only that incident's protections are re-enabled.
+// Builds the editor's setup from the experiment in a shared link. The lab compares that experiment with a baseline, in
+// which the disabled protections (safety rules) are enabled again. If the link names an incident, protections unrelated
+// to the incident stay as they are.
 export function setupFromLink(experiment: Experiment, incidents: Incident[] = []): ExperimentSetup {
   const incident = incidents.find(({ name }) => name === experiment.incident);
   const switches = experiment.off.filter((name) => !incident || incident.switches.includes(name));
@@ -132,8 +133,8 @@ export function reduceEditHistory(editHistory: EditHistory, edit: Edit): EditHis
   }
 }
 
-// Returns the experiments to run: the baseline `on`, and `off`, which also disables the protections in `switches`.
-// `off` is omitted if `switches` is empty.
+// Returns the two experiments to compare. `on` is the experiment unchanged. `off` is a copy with the protections
+// (safety rules) in `switches` disabled, and is omitted if `switches` is empty.
 export const experimentsOf = ({ experiment, switches }: ExperimentSetup): { on: Experiment; off?: Experiment } => ({
   on: experiment,
   ...(switches.length > 0 && { off: { ...experiment, off: [...experiment.off, ...switches] } }),

@@ -34,7 +34,8 @@ export interface Frame {
 }
 
 export const LEFT_MARGIN = 34;
-// Margin for the action labels, in pixels. A vertical diagram needs more, because the labels' width must fit into it.
+// Space in pixels for the labels of actions such as a crash. In a vertical diagram this margin is at the side, so it
+// must be as wide as a label.
 export const topMargin = (vertical = false): number => (vertical ? 100 : 20);
 // Space for the labels of the time axis.
 export const bottomMargin = (vertical = false): number => (vertical ? 52 : 18);

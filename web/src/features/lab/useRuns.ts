@@ -24,7 +24,7 @@ export interface Runs {
 const TRIES = 10;
 const WAIT_MS = 400;
 
-// Resolves when the latest request has ended. The next request waits for it, so that only one runs at a time.
+// Requests to run an experiment are chained onto this promise, so that the page sends only one at a time.
 let lastRequest: Promise<unknown> = Promise.resolve();
 
 function runWithRetries(experiment: Experiment, signal: AbortSignal): Promise<Run> {

@@ -2,8 +2,8 @@
 import type { ClusterLog, LogEntry } from "@/api/types";
 import { type Configuration, configurationOf, formatConfiguration } from "@/state/configuration";
 
-// The entry that one node has at one index. It is `conflicting` if a different entry has been committed at this index.
-// The node will then replace its own entry.
+// One cell of the log table: one node's entry at one index. "conflicting" means that a different entry was committed at
+// this index, so this one will be overwritten.
 export interface Cell {
   status: "committed" | "replicated" | "conflicting" | "absent" | "unknown";
   term: number;

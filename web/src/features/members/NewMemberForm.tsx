@@ -10,7 +10,7 @@ interface NewMemberFormProps {
   // Label of the submit button.
   action: string;
   id?: string;
-  // Whether the form offers to add the node as a read replica.
+  // Whether the form offers to add the node as a read replica: a learner that is not promoted to voter automatically.
   replica?: boolean;
   permissionError: string | undefined;
   change: MembershipChange;

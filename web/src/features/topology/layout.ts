@@ -94,7 +94,8 @@ export function arrowOf(from: Point, to: Point): string {
   return "→↘↓↙←↖↑↗"[(eighth + 8) % 8]!;
 }
 
-// Returns the anchor point of the first line of a node's caption, relative to the node's centre and before scaling.
+// Returns the position and the SVG text-anchor for the first line of a node's caption. The position is relative to the
+// node's centre, in unscaled pixels.
 export function textAt(side: TextSide, radius: number): Point & { anchor: "start" | "middle" | "end" } {
   switch (side) {
     case "below":

@@ -10,7 +10,7 @@ export interface Pulse {
 }
 
 const MAX_PER_LINK = 3;
-// Messages that are reported together start their animations at different times within this period.
+// On each link, symbols of the same kind start one after another within this time, so that they do not overlap.
 const SPREAD_MS = 300;
 
 export function pulsesOf(traffic: readonly TrafficFrame[]): Pulse[] {
