@@ -82,9 +82,8 @@ void LogAppend(benchmark::State& state) {
 }
 BENCHMARK(LogAppend);
 
-// Measures how long it takes to open a log with the given number and size of entries. For comparison, also reads the
-// same file without parsing it. "ratio" is the read time divided by the open time; 1 would mean that parsing takes no
-// time.
+// Measures how long it takes to open a log with the given number and size of entries. As a baseline, also reads the
+// same file without parsing it. The reported "ratio" is the baseline's time divided by the time to open the log.
 void Recovery(benchmark::State& state) {
   const auto count = static_cast<size_t>(state.range(0));
   const auto entry_bytes = static_cast<size_t>(state.range(1));

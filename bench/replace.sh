@@ -26,7 +26,7 @@ per_second() { awk "BEGIN { printf \"%.0f\", ($2 - $1) / ($4 - $3) * 1e9 }"; }
 for node in 1 2 3; do start $node; done
 for node in 1 2 3; do until ready $node; do sleep 0.1; done; done
 client leader node1 >/dev/null
-# Fill the cluster with 64 KiB values. If the state is still too small afterwards, write again for twice as long.
+# Write 64 KiB values until the cluster holds $mib MiB. Each attempt writes for twice as long as the previous one.
 bytes=0
 for ((seconds = mib / 16 + 5; bytes >> 20 < mib; seconds *= 2)); do
   "$bin/raftly-load" --endpoints "$(endpoints)" --leader --connections 32 --duration "$seconds" --warmup 0 \

@@ -3,10 +3,10 @@
 #
 # Usage: rolling.sh [CONNECTIONS=64] [ROUNDS=3]
 #
-# Runs three servers under writes to all of them. In each round, stops each server with SIGTERM and starts it again, the
-# leader first. Prints the number of failed requests and the longest latency. Then transfers leadership forty times
-# through the API under the same load. Prints how long the transfers took, as measured by the server and by the client,
-# and again the longest latency of the writes.
+# Runs three servers and keeps writing to all of them. Part 1 restarts each server with SIGTERM, the leader first, and
+# does this ROUNDS times. It prints the number of failed requests and the longest latency.
+# Part 2 transfers leadership forty times through the API. It prints the longest write latency, and how long the
+# transfers took according to the server and to the client.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

@@ -182,8 +182,8 @@ def lagging_follower(cluster, needs, mib, mib_per_second, round_trip_ms, ratio):
     link = cluster.links[3]
     after_handshakes = link.bytes_sent() + 4096
     cluster.start(3)
-    # Start timing when the leader begins to send data to node 3. On a slow link, the proxy's byte count shows this
-    # first, because node 3 reports a leader only after a whole append has arrived.
+    # Start timing when the leader begins to send data to node 3. Node 3 reports a leader only after a whole append has
+    # arrived, which is too late on a slow link. So also watch the number of bytes sent over the link.
     wait_for("the first append", lambda: link.bytes_sent() > after_handshakes or cluster.status(3)["leader_id"])
     yield at_most(ratio, "s", ideal, cluster.catch_up(leader, 10 + 3 * ideal))
     if snapshot:
@@ -197,7 +197,8 @@ def large_values(cluster):
     term, failed = cluster.status(leader)["term"], 0
     for i in range(math.ceil(10 * cluster.scale)):
         try:
-            cluster.put(leader, f"large{i}", MIB - len('{"value": ""}'))  # the largest request body
+            # Make the request body exactly 1 MiB.
+            cluster.put(leader, f"large{i}", MIB - len('{"value": ""}'))
         except OSError:
             failed += 1
     new_terms = max(cluster.status(node)["term"] for node in cluster.http) - term

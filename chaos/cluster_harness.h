@@ -6,10 +6,13 @@
 //   harness.RunUntil([&] { return harness.leader() >= 0; }, 5s);
 //   harness.Crash(harness.leader());
 //
-// All calls must come from one thread. Nodes are numbered from 0 to size() - 1; node 0 has the id "n1". Conditions and
-// timers run on that thread, and only while it is inside RunUntil, RunFor or LogOf. Client callbacks run on that thread
-// too, but possibly also inside Propose, Read, ChangeMembers, Stop and Crash. A client callback may only record its
-// result; it must not call the harness, except for now().
+// Nodes are numbered from 0 to size() - 1; node 0 has the id "n1".
+//
+// All calls must come from one thread, and all callbacks run on that thread:
+// - Conditions and timers run only inside RunUntil(), RunFor() and LogOf().
+// - The callbacks of client requests may also run inside Propose(), Read(), ChangeMembers(), Stop() and Crash().
+//
+// The callback of a client request may only record its result. It must not call the harness, except for now().
 #pragma once
 
 #include <cstdint>
@@ -88,7 +91,7 @@ class ClusterHarness {
   // ---- Node state. The node must be running for these calls.
   virtual NodeStatus status(int node) const = 0;
   virtual void SetTimings(int node, Timings timings) = 0;
-  // Returns the part of the node's log that is in memory. Runs the cluster until the node has responded.
+  // Asks the node for the log entries that it has in memory, and runs the cluster until the answer arrives.
   Entries LogOf(int node);
   // The leader with the highest term, or -1 if there is no leader.
   int leader() const;

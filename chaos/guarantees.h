@@ -21,7 +21,7 @@ bool IsInSyncWith(const NodeStatus& leader, const NodeStatus& node);
 using NodeLogs = std::vector<std::pair<NodeId, Entries>>;
 
 struct Guarantee {
-  const char* name;  // identifies the guarantee in traces and in lab/incidents
+  const char* name;  // identifies the guarantee in traces and in the files under lab/incidents
   const char* rule;
 };
 inline constexpr Guarantee kDurability{"durability", "an acknowledged write is in every log once all nodes agree"};
@@ -42,8 +42,8 @@ struct Anomaly {
   std::vector<Violation> evidence;
 };
 
-// Each function returns the violations of one guarantee. `logs` are the complete logs of all members, after all faults
-// were healed and all nodes agreed.
+// Each Find function below checks one guarantee and returns its violations. `logs` must be the complete logs of all
+// members, collected after all faults have ended and all nodes have caught up.
 std::vector<Violation> FindLostWrites(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs);
 std::vector<Violation> FindDuplicateIndexes(const std::vector<AcknowledgedWrite>& writes);
 std::vector<Violation> FindLogMismatches(const NodeLogs& logs);

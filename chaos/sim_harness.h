@@ -48,8 +48,8 @@ class SimHarness : public ClusterHarness {
 
  private:
   SimScheduler scheduler_;
-  // The safety checker stops the scheduler that it was given when it finds a violation. It gets this dummy instead of
-  // scheduler_, so that a scenario can continue after a violation.
+  // A dummy scheduler for the checker of Raft's safety properties. The checker stops its scheduler at the first
+  // violation. With a dummy, the simulation keeps running.
   SimScheduler checker_scheduler_;
   SafetyChecker safety_checker_;
   SimCluster cluster_;

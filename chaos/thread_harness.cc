@@ -46,8 +46,8 @@ class ThreadHarness::Inbox {
     changed_ = false;
     return std::exchange(tasks_, {});
   }
-  // Waits until a task is posted, a node's state changes, or `deadline` is reached. Returns immediately if a task or a
-  // change has arrived since the last Take.
+  // Waits until Post() or Touch() is called, or until `deadline`. Returns at once if either was called since the last
+  // call of Take().
   void Wait(Time deadline) {
     const std::chrono::steady_clock::time_point until(deadline.time_since_epoch());
     MutexLock lock(mutex_);
@@ -66,8 +66,7 @@ class ThreadHarness::Observer : public NodeObserver {
  public:
   Observer(ThreadHarness& harness, int node) : harness_(harness), node_(node) {}
 
-  // Unlike the other callbacks, this one runs inside ThreadHarness::Start and not on a node's thread. So it can write
-  // to the timeline without going through the inbox.
+  // Runs on the harness's own thread, inside ThreadHarness::Start(). So it may call Note(), which is not thread-safe.
   void OnRecovered(const Wal::OpenResult& opened, Duration) override {
     harness_.Note(absl::StrCat(
         harness_.id(node_), " recovers term ", opened.hard_state.term.value, ", ", opened.entries.size(), " entries",

@@ -52,7 +52,7 @@ class ThreadHarness : public ClusterHarness {
   class Inbox;
   class Observer;
   struct Server;
-  // The machine that one node runs on. Its network rules and files survive when the process (`server`) ends.
+  // The machine that one node runs on. Its files and injected network faults remain when the node stops or crashes.
   struct Machine {
     explicit Machine(const NodeId& id);
     NetworkRules rules;

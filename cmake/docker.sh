@@ -23,8 +23,8 @@ compose() {
   fi
 }
 
-# Builds the image. Packs the build context with tar to leave out the paths in docker/Dockerfile.dockerignore, such as
-# build/. Docker's classic builder does not read that file.
+# Builds the image. Docker's classic builder ignores docker/Dockerfile.dockerignore, so this function packs the build
+# context itself and leaves out the paths listed in that file.
 build() {
   local version revision excluded=()
   version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)

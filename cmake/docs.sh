@@ -14,7 +14,7 @@ if ! cmp -s $requirements $venv/requirements.txt; then
   cp $requirements $venv/
 fi
 
-# Do not add --quiet: MkDocs would not count its warnings, and would accept broken links.
+# Do not add --quiet. It suppresses the warnings that make this build fail on broken links.
 NO_MKDOCS_2_WARNING=1 $venv/bin/python -m mkdocs build --config-file docs/site/mkdocs.yml
 echo 'The search needs a web server. To read the site at http://localhost:8080/, run:'
 echo '  python3 -m http.server --bind 127.0.0.1 --directory build/site 8080'

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Checks the format, the dashboard (if Node is installed), clang's thread-safety analysis, clang-tidy and the style
-# test: lint.sh <jobs>. Prints details only for failures.
+# Runs the static checks: formatting, clang's thread-safety analysis, clang-tidy, the style test and, if Node is
+# installed, the dashboard's checks. Prints details only for failures. Usage: lint.sh <jobs>
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

@@ -12,7 +12,7 @@ source cmake/three_nodes.sh
 trap 'stop_all; rm -rf "$home"' EXIT
 cmake/certificates.sh "$home/tls" "$bin/raftly-server" node1 node2 node3
 
-# measure KIND: starts a cluster, measures a load on its leader, and stops it. Prints PUT/s.
+# measure plain|tls|tokens|tls+tokens: runs a cluster with these security features under load, and prints its PUT/s.
 measure() {
   local kind=$1 load=(--leader --connections 64 --duration "$seconds" --warmup 2 --json -)
   [[ $kind != *tls* ]] || load+=(--ca "$home/tls/ca.crt")

@@ -61,7 +61,7 @@ kills=0 wiped=0 began=$SECONDS next_row=0
 printf '%7s %6s %6s %9s %9s %9s %16s %16s %16s\n' time kills wiped snapshots installs commit 'RSS MiB' 'log MiB' 'in memory MiB'
 while ((SECONDS - began < seconds)); do
   sleep $((2 + RANDOM % 3))
-  # Kill one node at a time. A node that lost its directory must catch up before the next one is killed.
+  # Wait until all nodes have recovered before killing another, so that at most one node is down or missing its data.
   await_all
   if ((SECONDS - began >= next_row)); then
     row

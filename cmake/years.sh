@@ -106,7 +106,7 @@ for round in 1 2 3; do
   made=$(snapshot "$leader_node")
   sync
   begin=$(date +%s%N)
-  # As a baseline, time a plain copy of the snapshot file. Writing zeros would not do, because some disks skip them.
+  # Measure the raw disk speed by copying the snapshot file. Use real data, because some disks skip writes of zeros.
   dd if="$(ls "$home/node$leader_node"/snapshot-*.snap | tail -1)" of="$home/raw" bs=1M conv=fdatasync 2>/dev/null
   raw=$(ms "$begin")
   rm -f "$home/raw"
@@ -115,7 +115,7 @@ for round in 1 2 3; do
 done
 
 for round in 1 2 3; do
-  # Use a different key length, so that these writes do not overwrite the large values.
+  # Use 24-byte keys, so that these writes do not overwrite the large values stored earlier under shorter keys.
   quiet=$(load "$seconds" 64 --key-bytes 24)
   (while [[ ! -e $home/enough ]]; do snapshot "$leader_node"; echo; done >"$home/snapshots") &
   busy=$(load "$seconds" 64 --key-bytes 24)

@@ -1,6 +1,6 @@
-// The catalogue of incidents. Each file in lab/incidents describes what happened, which rule prevents it, and an
-// experiment that shows the failure, or why there is no experiment yet. The terminal, the API and the page all take
-// their texts from here.
+// The catalogue of incidents: known failures of distributed systems that the lab explains and reproduces. Each file in
+// lab/incidents describes one failure and the rule that prevents it. The file also holds an experiment that reproduces
+// the failure, or says why there is none yet.
 //
 //   const Incident* incident = FindIncident("ack-before-quorum");
 //   RunExperiment(incident->experiment);             // violates no guarantee
@@ -17,8 +17,8 @@
 
 namespace raftly {
 
-// Detects a failure that no checker reports, such as a stalled cluster, by a statistic of the run. The statistic must
-// be in the `on_` range when the protections are on, and in the `off_` range when they are off.
+// Expected ranges for one statistic of a run. They detect failures that violate no checked guarantee, such as a stalled
+// cluster. The `on_` limits apply with the safety mechanisms enabled, and the `off_` limits with them disabled.
 struct Measure {
   // The name of the statistic: "acknowledged", "aborted", "leader_changes" or "max_undurable_entries".
   std::string number;
@@ -36,31 +36,37 @@ struct Incident {
   std::vector<std::string> sources;
   std::vector<std::string> systems;  // affected systems, such as "etcd"
   std::string rule;
-  std::vector<std::string> paper;  // where the rule is documented, such as "Raft 5.3" or "thesis 6.4"; or "beyond Raft"
+  // Sections of the Raft paper or thesis that describe `rule`, such as "Raft 5.3". Says "beyond Raft" if there are
+  // none.
+  std::vector<std::string> paper;
   std::vector<std::string> in_short;  // a summary in three sentences, for people who do not know Raft
-  std::vector<std::string> switches;  // protections that must be off to show the failure
-  std::string checker;  // name of the checker that detects the failure; empty if `measure` is used instead
+  std::vector<std::string> switches;  // safety mechanisms that must be disabled to reproduce the failure
+  // Name of the check that detects the failure, such as "linearizability". Empty if a statistic (`measure`) detects it.
+  std::string checker;
   std::optional<Measure> measure;
-  Experiment experiment;  // reproduces the incident's faults with the protections on, so the failure does not occur
+  // Injects the faults that caused the incident, but leaves the safety mechanisms enabled that prevent the failure.
+  Experiment experiment;
   // The feature that Raftly lacks to reproduce the incident. If this is set, the incident has no experiment.
   std::string waits_for;
   bool runs() const { return waits_for.empty(); }
 };
 
-// Returns all incidents, ordered by the sort key Incident::row. Incidents whose key is 0 come last.
+// Returns all incidents in ascending order of their field `row`, except that those with row == 0 come last.
 const std::vector<Incident>& Incidents();
 // Returns nullptr if there is no incident of this name.
 const Incident* FindIncident(std::string_view name);
 
-// Returns the incident's experiment with the protections in `switches` off. Requires incident.runs().
+// Returns an experiment that reproduces the incident's failure, by disabling the safety mechanisms that prevent it. The
+// incident must have an experiment (incident.runs()).
 Experiment Unprotected(const Incident& incident);
-// Returns the incident as JSON. If it can be run, this includes its experiment with and without the protections.
+// Returns the incident as JSON. If it has an experiment, includes two versions of that experiment: one that prevents
+// the failure and one that reproduces it.
 nlohmann::ordered_json ToJson(const Incident& incident);
-// Compares `result` with what the incident's experiment should produce with or without its protections. Returns a
-// description of the mismatch, or an empty string if there is none. Requires incident.runs().
+// Checks the result of running the incident's experiment: the failure must occur if and only if `with_protections` is
+// false. Returns a description of the mismatch, or an empty string if there is none. Requires incident.runs().
 std::string UnmetExpectation(const Incident& incident, bool with_protections, const LabResult& result);
 
-// All protections that can be switched off, with their names and descriptions.
+// Returns the names and descriptions of all safety mechanisms that an experiment can disable.
 nlohmann::ordered_json ProtectionsAsJson();
 
 // Parses the text of a file in lab/incidents. Errors are InvalidArgument and name the line and the field.

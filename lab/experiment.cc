@@ -90,7 +90,8 @@ ordered_json Milliseconds(Duration duration) {
   return static_cast<double>(duration.count()) / 1e6;
 }
 
-// Keys and values are restricted to simple words, because they become part of commands and traces.
+// Returns whether `text` is allowed as a key or value. Only short, plain words are, because keys and values are
+// embedded in commands and traces.
 bool IsWord(std::string_view text) {
   return !text.empty() && text.size() <= kMaxWordLength && std::all_of(text.begin(), text.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' ||

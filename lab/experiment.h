@@ -32,8 +32,8 @@ inline constexpr size_t kMaxActions = 10'000;
 inline constexpr size_t kMaxExperimentBytes = size_t{4} << 20;
 
 struct Action {
-  // Names in backticks are the action's JSON fields. Reads, writes and membership changes are requests to `node`, with
-  // an optional `timeout_ms`. Writes also accept `retries`.
+  // In the comments below, names in backticks are JSON fields of the action. Reads, writes and membership changes are
+  // sent as requests to `node`, and accept an optional `timeout_ms`. Writes also accept `retries`.
   enum class Type {
     kCrash,  // kills the process of `node`; all its writes survive, even unsynced ones
     kStop,   // same as kCrash, because the simulator has no graceful stop
@@ -78,13 +78,15 @@ struct Action {
   std::vector<std::string> learn;  // for kMember: nodes to add as learners
   std::vector<std::string> vote;   // for kMember: nodes that become voters
   std::vector<std::string> leave;  // for kMember: nodes to remove
-  std::string replace;             // for kMember: a member whose data directory was lost
+  std::string replace;             // for kMember: a member to admit again after it lost its data directory
   std::string key;
   std::string value;
   std::string text;
   int64_t number = 0;
   Duration time{};  // value of the JSON field `ms` or `timeout_ms`, whichever this action has
-  bool on = false;  // value of the JSON field `full` (kFullDisk), `torn` (kPowerLoss) or `promote` (kMember)
+  // The action's boolean argument. In JSON it is named `full` for kFullDisk, `torn` for kPowerLoss and `promote` for
+  // kMember.
+  bool on = false;
   // How many times a client retries a write that fails or gets no response. A write with retries carries an idempotency
   // key, so that it is executed at most once.
   int retries = 0;
@@ -94,15 +96,15 @@ struct Action {
 std::string_view NameOf(Action::Type what);
 
 struct Experiment {
-  std::string incident;  // name of the incident in the catalogue; empty: none
+  std::string incident;  // name of the incident (see lab/incidents) that this experiment reproduces, if any
   int nodes = 3;
-  // Extra nodes that list the members as their peers but are not in the cluster configuration. They stay down until an
-  // action starts them.
+  // Number of extra nodes that are configured to contact the cluster although they are not members of it. They stay
+  // down until an action starts them.
   int non_members = 0;
   // Extra nodes that a membership change can add to the cluster. They stay down until an action starts them.
   int spares = 0;
-  // Actions that change the membership require this flag or `spares` > 0. The flag is off by default, because setting
-  // it makes the nodes send extra messages, which appear in the trace.
+  // Allows membership changes in this experiment. They are also allowed if `spares` > 0. Off by default, because the
+  // nodes then send extra messages that clutter the trace.
   bool members_change = false;
   uint64_t seed = 1;
   Duration duration = std::chrono::seconds(3);
@@ -117,12 +119,13 @@ struct Experiment {
   // calls on its connection.
   bool ordered_connections = false;
   // A simulator seed. If set, the run uses the same random clients, faults and settings as `raftly-sim --seed <swarm>`,
-  // and so reproduces that seed's failures. The cluster size and the protections still come from this experiment.
+  // and so reproduces that seed's failures. This experiment still sets the cluster size and the disabled safety
+  // mechanisms.
   std::optional<uint64_t> swarm;
   std::vector<uint64_t> skipped_faults;  // sequence numbers of the random faults (see `swarm`) to leave out
-  // Whether the random faults include membership changes. Only used if `swarm` is set.
+  // Whether the random faults include membership changes. Only used when replaying a simulator seed (`swarm`).
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
-  // Whether the links have limited bandwidth. Only used if `swarm` is set.
+  // Whether the links have limited bandwidth. Only used when replaying a simulator seed (`swarm`).
   BandwidthMode bandwidth = BandwidthMode::kBySeed;
   std::vector<std::string> off;
   std::vector<Action> actions;  // sorted by time; actions at the same time keep their order
@@ -131,12 +134,13 @@ struct Experiment {
 };
 
 absl::StatusOr<Experiment> ParseExperiment(std::string_view text);
-// Reads an experiment that is part of a larger JSON document. Errors are added to those of the document.
+// Reads an experiment that is nested in a larger JSON document. Reports errors through object.Fail().
 Experiment ReadExperiment(const JsonObject& object);
 // Returns a document that ParseExperiment accepts. Equal experiments give equal documents.
 nlohmann::ordered_json ToJson(const Experiment& experiment);
 nlohmann::ordered_json ToJson(const Action& action);
-// Returns all protections, with those in `off` disabled. Requires valid names, as ParseExperiment guarantees.
+// Returns which safety mechanisms are enabled: all except those named in experiment.off. The names must be valid, which
+// ParseExperiment() guarantees.
 Protections ProtectionsOf(const Experiment& experiment);
 
 }  // namespace raftly

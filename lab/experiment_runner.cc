@@ -15,8 +15,8 @@ using namespace std::chrono_literals;
 using Type = Action::Type;
 using Fields = Trace::Fields;
 
-// Derives random settings from the seed in Experiment::swarm, then applies the experiment's cluster size, protections
-// and skipped faults.
+// Returns the settings for replaying a simulator seed (Experiment::swarm). They are derived from that seed, except that
+// the experiment chooses the cluster size, the disabled safety mechanisms and the faults to skip.
 Settings SwarmOf(const Experiment& experiment) {
   Settings settings = raftly::SettingsOf(*experiment.swarm, experiment.members, experiment.bandwidth);
   settings.nodes = experiment.nodes;

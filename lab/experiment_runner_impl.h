@@ -106,8 +106,8 @@ class ExperimentRunner : public Trace {
   void RequestMembershipChange(size_t number, int node, const MembershipChangePlan& plan);
   void Start(int node);
   void LoseDirectory(int node);
-  // Does what an operator would do, again and again until the cluster has converged: starts members that were never
-  // started, and replaces members that lost their data directory.
+  // Helps the cluster recover at the end of a run: starts members that were never started, and replaces members that
+  // lost their data directory. Repeats periodically until all members are in sync.
   void ReconcileMembers();
   // ---- Clients
   void StartOperation(const Action& action, int node);
@@ -137,8 +137,9 @@ class ExperimentRunner : public Trace {
 
   const Experiment& experiment_;
   SimScheduler& scheduler_;
-  // At the first violation, the safety checker stops the scheduler that it was given. It gets this dummy, so that the
-  // experiment continues. If Experiment::swarm is set, it gets the real scheduler, and the run stops as in raftly-sim.
+  // A dummy scheduler that lets an experiment continue after a safety violation: the safety checker stops this
+  // scheduler instead of the real one. Not used when replaying a simulator seed, because such a run must stop as
+  // raftly-sim does.
   SimScheduler checker_scheduler_;
   SafetyChecker safety_checker_;
   std::vector<Invocation> invocations_;
@@ -149,7 +150,7 @@ class ExperimentRunner : public Trace {
   std::unique_ptr<Swarm> swarm_;  // random clients and faults; null unless Experiment::swarm is set
   std::map<std::string, int> node_aliases_;
   Finding finding_;             // the first violation of Raft's safety properties
-  Finding liveness_violation_;  // the first time that a healthy majority stopped committing
+  Finding liveness_violation_;  // set if the cluster stopped committing although a majority was healthy
   bool converged_ = false;
   LabResult result_;
 };

@@ -123,8 +123,8 @@ History ExperimentRunner::history() const {
   return history;
 }
 
-// In the trace, operations of the simulator's random clients are numbered from here. So their numbers do not collide
-// with those of the experiment's own operations, which start at 0.
+// The first operation number that the trace uses for the simulator's random clients. It is large to avoid collisions
+// with the experiment's scripted operations, which are numbered from 0.
 constexpr uint64_t kFirstOfTheSwarm = 1'000'000;
 
 void ExperimentRunner::OnCall(int node, const Operation& operation) {

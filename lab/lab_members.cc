@@ -9,7 +9,7 @@ namespace {
 
 using Fields = Trace::Fields;
 
-// Time between two rounds of ReconcileMembers at the end of a run.
+// How often to check for members that must be started or replaced, while the cluster recovers at the end of a run.
 constexpr Duration kReconcileEvery = std::chrono::milliseconds(200);
 constexpr Actor kOperator = 6001;
 

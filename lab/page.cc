@@ -18,8 +18,7 @@ std::string Embedded(std::string_view begin, std::string_view end) {
   return {};
 }
 
-// These two functions escape text for an HTML <script> element, so that the text cannot end the element early. In JSON,
-// "<!--" is escaped too.
+// These two functions escape text for an HTML <script> element, so that the text cannot end the element early.
 std::string JsonWithinScript(const std::string& json) { return absl::StrReplaceAll(json, {{"<", "\\u003c"}}); }
 std::string CodeWithinScript(const std::string& code) {
   return absl::StrReplaceAll(code, {{"</script", "<\\/script"}});

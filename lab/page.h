@@ -1,5 +1,5 @@
-// Renders an experiment or an incident as a single HTML file that contains the lab's page and the traces. It needs
-// neither a network nor a server.
+// Runs an experiment and renders the result as a self-contained HTML file, which includes the lab's web interface. The
+// file can be viewed without a network or a server.
 #pragma once
 
 #include <string>
@@ -8,10 +8,12 @@
 
 namespace raftly {
 
-// Renders a page that compares the incident's runs with and without its protections. Requires incident.runs().
+// Renders a page that compares two runs of the incident: with and without the safety mechanisms that prevent it. The
+// incident must have an experiment (incident.runs()).
 std::string RenderPage(const Incident& incident);
-// Renders a page with the experiment's run. If the experiment switches protections off, the page also shows a run with
-// them on. If it names an incident, this second run switches on only the protections in Incident::switches.
+// Renders a page with the experiment's run. If the experiment disables safety mechanisms, the page adds a second run
+// with them enabled, for comparison. For an experiment that reproduces an incident, the second run re-enables only the
+// mechanisms that prevent this incident.
 std::string RenderPage(const Experiment& experiment);
 
 }  // namespace raftly

@@ -15,7 +15,7 @@ using nlohmann::ordered_json;
 
 // Perfetto draws one track per thread, so nodes and clients are exported as threads of a single process with this id.
 constexpr int kProcess = 1;
-constexpr int kClientTracks = 3;  // number of tracks for client calls; they follow the tracks of the nodes
+constexpr int kClientTracks = 3;  // number of timeline rows for client requests, shown below those of the nodes
 
 class Export {
  public:
@@ -34,7 +34,7 @@ class Export {
       Take(event);
     }
     for (const auto& [node, track] : tracks_) EndRole(track);
-    // An unanswered call is shown until the end of the trace.
+    // Draw each client request that never got a response as a span that lasts until the end of the trace.
     for (const auto& [op, call] : calls_) Slice(ClientTrack(op), call.second, call.first, {{"outcome", "open"}});
     return ordered_json{{"displayTimeUnit", "ms"}, {"traceEvents", std::move(out_)}}.dump();
   }

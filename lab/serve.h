@@ -1,4 +1,4 @@
-// An HTTP server for the lab's page and API that needs no cluster.
+// A standalone HTTP server for the failure lab's web page and API. It works without a running cluster.
 #pragma once
 
 #include <memory>
@@ -16,7 +16,7 @@ class LabServer {
   // `program` is the path of raftly-lab, which runs the experiments.
   LabServer(Address listen, std::string program);
 
-  // Serves requests until the object is destroyed. Returns the errors of HttpServer::Bind and HttpServer::Start.
+  // Starts serving in the background until this object is destroyed. Fails if the HTTP server cannot bind or start.
   absl::Status Start();
   int port() const { return http_.port(); }
 

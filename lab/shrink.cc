@@ -19,7 +19,7 @@ class Shrinker {
       : shrunk_(shrunk), faults_(faults), limits_(limits) {}
 
   void Run() {
-    // If the faults are random, shorten the run first, because that leaves fewer faults to try removing.
+    // With random faults, shorten the run first. A shorter run has fewer faults, which speeds up the next step.
     if (now().swarm) HalveTime();
     LeaveOutFaults();
     RemoveActions();
@@ -139,7 +139,7 @@ class Shrinker {
     return ParseExperiment(ToJson(smaller).dump()).ok() && Take(std::move(smaller));
   }
 
-  // Ends the run soon after the last action.
+  // Tries to shorten the experiment, so that it ends soon after its last scripted action.
   void Shorten() {
     const Duration before = now().duration;
     const Duration last = now().actions.empty() ? Duration(1ms) : now().actions.back().at;
@@ -172,7 +172,8 @@ class Shrinker {
 
 absl::StatusOr<Shrunk> Shrink(const Experiment& experiment, const ShrinkLimits& limits) {
   const LabResult result = RunExperiment(experiment);
-  // Prefer a violation that clients can see to one that is only visible inside the nodes.
+  // Choose the violation that the smaller experiment must still show. Prefer one that clients can observe to a
+  // violation of Raft's internal invariants.
   const LabVerdict* broken = nullptr;
   for (const LabVerdict& verdict : result.verdicts) {
     if (!verdict.holds && (broken == nullptr || broken->checker == "raft-safety")) broken = &verdict;

@@ -1,6 +1,6 @@
-// Shrinks a failing experiment to a smaller one that violates the same guarantee. It removes actions and random faults
-// by delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002). It also tries
-// re-enabling protections, using fewer nodes, shortening the run and using seed 1.
+// Shrinks a failing experiment to a smaller one that violates the same guarantee. It removes scripted actions and
+// random faults by delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
+// It also tries fewer disabled safety mechanisms, fewer nodes, a shorter run and the default seed.
 //
 //   const Shrunk shrunk = Shrink(experiment);
 //   std::cout << ToJson(shrunk.experiment);
@@ -25,7 +25,7 @@ struct Shrunk {
 
 struct ShrinkLimits {
   uint64_t runs = 2000;
-  std::chrono::seconds time{20};  // real time after which no further run starts
+  std::chrono::seconds time{20};  // wall-clock limit for shrinking; a run in progress is not interrupted
 };
 
 // Returns the smallest experiment found within the limits. Returns FailedPrecondition if the experiment violates no

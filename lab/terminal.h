@@ -11,9 +11,9 @@ namespace raftly {
 // Returns the actions, client operations, elections, overwritten entries and verdicts of a trace as text. Requires a
 // trace from RunExperiment.
 std::string FormatTrace(std::string_view trace);
-// Returns the incident's description, followed by the traces of its runs with and without the protections.
+// Returns the incident's description and two traces: with and without the safety mechanisms that prevent the incident.
 std::string Show(const Incident& incident);
-// Returns the catalogue, one line per incident.
+// Returns a list of all incidents in lab/incidents, one per line.
 std::string List();
 
 }  // namespace raftly

@@ -1,4 +1,5 @@
-// The events of one run of an experiment, as a JSON document. The terminal, the page and the Perfetto export read it.
+// The events of one run of an experiment, as a JSON document. It is the input for the lab's text output, its web page
+// and its Perfetto export.
 //
 // A trace is an object with the fields `format`, `experiment`, `nodes`, `events`, `verdicts` and `summary`. Each event
 // is on a line of its own. It has `t`, the simulated time in milliseconds, and `e`, its type. The types and their other
@@ -29,7 +30,7 @@
 //   call       op: the operation's number, node, do, key, value
 //   again      op, node, why: the client retries, because its request failed or got no response
 //   answer     op, outcome: ok, refused, failed, unknown; value, index, term, why
-//   fault      number, what: a fault of the swarm; without number: details or the end of a fault
+//   fault      number, what: a random fault; without number: details or the end of a fault
 //   finding    checker, text: a checker reported a violation
 //   closing    the experiment's time is over: all faults are healed, and all keys are read again
 //
@@ -84,7 +85,8 @@ class Trace : public SimObserver {
   bool full() const { return full_; }
   const std::string& events() const { return events_; }
 
-  // Freezes summary(), so that it does not count the healing and the final reads that follow the experiment.
+  // Stops updating summary(). The statistics must not include the final phase of a run, in which all faults are healed
+  // and all keys are read back.
   void EndOfExperiment();
   const TraceSummary& summary() const { return summary_; }
 

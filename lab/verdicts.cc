@@ -56,7 +56,8 @@ void ExperimentRunner::HealAndConverge() {
   if (converged_) ReadAll();
 }
 
-// Runs the cluster until `condition` holds. Returns false after `timeout`, or if a checker stops the scheduler.
+// Runs the cluster until `condition` holds, `timeout` expires or a violation stops the simulation. Returns whether
+// `condition` holds.
 bool ExperimentRunner::Await(absl::FunctionRef<bool()> condition, Duration timeout) {
   const Time deadline = scheduler_.now() + timeout;
   while (!condition() && scheduler_.now() < deadline && !scheduler_.stopped())
@@ -75,7 +76,7 @@ bool ExperimentRunner::HasConverged() const {
   return true;
 }
 
-// Reads every key at the leader, so that the history shows the final values.
+// Reads back every key that the experiment's operations used, so that the linearizability check sees the final values.
 void ExperimentRunner::ReadAll() {
   std::set<std::string> keys;
   for (const Invocation& invocation : invocations_) keys.insert(invocation.operation.key);
@@ -119,7 +120,8 @@ void ExperimentRunner::Check(const Guarantee& guarantee, Finding finding) {
                               .events = std::move(finding.events)});
 }
 
-// Combines the violations into one finding, with the calls and responses of the operations that prove them.
+// Merges the violations in `found` into one report. As evidence, the report lists the request and response events of
+// the client operations involved.
 ExperimentRunner::Finding ExperimentRunner::FindingOf(const std::vector<Violation>& found) const {
   const History operations = found.empty() ? History() : history();
   std::vector<std::string> texts;

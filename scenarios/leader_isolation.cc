@@ -98,8 +98,8 @@ Scenario LeaderIsolation() {
       .name = "leader-isolation-write-loss",
       .test = "TestChaosLeaderIsolation",
       .incidents = {"stale-read", "acknowledged-by-index"},
-      // `masks` lists the protections to switch off. With check_quorum on, the isolated leader would step down and
-      // reject its clients before the failure could occur.
+      // These features are off in every run. With check_quorum on, the isolated leader would step down and reject its
+      // clients before it could give them a wrong answer.
       .masks = {"check_quorum", "stickiness"},
       .script = Script,
   };

@@ -34,8 +34,8 @@ class Run {
 
   // Records a failed precondition if `holds` is false, which makes the run inconclusive. Returns `holds`.
   bool Need(bool holds, const std::string& what);
-  // Records a failed expectation if `holds` is false. This fails the scenario only in the run that has the safety
-  // mechanisms under test switched on.
+  // Records a failed expectation if `holds` is false. This fails the scenario, unless the run is meant to go wrong
+  // because the safety mechanism under test is off.
   void Expect(bool holds, const std::string& what);
   // Adds a result to the summary of the run.
   template <class Value>
@@ -46,7 +46,7 @@ class Run {
   // ---- Steps of a script
   // A step that fails or times out returns false and records a failed precondition (see Need).
   bool Start(int node);
-  // Starts all nodes that are down, and waits until all nodes agree (see Agree).
+  // Starts all nodes that are down, and waits until all nodes have the same leader and the same log.
   bool Assemble();
   // Waits until all running nodes follow one leader and have the same log, completely committed and applied.
   bool Agree();
@@ -60,7 +60,7 @@ class Run {
   bool CommitUpTo(int node, Index index);
 
   // Repeatedly asks `node` to change the configuration to `members`. Returns true once the change is in the node's log,
-  // even if uncommitted. Returns false after `timeout`, which does not count as a failed precondition (see Need).
+  // even if uncommitted. After `timeout`, returns false without recording a failure.
   bool ChangeMembers(int node, const Configuration& members, Duration timeout);
 
   int CountAcknowledged(const Operations& operations) const;
@@ -71,7 +71,8 @@ class Run {
     return absl::StrCat(time.time_since_epoch() / std::chrono::milliseconds(1), "ms");
   }
 
-  // Heals the network, starts all nodes that are down, reads all keys through the leader, and checks all guarantees.
+  // Runs the final checks, such as for lost writes and linearizability. Before that, heals the network, starts all
+  // nodes that are down, and reads all keys through the leader.
   void Examine();
 
   const std::vector<std::pair<std::string, std::string>>& summary() const { return summary_; }

@@ -40,7 +40,7 @@ std::unique_ptr<ClusterHarness> NewHarness(const HarnessOptions& options, bool r
   return std::make_unique<SimHarness>(options, timeline);
 }
 
-// Runs the scenario's script once, with the protections in `off` and in Scenario::masks switched off.
+// Runs the scenario's script once. Disables the safety mechanisms that are named in `off` or in `scenario.masks`.
 ScenarioResult RunOnce(const Scenario& scenario, const std::vector<std::string>& off, const PerformOptions& options) {
   HarnessOptions setup{
       .nodes = scenario.nodes, .spares = scenario.spares, .seed = options.seed, .timings = {}, .protections = {}};
@@ -80,7 +80,7 @@ bool NothingLost(const ScenarioResult& result) {
   return result.unmet.empty() && result.broken.empty() && result.anomalies.empty();
 }
 
-// Whether the run violated the guarantee that the incident names.
+// Whether the run reproduced the failure that `incident` describes.
 bool Shows(const ScenarioResult& result, const Incident& incident) {
   return result.unmet.empty() &&
          std::any_of(result.anomalies.begin(), result.anomalies.end(),

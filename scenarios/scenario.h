@@ -1,5 +1,5 @@
-// A scenario reproduces a failure from a real incident, and shows which protections prevent it. With them on, no
-// guarantee is violated; with them off, the checks find the violation. All runs use the same script.
+// A scenario is a script that reproduces a real-world failure on a test cluster. It shows why a protection (a safety
+// mechanism, such as checksums) is needed: the script does no harm with the protection on, but does with it off.
 //
 //   const Report report = Perform(*FindScenario("split-brain-2011"), {.seed = 7});
 //   std::cout << report.text;
@@ -21,11 +21,10 @@ namespace raftly {
 struct Scenario {
   std::string name;  // name on the command line, such as "split-brain-2011"
   std::string test;  // heading in the report, such as "TestChaosSplitBrain"
-  // The incidents in lab/incidents that this scenario reproduces. Each incident names protections to switch off, and a
-  // guarantee that breaks without them. The script gets an extra run per incident, which must violate that guarantee.
+  // Names of the failures that this scenario reproduces, as described in lab/incidents. For each one, the script runs
+  // once more without the safety mechanisms that prevent it. The failure must then occur.
   std::vector<std::string> incidents;
-  // Protections that are switched off in every run of this scenario, because they would hide the failure that it
-  // demonstrates.
+  // Safety mechanisms that are off in every run of this scenario, because they would hide the failure to be shown.
   std::vector<std::string> masks;
   std::string remark;  // a note at the end of the report; may be empty
   std::function<void(Run&)> script;
@@ -46,8 +45,8 @@ struct PerformOptions {
 
 struct Report {
   bool passed = false;
-  bool safe_with_protections = false;  // whether all guarantees held with the protections on
-  std::vector<bool> violation_found;   // for each incident: whether its run violated the expected guarantee
+  bool safe_with_protections = false;  // whether the run with the safety mechanisms on passed all checks
+  std::vector<bool> violation_found;   // for each of Scenario::incidents: whether that failure was reproduced
   std::string text;                    // a report with one section per run
 };
 Report Perform(const Scenario& scenario, const PerformOptions& options);

@@ -1,5 +1,5 @@
-// Scenario: the configuration changes by one server at a time, without a joint configuration. Two successive leaders
-// each begin a change.
+// Scenario: membership changes one server at a time, without joint consensus. If two successive leaders each begin a
+// change, their majorities may not overlap, and committed entries can be lost.
 #include <vector>
 
 #include "scenarios/scenario.h"
@@ -15,10 +15,10 @@ constexpr int kProposals = 5;
 constexpr Duration kTimeout = 20s;
 
 struct Roles {
-  int first = -1;   // the first leader; promotes the new node n5 to voter while cut off from all other nodes
+  int first = -1;   // the first leader; promotes the new node n5 to voter while it can reach only n5
   int second = -1;  // the second leader, which tries to remove the first leader from the cluster
   int supporter = -1;
-  int voter = -1;  // votes for the second leader, never hears from it again, and later votes for the first leader
+  int voter = -1;  // the node that changes sides: it helps to elect `second`, and later rejoins `first`
 };
 
 Configuration Of(const ClusterHarness& harness, const std::vector<int>& voters, const std::vector<int>& learners = {}) {
@@ -51,8 +51,8 @@ std::vector<FaultInjector::Fault> CutBetween(Run& run, const std::vector<int>& s
   return cuts;
 }
 
-// Gets `roles.second` elected. As soon as `roles.voter` has voted, blocks the new leader's messages to it, so that it
-// receives none of that leader's entries.
+// Makes `roles.second` the leader. The node `roles.voter` must vote for it but receive none of its entries, so messages
+// from the leader to that node are blocked right after the vote.
 bool ElectSecond(Run& run, const Roles& roles, std::vector<FaultInjector::Fault>& cuts) {
   ClusterHarness& harness = run.harness;
   const Timings usual = harness.options().timings;
@@ -84,8 +84,8 @@ void Script(Run& run) {
   harness.RunFor(timeout / 2);
   const int acknowledged = run.CountAcknowledged(second);
 
-  // Crash the second leader and isolate the one follower that it could reach, so that the other three nodes elect a
-  // leader. If the second leader kept running, there could be two leaders in one term, and the nodes would never agree.
+  // Let the other three nodes elect a leader: crash `roles.second` and isolate its only follower. If `roles.second`
+  // kept running, there could be two leaders in one term, and the cluster would never converge.
   outside.push_back(run.inject.Isolate(roles.supporter));
   auto second_down = run.inject.Crash(roles.second);
   from_voter.clear();
@@ -116,8 +116,8 @@ Scenario SingleServerChange() {
       .name = "single-server-change-2015",
       .test = "TestChaosSingleServerChange",
       .incidents = {"single-server-change"},
-      // Switch off joint_consensus: it requires a majority of the old and of the new configuration, which prevents this
-      // failure. Switch off stickiness, so that nodes vote although a leader is alive.
+      // Both features are off in every run. Joint consensus would make the membership changes safe. Stickiness would
+      // make nodes refuse to vote while they believe that a leader is alive.
       .masks = {"joint_consensus", "stickiness"},
       .script = Script,
       .nodes = kMembers + 1,

@@ -56,8 +56,8 @@ Scenario SplitBrain() {
       .name = "split-brain-2011",
       .test = "TestChaosSplitBrain",
       .incidents = {"ack-before-quorum"},
-      // `masks` lists the protections to switch off. With check_quorum on, the isolated leader would step down before
-      // it could acknowledge a write.
+      // These features are off in every run. With check_quorum on, the isolated leader would step down too early to
+      // show a split brain.
       .masks = {"check_quorum", "stickiness"},
       .remark =
           "The name refers to another incident (make lab: /lab/recovery-storm), which was not a split brain of a "

@@ -20,9 +20,10 @@ bool AssembleWithLeaderElsewhere(Run& run) {
          run.Need(run.harness.leader() != kStaleNode, "the node that will fall behind is not the leader");
 }
 
-// Delays the next election of `node`, so that the node with the stale log campaigns first. A node rejects vote requests
-// for one election timeout after it last heard from a leader (thesis §4.2.3). So first let time pass under a very long
-// timeout. Then set a timeout that is shorter than the elapsed time, but longer than the stale node's.
+// Makes `node` willing to vote but slow to campaign, so that the node with the stale log campaigns first.
+//
+// A node refuses to vote for one election timeout after it last heard from a leader (Raft thesis §4.2.3). The wait
+// below outlasts the timeout that is set last. The very long timeout keeps `node` from campaigning during the wait.
 void HoldBack(ClusterHarness& harness, int node) {
   const Timings usual = harness.options().timings;
   harness.SetTimings(node, {.election_timeout = 50 * usual.election_timeout, .heartbeat = usual.heartbeat});
@@ -78,7 +79,8 @@ Scenario StaleLog() {
       .name = "stale-log-elected-leader",
       .test = "TestChaosStaleElection",
       .incidents = {"stale-log-elected"},
-      // Switch off pre-votes: they compare the logs too, so the stale node would never become a candidate.
+      // Switch off pre-vote. In the run where voters compare logs, the node with the stale log would lose the pre-vote
+      // and never start a real election.
       .masks = {"pre_vote"},
       .script = Script,
   };

@@ -10,8 +10,8 @@ using namespace std::chrono_literals;
 
 constexpr Index kBeforeCrash{10};
 constexpr Index kMissed{15};  // the cluster commits up to this index while the crashed node is down
-// After the crashed follower has recovered, the other follower is stopped and the cluster commits up to this index. The
-// new entries are then stored only on the leader and the recovered follower.
+// The cluster commits up to this index between the two power failures. One follower is down meanwhile, so only the
+// leader and the follower with the torn write store the new entries.
 constexpr Index kAfterwards{20};
 
 // Simulates an interrupted write: appends only the first part of the record for `entry` to the node's log. Returns the
@@ -38,8 +38,8 @@ bool Recover(Run& run, int node, int leader, FaultInjector::Fault& crash) {
   return true;
 }
 
-// Cuts the power of the leader and of `node`, then starts `node` and the follower `other`, which was already down.
-// `other` missed the latest entries, so they survive only if `node` recovers them from its disk.
+// Tests that `node` recovers the latest entries from its own disk. Cuts the power of `leader` and `node`. Then starts
+// `node` and `other`, a stopped follower that lacks those entries.
 bool SecondCrash(Run& run, int node, int leader, int other) {
   ClusterHarness& harness = run.harness;
   auto leader_down = run.inject.Crash(leader);

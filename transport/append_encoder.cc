@@ -52,8 +52,8 @@ size_t VarintBytes(uint64_t value) { return google::protobuf::io::CodedOutputStr
 size_t NumberBytes(uint64_t value) { return value == 0 ? 0 : 1 + VarintBytes(value); }
 size_t DataBytes(size_t bytes) { return bytes == 0 ? 0 : 1 + VarintBytes(bytes) + bytes; }
 
-// gRPC counts the references to a slice, but ThreadSanitizer cannot see that. It would report a race between the thread
-// that creates a slice and the one that frees it. These functions prevent the false report.
+// These functions prevent a false ThreadSanitizer report when one thread creates a buffer (grpc::Slice) and another
+// frees it. gRPC's reference counting makes that safe, but is invisible to ThreadSanitizer.
 #if defined(__SANITIZE_THREAD__)
 void Release(void* owner) { __tsan_release(owner); }
 void Acquire(void* owner) { __tsan_acquire(owner); }

@@ -1,5 +1,5 @@
-// An operation on a gRPC completion queue. The queue returns the tag of each finished operation, and all our tags are
-// pointers to a Completion.
+// The base class of our asynchronous gRPC operations. gRPC identifies an operation by a void* "tag", which its
+// completion queue returns when the operation has finished. We always use a Completion* as the tag.
 #pragma once
 
 namespace raftly {

@@ -1,5 +1,5 @@
-// A Gate lets a Stop function guarantee that no callback runs after it returns. Threads enter the gate before they run
-// a callback, and leave it afterwards. Close turns new threads away and waits until all others have left.
+// A Gate guarantees that no callback runs after shutdown. Threads enter the gate before they run a callback, and leave
+// it afterwards. Close() turns new threads away and waits until all others have left.
 //
 //   Gate::Pass pass(gate);
 //   if (!pass) return;      // stopped
@@ -30,8 +30,8 @@ class Gate {
     Gate* gate_;
   };
 
-  // Lets no thread enter from now on, and waits until all threads have left. Must not be called by a thread that has
-  // entered. Idempotent.
+  // Keeps new threads from entering the gate, and waits until those inside have left. A thread that is itself inside
+  // must not call this, because it would deadlock. Idempotent.
   void Close() {
     MutexLock lock(mutex_);
     closed_ = true;

@@ -13,8 +13,8 @@ std::string PeerAddress(const std::string& address) {
   return address.rfind(':', 0) == 0 ? absl::StrCat("127.0.0.1", address) : address;
 }
 
-// The timeouts after which gRPC replaces an unresponsive connection. Keeping the old connection would delay recovery
-// from a long partition, because TCP waits up to two minutes between retransmissions.
+// Timeouts after which gRPC gives up on an unresponsive connection and opens a new one. Without them, a connection
+// could stay silent for two minutes after a partition has healed, until TCP's next retransmission.
 struct Keepalive {
   std::chrono::milliseconds silence;  // gRPC sends a ping after it has received nothing for this long
   // The time limit for the answer to a ping. gRPC also sets it as TCP_USER_TIMEOUT: the kernel closes the connection if
@@ -22,9 +22,9 @@ struct Keepalive {
   std::chrono::milliseconds timeout;
 };
 constexpr Keepalive kControlKeepalive{.silence = std::chrono::seconds(2), .timeout = std::chrono::seconds(2)};
-// Keepalive::timeout for data connections, which carry entries and snapshots. These connections rarely send pings,
-// because a ping would wait behind large messages. So this value mainly acts as TCP_USER_TIMEOUT. It expires during a
-// partition, but not on a slow link, where TCP acknowledgements keep arriving.
+// Detects partitions on the connections that carry entries and snapshots. The kernel closes such a connection if sent
+// bytes get no TCP acknowledgement for this long (see Keepalive::timeout). Frequent pings would not work here, because
+// on a slow link they would time out behind large messages.
 constexpr std::chrono::seconds kDataKeepaliveTimeout{3};
 
 grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
@@ -306,8 +306,8 @@ absl::StatusOr<std::shared_ptr<PeerStream>> GrpcClient::StreamTo(const PeerPtr& 
   MutexLock lock(connection.mutex);
   if (!connection.closed.ok()) return connection.closed;
   if (connection.stream != nullptr) return connection.stream;
-  // A new control stream may mean that the peer has restarted, so reconnect the data connection now, too. The leader
-  // will need it to send entries as soon as the peer answers a heartbeat.
+  // Having to open a new stream for heartbeats may mean that the peer has restarted. Reconnect the separate connection
+  // for log entries too, so that it is ready when the peer answers a heartbeat.
   if (channel == Channel::kControl) peer->data->ConnectNow();
   auto stream = std::make_shared<PeerStream>(peer->name);
   connection.stream = stream;

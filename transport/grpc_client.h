@@ -48,7 +48,7 @@ class GrpcClient {
   void Stop();
 
  private:
-  // One TCP connection to a peer, together with its Replicate stream. gRPC reconnects automatically.
+  // One TCP connection to a peer, and the long-lived request stream that runs over it. gRPC reconnects automatically.
   struct Connection {
     explicit Connection(std::shared_ptr<grpc::Channel> to_peer) : channel(std::move(to_peer)), stub(channel) {}
     // Starts to connect now, without waiting for gRPC's reconnect backoff. Has no effect on a working connection.
@@ -62,7 +62,7 @@ class GrpcClient {
     pb::RaftService::Stub stub;
     Mutex mutex;
     std::shared_ptr<PeerStream> stream ABSL_GUARDED_BY(mutex);  // null: no stream is open
-    absl::Status closed ABSL_GUARDED_BY(mutex);                 // OK until Close is called
+    absl::Status closed ABSL_GUARDED_BY(mutex);                 // the error passed to Close(); OK before that
   };
   // A peer's address and connections. The whole object is replaced when the peer gets a new address, or when its host
   // name resolves to other IP addresses.
@@ -86,7 +86,8 @@ class GrpcClient {
   void CallOnStream(const PeerPtr& peer, const Request& request, Duration timeout, ReplyFn done);
   void SendOnStream(const PeerPtr& peer, Channel channel, const PeerStream::Outgoing& message, Duration timeout,
                     ReplyFn done);
-  // Returns the channel's stream, and opens it if necessary. Fails if `peer` was removed or replaced.
+  // Returns the stream to `peer` on the connection that `channel` selects, and opens the stream if necessary. Fails if
+  // the peer has meanwhile been removed or has changed its address.
   absl::StatusOr<std::shared_ptr<PeerStream>> StreamTo(const PeerPtr& peer, Channel channel);
   void OnStreamEnded(const Peer& peer, Channel channel, const std::shared_ptr<PeerStream>& stream,
                      const grpc::Status& why);

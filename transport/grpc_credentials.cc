@@ -42,8 +42,8 @@ absl::StatusOr<int> InMemory(const std::string& text) {
   return fd;
 }
 
-// Writes `text` to a new in-memory file and then points `fd` at it, so that readers never see a partly written file. An
-// open `fd` keeps its number, because gRPC reads the file through /proc/self/fd/<fd>.
+// Makes `fd` refer to a new in-memory file that contains `text`. The switch is atomic, so readers never see a partly
+// written file. If `fd` is already open, its number stays the same, because gRPC keeps reading /proc/self/fd/<fd>.
 absl::Status Put(const std::string& text, int& fd) {
   const auto made = InMemory(text);
   if (!made.ok()) return made.status();
@@ -100,8 +100,8 @@ absl::StatusOr<std::shared_ptr<PeerCredentials>> PeerCredentials::Create(const T
 }
 
 PeerCredentials::~PeerCredentials() {
-  // Release the provider before closing the certificate files, to stop the gRPC thread that reloads them. If a channel
-  // or server still holds the provider, that thread keeps running, and its reloads fail.
+  // `provider_` owns a gRPC thread that keeps rereading the certificate files, so release it before closing them. If a
+  // channel or server still shares `provider_`, the thread lives on and its reads fail.
   provider_.reset();
   if (identity_fd_ >= 0) close(identity_fd_);
   if (ca_fd_ >= 0) close(ca_fd_);

@@ -42,8 +42,7 @@ class PeerCredentials {
   PeerCredentials() = default;
 
   Mutex mutex_;
-  // An in-memory file from which gRPC reads this node's key and certificate. The descriptor number stays the same when
-  // Replace swaps in a new file.
+  // An in-memory file from which gRPC reads this node's key and certificate.
   int identity_fd_ = -1;
   int ca_fd_ = -1;  // in-memory file with the certificates of the trusted authorities
   std::shared_ptr<grpc::experimental::CertificateProviderInterface> provider_;

@@ -35,7 +35,7 @@ class GrpcServer::Tag final : public Completion {
   enum What { kReceived, kRead, kWritten, kFinished, kOver };
   Tag(GrpcServer& server, CallId call, What what) : server_(server), call_(call), what_(what) {}
   void* get() { return static_cast<Completion*>(this); }
-  // OnEvent may destroy the call that owns this tag, so no member may be used afterwards.
+  // OnEvent() may destroy this object, so do not use any member after it.
   void OnDone(bool ok) override { server_.OnEvent(call_, what_, ok); }
 
  private:
@@ -152,7 +152,7 @@ class GrpcServer::IncomingCall : public Incoming {
   grpc::ServerAsyncResponseWriter<Response> writer_;
 };
 
-// A Replicate stream from one peer. Each message is answered as soon as its reply is ready.
+// The server side of the streaming RPC Replicate, for one peer. Replies are sent as they become ready, in any order.
 class GrpcServer::IncomingStream : public Incoming {
  public:
   // Maximum number of messages whose response has not been sent. At this limit the server stops reading, and gRPC's

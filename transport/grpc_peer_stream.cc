@@ -11,8 +11,8 @@
 namespace raftly {
 namespace {
 
-// Limits for the queue of unsent requests. They matter only if the peer stops reading. Otherwise the queue stays short,
-// because the Raft core limits the number of appends in flight.
+// These limits bound the memory that requests use while they wait for a peer that has stopped reading. Normally they
+// are not reached, because the Raft core limits the number of appends in flight.
 constexpr size_t kMaxQueuedMessages = 4096;
 constexpr size_t kMaxOutgoingBytes = size_t{64} << 20;
 
@@ -136,8 +136,7 @@ void PeerStream::OnAlarm(bool) {
   {
     MutexLock lock(mutex_);
     armed_for_ = kNever;
-    // If we are closing the stream after an error, such as an invalid message, the peer may keep its side open. Cancel
-    // the call so that the stream really ends.
+    // We have begun to close the stream, but that never completes if the peer keeps its side open. So cancel the RPC.
     if (ending_) context_.TryCancel();
     const Time now = SteadyNow();
     for (auto it = waiting_.begin(); it != waiting_.end();) {
@@ -176,7 +175,7 @@ void PeerStream::OnFinished(bool) {
     if (why.ok()) why = absl::UnavailableError(absl::StrCat(peer_, ": the peer ended the stream"));
   }
   for (auto& [number, call] : waiting) call.Fail(why);
-  // Clear on_end_ while calling it, because it may hold a shared_ptr that would keep this stream alive forever.
+  // Call on_end_ and then destroy it. It may hold a shared_ptr to this stream, which would otherwise never be freed.
   std::exchange(on_end_, nullptr)(status_);
 }
 

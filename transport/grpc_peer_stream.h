@@ -39,13 +39,13 @@ absl::Status UnsentError(const absl::Status& why, bool report_unsent);
 
 class PeerStream : public std::enable_shared_from_this<PeerStream> {
  public:
-  // A request to send. Send assigns the request a number that is unique on this stream, and calls `encode(number)` to
-  // serialize it.
+  // A request to send. PeerStream::Send() gives it a number that is unique on this stream, and calls `encode(number)`
+  // to serialize it.
   struct Outgoing {
     absl::FunctionRef<grpc::ByteBuffer(uint64_t number)> encode;
     size_t bytes = 0;  // approximate size of the request
-    // If true, the request fails with Aborted if it was never sent, so the caller knows that it had no effect. Such a
-    // request also waits in the send queue for at most half of its timeout, which leaves the caller time to retry.
+    // Set this to learn whether a failed request is safe to retry: the error is then Aborted if the request was never
+    // sent. To leave time for the retry, the request fails early if it is still unsent after half of its timeout.
     bool report_unsent = false;
   };
   // Called once when the stream has ended, on the thread that polls the gRPC completion queue. By then all pending
@@ -89,8 +89,7 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
     void Fail(const absl::Status& why) { done(UnsentError(why, /*report_unsent=*/send_by != kNever)); }
 
     Time deadline;
-    // The request fails if it has not been sent by this time. The value is kNever once the request is sent, and for
-    // requests without Outgoing::report_unsent.
+    // The request fails if it is still in the send queue at this time. kNever if it was sent or has no such deadline.
     Time send_by;
     ReplyFn done;
   };

@@ -37,12 +37,12 @@ class Resolver {
  public:
   static constexpr Duration kPause = std::chrono::milliseconds(250);
 
-  // `target` is an error, or a gRPC target whose addresses are all IPv4 or all IPv6, such as
-  // "ipv4:10.0.0.7:7002,10.0.0.8:7002".
+  // Receives the result of looking up a peer's host name: an error, or the IP addresses in gRPC's syntax, such as
+  // "ipv4:10.0.0.7:7002,10.0.0.8:7002". IPv4 and IPv6 addresses are never mixed.
   using OnResolved = std::function<void(const NodeId& peer, absl::StatusOr<std::string> target)>;
 
   // Starts looking up `addresses`, each of the form "host:port". `on_resolved` runs on the resolver's thread whenever a
-  // peer's resolved address changes. It receives errors only until the peer's first successful lookup.
+  // peer's resolved address changes. A failed lookup is reported only if that peer has no resolved address yet.
   Resolver(const std::map<NodeId, std::string>& addresses, Lookup lookup, OnResolved on_resolved);
   // Does not wait for a lookup in progress. After the destructor returns, `on_resolved` is not called any more.
   ~Resolver();

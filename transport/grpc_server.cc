@@ -29,8 +29,8 @@ void SilenceGrpc() {
 void SetOptions(grpc::ServerBuilder& builder) {
   builder.SetMaxReceiveMessageSize(kMaxReceiveBytes);
   builder.SetMaxSendMessageSize(-1);
-  // Enable gRPC's bandwidth probing, so that the connection's flow control window starts at 4 MiB and grows on fast
-  // links. Otherwise it stays at 64 KiB, even if the streams have larger windows.
+  // Enable gRPC's bandwidth probing for higher throughput. With it, a connection's flow control window starts at 4 MiB
+  // and can grow. Without it, the window is fixed at 64 KiB.
   builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 1);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kReadAheadBytes);
   // Disable SO_REUSEPORT. It would let two servers listen on the same port, and each would get some of the calls.
@@ -88,7 +88,7 @@ struct GrpcServer::Calls {
     if (Incoming* call = Find(id)) call->ReadNext();
   }
 
-  // Called when OnReceived has finished using a new call. Until then, the call is kept alive even if it has ended.
+  // Allows a new call to be destroyed once it has ended. OnReceived() calls this when it no longer uses the call.
   void OnHandled(CallId id) {
     std::unique_ptr<Incoming> ended;  // declared before the lock, so that the call is destroyed after unlocking
     MutexLock lock(mutex);
@@ -206,7 +206,7 @@ void GrpcServer::OnReceived(CallId id, bool ok) {
       MutexLock lock(calls_->mutex);
       call = calls_->open.at(id).get();
     }
-    // Using `call` without the lock is safe: it is kept alive until OnHandled, at the end of this function.
+    // Using `call` without the lock is safe, because it cannot be destroyed before OnHandled() below.
     call->AwaitNext(*this);
     if (call->streams()) {
       calls_->Read(id);
@@ -232,12 +232,13 @@ void GrpcServer::OnRead(CallId id) {
   }
   const bool received = message.has_value();
   if (received) Handle(id, *std::move(message));
-  // Start the next read only after this request was handled. Otherwise another thread could handle the next one first.
+  // OnEnd() starts reading the next request. It must come after Handle(), or another thread could handle the next
+  // request before this one.
   calls_->OnEnd(id, Tag::kRead, received);
 }
 
-// The reply callback (ReplyFn) of one request. The server stops reading a stream that has too many unanswered requests.
-// So if this callback is destroyed without being called, it removes its request from that count.
+// The reply callback (ReplyFn) of one request. If it is destroyed without being called, it tells the server that no
+// reply will come. Otherwise such requests would pile up as unanswered, until the server stopped reading the stream.
 class GrpcServer::Replier {
  public:
   Replier(std::shared_ptr<Calls> calls, CallId id, uint64_t number)

@@ -60,7 +60,8 @@ class GrpcTransport : public Transport {
   // Calls Stop.
   ~GrpcTransport() override;
 
-  // The callback runs if the stream of appends from a leader breaks and that leader's machine then refuses connections.
+  // `on_peer_failure` runs when a leader's process seems to have died: its stream of appends to this node has broken,
+  // and its port refuses connections.
   void OnPeerFailureSuspected(PeerFailureFn on_peer_failure) override { on_peer_failure_ = std::move(on_peer_failure); }
   void SetPeers(const std::map<NodeId, std::string>& addresses) override;
   // Returns InvalidArgument if the listen address has no port, and Unavailable if the transport cannot listen on it

@@ -1,6 +1,6 @@
-// Saves a thread switch: if a gRPC operation finishes immediately, the thread that started it also runs its OnDone.
-// Without this class, the thread that serves the completion queue would have to wake up. For example, Write finishes
-// immediately if the message fits into the socket buffer.
+// Saves a thread switch when a gRPC operation finishes immediately, such as a write that fits into the socket buffer.
+// Normally the thread that polls the completion queue must wake up to run the operation's callback, OnDone(). With this
+// class, the thread that started the operation runs the callback itself.
 //
 //   {
 //     InlineCompletion inline_completion(queue);
@@ -8,8 +8,8 @@
 //     stream->Write(message, tag);
 //   }  // may call the tag's OnDone, after the mutex is released
 //
-// Runs at most one OnDone; further operations are reported through the queue. Has no effect inside an OnDone that an
-// InlineCompletion runs.
+// Each object runs at most one callback; any others go through the queue as usual. To prevent recursion, an
+// InlineCompletion that is created inside that callback does nothing.
 #pragma once
 
 #include <grpc/grpc.h>
@@ -31,8 +31,8 @@ class InlineCompletion {
     int success = 0;
     if (grpc_completion_queue_thread_local_cache_flush(queue_, &tag, &success) == 0) return;
     bool ok = success != 0;
-    // Finalize the event as grpc::CompletionQueue::Next would. FinalizeResult returns false for events that are
-    // internal to gRPC.
+    // Convert gRPC's internal tag to our Completion pointer, as grpc::CompletionQueue::Next() does. A result of false
+    // means that the event is only for gRPC itself.
     if (!static_cast<grpc::internal::CompletionQueueTag*>(tag)->FinalizeResult(&tag, &ok)) return;
     active = true;
     static_cast<Completion*>(tag)->OnDone(ok);

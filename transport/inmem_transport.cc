@@ -91,7 +91,7 @@ void InMemNetwork::DeliverRequest(const InMemEnvelope& envelope, Request&& reque
   Gate::Pass pass(callee->gate);
   if (!pass) return reject();
   callee->handler(std::move(request), [this, envelope, callee](absl::StatusOr<Reply>&& reply) {
-    // Drop the reply if the replying node has stopped, because this InMemNetwork may no longer exist.
+    // A node may reply after it has stopped, when this InMemNetwork may already be destroyed. Drop such a reply.
     Gate::Pass reply_pass(callee->gate);
     if (reply_pass) SendReply(envelope, std::move(reply));
   });

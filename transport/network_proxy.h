@@ -43,8 +43,8 @@ class NetworkProxy : public Transport {
   // Calls Stop.
   ~NetworkProxy() override;
 
-  // Registers the callback for suspected peer failures. Network rules can drop or delay these reports too, because
-  // detecting a dead peer takes a round trip to its machine.
+  // Registers a callback for reports that a peer seems to have died. The proxy drops or delays these reports like
+  // messages to and from that peer, because detecting a dead peer takes a network round trip.
   void OnPeerFailureSuspected(PeerFailureFn on_peer_failure) override;
   void SetPeers(const std::map<NodeId, std::string>& addresses) override;
   absl::Status Start(Handler handler) override;

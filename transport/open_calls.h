@@ -28,7 +28,7 @@ class OpenCalls : public std::enable_shared_from_this<OpenCalls> {
   // Registers a call. `done` gets DeadlineExceeded after `timeout`, unless Complete or Close is called before. After
   // Close, Open runs `done` immediately with Cancelled and returns 0.
   CallId Open(Duration timeout, ReplyFn done);
-  // Runs the call's `done` on this thread, unless the call has already completed.
+  // Passes `result` to the call's callback, on this thread. Does nothing if the call has already completed.
   void Complete(CallId call, absl::StatusOr<Reply> result);
   // Completes all open calls with Cancelled, oldest first. Their `done` callbacks have all run when Close returns. Must
   // not be called from such a callback. Idempotent.

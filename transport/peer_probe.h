@@ -19,9 +19,9 @@ class PeerProbe {
 
   explicit PeerProbe(OnRefused on_refused) : on_refused_(std::move(on_refused)) {}
 
-  // Tries to connect to `target`, a gRPC target with numeric addresses such as "ipv4:10.0.0.7:7002". Calls OnRefused if
-  // all its addresses refuse the connection. A dying process may still hold its port, so there are a few attempts
-  // within some milliseconds. Has no effect while a probe of the same peer is in progress. Thread-safe.
+  // Checks whether the peer's process is dead by connecting to `target`, such as "ipv4:10.0.0.7:7002" (no host names).
+  // Calls OnRefused if every address in `target` refuses. Otherwise retries a few times, because a dying process may
+  // hold its port for some milliseconds. Does nothing if this peer is already being probed. Thread-safe.
   void Probe(const NodeId& peer, const std::string& target);
   // After it returns, OnRefused is not called any more. Takes less than two seconds. Must not be called from OnRefused.
   // Idempotent.

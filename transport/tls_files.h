@@ -18,8 +18,8 @@ struct x509_st;
 namespace raftly {
 
 struct TlsFile {
-  std::string flag = {};  // flag name without the dash, for error messages
-  std::string path = {};  // empty if the flag is not set
+  std::string flag = {};  // the command-line flag that names this file, such as "tls-cert"; for error messages
+  std::string path = {};  // empty if no file was configured
 };
 
 struct TlsFiles {

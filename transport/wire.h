@@ -31,7 +31,7 @@ pb::ReadIndexResponse Encode(const ReadIndexReply& reply);
 pb::ForwardRequest Encode(const ForwardRequest& request);
 pb::ForwardResponse Encode(const ForwardReply& reply);
 
-// Decode moves ids and entry data out of the messages instead of copying them.
+// To avoid copies, the Decode() functions move ids and entry data out of `message`.
 absl::StatusOr<VoteRequest> Decode(pb::VoteRequest&& message);
 absl::StatusOr<VoteReply> Decode(pb::VoteResponse&& message);
 absl::StatusOr<AppendRequest> Decode(pb::AppendEntriesRequest&& message);
@@ -49,7 +49,6 @@ absl::StatusOr<ReadIndexReply> Decode(pb::ReadIndexResponse&& message);
 absl::StatusOr<ForwardRequest> Decode(pb::ForwardRequest&& message);
 absl::StatusOr<ForwardReply> Decode(pb::ForwardResponse&& message);
 
-// Decodes a message of a Replicate stream.
 absl::StatusOr<Request> DecodeRequest(pb::ReplicateRequest& message);
 absl::StatusOr<Reply> DecodeReply(pb::ReplicateResponse& message);
 // Encodes a snapshot chunk, a ReadIndex request or forwarded commands. For appends, see append_encoder.h.

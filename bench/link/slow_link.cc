@@ -23,7 +23,8 @@ using namespace std::chrono_literals;
 // The proxy reads ahead until it has enough bytes to keep the link busy for this long. This way, the link does not go
 // idle when the proxy's thread wakes up late.
 constexpr Duration kMaxQueueTime = 10ms;
-// The packet size is the number of bytes that the link carries per millisecond, clamped to these limits.
+// The proxy forwards data in packets. A full packet holds one millisecond's worth of bandwidth, clamped to these
+// limits.
 constexpr size_t kMinPacketBytes = 1500;
 constexpr size_t kMaxPacketBytes = 64 << 10;
 // Keep the receive buffer small, so that a backlog builds up at the sender instead of in the proxy.
@@ -95,7 +96,7 @@ struct SlowLink::Connection {
 SlowLink::SlowLink(Options options) : options_(options), listener_(NewSocket()) {}
 
 SlowLink::~SlowLink() {
-  shutdown(listener_, SHUT_RDWR);  // makes Wait return false
+  shutdown(listener_, SHUT_RDWR);  // wakes the proxy's thread and makes it exit
   if (thread_.joinable()) thread_.join();
   close(listener_);
 }

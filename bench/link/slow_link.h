@@ -55,7 +55,7 @@ class SlowLink {
   // Waits until a connection or bytes arrive, or until a packet is due. Returns false if the proxy must stop.
   bool Wait();
   void Accept();
-  // Reads one packet from the pipe's source, if there is one, and computes when it arrives at the other end.
+  // Reads up to one packet of data from the socket pipe.source, and queues it with its simulated arrival time.
   void Receive(Pipe& pipe, Wire& wire) const;
 
   const Options options_;

@@ -92,8 +92,8 @@ class Generator {
 
   Clock::time_point NextDue() const { return begin_ + DueTime(operations_, options_.rate); }
   bool IsMeasured(Clock::time_point due) const { return due >= counts_from_ && due < end_; }
-  // In a fixed-rate run, returns whether any scheduled operation is still unsent. Late operations are sent even after
-  // the run has ended. Otherwise the latencies would hide a server that stalls near the end (coordinated omission).
+  // Returns whether a fixed-rate run still has operations to send. This can be true after the run's end time: dropping
+  // late operations would hide a server stall from the measured latencies (coordinated omission).
   bool HasOverdueOperation() const { return options_.rate > 0 && NextDue() < end_; }
 
   void Open(Connection& one) {
@@ -154,7 +154,8 @@ class Generator {
   void Wait(Clock::time_point now) {
     const bool sends = now < end_ || HasOverdueOperation();
     auto until = std::min(next_report_, now < end_ ? end_ : end_ + kDrainTimeout);
-    // If no connection is free, do not wake up for the next operation: it could not be sent, and the loop would spin.
+    // Wake up when the next operation is due, but only if a connection is free to send it. Otherwise this would
+    // busy-loop.
     if (HasOverdueOperation() && open_ > busy_) until = std::min(until, NextDue());
     if (sends && open_ + connecting_ < connections_.size()) until = std::min(until, now + kReconnectPause);
     Poll(until - now);

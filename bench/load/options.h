@@ -30,7 +30,8 @@ struct Options {
   bool in_order = false;  // if true, the keys are used in ascending order instead of at random
   uint64_t seed = 1;
   enum class Puts { kPlain, kOnce, kConditional };
-  // kOnce sends each write with an Idempotency-Key header. kConditional sends the key's version in If-Match.
+  // How writes are sent. kOnce adds an Idempotency-Key header. kConditional adds an If-Match header with the expected
+  // version of the value.
   Puts puts = Puts::kPlain;
   size_t list = 0;  // if not 0, each read lists this many keys instead of getting one key
   size_t watchers = 0;

@@ -37,8 +37,8 @@ std::variant<std::string, WriteOutcome> DecideNow(const std::string& command, co
     const bool hold = std::all_of(checks.begin(), checks.end(), [&](const Transaction::Check& check) {
       return VersionOf(machine, check.key) == check.version;
     });
-    // Propose the transaction without its conditions. If the conditions are false at this moment, add a check that
-    // always fails, so that the transaction's `else` branch runs.
+    // Decide now which branch of the transaction will run. Dropping the conditions forces the `then` branch. Replacing
+    // them with one that always fails forces the `else` branch.
     Transaction transaction{.then = requested.transaction->then, .otherwise = requested.transaction->otherwise};
     if (!hold) transaction.checks = {{.key = "none", .version = UINT32_MAX}};
     decided = EncodeTransaction(transaction).value_or("");

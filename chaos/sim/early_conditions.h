@@ -1,6 +1,6 @@
-// Simulates the bug that Protections::evaluate_conditions_on_apply prevents: the server checks a write's condition when
-// it receives the request, against the state that it has applied so far, and then proposes the write without a
-// condition.
+// Simulates a bug in conditional writes. A correct server evaluates the condition when it applies the log entry. The
+// buggy server evaluates it as soon as the request arrives, and then proposes an unconditional write. Switching off
+// Protections::evaluate_conditions_on_apply enables the bug.
 #pragma once
 
 #include <string>

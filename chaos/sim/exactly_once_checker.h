@@ -1,5 +1,5 @@
-// Checks that a write with an Idempotency-Key is applied once, however often it is retried, and that the version in a
-// write's response is the index of that write in the log.
+// Checks that a write with an Idempotency-Key is applied once, however often it is retried. Also checks that the
+// version reported to the client is the log index of the write.
 //
 // It sees each committed entry once, in log order, when the first node applies it.
 #pragma once
@@ -32,7 +32,8 @@ class ExactlyOnceChecker {
   void CheckCounter(const History& history, const std::string& key, const std::string& value);
 
  private:
-  // The expected value of a key, valid as long as only unconditional additions have changed the key.
+  // The expected value of a counter: the sum of all numbers added to its key. Invalid once the key has received any
+  // write other than an unconditional addition.
   struct Sum {
     int64_t value = 0;
     bool only_added_to = true;

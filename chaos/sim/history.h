@@ -44,10 +44,10 @@ struct Operation {
 
   // If set, the write succeeds only if the key has this version. Version 0 means that the key must be absent.
   std::optional<uint64_t> if_version = {};
-  // The version in the response, if there is one. A successful write reports its own version. A get or a rejected write
-  // reports the key's version, or 0 if the key is absent.
+  // The version (log index of a change) that the response reported, if any. For a successful write, this is the index
+  // of that write. For a get or a rejected write, it is the index of the key's last change, or 0 if the key is absent.
   std::optional<uint64_t> version = {};
-  std::optional<std::string> found = {};  // add and append: the key's new value, if the response contains it
+  std::optional<std::string> found = {};  // the key's value after an add or append, if the response has it
 
   std::shared_ptr<const Transaction> transaction = {};
   bool succeeded = false;  // true if this is a committed transaction whose conditions held

@@ -32,13 +32,13 @@ class KvMachine : public StateMachine {
   std::optional<std::string> Get(std::string_view key) const { return ValueIn(store_, key); }
   std::map<std::string, std::string> all() const;
   const KvStore& store() const { return store_; }
-  // Returns a hash of the complete state: keys, values, versions, the idempotency table and the cluster clock. Only
-  // keys that changed since the last call are hashed again.
+  // Returns a hash of all replicated state, not only of keys and values, so that nodes can be compared. Reuses the
+  // hashes of unchanged keys where possible.
   uint64_t hash();
 
  private:
-  // The cached hash of one key-value pair. It is reused while the key, the version and the value's memory address are
-  // unchanged. The address alone is not enough, because a new value may be allocated at the same address.
+  // Avoids hashing an unchanged key-value pair again. A pair counts as unchanged if its version and the address of its
+  // value are both the same. The address alone is not enough, because a new value may reuse it.
   struct CachedHash {
     std::string key;
     const char* value = nullptr;

@@ -26,7 +26,7 @@ using State = MapModel::State;
 constexpr size_t kShown = 6;  // a violation report lists at most this many operations before the failing one
 constexpr size_t kNone = SIZE_MAX;
 
-// The versions of writes of unknown outcome, as far as the responses to other operations reveal them.
+// Maps a write of unknown outcome to its log index, if a response to another operation revealed that index.
 using Versions = std::map<const Operation*, uint64_t>;
 
 bool Returned(const Operation& operation) {
@@ -51,7 +51,7 @@ class Search {
   Linearizability Run();
   uint64_t steps() const { return steps_; }
   std::string Explain() const;
-  // Returns the operations that prove a violation, in the order in which Explain lists them.
+  // After a violation, returns the end of the longest valid order, followed by the operation that could not come next.
   Operations Contradicting() const;
 
  private:
@@ -75,17 +75,16 @@ class Search {
   struct Choice {
     MapModel::Move move;
     State before;
-    // Where the search resumes if this choice is undone. Normally this is the call of the chosen operation. For a write
-    // of unknown outcome, it is the return event at which the search was stuck.
+    // Where the search resumes after backtracking: the event that it had reached when it chose this operation.
     Event* event;
     size_t guess;  // for a write of unknown outcome: its index in guesses_; otherwise kNone
-    // True if the operation is a read or a rejected write, and left the model unchanged. Moving such an operation to a
-    // later position never resolves a dead end, so backtracking does not try that.
+    // True for a read or a rejected write that left the state unchanged. Backtracking does not try to place such an
+    // operation later, because no other operation can benefit from that.
     bool read_only;
   };
   using Bits = std::vector<uint64_t>;
-  // Remembers a visited search state, so that it is not explored twice. `done` is the set of linearized operations that
-  // got a response. `rows` has one bitmap per visit: the writes of unknown outcome that were linearized then.
+  // A search state that need not be explored again. `done` marks the answered operations that were linearized. `rows`
+  // marks the writes of unknown outcome that were linearized, with one bitmap for each visit to this state.
   struct Seen {
     Bits done;
     State state;
@@ -118,13 +117,13 @@ class Search {
   Bits done_;     // bit i is set if operations_[i] has been linearized
   Bits guessed_;  // bit i is set if guesses_[i] has been linearized
   uint64_t done_hash_ = 0;
-  std::unordered_map<uint64_t, std::vector<Seen>> seen_;  // visited search states, by the hash of `done` and `state`
+  std::unordered_map<uint64_t, std::vector<Seen>> seen_;  // visited search states, grouped by hash
   size_t remaining_ = 0;  // number of elements of operations_ that are not linearized yet
-  // Known versions (log indexes) of the writes not linearized yet. These writes must be linearized in version order.
+  // The known log indexes of the writes that are not linearized yet. The search must place these writes in log order.
   std::multiset<uint64_t> pending_versions_;
 
   Operations best_;                          // the longest partial linearization found so far
-  const Operation* best_blocked_ = nullptr;  // the operation that could not be appended to best_
+  const Operation* best_blocked_ = nullptr;  // the operation that could not follow the longest valid order
 };
 
 void Search::Prepare(const Operations& operations, const Versions& seen) {
@@ -186,8 +185,8 @@ Linearizability Search::Run() {
       guess = 0;
       continue;
     }
-    // The search is stuck: an operation returns here but is not linearized yet. A write of unknown outcome might
-    // explain its response, so try each such write that started before this point.
+    // An operation must be linearized before it returns, but the one that returns here is not. Its response may depend
+    // on a write of unknown outcome, so try each such write that had already started.
     if (guess < guesses_.size() && guesses_[guess].time_rank < event->time_rank) {
       const bool taken = TryGuess(guess, event);
       event = taken ? head_.next : event;
@@ -209,14 +208,14 @@ Linearizability Search::Run() {
   return Linearizability::kHolds;
 }
 
-// Returns the version of a write, or nullopt if it is unknown. Returns nullopt for reads and rejected writes.
+// Returns the version (log index) of a write. Returns nullopt for an unknown version, a read or a rejected write.
 std::optional<uint64_t> Search::WriteVersionOf(const MapModel::Move& move) {
   const Operation& operation = *move.operation;
   const bool changes = operation.kind != Kind::kGet && operation.outcome != Operation::Outcome::kRejected;
   return changes ? move.own_version() : std::nullopt;
 }
 
-// Linearizes `move` as the next operation, and records that by setting `bit` in `bits`. Returns false if the operation
+// Appends `move` to the linearization, and marks it as used by setting `bit` in `bits`. Returns false if the operation
 // is impossible in the current state, or leads to a search state that was already visited.
 bool Search::Enter(const MapModel::Move& move, Bits& bits, size_t bit) {
   const std::optional<uint64_t> write_version = WriteVersionOf(move);
@@ -256,7 +255,8 @@ bool Search::TryGuess(size_t guess, Event* blocked) {
   return true;
 }
 
-// Undoes choices, newest first, until it has undone a write or no choice is left. Returns the last choice undone.
+// Removes operations from the end of the linearization, until it has removed one that is not read-only or none is left.
+// Returns the last one removed.
 Search::Choice Search::Backtrack() {
   while (true) {
     Choice choice = std::move(choices_.back());
@@ -276,15 +276,15 @@ void Search::Undo(const Choice& choice) {
   ++remaining_;
 }
 
-// Records the current search state. Returns false if an earlier visit had the same state_ and done_, and had used only
-// a subset of the writes in guessed_. That visit had all the choices that remain now, so there is nothing new to find.
+// Records the current search state, and returns whether it is worth exploring. It is not if the search was in this
+// state before and could then still use every write of unknown outcome that it can use now.
 bool Search::IsNew() {
   std::vector<Seen>& alike = seen_[done_hash_ ^ HashOf(state_)];
   const auto same = [this](const Seen& seen) { return seen.done == done_ && seen.state == state_; };
   auto seen = std::find_if(alike.begin(), alike.end(), same);
   if (seen == alike.end()) seen = alike.insert(seen, {.done = done_, .state = state_, .rows = {}});
   const size_t words = guessed_.size();
-  // Count the loop below towards the step limit: it is slow if there are many writes of unknown outcome.
+  // The loop below can be long, so count its work towards the number of steps after which the search gives up.
   steps_ += seen->rows.size() / 64;
   for (size_t row = 0; row < seen->rows.size(); row += words) {
     bool within = true;
@@ -340,7 +340,7 @@ std::set<std::string> KeysOf(const Operation& operation) {
   return keys;
 }
 
-// A group of keys that are connected by transactions, with the operations on them. Each group is checked separately.
+// Keys that must be checked together because transactions connect them, and all operations on these keys.
 struct Part {
   std::string keys;
   Operations operations;
@@ -375,8 +375,8 @@ std::vector<Part> PartsOf(const History& history) {
   return all;
 }
 
-// Speeds up the search: removes each put or append of unknown outcome if no client has read its text. Removes nothing
-// if an addition, a transaction or a rejected write might have depended on such a write.
+// Speeds up the search by dropping puts and appends of unknown outcome whose text no client ever read. Drops nothing if
+// such a write could have been seen indirectly: through an addition, a transaction or a rejected write.
 void LeaveOutUnread(Operations& operations) {
   std::set<std::string> reads;
   std::set<char> append_first_chars;
@@ -393,8 +393,7 @@ void LeaveOutUnread(Operations& operations) {
     if (operation->kind == Kind::kAppend && !operation->value->empty())
       append_first_chars.insert(operation->value->front());
   }
-  // A value consists of the text of one put followed by appended texts. Returns whether offset `at` of the value `read`
-  // can be the end of one of these texts.
+  // Whether the text of a write can end at offset `at` of `read`: either the value ends there, or an append may begin.
   const auto ends = [&](const std::string& read, size_t at) {
     return at == read.size() || append_first_chars.contains(read[at]);
   };
@@ -455,8 +454,8 @@ bool MayHaveWritten(const Operation& operation, const ReportedValue& reported) {
   return false;
 }
 
-// Infers the versions of writes of unknown outcome. If a response reports a value with its version, and only one write
-// can have produced the value, then this is the version of that write.
+// Infers the versions (log indexes) of writes of unknown outcome. Suppose that a client read "v7" at version 12, and
+// only one write can have produced "v7". Then that write has version 12.
 Versions SeenVersions(const Operations& operations) {
   Versions versions;
   for (const ReportedValue& reported : ReportedValues(operations)) {
@@ -487,7 +486,7 @@ LinearizabilityVerdict CheckLinearizable(const History& history, uint64_t steps_
       for (const Operation* operation : search.Contradicting()) {
         verdict.operations.push_back(static_cast<size_t>(operation - history.data()));
       }
-      return verdict;  // one violation decides the verdict, whatever the results for the other keys are
+      return verdict;  // the history is not linearizable, so the remaining keys need no check
     }
     if (result == Linearizability::kUnknown) {
       verdict.result = result;

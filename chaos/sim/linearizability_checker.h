@@ -26,11 +26,11 @@ enum class Linearizability { kHolds, kViolated, kUnknown };
 
 struct LinearizabilityVerdict {
   Linearizability result = Linearizability::kHolds;
-  // For a violation: the affected keys and the operations that contradict each other. For kUnknown: the keys whose
-  // check reached the step limit.
+  // If the result is kViolated, this names the affected keys and the operations that contradict each other. If it is
+  // kUnknown, this names keys for which the search took too many steps and gave up.
   std::string explanation;
-  // For a violation: the operations in `explanation`, as positions in the history. The last one is the operation that
-  // no order explains.
+  // The operations that show a violation, as indexes into the history. They are the end of the longest valid order,
+  // followed by the operation that could not come next.
   std::vector<size_t> operations;
   uint64_t steps = 0;
 };

@@ -12,9 +12,9 @@ using namespace std::chrono_literals;
 
 constexpr Duration kEvery = 50ms;
 
-// Returns how long a leader may take to step down when its entries are dropped but its heartbeats arrive. At first the
-// leader cannot tell this from a slow link. It waits about three times as long as the slowest supported link would need
-// to deliver the entries in flight.
+// Returns the extra time that a leader gets to step down when the network drops its entries but delivers its
+// heartbeats. To the leader this looks like a slow link at first, so the result includes the time that a very slow link
+// would need for the entries in flight.
 Duration TimeToNoticeDataCut(const Settings& settings) {
   if (std::count(settings.faults.begin(), settings.faults.end(), Fault::kCutDataChannel) == 0) return {};
   constexpr ByteRate kLowestSupported{32 << 10};
@@ -46,8 +46,8 @@ void LivenessChecker::Check() {
   scheduler_.At(scheduler_.now() + kEvery, kEnvironment, [this] { Check(); });
 }
 
-// Recomputes majorities_ if the active configurations have changed. Each majority then gets a full timeout to make
-// progress, because new members need time to catch up.
+// Lists in majorities_ all minimal sets of nodes that can commit. Does nothing unless the membership has changed. A
+// change restarts the timeout for making progress, because new members need time to catch up.
 void LivenessChecker::FindMajorities() {
   std::vector<QuorumConfig> active_configs;
   for (const MembershipChecker::Known* known : cluster_.safety_checker().ActiveConfigurations())
@@ -78,8 +78,7 @@ void LivenessChecker::Check(Majority& majority) {
     majority.progress = 0;
     return;
   }
-  // Measure the timeout from the latest fault on any of these nodes. This also covers short faults that began and ended
-  // between two checks.
+  // A fault on any node of this majority restarts the timeout for making progress, even if the fault is already over.
   for (const int node : majority.nodes) majority.since = std::max(majority.since, cluster_.disturbed_at(node));
   if (const uint64_t progress = ProgressOf(majority); progress > majority.progress) {
     majority.progress = progress;
@@ -119,8 +118,8 @@ bool LivenessChecker::IsComplete(const Majority& majority) const {
                      [&](int node) { return (connected_to_[node] & majority.set) == majority.set; });
 }
 
-// Returns a number that grows when `majority` commits an entry, or when the shortest log among its nodes grows.
-// Catching up counts as progress, because a minimal majority needs every one of its nodes to commit.
+// Returns a number that grows when `majority` commits an entry, or when the shortest log among its nodes grows. The
+// latter counts because these nodes are a bare quorum: on their own, they cannot commit until the slowest catches up.
 uint64_t LivenessChecker::ProgressOf(const Majority& majority) const {
   uint64_t committed = 0;
   uint64_t shortest = UINT64_MAX;

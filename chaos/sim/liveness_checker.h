@@ -3,10 +3,9 @@
 //   LivenessChecker progress(scheduler, cluster, settings, [](std::string violation) { ... });
 //   progress.Begin();
 //
-// The nodes of a healthy majority are running, may vote, and have working disks with free space. All links between them
-// work. No other node may prevent them from electing a leader and committing entries, not even a removed node or a
-// leader that only some of the nodes can reach (thesis §6.2 and §9.6). This check needs a constant supply of writes;
-// see Workload.
+// A node is healthy if it is running, may vote, and has a working disk with free space. Nodes are connected if all
+// links between them work. Such a majority must elect a leader and commit entries even if a removed node or a partly
+// reachable leader disturbs it (thesis §6.2 and §9.6). The check needs clients that keep writing; see Workload.
 #pragma once
 
 #include <cstdint>
@@ -29,12 +28,13 @@ class LivenessChecker {
   void End() { ended_ = true; }
 
  private:
-  // A minimal set of nodes that is a quorum in all active configurations (MembershipChecker::ActiveConfigurations).
+  // A set of nodes that is just large enough to commit. During a membership change, it must be a quorum in the last
+  // committed configuration and in every later one.
   struct Majority {
     NodeSet set = 0;
     std::vector<int> nodes;
     Time since{};
-    uint64_t progress = 0;  // the highest value of ProgressOf since all these nodes became healthy and connected
+    uint64_t progress = 0;  // highest result of ProgressOf() so far; reset while a node or link of this set is faulty
   };
 
   void Check();

@@ -44,8 +44,8 @@ Experiment ExperimentOf(uint64_t seed, const SimOptions& options) {
   return experiment;
 }
 
-// Writes an HTML page that shows the failure of a seed, minimized if possible. Returns its path, or an empty string if
-// it cannot be written.
+// Writes an HTML report of the failing run with this seed, after trying to reduce it to a smaller run that still fails.
+// Returns the path of the report, or an empty string if it cannot be written.
 std::string MakePage(const std::string& directory, uint64_t seed, const SimOptions& options) {
   Experiment experiment = ExperimentOf(seed, options);
   if (const auto shrunk = Shrink(experiment, {.time = kShrinkTimeout}); shrunk.ok()) experiment = shrunk->experiment;
@@ -138,7 +138,6 @@ class SeedRunner {
 
   void Report(uint64_t seed, ExitCode code, const char* kind, const std::string& violation) {
     ClearProgress();
-    // Keep the exit code of the most serious failure. Safety is the most serious, then non-determinism, then liveness.
     const auto severity = [](int of) {
       return of == kSafety ? 3 : of == kNotDeterministic ? 2 : of == kLiveness ? 1 : 0;
     };

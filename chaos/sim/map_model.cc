@@ -11,8 +11,8 @@ using Step = Transaction::Step;
 using Value = MapModel::Value;
 
 constexpr Value kAbsent = 0;
-// A single placeholder for every value that no client ever read, not even as a prefix of a longer value. Treating these
-// values as equal leaves far fewer states to search. Not used for keys to which clients add numbers.
+// Stands for any value that no client ever saw, either whole or as the start of a longer value. Treating all such
+// values as equal speeds up the linearizability check. Keys used as counters keep their exact values, to compute sums.
 constexpr Value kUnreadable = 1;
 
 std::optional<int64_t> ParseNumber(const std::string& text) {

@@ -2,9 +2,8 @@
 // next in a given state, using only the responses that clients received. It shares no code with the server, so that a
 // bug in the server cannot hide itself.
 //
-// A key's version is the log index of its last change. If no response reported the version of a write, the model leaves
-// it open until a later response reports the key's version. Versions increase along every valid order, so a write with
-// a known version has few possible positions in the order.
+// A key's version is the log index of its last change. After a write whose version no client learned, the model treats
+// the key's version as unknown until a response reports it.
 #pragma once
 
 #include <cstddef>
@@ -32,16 +31,17 @@ class MapModel {
   };
   struct State {
     std::vector<Key> keys;
-    uint64_t last = 0;  // highest version so far; all later writes have higher versions
+    uint64_t last = 0;  // highest version (log index) seen on any key; the next write must have a higher one
 
     bool operator==(const State&) const = default;
   };
 
-  // An operation that may happen next. For a transaction of unknown outcome, `otherwise` selects the `else` branch.
+  // A candidate for the next operation of a linearization. A transaction of unknown outcome may have run either of its
+  // branches: `otherwise` is true to try its `else` branch, and false to try its `then` branch.
   struct Move {
     const Operation* operation = nullptr;
     bool otherwise = false;
-    // For a write of unknown outcome: its version, if the responses to other clients reveal it.
+    // The version (log index) of a write of unknown outcome. Set only if a response to another operation revealed it.
     std::optional<uint64_t> version = {};
 
     std::optional<uint64_t> own_version() const { return operation->version ? operation->version : version; }
@@ -55,7 +55,7 @@ class MapModel {
 
  private:
   struct Facts {
-    std::set<std::string> reads;  // values of the key that responses reported
+    std::set<std::string> reads;  // all values that clients saw for this key
     bool added_to = false;
   };
 
@@ -79,8 +79,9 @@ class MapModel {
   std::map<std::string, size_t> key_indexes_;
   std::vector<Facts> facts_;  // what responses reveal about each key, in the same order as State::keys
   std::map<std::string, Value> interned_;
-  std::vector<std::optional<std::string>> texts_;  // the text that each Value stands for
-  bool uses_versions_ = false;                     // whether any response or condition contains a version
+  // A Value is an index into this table of strings.
+  std::vector<std::optional<std::string>> texts_;
+  bool uses_versions_ = false;  // whether any response or condition contains a version
 };
 
 }  // namespace raftly

@@ -1,4 +1,4 @@
-// A membership change that a lab experiment or the simulator requests.
+// Describes a membership change for a test cluster: which nodes to add, promote, remove or replace.
 //
 //   node.ChangeMembers([](const Members& now) { return Apply({.learn = {"n4"}, .promote = true}, now); }, ...);
 #pragma once
@@ -10,7 +10,7 @@
 
 namespace raftly {
 
-// Nodes that the plan does not name keep their role, except for learners that `promote` turns into voters.
+// The nodes to add, promote or remove. All other members keep their role.
 struct MembershipChangePlan {
   std::set<NodeId> learn = {};  // nodes to add as learners; no effect on nodes that are members already
   bool promote = false;         // learners, including those in `learn`, become voters once they have caught up

@@ -55,8 +55,8 @@ void MembershipChecker::OnAppended(const Entry& entry, const NodeId& node, const
 }
 
 void MembershipChecker::CheckOverlap(LogPosition position, const Known& known, const NodeId& node, Held held) {
-  // Ignore uncommitted configurations from a term before that of the last committed entry. They can never commit, and a
-  // node whose log ends in such a term cannot win an election (§5.4.1).
+  // Once an entry of term T is committed, uncommitted configurations of earlier terms are harmless, so ignore them.
+  // They can never commit, and a node whose log ends before term T cannot win an election (§5.4.1).
   const auto may_commit = [this](LogPosition at) { return at.term >= last_committed_.term; };
   if (!may_commit(position)) return;
   for (const Known* other : ActiveConfigurations([&](LogPosition at) { return may_commit(at) && held(at); })) {

@@ -4,9 +4,10 @@
 //   members.OnAppended(entry, "n1", before, held);   // when an entry first appears in any log
 //   members.OnCommitted(entry.position());
 //
-// The active configurations are the last committed one and all later ones that some log contains. No two of them may
-// have disjoint quorums, unless one can no longer commit. Each configuration must also be a valid successor of the one
-// before it in the log. The checker relies only on log entries, not on the configurations that nodes report.
+// The main check is that configurations which may be in use at the same time have no disjoint quorums. It compares the
+// last committed configuration and all later ones that are in some log and could still commit.
+//
+// Each configuration must also be a valid successor of the one before it in the log.
 #pragma once
 
 #include <functional>
@@ -32,8 +33,8 @@ class MembershipChecker {
   MembershipChecker(std::vector<NodeId> ids, const Configuration& first,
                     std::function<void(std::string)> report_violation);
 
-  // Call this when `node` is the first node with `entry` in its log. `before` is the previous configuration in that
-  // log. `held` returns whether any log contains the entry at a given position, including the logs of stopped nodes.
+  // Call this when a configuration entry first appears in any log. `node` owns that log, and `before` is the previous
+  // configuration in it. The callback `held` must tell whether any node, running or not, has a given log position.
   void OnAppended(const Entry& entry, const NodeId& node, const Configuration& before, Held held);
   // Call this for every committed entry, in log order.
   void OnCommitted(LogPosition position);

@@ -54,8 +54,8 @@ void MembershipNemesis::Reconcile() {
   }
 }
 
-// Asks the leader to replace a member that lost its data directory. Reconcile calls this repeatedly, until the member
-// may vote again.
+// Asks the leader to let `node`, which lost its data, rejoin with an empty data directory. The request may fail, so
+// Reconcile() repeats it until the node may vote again.
 void MembershipNemesis::Replace(int node) {
   const int leader = cluster_.leader();
   if (leader < 0 || leader == node || cluster_.paused(leader)) return;
@@ -73,8 +73,8 @@ void MembershipNemesis::Replace(int node) {
       kTimeout);
 }
 
-// Requests a random membership change. Does nothing while a node cannot vote because its data is lost or corrupt: if
-// other voters were removed then, no quorum might be left.
+// Requests a random membership change. Does nothing while any node is barred from voting because its data is lost or
+// corrupt. Removing another voter at that time could leave the cluster without a quorum.
 void MembershipNemesis::Change() {
   const int leader = cluster_.leader();
   if (leader < 0 || cluster_.paused(leader) || cluster_.CountNodesWithoutVote() > 0) return;
@@ -87,7 +87,7 @@ void MembershipNemesis::Change() {
   if (SimObserver* observer = cluster_.observer()) observer->OnFault(kFirst + changes_, what);
   for (const std::set<NodeId>* added : {&plan.learn, &plan.vote}) {
     for (const NodeId& id : *added) {
-      // Start a new node right away in 70% of the cases. Otherwise it stays down until Reconcile starts it.
+      // Start 70% of the added nodes right away. The others are added while down, and Reconcile() starts them later.
       if (!cluster_.is_deployed(cluster_.IndexOf(id)) && random_.Chance(700)) cluster_.Join(cluster_.IndexOf(id));
     }
   }

@@ -2,8 +2,9 @@
 // adds voters directly, removes nodes including the leader, and replaces several nodes at a time.
 //
 // A node that is added starts with an empty data directory. A removed node keeps running for a while, because it may
-// not know that it was removed. Then it is shut down, and its name may be used again. Each change has a number and a
-// random stream of its own, so that a run can be repeated without it (Settings::skipped_faults).
+// not know that it was removed. Then it is shut down, and its name may be used again.
+//
+// Each change has its own random seed, so that a run can be repeated without it (see Settings::skipped_faults).
 #pragma once
 
 #include <cstdint>
@@ -17,19 +18,21 @@ namespace raftly {
 
 class MembershipNemesis {
  public:
-  // Added to a membership change's number to form its id in Settings::skipped_faults, so that no fault has the same id.
+  // To repeat a run without its n-th scheduled membership change, put kFirst + n in Settings::skipped_faults. The
+  // offset keeps these ids apart from the ids of faults.
   static constexpr uint64_t kFirst = 2'000'000;
 
-  // Nothing happens until Begin is called. Random membership changes require Settings::spares > 0. If only
-  // Settings::members_may_change is set, the nemesis just replaces members that lost their data directory.
+  // Nothing happens until Begin() is called. Then the settings decide what this class does:
+  // - With spare nodes (`spares` > 0), it changes members at random and replaces members that lost their data.
+  // - Without spare nodes, it only replaces members that lost their data, and only if `members_may_change` is set.
   MembershipNemesis(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings, uint64_t seed);
 
   void Begin();
-  // Ends the random changes. A change that was already requested may still complete. Reconcile continues to start new
-  // members, and to replace members that lost their data directory.
+  // Stops requesting random membership changes. A change in progress may still complete. Added members are still
+  // started, and members that lost their data are still replaced.
   void Stop() { stopped_ = true; }
-  // Does what an operator would do: starts new members, replaces members that lost their data directory, and shuts down
-  // some of the removed nodes. After Stop, removed nodes keep running.
+  // Does what an operator would do: starts new members, and replaces members that lost their data directory. Until
+  // Stop() is called, it also shuts down removed nodes at random.
   void Reconcile();
 
  private:
@@ -46,7 +49,7 @@ class MembershipNemesis {
   const Settings settings_;
   const uint64_t seed_;
   Random plan_;
-  Random random_;  // draws the parameters of a change; seeded again for each change
+  Random random_;  // picks the details of a membership change; reseeded for each change
   uint64_t changes_ = 0;
   bool stopped_ = false;
 };

@@ -9,7 +9,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// In Settings::skipped_faults, the n-th leadership transfer has the id kTransfers + n, which no fault uses.
+// To repeat a run without its n-th scheduled leadership transfer, put kTransfers + n in Settings::skipped_faults. The
+// offset keeps these ids apart from the ids of faults.
 constexpr uint64_t kTransfers = 1'000'000;
 
 }  // namespace
@@ -181,7 +182,7 @@ void Nemesis::Isolate(int node) {
 // Simulates a network that passes small packets and drops large ones. A leader with this fault still reaches its
 // followers with heartbeats, but commits nothing.
 void Nemesis::CutDataChannel(int node) {
-  // Cut off only one node at a time. Otherwise the liveness checker might have no healthy majority to check.
+  // Apply this fault to only one node at a time. Progress is checked only while a majority of the nodes is healthy.
   if (data_channel_is_cut_) return;
   const auto set_cut = [this, node](bool cut) {
     data_channel_is_cut_ = cut;
@@ -190,8 +191,8 @@ void Nemesis::CutDataChannel(int node) {
     for (int i = 0; i < cluster_.size(); ++i) cluster_.link(node, i).data_cut = cluster_.link(i, node).data_cut = cut;
   };
   set_cut(true);
-  // Leave a quarter of the cuts in place until all faults end. That gives the liveness checker time to notice a leader
-  // that cannot replicate but stays in office.
+  // In 75% of the cases, repair the links after a random time. Otherwise they stay broken until fault injection stops,
+  // so that the liveness checker has time to catch a leader that cannot replicate but does not step down.
   if (random().Chance(750)) Later(RandomFaultDuration(), [set_cut] { set_cut(false); });
 }
 
@@ -269,7 +270,7 @@ void Nemesis::DegradeLinks() {
 // ---- Processes -----------------------------------------------------------------------------------------------------
 
 void Nemesis::Restart(int node, Duration after) {
-  // Use the scheduler directly. Later() cancels its action after Stop(), but this restart must still happen.
+  // The node must restart even if fault injection stops in the meantime. Later() would skip the restart in that case.
   scheduler_.At(scheduler_.now() + after, kEnvironment, [this, node] {
     if (!cluster_.up(node) && cluster_.is_deployed(node)) cluster_.Start(node);
   });
@@ -323,9 +324,9 @@ void Nemesis::DiskFault(Fault fault, int node) {
   }
 }
 
-// Flips a bit in the node's durable data and crashes the node. The node may lose all its data as a result, so others
-// must hold the acknowledged entries. Hence this requires at least three voters, all running and allowed to vote, and
-// does nothing otherwise.
+// Flips a bit in the node's durable data and crashes the node. The node may lose all its data, so the rest of the
+// cluster must be able to restore it. The fault is therefore skipped unless there are at least three voters, all
+// running and allowed to vote.
 void Nemesis::CorruptLog(int node) {
   const Configuration* members = cluster_.StableConfiguration();
   if (members == nullptr || members->voters.size() < 3 || !members->voters.contains(cluster_.id(node))) return;

@@ -1,9 +1,8 @@
-// Injects faults into a simulated cluster. Most faults end after a random time; Stop ends all of them.
+// Injects faults into a simulated cluster. Most faults end after a random time; Stop() ends all of them.
 //
-// Each fault has a number and its own random stream, seeded from that number. So a run can be repeated without one
-// fault (Settings::skipped_faults), and the others still strike at the same times with the same parameters, as far as
-// the state of the cluster allows. Leadership transfers and membership changes are not faults. They have numbers and
-// random streams of their own.
+// To find out which faults cause a failure, a run can be repeated without some of them (Settings::skipped_faults). Each
+// fault has its own random seed, so skipping one does not change the random numbers that the others get. Leadership
+// transfers and membership changes can be skipped too, but are numbered separately from faults.
 #pragma once
 
 #include <functional>
@@ -20,7 +19,8 @@ class Nemesis {
   Nemesis(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings, uint64_t seed);
 
   void Begin();
-  // Number of faults so far, including skipped ones, but without leadership transfers and membership changes.
+  // Number of faults so far, including those that Settings::skipped_faults suppressed. Leadership transfers and
+  // membership changes do not count.
   uint64_t faults() const { return faults_; }
   // Stops injecting faults, heals the network and the disks, and starts all nodes that are down.
   void Stop();

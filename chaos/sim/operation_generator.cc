@@ -10,8 +10,8 @@ namespace {
 using Kind = Operation::Kind;
 using Step = Transaction::Step;
 
-// Transactions use only these keys. The linearizability checker has to check the keys of a transaction together, which
-// would take too long with many keys. The last key usually holds numbers.
+// Transactions use only these three keys. Keys that share a transaction must be checked for linearizability together,
+// which is too slow for many keys. "g2" also serves as a counter.
 const std::array<std::string, 3> kGroup = {"g0", "g1", "g2"};
 
 }  // namespace
@@ -24,7 +24,7 @@ uint64_t OperationGenerator::VersionOf(const std::string& key) const {
 }
 
 void OperationGenerator::Change(Operation& operation, uint64_t number, bool adds) {
-  // Keep additions unchanged, because their key ("sum") must receive no other kind of write.
+  // Leave additions as they are. Their counter is checked against the sum of all additions, so nothing else may set it.
   if (operation.kind == Kind::kAdd) return;
   if (random_.Chance(500)) operation.key = SomeKey();
   const uint64_t dice = random_.Below(1000);

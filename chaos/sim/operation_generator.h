@@ -1,7 +1,7 @@
 // Generates client operations that use the server's whole API: conditions on versions, transactions, additions and
 // appends.
 //
-// It has its own random stream, so that it does not change the operations of the other clients.
+// It has its own random number generator, so using it does not affect the random numbers drawn elsewhere in a run.
 #pragma once
 
 #include <cstdint>
@@ -19,10 +19,10 @@ class OperationGenerator {
  public:
   OperationGenerator(const Settings& settings, uint64_t seed) : settings_(settings), random_(seed) {}
 
-  // Randomly turns a plain operation into a conditional write, transaction, append or addition. `number` becomes part
-  // of the written value and must differ in each call. Creates no additions if `adds` is false.
+  // May turn `operation` into a conditional write, a transaction, an append or, if `adds` is true, a numeric addition.
+  // Pass a different `number` in each call: it makes the written values unique.
   void Change(Operation& operation, uint64_t number, bool adds);
-  // Remembers the versions in a response, for the conditions of later operations.
+  // Remembers the key versions in the operation's response. Later conditional writes use them as expected versions.
   void Learn(const Operation& operation);
 
  private:

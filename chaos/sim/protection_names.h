@@ -15,9 +15,10 @@ struct NamedProtection {
   bool Protections::*is_on;
 };
 
-// All protections, in the same order as the fields of Protections. `name` is the name of the field.
+// Lists the safeguards that tests can switch off. Each is named after its field in Protections, and they are in the
+// order of those fields.
 const std::vector<NamedProtection>& AllProtections();
-// Switches one protection off. Returns false if there is no protection of this name.
+// Switches off the safeguard called `name` in `protections`. Returns false if the name is unknown.
 bool DisableProtection(const std::string& name, Protections& protections);
 std::string DisabledProtectionNames(const Protections& protections);
 

@@ -78,7 +78,7 @@ void SafetyChecker::OnRetired(int node_index) {
 }
 
 void SafetyChecker::RecordDurable(Node& node, LogPosition position) {
-  // Ignore an entry that is no longer in the node's log because a new leader has overwritten it.
+  // A new leader may have overwritten the entry at `position` by now. In that case, do not record it as durable.
   if (position.index > node.durable.index && node.Holds(position)) node.durable = position;
 }
 
@@ -254,8 +254,8 @@ bool SafetyChecker::BeginWith(Node& node, LogPosition base) {
   return true;
 }
 
-// Checks that entries with the same index and term have the same command, and that the entries before them have the
-// same term. By induction, the logs are then equal up to this index (log matching).
+// Checks Log Matching (§5.3). If any log has had an entry with this index and term, both entries must have the same
+// command, and their predecessors must have the same term. By induction, the two logs are then equal up to this index.
 void SafetyChecker::CheckEntry(const Node& node, const Entry& entry, Term previous) {
   if (known_.size() < entry.index.value) known_.resize(entry.index.value);
   const uint64_t data = HashOf(entry.data.view());

@@ -74,15 +74,17 @@ class SafetyChecker {
     NodeId id;
     Configuration first;              // initial configuration, used until the log contains one
     std::vector<Index> changes = {};  // indexes of the configuration entries in the log
-    // Every configuration that the node has used since the previous OnStep, ending with the current one.
+    // The configurations that the node used during its current step, newest last. A step can change the configuration,
+    // so the checker accepts a quorum of any of them.
     std::vector<QuorumConfig> quorum_configs = {};
     std::vector<Term> terms;       // terms of the log entries, starting at index 1
     LogPosition durable;           // highest entry that the node reported as durable; kept across restarts
     std::map<Term, NodeId> votes;  // votes that the node sent, by term; kept across restarts
     // The highest term in which the node has voted. Kept across restarts, but reset if the data directory is lost.
     Term last_vote_term;
-    // True from the loss of the node's data directory until it may vote again, even across restarts. Meanwhile the
-    // checker assumes that the node has every entry, because a leader may still count its earlier acknowledgements.
+    // True if the node lost its data directory and may not vote yet. Kept across restarts. The check that committed
+    // entries are durable on a quorum always counts such a node, because a leader may rely on acknowledgements that the
+    // node sent before the loss.
     bool lost_data = false;
     Index commit;
     Index applied;
@@ -94,8 +96,8 @@ class SafetyChecker {
              (position.index.value <= terms.size() && terms[position.index.value - 1] == position.term);
     }
   };
-  // An entry that some log contains. Entries with the same index and term must have the same command and the same
-  // predecessor.
+  // Records an entry when it first appears in any log. To check Log Matching, entries that appear later with the same
+  // index and term are compared with this record.
   struct Known {
     Term term;
     Term previous;
@@ -105,7 +107,7 @@ class SafetyChecker {
   struct Committed {
     Term term;
     uint64_t data = 0;
-    Term seen_in;  // term in which a node first committed the entry
+    Term seen_in;  // the current term of the first node that committed the entry, at the time of that commit
     int node = 0;
   };
 

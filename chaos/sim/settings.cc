@@ -32,7 +32,8 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames = {"isolate",
                                                                    "cut-data-channel"};
 
 // The share of seeds that run a simpler simulation, which finds basic bugs in less CPU time (measured in README.md).
-// Such a run has three nodes and no transactions. It changes members or limits bandwidth only if a flag asks for that.
+// Such a run has three nodes and no transactions. By default, it also has no random membership changes and no bandwidth
+// limit.
 constexpr uint64_t kSmallSeedPermille = 330;
 
 constexpr std::array<int, 10> kSizes = {1, 2, 3, 3, 3, 3, 4, 5, 5, 7};
@@ -77,8 +78,8 @@ void ChooseFaults(Settings& settings, Random& random) {
   if (random.Chance(300)) settings.links.late_permille = static_cast<uint32_t>(random.Below(50));
   settings.chaos_duration = random.Between(10s, 30s);
   settings.cut_leader_inbound = settings.nodes >= 3 && random.Chance(150);
-  // A node that receives no messages keeps starting elections, at growing intervals. Run long enough to see whether
-  // these elections disrupt the cluster.
+  // A leader whose incoming links are cut steps down and then keeps starting elections, at growing intervals. Run long
+  // enough to see whether these elections disrupt the other nodes.
   if (settings.cut_leader_inbound) settings.quiet_duration = 24s;
 }
 
@@ -91,7 +92,8 @@ void ChooseSlowDisks(Settings& settings, Random& random) {
   settings.quiet_duration = 60s;
 }
 
-// Chooses small sizes, so that snapshots, chunks and new segments are frequent.
+// Enables snapshots in most runs. The size limits are tiny, so that even a short run takes many snapshots, sends them
+// in several chunks and starts many log files.
 void ChooseSnapshots(Settings& settings, Random& random) {
   if (!random.Chance(700)) return;
   settings.snapshots.log_bytes = static_cast<uint64_t>(random.Between(int64_t{500}, int64_t{9000}));
@@ -110,10 +112,9 @@ void ChooseMemory(Settings& settings, Random& random) {
   settings.limits.bytes_per_read = random.Chance(500) ? 700 : size_t{1} << 20;
 }
 
-// Turns some writes into appends and additions, because their results reveal a write that was applied twice.
+// Makes some writes append to a value or add to a counter. Unlike a put, such a write shows if it was applied twice.
 //
-// Like several functions below, this one gets a random generator of its own. Drawing more numbers from it therefore
-// does not shift the numbers that the other functions draw.
+// `random` is a separate generator, so that editing this function does not change a seed's other settings.
 void ChooseWriteKinds(Settings& settings, Random random) {
   if (!random.Chance(250)) return;
   settings.append_permille = static_cast<uint32_t>(random.Between(int64_t{200}, int64_t{900}));
@@ -121,7 +122,7 @@ void ChooseWriteKinds(Settings& settings, Random random) {
 }
 
 void ChooseSessions(Settings& settings, Random random) {
-  // Do not let clients retry writes in runs with very slow disks, because the retries would pile up in the disk queues.
+  // `sessions` makes clients retry writes. Keep it off if disks are very slow, because the retries would pile up.
   settings.sessions = random.Chance(250) && settings.disks.sync_low < 50ms;
 }
 
@@ -187,8 +188,8 @@ void ChooseLargestAppend(Settings& settings, Random& random) {
   settings.limits.bytes_per_append = std::min<size_t>(settings.limits.bytes_per_append, settings.large_value_bytes);
 }
 
-// Raises the size limits of the log and of snapshots according to large_value_bytes. Otherwise a single value could
-// fill the log's preallocated space and need thousands of snapshot chunks.
+// Raises the size limits of the log and of snapshots to fit the largest value that clients write. Otherwise one value
+// could fill the log's preallocated disk space, and a snapshot could need thousands of chunks.
 void FitSizesToLargeValues(Settings& settings, Random& random) {
   const uint64_t bytes = settings.large_value_bytes;
   settings.wal_reserve += 4 * bytes;
@@ -202,11 +203,11 @@ void FitSizesToLargeValues(Settings& settings, Random& random) {
 
 // Slows down the clients and extends the timeouts, so that a correct cluster passes despite its limited bandwidth.
 void FitTimesToBandwidth(Settings& settings) {
-  // Limit the clients to a quarter of the bandwidth. An operation has about 500 bytes, so the average pause between
-  // operations is long enough to transfer 4 * 500 bytes for every client.
+  // Lengthen the pause between a client's operations (`think`), so that all clients together use at most a quarter of
+  // the bandwidth. 2000 bytes is four times the size of a typical operation.
   settings.think = std::max(settings.think, (settings.clients + 1) * TransferTime(settings, 2000));
-  // A request may have to wait until a large value has been transferred. Add three times that wait to the client
-  // timeout, because a single attempt may get only a third of the timeout.
+  // A request may be queued behind a large value, so each attempt needs extra time for that value's transfer. Multiply
+  // by 3, because a client may split its timeout among three attempts.
   const Duration longer = 3 * TransferTime(settings, settings.large_value_bytes);
   const Duration allowance = CatchUpAllowance(settings);
   settings.client_timeout += longer;
@@ -241,8 +242,8 @@ Duration TransferTime(const Settings& settings, uint64_t bytes) {
   return settings.bandwidth.TimeFor(bytes) + settings.disks.throughput.TimeFor(bytes);
 }
 
-// A node shows no progress while it receives a snapshot. Allow twice the transfer time of a snapshot, because the link
-// may be busy with another transfer first. A snapshot holds one large value and the responses kept for retried writes.
+// Estimates a snapshot's size as one large value plus the responses stored for retried writes. The transfer time is
+// doubled, because the link may have to finish another transfer first.
 Duration CatchUpAllowance(const Settings& settings) {
   constexpr uint64_t kResponseBytes = 128 << 10;
   return 2 * TransferTime(settings, settings.large_value_bytes + kResponseBytes);

@@ -20,10 +20,11 @@ namespace raftly {
 // The behavior of a network link in one direction.
 struct LinkSettings {
   Duration latency_low = std::chrono::microseconds(100);
-  // Messages may overtake each other, because their latencies vary between latency_low and latency_high.
+  // Each message gets a random latency between latency_low and latency_high, so one message may overtake another.
   Duration latency_high = std::chrono::milliseconds(2);
   bool cut = false;
-  bool data_cut = false;  // messages on Channel::kData vanish, while heartbeats and votes arrive
+  // If true, the link drops only the bulk traffic on Channel::kData. Heartbeats and votes still arrive.
+  bool data_cut = false;
   uint32_t loss_permille = 0;
   uint32_t duplicate_permille = 0;
   uint32_t late_permille = 0;  // share of the messages with an additional delay of up to `late`
@@ -63,10 +64,11 @@ struct Settings {
   int nodes = 3;
   int non_members = 0;  // extra nodes that list the members as their peers but are not in the cluster configuration
   int spares = 0;       // extra nodes that may join later; a value above 0 enables random membership changes
-  // Allows membership changes even if `spares` is 0. The simulator then makes no random changes: it only performs
-  // requested ones and replaces members that lost their data directory.
+  // Allows membership changes without enabling random ones (for those, see `spares`). The members then change only on
+  // request, or to replace a member that lost its data directory.
   bool members_may_change = false;
-  bool has_cluster_id = false;                              // the leader proposes a cluster id, as in production
+  // If true, the leader gives a new cluster a unique id, as in production.
+  bool has_cluster_id = false;
   Duration change_every = std::chrono::milliseconds(1500);  // average time between membership changes
   Timings timings;
   Limits limits;
@@ -93,16 +95,17 @@ struct Settings {
   uint32_t read_permille = 450;
   uint32_t delete_permille = 50;
   uint32_t append_permille = 0;  // share of the puts that become appends
-  // Share of the puts that become additions to the key "sum". No effect if append_permille is 0.
+  // Share of the puts that are replaced by adding a number to a counter. Used only if append_permille is above 0.
   uint32_t add_permille = 0;
   bool forward = false;   // followers serve clients by contacting the leader; otherwise they reject requests
   bool sessions = false;  // writes have an Idempotency-Key, and clients retry them if they get no response
-  // How many of the clients also send conditional writes and transactions (OperationGenerator). These clients always
-  // use Idempotency-Keys.
+  // How many of the clients use the whole API, including conditional writes and transactions. Their writes always carry
+  // an Idempotency-Key, so that a retry is not applied twice.
   int full_api_clients = 0;
-  uint32_t condition_permille = 0;    // share of a full-API client's writes that are conditional
-  uint32_t transaction_permille = 0;  // share of a full-API client's writes that are transactions
-  // How often the leader writes the current time to the log, which lets Idempotency-Keys expire. 0 means never.
+  uint32_t condition_permille = 0;    // share of conditional writes among the writes of `full_api_clients`
+  uint32_t transaction_permille = 0;  // share of transactions among the writes of `full_api_clients`
+  // How often the leader writes the current time to the log; 0 means never. The state machine needs the time to expire
+  // the responses that it stores for retried writes.
   Duration clock_every{};
   // Limits how many responses the state machine keeps for answering retried writes, and for how long.
   IdempotencyTable::Limits answers;
@@ -121,15 +124,16 @@ struct Settings {
 
 // Whether a simulation changes the cluster's members. kBySeed leaves the decision to the seed.
 enum class MembershipChangeMode { kBySeed, kAlways, kDisabled };
-// Whether a simulation limits the bandwidth of links. Large values, limited disk throughput, ordered connections and
-// Fault::kCutDataChannel occur only in runs with limited bandwidth.
+// Whether a simulation limits the bandwidth of links. kBySeed leaves the decision to the seed. Only runs with a limit
+// may also get large values, limited disk throughput, in-order delivery and Fault::kCutDataChannel.
 enum class BandwidthMode { kBySeed, kLimited, kUnlimited };
 
 Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipChangeMode::kBySeed,
                     BandwidthMode bandwidth = BandwidthMode::kBySeed);
 // Returns how long it takes to send `bytes` over a link and then write them to disk. Latencies are not included.
 Duration TransferTime(const Settings& settings, uint64_t bytes);
-// Returns the extra time that a lagging node gets to show progress when link or disk bandwidth is limited.
+// Returns how much to extend timeouts so that a lagging node can receive a snapshot despite limited link and disk
+// bandwidth.
 Duration CatchUpAllowance(const Settings& settings);
 std::string ToString(const Settings& settings);
 

@@ -272,8 +272,8 @@ bool SimCluster::CorruptLog(int node) {
   const std::string bytes = machine.disk.DurableContents(path);
   uint64_t provable = 0;
   uint64_t at = 0;
-  // Find out how much of the file was certainly synced. The log contains wal::Marker records, which store the offset up
-  // to which the file had been synced. Use the last marker before the first invalid record.
+  // Corrupt only bytes that the node knows were synced; it would take damage after them for an interrupted write. The
+  // log records how far it was synced in wal::Marker records, so look for the last of these.
   for (auto frame = wal::ReadFrame(bytes, at); frame && wal::ChecksumMatches(*frame);
        frame = wal::ReadFrame(bytes, at)) {
     const auto record = wal::Parse(frame->data);
@@ -373,7 +373,8 @@ void SimCluster::NotifyProcessEvent(int node, SimObserver::Process what, const s
 // Numbers the message that is being sent, and reports it to the observer. Returns `deliver` wrapped in a task that also
 // reports whether the message arrived.
 Task SimCluster::TrackDelivery(int from, int to, Task deliver) {
-  // If `sending_` is empty, no node sent this message: it is the network's error reply to a request for a stopped node.
+  // A node puts each message in `sending_` before sending it. If `sending_` is empty, the simulated network itself is
+  // answering a request with the error "the node is down".
   SimObserver::Message message = sending_.has_value()
                                      ? *std::exchange(sending_, std::nullopt)
                                      : SimObserver::Message{.answers = arriving_, .content = DownError()};

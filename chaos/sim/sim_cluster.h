@@ -50,11 +50,11 @@ class SimCluster {
 
   static std::vector<NodeId> Ids(int nodes);
   int size() const { return static_cast<int>(machines_.size()); }
-  // The size of the initial configuration, which consists of nodes 0 to members() - 1.
+  // The number of members that the cluster starts with. They are the nodes 0 to members() - 1.
   int members() const { return settings_.nodes; }
-  // Whether the node is in use: it is or was a member, or is about to become one. HealAll starts only such nodes.
+  // Whether the node is supposed to be running. False for a spare node before Join() and for any node after Retire().
   bool is_deployed(int node) const { return machines_[node]->is_deployed; }
-  // Whether the node has lost its data directory and may not vote yet.
+  // Whether the node has lost its data directory and has not yet regained the right to vote.
   bool lost_directory(int node) const { return machines_[node]->lost_directory; }
   const NodeId& id(int node) const { return ids_[node]; }
   // Returns -1 if there is no such node.
@@ -62,8 +62,8 @@ class SimCluster {
 
   // ---- Processes
 
-  // Starts a node that is down. If it cannot start because an injected fault corrupted its log, it gets an empty data
-  // directory. A corrupt log without such a fault is reported as a safety violation.
+  // Starts a node that is down. A corrupt log may prevent the start. If the simulator caused the corruption on purpose,
+  // the node starts with an empty data directory instead. Otherwise the run fails with a safety violation.
   void Start(int node);
   void Crash(int node, SimDisk::Crash crash);
   // ---- Membership
@@ -82,8 +82,8 @@ class SimCluster {
   const Configuration* StableConfiguration() const;
   const SafetyChecker& safety_checker() const { return safety_checker_; }
 
-  // Tells `node`, after a delay, that `failed_peer` seems to have died. This simulates a broken connection. Crash
-  // schedules such reports itself when it kills a process.
+  // Tells `node`, after a delay, that `failed_peer` seems to have died. A real node learns this from a broken
+  // connection.
   void SchedulePeerFailureReport(int node, int failed_peer, Duration after);
   // Cuts the node's power while its disk is writing, so that the end of the last write is missing. Requires up(node).
   void CrashDuringWrite(int node);
@@ -105,8 +105,7 @@ class SimCluster {
   // Corrupts each file of the node whose durable contents include `text`, by flipping one bit in the last occurrence.
   // Returns false if there is no such file. `text` must not be empty.
   bool CorruptText(int node, const std::string& text);
-  // Counts the nodes that cannot be relied on to vote, either because their files are corrupt or because they lost
-  // their data directory and may not vote yet.
+  // Counts the nodes that may be unable to vote because their files were corrupted or lost.
   int CountNodesWithoutVote() const;
   // Gives access to the bandwidth and the byte count of each link. Healing a link does not reset its bandwidth.
   SimNetwork& network() { return network_; }
@@ -117,7 +116,8 @@ class SimCluster {
   void HealLinks();
   // Heals all links and disks, resumes paused nodes, and starts nodes that are down.
   void HealAll();
-  // Drops the message with this sequence number. Requires SetObserver, because messages are not numbered otherwise.
+  // Makes the network drop the n-th message of the run, where n is `number`. Messages are counted only after
+  // SetObserver() has been called.
   void DropMessage(uint64_t number) { to_drop_.insert(number); }
 
   // ---- Health
@@ -125,7 +125,7 @@ class SimCluster {
   bool IsHealthy(int node) const;
   // Whether all messages from `from` to `to` arrive, without unusual delay.
   bool IsLinkHealthy(int from, int to) const;
-  // Records that a fault has just affected the node, so that the liveness checker restarts its timeout.
+  // Records that a fault has just affected the node. The liveness checker then gives the node time to recover.
   void Disturb(int node) { machines_[node]->disturbed_at = scheduler_.now(); }
   Time disturbed_at(int node) const { return machines_[node]->disturbed_at; }
 
@@ -136,8 +136,8 @@ class SimCluster {
   void Propose(int node, const std::string& command, Duration timeout, ProposeCallback done);
   void Get(int node, const std::string& key, Duration timeout, ReadCallback done);
 
-  // Checks that the final value of the counter `key` matches the additions in `history`. Reads the value from a node
-  // that has applied all committed entries.
+  // Checks that the counter stored under `key` matches the amounts that clients added to it according to `history`.
+  // Reads the counter from a node that has applied all committed entries.
   void CheckCounter(const History& history, const std::string& key);
   // Fails the run with a safety violation. Clients call this when they receive a malformed response.
   void ReportViolation(std::string violation) { safety_checker_.ReportViolation(std::move(violation)); }
@@ -172,9 +172,9 @@ class SimCluster {
     bool refuses_connections = true;
     bool damaged = false;
     bool repair_failed = false;   // if true, the node's next start uses an empty data directory
-    bool lost_directory = false;  // the node lost its data directory and may not vote yet
+    bool lost_directory = false;  // the node lost its data directory and has not yet regained the right to vote
     bool is_deployed = false;
-    bool joins = false;  // the node was started by Join, so it has no initial cluster configuration
+    bool joins = false;  // the node was started by Join(), so it knows no members at first
     Time disturbed_at{};
   };
 
@@ -213,10 +213,11 @@ class SimCluster {
   int dying_ = -1;  // the node whose process is ending; its messages are dropped
 
   SimObserver* observer_ = nullptr;
-  // The message that a node is sending right now. TrackDelivery reports it to observer_. Unused if observer_ is null.
+  // Holds the message that a node is sending until TrackDelivery() reports it to observer_. Unused if observer_ is
+  // null.
   std::optional<SimObserver::Message> sending_;
-  // Set while a forwarded command is being sent. The link must not duplicate this message, because the command would be
-  // applied twice.
+  // True while a follower forwards a client's command to the leader. The simulated network must not duplicate that
+  // message, because the command would be applied twice.
   bool suppress_duplicate_ = false;
   uint64_t arriving_ = 0;  // number of the message that is being delivered now; 0: none
   uint64_t messages_ = 0;

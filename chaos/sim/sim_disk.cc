@@ -183,13 +183,13 @@ absl::Status SimDisk::ReplaceAtomically(const std::string& path, std::string_vie
   Record(*inode, {.offset = 0, .data = std::string(contents)});
   absl::Status synced = SyncInode(path, *inode);
   if (!synced.ok()) return synced;
-  // Make the new file visible and durable in one step. A crash between the two is not simulated; other tests cover it.
+  // As a simplification, the new file's name is durable at once. A crash before the directory sync is not simulated.
   listed_[path] = files_[path] = std::move(inode);
   return absl::OkStatus();
 }
 
-// Makes all directory entries durable, since a simulated disk has only one directory. Does nothing if `path` is not
-// that directory.
+// Makes the creation, renaming and removal of files durable. This covers the whole disk, because a simulated node keeps
+// all files in one directory. Does nothing if `path` is not an existing directory.
 absl::Status SimDisk::SyncDirectory(const std::string& path) {
   if (dying_) return DeadError(path);
   if (!directories_.contains(path)) return absl::OkStatus();

@@ -7,8 +7,8 @@
 // independently of the others. Unsynced changes of a file's size and of directory entries also survive or are lost
 // independently. Bytes that were not written never change. A rename happens completely or not at all.
 //
-// Calls return immediately. The executor that runs disk tasks simulates their duration (ServiceTime). To crash in the
-// middle of a task, call BeginCrash, run the task, then call Fail: the task's writes are made, but not its sync. Files
+// File operations take no simulated time. The caller simulates their duration, which it gets from ServiceTime(). To
+// crash between a write and its sync, call BeginCrash(), run the code that writes and syncs, then call Fail(). Files
 // that were opened before a crash cannot be used after it.
 #pragma once
 
@@ -29,7 +29,7 @@ namespace raftly {
 struct DiskSettings {
   Duration sync_low = std::chrono::microseconds(80);
   Duration sync_high = std::chrono::milliseconds(2);
-  uint32_t slow_permille = 5;  // share of the syncs that take up to `slow` longer
+  uint32_t slow_permille = 5;  // share of the syncs that get an extra delay of at most `slow`
   Duration slow = std::chrono::milliseconds(60);
   uint32_t lost_permille = 500;     // share of the unsynced data that a power failure loses
   uint32_t damaged_permille = 100;  // of the unsynced data that survives a power failure, the share that is corrupted
@@ -38,9 +38,9 @@ struct DiskSettings {
 
 class SimDisk : public FileSystem {
  public:
-  // With kProcess, only the process dies. Its unsynced writes stay in the page cache, and a later sync makes them
-  // durable, unless an earlier sync of these writes has failed (Rebello et al., ATC'20). With kPower, the machine loses
-  // power, and only synced data is certain to survive.
+  // kProcess: only the process dies. Unsynced writes stay in the page cache, so a later sync can make them durable.
+  // Writes whose sync has already failed are not retried (Rebello et al., ATC'20).
+  // kPower: the machine loses power. Only synced data is certain to survive.
   enum class Crash { kProcess, kPower };
 
   SimDisk(DiskSettings settings, uint64_t seed)
@@ -61,8 +61,8 @@ class SimDisk : public FileSystem {
   // Wipe. The disk must outlive it.
   std::unique_ptr<FileSystem> OpenForProcess();
 
-  // Returns the duration of the next task that writes and syncs. The size of a write is unknown until its task has run,
-  // so the time to transfer its bytes is charged to the following task.
+  // Returns how long the next write and its sync take. The size of that write is not known yet, so the throughput limit
+  // is applied to the bytes written since the previous call instead.
   Duration ServiceTime(Time now);
 
   // Begins a crash in the middle of a disk task: until Fail is called, syncs fail and nothing becomes durable.
@@ -87,8 +87,7 @@ class SimDisk : public FileSystem {
   void TearLastWrites() { tears_ = true; }
   void FlipBit(const std::string& path, uint64_t offset, int bit);
 
-  // The callback given to SetObserver learns the fate of written bytes: they were synced, their sync failed, or they
-  // were still unsynced when the power failed.
+  // Tells an observer what happened to written bytes. kFoundUnsynced means that the power failed before their sync.
   enum class Seen { kSynced, kSyncFailed, kFoundUnsynced };
   void SetObserver(std::function<void(Seen, uint64_t bytes)> watch) { watch_ = std::move(watch); }
 

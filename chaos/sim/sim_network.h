@@ -1,12 +1,12 @@
 // The bandwidth and the connections of a simulated network. SimCluster decides which messages are lost or delayed.
 //
-// Each node opens a control and a data connection (see Channel) to each peer. A link is one direction between two
-// nodes, so it carries the requests of two connections and the replies of two others. A message waits for the earlier
-// messages of its connection, is transmitted, and arrives after its latency. Busy connections share the link's
-// bandwidth equally, as with TCP.
+// Each node opens two connections to each peer: one for control messages and one for bulk data (see Channel). A link
+// carries all traffic from one node to another, in one direction. Busy connections share the link's bandwidth equally,
+// as with TCP. A message waits for the earlier messages of its connection, is transmitted, and arrives after its
+// latency.
 //
-// Ordered connections behave like gRPC streams: messages arrive in order, and one loss fails all open calls. Otherwise
-// messages overtake each other and are lost one by one, which Raft must also tolerate.
+// Connections are either ordered or unordered. Ordered ones behave like gRPC streams: messages arrive in order, and one
+// loss fails all unanswered requests. On unordered ones, messages may overtake each other and are lost one by one.
 //
 // The network draws no random numbers. With unlimited bandwidth and unordered connections, the only events that it
 // schedules are message arrivals.
@@ -39,8 +39,9 @@ class SimNetwork {
       : scheduler_(scheduler), bandwidth_(bandwidth), ordered_(ordered) {}
 
   void Send(int from, int to, const InMemEnvelope& envelope, Delivery delivery);
-  // Call this instead of Send for a message that is lost. If connections are ordered, the loss breaks the connection:
-  // its messages are discarded, and its unanswered requests fail after `delay`. The next request reconnects.
+  // Call this instead of Send() for a message that is lost. If connections guarantee in-order delivery, a loss breaks
+  // the connection: its other messages are discarded, and its unanswered requests fail after `delay`. The next request
+  // reconnects.
   void Lose(int from, int to, const InMemEnvelope& envelope, Duration delay);
   // Discards the messages that the crashed `node` has not transmitted yet. If `resets` is true, also breaks the ordered
   // connections to the node, like a TCP reset. Otherwise the peers' unanswered requests time out.
@@ -48,7 +49,7 @@ class SimNetwork {
 
   // Sets the bandwidth of a link. Messages that were already sent are not affected.
   void SetBandwidth(int from, int to, ByteRate bandwidth) { LinkOf(from, to).bandwidth = bandwidth; }
-  // The total size of the messages that were passed to Send, including those that still wait.
+  // The total size of the messages passed to Send() for this link, including those not yet transmitted.
   uint64_t BytesSent(int from, int to) { return LinkOf(from, to).bytes_sent; }
 
  private:

@@ -16,7 +16,7 @@ namespace raftly {
 // Describes an event for traces, for example "becomes Leader in term 3 (election won)".
 std::string Describe(const NodeEvent& event);
 
-// Passes the node's decisions to the checkers, and notable events to the trace.
+// Watches one node. Reports its state changes to the simulator's correctness checks, and logs notable events.
 class SimCluster::Observer : public NodeObserver {
  public:
   Observer(SimCluster& cluster, NodeRun& run) : cluster_(cluster), run_(run) {}
@@ -36,8 +36,8 @@ class SimCluster::Observer : public NodeObserver {
   NodeRun& run_;
 };
 
-// Wraps a node's transport and reports outgoing votes and acknowledgements to the safety checker. Once they are sent,
-// the node must honor them even after a crash.
+// Wraps a node's transport to see which votes the node grants and which entries it acknowledges. Reports both to the
+// safety checker, because the node must not forget them, even in a crash.
 class SimCluster::Tap : public Transport {
  public:
   Tap(Transport& inner, SimCluster& cluster, NodeRun& run) : inner_(inner), cluster_(cluster), run_(run) {}
@@ -55,7 +55,7 @@ class SimCluster::Tap : public Transport {
   // `up_to`.
   struct VoteOrAck {
     bool is_vote = false;
-    bool binds = true;  // false if accepting the request promises nothing, as with a pre-vote
+    bool binds = true;  // whether the node must remember its answer after a crash; false for a pre-vote, for example
     Term term;
     NodeId candidate;
     LogPosition up_to;
@@ -91,8 +91,8 @@ struct SimCluster::NodeRun {
   NetworkProxy proxy;
   Tap tap;
   std::unique_ptr<RaftNode> node;
-  // `clock` periodically proposes the current time through `consensus`, as in the real server. Both are null if
-  // Settings::clock_every is 0.
+  // `clock` periodically writes the current time to the Raft log, as in the real server. `consensus` is its interface
+  // to the node. Both are null if Settings::clock_every is 0.
   std::unique_ptr<RaftConsensus> consensus;
   std::unique_ptr<ClusterClock> clock;
 };

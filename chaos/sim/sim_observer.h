@@ -1,4 +1,4 @@
-// Receives every event of a simulated cluster. The lab builds its traces from these events.
+// An interface that receives every event of a simulated cluster. The raftly-lab tool uses it to record a run.
 //
 // Nodes are identified by their index. Events arrive in the order in which they happen. An observer must only record
 // them: a run must be the same with and without an observer.
@@ -57,8 +57,8 @@ class SimObserver {
 
   virtual void OnCall(int /*node*/, const Operation&) {}
   virtual void OnAnswer(const Operation&) {}
-  // When a fault begins, `number` is its sequence number, starting at 1. In later reports about the fault, such as its
-  // end, `number` is 0.
+  // Called when a fault begins, with a positive `number` that identifies the fault. Also called with `number` 0 to
+  // report further details, such as the end of a fault.
   virtual void OnFault(uint64_t /*number*/, const std::string& /*what*/) {}
 };
 

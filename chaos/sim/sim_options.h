@@ -19,11 +19,12 @@ struct SimOptions {
   uint64_t minutes = 0;        // if not 0, ignore last_seed and keep running seeds for this many real minutes
   uint64_t threads = 0;        // number of seeds that run in parallel; 0: one per core
   uint64_t verify_every = 16;  // check determinism by running every n-th seed twice; 0: never
-  Protections protections;     // all protections are enabled, except those named by --without
+  Protections protections;     // the nodes' safeguards; all are on unless the --without flag turns them off
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
   BandwidthMode bandwidth = BandwidthMode::kBySeed;
-  bool experiment = false;  // if true, print the run of first_seed as JSON input for raftly-lab
-  std::string pages;        // directory for HTML pages of the seeds that fail; empty: none
+  // If true, print a JSON description of first_seed's run, which the raftly-lab tool can replay.
+  bool experiment = false;
+  std::string pages;  // directory in which failing seeds get an HTML report; if empty, no reports are written
   bool help = false;
 };
 

@@ -141,8 +141,8 @@ Time SimExecutor::Local(Time time) const {
 Time SimExecutor::Virtual(Time local) const {
   const int64_t elapsed = (local.time_since_epoch() - clock_.offset).count();
   const int64_t rate = 1'000'000 + clock_.drift_ppm;
-  // Computes elapsed * 1,000,000 / rate in two parts to avoid overflow. The loop below rounds up, because a timer must
-  // not fire early.
+  // Undo the clock's drift: compute elapsed * 1,000,000 / rate, in two parts to avoid overflow. Then round up, because
+  // a timer must not fire early.
   Time time{Duration(elapsed / rate * 1'000'000 + elapsed % rate * 1'000'000 / rate)};
   while (Local(time) < local) time += Duration(1);
   return time;

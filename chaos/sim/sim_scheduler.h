@@ -103,8 +103,8 @@ class SimExecutor : public EventLoop {
     Duration offset{};
     int64_t drift_ppm = 0;
   };
-  // Returns how long a blocking task takes. The task runs as one event at the end of that time, so that no other thread
-  // sees its result too early. If null, tasks take no time.
+  // Returns the simulated duration of a blocking task, such as a disk write. The executor first waits that long and
+  // then runs the task, so that no other thread sees the result too early. If the function is null, tasks take no time.
   using ServiceTime = std::function<Duration()>;
 
   SimExecutor(SimScheduler& scheduler, Actor actor, WakeupLatency wakeup_latency, ClockError clock,
@@ -119,8 +119,8 @@ class SimExecutor : public EventLoop {
   Time Now() const override { return Local(scheduler_.now()); }
   void PostAt(Time time, Task task) override;
 
-  // Changes the speed of this executor's clock without making it jump, and returns the new offset and drift. Timers
-  // that are already set still fire at the same simulated time.
+  // Makes this executor's clock run fast or slow by `ppm` parts per million. Adjusts the clock's offset so that its
+  // reading does not jump, and returns both values. Existing timers still fire at the same simulated time.
   ClockError SetDrift(int64_t ppm) {
     const Time shown = Now();
     clock_.drift_ppm = ppm;
@@ -130,8 +130,8 @@ class SimExecutor : public EventLoop {
   void Pause() { paused_ = true; }
   void Resume();
 
-  // Stops the executor because its process has died. Timers and tasks that the scheduler has not delivered yet are
-  // dropped. Tasks that are already queued here, or are posted later, run only through RunPendingTask.
+  // Stops the executor because its process has died. Timers and tasks still held by the scheduler are dropped. Tasks
+  // already in this executor's own queue, and any posted after this call, wait until RunPendingTask() runs them.
   void Die() { dying_ = true; }
   // Runs the oldest queued task. Returns false if there is none. Used to finish the tasks of a dead process, so that
   // its objects can be destroyed.

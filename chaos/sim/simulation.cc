@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 
 // How many leader changes are tolerated once all faults have ended and the cluster has had time to recover.
 constexpr size_t kMaxQuietElections = 4;
-// Limits how often the end of a run is postponed because lagging nodes are still catching up.
+// A run is extended while lagging nodes are still catching up, but at most this many times.
 constexpr int kRounds = 1000;
 
 class SimulationRun {
@@ -71,7 +71,7 @@ class SimulationRun {
     nemesis_.Stop();
     const Time half = scheduler_.now() + settings_.quiet_duration / 2;
     scheduler_.RunUntil(scheduler_.now() + settings_.quiet_duration / 4);
-    // Some runs now cut all links to the leader. Skip that if too few other nodes can vote to elect a new leader.
+    // If cut_leader_inbound is set, cut the leader's incoming links, provided that the others can elect a new leader.
     const Configuration* members = cluster_.StableConfiguration();
     const int size = members == nullptr ? 0 : static_cast<int>(members->voters.size());
     const bool others_form_majority = size - cluster_.CountNodesWithoutVote() - 1 > size / 2;
@@ -104,8 +104,8 @@ class SimulationRun {
     for (int i = 0; i < cluster_.size(); ++i) cluster_.link(i, node).loss_permille = 1000;
   }
 
-  // Returns the voters and learners of the last committed configuration. If a node's incoming links were cut
-  // (cut_node_), it is left out, because it can never catch up.
+  // Returns the nodes that must catch up by the end of the run: all members of the last committed configuration, except
+  // cut_node_, which can no longer receive messages.
   std::vector<int> Members() const {
     std::vector<int> members;
     for (int i = 0; i < cluster_.size(); ++i) {

@@ -8,7 +8,8 @@ namespace {
 constexpr int kEntriesPerNode = 50;  // the simulated watch client switches nodes after this many entries
 // The simulated watch client switches nodes if its own node is idle while the others apply this many entries.
 constexpr int kMaxLag = 200;
-// The watch client's copy of the keys is compared with the node's state once per this many log entries.
+// The simulated client rebuilds the store from the changes that it watches. This is the number of log entries between
+// two comparisons of that copy with a node's store.
 constexpr uint64_t kCompareEvery = 8;
 
 }  // namespace
@@ -37,8 +38,8 @@ void WatchChecker::OnApplied(int node_index, const Entry& entry, const KvMachine
   }
   for (const Change& change : run.changes) Receive(change);
   next_ = run.next;
-  // Every kCompareEvery entries, check that the watch client's copy of the keys equals the node's state. Skip the check
-  // if the client has not yet received all changes up to this entry.
+  // Every kCompareEvery entries, check that copy_, which was built from the reported changes, equals the node's store.
+  // The two are comparable only if they are at the same log position.
   if (next_ != end || entry.index.value % kCompareEvery != 0 || copy_ == ListOf(machine)) return;
   report_violation_(
       absl::StrCat("watch: after index ", entry.index.value,

@@ -1,8 +1,8 @@
-// Simulates a client that lists all keys once, then only follows their changes, and switches from node to node. Its
-// copy must always match the nodes' state. Otherwise a change was missed, duplicated or delivered out of order.
+// Checks that a client that watches for changes receives each change once and in order, even if it switches nodes. A
+// simulated client builds its own copy of the store from these changes. The copy must match the nodes' stores.
 //
-// If a node no longer has the next change, because it loaded a snapshot, the client lists all keys again, like a real
-// client.
+// A node that has loaded a snapshot may lack the changes that the client needs. The client then copies the whole store,
+// as a real client would.
 #pragma once
 
 #include <functional>

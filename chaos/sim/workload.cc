@@ -13,8 +13,8 @@ namespace {
 using namespace std::chrono_literals;
 using Kind = Operation::Kind;
 
-// Clients stop sending additions once this many have an unknown outcome, because each one can double the work of the
-// linearizability checker.
+// Clients stop sending increments (Kind::kAdd) once this many have ended with an unknown outcome. Each such increment
+// can double the work of the linearizability checker.
 constexpr int kUnknownAdds = 6;
 
 }  // namespace
@@ -43,7 +43,8 @@ class Workload::Client {
   void StartOperation();
   void ChooseWrite();
   bool uses_full_api() const { return number_ < workload_.settings_.full_api_clients; }
-  // Whether the client retries writes of unknown outcome. This is safe because they have an Idempotency-Key.
+  // Whether this client retries writes of unknown outcome. If so, it gives each write an Idempotency-Key, so that the
+  // write is not applied twice.
   bool retries_writes() const { return workload_.settings_.sessions || uses_full_api(); }
   Duration Timeout() const;
   void Try();
@@ -159,8 +160,8 @@ void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<WriteOu
   const bool certainly_not = absl::IsFailedPrecondition(status) || absl::IsAborted(status) ||
                              absl::IsResourceExhausted(status) || absl::IsUnimplemented(status);
   if (certainly_not || operation_.kind == Kind::kGet) return TryElsewhere(LeaderHint(status));
-  // A broken connection fails writes immediately, and their outcome is unknown. Too many such writes overwhelm the
-  // linearizability checker. So slow the client down: ignore the error and let the operation time out.
+  // Ignore the error and wait for the timeout, to slow this client down. Otherwise a broken connection would fail many
+  // writes in quick succession, and their unknown outcomes would overwhelm the linearizability checker.
   if (workload_.settings_.ordered_connections && !retries_writes()) return;
   Uncertain();
 }
@@ -226,11 +227,11 @@ void Workload::Begin() {
   if (settings_.large_value_bytes > 0) ScheduleLargeValue();
 }
 
-// Schedules the next write of a large value. On average, these writes use at most an eighth of the bandwidth. They are
-// left out of the history, because no client reads their key.
+// Schedules the next write of a large value. On average, these writes use at most an eighth of the network bandwidth.
+// They are not recorded for the linearizability check, because no client reads their key.
 void Workload::ScheduleLargeValue() {
-  // Estimate how long one large value keeps the cluster busy. Include one disk access per node, because the value may
-  // push entries out of the leader's cache, and the leader must then read them back to replicate them.
+  // Estimate the time to replicate one large value: sending it and writing it to disk, plus one disk access per node in
+  // case the leader must read entries back from its disk.
   const Duration cost =
       TransferTime(settings_, settings_.large_value_bytes) + settings_.nodes * settings_.disks.sync_high;
   const Duration interval = std::max<Duration>(8 * cost, 1s);

@@ -1,6 +1,5 @@
-// The random clients of a simulated cluster. They read and write a few keys, retry operations if that is safe, follow
-// leader hints, and record all operations and responses. Some use the server's whole API (OperationGenerator). One
-// additional client only writes, so that there is always something to commit.
+// Simulated clients that send random reads and writes to a simulated cluster. They record all operations and responses
+// for the linearizability check.
 #pragma once
 
 #include <memory>
@@ -17,7 +16,7 @@ class Workload {
   Workload(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings, uint64_t seed);
   ~Workload();
 
-  // Begin starts the clients. After End they start no new operations, but complete the current ones.
+  // Begin() starts the clients. After End(), they complete their current operations but start no new ones.
   void Begin();
   void End() { ending_ = true; }
 

@@ -63,8 +63,8 @@ begun() {
   [[ $answer =~ \"begun\":\ *\" ]]
 }
 
-# Records that this pod creates the cluster. Writes to the pod's volume before the ConfigMap: in the other order, a
-# crash in between would leave the pod waiting for a cluster that was never created.
+# Records that this pod creates the cluster: first in a file on the pod's volume, then in a ConfigMap. The order matters
+# after a crash. A restarted pod that found only the ConfigMap record would wait to join a cluster that does not exist.
 begin() {
   touch "$DATA/begins"
   sync "$DATA/begins" "$DATA"
@@ -78,7 +78,7 @@ enrol() {
   local ours answer last_logged=
   ours="{\"id\":\"$ID\",\"grpc\":\"${GRPC//@/$ordinal}\",\"http\":\"${HTTP//@/$ordinal}\"}"
   until answer=$(members); do
-    # If this node already has data, start it without waiting: the cluster may need its vote to elect a leader.
+    # A node that already has data must not wait for the cluster, which may need this node's vote to elect a leader.
     [[ ! -e $DATA/identity ]] || return 0
     [[ $answer == "$last_logged" ]] || say "waiting for a cluster at $JOIN: $answer"
     last_logged=$answer

@@ -75,6 +75,6 @@ def source_page(path):
     if path.is_dir():
         names = sorted(child.name + ("/" if child.is_dir() else "") for child in path.iterdir())
         return head + "This folder of the repository contains:\n\n" + "".join(f"- `{name}`\n" for name in names)
-    # Pygments would highlight headers as C or Objective-C.
+    # Highlight .h files as C++. By default, Pygments treats them as C or Objective-C.
     lexer = find_lexer_class_for_filename(path.with_suffix(".cc") if path.suffix == ".h" else path)
     return f"{head}`````{lexer.aliases[0] if lexer else 'text'}\n{path.read_text(encoding='utf-8')}\n`````\n"

@@ -1,4 +1,4 @@
-// The settings of a Raft core: its members, timings and limits, and the protections that the lab can switch off.
+// The settings of a RaftCore: cluster members, timings, limits, and switches for individual protocol rules.
 #pragma once
 
 #include <chrono>
@@ -12,21 +12,25 @@
 
 namespace raftly {
 
-// Rules of the protocol that the lab can switch off one by one, to show how a cluster then loses data or stops making
-// progress. In production all of them are on, except that a server flag can switch off pre_vote.
+// One switch per protocol rule. Tests and demos switch a rule off to show how a cluster then loses data or stops making
+// progress. In production all rules are on, except that a server flag can switch off pre_vote.
 struct Protections {
   bool election_restriction = true;  // §5.4.1: no vote or pre-vote for a candidate with an older log
   bool one_vote_per_term = true;     // §5.2: a node votes for at most one candidate per term
   bool vote_persistence = true;      // Figure 2: the term and the vote are written to disk
   bool quorum_commit = true;         // §5.3: an entry is committed once a majority stores it
-  bool current_term_commit =
-      true;                  // §5.4.2, Figure 8: only entries of the current term are committed by counting replicas
+  // §5.4.2, Figure 8: a leader commits an entry of an earlier term only by committing a later entry of its own term.
+  bool current_term_commit = true;
   bool log_matching = true;  // §5.3: a follower rejects entries if its log lacks the entry before them
-  bool clamp_commit_on_send = true;  // the commit index in an append never exceeds the index of the append's last entry
+  // The commit index in an AppendEntries request is capped at the request's last entry, because the follower's log may
+  // differ from the leader's after that entry.
+  bool clamp_commit_on_send = true;
   bool clamp_commit_on_receive = true;
-  // A proposal succeeds only if the entry committed at its index also has its term.
+  // A proposal is reported as committed only if both its index and its term match a committed entry. The index is not
+  // enough, because a later leader may have put another entry there.
   bool match_proposal_term = true;
-  // If entries are truncated while being written, the end of that write does not mark their replacements as durable.
+  // A follower may replace log entries that are still being written to disk. When that old write completes, the new
+  // entries at the same indexes do not count as durable.
   bool lower_in_flight_writes = true;
   bool pre_vote = true;         // thesis §9.6: a node first asks whether it could win an election
   bool check_quorum = true;     // thesis §6.2: a leader that loses contact with a quorum steps down
@@ -38,18 +42,21 @@ struct Protections {
   bool no_op_before_membership_change = true;
   bool configuration_effective_on_append = true;  // §6: a server uses the latest configuration in its log
   bool configuration_rollback = true;             // §6: truncating the log restores the previous configuration
-  // A node whose data directory was replaced may not vote until the cluster configuration records the new directory.
+  // A node whose disk was wiped has forgotten its votes. It may not vote until the cluster has admitted it again.
   bool new_directory_cannot_vote = true;
-  // A follower that campaigns early because the leader seems dead still starts with a pre-vote.
+  // A follower skips the election timeout if the leader seems to have crashed, but it does not skip the pre-vote.
   bool pre_vote_on_suspected_failure = true;
   bool election_jitter = true;   // §5.2: election timeouts are random, and grow after failed elections
   bool disk_watchdog = true;     // a leader with a stalled or lagging disk gives up leadership
   bool network_watchdog = true;  // a leader with a slow network transfers leadership
   // A leader steps down if its heartbeats reach a quorum but its entries do not.
   bool replication_watchdog = true;
-  bool read_confirmation = true;        // thesis §6.4: a read waits until a quorum confirms the leader
-  bool fresh_read_round = true;         // thesis §6.4: only heartbeats sent after a read can confirm it
-  bool sync_before_send = true;         // votes and acknowledgements are sent only after they are durable
+  // Thesis §6.4: before a leader serves a read, a quorum must confirm that it is still the leader.
+  bool read_confirmation = true;
+  // Thesis §6.4: to confirm its leadership for a read, a leader uses only heartbeats sent after the read arrived.
+  bool fresh_read_round = true;
+  // A node sends its vote only once the vote is durable, and acknowledges entries only once they are durable.
+  bool sync_before_send = true;
   bool discard_conflicting_log = true;  // Figure 13, rule 7: a snapshot replaces a log that conflicts with it
   bool reject_stale_snapshot = true;    // a snapshot that ends at or before our commit index is ignored
   bool durable_snapshot_before_compaction = true;  // the log is compacted only after the snapshot is durable
@@ -60,13 +67,14 @@ struct Protections {
   bool verify_checksums = true;                    // checksums detect corrupt entries in the log files
   bool truncate_torn_tail = true;                  // at startup, a half-written record at the end of the log is removed
   bool sync_failure_is_fatal = true;  // a failed sync is not retried, because a retry could falsely succeed
-  // §5.3: when corrupt entries are fetched from a peer, the two logs are compared by index and term, not only by index.
+  // §5.3: a node repairs its corrupt log only from a peer whose log matches in index and term, not just in index.
   bool repair_log_matching = true;
   bool preallocate_log = true;  // disk space for the log is allocated before entries are written
   bool deduplication = true;    // key-value store: a retried command is not executed again
   // Snapshots of the key-value store include the saved responses with which it answers retried commands.
   bool idempotency_table_in_snapshots = true;
-  bool evaluate_conditions_on_apply = true;  // a write's condition is evaluated when the write is applied
+  // A conditional write, such as compare-and-swap, checks its condition when it is applied, not when it is proposed.
+  bool evaluate_conditions_on_apply = true;
 
   bool operator==(const Protections&) const = default;
 };
@@ -100,9 +108,8 @@ struct Limits {
   // very many: applying them all at once could take longer than an election timeout.
   size_t entries_per_delivery = 1024;
   size_t bytes_per_delivery = size_t{1} << 20;
-  // If the entries in memory exceed this size, the oldest ones are removed from memory and later read from disk if
-  // needed. Entries that are not durable yet always stay in memory, and so do the uncommitted entries of a leader's own
-  // term.
+  // The memory limit for log entries. Above it, the oldest entries are kept only on disk. Two kinds of entries always
+  // stay in memory: those that are not durable yet, and a leader's uncommitted entries of its own term.
   size_t bytes_in_memory = size_t{64} << 20;
   // Limits for one disk read of entries that are no longer in memory.
   size_t entries_per_read = 1024;
@@ -111,16 +118,17 @@ struct Limits {
   size_t snapshot_transfers = 2;
   // The maximum number of snapshot bytes in one message.
   size_t bytes_per_chunk = size_t{1} << 20;
-  // Rate limits for sending a snapshot to a peer, in bytes per second. A `snapshot_rate` above 0 always applies.
-  // Otherwise the rate is limited only while clients are writing, to `busy_snapshot_rate`.
+  // The maximum rate for sending a snapshot to a peer, in bytes per second. 0 means no fixed limit.
   uint64_t snapshot_rate = 0;
+  // If `snapshot_rate` is 0, snapshots are limited to this many bytes per second while clients are writing.
   uint64_t busy_snapshot_rate = uint64_t{32} << 20;
   // A follower that suspects that its leader is dead waits for a random time, at most this long, before it asks for
   // pre-votes. So several followers rarely ask at the same moment.
   Duration peer_failure_jitter = std::chrono::milliseconds(10);
   // A leader gives up leadership if its disk has unfinished writes and has completed none for this long.
   Duration disk_timeout = std::chrono::seconds(5);
-  // A leader transfers leadership if committed entries have been missing on its own disk for this long.
+  // A leader transfers leadership if its disk is slow: an entry has been committed for this long, but the leader's own
+  // copy is still not durable.
   Duration lag_timeout = std::chrono::seconds(1);
   // A leader transfers leadership if its heartbeats to all peers have been slow for this long.
   Duration network_timeout = std::chrono::seconds(1);
@@ -130,11 +138,11 @@ struct Limits {
 
 struct CoreConfig {
   NodeId self;
-  // The other voters of a new cluster. Ignored once the log or a snapshot contains a cluster configuration. If empty,
-  // this node is the only voter, unless `joins` is set.
+  // The other voters when the cluster is first created; empty for a single-node cluster. Ignored once the log or a
+  // snapshot contains a cluster configuration. Also ignored if `joins` is set.
   std::vector<NodeId> peers;
-  // True if this node joins an existing cluster. If its data directory is new, an earlier node with the same id may
-  // have voted and acknowledged entries. So it may not vote until the core gets the input VotingRightChanged.
+  // True if this node joins an existing cluster instead of creating one. If it starts with an empty disk, it may not
+  // vote until VotingRightChanged allows it, because it may have voted before and lost that record.
   bool joins = false;
   // A function that parses an entry of type kConfig. It returns nullopt if the entry contains no cluster configuration.
   // May be left null if the membership never changes.

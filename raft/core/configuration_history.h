@@ -25,8 +25,8 @@ class ConfigurationHistory {
   bool IsVoterInAny(const NodeId& node) const {
     return std::any_of(history_.begin(), history_.end(), [&](const Item& item) { return item.value.IsVoter(node); });
   }
-  // Returns 0 if `node` is a member of the committed configuration or of a later one. Otherwise returns the index of
-  // the committed configuration, as evidence that `node` is not a member.
+  // Used to tell a node that it was removed. Returns the index of the committed configuration if neither that
+  // configuration nor a later one contains `node`. Otherwise returns 0.
   Index ExcludedAt(const NodeId& node) const { return LastNaming(node) ? Index{} : history_.front().index; }
   // The index of the newest known configuration that contains this node, or nullopt if none ever did.
   std::optional<Index> LastMemberAt() const { return std::max(LastNaming(self_), was_member_at_); }
@@ -67,8 +67,8 @@ class ConfigurationHistory {
 
   NodeId self_;
   std::deque<Item> history_;  // never empty
-  // Lets LastMemberAt() take discarded configurations into account: the index of the newest committed one that included
-  // this node and is no longer in history_.
+  // Remembers this node's past membership when committed configurations are dropped from history_. It is the index of
+  // the newest dropped one that included this node.
   std::optional<Index> was_member_at_;
 };
 

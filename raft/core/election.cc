@@ -9,8 +9,8 @@ namespace raftly {
 
 // ---- Starting elections --------------------------------------------------------------------------------------------
 
-// A server that is no longer a voter in its latest configuration may still campaign until that configuration is
-// committed (thesis §4.2.2). It may be the only server whose log is recent enough to win.
+// A voter that is being removed may still campaign until its removal is committed (thesis §4.2.2), because it may be
+// the only server whose log is recent enough to win.
 bool RaftCore::MayCampaign() const {
   return may_vote() && !removed_ && term() < kMaxTerm && configurations_.IsVoterInAny(config_.self);
 }
@@ -36,8 +36,8 @@ void RaftCore::OnElectionTimeout() {
   }
 }
 
-// The leader's process is probably dead: its connection broke, and its host refuses new ones. So do not wait for the
-// election timeout. If the leader is alive after all, the other nodes reject our pre-vote, and nothing changes.
+// Called when a peer seems to have crashed. If that peer is our leader, we start a pre-vote without waiting for the
+// election timeout. A false alarm is harmless: nodes that still hear from the leader reject the pre-vote.
 void RaftCore::On(const PeerFailureSuspected& input) {
   if (role_ != Role::kFollower || input.peer.empty() || input.peer != leader_) return;
   leader_failure_suspected_ = true;
@@ -103,8 +103,8 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
   }
 }
 
-// Uses the term of the request (`call.term`) to match the reply to an election. The reply's term cannot be used,
-// because a voter answers a pre-vote with its own current term.
+// Counts a granted vote or pre-vote if it belongs to our current campaign. This is checked with the request's term,
+// because the reply to a pre-vote carries the voter's own term, not the proposed one.
 void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) {
   if (reply.excluded_at) OnExcluded(call.peer, reply.excluded_at);
   if (!reply.granted) return;
@@ -122,16 +122,15 @@ void RaftCore::CountPreVote(const NodeId& voter) {
   }
 }
 
-// Counts a vote for this node, which becomes leader once it has a quorum and its own vote. OnOwnVoteDurable adds its
-// own vote, possibly after the votes of the peers have arrived.
+// Counts a vote for us. We become leader once a quorum has voted for us and our own vote is durable, in either order.
 void RaftCore::CountVote(const NodeId& voter) {
   candidacy_.votes.insert(voter);
   if (!candidacy_.votes.contains(config_.self)) return;
   if (HasQuorum(configuration(), [&](const NodeId& node) { return candidacy_.votes.contains(node); })) BecomeLeader();
 }
 
-// Vote requests are sent only once our own vote is durable, so the election timeout starts now. It is extended by the
-// duration of our disk write, because the voters must also write their votes.
+// Restarts the election timer, because our vote requests had to wait until our own vote was on disk. The other voters
+// need a similar disk write, so the time that ours took is added to the timeout.
 void RaftCore::OnOwnVoteDurable() {
   vote_took_ = now_ - candidacy_.election_began;
   candidacy_.own_vote_write = {};
@@ -147,7 +146,7 @@ void RaftCore::BecomeLeader() {
   candidacy_ = {};
   SyncProgressWithConfiguration();
   SetLeader(config_.self);
-  // Append an entry without a command. Once it is committed, so are all entries of earlier terms (§8 and §5.4.2).
+  // Append a no-op entry. Committing it also commits all entries left from earlier terms (§8 and §5.4.2).
   AppendAsLeader({.index = log().last().index + 1, .term = term(), .type = EntryType::kNormal, .data = {}});
   leadership_ = {.first_index = log().last().index,
                  .heartbeat_deadline = now_ + config_.timings.heartbeat,
@@ -177,7 +176,7 @@ void RaftCore::BecomeFollower(Term new_term, RoleReason reason) {
 // ---- Voting --------------------------------------------------------------------------------------------------------
 
 // Whether the cluster seems to have a working leader, which an election would only disrupt (thesis §4.2.3). A follower
-// must have heard from the leader within the last election timeout. A leader must have heard from a quorum.
+// assumes so if it heard from the leader within the last election timeout; a leader, if it heard from a quorum.
 bool RaftCore::HasLiveLeader() const {
   if (!config_.protections.stickiness) return false;
   if (role_ == Role::kLeader) return now_ < progress_.LastQuorumContact(now_) + config_.timings.election_timeout;
@@ -236,16 +235,16 @@ Answer RaftCore::MakeVoteReply(CallId call, const VoteRequest& request, bool gra
   return {call, VoteReply{term(), granted, configurations_.ExcludedAt(request.candidate)}};
 }
 
-// Lets `candidate`, to which we have just granted a pre-vote, campaign first. This applies only if we suspect that the
-// leader has died: several followers notice that at once, and could split the vote. If our own pre-vote has not begun,
-// we postpone it. If it has begun and the candidate's id is smaller than ours, we cancel it and retry later.
+// Avoids a split vote after a leader crash, which several followers notice at the same moment. We have just granted
+// `candidate` a pre-vote, so we let it campaign first.
 void RaftCore::YieldToCandidate(const NodeId& candidate) {
   const Duration jitter = config_.limits.peer_failure_jitter;
   if (leader_failure_suspected_) {
-    // Limit the delay, so that repeated requests cannot postpone our pre-vote forever.
+    // Postpone our own pre-vote, but not beyond `latest`, so that other candidates cannot delay it forever.
     const Time latest = last_leader_contact_.value_or(now_) + config_.timings.election_timeout;
     election_deadline_ = std::max(election_deadline_, std::min(now_ + jitter, latest));
   } else if (role_ == Role::kPreCandidate && candidacy_.on_suspicion && candidate < config_.self) {
+    // Both nodes have begun a pre-vote. The smaller id goes first, so cancel ours and retry later.
     candidacy_.on_suspicion = false;
     candidacy_.pre_votes.clear();
     std::erase_if(calls_, [](const auto& pending) { return pending.second.kind == CallKind::kPreVote; });
@@ -279,16 +278,17 @@ void RaftCore::CheckQuorum() {
     BecomeFollower(term(), RoleReason::kLostQuorum);
 }
 
-// Steps down if our entries no longer reach a quorum. Heartbeats use a separate connection and may still arrive, so
-// CheckQuorum would not notice. Also delays our next campaign, because with the longest log we would win again.
+// Steps down if our entries no longer reach a quorum. CheckQuorum() can miss this failure, because heartbeats use a
+// separate connection that may still work.
 void RaftCore::CheckReplication() {
   if (role_ != Role::kLeader || !config_.protections.replication_watchdog || !progress_.IsQuorumStalled(now_)) return;
   BecomeFollower(term(), RoleReason::kReplicationStalled);
+  // Let another node campaign first. Otherwise we would probably be elected again, because we have the longest log.
   election_deadline_ += 4 * config_.timings.election_timeout;
 }
 
-// Returns when our disk will count as stalled unless it completes a write first. Returns kNever if the disk is idle or
-// full.
+// Returns the time by which our disk must complete a write, or else it counts as stalled. An idle or full disk has no
+// deadline (kNever).
 Time RaftCore::DiskDeadline() const {
   if (!config_.protections.disk_watchdog || !state_.busy_since() || space_ == DiskSpace::kNone) return kNever;
   return *state_.busy_since() + config_.limits.disk_timeout;

@@ -33,12 +33,13 @@ struct WriteDone {
 struct Proposed {
   RequestId id;
   std::string data;
-  bool frees_space = false;  // the command deletes data, so it may use the disk space reserved for such commands
+  // Whether the command deletes data. Some disk space is reserved for such commands, so they still work on a full disk.
+  bool frees_space = false;
   EntryType type = EntryType::kNormal;
 };
 struct ReadRequested {
   RequestId id;
-  // If true, a follower asks the leader for a read index (thesis §6.4). If false, it rejects the read.
+  // Whether a follower may serve this read, after asking the leader for its commit index (thesis §6.4).
   bool ask_leader = false;
 };
 struct TimingsChanged {
@@ -54,11 +55,12 @@ struct SnapshotTaken {
   LogPosition last_included;
   Index log_through;  // compact the log up to here, unless a follower still needs these entries
   uint64_t size = 0;  // size of the snapshot file
-  // The leader postpones log compaction for a lagging follower only if that follower has reached this index.
+  // Limits how much log a leader keeps for slow followers: compaction does not wait for a follower behind this index,
+  // unless that follower is receiving a snapshot.
   Index retention_limit = {};
 };
-// The node has processed a SnapshotChunk. It ignores a chunk that does not begin where the stored part of the snapshot
-// ends.
+// The result of storing a SnapshotChunk on disk. Also reported for a chunk that was ignored because it did not directly
+// follow the bytes stored so far.
 struct ChunkStored {
   CallId call;
   LogPosition last_included;
@@ -66,13 +68,14 @@ struct ChunkStored {
   bool complete = false;  // the whole snapshot is stored and durable
   uint64_t size = 0;
   bool failed = false;
-  std::optional<Configuration> configuration = {};  // the cluster configuration in the complete snapshot, if any
+  // The snapshot's cluster configuration, if it has one. Only meaningful if `complete` is true.
+  std::optional<Configuration> configuration = {};
 };
-// The node has read a snapshot chunk from disk, as Call::chunk_bytes requested, and is now sending it.
+// Reports that a snapshot chunk for a peer was read from disk and is now being sent.
 struct ChunkSent {
   CallId call;
 };
-// The node could not read the chunk that Call::chunk_bytes requested, because the snapshot was deleted or is corrupt.
+// Reports that a snapshot chunk for a peer could not be read from disk, because the snapshot was deleted or is corrupt.
 struct ChunkUnavailable {
   CallId call;
 };
@@ -97,8 +100,8 @@ struct TransferRequested {
   NodeId to;
 };
 
-// Tells the core whether this node may vote. A node whose data directory was replaced has forgotten its earlier votes,
-// so it may not vote until a committed configuration records the new directory.
+// Tells RaftCore whether this node may vote. A node whose disk was wiped has forgotten its earlier votes, so it may not
+// vote until a committed configuration entry admits it again.
 struct VotingRightChanged {
   bool granted = false;
 };
@@ -112,10 +115,10 @@ using Input = std::variant<TimePassed, RequestReceived, CallDone, WriteDone, Pro
 struct Write {
   WriteId id;
   std::optional<HardState> hard_state;
-  // If set, discard the whole log on disk before writing `entries`. The next entry then follows this position (Figure
-  // 13, rule 7).
+  // Set if a snapshot that ends at this position replaces the log (Figure 13, rule 7). Discard the whole log on disk
+  // before writing `entries`. The new log begins after this position.
   std::optional<LogPosition> reset_log_to;
-  // The entries to append. If the log on disk already contains the index of the first one, truncate it there first.
+  // The entries to append. They replace any entries on disk from entries.front().index on.
   Entries entries;
   std::vector<Message> send_when_durable;  // votes and acknowledgements; send them once this write is durable
 };
@@ -131,7 +134,7 @@ enum class RejectReason {
   kNoSpace,
   kTooMuchUncommitted,
   kChangeInProgress,
-  kNewLeader,  // no entry of the leader's term is committed yet, so an earlier membership change may be in progress
+  kNewLeader,  // a leader may not change the membership until it has committed an entry of its own term
   kIllegalChange,
   kTransferInProgress,       // the leader accepts no proposals during a leadership transfer
   kOtherTransferInProgress,  // leadership is already being transferred to another node
@@ -205,9 +208,9 @@ struct RecoveredState {
   std::optional<Configuration> configuration = {};  // the cluster configuration in the snapshot, if any
 
   LogPosition last() const { return entries.empty() ? base : entries.back().position(); }
-  // Makes the log consistent with a snapshot, which must not end before `base` (Figure 13, rules 6 and 7). If the log
-  // does not contain the snapshot's last entry, discards the log and returns true. The caller must then reset the log
-  // on disk before it writes anything else.
+  // Records the snapshot from which the node starts. If the log does not contain the snapshot's last entry, discards
+  // the log and returns true (Figure 13, rules 6 and 7). The caller must then discard the log on disk too, before it
+  // writes anything else. Requires: last_included.index >= base.index.
   bool StartFromSnapshot(LogPosition last_included, uint64_t size);
 };
 

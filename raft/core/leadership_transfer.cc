@@ -30,9 +30,8 @@ void RaftCore::On(const TransferRequested& input) {
   leadership_transfer_->ids.push_back(input.id);
 }
 
-// Chooses the next leader, or returns an empty id if no voter qualifies. A voter must be reachable, be able to catch up
-// quickly, and have a disk no fuller than ours (compared as DiskSpace values). The emptiest disk wins, then the highest
-// match index. If `requested` is not empty, only that node is considered.
+// Chooses the voter that should become leader, or returns an empty id if none qualifies. Prefers voters whose disk is
+// not full, and then the most up-to-date log. If `requested` is not empty, only that node is considered.
 NodeId RaftCore::ChooseTransferTarget(const NodeId& requested) const {
   NodeId best;
   const Progress* best_progress = nullptr;
@@ -95,8 +94,8 @@ void RaftCore::SendTimeoutNow() {
   const Progress* const target = progress_.Find(to);
   if (target == nullptr) return AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLeft);
   if (target->match() < log().last().index) return;
-  // A removed leader will not hear from the next leader, so it could not answer its waiting clients later. It therefore
-  // commits its whole log first.
+  // If we were removed from the cluster, wait until all our entries are committed. The next leader will not contact us,
+  // so after the transfer we could not tell our clients whether their writes succeeded.
   if (!configuration().IsMember(config_.self) && commit_ < log().last().index) return;
   out_.events.push_back(LeadershipTransferEvent{to, term(), LeadershipTransferEvent::Phase::kTimeoutNowSent});
   leadership_transfer_->timeout_now_call = RegisterCall({.kind = CallKind::kTimeoutNow, .peer = to}).id;
@@ -115,7 +114,7 @@ void RaftCore::HandleTimeoutNowReply(CallId id, const TimeoutNowReply& reply) {
 void RaftCore::FinishLeadershipTransfer() {
   if (leader_ == config_.self) return AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLate);
   const LeadershipTransfer done = *std::exchange(leadership_transfer_, std::nullopt);
-  // If we are not a member any more, no node tells us who leads. It is almost certainly the transfer target.
+  // If we were removed from the cluster, we do not learn who won the election. Assume that the transfer target did.
   const NodeId& leader = leader_.empty() ? done.to : leader_;
   out_.events.push_back(LeadershipTransferEvent{leader, term(), LeadershipTransferEvent::Phase::kDone});
   for (const RequestId id : done.ids) out_.outcomes.push_back(LeadershipTransferred{id, leader});

@@ -86,13 +86,14 @@ class Log {
 
   // Returns the index of the log's first entry with the term TermAt(index). Requires: Contains(index).
   Index FirstIndexOfTermAt(Index index) const;
-  // Returns the index of the last entry with this term, or 0 if there is none. base() counts as an entry here.
+  // Returns the index of the last entry with this term, or 0 if there is none. The search includes base(), the last
+  // entry that compaction removed.
   Index LastIndexOf(Term term) const;
 
  private:
   // Consecutive entries with the same term. Terms change rarely, so a few runs describe the whole log.
   struct TermRun {
-    Index first;  // index of the first of these entries; they extend to the next TermRun or the end of the log
+    Index first;  // the index at which this term's entries begin
     Term term;
   };
 
@@ -101,7 +102,7 @@ class Log {
   void PopFront();
 
   LogPosition base_;
-  Index evicted_;  // last index that is not in memory; base_.index <= evicted_
+  Index evicted_;  // the index just before the first entry in memory; at least base_.index
   std::deque<Entry> entries_;
   std::deque<TermRun> runs_;  // the terms of all entries in the log, including those that are only on disk
   size_t bytes_ = 0;

@@ -81,8 +81,7 @@ void RaftCore::RollBackConfigurations(Index from) {
 // Uses the configuration from a snapshot, and forgets all earlier ones.
 void RaftCore::ReplaceConfigurations(Index at, std::optional<Configuration> configuration) {
   if (!configuration) {
-    // A snapshot lacks a configuration only if no membership change was committed up to its last entry. So discard the
-    // uncommitted configurations from our log, and return to the initial configuration.
+    // A snapshot without a configuration means that the cluster still had its initial members. Return to those.
     return RollBackConfigurations(Index{1});
   }
   configurations_.Reset(at, *std::move(configuration));
@@ -131,8 +130,8 @@ std::optional<RejectReason> RaftCore::CheckMembershipChange(const Entry& entry) 
   if (entry.type != EntryType::kConfig || config_.parse_configuration == nullptr) return std::nullopt;
   const auto next = config_.parse_configuration(entry);
   if (!next) return std::nullopt;  // the entry does not change the membership
-  // A new leader must first commit an entry of its own term. Before that, it does not know whether an earlier leader's
-  // membership change is committed. Two leaders could each change one server, and so create two disjoint majorities
+  // A new leader must commit an entry of its own term before it changes the membership. Otherwise its change could
+  // compete with an earlier leader's uncommitted change, and the two configurations could have disjoint majorities
   // (Ongaro, raft-dev, 2015).
   if (config_.protections.no_op_before_membership_change && log().TermAt(commit_) != term())
     return RejectReason::kNewLeader;
@@ -145,9 +144,9 @@ std::optional<RejectReason> RaftCore::CheckMembershipChange(const Entry& entry) 
 // Whether our log shows that `node` is not a member of this cluster.
 bool RaftCore::IsNonMember(const NodeId& node) const {
   if (node.empty() || node == config_.self) return true;
-  // Reject an unknown node only if we helped to create the cluster and know of no membership change. Otherwise it may
-  // be a new member that our log does not list yet. Nodes of other clusters are still rejected by their cluster id
-  // (raft/node/node_identity.h).
+  // An unknown node may be a new member that our log does not list yet. So treat it as a non-member only if we are one
+  // of the cluster's initial members and have never seen a membership change.
+  // Messages from other clusters are rejected separately, in raft/node/node_identity.h.
   return !configuration_index() && !config_.joins && !configuration().IsMember(node);
 }
 
@@ -157,8 +156,8 @@ bool RaftCore::MayHaveBeenRemoved() const {
   return !removed_ && configuration_index() && configurations_.LastMemberAt();
 }
 
-// Asks the peers whether this node is still a member, because a leader does not notify a node that it removes. Nodes
-// that campaign need not ask: the replies to their vote requests contain the answer.
+// Asks the peers whether this node is still a member, because a leader does not notify a node that it removes. The
+// question is sent as a pre-vote request, since every vote reply says whether the candidate was removed.
 void RaftCore::AskWhetherRemoved() {
   for (const NodeId& peer : configuration().OtherMembers(config_.self)) {
     const CallId id = RegisterCall({.kind = CallKind::kPreVote, .peer = peer}).id;

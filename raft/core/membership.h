@@ -46,8 +46,8 @@ std::string CheckTransition(const Configuration& current, const Configuration& n
 
 inline constexpr size_t QuorumSize(size_t servers) { return servers / 2 + 1; }
 
-// Whether `holds(voter)` is true for a majority of the voters and, in a joint configuration, also for a majority of the
-// old voters. `deciders` supplies both sets; it is a Configuration or a ProgressTracker::Electorate.
+// Whether `holds(voter)` is true for a majority of `deciders.voters`. During joint consensus (§6), it must also be true
+// for a majority of the old voters, `deciders.outgoing`.
 template <class Deciders, class Holds>
 bool HasQuorum(const Deciders& deciders, Holds holds) {
   const auto majority = [&](const auto& voters) {

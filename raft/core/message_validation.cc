@@ -122,8 +122,8 @@ bool RaftCore::ConflictsWithLeader(Term their_term, const NodeId& leader) const 
 // them, it was not elected by this cluster.
 std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const AppendRequest& request) const {
   if (!all_protections_on_) return std::nullopt;
-  // The leader's log must reach our commit index. Check this only if the request begins a new term for us: a delayed
-  // request of the current term may date from a time when the leader's log was shorter.
+  // Reject a leader whose log ends before our commit index. Requests of our current term are exempt: they may have been
+  // delayed, and the leader's log may have grown since.
   if (request.term > term() && request.leader_last < commit_) {
     return InvalidMessage::kConflictsWithCommitted;
   }
@@ -141,7 +141,8 @@ std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const AppendRequest& req
 std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const LogPosition& theirs, Term their_term) const {
   if (!log().HasTermAt(theirs.index) || log().TermAt(theirs.index) == theirs.term) return std::nullopt;
   if (theirs.index <= commit_) return InvalidMessage::kConflictsWithCommitted;
-  // §5.3, Leader Append-Only: a leader never overwrites or deletes an entry that it created.
+  // If our entry is from the sender's term, the sender itself created it, and now claims a different entry at that
+  // index. A correct leader never overwrites its own entries (§5.3, Leader Append-Only).
   if (log().TermAt(theirs.index) == their_term) return InvalidMessage::kConflictingEntry;
   return std::nullopt;
 }

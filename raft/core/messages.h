@@ -22,7 +22,8 @@ struct MessageHeader {
   std::string cluster_id;
   NodeId to;
   std::string incarnation;  // id of the sender's data directory
-  // The id that the cluster configuration records for the receiver's data directory, or empty if none is recorded.
+  // The id of the receiver's data directory according to the cluster configuration, or empty if unknown. A mismatch
+  // shows that the receiver's directory was replaced.
   std::string to_incarnation = {};
   bool wants_peer_info = false;  // asks the receiver to set AppendReply::peer_info
 
@@ -41,7 +42,8 @@ struct VoteRequest {
   bool leadership_transfer = false;
   MessageHeader header = {};
 
-  // A pre-vote for term 0 is never granted. It only asks whether the receiver accepts the sender as a member.
+  // Whether this request only asks "was I removed from the cluster?". That question is encoded as a pre-vote for term
+  // 0, which is never granted.
   bool IsInquiry() const { return pre_vote && !term; }
   bool operator==(const VoteRequest&) const = default;
 };
@@ -49,22 +51,21 @@ struct VoteRequest {
 struct VoteReply {
   Term term;  // the voter's current term
   bool granted = false;
-  // Lets a removed candidate learn of its removal: the log index of the voter's committed configuration, which does not
-  // list the candidate. It is 0 if the voter considers the candidate a member.
+  // If not 0, the log index of a committed configuration that does not list the candidate. If the candidate was last a
+  // member before that index, this tells it that it was removed from the cluster.
   Index excluded_at = {};
 
   bool operator==(const VoteReply&) const = default;
 };
 
-// Entries from the leader's log, which directly follow the position `prev`. A request without entries is a heartbeat or
-// a probe.
+// AppendEntries: carries the entries that directly follow `prev` in the leader's log. A request without entries is a
+// heartbeat, unless `probe` is set.
 struct AppendRequest {
   Term term;
   NodeId leader;
   LogPosition prev;
   Entries entries;
-  // The leader's commit index, but at most the index of the last entry in this message. Without entries, at most the
-  // index of `prev`.
+  // The leader's commit index, capped at the last index that this request covers: prev.index + entries.size().
   Index commit;
   Index leader_last;
   MessageHeader header = {};
@@ -131,8 +132,8 @@ struct InstallSnapshotReply {
 // index, it can serve the reads that it received before this request.
 struct ReadIndexRequest {
   NodeId from;
-  // The follower's current term. If it equals the leader's term, the follower has not voted for a newer leader, so the
-  // read needs no heartbeats if the two nodes form a quorum.
+  // The follower's current term. If it equals the leader's term, this request confirms the leadership just as a
+  // heartbeat reply would. So if the two nodes form a quorum, the leader can answer without sending heartbeats.
   Term term;
   MessageHeader header = {};
 
@@ -166,14 +167,18 @@ struct TimeoutNowReply {
 // A node that has lost log entries identifies them by the first intact entry after them, called the anchor
 // (raft/storage/log_repair.h). The peer that it asks for the lost entries answers with this status.
 enum class AnchorStatus {
-  kHeld,       // the peer has the anchor, so its earlier entries equal the lost ones (Log Matching, §5.3)
-  kReplaced,   // the peer has committed another entry at the anchor's index, and also sends that entry
+  // The peer has the entry FetchEntriesRequest::anchor. By Log Matching (§5.3), its entries before that one equal those
+  // that the requester lost.
+  kHeld,
+  // The peer has committed a different entry at the index of FetchEntriesRequest::anchor. It sends that entry too.
+  kReplaced,
   kCompacted,  // the peer has removed some of the requested entries from its log, because a snapshot contains them
-  kMissing,    // the peer's log ends before the anchor, or has a different, uncommitted entry there
+  // The peer cannot help. At the index of FetchEntriesRequest::anchor it has no entry, or a different, uncommitted one.
+  kMissing,
 };
 
-// A node whose log is corrupt asks a peer for the lost entries: from `first` up to the first intact entry after them,
-// the `anchor`. RaftNode handles this request; the core never receives it.
+// A node whose log is corrupt asks a peer for the lost entries. `first` is the first lost index, and `anchor` is the
+// first intact entry after the gap. RaftNode handles this request, not RaftCore.
 struct FetchEntriesRequest {
   NodeId from;
   Index first;
@@ -186,7 +191,7 @@ struct FetchEntriesRequest {
 struct FetchEntriesReply {
   Term term;
   AnchorStatus anchor = AnchorStatus::kMissing;
-  // Position of the entry just before the requested ones. Set only if `anchor` is kHeld or kReplaced.
+  // Position of the entry just before the requested ones. Set only if the peer can supply them (kHeld or kReplaced).
   LogPosition previous;
   Entries entries;       // as many of the requested entries as fit into one message
   Index first_index;     // the first index in the peer's log
@@ -222,7 +227,8 @@ struct ForwardRequest {
   struct Command {
     std::string data;
     bool frees_space = false;
-    uint32_t features = 0;  // the CoreConfig::features that all nodes must support for this command
+    // A bit mask of the optional command types (CoreConfig::features) that all nodes must support for this command.
+    uint32_t features = 0;
 
     bool operator==(const Command&) const = default;
   };

@@ -55,9 +55,11 @@ struct VoteCast {
 enum class VoteRejection {
   kNonMember,  // the candidate is not a member of our configuration
   kInvalidMessage,
-  kLeaderAlive,    // thesis §4.2.3: we are in contact with a leader, or lead ourselves
-  kOldTerm,        // §5.1: the request's term is lower than ours
-  kNoVotingRight,  // our data directory is new, and the cluster configuration does not record it yet
+  kLeaderAlive,  // thesis §4.2.3: we are in contact with a leader, or lead ourselves
+  kOldTerm,      // §5.1: the request's term is lower than ours
+  // We joined with an empty data directory, so we may have forgotten earlier votes. We must not vote until the cluster
+  // configuration lists the new directory's id.
+  kNoVotingRight,
   kLogBehind,      // §5.4.1: the candidate's log is less up to date than ours
   kVotedForOther,  // §5.2: we voted for another candidate in this term
   kDiskBusy,       // we reject pre-votes while our own term or vote is still being written to disk
@@ -85,7 +87,8 @@ struct PeerLostLog {
   NodeId peer;
   Index acknowledged;
 };
-// This node may vote from now on, because the cluster configuration has recorded the id of its new data directory.
+// This node joined with an empty data directory and was not allowed to vote. Now it is, because the cluster
+// configuration lists that directory's id.
 struct VotingRightGranted {
   Index commit;
 };
@@ -135,18 +138,17 @@ struct LeadershipTransferEvent {
     kBegun,           // from now on the leader rejects proposals
     kTimeoutNowSent,  // the target has the whole log, and the leader has told it to start an election
     kDone,            // another node leads
-    kLate,            // no other node became leader within an election timeout
-    kRejected,        // the target cannot start an election
-    kLeft,            // the target is no longer a member
+    kLate,            // aborted: no other node became leader within an election timeout
+    kRejected,        // aborted: the chosen successor cannot start an election
+    kLeft,            // aborted: the chosen successor is no longer a cluster member
   };
   NodeId to;  // the transfer target or, in phase kDone, the node that actually became leader
   Term term;
   Phase what = Phase::kBegun;
-  // Why the leader decided on its own to transfer leadership. Set only in phase kBegun, and not for a transfer that was
-  // started by TransferRequested.
+  // The reason, if the leader itself decided to transfer leadership. Set only in phase kBegun.
   std::optional<RoleReason> why = {};
 };
-// Returns the words before the target's id in a log line, such as "leadership transferred to".
+// Returns a phrase for log messages, such as "leadership transferred to". The caller appends the node id.
 std::string_view ToString(LeadershipTransferEvent::Phase what);
 using NodeEvent = std::variant<ElectionStarted, RoleChanged, LeaderChanged, VoteCast, LogTruncated, CommitAdvanced,
                                PeerLostLog, VotingRightGranted, MessageRejected, VoteRejected, SnapshotTransferEvent,

@@ -33,7 +33,7 @@ class PersistentState {
   void ResetLog(LogPosition base);
   // Requires: a durable snapshot contains the entries up to `through`.
   void CompactTo(Index through) { log_.CompactTo(through); }
-  // Like Log::Evict, but keeps entries in memory until they are durable.
+  // Frees memory by dropping cached log entries (see Log::Evict). Entries that are not durable yet are kept.
   void Evict(Index through, size_t bytes) { log_.Evict(std::min(through, stable_), bytes); }
 
   // ---- Writes

@@ -25,7 +25,8 @@ Progress::Progress(const Timings& timings, const Limits& limits, Index next, Tim
 void Progress::SetTimings(Time now, const Timings& timings) {
   timings_ = timings;
   window_.SetHeartbeat(timings.heartbeat);
-  // Restart the silence timer. Otherwise a shorter election timeout could at once make the peer count as unresponsive.
+  // Pretend that the peer has just replied. Otherwise lowering the election timeout could make a healthy peer count as
+  // unresponsive.
   last_contact_ = now;
 }
 
@@ -43,8 +44,8 @@ Progress::Action Progress::Next(Time now, const Log& log) const {
   if (probing_ && IsSilent(now) && !log.IsInMemory(next_)) return Action::kWait;
   // Do not start a snapshot transfer to an unresponsive peer, because the transfer would hold up log compaction.
   if (!snapshot_ && next_ <= log.base().index) return IsSilent(now) ? Action::kWait : Action::kBeginSnapshot;
-  // If a reply is overdue, send a probe: an empty request that asks the peer what it has received. Do not send it while
-  // the latest snapshot chunk is still being read from disk (sent_at is kNever): it would overtake that chunk.
+  // If a reply is overdue, send an empty request (a probe) to ask the peer what it has received. The probe must not
+  // overtake the data. So wait if a snapshot chunk is still being read from disk, which shows as sent_at == kNever.
   const bool overdue = now >= probe_deadline_ && !window_.empty() && window_.in_flight().back().sent_at != kNever;
   if (overdue && !IsSilent(now)) return Action::kSendProbe;
   if (now < NextSendTime(log)) return Action::kWait;
@@ -73,8 +74,8 @@ size_t Progress::NextChunkBytes() const {
       {window_.NextMessageBytes(), limits_.bytes_per_chunk, snapshot_->size - snapshot_->next_offset});
 }
 
-// Returns the prevLogIndex for the next heartbeat. Normally this is matchIndex, which passes the peer's consistency
-// check. While the leader is searching for the last matching entry and has no data in flight, it is nextIndex - 1.
+// Normally a heartbeat uses matchIndex as its prevLogIndex, so that the peer accepts it. If the leader does not know
+// yet where the two logs match and has no data in flight, the heartbeat tests nextIndex - 1 instead.
 Index Progress::HeartbeatIndex() const { return probing_ && window_.empty() && !snapshot_ ? next_ - 1 : match_; }
 
 void Progress::Sent(const PendingCall& call, Index commit) {
@@ -150,7 +151,8 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
     // The peer is back. Find out at once whether the data in flight was lost while it was away.
     RestartTimeouts(now);
     probe_deadline_ = now;
-    // The peer may have restarted and lost its partial snapshot, so chunks that it gets again count as progress.
+    // The peer may have restarted, and then needs the snapshot from the beginning. Forget how far the transfer got, so
+    // that repeated chunks count as progress and the transfer does not time out.
     if (snapshot_) snapshot_->max_offset = 0;
   }
   space_ = reply.space;
@@ -188,8 +190,8 @@ bool Progress::Rejected(Time now, const PendingCall& call, const AppendReply& re
   } else if (call.id <= last_discarded_) {
     return false;
   } else if (call.prev.index <= match_) {
-    // The rejection is outdated: the peer has meanwhile acknowledged `call.prev`, the entry that it was missing. Send
-    // the rejected entries again, unless the peer has acknowledged them too.
+    // The peer rejected this append because it lacked the entry `call.prev`, but has acknowledged that entry since. So
+    // just resend the entries that are still unacknowledged.
     if (call.last > match_) ProbeFrom(match_ + 1);
     return false;
   }
@@ -209,8 +211,8 @@ void Progress::Lost(Time now, const PendingCall& call, bool leader_rejected, con
   }
   if (!window_.Contains(call.id)) return;
   PauseUntil(now + timings_.heartbeat);
-  // Normally, resend everything after match_. But while we are still searching for the last matching entry (probing_),
-  // match_ may be 0. Then resume where the failed append began, to avoid resending the whole log.
+  // Choose where to resend from. Normally that is right after match_. While we do not know where the two logs match
+  // (probing_), match_ may still be 0. In that case repeat the failed append instead of sending the whole log.
   if (!snapshot_) next_ = (probing_ ? std::max(match_, call.prev.index) : match_) + 1;
   DiscardInFlight();
 }
@@ -269,8 +271,8 @@ void Progress::EndSnapshot() {
 
 void Progress::UpdateCatchUpRound(Time now, const Log& log) {
   if (match_ < round_end_) return;
-  // A catch-up round ends when the peer has all entries that the leader had at the start of the round (thesis §4.2.1).
-  // A short round shows that the peer has caught up. round_end_ is 0 if no round has begun yet.
+  // The peer now has the whole log as it was at the time round_began_. It is caught up if that took less than an
+  // election timeout (thesis §4.2.1) and it is allowed to vote. round_end_ is 0 before the first such measurement.
   if (round_end_) caught_up_ = may_vote_ && now < round_began_ + timings_.election_timeout;
   round_end_ = log.last().index;
   round_began_ = now;
@@ -279,7 +281,7 @@ void Progress::UpdateCatchUpRound(Time now, const Log& log) {
 // A peer stops counting as caught up if it needs more than an election timeout to store the leader's recent entries.
 bool Progress::IsCaughtUp(Time now) const { return caught_up_ && now < round_began_ + timings_.election_timeout; }
 
-// Two things limit the speed: the link's bandwidth, and the time that the peer needs for each append.
+// The estimate considers both the network's bandwidth and the time that the peer needs for each append.
 bool Progress::CanCatchUpWithin(Time now, Duration time, const Log& log) const {
   if (snapshot_ || next_ <= log.base().index) return false;
   if (undelivered_since_ < now - time || (!window_.empty() && window_.in_flight().front().sent_at < now - time))
@@ -299,15 +301,15 @@ bool Progress::CanCatchUpWithin(Time now, Duration time, const Log& log) const {
 }
 
 bool Progress::IsFollowingLog(Time now, const Log& log) const {
-  // Outside of probing, a short silence of the peer is tolerated. Otherwise the leader would compact entries that the
-  // peer still needs, and then have to send an expensive snapshot.
+  // While replication runs normally (not probing_), a briefly silent peer still counts as responding. This keeps the
+  // leader from compacting entries that the peer needs, which would force an expensive snapshot transfer.
   const bool responds = !probing_ || (IsReachable(now) && now >= paused_until_);
   return responds && !IsStalled(now) && space_ != DiskSpace::kNone && match_ && match_ >= log.base().index;
 }
 
-// Tracks since when heartbeats to this peer have been slow. A round trip is slow if it reaches both of two limits: 8
-// times the fastest round trip so far, and a quarter of an election timeout. Time spent queued behind our own data
-// (`bytes_ahead`) does not count, because another leader would have the same delay.
+// Records since when heartbeats to this peer have been slow, so that a leader can notice that its network is bad. A
+// heartbeat may have been queued behind `bytes_ahead` bytes of our own data. That delay is subtracted, because any
+// other leader would have it too.
 void Progress::UpdateSlowness(Time now, Duration round_trip, size_t bytes_ahead) {
   fastest_heartbeat_ = std::min(fastest_heartbeat_, round_trip);
   const Duration limit = std::max(8 * fastest_heartbeat_, timings_.election_timeout / 4);

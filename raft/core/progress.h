@@ -39,7 +39,8 @@ class Progress {
     uint64_t next_offset = 0;
     // The earliest time at which the rate limit for snapshots allows the next chunk.
     Time next_chunk_at = Time::min();
-    // The commit index when the previous chunk was sent. Used to detect whether clients are writing.
+    // The commit index when the previous chunk was sent. If it has grown since, clients are writing, and the transfer
+    // may be slowed down in their favor.
     Index commit_at_last_chunk;
     uint64_t max_offset = 0;
     Time advanced_at;  // when max_offset last grew, or the transfer began
@@ -53,14 +54,15 @@ class Progress {
   // The time at which flow control permits the next entries or chunk. Returns kNever if there is nothing to send, or if
   // a reply has to arrive first.
   Time NextSendTime(const Log& log) const;
-  // Removes entries from the end until the rest fits into the next append.
+  // Shortens `entries`, a batch about to be sent, to the prefix that flow control allows. The result may be empty.
   void FitIntoWindow(Entries& entries) const;
   size_t NextChunkBytes() const;
   // The prevLogIndex for the next heartbeat.
   Index HeartbeatIndex() const;
-  // `commit` is the leader's commit index at the time of sending.
+  // Records that a request was sent to the peer. `commit` is the leader's current commit index.
   void Sent(const PendingCall& call, Index commit);
-  // The peer gets only heartbeats before `until`. The pause ends early if an unresponsive peer answers again.
+  // Stops sending entries and snapshot chunks to the peer until the given time. Heartbeats continue. The pause ends
+  // early if the peer was unresponsive and then replies.
   void PauseUntil(Time until) { paused_until_ = std::max(paused_until_, until); }
   LogReadBuffer& read_buffer() { return read_buffer_; }
 
@@ -80,8 +82,8 @@ class Progress {
 
   // ---- Reads that the peer serves
   void AwaitsCommit(Index read_index) { awaited_commit_ = read_index; }
-  // Whether to send an extra heartbeat now, to give the peer the commit index that its reads are waiting for. Returns
-  // true at most once per call of AwaitsCommit.
+  // Reads on a follower wait until it learns that the index given to AwaitsCommit() is committed. Returns true if the
+  // leader should tell it now, with an extra heartbeat. That happens at most once per AwaitsCommit().
   bool TakeCommitNotice();
 
   // ---- State
@@ -100,12 +102,13 @@ class Progress {
   bool IsReachable(Time now) const { return confirmed_ && !IsSilent(now); }
   // Whether the peer has nearly all of the leader's log (thesis §4.2.1).
   bool IsCaughtUp(Time now) const;
-  // Whether the rest of the log would probably be durable on the peer within this time.
+  // Estimates whether the peer can receive and store all entries that it lacks within `time`.
   bool CanCatchUpWithin(Time now, Duration time, const Log& log) const;
   // Whether the peer is actively replicating from the log. The leader delays log compaction for such a peer, which
   // would otherwise need a snapshot.
   bool IsFollowingLog(Time now, const Log& log) const;
-  // Whether the data sent to the peer has gone unacknowledged for too long. Heartbeats may still get through.
+  // Whether entries or snapshot chunks sent to the peer have been unacknowledged for too long. This can be true even
+  // though the peer answers heartbeats.
   bool IsStalled(Time now) const;
   // Since when heartbeats to this peer have been slow (defined at UpdateSlowness). nullopt if the latest one was fast.
   std::optional<Time> slow_since() const { return slow_since_; }
@@ -128,11 +131,12 @@ class Progress {
   bool probing_ = true;
   SendWindow window_;
   CallId last_sent_;
-  // The last call sent before the leader decided to resend all data in flight. If the peer rejects this call or an
-  // earlier one, there is no need to resend again.
+  // When an append is lost, the peer also rejects those that follow it. To resend only once, the leader ignores
+  // rejections of requests up to this id, the last one sent before the resending began.
   CallId last_discarded_;
   Time probe_deadline_ = kNever;
-  // The leader has been trying to deliver a message since this time, including retries. kNever if it is not trying.
+  // For IsStalled(): since when the leader has been waiting for the peer to acknowledge data, or kNever if it is not
+  // waiting. Resending the data does not reset this time.
   Time undelivered_since_ = kNever;
   size_t undelivered_bytes_ = 0;
   // The peer gets only heartbeats before this time. kNever while the peer refuses this leader (State::kRejected).
@@ -156,7 +160,7 @@ class Progress {
   Duration append_took_{};
 
   Duration fastest_heartbeat_ = Duration::max();
-  // The bandwidth estimate at the time of the latest heartbeat that was answered quickly.
+  // The bandwidth to the peer in bytes per second, as estimated when heartbeats were last fast.
   uint64_t normal_bandwidth_ = 0;
   std::optional<Time> slow_since_;
 

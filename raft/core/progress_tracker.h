@@ -33,9 +33,9 @@ class ProgressTracker {
   Index QuorumMatch(Index ours) const;
   // The latest time at which the leader was in contact with a quorum.
   Time LastQuorumContact(Time now) const;
-  // Returns the highest call id N such that each node of a quorum has answered call N or a later one. This confirms our
-  // leadership for reads that arrived before call N was sent. The leader and the peer `confirming` count as having
-  // answered every call.
+  // Used to confirm leadership for reads. Requests to peers have increasing ids. Returns the highest id N such that a
+  // quorum has answered requests with ids of at least N. The leader always counts toward that quorum if it is a voter,
+  // and so does the optional peer `confirming`.
   CallId QuorumConfirmed(const NodeId& confirming = {}) const;
   // Whether a quorum has at least the disk space `needed`. `ours` is the leader's own space.
   bool QuorumHasSpace(DiskSpace needed, DiskSpace ours) const;
@@ -46,13 +46,13 @@ class ProgressTracker {
   // The total of bytes sent but not yet acknowledged. Unresponsive peers are not counted.
   size_t BytesInFlight(Time now) const;
   size_t SnapshotTransfers() const;
-  // If heartbeats to all responding voters are slow, returns since when, and otherwise kNever. Also returns kNever if
-  // only one voter responds, because that voter's network could be the slow one rather than the leader's.
+  // Returns since when the leader's own network has seemed slow, or kNever. It seems slow if heartbeats to all
+  // responding voters are slow. At least two must respond, because a single slow voter could itself be the cause.
   Time NetworkSlowSince(Time now) const;
 
  private:
-  // Points to the Progress of each voter, which saves a lookup by name at nearly every step. A null pointer stands for
-  // the leader.
+  // Pointers to the Progress of each voter, so that quorum checks need no lookups by node id. The leader has no
+  // Progress, so its pointer is null.
   struct Electorate {
     std::vector<const Progress*> voters;
     std::vector<const Progress*> outgoing;

@@ -47,12 +47,12 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
   OnConfigurationsCommitted();
   out_.events.clear();  // loading the saved state is not an event
   Protections needed = config_.protections;
-  // Leave pre_vote out of the comparison below, because Raft is safe without pre-votes.
+  // Switching off pre_vote must not clear all_protections_on_, because Raft is safe without pre-votes.
   needed.pre_vote = true;
   all_protections_on_ = needed == Protections{};
   if (all_protections_on_ && term() < log().last().term) {
-    // The log has a later term than the saved one if it was repaired with entries from a peer. Our vote in that term
-    // may have been lost, so record a vote for ourselves. That keeps us from voting for a second candidate.
+    // After a corrupt log was repaired from a peer, its last entry can have a later term than our saved term. We may
+    // have voted in that later term and lost the record. Record a vote for ourselves, so that we cannot vote twice.
     state_.SetTermAndVote(log().last().term, config_.self);
   }
   RestartElectionTimer();
@@ -166,8 +166,8 @@ void RaftCore::On(CallDone& input) {
     out_.events.push_back(MessageRejected{call.peer, *error, reply_term});
     return HandleFailedCall(call, /*rejected=*/true);
   }
-  // Handle a ReadIndexReply before comparing terms: it is valid for the waiting reads even if another node leads by
-  // now.
+  // Handle a ReadIndexReply first, because a higher term would fail all waiting reads below. The commit index in the
+  // reply is valid for those reads even if the leader has changed since.
   if (call.kind == CallKind::kReadIndex) HandleReadIndexReply(input.call, std::get<ReadIndexReply>(*input.reply));
   if (reply_term > term()) {
     BecomeFollower(reply_term, RoleReason::kHigherTerm);
@@ -194,7 +194,8 @@ void RaftCore::On(const WriteDone& input) {
     OnOwnVoteDurable();
   } else if (vote_write_ && vote_write_ <= input.id) {
     vote_write_ = {};
-    // Our vote for another node is sent only now that it is durable. Give that node a full election timeout to win.
+    // Our vote for a candidate had to wait for this write, and is sent now. Restart the timer to give the candidate a
+    // full election timeout to win.
     RestartElectionTimer();
   }
   if (role_ == Role::kLeader) {
@@ -240,7 +241,8 @@ void RaftCore::On(const TimingsChanged& input) {
 void RaftCore::On(const SpaceChanged& input) {
   if (space_ == input.space) return;
   space_ = input.space;
-  // If the disk has become full, free the entries that were kept only for lagging peers.
+  // Retry a compaction that was postponed for lagging peers. When disk space is short, it waits only for peers that are
+  // receiving a snapshot.
   if (log().base().index < compactable_) CompactLog();
   if (role_ == Role::kLeader) {
     TransferIfPeersHaveSpace();
@@ -288,7 +290,7 @@ void RaftCore::SetLeader(const NodeId& leader) {
   if (leader_ == leader) return;
   leader_ = leader;
   leader_failure_suspected_ = false;
-  // Without a leader, the waiting reads fail. With a new leader, they keep waiting and their confirmation starts over.
+  // Pending reads fail if no leader is known. If there is a new leader, they are retried with that leader.
   leader.empty() ? RejectReads() : reads_.EndRound();
   if (!leader.empty()) {
     failed_campaigns_ = 0;
@@ -307,8 +309,8 @@ void RaftCore::RecordLeaderContact(const NodeId& leader) {
   RestartElectionTimer();
 }
 
-// Records how far this node must commit to have caught up after its start: to the end of the leader's log at first
-// contact. Each new term's leader sets this target again, until the node has reached the target once.
+// Sets the index that this node must commit to count as caught up after its start: the leader's last index at first
+// contact. A later leader may have a shorter log, so a target that is not reached yet is set again in each new term.
 void RaftCore::TrackCatchUp(Index leader_last) {
   if (catch_up_term_ == term() || (catch_up_target_ && commit_ >= *catch_up_target_)) return;
   catch_up_term_ = term();

@@ -53,8 +53,8 @@ class RaftCore {
 
   // Requires: `now` never decreases.
   void Step(Time now, Input input);
-  // Returns everything that the steps since the last call have produced. Pass false for `deliver` while the state
-  // machine is busy: then the output contains no committed entries.
+  // Returns the combined output of all Step() calls since the previous TakeOutput(). If the state machine is busy, pass
+  // `deliver` = false to hold back committed entries for a later call.
   Output TakeOutput(bool deliver = true);
   bool HasCommittedEntries() const {
     return applying_ < commit_ && (!to_deliver_.reading_from || to_deliver_.Find(applying_ + 1) != nullptr);
@@ -76,7 +76,7 @@ class RaftCore {
   bool may_vote() const { return state_.hard_state().may_vote; }
   // Whether this node has learned that it was removed from the cluster. The next message from a leader clears this.
   bool removed() const { return removed_; }
-  // Whether the current term, vote or voting right is not durable yet.
+  // Whether a change to the HardState (term, vote, permission to vote) is not durable yet.
   bool HasUnsyncedHardState() const { return !state_.IsHardStateDurable(); }
   Index commit() const { return commit_; }
   Index applying_index() const { return applying_; }
@@ -85,7 +85,7 @@ class RaftCore {
   std::optional<Index> catch_up_target() const { return catch_up_target_; }
   Index stable() const { return state_.stable(); }
   const Log& log() const { return state_.log(); }
-  // The position of this node's newest snapshot; index 0: none.
+  // The last entry that this node's newest snapshot covers. Its index is 0 if there is no snapshot.
   const LogPosition& snapshot() const { return snapshot_; }
   uint64_t snapshot_size() const { return snapshot_size_; }
   const Timings& timings() const { return config_.timings; }
@@ -94,7 +94,7 @@ class RaftCore {
     return config_.protections.configuration_effective_on_append ? configurations_.latest()
                                                                  : configurations_.committed();
   }
-  // The index of the log entry that contains the configuration in effect. 0: the initial configuration.
+  // The log index of the current cluster configuration, or 0 if the initial configuration is still in effect.
   Index configuration_index() const { return configurations_.latest_index(); }
   const std::map<NodeId, Progress>& progress() const { return progress_.peers(); }  // empty unless this node is leader
   // Whether the peer has nearly all of this leader's log (thesis §4.2.1). False if this node is not leader.
@@ -244,8 +244,8 @@ class RaftCore {
   void HandleReadIndexReply(CallId id, const ReadIndexReply& reply);
 
   CoreConfig config_;
-  // False if a lab experiment has switched off any of the Protections other than pre_vote. The core must then tolerate
-  // states that are otherwise impossible.
+  // Experiments can switch off Raft's safety rules (see Protections). This flag is then false, and the core must
+  // tolerate states that correct Raft never reaches. The pre_vote setting does not affect this flag.
   bool all_protections_on_ = true;
   Time now_;
   std::mt19937_64 random_;
@@ -264,14 +264,18 @@ class RaftCore {
   ConfigurationHistory configurations_;
   bool removed_ = false;
   Index compactable_;  // the log may be compacted up to here, unless a peer still needs these entries
-  // Log compaction waits for a lagging follower only if the follower's match index is at least this index.
+  // Limits how much log the leader keeps for lagging followers. Compaction does not wait for a follower whose match
+  // index is below this index, unless that follower is receiving a snapshot.
   Index retention_limit_;
   SnapshotReceiver receiver_;
 
   Time election_deadline_ = kNever;
   std::optional<Time> last_leader_contact_;
-  bool leader_failure_suspected_ = false;  // the leader seems to be dead, and has sent nothing since
-  WriteId vote_write_;                     // the write that makes our vote for another node durable; 0: none in flight
+  // Set when PeerFailureSuspected reports that our leader may be down. Cleared when we hear from the leader again, or
+  // when leader_ changes.
+  bool leader_failure_suspected_ = false;
+  // The pending disk write that saves our vote for another node, or 0 if there is no such write.
+  WriteId vote_write_;
   // How long our last vote for ourselves took to become durable. A candidate adds this to its election timeout, because
   // the voters must write their votes too.
   Duration vote_took_{};

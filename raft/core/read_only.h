@@ -1,7 +1,7 @@
-// Reads that wait until the leader's authority is confirmed (thesis §6.4).
+// A queue of linearizable reads that wait for proof that the leader has not been replaced (thesis §6.4).
 //
-// Only the answer to a call that was sent after a read arrived can confirm that read. All waiting reads share one round
-// of calls: heartbeats on a leader, or one ReadIndexRequest on a follower.
+// The proof must come from replies to RPCs that were sent after the read arrived. A leader sends heartbeats for this,
+// and a follower sends a ReadIndexRequest. One such set of RPCs, called a round, serves all waiting reads.
 #pragma once
 
 #include <deque>
@@ -15,19 +15,21 @@ namespace raftly {
 
 struct WaitingRead {
   RequestId id;     // set if the read comes from this node's own client
-  NodeId follower;  // set if a follower asks for a read index
+  NodeId follower;  // set if a follower has asked us to confirm its clients' reads
   CallId follower_call;
-  CallId first_confirming_call;  // the answer to this call or to a later one confirms the read
+  // Only replies to RPCs with this id or a higher one show that the leader still led when this read arrived.
+  CallId first_confirming_call;
 };
 
 class ReadOnly {
  public:
   void Add(WaitingRead read) { reads_.push_back(std::move(read)); }
   bool empty() const { return reads_.empty(); }
-  // Whether some read arrived after `call` was sent, so that only a later call can confirm leadership for that read.
+  // Whether a waiting read arrived after the RPC `call` was sent. Such a read needs a newer RPC to confirm leadership.
   bool NeedsCallAfter(CallId call) const { return !empty() && reads_.back().first_confirming_call > call; }
 
-  // Removes and returns the oldest read if it arrived before the call `answered` was sent. Otherwise returns nullopt.
+  // Removes and returns the oldest read, or returns nullopt if it must keep waiting. `answered` is an RPC whose reply
+  // has confirmed leadership. That helps only reads that arrived before the RPC was sent.
   std::optional<WaitingRead> TakeConfirmed(CallId answered) {
     if (empty() || reads_.front().first_confirming_call > answered) return std::nullopt;
     WaitingRead read = std::move(reads_.front());
@@ -44,9 +46,9 @@ class ReadOnly {
     round_began_ = now;
   }
   void EndRound() { round_ = {}; }
-  // The id of the first call in the current round of leadership confirmation, or 0 if no round is in progress.
+  // The id of the first RPC sent for the leadership check that is in progress, or 0 if no check is in progress.
   CallId round() const { return round_; }
-  // Returns when the current round of leadership confirmation times out, or kNever if no read is waiting for one.
+  // Returns when the current leadership check times out. Returns kNever if there is no check or no waiting read.
   Time RoundDeadline(Duration timeout) const { return empty() || !round_ ? kNever : round_began_ + timeout; }
 
  private:

@@ -1,9 +1,10 @@
 // Linearizable reads, on the leader and on followers, without a log entry for each read (ReadIndex, thesis §6.4).
 //
-// A leader may serve a read under two conditions. (1) It has committed an entry of its own term, so its commit index is
-// current. (2) A quorum has answered a call that was sent after the read arrived, so no other node had replaced the
-// leader by then. One heartbeat to each peer confirms all waiting reads. A follower asks the leader for its commit
-// index, and serves its reads when it has applied its log up to there.
+// A leader may serve a read once both conditions hold:
+// 1. It has committed an entry of its own term. This proves that its commit index is current.
+// 2. A quorum has answered RPCs sent after the read arrived. This proves that it had not been replaced.
+//
+// A follower asks the leader for the commit index, applies its log up to that index, and then serves the read.
 #include <algorithm>
 
 #include "raft/core/raft_core.h"
@@ -11,7 +12,7 @@
 namespace raftly {
 namespace {
 
-// After this many heartbeat intervals without a reply, a follower asks the leader again.
+// A follower repeats an unanswered ReadIndexRequest after this many heartbeat intervals.
 constexpr int kReadRetryHeartbeats = 4;
 
 }  // namespace
@@ -26,17 +27,16 @@ void RaftCore::On(const ReadRequested& input) {
   if (role_ == Role::kLeader) ConfirmReads();
 }
 
-// Returns the id of the next call to a peer. Only replies to that call or later ones can confirm leadership for a read
-// that arrives now.
+// Returns the id that our next RPC will get. A new read must wait for replies to that RPC or later ones, because older
+// RPCs cannot prove that the leader still leads now.
 CallId RaftCore::FirstConfirmingCall() const {
   return reads_.round() && !config_.protections.fresh_read_round ? reads_.round() : last_call_ + 1;
 }
 
 // ---- Leader --------------------------------------------------------------------------------------------------------
 
-// Handles a follower's request for our commit index. A request in our term proves that the follower had not helped to
-// elect a newer leader when its reads arrived. In a cluster of three, we and the follower form a quorum, so no
-// heartbeats are needed.
+// Handles a follower's request for our commit index. Before we answer, a quorum must confirm that we still lead. A
+// request with our current term counts as that follower's confirmation, so a cluster of three needs no heartbeats.
 void RaftCore::HandleReadIndex(CallId call, const ReadIndexRequest& request) {
   const WaitingRead read{
       .id = {}, .follower = request.from, .follower_call = call, .first_confirming_call = FirstConfirmingCall()};
@@ -47,9 +47,8 @@ void RaftCore::HandleReadIndex(CallId call, const ReadIndexRequest& request) {
   ConfirmReads();
 }
 
-// Sends one round of heartbeats to confirm our leadership for all waiting reads. Only one round runs at a time, so
-// reads that arrive meanwhile share the next round. Skips peers that have been silent for an election timeout, because
-// unanswered calls to them would pile up.
+// Sends heartbeats to check that we still lead, so that the waiting reads can be served. Does nothing while an earlier
+// check is in progress. Skips unresponsive peers, because unanswered RPCs to them would pile up.
 void RaftCore::StartReadRound() {
   if (reads_.empty() || reads_.round() || !reads_.NeedsCallAfter(progress_.QuorumConfirmed())) return;
   reads_.BeginRound(now_, last_call_ + 1);
@@ -98,7 +97,8 @@ Time RaftCore::ReadIndexRetryDeadline() const {
   return reads_.RoundDeadline(kReadRetryHeartbeats * config_.timings.heartbeat);
 }
 
-// The reply confirms only the reads that arrived before its request was sent.
+// Passes the leader's answer to the reads that arrived before we sent request `id`. Later reads keep waiting, because
+// the commit index in this reply may be too old for them.
 void RaftCore::HandleReadIndexReply(CallId id, const ReadIndexReply& reply) {
   if (reads_.round() == id) reads_.EndRound();
   while (const auto read = reads_.TakeConfirmed(id)) {

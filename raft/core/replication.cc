@@ -24,7 +24,7 @@ void RaftCore::HandleAppend(CallId call, AppendRequest& request) {
     return;
   }
   if (space_ == DiskSpace::kNone && !request.entries.empty()) {
-    Send(Answer{call, std::nullopt});  // an error, so that the leader sends these entries again later
+    Send(Answer{call, std::nullopt});  // our disk is full: reply with an error, so the leader retries later
     return;
   }
   const Index last_matching = request.prev.index + request.entries.size();
@@ -35,8 +35,8 @@ void RaftCore::HandleAppend(CallId call, AppendRequest& request) {
 
   AppendReply accepted{.term = term(), .success = true};
   if (last_matching > stable() || !state_.IsHardStateDurable()) return SendWhenDurable(MakeAppendReply(call, accepted));
-  // Everything that the reply acknowledges is already durable, so send it now. Otherwise replies to heartbeats would
-  // wait until a slow disk has written later entries.
+  // Reply now, because the entries that we acknowledge are already durable. Waiting for other pending writes would let
+  // a slow disk delay our replies to heartbeats.
   accepted.writing = stable() < log().last().index || receiver_.IsStoring();
   Send(MakeAppendReply(call, accepted));
 }
@@ -46,15 +46,15 @@ void RaftCore::HandleAppend(CallId call, AppendRequest& request) {
 std::optional<AppendReply> RaftCore::CheckPrevEntry(const AppendRequest& request) const {
   const LogPosition& prev = request.prev;
   if (prev.index > log().last().index) return AppendReply{term(), false, {}, log().last().index + 1};
-  // The entry at `prev` was compacted, so it is committed and must match the leader's entry (§5.4.3).
+  // If we have compacted the entry at `prev`, it was committed, so it must match the leader's entry (§5.4.3).
   if (prev.index < log().base().index) return std::nullopt;
   if (log().TermAt(prev.index) == prev.term || !config_.protections.log_matching) return std::nullopt;
   const Index first = log().Contains(prev.index) ? log().FirstIndexOfTermAt(prev.index) : prev.index;
   return AppendReply{term(), false, log().TermAt(prev.index), first};
 }
 
-// Appends the entries that are new to us (Figure 2, AppendEntries rules 3 and 4). Removes existing entries only if they
-// conflict. Otherwise a delayed request could remove later entries that we have already acknowledged.
+// Appends the entries that are new to us (Figure 2, AppendEntries rules 3 and 4). Truncates our log only at a conflict,
+// so that an old, delayed request cannot remove entries that we have acknowledged since.
 void RaftCore::AppendFromLeader(AppendRequest& request) {
   for (Entry& entry : request.entries) {
     if (entry.index <= log().base().index) continue;
@@ -69,8 +69,8 @@ void RaftCore::AppendFromLeader(AppendRequest& request) {
 
 void RaftCore::TruncateFrom(Index from, const NodeId& leader) {
   if (from <= commit_) {
-    // message_validation.cc rejects requests that would truncate committed entries. So this is reached only in
-    // experiments that switch off a safety rule (see Protections).
+    // Committed entries can be truncated only in experiments that switch off one of Raft's safety rules. In normal
+    // operation, message_validation.cc has already rejected such a request.
     RAFTLY_CHECK(!all_protections_on_, "a committed entry would be truncated");
     commit_ = from - 1;
     applying_ = std::min(applying_, commit_);
@@ -93,7 +93,7 @@ void RaftCore::Replicate() {
   }
 }
 
-// Returns false if nothing more can be sent to the peer now.
+// Takes the next step in replicating to `peer`. Returns false if nothing more can be sent to it now.
 bool RaftCore::SendNext(const NodeId& peer, Progress& progress) {
   switch (progress.Next(now_, log())) {
     case Progress::Action::kSendEntries:
@@ -116,7 +116,7 @@ bool RaftCore::SendNext(const NodeId& peer, Progress& progress) {
   return false;
 }
 
-// Returns false if the peer's next entry must be read from disk first, or does not fit into the send window.
+// Sends `peer` its next entries. Returns false if they must first be read from disk, or if flow control has no room.
 bool RaftCore::SendEntries(const NodeId& peer, Progress& progress) {
   const size_t bytes = std::min(config_.limits.bytes_per_append, progress.window().NextMessageBytes());
   Entries entries = EntriesFor(peer, progress.read_buffer(), progress.next(), config_.limits.entries_per_append, bytes);
@@ -182,8 +182,8 @@ void RaftCore::HandleAppendReply(const PendingCall& call, const AppendReply& rep
 
 // ---- Entries that are not in memory --------------------------------------------------------------------------------
 
-// Returns consecutive entries starting at `from`, either from the in-memory log or from earlier disk reads in `buffer`.
-// If neither has the first entry, requests a disk read and returns no entries.
+// Returns consecutive entries starting at `from`. Looks in the in-memory log, then in `buffer`, which caches entries
+// read from disk. If neither has the entry at `from`, requests a disk read and returns no entries.
 Entries RaftCore::EntriesFor(const NodeId& reader, LogReadBuffer& buffer, Index from, size_t entries, size_t bytes) {
   if (log().IsInMemory(from)) {
     buffer.entries.clear();
@@ -217,19 +217,20 @@ void RaftCore::On(LogReadDone& input) {
   if (input.entries.empty()) {
     RAFTLY_CHECK(!for_state_machine || !all_protections_on_ || from <= applying_,
                  "an entry that was not applied yet is missing on disk");
-    // The disk no longer has the entries, so the peer will need a snapshot. For a short time, send it only heartbeats.
+    // The entries have been deleted from disk, so the peer will need a snapshot. Pause replication to it briefly, so
+    // that we do not repeat the failed read at once.
     if (!for_state_machine) peer->PauseUntil(now_ + config_.timings.heartbeat);
     return;
   }
   buffer.entries = std::move(input.entries);
 }
 
-// Evicts durable entries from memory. A leader keeps the uncommitted entries of its term, because SetCommit needs their
-// sizes.
+// Frees memory by dropping cached entries that are already on disk. A leader keeps the uncommitted entries of its term,
+// because SetCommit() must subtract their sizes from `uncommitted_bytes`.
 void RaftCore::EvictLogCache() {
   const Index through = role_ == Role::kLeader ? std::max(commit_, leadership_.first_index - 1) : log().last().index;
   state_.Evict(through, config_.limits.bytes_in_memory);
-  // Entries that are applied, and that all peers have, are rarely read again. So keep fewer of them in memory.
+  // Use a lower memory limit for entries that are both applied and on all peers, because they are rarely read again.
   Index fully_replicated = std::min(through, applying_);
   for (const auto& [peer, progress] : progress_) fully_replicated = std::min(fully_replicated, progress.match());
   state_.Evict(fully_replicated, config_.limits.bytes_in_memory / 4);

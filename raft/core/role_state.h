@@ -16,30 +16,34 @@ struct Candidacy {
   std::set<NodeId> votes;      // the nodes that have voted for us in the current term
   bool on_suspicion = false;   // the pre-vote began early, because the leader seemed to be dead
   Time election_began;
-  WriteId own_vote_write;  // the write that makes our vote for ourselves durable; 0: none in flight
+  // The disk write that stores our vote for ourselves. 0 if that write is not in progress.
+  WriteId own_vote_write;
 };
 
 struct Leadership {
   Index first_index;  // index of the no-op with which this leader's term began
   size_t uncommitted_bytes = 0;
   Time heartbeat_deadline = kNever;
-  Time send_deadline = kNever;  // when flow control permits the next message that is waiting
-  // Used to detect that the leader's disk is slow. At `disk_lag_since`, the entry at this index was committed but not
-  // yet durable on the leader. 0 if the leader's disk does not lag.
+  Time send_deadline = kNever;  // when to send the next message that flow control is holding back
+  // These two fields detect that the leader's disk is slower than its followers' disks. They record an entry that is
+  // committed but not yet on the leader's disk, and since when. The index is 0 if there is no such entry.
   Index disk_lag_index;
   Time disk_lag_since;
-  Duration network_timeout{};  // how long heartbeats may be slow before the leader transfers leadership
+  // If the leader's network stays slow for this long, the leader tries to transfer leadership to another node.
+  Duration network_timeout{};
 };
 
 // A leadership transfer in progress. The old leader keeps this after it has stepped down, until another node leads or
 // the transfer times out.
 struct LeadershipTransfer {
-  std::vector<RequestId> ids;  // the requests for this transfer; empty if the leader started it itself
+  // The requests to answer when the leadership transfer ends. Empty if nobody asked for it.
+  std::vector<RequestId> ids;
   NodeId to;
-  Term term;  // our term when the transfer began
+  Term term;  // our term when the leadership transfer began
   Time deadline;
-  CallId timeout_now_call;                     // 0 until the TimeoutNowRequest is sent
-  std::optional<RoleReason> step_down_reason;  // if set, this node steps down even if the transfer fails
+  CallId timeout_now_call;  // 0 until the TimeoutNowRequest is sent
+  // If set, this node steps down for this reason even if the leadership transfer fails.
+  std::optional<RoleReason> step_down_reason;
 };
 
 }  // namespace raftly

@@ -6,11 +6,11 @@ namespace raftly {
 
 namespace {
 
-// When many messages are in flight, further ones are spaced evenly, at most this many per round trip (see NextSlot).
+// The highest rate at which NextSlot() allows further messages once Limits::appends_in_flight are unacknowledged.
 constexpr int kMessagesPerRoundTrip = 32;
 constexpr Duration kMinSpacing = std::chrono::milliseconds(1);
-// The window grows by at most this many bytes for each acknowledged byte. Some links let a short burst pass at full
-// speed, so the first measurements can be far too high.
+// Limits how fast the send window grows: by at most this many bytes per acknowledged byte. Early bandwidth estimates
+// can be far too high, because some networks slow a sender down only after an initial burst.
 constexpr size_t kMaxGrowth = 16;
 constexpr size_t kRoundTripSamples = 8;
 
@@ -24,9 +24,10 @@ SendWindow::SendWindow(Duration heartbeat, const Limits& limits)
       max_size_(limits.bytes_in_flight),
       size_(std::min(kInitialBytes, max_size_)) {}
 
-// Returns the earliest time for sending the next message, or kNever if a reply must arrive first. Only a few messages
-// may be in flight without a delay, so that waiting proposals form large batches. On a link with a long round trip,
-// waiting for a reply would take too long, so further messages may follow at regular intervals.
+// Returns the earliest time for sending the next message, or kNever if a reply must arrive first.
+//
+// Once `unpaced_messages_` messages are unacknowledged, we hold back the next one so that new entries form a larger
+// batch. If the round trip is short, we wait for a reply. If it is long, we send at regular intervals instead.
 Time SendWindow::NextSlot() const {
   if (in_flight_.size() < unpaced_messages_) return Time::min();
   const Duration spacing = std::max(round_trip() / kMessagesPerRoundTrip, kMinSpacing);
@@ -34,8 +35,8 @@ Time SendWindow::NextSlot() const {
   return in_flight_.size() < slots ? last_added_ + spacing : kNever;
 }
 
-// Normally sizes a message so that transmitting it takes a quarter of a heartbeat interval. The window allows half an
-// interval of queued data, so two messages can be queued, which keeps the link busy.
+// Normally returns as many bytes as the network transmits in a quarter of a heartbeat interval. That is small enough
+// for two messages to fit into the send window, so the network does not go idle between messages.
 size_t SendWindow::NextMessageBytes() const {
   const size_t room = size_ - std::min(size_, bytes_in_flight_);
   if (bandwidth_ == 0) return room;
@@ -61,19 +62,19 @@ void SendWindow::Acknowledge(CallId call, uint64_t end, Time answered_at) {
     const InFlight& message = in_flight_.front();
     bytes_in_flight_ -= message.bytes;
     if (message.call != call || message.sent_at == kNever) continue;
-    // An empty message would have been answered at `earliest`. Any further delay counts as the time needed to transmit
-    // this message's bytes.
+    // To estimate the bandwidth, measure how long this message's bytes took to transmit. The time until `earliest` does
+    // not count: it was spent on network latency or on earlier messages.
     const Time earliest = std::max(message.sent_at + round_trip(), last_answered_);
     if (measurable) RecordTransmission(message.bytes, answered_at - earliest);
     last_answered_ = std::max(last_answered_, answered_at);
   }
 }
 
-// Updates the bandwidth estimate and the window size. The estimate is a moving average over the latest transmissions
-// that together took about one heartbeat interval.
+// Updates the bandwidth estimate and the window size. The estimate is a moving average over about one heartbeat
+// interval of transmission time.
 void SendWindow::RecordTransmission(size_t bytes, Duration took) {
   recent_bytes_ += bytes;
-  // Count at least 1 ns per byte (1 GB/s), because `took` is an estimate that network jitter can make negative.
+  // `took` is an estimate and can even be negative, so assume that each byte took at least 1 ns.
   recent_time_ += std::max(took, Duration(bytes));
   bandwidth_ = std::max<uint64_t>(recent_bytes_ * 1'000'000 / WholeMicroseconds(recent_time_), 1);
   if (recent_time_ > heartbeat_) {
@@ -84,12 +85,12 @@ void SendWindow::RecordTransmission(size_t bytes, Duration took) {
   size_ = std::min<uint64_t>({target, size_ + kMaxGrowth * bytes, max_size_});
 }
 
-// Updates the round-trip estimate. A shorter sample is always accepted. A longer one may only mean that the heartbeat
-// was queued behind the leader's own data. Accepting it would enlarge the window and make that queue even longer.
+// Updates the estimate of the network's round-trip time. A shorter sample always replaces the estimate.
 //
-// But ignoring a real rise in latency would shrink the window far too much. So the estimate rises in two cases:
-// - Almost no data was in flight ahead of the heartbeat.
-// - For kRoundTripSamples samples in a row, the window had its minimum size or held at most one message.
+// A longer sample is usually ignored, because the heartbeat may have waited behind our own data. Counting that wait
+// would enlarge the send window, and with it the wait. The estimate rises only when we are sending little:
+// - Almost no data was in flight ahead of the heartbeat, or
+// - for kRoundTripSamples samples in a row, the window had its minimum size or held at most one message.
 void SendWindow::RecordRoundTrip(Duration round_trip, size_t bytes_ahead) {
   if (!round_trip_ || round_trip < *round_trip_ || bytes_ahead <= kMinBytes) round_trip_ = round_trip;
   if (in_flight_.size() > 1 && size_ > kMinBytes) return throttled_round_trips_.clear();

@@ -1,8 +1,8 @@
 // Flow control for the entries and snapshot chunks that a leader sends to one peer.
 //
-// The window is the number of bytes that may be unacknowledged: bandwidth × (round trip + half a heartbeat interval).
-// One round trip's worth of data keeps the link busy. The rest is queued on the link, where it delays a heartbeat by
-// about half an interval. docs/decisions/0046-flow-control.md explains the design.
+// The window limits how many bytes may be sent but not yet acknowledged. A window that is too small leaves the network
+// idle. One that is too large makes heartbeats wait behind queued data. The target size is bandwidth × (round trip +
+// half a heartbeat interval). See docs/decisions/0046-flow-control.md.
 #pragma once
 
 #include <cstdint>
@@ -25,14 +25,15 @@ class SendWindow {
  public:
   // The size of the window until the bandwidth has been measured.
   static constexpr size_t kInitialBytes = 64 << 10;
-  // The minimum window size. With less data in flight, jitter would dominate the bandwidth measurement.
+  // The minimum window size. Less data would be transmitted too quickly to measure the bandwidth reliably.
   static constexpr size_t kMinBytes = 8 << 10;
 
   struct InFlight {
     CallId call;
-    uint64_t end = 0;  // the last index of an append, or the offset after a snapshot chunk
+    // Where the message's data ends: the index of its last log entry, or the end offset of its snapshot chunk.
+    uint64_t end = 0;
     size_t bytes = 0;
-    Time sent_at;  // kNever while the node is still reading the chunk from disk
+    Time sent_at;  // kNever for a snapshot chunk that is still being read from disk
   };
 
   SendWindow(Duration heartbeat, const Limits& limits);
@@ -41,7 +42,7 @@ class SendWindow {
   // ---- Sending
   // The earliest time for another message, or kNever if a reply has to arrive first.
   Time NextSlot() const;
-  // Whether a message of this size fits into the window. An empty window takes a message of any size.
+  // Whether flow control has room for `bytes` more. If nothing is in flight, a message of any size is allowed.
   bool HasRoomFor(size_t bytes) const { return empty() || bytes_in_flight_ + bytes <= size_; }
   // The preferred size of the next message.
   size_t NextMessageBytes() const;
@@ -52,7 +53,8 @@ class SendWindow {
   // Removes the messages up to `end`, which the reply to `call` has acknowledged. `answered_at` is the time at which
   // the reply arrived, minus the time that the peer spent on the request.
   void Acknowledge(CallId call, uint64_t end, Time answered_at);
-  // Records the round trip of a heartbeat that was sent while the leader had `bytes_ahead` bytes in flight.
+  // Records the round-trip time of a heartbeat. `bytes_ahead` is how much unacknowledged data the leader had sent
+  // before the heartbeat. That data may have delayed it.
   void RecordRoundTrip(Duration round_trip, size_t bytes_ahead);
   // Forgets the messages in flight, but keeps the measurements.
   void Clear();
@@ -83,9 +85,10 @@ class SendWindow {
   Time last_answered_ = Time::min();
 
   std::optional<Duration> round_trip_;
-  // Consecutive round-trip samples, taken while the window had its minimum size or held at most one message.
+  // The latest round-trip times that were measured while little data was being sent. RecordRoundTrip() uses them to
+  // detect that the network's latency has risen.
   std::vector<Duration> throttled_round_trips_;
-  // The link recently needed `recent_time_` to transmit `recent_bytes_`. Idle time is not included.
+  // For the bandwidth estimate: transmitting the last `recent_bytes_` took `recent_time_`, not counting idle time.
   uint64_t recent_bytes_ = 0;
   Duration recent_time_{};
   uint64_t bandwidth_ = 0;

@@ -29,8 +29,8 @@ void RaftCore::On(const SnapshotTaken& input) {
   CompactLog();
 }
 
-// Compacts the log, but keeps the entries that a peer still has to receive. Otherwise a peer that catches up while
-// clients write would need one snapshot after another.
+// Compacts the log. Within limits, keeps the entries that a lagging peer still needs. Without them, a peer that has
+// just installed a snapshot could immediately need another one.
 void RaftCore::CompactLog() {
   LogCompacted compacted{.through = std::min(compactable_, applying_)};
   for (const auto& [peer, progress] : progress_) {
@@ -63,7 +63,7 @@ void RaftCore::HandleInstallSnapshot(CallId call, InstallSnapshotRequest& reques
     return SendWhenDurable(Answer{call, InstallSnapshotReply{term(), request.size, true}});
   }
   if (space_ == DiskSpace::kNone)
-    return Send(Answer{call, std::nullopt});  // an error, so the leader sends the chunk again
+    return Send(Answer{call, std::nullopt});  // our disk is full: reply with an error, so the leader retries
   const bool probe = request.data.empty();
   if (probe && !receiver_.IsStoring(request.last_included)) {
     return SendWhenDurable(
@@ -77,12 +77,11 @@ void RaftCore::On(const ChunkStored& input) {
   const auto chunk = receiver_.Stored(input);
   if (!chunk) return;
   if (input.failed) {
-    for (const CallId call : chunk->calls) Send(Answer{call, std::nullopt});  // an error, so the leader tries again
+    for (const CallId call : chunk->calls) Send(Answer{call, std::nullopt});  // an error reply, so the leader retries
     return;
   }
-  // A snapshot contains only committed entries, so it stays valid if the leader has changed during the transfer. But a
-  // leader has all committed entries (§5.4.3). So if we now lead and lack the snapshot's last entry, the snapshot came
-  // from another cluster and must not be installed.
+  // We may have become leader while receiving the snapshot. A leader has all committed entries (§5.4.3), so our log
+  // must then contain the snapshot's last entry. If it does not, the snapshot is from another cluster: reject it.
   const bool valid = role_ != Role::kLeader || log().Matches(input.last_included);
   const bool stale = input.last_included.index <= commit_ && config_.protections.reject_stale_snapshot;
   if (input.complete && !stale && valid) {
@@ -95,9 +94,9 @@ void RaftCore::On(const ChunkStored& input) {
   for (const CallId call : chunk->calls) SendWhenDurable(Answer{call, reply});
 }
 
-// Adjusts the log to a received snapshot (Figure 13, rules 6 to 8). Keeps a log that contains the snapshot's last
-// entry, because we may have acknowledged later entries. Discards any other log completely, because leftover entries
-// could keep it from ever matching the leader's log (hashicorp/raft #697).
+// Adjusts our log to a received snapshot (Figure 13, rules 6 to 8).
+// - If the log contains the snapshot's last entry, keep the log: we may have acknowledged later entries.
+// - Otherwise discard the whole log: leftover entries could make every later append fail (hashicorp/raft #697).
 void RaftCore::InstallSnapshot(const ChunkStored& stored) {
   const LogPosition& last_included = stored.last_included;
   if (log().Matches(last_included)) return SetCommit(last_included.index);
@@ -117,7 +116,7 @@ void RaftCore::InstallSnapshot(const ChunkStored& stored) {
 
 // ---- Leader --------------------------------------------------------------------------------------------------------
 
-// Returns false if too many other peers are receiving a snapshot.
+// Starts to send our snapshot to `peer`. Returns false instead if too many peers are already receiving one.
 bool RaftCore::BeginSnapshotTransfer(const NodeId& peer, Progress& progress) {
   if (progress_.SnapshotTransfers() >= config_.limits.snapshot_transfers) return false;
   progress.BeginSnapshot(now_, snapshot_, snapshot_size_);

@@ -17,8 +17,8 @@ class SnapshotReceiver {
   struct PendingChunk {
     NodeId leader;
     LogPosition last_included;
-    // The calls to answer once the chunk is stored. The first call carried the chunk. Any others are requests without
-    // data, with which the leader asks how many bytes are stored.
+    // The RPCs to answer once this snapshot chunk is stored: first the one that carried the chunk, then any in which
+    // the leader only asked for our progress.
     std::vector<CallId> calls;
   };
 
@@ -26,13 +26,14 @@ class SnapshotReceiver {
   bool IsStoring(LogPosition snapshot) const { return IsStoring() && chunks_.back().last_included == snapshot; }
   uint64_t StoredBytes(LogPosition snapshot) const { return snapshot == snapshot_ ? offset_ : 0; }
 
-  // Records a request to answer later. A request without data asks how many bytes are stored, and is answered once the
-  // most recent chunk is stored. Requires: the request has data, or IsStoring() is true.
+  // Remembers `call`, so that it can be answered once the newest snapshot chunk is stored. A request without data only
+  // asks for our progress. Add such a request only while IsStoring() is true.
   void Add(CallId call, const InstallSnapshotRequest& request) {
     if (!request.data.empty()) chunks_.push_back({request.leader, request.last_included});
     chunks_.back().calls.push_back(call);
   }
-  // Removes and returns the chunk that the node has processed. Returns nullopt if the call is unknown.
+  // Call this when writing a snapshot chunk has succeeded or failed. Removes and returns the chunk's record, or returns
+  // nullopt if there is no such record.
   std::optional<PendingChunk> Stored(const ChunkStored& stored) {
     const auto found = std::find_if(chunks_.begin(), chunks_.end(),
                                     [&](const PendingChunk& chunk) { return chunk.calls.front() == stored.call; });

@@ -13,7 +13,7 @@
 
 namespace raftly {
 
-// A number that cannot be mixed with other kinds of numbers. Zero means "none".
+// A strongly typed integer: counters with different tags cannot be mixed. The value 0 means "not set".
 template <class Tag>
 struct Counter {
   uint64_t value = 0;
@@ -32,12 +32,12 @@ struct Counter {
 
 using Term = Counter<struct TermTag>;          // §5.1: a logical clock; a term has at most one leader
 using Index = Counter<struct IndexTag>;        // §5.3: position in the log; the first entry has index 1
-using CallId = Counter<struct CallTag>;        // a request to or from a peer
+using CallId = Counter<struct CallTag>;        // identifies an RPC to or from a peer
 using WriteId = Counter<struct WriteTag>;      // a write to the disk; later writes have higher ids
 using RequestId = Counter<struct RequestTag>;  // a proposal, read or leadership transfer that this node handles
 
-// No cluster ever reaches these values, so a message or file with a greater one is invalid. Adding to a valid value
-// cannot overflow.
+// Upper limits for terms and indexes, low enough that adding to them does not overflow. No real cluster reaches them,
+// so a message or file with a greater value is invalid.
 inline constexpr Term kMaxTerm{uint64_t{1} << 62};
 inline constexpr Index kMaxIndex{uint64_t{1} << 62};
 
@@ -92,7 +92,8 @@ using Entries = std::vector<Entry>;
 struct HardState {
   Term term;
   NodeId voted_for;  // empty: no vote in this term
-  // If false, this node neither votes nor campaigns. The core's input VotingRightChanged changes this value.
+  // If false, this node neither votes nor starts elections. This keeps a node that has lost its data, and so has
+  // forgotten its earlier votes, from voting twice in one term.
   bool may_vote = true;
 
   bool operator==(const HardState&) const = default;
@@ -101,8 +102,8 @@ struct HardState {
 // How much disk space is left for the log. A higher value means less space.
 enum class DiskSpace : uint32_t {
   kAvailable = 0,
-  kReserve = 1,  // the disk is full, except for space that is reserved for commands that delete data
-  kNone = 2,     // the node accepts no more entries; the rest of the space is for votes and for writes in flight
+  kReserve = 1,  // nearly full: the remaining space is kept for commands that delete data
+  kNone = 2,     // full: no new entries are accepted; only votes and writes already in progress still fit
 };
 
 enum class Role { kFollower, kPreCandidate, kCandidate, kLeader };

@@ -18,7 +18,7 @@ void ForEachInParallel(size_t n, const std::function<void(size_t)>& part) {
   try {
     for (size_t i = 1; i < threads; ++i) helpers.emplace_back(work);
   } catch (const std::system_error&) {
-    // The system allows no more threads. Those that have started do all the work.
+    // No more threads can be created. Continue with the threads that we already have.
   }
   work();
   for (std::thread& helper : helpers) helper.join();

@@ -112,8 +112,7 @@ class PosixFile : public File {
     if (fstat(fd_.get(), &info) != 0) return ErrorAt(path_, "stat");
     absl::Status status = Allocate(from, to);
     if (status.ok() || !absl::IsResourceExhausted(status)) return status;
-    // The failed allocation may have grown the file part of the way. Give that space back, because other files may need
-    // it.
+    // A failed allocation may still have enlarged the file. Restore the old size, so other files can use the space.
     const auto before = static_cast<uint64_t>(info.st_size);
     if (fstat(fd_.get(), &info) == 0 && static_cast<uint64_t>(info.st_size) == before) return status;
     if (absl::Status undone = Truncate(before); !undone.ok()) return PermanentError(undone);
@@ -169,20 +168,20 @@ class PosixFile : public File {
     return absl::OkStatus();
   }
 
-  // Speeds up later syncs by writing a block of zeros into the preallocated space after `end`. A sync is about a third
-  // slower if its data goes to disk blocks that were never written before.
+  // Fills some of the preallocated space after `end` with zeros. This speeds up later syncs, because overwriting a disk
+  // block is faster than writing it for the first time.
   void ZeroAhead(uint64_t end) {
     zeroed_ = std::max(zeroed_, end);
     if (zeroed_ - end >= kZeroBlock || zeroed_ >= allocated_) return;
     const uint64_t to = std::min(zeroed_ + kZeroBlock, allocated_);
-    // Ignore errors: without the zeros, later writes are slower but still correct.
+    // The zeros are only an optimization. After an error, skip the rest of the allocated space.
     zeroed_ = ZeroFill(zeroed_, to).ok() ? to : allocated_;
   }
 
   const std::string path_;
   const Descriptor fd_;
   bool resized_ = false;  // whether Truncate was called since the last Sync
-  // Everything before this offset has been written, with data or zeros, or existed when the file was opened.
+  // The offset at which ZeroAhead() continues to write zeros. Bytes before it may hold data.
   uint64_t zeroed_;
   uint64_t allocated_ = 0;  // end of the space that Reserve has allocated
 };
@@ -213,8 +212,8 @@ class PosixFileSystem : public FileSystem {
   absl::Status CreateDirectory(const std::string& path) override {
     const std::string parent = ParentOf(path);
     if (IsDirectory(path)) {
-      // An earlier run may have created `path` and crashed before syncing the parent, so sync the parent now. Ignore
-      // PermissionDenied: if we may not open the parent, someone else has created `path`.
+      // An earlier process may have created `path` and crashed before making it durable, so sync the parent now. Ignore
+      // PermissionDenied: a directory inside a parent that we may not open was not created by this program.
       absl::Status synced = SyncDirectory(parent);
       return absl::IsPermissionDenied(synced) ? absl::OkStatus() : synced;
     }

@@ -15,8 +15,8 @@
 
 namespace raftly {
 
-// Reads a saved state, part by part. Returns the state as it was when StateMachine::Save was called, even if entries
-// are applied between two parts.
+// Serializes the state for a snapshot, part by part. All parts must show the state as it was when StateMachine::Save()
+// was called, even if entries have been applied since.
 class StateExporter {
  public:
   virtual ~StateExporter() = default;
@@ -30,8 +30,8 @@ class StateExporter {
 class StateImporter {
  public:
   virtual ~StateImporter() = default;
-  // Receives the next bytes of the state. The parts may have any size. Returns DataLoss if StateMachine::Save did not
-  // produce these bytes.
+  // Receives the next part of a snapshot's state, of any size. Returns DataLoss if the bytes are not a valid saved
+  // state.
   virtual absl::Status Write(std::string_view bytes) = 0;
   // Replaces the state machine's state with the received state. Returns DataLoss and changes nothing if the received
   // state is incomplete.
@@ -47,7 +47,7 @@ class StateMachine {
   // snapshot, in log order, including configuration entries and no-ops.
   virtual std::string Apply(const Entry& entry) = 0;
 
-  // Identifies the format of saved states, so that a machine never loads the state of another application.
+  // Identifies the format of snapshots, so that a state machine never loads a snapshot of another application.
   struct Format {
     std::string name;
     uint32_t version = 0;

@@ -29,8 +29,8 @@ struct Timer {
 
 bool Later(const Timer& a, const Timer& b) { return a.time != b.time ? a.time > b.time : a.sequence > b.sequence; }
 
-// The ThreadLoop whose task is running on this thread, or null. Comparing thread ids instead would be unreliable,
-// because the system reuses the id of a thread that has exited.
+// The ThreadLoop whose task is running on this thread, or null. Lets Stop() detect a call from one of the loop's own
+// tasks, which would deadlock.
 thread_local const void* running_here = nullptr;
 
 }  // namespace
@@ -47,13 +47,12 @@ class ThreadLoop::Impl {
       MutexLock lock(mutex_);
       if (stopped_) return;
       if (busy_ || !inbox_.tasks.empty()) {
-        // Another task is running. The loop's own thread will run `task` later.
         inbox_.tasks.push_back(std::move(task));
         return;
       }
       if (SteadyNow() >= next_wakeup_) {
-        // A timer may be due, so leave the task to the loop's own thread, which also runs the timers. Otherwise a
-        // stream of tasks on other threads could starve the timers.
+        // A timer may be due, and only the loop's own thread runs timers. Let that thread run `task` too, so that
+        // callers of RunHere() cannot keep the loop busy and starve the timers.
         inbox_.tasks.push_back(std::move(task));
         wake_.NotifyOne();
         return;
@@ -65,8 +64,7 @@ class ThreadLoop::Impl {
     running_here = outer;
     MutexLock lock(mutex_);
     busy_ = false;
-    // Notify while holding the lock. Once the lock is released, a stopping loop can finish and be destroyed, together
-    // with wake_.
+    // Notify before unlocking. After the unlock, another thread may finish Stop() and destroy this object.
     if (stopped_ || due_ || !inbox_.tasks.empty()) wake_.NotifyOne();
   }
 
@@ -138,7 +136,7 @@ class ThreadLoop::Impl {
       if (due_ && !busy_) break;
       next_wakeup_ = due_ ? Time::min() : deadline;
       if (due_ || deadline == kNever) {
-        wake_.Wait(mutex_);  // wait for a new task, or until another thread has finished the current one
+        wake_.Wait(mutex_);  // until new work arrives, or a task that RunHere() started has finished
       } else {
         wake_.WaitUntil(mutex_, SteadyTime(deadline.time_since_epoch()));
       }
@@ -156,7 +154,8 @@ class ThreadLoop::Impl {
     task();
   }
 
-  // Runs the timers that are due. Reads the clock only once, so that a stream of timers cannot starve the queued tasks.
+  // Runs the timers that are due now. Timers that become due meanwhile wait for the next call, so that they cannot
+  // starve ordinary tasks.
   static void RunDue(std::vector<Timer>& heap) {
     if (heap.empty()) return;
     const Time now = SteadyNow();
@@ -172,10 +171,10 @@ class ThreadLoop::Impl {
   CondVar wake_;
   Inbox inbox_ ABSL_GUARDED_BY(mutex_);
   bool busy_ ABSL_GUARDED_BY(mutex_) = true;  // a task is running, or the loop's own thread is about to look for one
-  // Whether the loop's own thread has work to do but must wait for a task that is running on another thread.
+  // True while the loop's thread has work but is waiting for RunHere() to finish a task on another thread.
   bool due_ ABSL_GUARDED_BY(mutex_) = false;
-  // When the loop's own thread will next wake up to check the timers. Time::min() if it will check them anyway before
-  // it sleeps again.
+  // The time until which the loop's thread sleeps. PostAt() wakes the thread if a new timer is due earlier. The value
+  // is Time::min() while the thread already has work, because it then finds new timers without being woken.
   Time next_wakeup_ ABSL_GUARDED_BY(mutex_) = Time::min();
   uint64_t next_sequence_ ABSL_GUARDED_BY(mutex_) = 0;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;  // once set, new tasks are destroyed without running

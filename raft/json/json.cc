@@ -109,7 +109,7 @@ class JsonDocument::Builder : public nlohmann::json_sax<nlohmann::json> {
     std::set<std::string_view> names = {};
   };
 
-  // Returns the text of the token that the parser has just read: a string, a number or another value.
+  // Returns the source text of the token that the parser has just read.
   std::string_view TakeToken() {
     begin_ = text_.find_first_not_of(" \t\r\n,:", end_);
     end_ = begin_ + 1;

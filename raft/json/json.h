@@ -39,8 +39,8 @@ std::string JsonStrings(const Strings& strings) {
   return out + "]";
 }
 
-// Limits for the nesting depth and the number of values in a document. They must be the same on all nodes of a cluster:
-// commands in the log are JSON, and otherwise some nodes would reject a command that others apply.
+// Limits for the nesting depth and the number of values in a document. All nodes must use the same limits, or some
+// would reject a JSON command in the Raft log that others apply.
 inline constexpr size_t kMaxJsonDepth = 64;
 inline constexpr size_t kMaxJsonValues = 200'000;
 
@@ -61,7 +61,7 @@ class JsonDocument {
   static bool IsFlat(std::string_view text);
 
   JsonObject object();
-  std::vector<JsonObject> objects();  // for a document that is a list of objects
+  std::vector<JsonObject> objects();  // reads a document whose top level is an array of objects
 
   bool ok() const { return status_.ok(); }
   // Returns the first error. Its code is InvalidArgument, unless a caller of JsonObject::Fail has passed another one.
@@ -75,11 +75,10 @@ class JsonDocument {
   struct Value {
     Kind kind = Kind::kNull;
     bool used = false;      // the caller has looked for this field; see RejectUnknownFields
-    std::string_view name;  // name of the field that contains this value
+    std::string_view name;  // the key of this value, if it is inside an object
     std::string_view text;  // contents of a string; numbers and booleans as written in the document
     size_t begin = 0;       // offset of the value in the document
-    // How many elements of `values_` this value occupies: itself and all nested values, which are stored right after
-    // it.
+    // 1 plus the number of values nested in this one, at any depth. They directly follow this value in `values_`.
     size_t size = 1;
   };
 
@@ -98,7 +97,8 @@ class JsonDocument {
   absl::Status status_;
 };
 
-// An object in a JsonDocument, which must outlive it. If the object could not be read, all its fields are empty.
+// A view of one object in a JsonDocument. The document must outlive the view. If the object was missing or invalid, the
+// view behaves like an object without fields.
 class JsonObject {
  public:
   JsonObject() = default;
@@ -117,7 +117,7 @@ class JsonObject {
   template <class T>
   T Get(std::string_view name) const {
     std::optional<T> found = Find<T>(name);
-    if (!found) Fail(name, "is missing");  // has no effect if Find has already reported a wrong type
+    if (!found) Fail(name, "is missing");  // if the field has a wrong type instead, Find()'s earlier error is kept
     return std::move(found).value_or(T());
   }
   // Reads an optional field that has a default value.
@@ -125,7 +125,7 @@ class JsonObject {
   T Get(std::string_view name, std::type_identity_t<T> default_value) const {
     return Find<T>(name).value_or(std::move(default_value));
   }
-  // Reads a number from `low` to `high`. The field is required if there is no default.
+  // Reads a number and checks that it is in [low, high]. The field is required unless `default_value` is given.
   template <class T>
   T GetInRange(std::string_view name, T low, T high, std::optional<T> default_value = std::nullopt) const {
     const T number = default_value ? Find<T>(name).value_or(*default_value) : Get<T>(name);
@@ -140,8 +140,8 @@ class JsonObject {
   // empty string.
   std::vector<std::pair<std::string_view, std::string_view>> fields() const;
 
-  // Reports an error in a field, for example "must be shorter than the election timeout". If `name` is empty, the error
-  // is in the object itself.
+  // Reports that the field `name` is invalid. `what` says why, for example "must be positive". Pass an empty `name` to
+  // report an error in the object as a whole.
   void Fail(std::string_view name, std::string_view what) const;
   // Reports an error in the field `name`, with the message and the status code of `why`. Does nothing if `why` is OK.
   void Fail(std::string_view name, const absl::Status& why) const;

@@ -31,8 +31,8 @@ class Applier : public std::enable_shared_from_this<Applier> {
   // Completes `done` with OK once the entry at `index` is applied. Requires: the entry was passed to Apply before, or
   // is part of a loaded snapshot.
   void CompleteAfter(Index index, ReadCompletion done);
-  // Posts `task` to the loop once the next batch is applied, or immediately if no batch is waiting. A later call
-  // replaces a task that has not been posted yet.
+  // Posts `task` to the event loop when the state machine next finishes a batch of entries, or at once if it has none
+  // to apply. Only one task can wait: a second call replaces it.
   void NotifyWhenBatchApplied(Task task);
 
   // Tells the applier that the state machine has loaded a snapshot which ends at `at`. Called on the apply executor.

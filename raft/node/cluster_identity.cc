@@ -16,7 +16,6 @@ Request IdentityProbe(const NodeId& self, MessageHeader header) {
 
 }  // namespace
 
-// Learns the cluster id, the features and the members from newly committed entries.
 void RaftNode::Impl::UpdateIdentity(const Entries& committed) {
   for (const Entry& entry : committed) {
     OnIdentityLearned(identity_.OnCommitted(entry));
@@ -33,7 +32,7 @@ void RaftNode::Impl::OnIdentityLearned(const absl::StatusOr<bool>& learned) {
   if (!*learned) return;
   if (observer_ != nullptr) observer_->OnClusterKnown(identity_.identity());
   environment_.disk.Post([self = shared_from_this(), identity = identity_.identity()] {
-    // Ignore errors: without this file, the next start finds the cluster id in the log or a snapshot.
+    // Saving the cluster id may safely fail: the next start then finds the id in the log or a snapshot.
     WriteIdentity(self->environment_.files, self->config_.data_dir, identity).IgnoreError();
   });
 }
@@ -42,7 +41,7 @@ void RaftNode::Impl::ProposeClusterId() {
   // Wait until an entry of this leader's term is committed. Only then does it know whether an earlier leader has
   // already given the cluster an id.
   if (core_->role() != Role::kLeader || delivered_term_ != core_->term()) return;
-  // If the first proposal failed, for example because the disk was full, propose the id again, but only after a pause.
+  // Proposing the cluster id can fail, for example on a full disk. Leave a pause between attempts.
   const Time now = environment_.loop.Now();
   if (!cluster_id_pacer_.MayPropose(now)) return;
   std::optional<std::string> proposal = identity_.ClusterIdProposal();
@@ -63,8 +62,8 @@ RaftNode::Impl::ProposeRequest RaftNode::Impl::ConfigurationProposal(std::string
   return item;
 }
 
-// Proposes a log entry that records the features (CoreConfig::features) which all members support. With this record, a
-// later leader can accept commands that need these features even if a member is down and cannot be asked.
+// Proposes a log entry that lists the optional features which all members support. A leader accepts a command only if
+// all members support the features it needs. The entry lets future leaders check this even while a member is down.
 void RaftNode::Impl::ProposeClusterFeatures() {
   const uint32_t supported = config_.core.features;
   if ((supported & ~identity_.features()) == 0) return;

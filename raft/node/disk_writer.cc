@@ -66,7 +66,7 @@ void DiskWriter::Done(std::deque<Job>& jobs) {
   SealLater();
 }
 
-// Sets a timer that calls SealIfIdle, unless one is already set. A timer per write would mean thousands under load.
+// Schedules a call of SealIfIdle(). At most one timer is pending, so that a busy node does not create one per write.
 void DiskWriter::SealLater() {
   if (std::exchange(seal_timer_set_, true)) return;
   environment_.loop.PostAt(last_done_at_ + timings_.seal_after, [self = shared_from_this(), id = last_done_] {
@@ -97,7 +97,7 @@ absl::Status DiskWriter::WriteAll(const std::deque<Job>& jobs) {
     entries += job.write.entries.size();
     if (absl::Status status = wal_->Append(job.write.hard_state, job.write.entries); !status.ok()) return status;
   }
-  // Skip the sync if the jobs only carry messages to send. The earlier writes that they waited for are already durable.
+  // Nothing was appended, so no sync is needed. The jobs only waited for earlier writes, which are already durable.
   if (!wrote) return absl::OkStatus();
   const Time begin = environment_.loop.Now();
   absl::Status status = wal_->Sync();
@@ -142,8 +142,8 @@ void DiskWriter::RetryLater() {
   });
 }
 
-// Appends a marker (a seal) to the log if nothing was written after the write `last`. All records before a seal were
-// durable, so damage found there at the next start is corruption and not an interrupted write.
+// Seals the log if `last` is still the latest write. A seal is a record that says "everything before me is durable". It
+// lets the next start tell corruption of the last entries from a write that a crash interrupted.
 void DiskWriter::SealIfIdle(WriteId last) {
   if (finished_ || space_ == DiskSpace::kNone) return;
   if (last != last_done_) return SealLater();
@@ -151,7 +151,7 @@ void DiskWriter::SealIfIdle(WriteId last) {
     MutexLock lock(mutex_);
     if (!queue_.empty()) return;
   }
-  // Ignore a full disk, because sealing is optional. The next start recovers an unsealed log as it would after a crash.
+  // It is not an error if Seal() finds the disk full. The next start can still recover the log, as after a crash.
   if (absl::Status status = wal_->Seal(); !status.ok() && !absl::IsResourceExhausted(status)) Fail(status);
 }
 

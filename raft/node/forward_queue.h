@@ -17,7 +17,7 @@ class ForwardQueue {
   // Limits the total size of the commands in one batch. A single larger command is sent alone.
   static constexpr size_t kMaxBatchBytes = size_t{1} << 20;
   static constexpr size_t kMaxBatchCommands = 1024;
-  // While this many batches are unanswered, further commands wait and then share one message.
+  // Maximum number of unanswered messages to the leader. At this limit, new commands wait and are later sent together.
   static constexpr size_t kMaxBatchesInFlight = 4;
 
   struct Command {
@@ -50,7 +50,7 @@ class ForwardQueue {
   std::deque<Command> commands_;
   Time next_expiry_ = kNever;  // no command expires before this time
   Term term_;
-  size_t batches_in_flight_ = 0;  // counts only batches for the leader of term_
+  size_t batches_in_flight_ = 0;  // number of unanswered batches that were sent to the leader of term_
 };
 
 }  // namespace raftly

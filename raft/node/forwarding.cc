@@ -10,7 +10,8 @@
 namespace raftly {
 namespace {
 
-// Limits the total size of the results in one reply, approximately. Peers accept messages of up to 64 MiB.
+// Approximate limit on the total size of the command results in one reply to a follower. It is well below 64 MiB, the
+// largest message that a node accepts.
 constexpr size_t kMaxAnswerBytes = size_t{32} << 20;
 
 ForwardReply::Result ResultOf(absl::StatusOr<Applied> applied) {
@@ -31,7 +32,8 @@ absl::StatusOr<Applied> AppliedBy(const NodeId& leader, ForwardReply::Result res
 // the leader refused it, the commands were not applied. After any other failure, their outcome is unknown.
 absl::Status OutcomeWithoutReply(const NodeId& leader, const absl::Status& why) {
   if (absl::IsAborted(why) || IsPeerRejected(why)) return why;
-  if (absl::IsNotFound(why)) return absl::AbortedError(why.message());  // nothing was sent, so the client may try again
+  // NotFound means that the request was never sent. Aborted tells the client that a retry is safe.
+  if (absl::IsNotFound(why)) return absl::AbortedError(why.message());
   return absl::UnavailableError(absl::StrCat("outcome unknown, forwarded to ", leader, ": ", why.message()));
 }
 
@@ -111,7 +113,8 @@ void RaftNode::Impl::ForwardCommands(Time now) {
     while (auto batch = forward_queue_.TakeBatch(core_->term())) ForwardBatch(*std::move(batch), now);
     return;
   }
-  // The commands are not forwarded, so propose them locally. The core rejects them unless this node is the leader.
+  // Forwarding is disabled, or there is no other leader to forward to. Propose the queued commands on this node, which
+  // rejects them unless it is the leader.
   for (ForwardQueue::Command& command : forward_queue_.TakeAll())
     ProposeHere(command.id, std::move(command.data), command.effect, command.features);
 }

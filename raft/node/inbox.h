@@ -40,7 +40,8 @@ class Inbox {
     if (batching == Batching::kBatched || std::exchange(wake_pending_, true)) return PushResult::kQueued;
     return PushResult::kMustWake;
   }
-  // Returns true if the caller must wake the loop for items that were pushed with Batching::kBatched.
+  // Call this after pushing items with Batching::kBatched, which postpones waking the event loop. Returns true if the
+  // caller must wake it now.
   bool EndBatch() {
     MutexLock lock(mutex_);
     return !items_.empty() && !std::exchange(wake_pending_, true);

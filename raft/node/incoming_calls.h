@@ -17,7 +17,7 @@ class IncomingCalls {
     Time received_at = {};
   };
 
-  // Returns the id by which the core's answer will refer to this request.
+  // Remembers a peer that waits for a reply. Returns the id under which to find it once the reply is ready.
   CallId Add(Caller caller) {
     callers_.emplace(++last_id_, std::move(caller));
     return last_id_;

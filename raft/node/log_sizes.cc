@@ -11,8 +11,8 @@ void LogSizes::Append(const Entries& entries) {
   while (!samples_.empty() && samples_.back().index >= entries.front().index) samples_.pop_back();
   for (const Entry& entry : entries) {
     total_ += Wal::MaxEncodedSize(std::nullopt, absl::MakeConstSpan(&entry, 1));
-    // Keep the samples about kResolution bytes apart: while the last gap is smaller, replace the newest sample instead
-    // of adding one.
+    // To save memory, keep only about one sample per kResolution bytes. Drop the previous sample if the one before it
+    // is close enough to the new sample.
     if (samples_.size() > 1 && total_ - samples_[samples_.size() - 2].total < kResolution) samples_.pop_back();
     samples_.push_back({entry.index, total_});
   }

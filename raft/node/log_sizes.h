@@ -10,8 +10,8 @@ namespace raftly {
 
 class LogSizes {
  public:
-  // To save memory, the log's size is sampled only at intervals of about this many bytes. Results can be off by one
-  // interval.
+  // To save memory, this class does not store the size of every entry, but one running total for about this many bytes
+  // of log. The sizes that it computes can be off by about as much.
   static constexpr uint64_t kResolution = uint64_t{64} << 10;
 
   // Adds the size of newly written entries. Overwritten entries are not subtracted, because they remain on disk.
@@ -19,8 +19,8 @@ class LogSizes {
   void OnSnapshot(Index last_included);
   uint64_t bytes_since_snapshot() const { return total_ - snapshot_.total; }
 
-  // Returns the index up to which the log can be compacted, or 0 if nothing can be compacted. The index lies about
-  // `keep_bytes` before the last entry that the newest snapshot covers.
+  // Returns the last index that may be deleted from the log, or 0 if no entry may be deleted. Only entries that the
+  // newest snapshot covers qualify, and about the last `keep_bytes` bytes of those are kept.
   Index CompactionPoint(uint64_t keep_bytes) const;
   void ForgetBefore(Index index);
 
@@ -32,7 +32,7 @@ class LogSizes {
 
   std::deque<Sample> samples_;  // ordered by index
   uint64_t total_ = 0;
-  // The index and the byte total at the last entry that the newest snapshot covers.
+  // Where the newest snapshot ends: its last index, and the number of log bytes appended up to there.
   Sample snapshot_;
 };
 

@@ -1,4 +1,5 @@
-// The addresses, incarnations and program versions of the cluster's members. The core knows only their ids and roles.
+// Stores details of each cluster member that the Raft algorithm does not need: its addresses, its program version and
+// the id of its data directory.
 #pragma once
 
 #include <map>
@@ -19,8 +20,8 @@ class MemberTable {
   // Stores the member list in `encoded`, which comes from the log entry or snapshot at `index`. Does nothing if
   // `encoded` contains no member list.
   void Record(Index index, std::string_view encoded);
-  // Makes `configuration`, from the log entry at `index`, the current configuration. The addresses come from the member
-  // list that Record has stored for `index`. Without a matching list, reuses the known addresses and returns false.
+  // Makes `configuration`, from the log entry at `index`, the current configuration. Returns true if Record() has
+  // stored its members' addresses under `index`. Otherwise reuses the addresses known so far and returns false.
   bool SwitchTo(const Configuration& configuration, Index index, Index commit);
 
   // The members of the current configuration, which may not be committed yet. Null before the first SwitchTo.
@@ -37,8 +38,8 @@ class MemberTable {
   void ForgetDepartedPeers(const Members& previous);
 
   const std::map<NodeId, Member> first_members_;
-  // The latest committed configuration and all later ones, by log index. The older ones are kept because a log
-  // truncation can remove the newest.
+  // The latest committed configuration and all later ones, by log index. If a log truncation removes an uncommitted
+  // configuration, the node falls back to the one before it.
   std::map<Index, Members> recorded_;
   std::shared_ptr<const Members> current_;
   Index index_;

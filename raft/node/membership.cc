@@ -31,7 +31,8 @@ void RaftNode::Impl::UpdateMembers() {
   const bool has_addresses = member_table_.SwitchTo(core_->configuration(), at, core_->commit());
   UpdateVotingRight();
   if (observer_ != nullptr) observer_->OnMembersChanged(members());
-  // Until the log or a snapshot contains addresses, the transport keeps those of the -peers flag.
+  // Give the transport the peer addresses from the log or snapshot. If there are none yet, it keeps using the addresses
+  // from the command line (-peers).
   if (has_addresses) environment_.transport.SetPeers(AddressesOf(members().nodes));
 }
 
@@ -43,9 +44,9 @@ std::map<NodeId, std::string> RaftNode::Impl::AddressesOf(const std::map<NodeId,
   return addresses;
 }
 
-// Tells the core whether this node may vote. A configuration records the id of each member's data directory. If the id
-// recorded for this node is not its actual one, the node stops voting at once. It may vote again once a configuration
-// with the actual id is committed.
+// Keeps this node from voting if its data directory was replaced, because it may have forgotten votes and entries. The
+// node detects this when the cluster configuration lists a different directory id (incarnation) for it. It may vote
+// again once a configuration with its current directory id is committed.
 void RaftNode::Impl::UpdateVotingRight() {
   if (!config_.core.protections.new_directory_cannot_vote) return;
   const auto self_member = members().nodes.find(config_.core.self);
@@ -66,8 +67,8 @@ MessageHeader RaftNode::Impl::HeaderFor(const NodeId& to) const {
 }
 
 void RaftNode::Impl::UpdatePeerInfo(const NodeId& peer, const absl::StatusOr<Reply>& reply) {
-  // An unreachable peer may be restarting with another program version. Forget its PeerInfo, so that later requests ask
-  // for it again.
+  // An unreachable peer may be restarting with another program version. Forget what it has reported about itself, so
+  // that the leader asks again.
   if (!reply.ok()) return member_table_.ForgetPeerInfo(peer);
   const auto* append = std::get_if<AppendReply>(&*reply);
   if (append != nullptr && append->peer_info) member_table_.SetPeerInfo(peer, *append->peer_info);
@@ -101,8 +102,8 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   const auto reject = [&](absl::Status why) { item.done(std::move(why)); };
   if (!config_.members_may_change) return reject(MembershipChangesDisabledError());
   if (core_->role() != Role::kLeader) return reject(NotLeaderError(core_->leader()));
-  // A change can start only when the current configuration is committed. If possible, queue the request until then
-  // instead of failing it: the leader also appends configurations automatically, so a client cannot pick a safe moment.
+  // A membership change can start only when the current configuration is committed. If possible, queue the request
+  // until then. Rejecting it would surprise clients, because the leader also changes the configuration by itself.
   if (core_->configuration_index() > core_->commit() || core_->configuration_index() != member_table_.index()) {
     const bool may_wait = !members().configuration.joint() && environment_.loop.Now() < item.deadline &&
                           waiting_changes_.size() < kMaxWaitingChanges;
@@ -127,8 +128,8 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   for (auto& [node, member] : next->nodes) known.insert_or_assign(node, std::move(member));
   Members proposed = BuildMembers(step, known);
   proposed.joining = std::move(next->joining);
-  // Handle the proposal directly instead of queueing it in the inbox. Otherwise another queued change could run first,
-  // and would be computed from members that lack this change.
+  // Propose the change right away instead of queueing it. Otherwise a second membership change could run in between,
+  // and would start from the old member list.
   ProposeRequest proposal =
       ConfigurationProposal(EncodeMembers(proposed), item.deadline, std::move(item.done), Effect::kShrinksState);
   Handle(proposal);
@@ -153,8 +154,8 @@ void RaftNode::Impl::AdvanceMembershipChange() {
   if (!config_.members_may_change || core_->role() != Role::kLeader || delivered_term_ != core_->term()) return;
   if (member_table_.index() > core_->commit()) return;
   const Time now = environment_.loop.Now();
-  // If a step was already proposed from this configuration, wait before proposing it again. A repetition is needed only
-  // if that proposal was rejected or its log entry was overwritten.
+  // Do not propose the same membership step again while the previous attempt may still succeed. Retry only after a
+  // failure or a timeout.
   if (!membership_step_pacer_.MayPropose(now, member_table_.index())) return;
   const auto next = NextMembershipStep(
       members(), [this](const NodeId& node) { return MemberReportFor(node); },

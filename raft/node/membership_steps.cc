@@ -64,8 +64,9 @@ std::optional<Members> PromoteCaughtUpLearners(const Members& current,
   return BuildMembers(EnterJoint(current.configuration, next.configuration), next.nodes);
 }
 
-// Returns `current` with newly reported incarnations (ids of data directories) filled in, or nullopt if nothing
-// changes. In a new cluster, no incarnation is recorded until every member has reported one.
+// Returns `current` with the missing ids of the members' data directories (incarnations) filled in from `report_for`.
+// Returns nullopt if there is nothing to add yet. A new cluster waits until it can record the ids of all members at
+// once.
 std::optional<Members> RecordIncarnations(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for) {
   Members next = current;

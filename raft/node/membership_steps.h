@@ -21,13 +21,11 @@ namespace raftly {
 // Adds a node as a learner. Once it has caught up, it becomes a voter, unless `stays_learner` is set. If the node was
 // added before, the members do not change.
 absl::StatusOr<Members> AddMember(const Members& current, const NodeId& node, Member member, bool stays_learner);
-// Replaces the member `old` by `node`.
-//
-// If `old` and `node` differ and `old` is a voter, `node` first joins as a learner. Once `node` has caught up, one step
-// makes it a voter and removes `old`. If `old` is a learner, it is replaced immediately.
-//
-// If `old` and `node` are the same id and the incarnation (the id of the data directory) is unchanged, only the
-// addresses change. With a new incarnation, the member is removed and then added again.
+// Replaces the member `old` by `node`. The first matching case applies:
+// - Same node id and same data directory: only the addresses change.
+// - `old` is a learner: it is replaced immediately.
+// - Same node id, but a new or unknown data directory: the member is removed and then added again.
+// - Otherwise `node` joins as a learner. Once it has caught up, one step makes it a voter and removes `old`.
 absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old, const NodeId& node, Member member);
 absl::StatusOr<Members> RemoveMember(const Members& current, const NodeId& node);
 // Makes a learner a voter as soon as it has caught up with the log.
@@ -36,15 +34,17 @@ absl::StatusOr<Members> PromoteMember(const Members& current, const NodeId& node
 // The state of a member, as the leader knows it from the member's replies.
 struct MemberReport {
   bool caught_up = false;
-  std::string incarnation = {};  // id of its data directory; empty: not reported yet
+  std::string incarnation = {};  // id of the member's data directory; empty if not reported yet
 };
 
 // Returns the members after the next automatic step of a membership change, or nullopt if there is nothing to do.
 // Requires: the configuration `current` is committed.
 //
-// The steps are, in this order: leave a joint configuration, add joining nodes as learners, promote caught-up learners
-// to voters, and record the ids of the members' data directories. If `joint` (Protections::joint_consensus) is false,
-// promotions skip the joint configuration.
+// Takes the first of these steps that applies:
+// 1. Leave a joint configuration.
+// 2. Add the nodes in `current.joining` as learners.
+// 3. Promote caught-up learners to voters. This uses joint consensus if `joint` is true.
+// 4. Record the ids of the members' data directories.
 std::optional<Members> NextMembershipStep(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for, bool joint);
 

@@ -31,13 +31,13 @@ absl::Status NodeIdentity::CheckAgainstLog(const Wal::OpenResult& opened) {
   if (!found.ok()) return found.status();
   if (!*found) {
     identity_ = {.cluster_id = {}, .node_id = self_, .incarnation = fresh_.incarnation};
-    // A new log has 0 bytes if the disk was too full to create it. Then fail without writing the identity file.
-    // Otherwise the next start would find an identity without a log, and conclude that the log was lost.
+    // The log's size is 0 if the disk was too full to create it. Do not write the identity file in that case: the next
+    // start would find that file but no log, and wrongly conclude that the log was lost.
     if (opened.log->stats().end == 0) return absl::ResourceExhaustedError(directory_ + ": no disk space for a new log");
     return WriteIdentity(files_, directory_, identity_);
   }
-  // The cluster's id is the first one ever written to the log. Skip the check if compaction may have removed that
-  // entry, or if there is nothing to compare.
+  // Compare the cluster id in the identity file with the first cluster id in the log. This is possible only if the file
+  // has an id and the log still begins at index 1.
   if (opened.entries.empty() || opened.entries.front().index != Index{1} || cluster_id().empty()) {
     return absl::OkStatus();
   }
@@ -86,8 +86,8 @@ absl::StatusOr<bool> NodeIdentity::OnSnapshot(Index last_included, const std::st
 
 std::optional<std::string> NodeIdentity::ClusterIdProposal() const {
   if (fresh_.cluster_id.empty() || log_names_cluster_) return std::nullopt;
-  // Prefer the cluster id in the identity file to a new one. The file can have an id that the log has lost through
-  // truncation.
+  // If the identity file already has a cluster id, propose that id again instead of a new one. This happens when the
+  // log entry with the id was lost in a truncation.
   return EncodeConfiguration(cluster_id().empty() ? fresh_.cluster_id : cluster_id(), 0);
 }
 

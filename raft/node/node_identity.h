@@ -33,10 +33,11 @@ struct FreshIds {
 
 class NodeIdentity {
  public:
-  // `supported` contains the features of this program (CoreConfig::features). Requires: `fresh.incarnation` is not
-  // empty.
+  // `supported` is a bit mask of the optional features that this program version supports (CoreConfig::features).
+  // Requires: `fresh.incarnation` is not empty.
   NodeIdentity(FileSystem& files, std::string directory, NodeId self, FreshIds fresh, uint32_t supported = UINT32_MAX);
-  // Accepts requests even if they were meant for an earlier data directory of this node. Only the lab uses this.
+  // Turns off a safety check, for experiments in the failure lab. Normally, a node whose data directory was wiped
+  // rejects requests that still carry the id (incarnation) of the old directory.
   void IgnoreIncarnations() { checks_incarnation_ = false; }
 
   // Reads the identity file. Returns false if there is none. Returns DataLoss if the file is corrupt, or
@@ -50,20 +51,21 @@ class NodeIdentity {
   const std::string& incarnation() const { return identity_.incarnation; }
 
   const Identity& identity() const { return identity_; }
-  // The features that all nodes of the cluster support, according to the log. Features are only added, never removed.
+  // A bit mask of the optional features that all nodes support, as recorded in the log. Bits are never cleared.
   uint32_t features() const { return features_; }
 
   // Returns the cluster id, the features and the members in the format that snapshots contain.
   std::string SnapshotConfiguration() const;
-  // Like OnCommitted, but for the cluster id, the features and the members in a snapshot.
+  // Reads the cluster id, the supported features and the members from a snapshot's `configuration`. The result means
+  // the same as that of OnCommitted().
   absl::StatusOr<bool> OnSnapshot(Index last_included, const std::string& configuration);
   // Must be called for every committed entry, in log order. Returns true if this node has just learned its cluster id;
   // the caller must then make it durable. Returns an error if the log belongs to another cluster, or needs features
   // that this program does not support.
   absl::StatusOr<bool> OnCommitted(const Entry& entry);
-  // Returns the command that gives the cluster its id. Returns nullopt if an id is already committed, or if
-  // FreshIds::cluster_id is empty. Requires: this node leads and has committed an entry of its own term. Until then, it
-  // could overlook an id that an earlier leader has proposed.
+  // Returns the command that a leader proposes to give a new cluster its id. Returns nullopt if the cluster already has
+  // a committed id, or if this node has none to propose (FreshIds::cluster_id is empty).
+  // Requires: this leader has committed an entry of its own term, so it has seen any id chosen by an earlier leader.
   std::optional<std::string> ClusterIdProposal() const;
   // Returns the command which records that all nodes support `features`.
   std::string FeaturesProposal(uint32_t features) const { return EncodeConfiguration({}, features_ | features); }
@@ -74,8 +76,8 @@ class NodeIdentity {
   std::optional<std::string> CheckHeader(const NodeId& from, const MessageHeader& header) const;
 
  private:
-  // Whether `node` is a member and `incarnation` matches the id recorded for its data directory. If no id is recorded
-  // yet, any incarnation matches. Requests from such a node are accepted even without a cluster id.
+  // Whether to accept a sender that has not learned the cluster id yet. `node` must be a member. If the configuration
+  // records an id for that member's data directory, `incarnation` must equal that id.
   bool IsKnownDirectory(const NodeId& node, const std::string& incarnation) const;
   absl::Status ClusterMismatchError(Index index, const std::string& id) const;
   absl::Status IdentityError(const std::string& why) const;

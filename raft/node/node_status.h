@@ -47,8 +47,8 @@ struct NodeStatus {
   Index last_index;
   Index snapshot_index;  // index of the last entry in the newest snapshot; 0: no snapshot
   Timings timings;
-  // False after this node has joined with a new data directory, until a committed configuration records the id of that
-  // directory. Meanwhile the node neither votes nor campaigns.
+  // Whether this node may vote and start elections. A node that joins with a new data directory may have forgotten
+  // earlier votes. So this is false until the cluster has committed a configuration with that directory's id.
   bool may_vote = true;
   bool removed = false;  // this node has learned that it was removed from the cluster
   // True while the node fetches data from its peers to repair a corrupt log or snapshot. Meanwhile it neither votes nor

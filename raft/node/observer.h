@@ -1,4 +1,4 @@
-// The interface through which logging, metrics and the lab's checkers learn what happens in a node.
+// Lets other code watch the events in a node. Used for logging, for metrics and for the safety checks in simulations.
 #pragma once
 
 #include <cstddef>
@@ -18,14 +18,14 @@ namespace raftly {
 struct RepairEvent {
   enum class Phase {
     kBegun,    // `text` says what is corrupt and what is missing
-    kWaits,    // no peer could help yet; `text` contains their answers
+    kWaits,    // no peer has supplied the missing data yet; `text` contains the peers' answers
     kFetched,  // all missing log entries have arrived; `peer` has sent the last of them
-    kDone,     // the node takes part in the cluster again
+    kDone,     // the repair is complete, and the node takes part in the cluster again
   };
   Phase what = Phase::kBegun;
   std::string text = {};
   NodeId peer = {};
-  uint64_t entries = 0;  // number of log entries that peers have sent
+  uint64_t entries = 0;  // number of log entries fetched from peers; set only in the phase kFetched
 };
 
 // Receives the events of a node. No method may block. The comment on each method names the thread that calls it
@@ -34,19 +34,22 @@ class NodeObserver {
  public:
   virtual ~NodeObserver() = default;
 
-  // Called when the log has been read from disk: by Start(), or on the loop after a repair.
+  // Reports that the log has been read from disk at startup. Called from RaftNode::Start(), or on the event loop if
+  // corrupt data had to be repaired first.
   virtual void OnRecovered(const Wal::OpenResult&, Duration /*took*/) {}
-  // Called on the loop for each event of the Raft protocol, such as an election. Start() also calls it if it has
-  // repaired the log.
+  // Called on the event loop for each event of the Raft protocol, such as an election. If a corrupt log is truncated at
+  // startup, that event may come from RaftNode::Start() instead.
   virtual void OnEvent(Time, const NodeEvent&) {}
-  // Called on the loop when a batch of inputs has been processed, and the core is in a consistent state.
+  // Lets the observer inspect the Raft state while it is consistent. Called on the event loop after each batch of
+  // inputs, such as messages and proposals.
   virtual void OnStep(Time, const RaftCore&) {}
   // Called on the loop when a call to a peer has failed.
   virtual void OnCallFailed(const NodeId& /*peer*/, const absl::Status&) {}
-  // Called on the loop when this node has rejected a request that was meant for another node or data directory, or came
-  // from another cluster.
+  // Called on the event loop when this node has rejected a request because of an identity mismatch. For example, the
+  // request was addressed to another node or came from another cluster.
   virtual void OnMisdirected(const NodeId& /*from*/, const std::string& /*why*/) {}
-  // Called when the members or their addresses have changed: the first time by Start(), later on the loop.
+  // Reports that the cluster's members or their addresses have changed. The first call runs on the same thread as
+  // OnRecovered(). Later calls run on the event loop.
   virtual void OnMembersChanged(const Members&) {}
   // Called on the loop when this node has learned the id of its cluster.
   virtual void OnClusterKnown(const Identity&) {}
@@ -65,11 +68,11 @@ class NodeObserver {
   // Called on the loop when this node has taken a snapshot of its state, or has failed to.
   virtual void OnSnapshotTaken(LogPosition /*last_included*/, uint64_t /*bytes*/, Duration /*took*/,
                                const absl::Status&) {}
-  // Reports that the state machine has loaded a snapshot. Called on the apply executor for a snapshot from the leader.
-  // Called from RaftNode::Start for the snapshot loaded at startup, or on the loop if a repair has delayed the startup.
+  // Reports that the state machine has loaded a snapshot. At startup, this is called on the same thread as
+  // OnRecovered(). For a snapshot from the leader, it is called on the apply executor.
   virtual void OnStateLoaded(LogPosition) {}
-  // No entries are applied while the node reads a slice of its state for a snapshot. Called on the apply executor after
-  // each such pause, with the length of the pause.
+  // Reports how long taking a snapshot has kept the node from applying entries. The state is copied piece by piece, and
+  // this is called on the apply executor after each piece.
   virtual void OnApplyPaused(Duration) {}
   // Called on the apply executor for each applied entry, in log order.
   virtual void OnApplied(const Entry&) {}

@@ -77,9 +77,9 @@ class PendingRequests {
   // Removes and returns a read whose read index is at most `through`. Returns nullopt if there is no such read.
   std::optional<ConfirmedRead> TakeReadUpTo(Index through);
 
-  // Returns the committed entries, each with the callbacks of the clients that wait for it. Fails a proposal with
-  // Aborted if another leader's entry has taken its place in the log. Experiments switch this check off by passing
-  // false for `match_term` (Protections::match_proposal_term).
+  // Returns the committed entries, each with the callbacks of the clients that wait for it. If `match_term` is true, a
+  // proposal fails with Aborted when another leader's entry has replaced it in the log. Passing false is unsafe, and
+  // only meant for experiments.
   std::vector<CommittedEntry> Commit(Entries committed, bool match_term);
 
   // Fails the proposals up to index `through` with DeadlineExceeded. Call this when a snapshot has replaced these
@@ -98,7 +98,7 @@ class PendingRequests {
   };
   struct Read {
     Time deadline;
-    Index index;  // 0 until SetReadIndex is called
+    Index index;  // the read waits until this log index is applied; 0 until SetReadIndex() is called
     ReadCompletion done;
   };
   using Deadlines = std::set<std::pair<Time, RequestId>>;

@@ -1,4 +1,5 @@
-// Keeps a leader from repeating one of its own proposals, such as the cluster id, in every iteration of its loop.
+// A leader proposes some log entries by itself, such as the next step of a membership change. This class keeps it from
+// proposing the same entry over and over while it waits for the commit.
 #pragma once
 
 #include <algorithm>
@@ -8,12 +9,12 @@
 
 namespace raftly {
 
-// Enforces a pause before the same proposal is made again. For a proposal computed from a cluster configuration, pass
-// that configuration's log index as `basis`. With a different `basis`, a proposal counts as new and need not wait.
+// Enforces a pause before the same proposal is made again. Two proposals count as the same if their `basis` is equal.
+// For a membership change, `basis` is the log index of the configuration that is being changed.
 class ProposalPacer {
  public:
   bool MayPropose(Time now, Index basis = {}) const { return basis != basis_ || now >= retry_at_; }
-  // Records a proposal. MayPropose then returns false for the same `basis` until `deadline`.
+  // Records that a proposal was made. MayPropose() then refuses to repeat it until `deadline`.
   void OnProposed(Time deadline, Index basis = {}) {
     retry_at_ = deadline;
     basis_ = basis;

@@ -18,8 +18,8 @@ class PublishedStatus {
  public:
   static constexpr Duration kErrorShownFor = std::chrono::seconds(10);
 
-  // Calls `fill` to overwrite the status in place, which avoids allocations. The node counts as ready once it knows a
-  // leader and has applied the entry at `catch_up_target`.
+  // Calls `fill` to overwrite the status in place, which avoids allocations. `catch_up_target` is the log index that
+  // the node must have applied before Get() reports it as ready.
   template <class Fill>
   void Update(Time now, std::optional<Index> catch_up_target, Fill fill) {
     MutexLock lock(mutex_);

@@ -88,8 +88,8 @@ void RaftNode::Impl::Abandon() {
   published_.SetLog(nullptr);
 }
 
-// Fails a request that arrives after the node has stopped. Proposals and reads need no code here, because destroying
-// `item` calls their callbacks with StoppingError.
+// Fails a request that arrives after the node has stopped. Proposals and reads are not listed here, because they fail
+// automatically with StoppingError when `item` is destroyed.
 void RaftNode::Impl::Reject(Item item) {
   if (auto* from_peer = std::get_if<PeerRequest>(&item)) from_peer->reply(StoppingError());
   if (auto* tail = std::get_if<LogTailRequest>(&item)) tail->done({});
@@ -108,13 +108,15 @@ void RaftNode::Impl::EndBatch() {
   if (inbox_.EndBatch()) PostDrain();
 }
 
-// Makes the loop process the inbox. If the loop is idle, that may happen before this function returns.
+// Runs Drain() on the node's event loop. If the loop is idle, Drain() may run before this function returns.
 void RaftNode::Impl::PostDrain() {
   environment_.loop.RunOrPost([self = shared_from_this()] { self->Drain(); });
 }
 
-// Handles all items in the inbox, and then the core's output. Timers call this too, so that the inbox is emptied before
-// deadlines are checked. Otherwise a request could time out although its result is waiting in the inbox.
+// Handles all queued requests and replies, and then carries out what the Raft core has decided.
+//
+// Timers also call this function instead of only checking deadlines. Otherwise a request could time out although its
+// result is already in the queue.
 void RaftNode::Impl::Drain() {
   std::vector<Item> items = inbox_.TakeAll();
   for (Item& item : items) {
@@ -178,8 +180,8 @@ void RaftNode::Impl::Handle(LogTailRequest& item) {
 
 // ---- Output of the core --------------------------------------------------------------------------------------------
 
-// Wraps the message in a task that sends it, and passes the task to `use`. The task may run on any thread, so the disk
-// executor can send a message as soon as the write that it depends on is durable.
+// Prepares `message` for sending, now or later: calls `use` with a function that sends it. That function may run on any
+// thread, so a message that waits for a disk write can be sent directly by the thread that did the write.
 template <class Use>
 void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   if (auto* call = std::get_if<Call>(&message)) {
@@ -224,14 +226,14 @@ void RaftNode::Impl::ProcessOutput() {
     if (observer_ != nullptr) observer_->OnEvent(now, event);
     // Forget what the peers have reported about themselves. It may be outdated by the time this node leads again.
     if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
-    // If sending a snapshot to a peer was aborted, take a new snapshot, because our file may be unreadable.
+    // A snapshot transfer to a peer may have been aborted because our snapshot file is unreadable, so take a new one.
     const auto* transfer = std::get_if<SnapshotTransferEvent>(&event);
     if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kAborted) snapshot_schedule_.Expedite();
   }
   // Publish the status first, so that a client never sees a status that is older than the result it has received.
   Publish();
   for (const RequestOutcome& outcome : output.outcomes) Complete(outcome);
-  // The snapshot and the committed entries must reach the state machine before the reads that depend on them.
+  // Update the state machine before completing client reads below, so that they do not see stale state.
   if (output.load) LoadState(*output.load);
   UpdateIdentity(output.committed);
   if (halted_) return;

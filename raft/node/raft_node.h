@@ -60,11 +60,11 @@ struct NodeConfig {
   WalOptions wal;
   NodeLimits limits;
   SnapshotPolicy snapshots;
-  // Time limit for a call to a peer. Choose it longer than any network delay, including injected ones, because a late
-  // reply is still useful. The node does not wait for this limit before it resends lost messages.
+  // Time limit for an RPC to a peer. Choose it longer than any network delay, because a late reply is still useful. A
+  // high value does not delay the resending of lost messages.
   Duration call_timeout = std::chrono::seconds(5);
-  // After this time without writes, the node appends a marker (a seal) to its log. All records before a seal were
-  // durable, so damage found there at the next start is corruption and not an interrupted write.
+  // After this time without writes, the node appends a record (a seal) which states that the log before it is durable.
+  // If that part is damaged at the next start, the node knows that the cause is corruption, not an interrupted write.
   Duration seal_after = std::chrono::milliseconds(100);
   // If true, a follower forwards proposals to the leader, and serves linearizable reads after asking the leader for its
   // commit index. If false, Propose and Read fail with FailedPrecondition unless this node leads.
@@ -128,10 +128,10 @@ class RaftNode {
   void Stop();
 
   // Proposes `command` for the replicated log. `done` receives the result once the command is committed and applied, or
-  // an error of raft/node/errors.h. The error's code tells whether the command may still take effect.
+  // an error from raft/node/errors.h. The error's code tells whether the command may still take effect.
   //
-  // `features` are the CoreConfig::features that a node needs to understand the command. If a member lacks one of them,
-  // the proposal fails with Unimplemented.
+  // `features` is a bit mask of the optional features that the command uses (see CoreConfig::features). If any cluster
+  // member does not support them all, the proposal fails with Unimplemented.
   void Propose(std::string command, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done,
                Batching batching = Batching::kImmediate, Effect effect = Effect::kGrowsState, uint32_t features = 0);
   // Waits until this node can serve a linearizable read (thesis §6.4). When `done` receives OK, the state machine
@@ -142,14 +142,16 @@ class RaftNode {
   void Read(Time deadline, absl::AnyInvocable<void(absl::Status)> done, Batching batching = Batching::kImmediate);
   // Wakes the node for the requests made with Batching::kBatched. Call it after the last request of each batch.
   void EndBatch();
-  // Computes the new members from the current ones (raft/node/membership_steps.h). Runs on the node's loop. If it
-  // returns an error, ChangeMembers fails with that error. The function must not create a joint configuration (§6)
-  // itself, but `now` may contain one from an earlier change that is still in progress.
-  using MembersChange = absl::AnyInvocable<absl::StatusOr<Members>(const Members& now)>;
-  // Changes the cluster members. Only the leader can do this. `done` receives OK once the first step of the change is
-  // committed and applied. The leader completes the remaining steps automatically.
+  // A function that computes the desired members from the current ones; see raft/node/membership_steps.h for examples.
+  // It runs on the node's event loop. If it returns an error, ChangeMembers() fails with that error.
   //
-  // Fails with AlreadyExists if another change is in progress, or with another error of raft/node/errors.h.
+  // It must not create a joint configuration (§6). `now` may already be one if an earlier change is still in progress.
+  using MembersChange = absl::AnyInvocable<absl::StatusOr<Members>(const Members& now)>;
+  // Changes the cluster members. Only the leader can do this. A change may take several steps, such as adding a learner
+  // and later making it a voter. `done` receives OK once the first step is committed and applied. The leader completes
+  // the remaining steps automatically.
+  //
+  // Fails with AlreadyExists if another change is in progress. For other errors, see raft/node/errors.h.
   void ChangeMembers(MembersChange change, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done);
   // Transfers leadership to the voter `to` (thesis §3.10). If `to` is empty, the leader chooses a voter. The transfer
   // takes at most one election timeout, during which proposals wait. `done` receives the new leader, which in rare

@@ -65,7 +65,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   WalStats wal_stats() const { return published_.wal_stats(); }
 
  private:
-  // The following types are the items in the inbox. Drain() passes each one to its overload of Handle.
+  // The following types are requests and replies that wait in inbox_ for the node's event loop. Each type has its own
+  // overload of Handle().
   struct PeerRequest {
     Request request;
     ReplyFn reply;
@@ -90,7 +91,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   struct TransferLeadershipRequest {
     NodeId to;
     Time deadline;
-    ProposalCompletion done;  // receives the new leader as Applied::by
+    ProposalCompletion done;  // receives the new leader's id in the `by` field of the result
   };
   struct LogTailRequest {
     size_t n;
@@ -107,7 +108,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   // The leader's reply to commands that this node has forwarded, or the error of the call.
   struct ForwardedReply {
     NodeId leader;
-    Term term;  // the term in which `leader` led
+    Term term;  // this node's term when it forwarded the commands
     std::vector<RequestId> ids;
     absl::StatusOr<Reply> reply;
   };
@@ -170,8 +171,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void DeleteCompactedFiles(LogCompacted compacted);
   void Apply(Entries committed, Time now);
   void UpdateIdentity(const Entries& committed);
-  // Handles the result of NodeIdentity::OnCommitted or OnSnapshot. Saves the cluster id if it is new, or stops the node
-  // after an error.
+  // Called after looking for the cluster id in a committed entry or a snapshot. If `learned` is true, the id is new to
+  // this node and is saved. If `learned` is an error, the node stops.
   void OnIdentityLearned(const absl::StatusOr<bool>& learned);
   void ProposeClusterId();
   void ProposeClusterFeatures();
@@ -234,7 +235,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   struct StartReport {
     Time started_at;
     bool log_repaired = false;
-    // Set if log entries were discarded when the node repaired its corrupt log from one of its own snapshots.
+    // Set if repairing a corrupt log from a local snapshot discarded log entries that were still intact.
     std::optional<LogTruncated> truncation;
   };
   StartReport start_report_;
@@ -250,8 +251,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   bool halted_ = false;
   LogSizes log_sizes_;
   SnapshotSchedule snapshot_schedule_{config_.snapshots};
-  // The term of the last entry passed to the state machine. A leader proposes the cluster id, features and automatic
-  // membership steps only once this is the current term. By then it has seen all that earlier leaders committed.
+  // The term of the last entry passed to the state machine. Once it equals the current term, a new leader has seen
+  // everything that earlier leaders committed. The leader waits for this before it proposes configuration entries on
+  // its own, such as the next step of a membership change.
   Term delivered_term_;
   ProposalPacer cluster_id_pacer_;
   ProposalPacer features_pacer_;

@@ -10,10 +10,10 @@
 namespace raftly {
 namespace {
 
-// While no peer supplies the missing data, the repair reports this to the NodeObserver at this interval.
+// How often a repair tells the NodeObserver that it is still waiting for a peer to supply the missing data.
 constexpr Duration kReportInterval = std::chrono::minutes(1);
-// The transport's timeout for a repair request. Even a 100 KiB/s link carries several maximum-size replies in this
-// time.
+// The network timeout for a repair request. It is this long so that the largest replies arrive in time even on a slow
+// link (100 KiB/s).
 constexpr Duration kMaxReplyTime = std::chrono::minutes(5);
 
 std::string At(LogPosition position) {
@@ -78,8 +78,8 @@ void Repair::FetchChunk(LogPosition snapshot, uint64_t offset) {
                             .header = HeaderForPeer()});
 }
 
-// Sends a request to the current peer, and moves on to the next peer after reply_timeout_. The call itself stays open
-// much longer: a late reply shows that the peer is slow rather than dead, and OnCallDone then raises reply_timeout_.
+// Sends a request to the current peer. If no reply arrives within reply_timeout_, the repair asks the next peer. The
+// request is not cancelled, so that a late reply can still show that reply_timeout_ is too short.
 void Repair::Send(Request request) {
   const CallId call = ++awaited_call_;
   const Time sent_at = environment_.loop.Now();
@@ -95,8 +95,8 @@ void Repair::Send(Request request) {
   environment_.transport.Call(peer(), std::move(request), kMaxReplyTime, done);
 }
 
-// Runs twice per call: when the transport delivers its result, and when the timer set by Send fires. Only the first of
-// the two advances the repair.
+// Handles a peer's reply or a timeout. The timeout timer is never cancelled, so this function runs twice for each
+// request. The second run can only raise reply_timeout_.
 void Repair::OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& reply) {
   if (reply.ok()) reply_timeout_ = std::max(reply_timeout_, 2 * (environment_.loop.Now() - sent_at));
   if (call != awaited_call_) return;
@@ -152,7 +152,8 @@ void Repair::On(const FetchSnapshotReply& reply) {
   StoreChunk(reply);
 }
 
-// Stores a snapshot chunk, no matter which peer has sent it: a snapshot contains only committed entries.
+// Stores a snapshot chunk from a peer. The peer need not be the leader, because every node's snapshot contains only
+// committed entries.
 void Repair::StoreChunk(const FetchSnapshotReply& chunk) {
   InstallSnapshotRequest request{.term = chunk.term,
                                  .leader = peer(),

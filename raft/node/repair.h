@@ -28,8 +28,8 @@ namespace raftly {
 
 // Describes what is corrupt or missing in a data directory, so that Repair can fetch it from peers.
 struct DirectoryDamage {
-  // Records the cluster id and the members in an intact log entry, unless newer members are already known. The repair
-  // needs both to contact the peers, because the -peers command-line flag may be outdated or missing.
+  // Fills in `cluster_id` and `members` from an intact log entry, so that the repair can contact the peers even if the
+  // configured peer list is outdated or missing. An older member list never replaces a newer one.
   void CollectClusterInfo(const Entry& entry);
   void CollectClusterInfo(const Entries& entries) {
     for (const Entry& entry : entries) CollectClusterInfo(entry);
@@ -44,7 +44,7 @@ struct DirectoryDamage {
   Index snapshot_from;               // the node needs a snapshot that includes the entry at this index
   std::map<NodeId, Member> members;  // members according to the log or a snapshot; empty: unknown
   Index members_index;               // index of the entry or snapshot that contains `members`
-  std::string cluster_id;            // cluster id in the log or a snapshot; empty: unknown
+  std::string cluster_id;            // as found in the log or a snapshot; empty if none was found
 };
 
 class Repair : public std::enable_shared_from_this<Repair> {
@@ -56,7 +56,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
     Duration call_timeout{};
     // If every peer keeps answering that it lacks the missing data, the repair fails after this time.
     Duration timeout{};
-    Duration retry = std::chrono::seconds(1);  // pause between rounds; a round asks each peer once
+    Duration retry = std::chrono::seconds(1);  // after all peers have failed, wait this long before asking again
   };
   // Runs on the loop when the repair ends. OK means that all missing data was fetched. DataLoss means that no peer has
   // it; the message contains the peers' answers.
@@ -71,7 +71,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
         observer_(observer),
         done_(std::move(done)) {}
 
-  // Starts a repair. May be called again after `done` if the directory is still damaged.
+  // Starts a repair. If the data directory is still damaged after the repair has ended, Begin() may be called again.
   void Begin(DirectoryDamage damage);
   // Cancels the repair. Sends no more requests, and does not run `done`.
   void Stop() { stopped_ = true; }
@@ -102,17 +102,18 @@ class Repair : public std::enable_shared_from_this<Repair> {
 
   DirectoryDamage damage_;
   bool stopped_ = false;
-  CallId awaited_call_;                            // the results of earlier calls are ignored
-  Duration reply_timeout_ = config_.call_timeout;  // grows to twice the time that the slowest reply took
+  // Identifies the request whose reply the repair is waiting for. Data in late replies to earlier requests is not used.
+  CallId awaited_call_;
+  // How long to wait for a reply before asking the next peer. At least twice the slowest response time seen so far.
+  Duration reply_timeout_ = config_.call_timeout;
   size_t peer_index_ = 0;
   uint64_t offset_ = 0;  // offset of the requested chunk in the snapshot
-  // The repair asks the peers in rounds, each peer once per round. These answers from the current round are quoted in
-  // progress reports and errors.
+  // Each peer's answer in the current pass over the peer list. Quoted in progress reports and error messages.
   std::map<NodeId, std::string> peer_answers_;
-  // True while every peer asked in the current round has answered that it lacks the missing data.
+  // Whether every peer asked so far, in this pass over the peer list, has answered that it lacks the data we need.
   bool all_lack_data_ = true;
-  // Since when all peers have kept answering that they lack the missing data. kNever unless they all did in the last
-  // completed round.
+  // Used to give up after Config::timeout: the time since which every peer has kept answering that it lacks the data we
+  // need. Reset to kNever after a pass over the peer list with any other result.
   Time all_lack_data_since_ = kNever;
   // The earliest time for the next RepairEvent which reports that the repair is still waiting for data.
   Time next_report_at_ = Time::min();

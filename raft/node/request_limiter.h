@@ -10,8 +10,8 @@
 
 namespace raftly {
 
-// Thread-safe. Callers first add a request to the count and then check the limits, so that two threads cannot both take
-// the last free slot. They must therefore remove the request again even if the check rejects it.
+// Thread-safe. For each request, call Add*(), then Check*(), and finally Remove*(), even if the check failed. Adding
+// before checking ensures that two threads cannot both pass when there is room for only one more request.
 class RequestLimiter {
  public:
   explicit RequestLimiter(const NodeLimits& limits) : limits_(limits) {}

@@ -9,7 +9,7 @@
 namespace raftly {
 namespace {
 
-// Limits for the entries in one reply. A single larger entry is sent alone.
+// Limits for the log entries in one reply to a repair request. An entry larger than kMaxFetchBytes is sent alone.
 constexpr size_t kMaxFetchBytes = size_t{1} << 20;
 constexpr size_t kMaxFetchEntries = 4096;
 
@@ -20,8 +20,9 @@ bool ContainsAll(const Log& log, const Entries& entries) {
 
 }  // namespace
 
-// Returns the reason for refusing a peer's repair request, or nullopt to serve it. The request must carry our cluster
-// id. A request without a cluster id is also served if its sender is a member of our configuration.
+// Returns the reason for refusing a peer's repair request, or nullopt to serve it. A request is served in two cases:
+// - It carries our cluster id.
+// - It carries no cluster id, but its sender is a member of our cluster.
 std::optional<std::string> RaftNode::Impl::CheckRepairRequest(const NodeId& from, const MessageHeader& header) const {
   if (header.cluster_id == identity_.cluster_id()) return std::nullopt;
   if (header.cluster_id.empty() && core_->configuration().OtherMembers(config_.core.self).contains(from))

@@ -16,20 +16,21 @@ struct SnapshotPolicy {
   uint64_t keep_bytes = 0;  // how many bytes of the log are kept after a snapshot, for followers that lag slightly
   // A snapshot copies the state in slices of this size. No entries are applied while a slice is read.
   size_t slice_bytes = size_t{256} << 10;
-  // Slows down taking a snapshot while clients write. After each slice of slice_bytes, copying pauses for
-  // min(pause_factor × time spent on the slice, max_pause).
+  // Keeps a snapshot from slowing down client writes. While clients write, the node pauses each time it has copied
+  // slice_bytes of the state. The pause is the copying time multiplied by pause_factor, but at most max_pause.
   int pause_factor = 20;
   Duration max_pause = std::chrono::milliseconds(250);
   uint64_t chunk_bytes = uint64_t{1} << 20;   // the maximum number of snapshot bytes in one message
   Duration retry = std::chrono::seconds(10);  // pause after a failed attempt to take a snapshot
 };
 
-// Whether to take a snapshot now. `idle` means that no client is waiting for a write. A busy node lets the log grow
-// twice as much as an idle node before it takes the snapshot.
+// Whether the log has grown enough to take a snapshot. `idle` means that no client is waiting for a write. A snapshot
+// slows down writes, so the threshold is doubled while the node is not idle.
 inline bool IsSnapshotDue(const SnapshotPolicy& policy, uint64_t bytes_since_snapshot, bool idle) {
   return policy.log_bytes > 0 && bytes_since_snapshot >= (idle ? 1 : 2) * policy.log_bytes;
 }
-// Whether the log has grown so much that the snapshot being taken must skip its pauses (see pause_factor).
+// Whether the log has grown so much that the snapshot in progress must be written at full speed, even if that slows
+// down clients.
 inline bool IsSnapshotUrgent(const SnapshotPolicy& policy, uint64_t bytes_since_snapshot) {
   return policy.log_bytes > 0 && bytes_since_snapshot >= 4 * policy.log_bytes;
 }

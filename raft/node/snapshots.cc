@@ -11,18 +11,20 @@ namespace raftly {
 // snapshots executor writes the previous one to disk.
 struct Snapshots::SnapshotJob {
   SnapshotHeader header;
-  std::unique_ptr<StateExporter> reader;  // used on the apply executor; null once everything is read
+  // Reads the state machine's state, on the apply executor. Null once the whole state has been read.
+  std::unique_ptr<StateExporter> reader;
   // The following fields are used on the snapshots executor.
   std::unique_ptr<SnapshotStore::Writer> writer;
   bool ended = false;
-  Index applied;  // the applied index when the previous slice was written
+  // The applied index as of the last write to the snapshot file. Used to detect whether clients are writing.
+  Index applied;
   Time begun;
   absl::AnyInvocable<void(absl::StatusOr<Info>)> done;
 };
 
 namespace {
 
-// How many slices of the state may be in memory while they wait to be written to disk.
+// A snapshot copies the state to disk in small parts (slices). At most this many are in memory at a time.
 constexpr int kSlicesAhead = 2;
 
 }  // namespace
@@ -58,7 +60,7 @@ absl::StatusOr<Snapshots::Info> Snapshots::Load(Index index) {
   return FinishLoading(index, loader);
 }
 
-// Loads a snapshot from its file, beginning after the bytes that `loader` already has.
+// Loads the snapshot file for `index` into the state machine. Skips the bytes that were already fed to `loader`.
 absl::StatusOr<Snapshots::Info> Snapshots::FinishLoading(Index index, StateLoader& loader) {
   absl::Status status =
       store_.ReadAllBytes(index, loader.size(), [&](std::string_view bytes) { return loader.Feed(bytes); });
@@ -88,7 +90,7 @@ void Snapshots::Take(std::string configuration, absl::AnyInvocable<void(absl::St
 void Snapshots::Begin(const std::shared_ptr<SnapshotJob>& job) {
   job->header.last_included = applier_->position();
   if (eager_snapshot_.index <= applier_->position().index)
-    eager_loader_.reset();  // not needed any more, because the node has applied the snapshot's entries itself
+    eager_loader_.reset();  // drop a partly loaded snapshot from a peer: our state is at least as new
   job->header.machine = format_.name;
   job->header.machine_version = format_.version;
   job->applied = applier_->applied();
@@ -132,7 +134,7 @@ void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::s
   if (status.ok()) status = job->writer->Append(bytes);
   if (status.ok() && last) status = job->writer->Commit();
   if (status.ok() && !last) {
-    // If entries were applied since the previous slice, clients are writing. Pause so as not to slow them down.
+    // If the applied index has advanced, clients are writing. Then pause the snapshot, so as not to slow them down.
     const bool busy = std::exchange(job->applied, applier_->applied()) != applier_->applied();
     const Duration took = read_time + (environment_.loop.Now() - begin);
     return NextSlice(job,
@@ -146,7 +148,7 @@ void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::s
     outcome = status;
   }
   job->writer.reset();
-  // The reader refers to the state machine, so destroy it where the state machine runs: on the apply executor.
+  // job->reader refers to the state machine, so it must be destroyed on the executor that runs the state machine.
   environment_.apply.Post([self = shared_from_this(), job, outcome = std::move(outcome)]() mutable {
     job->reader.reset();
     self->environment_.loop.Post([self, job, outcome = std::move(outcome)]() mutable {
@@ -172,8 +174,8 @@ void Snapshots::Prune(std::set<Index> needed, absl::AnyInvocable<void(Index)> do
         // Ignore errors: files that cannot be deleted now are deleted after the next snapshot.
         self->store_.Prune(needed).IgnoreError();
         const std::vector<Index>& kept = self->store_.indexes();
-        // `done` deletes the log up to the oldest snapshot. Skip that while there is only one snapshot: if it turns out
-        // to be corrupt, the state must be rebuilt from the log.
+        // Allow log compaction (`done`) only if there is an older snapshot to fall back on. With a single snapshot, the
+        // log is needed to rebuild the state in case that snapshot becomes corrupt.
         if (kept.size() >= SnapshotStore::kRetainedSnapshots) done(kept.front());
       });
 }
@@ -216,7 +218,7 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
   stored.offset = receiver_->offset();
   if (eager_load == EagerLoad::kEnabled) {
     environment_.apply.Post([self = shared_from_this(), at = chunk.last_included, is_first_chunk, end = stored.offset] {
-      // The transfer may have restarted, so discard anything that was loaded during an earlier attempt.
+      // A snapshot transfer begins with this chunk, so discard any state that an earlier transfer has partly loaded.
       if (is_first_chunk) self->eager_loader_.reset();
       self->LoadEagerly(at, end);
     });
@@ -244,9 +246,9 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
   return stored;
 }
 
-// Lets the state machine load a snapshot, up to offset `end`, while the rest is still arriving. The bytes are read back
-// from the file, so that chunks do not pile up in memory. Errors are ignored here, because Snapshots::Load reports them
-// later. Runs on the apply executor.
+// Loads the first `end` bytes of an incoming snapshot into the state machine, while the rest is still arriving. Reads
+// them from the partly written snapshot file, so that received chunks need not stay in memory. Ignores errors, because
+// Load() reports them when the snapshot is complete. Runs on the apply executor.
 void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
   if (stopping_ || at.index <= applier_->position().index)
     return eager_loader_.reset();  // stop loading: the state machine does not need this snapshot any more

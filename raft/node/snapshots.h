@@ -63,9 +63,10 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   void StopThrottling() { unthrottled_ = true; }
   // Cancels the snapshot that is being taken, and the one that is being loaded. May be called from any thread.
   void Stop();
-  // Deletes old snapshots, but keeps those in `needed`, which peers still use. If at least
-  // SnapshotStore::kRetainedSnapshots remain, calls `done` on the snapshots executor with the oldest one's last index.
-  // The caller may then compact the log up to that index.
+  // Deletes old snapshots, except those in `needed`, which peers still use. Then tells `done` how far the log may be
+  // compacted: up to the last index of the oldest remaining snapshot.
+  //
+  // `done` runs on the snapshots executor. It is not called if fewer than SnapshotStore::kRetainedSnapshots remain.
   void Prune(std::set<Index> needed, absl::AnyInvocable<void(Index)> done);
 
   // Whether the state machine may load a snapshot while its chunks are still arriving.
@@ -106,8 +107,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   const StateMachine::Format format_ = machine_.format();
   const std::shared_ptr<Applier> applier_;
   const SnapshotPolicy policy_;
-  // Whether a snapshot's state and its last index are captured in one step. Only lab experiments turn this off. Entries
-  // can then be applied between the two steps, and the snapshot claims to contain entries that it lacks.
+  // Normally true: a snapshot captures the state and the applied index in one step. False demonstrates a bug on
+  // purpose: the index is read later than the state, so the snapshot may claim to contain entries that it lacks.
   const bool atomic_snapshot_index_;
   NodeObserver* const observer_;
 
@@ -115,7 +116,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   std::atomic<bool> unthrottled_ = false;
   bool taking_ = false;
 
-  // Used on the snapshots executor once the node runs. The apply executor also reads snapshot files.
+  // After startup, these fields are used only on environment_.snapshots. The exception is loading a snapshot, which
+  // reads from store_ on environment_.apply.
   SnapshotStore store_;
   std::unique_ptr<SnapshotStore::Receiver> receiver_;
   LogPosition receiving_;

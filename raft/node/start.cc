@@ -110,8 +110,8 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::AssessDamage(c
   return ReadDirectory();
 }
 
-// Reads the cluster members from the newest snapshot's header, to find peers that can supply lost data. The rest of the
-// snapshot may be corrupt. An outdated member list is safe, because the repair checks all data that it receives.
+// Finds peers that a repair can fetch lost data from, by reading the member list in the newest snapshot. Only the
+// snapshot's header needs to be intact. The list may be outdated; this is safe because all fetched data is checked.
 void RaftNode::Impl::CollectClusterInfoFromSnapshots(DirectoryDamage& damage) const {
   const std::optional<SnapshotHeader> header = snapshots_->NewestHeader();
   if (!header) return;
@@ -178,7 +178,7 @@ void RaftNode::Impl::StartParticipating() {
 
 void RaftNode::Impl::BeginRepair(DirectoryDamage damage) {
   if (halted_) return;
-  // Addresses from the log override the configured ones, which may be outdated.
+  // Prefer the peer addresses found in the log or a snapshot, because those in config_ may be outdated.
   std::map<NodeId, Member> known_members = config_.first_members;
   for (const NodeId& peer : config_.core.peers) known_members[peer];
   for (const auto& [node, member] : damage.members) known_members.insert_or_assign(node, member);
@@ -198,8 +198,8 @@ void RaftNode::Impl::BeginRepair(DirectoryDamage damage) {
   repair_->Begin(std::move(damage));
 }
 
-// Called when Repair has finished. After a success, writes the fetched entries on the disk executor and reads the data
-// directory again.
+// Called when fetching lost data from the peers has ended. If it succeeded, writes the repaired log to disk and then
+// reads the data directory again.
 void RaftNode::Impl::OnFetched(const absl::Status& status, DirectoryDamage damage) {
   if (halted_) return;
   if (!status.ok()) return AbortStart(status);

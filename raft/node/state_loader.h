@@ -29,8 +29,8 @@ class StateLoader {
   StateLoader(StateMachine& machine, StateMachine::Format supported, Index index, std::string source)
       : machine_(machine), supported_(std::move(supported)), index_(index), decoder_(std::move(source)) {}
 
-  // Loads the next bytes. Returns DataLoss if the snapshot is corrupt, or an error of CheckLoadable. After an error,
-  // all later calls return the same one.
+  // Loads the next bytes of the snapshot. Returns DataLoss if it is corrupt, or Unimplemented if its format is not
+  // supported. After an error, all later calls return the same error.
   absl::Status Feed(std::string_view bytes);
   uint64_t size() const { return size_; }  // number of bytes that Feed has received
   absl::StatusOr<SnapshotHeader> Finish();

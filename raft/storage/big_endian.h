@@ -13,7 +13,7 @@ namespace raftly {
 
 namespace big_endian_internal {
 
-// Uses a parameter pack instead of a loop, so that compilers merge the byte accesses into a single one.
+// Uses a parameter pack instead of a loop over the bytes, so that compilers emit one store for the whole integer.
 template <class Int, size_t... I>
 void PutBytes(std::string& out, Int value, std::index_sequence<I...>) {
   const std::array<char, sizeof(Int)> bytes{static_cast<char>(value >> (8 * (sizeof(Int) - 1 - I)))...};

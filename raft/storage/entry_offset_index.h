@@ -1,5 +1,5 @@
-// A sparse index from log index to file offset. It stores the location of one entry about every 64 KiB, and of each
-// entry that overwrote another. A reader starts at the nearest earlier location and scans forward.
+// Finds a log entry on disk by its index. To save memory, only some file offsets are stored: one about every 64 KiB,
+// and one for the first entry after each log truncation. A reader scans forward from the nearest stored offset.
 #pragma once
 
 #include <cstdint>
@@ -19,9 +19,11 @@ class EntryOffsetIndex {
 
     bool operator==(const Location&) const = default;
   };
-  // A byte range of the log files. It holds the entries with indexes in [begin.index, end->index). Without `end`, it
-  // extends to the end of the log. The bytes may also contain stale entries from `end->index` on, left by a log
-  // truncation. Readers must ignore those.
+  // The part of the log files that holds the entries with indexes in [begin.index, end->index). Without `end`, it
+  // extends to the end of the log.
+  //
+  // Readers must ignore any entry in this part whose index is end->index or higher. Such an entry was truncated from
+  // the log, but its bytes are still in the file.
   struct LocationRange {
     Location begin;
     std::optional<Location> end;

@@ -96,8 +96,8 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
   if (complete_) return;
   const bool covers_anchor = snapshot.index >= anchor().index;
   if (!covers_anchor && snapshot.index < first_) return;  // the snapshot covers no missing entry
-  // The snapshot may cover the whole corrupt part. Then treat it as InstallSnapshot does (Raft paper, Figure 13, rules
-  // 6 and 7): if the log has the snapshot's last entry, keep the entries after it. Otherwise discard the whole log.
+  // If the snapshot reaches beyond the corrupt part of the log, follow InstallSnapshot (Raft paper, Figure 13). If the
+  // log has the snapshot's last entry, keep the entries after it. Otherwise discard the whole log.
   if (covers_anchor) {
     Entries& entries_after = contents.entries;
     const uint64_t covered = snapshot.index - anchor().index + 1;
@@ -110,8 +110,8 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
                         follows ? entries_after.begin() + static_cast<std::ptrdiff_t>(covered) : entries_after.end());
     complete_ = contents.follows_base = true;
   }
-  // Our entries before the corrupt part are dropped here, and can no longer be compared with a peer's log. Lower
-  // match_index_, so that they do not count as matching.
+  // The snapshot replaces our entries before the corrupt part of the log. They can no longer be compared with a peer's
+  // log, so match_index_ must not claim that they match.
   match_index_ = std::min(match_index_, base().index);
   contents.entries_before.clear();
   contents.base = snapshot;
@@ -132,8 +132,8 @@ absl::Status LogRepair::AddEntries(AnchorStatus anchor_status, LogPosition previ
   const uint64_t kept = previous.index - base().index;
   const Term ours = kept == 0 ? base().term : entries_before[kept - 1].term;
   if (previous.term != ours) {
-    // Our entry just before the missing ones conflicts with the peer's. This happens if it was overwritten by a record
-    // that is now corrupt. Start the next fetch further back, unless we are already at the start of our log.
+    // Our last entry before the gap differs from the peer's, so it is stale: the record that replaced it was in the
+    // corrupt part of our log. Fetch again from an earlier index, or fail if our log has no earlier entry.
     if (kept == 0) return absl::InvalidArgumentError("its log differs from ours at the beginning of our log");
     const Index back{std::min(step_.value, kept)};
     first_ = Index{first_.value - back.value};

@@ -21,12 +21,12 @@
 //   ... and a snapshot on this node covers that part       repairs it from the snapshot
 //   ... and a peer has committed another entry there       takes the peer's entries, and discards its own from there on
 //   ... and a peer has compacted the missing entries       loads the peer's snapshot, then starts again
-//   ... and neither flags, log nor snapshots name a peer   gives up: there is no peer to ask
+//   ... and the node knows of no other cluster member      gives up: there is no peer to ask
 //   ... and a peer cannot be reached                       tries again; meanwhile it neither votes nor accepts entries
-//   ... and for a minute all peers lack that entry         gives up: it waits because a peer may still get the entry
+//   ... and for a minute all peers lack that entry         gives up (the minute lets a lagging peer catch up)
 //   a corrupt part; no term and vote after it              gives up: a vote may be lost
 //   a corrupt part; no entry after it                      gives up: acknowledged entries may be lost
-//   a file that does not begin with a marker               gives up: another program wrote it
+//   a file that does not begin like a log file             gives up: another program wrote it
 //   a corrupt segment header, or a missing segment         gives up: nothing shows what the segment contained
 //   a valid checksum, but invalid contents                 gives up: the disk is not the cause
 //   a corrupt snapshot; an older one connects to the log   loads the older one
@@ -68,8 +68,8 @@ class LogRepair {
   // Returns a readable description of the corrupt records and the missing entries.
   std::string Describe() const;
 
-  // Whether the log has all its entries again. If not, the entries from first() to just before anchor() are missing.
-  // anchor() is the first intact entry after the corrupt part.
+  // Whether the log has all its entries again. If not, it has a gap: first() is the first missing index, and anchor()
+  // is the first intact entry after the gap.
   bool complete() const { return complete_; }
   Index first() const { return first_; }
   LogPosition anchor() const { return found_.contents.entries.front().position(); }
@@ -80,20 +80,21 @@ class LogRepair {
   // Makes the repaired log start after `snapshot`, so that the missing entries which it covers need not be fetched.
   // Does nothing if it covers none of them. Requires: the snapshot is durable on this node.
   void StartFromSnapshot(LogPosition snapshot);
-  // Adds entries fetched from a peer. They must start at first(); `previous` is the peer's entry just before them.
-  // Returns InvalidArgument if they are not the requested entries.
+  // Fills the gap in our log with entries from a peer. They must start at first(), the first missing index. `previous`
+  // is the peer's entry just before them. Returns InvalidArgument if they are not the requested entries.
   //
-  // The argument `anchor` describes the peer's log at the index of anchor(), our first intact entry after the gap:
-  // - kHeld: the peer has the same entry. `entries` must end before that index.
-  // - kReplaced: the peer has committed a different entry. `entries` may include it.
+  // `anchor` tells whether the peer has our first intact entry after the gap:
+  // - kHeld: it has. `entries` must end before that entry's index.
+  // - kReplaced: it has committed a different entry at that index. `entries` may include that index.
   //
   // Keep fetching from first() until complete() is true. first() decreases if `previous` conflicts with our log.
   absl::Status AddEntries(AnchorStatus anchor, LogPosition previous, const Entries& entries);
   uint64_t entries_fetched() const { return entries_fetched_; }
-  // The index from which the repair replaced intact local entries with a peer's entries or a snapshot. 0 if it replaced
-  // none.
+  // A repair discards intact entries if a peer's log or a snapshot supersedes them. Returns the index from which it did
+  // so, or 0 if it did not.
   Index replaced_from() const { return replaced_from_; }
-  uint64_t replaced() const { return replaced_; }  // number of intact entries that were discarded
+  // How many intact entries after the corrupt part of the log the repair has discarded in favor of committed data.
+  uint64_t replaced() const { return replaced_; }
 
   // Replaces the corrupt log by the repaired one atomically, and then unlocks the directory. If the disk is full,
   // returns ResourceExhausted, and the caller may try again. Requires: complete().

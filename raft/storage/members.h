@@ -26,7 +26,7 @@ struct Member {
   std::string client_address = {};  // host:port at which clients reach this member
   std::string incarnation = {};     // id of the member's data directory; empty if not known yet
   bool promote = false;             // this learner becomes a voter once it has caught up
-  NodeId replaces = {};             // the voter that this learner will replace; empty: none
+  NodeId replaces = {};             // if not empty, this member is a learner that will replace the named voter
 
   bool operator==(const Member&) const = default;
 };

@@ -13,8 +13,8 @@ namespace {
 // The write buffer is freed after use if it is larger than this.
 constexpr size_t kMaxRetainedBufferBytes = size_t{4} << 20;
 
-// Writes the hard state as two records: first the may_vote flag, then the term and vote. The order matters: if the term
-// and vote lie after a corrupt part of the log, recovery assumes that the flag has survived too.
+// Writes the hard state as two records: first whether this node is allowed to vote, then its term and vote. Keep this
+// order. If recovery finds the second record after a corrupt part of the log, it assumes that the first has survived.
 void AppendHardState(std::string& out, const HardState& hard_state) {
   AppendMayVote(out, hard_state.may_vote);
   AppendState(out, hard_state);
@@ -54,8 +54,8 @@ absl::Status SegmentWriter::Reserve(uint64_t bytes) {
 }
 
 absl::Status SegmentWriter::Begin(const SegmentHeader& segment, const HardState& hard_state) {
-  // Normally the first marker of a file is synced before any other record is written. That is not necessary here: the
-  // file gets its final name only after all these records are durable.
+  // A log file's first record is normally synced before any other is written. Here one sync for all records is enough,
+  // because the file has a temporary name until they are durable.
   AppendMarker(buffer_, {.offset = 0, .synced_to = 0});
   AppendSegmentHeader(buffer_, segment);
   AppendHardState(buffer_, hard_state);
@@ -104,8 +104,8 @@ absl::Status SegmentWriter::Sync() {
   if (buffer_.empty()) return absl::OkStatus();
   if (absl::Status status = WriteBuffer(); !status.ok()) return status;
   sealed_ = false;
-  // Lab experiments can disable syncing. The records are then not marked as durable, so that losing them in a crash is
-  // not reported as corruption and the node can restart.
+  // Syncing can be disabled to demonstrate data loss. The records then never count as durable. So if a crash loses
+  // them, the node restarts without them instead of reporting a corrupt log.
   return options_.sync ? SyncFile() : absl::OkStatus();
 }
 
@@ -113,7 +113,7 @@ absl::Status SegmentWriter::Seal(const HardState* repeat) {
   if (absl::Status status = Sync(); !status.ok()) return status;
   if (sealed_ || !options_.sync) return absl::OkStatus();
   absl::Status status = WriteMarker(repeat);
-  // The extra copy of the term and vote (`repeat`) is optional. If it does not fit on the disk, retry without it.
+  // If the disk is full, retry without writing `repeat`, which is only a backup copy of the term and vote.
   return repeat != nullptr && absl::IsResourceExhausted(status) ? WriteMarker() : status;
 }
 

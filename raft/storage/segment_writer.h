@@ -1,5 +1,5 @@
-// Writes one segment of the log: a file that contains records, and markers that show which records were durable. wal.cc
-// decides when a new segment begins.
+// Writes one segment, that is, one of the files that make up the write-ahead log. wal.cc decides when a new segment
+// begins.
 #pragma once
 
 #include <atomic>
@@ -32,8 +32,8 @@ class SegmentWriter {
         end_(found.end),
         reserved_(size) {}
 
-  // If the file is empty, writes and syncs the marker record that every log file starts with. The marker needs its own
-  // sync. Otherwise a crash could keep later records but lose the marker, which recovery would mistake for corruption.
+  // If the file is empty, writes its opening record and syncs it at once. Without that sync, a crash could lose this
+  // record but keep later ones, and recovery would report the file as corrupt.
   absl::Status WriteFirstMarker() { return end_ > 0 ? absl::OkStatus() : WriteMarker(); }
 
   absl::Status Reserve(uint64_t bytes);
@@ -45,8 +45,8 @@ class SegmentWriter {
   absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries,
                       EntryOffsetIndex& entry_offsets);
   absl::Status Sync();
-  // Appends a marker record, which tells recovery that all earlier records were durable. `repeat` may point to the
-  // current term and vote. They are then written again, so that they survive corruption of earlier records.
+  // Appends a record which tells recovery that all earlier records were durable. Pass the current term and vote as
+  // `repeat` to also write a spare copy of them, in case the earlier copy gets corrupted.
   absl::Status Seal(const HardState* repeat = nullptr);
   // Frees the preallocated space. Requires: all appended records were written by Sync or Seal.
   absl::Status ReleasePreallocation();
@@ -68,7 +68,7 @@ class SegmentWriter {
   const std::unique_ptr<File> file_;
   absl::Status status_;  // the first error; all later calls return it
   std::string buffer_;   // records that are not written to the file yet
-  bool sealed_;          // whether the last record is a marker, which proves that the earlier records were durable
+  bool sealed_;          // true if the file has no new records for Seal() to mark as durable
   DiskSpace space_ = DiskSpace::kAvailable;
   uint64_t durable_;  // everything before this offset is durable
   // The following two fields may be read from any thread.

@@ -72,8 +72,8 @@ absl::StatusOr<std::vector<SegmentFile>> ListSegments(FileSystem& files, const s
   return segments;
 }
 
-// A segment with `discarded_log` set replaces all earlier segments. If a crash left any of those on disk, moves them
-// from `files` to `found.obsolete_files`.
+// When a snapshot replaces the whole log, a new log file is started with `discarded_log` set. A crash can leave the
+// older files on disk. This function moves them from `files` to `found.obsolete_files`.
 void SkipDiscardedSegments(std::vector<SegmentFile>& files, RecoveredLog& found) {
   const auto last_reset =
       std::find_if(files.rbegin(), files.rend(), [](const SegmentFile& file) { return file.header.discarded_log; });

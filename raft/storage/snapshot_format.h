@@ -28,7 +28,7 @@ inline constexpr std::string_view kSnapshotMagic{"\xd1\x83\x1f\x6e\x52\x53\x6e\x
                                                  16};
 inline constexpr uint32_t kSnapshotFormat = 1;
 inline constexpr uint32_t kMaxSnapshotBlockBytes = uint32_t{1} << 20;
-// Maximum size of the header fields. Longer ones count as corrupt.
+// Maximum total size of the fields in a snapshot's header. A larger header counts as corrupt.
 inline constexpr uint32_t kMaxSnapshotFieldBytes = uint32_t{1} << 20;
 
 struct SnapshotHeader {

@@ -20,8 +20,8 @@ constexpr size_t kDigits = 20;
 // While this node writes its own snapshot, it syncs the file after every kSyncEvery bytes. One large sync at the end
 // would keep the disk busy and delay writes to the Raft log.
 constexpr uint64_t kSyncEvery = uint64_t{1} << 20;
-// While a snapshot is being received, background writeback is started each time this many bytes have arrived. The file
-// is synced only at the end.
+// A snapshot from a peer is synced only when it is complete. To keep that sync short, the kernel is asked to start
+// writing to disk each time this many bytes have arrived.
 constexpr uint64_t kBeginSyncEvery = uint64_t{8} << 20;
 constexpr uint64_t kReadChunkBytes = uint64_t{1} << 20;
 

@@ -88,7 +88,7 @@ class SnapshotStore::Writer {
   Writer(SnapshotStore& store, const SnapshotHeader& header, std::string path, std::unique_ptr<File> file);
   ~Writer();
 
-  // Appends the next bytes of the state. After an error, all later calls return the same one.
+  // Appends the next bytes of the serialized state machine. After a failure, all later calls return the same error.
   absl::Status Append(std::string_view data);
   // Completes the snapshot and gives it its final name, durably. Must be the last call.
   absl::Status Commit();
@@ -104,7 +104,7 @@ class SnapshotStore::Writer {
   std::unique_ptr<File> file_;
   SnapshotEncoder encoder_;
   absl::Status status_;
-  std::string block_;   // bytes of the state that do not fill a block yet
+  std::string block_;   // appended bytes, held back until they fill one block of the snapshot file
   std::string buffer_;  // encoded bytes that are not written to the file yet
   uint64_t written_ = 0;
   uint64_t synced_ = 0;
@@ -135,7 +135,8 @@ class SnapshotStore::Receiver {
   SnapshotDecoder decoder_;
   absl::Status status_;
   uint64_t offset_ = 0;
-  uint64_t sync_started_to_ = 0;  // the kernel was asked to write everything before this offset to the disk
+  // To shorten the final sync, the kernel was already asked to write the file to disk up to this offset.
+  uint64_t sync_started_to_ = 0;
   bool committed_ = false;
 };
 

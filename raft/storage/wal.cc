@@ -16,8 +16,8 @@
 namespace raftly {
 namespace {
 
-// Writing one batch adds at most three marker records (wal_record.h): at the start of a new file, before the batch, and
-// after it.
+// Besides its data, a write adds at most three markers: small records that tell recovery how much of the file was
+// durable. One starts a new file, one precedes the data, and one follows it.
 constexpr uint64_t kMarkersPerBatch = 3;
 
 // A log file to which nothing more is appended, because the log continues in the next file.
@@ -91,7 +91,7 @@ class SegmentedWal : public Wal {
   std::string path_;
   std::unique_ptr<wal::SegmentWriter> file_;
 
-  // Copies of the log's sizes, which stats() may read on any thread.
+  // The values that stats() returns. They are atomic because it may be called from any thread.
   std::atomic<uint64_t> end_{0};
   std::atomic<uint64_t> reserved_{0};
   std::atomic<uint64_t> segments_{1};
@@ -126,8 +126,8 @@ absl::Status SegmentedWal::Append(const std::optional<HardState>& hard_state, ab
 }
 
 absl::Status SegmentedWal::Close() {
-  // Closing succeeds even if the disk is too full for Seal. The next startup then recovers the log as it would after a
-  // crash.
+  // Seal() notes in the log that all records are durable. If the disk is too full for that, close anyway. The next
+  // startup then recovers the log as it would after a crash.
   if (absl::Status status = Seal(); !status.ok() && !absl::IsResourceExhausted(status)) return status;
   if (!file_->status().ok()) return file_->status();
   if (file_->space() == DiskSpace::kAvailable) {
@@ -139,8 +139,8 @@ absl::Status SegmentedWal::Close() {
 
 // ---- Segments ------------------------------------------------------------------------------------------------------
 
-// Returns true if the current segment is full, unless the new segment's file name is already taken. That can happen
-// after a log truncation, because each file is named after its first log index.
+// Returns true if the current log file is full and the name for the next file is free. Files are named after their
+// first log index, so after a log truncation an existing file may already have that name.
 bool SegmentedWal::ShouldStartSegment() const {
   if (file_->end() < options_.segment_bytes || !file_->status().ok()) return false;
   const std::string path = wal::SegmentPath(directory_, last_.index + 1);
@@ -167,7 +167,7 @@ absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
   if (segment.discarded_log) {
     for (const ClosedSegment& closed : closed_segments_) discarded_log.push_back(closed.path);
     discarded_log.push_back(path_);
-    // If an old segment had the same name, the rename has just replaced it. Do not delete the new file.
+    // An old file may have had the same path as the new one. Take that path off the list of files to delete.
     std::erase(discarded_log, path);
     closed_segments_.clear();
     entry_offsets_.Clear();
@@ -192,8 +192,8 @@ absl::StatusOr<std::unique_ptr<wal::SegmentWriter>> SegmentedWal::Begin(const st
   auto writer = std::make_unique<wal::SegmentWriter>(*std::move(file), options_, wal::SegmentEnd{}, 0);
   if (absl::Status status = writer->Reserve(wal::kSegmentRecordBytes + MaxEncodedSize(hard_state_, {})); !status.ok())
     return status;
-  // On a nearly full disk, stay with the current segment if the new one would have a worse DiskSpace level. A higher
-  // level means less preallocated space.
+  // On a nearly full disk, the new file may get less spare space than the current one still has. Keep using the current
+  // file in that case. A greater DiskSpace value means less space.
   if (writer->space() > file_->space())
     return absl::ResourceExhaustedError(absl::StrCat(path, ": not enough disk space for a new segment"));
   if (absl::Status status = writer->Begin(segment, hard_state_); !status.ok()) return status;
@@ -306,7 +306,8 @@ absl::StatusOr<Wal::OpenResult> Wal::Open(FileSystem& files, const std::string& 
   const uint64_t size = last.recovery.torn_tail ? last.recovery.end : last.size;
   auto segment = std::make_unique<wal::SegmentWriter>(*std::move(file), options, last.recovery, size);
   auto log = std::make_unique<SegmentedWal>(files, directory, options, *std::move(lock), std::move(segment), *found);
-  // Ignore a full disk, so that the node can still start. The first append then writes the missing marker record.
+  // If the log file is empty, write its opening record. A full disk must not keep the node from starting, so ignore
+  // that error. The first append tries again.
   if (absl::Status status = log->WriteFirstMarker(); !status.ok() && !absl::IsResourceExhausted(status)) return status;
   return OpenResult{.log = std::move(log),
                     .hard_state = std::move(found->contents.hard_state),

@@ -28,7 +28,7 @@ struct WalOptions {
   // How much preallocated space the log tries to keep after its last record. When the disk fills up, requests in
   // progress can still be written there.
   uint64_t low_water_bytes = uint64_t{4} << 20;
-  // Extra preallocated space that only deletes may use, so that clients can still free space when the disk is full.
+  // Extra preallocated space for client requests that delete data, so that these still work when the disk is full.
   uint64_t delete_reserve_bytes = 0;
   // When a log file has reached this size, the log continues in a new one. The old one can be deleted once a snapshot
   // contains its entries.
@@ -39,8 +39,8 @@ struct WalOptions {
   bool sync_failure_is_fatal = true;
   bool preallocate_log = true;
   bool sync = true;  // if false, Sync writes the records but does not make them durable
-  // If true, Open treats a missing log as DataLoss. Set it if the directory has an identity file, which proves that a
-  // log once existed.
+  // If true, Open() returns DataLoss for a missing log instead of creating one. Set it if the node is known to have had
+  // a log in this directory.
   bool must_exist = false;
 };
 
@@ -86,8 +86,8 @@ class Wal {
   // last write would look like an interrupted write. Call this when the log is idle. If the disk is full, returns
   // ResourceExhausted, but the log stays usable.
   virtual absl::Status Seal() = 0;
-  // Discards the whole log, durably. The next entry follows `base` (Figure 13, rule 7). Requires: there is a durable
-  // snapshot that ends at `base`.
+  // Discards the whole log durably, when a snapshot replaces it (Raft paper, Figure 13, rule 7). The next entry follows
+  // `base`. Requires: there is a durable snapshot that ends at `base`.
   virtual absl::Status ResetTo(LogPosition base) = 0;
   // Deletes the log files that contain only entries up to `through`. Requires: there is a durable snapshot that
   // contains these entries.
@@ -95,8 +95,8 @@ class Wal {
   // Reads entries from index `from` on, up to `max_entries` and `max_bytes`. The first entry is returned regardless of
   // its size. Returns NotFound if the log files do not contain `from`, or DataLoss if they are corrupt there.
   virtual absl::StatusOr<Entries> Read(Index from, size_t max_entries, size_t max_bytes) = 0;
-  // Calls Seal and frees the preallocated space. If the disk is full, the space is kept, because the node might not get
-  // it back after a restart. Must be the last call.
+  // Closes the log: calls Seal() and frees the unused preallocated space. On a full disk the space is kept, because the
+  // node might not get it back after a restart. Must be the last call.
   virtual absl::Status Close() = 0;
 
   // Returns how much disk space the log uses. May be called from any thread.

@@ -38,14 +38,15 @@ namespace raftly::wal {
 
 enum class RecordType : uint8_t { kState = 1, kEntry = 2, kMarker = 3, kMayVote = 4, kSegment = 5 };
 
-// Every marker record contains these bytes, so that recovery can search for markers after a corrupt record. They are
-// unlikely to occur in a command.
+// After a corrupt record, recovery searches for these bytes to find a record boundary again. Every record of type
+// kMarker contains them, and they are unlikely to occur in a command.
 inline constexpr std::string_view kMagic{"\xe6\x1d\x52\x61\x66\x74\x6c\x79\x9b\xf0\x3c\xa7\x88\xd4\x5e\xc1", 16};
 
 inline constexpr uint64_t kFrameBytes = 4 + 4;  // bytes that a record's length and checksum fields take
-// Size of a state record's data without voted_for: type, term and length of voted_for.
+// Size of the fixed fields in a record that stores the term and vote: record type, term and length of voted_for.
 inline constexpr uint64_t kStateBytes = 1 + 8 + 4;
-// Size of an entry record's data without the command: type, index, term, entry type and length of the command.
+// Size of the fixed fields in a record that stores a log entry: record type, index, term, entry type and command
+// length.
 inline constexpr uint64_t kEntryBytes = 1 + 8 + 8 + 1 + 4;
 inline constexpr uint64_t kMarkerRecordBytes = kFrameBytes + 1 + 16 + 8 + 8;
 inline constexpr uint64_t kMayVoteRecordBytes = kFrameBytes + 2;

@@ -78,8 +78,8 @@ class Reader {
   }
 
  private:
-  // Processes the records from offset_ up to the first corrupt one. The checksums before the offset `checked` have
-  // already been verified.
+  // Processes the records from `offset_` up to the first corrupt one. `checked` is the file offset up to which the
+  // caller has already verified the checksums.
   absl::Status TakeRecords(uint64_t checked) {
     while (const auto frame = ReadFrame(bytes_, offset_)) {
       const bool intact = offset_ < checked || ChecksumMatches(*frame);
@@ -130,8 +130,8 @@ class Reader {
   }
   const char* Apply(const EntryView& entry) {
     Entries& entries = contents_.entries;
-    // A corrupt range hides an unknown number of entries, so the first entry after it may have any index. The same
-    // holds for an entry whose index is below all those read since that range.
+    // If recovery has skipped corrupt records, an unknown number of entries is missing. So accept any index for the
+    // first entry after those records, and for an entry that overwrites the log from an even lower index.
     const bool any_index_allowed = !contents_.follows_base && (entries.empty() || entry.index < entries.front().index);
     if (!entry.index || entry.index > kMaxIndex || (!any_index_allowed && entry.index > contents_.last().index + 1)) {
       return "leaves a gap in the log's indexes";
@@ -139,8 +139,8 @@ class Reader {
     if (!entry.term) return "contains an entry without a term";
     if (entry.term > kMaxTerm) return kImpossibleTerm;
     if (entry.index <= contents_.base.index) {
-      // This entry's index lies in the compacted part of the log, so a snapshot covers it. Like any overwrite, it
-      // truncates all higher indexes. Drop the entries read so far, and let the log start after this entry.
+      // This entry overwrites an index that is already compacted into a snapshot. An overwrite truncates the log, so
+      // drop all entries read so far. The log now starts after this entry.
       entries.clear();
       contents_.entries_before.clear();
       contents_.follows_base = true;
@@ -184,8 +184,8 @@ class Reader {
     if (last == std::string_view::npos || last < offset_) return found_;  // the rest is preallocated space
     if (!last_) return CorruptionError("is corrupt, but the log continues in a later segment");
     if (!options_.truncate_torn_tail) {
-      // A lab experiment has disabled the removal of interrupted writes. New records are appended after the incomplete
-      // one, where the next recovery will not find them.
+      // Deliberately unsafe, for failure experiments: leave the incomplete record in the file. New records are appended
+      // after it, where the next recovery will not find them.
       found_.end = bytes_.size();
       return found_;
     }
@@ -202,8 +202,8 @@ class Reader {
       return absl::StrCat("a marker at offset ", marker->offset, " shows that everything before ", marker->synced_to,
                           " was durable");
     }
-    // A file's first record is synced before anything else is written. So if the first record is the unreadable one,
-    // any data after it proves that it was durable.
+    // Special case: the file's first record is unreadable. The writer syncs that record before it appends more, so any
+    // further data proves that the record was durable.
     const size_t last = bytes_.find_last_not_of('\0');
     if (offset_ == 0 && last != std::string_view::npos && last >= kMarkerRecordBytes) {
       return "it is followed by data that is written only after this record is durable";
@@ -211,8 +211,8 @@ class Reader {
     return std::nullopt;
   }
 
-  // Records the corrupt range at offset_ and skips to the next marker record, where parsing can safely resume.
-  // Returns false if no durable data is corrupt, or if it is unknown where the log continues.
+  // Skips the corrupt bytes at `offset_` and adds them to `corrupt_ranges`. Returns false if no durable data is
+  // corrupt, or if there is no later point at which parsing can resume.
   bool SkipCorruptRange() {
     const size_t last = bytes_.find_last_not_of('\0');
     const bool has_data = last != std::string_view::npos && last >= offset_;
@@ -257,7 +257,8 @@ class Reader {
   const OnCorruption on_corruption_;
   uint64_t offset_ = 0;  // all records before this offset were processed or skipped
   uint64_t records_ = 0;
-  // The current block of memory for commands. It must never be reallocated, because entries point into it.
+  // Buffer into which the commands of recovered entries are copied. The entries point into it, so it must never be
+  // reallocated.
   std::shared_ptr<std::string> chunk_;
   SegmentEnd found_;
 };

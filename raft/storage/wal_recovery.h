@@ -15,8 +15,8 @@
 
 namespace raftly::wal {
 
-// A part of a log file that was durable and is now unreadable. It begins at a corrupt record, and ends at the next
-// intact marker or at the end of the file.
+// A part of a log file that was durable and is now unreadable. It extends from a corrupt record to the point where
+// parsing can resume, or to the end of the file.
 struct CorruptRange {
   std::string path;
   uint64_t offset = 0;
@@ -41,23 +41,25 @@ struct WalContents {
 
   // The corrupt parts of the log; empty unless OnCorruption is kCollect.
   std::vector<CorruptRange> corrupt_ranges;
-  // Whether `entries` starts directly after `base`. If false, it holds only the entries after the last corrupt range.
+  // True if `entries` starts directly after `base`. False if recovery skipped a corrupt part of the log: `entries` then
+  // holds only the entries after the last such part.
   bool follows_base = true;
-  // The entries before the first corrupt range. Used only if follows_base is false.
+  // The intact entries that precede the first corrupt part of the log. Used only if `follows_base` is false.
   Entries entries_before;
-  // False if no record with the term and vote follows the last corrupt range. The node's latest vote may then be lost.
+  // Whether `hard_state` is known to be up to date. False if a corrupt part of the log may hide a newer term or vote.
   bool has_hard_state = true;
 
   LogPosition last() const { return entries.empty() ? base : entries.back().position(); }
-  // Detects a missing segment. `previous` is the entry that the next segment's header names as its predecessor. Returns
-  // true if the log read so far ends with that entry, or if corruption hides where it ends.
+  // Returns true if the log read so far ends at `previous`, or if corruption hides where it ends. Used to detect a
+  // missing log file: each file's header names the entry that precedes the file.
   bool MayEndAt(LogPosition previous) const { return (!follows_base && entries.empty()) || previous == last(); }
 };
 
 struct SegmentEnd {
   uint64_t end = 0;        // where the next record will be written
   uint64_t synced_to = 0;  // everything before this offset is known to have been synced
-  bool sealed = true;      // whether the last record is a marker, which proves that the earlier records were durable
+  // Whether the file needs no Wal::Seal(), which appends a record saying that the earlier records are durable.
+  bool sealed = true;
   std::optional<TornTail> torn_tail;
 };
 
@@ -69,8 +71,8 @@ std::optional<SegmentHeader> ReadSegmentHeader(std::string_view bytes);
 // may end with an interrupted write. `path` is used in error messages. Returns DataLoss if a durable record is corrupt,
 // or if a record has a valid checksum but invalid contents.
 //
-// With kCollect, corrupt records are skipped instead, provided that a later marker or segment shows where the log
-// continues.
+// With OnCorruption::kCollect, corrupt records are skipped instead, provided that parsing can resume later in this file
+// or in the next one.
 absl::StatusOr<SegmentEnd> Recover(std::string_view bytes, const std::string& path, const WalOptions& options,
                                    bool last, WalContents& contents, OnCorruption on_corruption = OnCorruption::kFail);
 

@@ -18,8 +18,8 @@ constexpr std::chrono::seconds kTimeout{10};
 constexpr std::chrono::milliseconds kPause{300};
 constexpr std::chrono::milliseconds kLongPause{3000};
 
-// Returns the JSON body of the join request. If an address has no host, the cluster uses the IP address from which the
-// request comes.
+// Returns the JSON body of the join request, which contains this node's gRPC and HTTP addresses. If an address has only
+// a port, the cluster fills in the IP address from which the request came.
 std::string BodyOf(const Options& options, const std::string& incarnation) {
   const Address& http = options.has_own_http_address ? options.http_peers.at(options.id) : options.http;
   Address grpc = options.grpc;

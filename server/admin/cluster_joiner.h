@@ -28,7 +28,7 @@ class ClusterJoiner {
   // `log` must outlive this object. Requires: options.join is set.
   ClusterJoiner(const Options& options, std::string incarnation, std::string token, Dependencies dependencies,
                 const Logger& log);
-  // Waits for a join request in progress, which can take seconds.
+  // If a join request is in flight, blocks until it ends. This can take seconds.
   ~ClusterJoiner() { Stop(); }
   void Stop() { loop_.Stop(); }
 

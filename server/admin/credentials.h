@@ -21,13 +21,14 @@ class TlsContext;
 
 class Credentials {
  public:
-  // Reads all files. `options` and `log` must outlive this object.
+  // Reads the certificate, key and token files named in `options`. `options` and `log` must outlive this object.
   Credentials(const Options& options, const Logger& log);
   ~Credentials();
 
-  // InvalidArgument if a file cannot be used. Then no other function of this object may be called.
+  // Returns InvalidArgument if the constructor could not load a certificate, key or token file. In that case, call no
+  // other method.
   const absl::Status& status() const { return status_; }
-  // TLS for gRPC between nodes; null: no TLS.
+  // Returns the TLS credentials for gRPC between nodes, or null if those connections are unencrypted.
   const std::shared_ptr<PeerCredentials>& peers() const { return peers_; }
 
   // TLS for the connections of clients; null: plain HTTP.
@@ -36,13 +37,13 @@ class Credentials {
   // from any thread.
   std::shared_ptr<const TlsMaterial> peer_http_tls() const;
 
-  // The tokens and their roles; null: every client may do everything.
+  // Returns the access tokens and their roles, or null if authentication is off.
   std::shared_ptr<const TokenTable> tokens() const { return tokens_; }
 
-  // Starts to watch the files for changes. Call once. `on_tokens` receives the new tokens whenever they have changed,
-  // on the thread that watches the files.
+  // Starts a thread that reloads the certificate, key and token files when they change. That thread passes changed
+  // tokens to `on_tokens`. Call once.
   void Watch(std::function<void(std::shared_ptr<const TokenTable>)> on_tokens);
-  // Reads all files again now. Callable from any thread, after Watch.
+  // Reloads the certificate, key and token files now. Callable from any thread, once Watch() has been called.
   void Reload();
   // Stops watching the files. Idempotent.
   void Stop();
@@ -58,10 +59,10 @@ class Credentials {
   const Options& options_;
   const Logger& log_;
   absl::Status status_;
-  // Contents of the -tls-* files. Once Watch has been called, only the file-watching thread uses this field.
+  // The certificates and key loaded from the -tls-* files. After Watch(), only the file-watching thread uses them.
   TlsMaterial peer_material_;
   std::shared_ptr<PeerCredentials> peers_;
-  // Contents of the -http-tls-* files. Once Watch has been called, only the file-watching thread uses this field.
+  // The certificates and key loaded from the -http-tls-* files. After Watch(), only the file-watching thread uses them.
   TlsMaterial http_material_;
   std::unique_ptr<TlsContext> http_;
   mutable Mutex mutex_;

@@ -10,8 +10,8 @@ namespace raftly {
 namespace {
 
 constexpr const char* kLostLog = "there is an identity file but no log: its votes and entries are lost";
-// The hint that -inspect and -recover print for unusable data. Only the server can print the exact repair commands,
-// because these tools do not know the node's addresses.
+// -inspect and -recover print this hint if the data is unusable. They cannot print the repair commands themselves,
+// because those contain the node's addresses, which only the server's flags provide.
 constexpr const char* kSeeServer = "start raftly-server with this directory to see the commands that replace the data";
 
 std::string TextOrNone(const std::string& text) { return text.empty() ? "none" : text; }
@@ -78,7 +78,7 @@ class Recovery {
     absl::StatusOr<std::unique_ptr<FileLock>> lock = dependencies_.files.Lock(directory_ + "/raft.lock");
     if (!lock.ok()) return lock.status();
     lock_ = *std::move(lock);
-    // The first inspection ran without the lock, so a server may have changed the directory since. Inspect it again.
+    // Inspect the data directory again, because a server may have changed it before we took the lock.
     report = InspectDataDirectory(dependencies_.files, directory_);
     if (!report.ok()) return report.status();
     report_ = *std::move(report);
@@ -92,7 +92,8 @@ class Recovery {
     return yes;
   }
 
-  // Returns why the identity file must be replaced, or nullopt if it is correct.
+  // The identity file records which node and cluster own the data directory. Returns why that file must be replaced, or
+  // nullopt if there is no need.
   std::optional<std::string> ReasonForNewIdentity() const {
     if (!report_.identity_status.ok()) return std::string(report_.identity_status.message());
     if (!report_.identity) return std::nullopt;
@@ -106,8 +107,8 @@ class Recovery {
     return std::nullopt;
   }
 
-  // Returns the incarnation (the id of a data directory) for the new identity file of `node`. Reuses the one in the
-  // cluster configuration, because peers accept no other. Generates a new one if the configuration has none.
+  // Chooses the id ("incarnation") for the repaired data directory of `node`. If the member list in the log records
+  // such an id for `node`, reuses it, because peers would reject a different one. Otherwise generates a new id.
   std::string IncarnationOf(const NodeId& node) const {
     if (report_.members_in_log) {
       const auto known = report_.members_in_log->nodes.find(node);

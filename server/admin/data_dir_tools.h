@@ -1,5 +1,5 @@
-// Implements raftly-server -inspect, which reports what a data directory contains, and -recover, which repairs its
-// identity file after asking the operator.
+// Implements two raftly-server commands. -inspect reports the contents of a data directory. -recover repairs the
+// directory's identity file, which records the node and the cluster that own the directory.
 #pragma once
 
 #include <functional>
@@ -27,9 +27,11 @@ struct RecoverDependencies {
   std::function<bool(const std::string& question)> confirm;
   std::function<std::string()> new_incarnation;
 };
-// Repairs the identity file of the data directory, after describing the change and asking the operator. `self` is the
-// node that should own the directory, or empty to keep the current owner. Returns FailedPrecondition if a server is
-// using the directory. Returns DataLoss, with advice in the message, if the log is corrupt or missing.
+// Repairs the file that records which node and cluster own `directory`. Asks the operator before changing it. `self` is
+// the node that should own the directory, or empty to keep the current owner.
+//
+// Returns FailedPrecondition if a server is using the directory. Returns DataLoss, with advice in the message, if the
+// log is corrupt or missing.
 absl::Status Recover(const RecoverDependencies& dependencies, const std::string& directory, const NodeId& self);
 
 }  // namespace raftly

@@ -44,7 +44,7 @@ class FileWatch {
     Files files;
     // Fingerprint (inode, size, modification time) of the files when they were last loaded.
     std::string read;
-    // Fingerprint of the files when they were last checked for changes.
+    // The files' inodes, sizes and modification times at the previous check. Shows whether they are still changing.
     std::string seen;
   };
 

@@ -1,5 +1,4 @@
-// Recognizes addresses of this machine and of this node, for example to catch a -peers flag that gives this node's own
-// address for a peer.
+// Recognizes addresses that refer to this machine or this node, for example to catch a node listed as its own peer.
 #pragma once
 
 #include <string>
@@ -11,8 +10,8 @@ namespace raftly {
 // True for "localhost", "::1" and 127.0.0.0/8.
 bool IsLoopback(const std::string& host);
 
-// Whether `peer` is the address that this node listens on. Host names are not resolved, so an alias of this machine
-// goes undetected until the node receives its own messages (raft/node/node_identity.h).
+// Whether `peer` refers to `listen`, the address that this node listens on. Does not resolve host names, so it does not
+// recognize a DNS alias of this machine.
 bool IsOwnAddress(const Address& listen, const Address& peer);
 
 }  // namespace raftly

@@ -66,8 +66,8 @@ int CheckHealthOf(const Options& options) {
   std::abort();
 }
 
-// Blocks the signals that Serve later receives with sigwait, and returns them. Call it before the first thread starts,
-// because each thread inherits the blocked signals.
+// Blocks SIGINT, SIGTERM and SIGHUP, so that Serve() can receive them with sigwait(), and returns that set. Call it
+// before starting any thread, because threads inherit the signal mask.
 sigset_t BlockSignals() {
   sigset_t stop;
   sigemptyset(&stop);
@@ -85,13 +85,13 @@ sigset_t BlockSignals() {
   return stop;
 }
 
-// Exits at once on a second signal, or if stopping takes too long, for example because the disk does not respond. No
-// acknowledged write is lost, because all of them are on disk.
+// During a graceful shutdown, forces an exit if another stop signal arrives or kStopTimeout passes, for example because
+// the disk hangs. This is safe, because every acknowledged write is already on disk.
 void ExitOnSecondSignal(sigset_t stop) {
   std::thread([stop] {
     const auto deadline = std::chrono::steady_clock::now() + kStopTimeout;
-    // Keep waiting after EINTR. It occurs without a stop signal, for example when a debugger attaches or the process is
-    // suspended.
+    // Retry sigtimedwait() after EINTR, which is no reason to exit: attaching a debugger or suspending the process can
+    // cause it.
     for (auto left = kStopTimeout; left.count() > 0;) {
       const timespec timeout{.tv_sec = left.count() / 1'000'000'000, .tv_nsec = left.count() % 1'000'000'000};
       if (sigtimedwait(&stop, nullptr, &timeout) != -1 || errno != EINTR) break;

@@ -21,8 +21,8 @@ class NodeEnvironment {
   // Called when a message names `node` as its sender, but the sender's certificate names another node.
   using OnPeerIdentityMismatch = std::function<void(const NodeId& node, const std::string& why)>;
 
-  // `credentials` encrypt the connections between nodes, and are null if TLS is off. `on_identity_mismatch` runs on the
-  // node's event loop.
+  // `credentials` encrypt the connections between nodes, and are null if TLS is off. `on_identity_mismatch` is called
+  // on the node's event loop when a message's sender id does not match the sender's certificate.
   NodeEnvironment(const Options& options, std::shared_ptr<PeerCredentials> credentials,
                   OnPeerIdentityMismatch on_identity_mismatch);
   ~NodeEnvironment() { Stop(); }

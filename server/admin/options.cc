@@ -246,7 +246,7 @@ absl::Status CheckRequired(const Options& options) {
   return absl::OkStatus();
 }
 
-// The TLS files in `files` only work together. Returns an error if the flags set some of them but not all.
+// Returns an error if the flags set some of `files` but not all, for example a TLS certificate without its key.
 absl::Status CheckTls(const std::vector<TlsFile>& files) {
   const TlsFile* configured = nullptr;
   const TlsFile* missing = nullptr;

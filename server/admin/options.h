@@ -47,7 +47,8 @@ struct Options {
   int watch_cache_mib = 32;
   uint64_t idempotency_keys = 100'000;
   uint64_t idempotency_minutes = 60;
-  // Limit for sending a snapshot to a peer, in MiB/s. With 0, a default limit applies, but only while clients write.
+  // Rate limit for sending a snapshot to a peer, in MiB/s. 0 means 32 MiB/s while clients are writing, and no limit at
+  // other times.
   int snapshot_rate_mib = 0;
   LogLevel log_level = LogLevel::kInfo;
   bool chaos = true;

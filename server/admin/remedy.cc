@@ -24,7 +24,7 @@ std::string StartWithoutCluster(const std::vector<std::string>& arguments) {
   const std::set<std::string> cluster_flags = {"peers", "http-peers", "join", "join-token-file", "restore"};
   std::string command = "raftly-server";
   for (size_t i = 0; i < arguments.size(); ++i) {
-    // Only words that begin with a dash are flags. Other words are values, even if they equal the name of a flag.
+    // The flag without its leading dashes. Stays empty if this argument is a value, such as "peers" in "-id peers".
     std::string name;
     if (arguments[i].starts_with('-')) name = arguments[i].substr(arguments[i].starts_with("--") ? 2 : 1);
     const size_t equals = name.find('=');
@@ -71,8 +71,8 @@ std::string RemedyFor(const absl::Status& why, FileSystem& files, const Options&
   const std::string restore = absl::StrCat("  ", start, " -restore BACKUP\n");
   std::string text = absl::StrCat("Move the damaged data away:\n  mv ", Quoted(options.data_dir), " ",
                                   Quoted(options.data_dir + ".damaged"), "\n");
-  // Print both remedies, because we cannot tell whether the cluster has other members. The flags do not show it: any
-  // member can restart without -peers and -join.
+  // The right repair depends on whether the cluster has other members, so describe both cases. We cannot tell from the
+  // flags, because any member may be restarted without -peers and -join.
   return absl::StrCat(
       text, "Then, if there are other members and a majority of the voters is running, replace this one:\n",
       ReplaceCommands(options, start),

@@ -11,7 +11,7 @@
 namespace raftly {
 
 // If `why` is DataLoss, returns repair instructions with shell commands. Otherwise returns an empty string. `arguments`
-// is this server's command line. In the result, words such as BACKUP are placeholders for the operator.
+// is this server's command line. The operator must fill in upper-case placeholders in the commands, such as BACKUP.
 std::string RemedyFor(const absl::Status& why, FileSystem& files, const Options& options,
                       const std::vector<std::string>& arguments);
 

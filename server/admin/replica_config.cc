@@ -8,8 +8,8 @@
 namespace raftly {
 namespace {
 
-// Returns the members and addresses that the flags name. If -grpc-addr has no host, this node's gRPC address gets the
-// host of its HTTP address.
+// Returns the initial members and their addresses, as given by the flags. If -grpc-addr is only a port, such as
+// ":7001", the host is taken from this node's HTTP address.
 std::map<NodeId, Member> FirstMembers(const Options& options) {
   std::map<NodeId, Member> members;
   if (options.join) return members;
@@ -39,8 +39,8 @@ NodeConfig MakeNodeConfig(const Options& options) {
   config.snapshots.log_bytes = Mebibytes(options.snapshot_log_mib);
   config.snapshots.keep_bytes = Mebibytes(options.keep_log_mib);
   config.core.limits.snapshot_rate = Mebibytes(options.snapshot_rate_mib);
-  // Keep the log's segment files small compared with the log size that triggers a snapshot. Compaction deletes only
-  // whole files, so large ones would delay freeing disk space.
+  // Split the log into several files between two snapshots. Compaction deletes only whole files, so large files would
+  // delay freeing disk space.
   if (options.snapshot_log_mib > 0) {
     config.wal.segment_bytes = std::clamp(config.snapshots.log_bytes / 4, Mebibytes(1), config.wal.segment_bytes);
   }

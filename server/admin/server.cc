@@ -133,7 +133,7 @@ class Server::Impl {
   Time Now() { return environment_.loop().Now(); }
   NodeStatus status() { return replica_.node().status(); }
 
-  // Waits until the leader changes, but at most 5 ms.
+  // Sleeps for 5 ms between two checks of a polling loop. Wakes early if the leader changes.
   void Pause() { replica_.leaders().Await(replica_.leaders().view().version, Now() + milliseconds(5)); }
 
   absl::Status ReadJoinToken() {
@@ -146,8 +146,8 @@ class Server::Impl {
         absl::StrCat("flag -join-token-file: \"", options_.join_token.path, "\": the file is empty"));
   }
 
-  // After a restart, waits for a leader before accepting clients, so that clients use other nodes meanwhile. Gives up
-  // after kStartupLeaderTimeout, because operators need to see the status even without a leader.
+  // Delays serving HTTP until a restarted node knows a leader, so that clients use other nodes meanwhile. The delay is
+  // at most kStartupLeaderTimeout, because operators need this node's status even if there is no leader.
   void AwaitLeader() {
     const auto can_answer = [this] {
       const NodeStatus now = status();
@@ -171,8 +171,8 @@ class Server::Impl {
         log_);
   }
 
-  // Returns true if this node knows a leader and is in the member list with its current data directory. Without a
-  // leader, the list cannot be trusted: the node may have been removed without learning of it.
+  // Whether the member list contains this node with the id of its current data directory (`incarnation`). Returns false
+  // while no leader is known, because the node may have been removed without learning of it.
   bool IsMember() {
     const NodeStatus now = status();
     if (now.leader.empty()) return false;
@@ -192,8 +192,9 @@ class Server::Impl {
     return leader.ok();
   }
 
-  // Waits until this node has answered the commands that followers forwarded to it. Even if none is pending, waits for
-  // kForwardedGracePeriod, because followers keep sending commands here until they hear of the new leader.
+  // After a leadership transfer, waits until this node has answered the commands that followers forwarded to it.
+  // Followers keep forwarding until they hear of the new leader, so the wait lasts at least kForwardedGracePeriod,
+  // unless `deadline` comes first.
   void AwaitForwarded(Time deadline) {
     const Time earliest = Now() + kForwardedGracePeriod;
     while (Now() < deadline && (Now() < earliest || status().open_proposals > 0)) Pause();

@@ -54,7 +54,8 @@ struct ApiConfig {
 
 class Api {
  public:
-  // All referenced objects must outlive this one. `rules` are the faults that `network` injects.
+  // Arguments passed by reference must outlive this object. `rules` lists the faults, such as message loss, that
+  // `network` injects into the traffic between nodes.
   Api(ApiConfig config, KvReplica& replica, const Environment& environment, NetworkRules& rules,
       const NetworkProxy& network);
 
@@ -69,11 +70,11 @@ class Api {
   // Starts the thread that polls the nodes and feeds the clients' event streams. Call once, after the replica has
   // started.
   void Start() { watcher_.Start(); }
-  // Step 1 of 3 to stop the API: ends the event streams.
+  // Ends the clients' /api/events streams. To shut the API down, call EndStreams(), then CancelCalls(), then Stop().
   void EndStreams() { events_.Stop(); }
-  // Step 2 of 3 to stop the API: cancels the requests to other nodes.
+  // Cancels the HTTP requests to other nodes. Call it during shutdown, after EndStreams().
   void CancelCalls() { peers_.Stop(); }
-  // Step 3 of 3 to stop the API: joins its threads. Requires: the HTTP server has stopped.
+  // Joins the API's threads. Call it after CancelCalls(), once the HTTP server has stopped.
   void Stop();
 
  private:

@@ -52,7 +52,7 @@ std::string PathOf(std::string_view name) {
 void Register(Router& router, const Asset& asset, const std::string& path) {
   const HttpHandler serve = NonBlocking([&asset](const HttpRequest&) { return Serve(asset); });
   router.Add("GET", path, serve);
-  // Every path /lab/NAME serves the lab's page. The page reads NAME from the URL to select the incident to show.
+  // Serve the failure lab's page for every path /lab/NAME as well. The page then shows the failure scenario NAME.
   if (path == "/lab") router.Add("GET", "/lab/", serve);
 }
 

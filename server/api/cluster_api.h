@@ -1,4 +1,4 @@
-// /api/cluster and /api/cluster/log: the combined responses of all nodes, available from any of them.
+// /api/cluster returns the status of all nodes, and /api/cluster/log their latest log entries. Any node can answer.
 #pragma once
 
 #include "server/api/cluster/fan_out.h"

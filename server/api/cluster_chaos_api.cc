@@ -77,7 +77,8 @@ HttpResponse ClusterChaosApi::Partition(const HttpRequest& request) {
   return Install("partition", {a, b}, {cut(a, b), cut(b, a)});
 }
 
-// Installs the rules on the given node only. With rules on both ends of a link, messages would be delayed twice.
+// Delays all messages to and from one node. Only that node applies the delay: if its peers did too, each message would
+// be delayed twice.
 HttpResponse ClusterChaosApi::Delay(const HttpRequest& request) {
   JsonDocument body(request.body);
   const NodeId node = ReadNode(body.object(), "node", fan_out_.nodes());

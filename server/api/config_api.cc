@@ -32,7 +32,7 @@ void ConfigApi::Register(Router& router) {
 absl::StatusOr<Timings> ConfigApi::Parse(const std::string& body, Timings current) {
   JsonDocument document(body);
   const JsonObject object = document.object();
-  // An absent value or 0 leaves the timing unchanged.
+  // Reads the JSON field `name` into `timing`. Leaves `timing` unchanged if the field is absent or 0.
   const auto take = [&object](const char* name, int64_t low, int64_t high, Duration& timing) {
     if (object.Get<int64_t>(name, 0) != 0) timing = milliseconds(object.GetInRange<int64_t>(name, low, high));
   };
@@ -71,8 +71,8 @@ HttpResponse ConfigApi::ChangeAll(const HttpRequest& request) {
     MutexLock lock(mutex_);
     own = timings_;
   }
-  // Reject the whole request if the new timings are invalid for this node. If only another node rejects them, the
-  // request succeeds, and the response lists the error for that node.
+  // Validate the new timings on this node before sending them to all nodes. Another node may still reject them. Its
+  // error then appears in the response, but does not fail the request.
   const auto timings = Parse(request.body, own);
   if (!timings.ok()) return BadRequest(timings.status());
   HttpRequest change{.method = "POST", .target = "/api/config"};

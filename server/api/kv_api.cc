@@ -109,7 +109,8 @@ void KvApi::Handle(const HttpRequest& request, HttpResponder reply) {
   if (!parsed.ok()) return reply(ToHttpResponse(parsed.status()));
   const auto kv_request = std::make_shared<KvRequest>(*std::move(parsed));
   const Time deadline = DeadlineOf(request);
-  // Run normally blocks. After the deadline it returns an error at once, so it is safe to call on this I/O thread.
+  // If the deadline has already passed, let Run() build the error response. It does not block in that case, so it is
+  // safe to call on this I/O thread.
   if (service_.Now() >= deadline) return reply(Run(request, *kv_request));
   if (kv_request->kind == KvRequest::Kind::kReadStale) {
     return reply(

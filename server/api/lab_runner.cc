@@ -25,8 +25,8 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
-// The server kills raftly-lab after this time. kLabSeconds is the limit that raftly-lab enforces on itself; the extra 2
-// s allow for waiting for a CPU.
+// The server kills the raftly-lab process after this time. The process should stop by itself after kLabSeconds. Two
+// extra seconds allow for a busy machine.
 constexpr auto kLabTimeout = std::chrono::seconds(kLabSeconds + 2);
 constexpr size_t kMaxOutputBytes = size_t{80} << 20;
 constexpr int kRejected = 2, kOutOfMemory = 3;  // exit codes of raftly-lab

@@ -4,8 +4,7 @@
 //   LabRunner lab(LabProgram());
 //   auto output = lab.Run({"run", "-"}, experiment);   // "-": read the input
 //
-// The program limits its own time and memory (raftly-lab --seconds, --mib). If it exceeds the time limit anyway, it is
-// killed.
+// raftly-lab limits its own time and memory. As a fallback, LabRunner kills it if it runs too long.
 #pragma once
 
 #include <atomic>
@@ -28,10 +27,12 @@ class LabRunner {
  public:
   explicit LabRunner(std::string program) : program_(std::move(program)) {}
 
-  // Runs raftly-lab with `input` on its standard input, blocks until it ends, and returns its output. An experiment
-  // that finds a safety violation is not an error. Returns InvalidArgument if the input is invalid, ResourceExhausted
-  // if too many experiments are running, DeadlineExceeded if this one needs too much time, memory or output, and
-  // Unimplemented if raftly-lab is not installed.
+  // Runs the simulator raftly-lab with `input` on its standard input, waits for it to end, and returns its output. A
+  // simulation that finds a safety violation still counts as a successful run. Errors:
+  //   InvalidArgument: the input is invalid.
+  //   ResourceExhausted: too many simulations are running.
+  //   DeadlineExceeded: the simulation exceeded its limit on time, memory or output.
+  //   Unimplemented: raftly-lab is not installed.
   absl::StatusOr<std::string> Run(const std::vector<std::string>& arguments, const std::string& input);
 
  private:

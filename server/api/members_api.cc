@@ -114,8 +114,9 @@ absl::StatusOr<MembershipRequest> ParseMembershipRequest(const HttpRequest& requ
   return change;
 }
 
-// Rebuilds the request body from `change`, in which an address like ":8001" has been completed with the client's IP
-// address. Do this before forwarding the request, because the leader cannot see the original client's address.
+// Prepares a request for forwarding to the leader, by rebuilding its body from `change`. The original body may have an
+// address without a host, such as ":8001", which refers to the client's IP address. The leader cannot see that IP
+// address, but `change` already includes it.
 HttpRequest WithAddresses(HttpRequest request, const MembershipRequest& change) {
   request.body = absl::StrCat("{\"id\":", JsonString(change.id), ",\"grpc\":", JsonString(change.member.peer_address),
                               ",\"http\":", JsonString(change.member.client_address),
@@ -125,7 +126,8 @@ HttpRequest WithAddresses(HttpRequest request, const MembershipRequest& change) 
   return request;
 }
 
-// Splits the path after kBase, such as "node4" or "node4/replace", into the decoded node id and the action.
+// Splits a path such as "/api/cluster/members/node4/replace" into the percent-decoded node id ("node4") and the rest
+// ("replace"). The rest may be empty.
 absl::StatusOr<std::pair<NodeId, std::string>> PathOf(const HttpRequest& request) {
   const std::string_view rest = request.path().substr(kBase.size() + 1);
   const size_t slash = std::min(rest.find('/'), rest.size());
@@ -140,9 +142,9 @@ HttpResponse NoSuchPath(const HttpRequest& request) {
 
 // ---- Checks and errors ----------------------------------------------------------------------------------------------
 
-// Checks that this leader can reach a majority of the voters in `next`, the proposed membership. Returns Aborted, so
-// that the caller retries, if the answer depends on voters whose first reply is still pending. Returns OutOfRange if no
-// majority is reachable.
+// Checks that this leader can reach a majority of the voters in `next`, the proposed membership. Returns OutOfRange if
+// it cannot. Returns Aborted if it is too early to tell, because some voters have yet to send their first reply. The
+// caller should then retry.
 absl::Status CheckMajorityReachable(const Members& next, const NodeStatus& status) {
   const auto majority = [&](const auto& counts) {
     return HasQuorum(Configuration{.voters = next.configuration.voters}, [&](const NodeId& node) {
@@ -223,8 +225,8 @@ HttpResponse MembersApi::ReplaceOrPromote(const HttpRequest& request) const {
   if (!change.ok()) return BadRequest(change.status());
   return Change(WithAddresses(request, *change), change->force, [this, id = id, change = *change](const Members& now) {
     Member member = change.member;
-    // Replacing the leader with itself is a way to change its addresses. The leader keeps its data directory, so it
-    // must also keep its `incarnation`, which identifies that directory.
+    // An operator can change the leader's addresses by replacing the leader with a member of the same id. The leader's
+    // data directory stays the same, so keep `incarnation`, which is the id of that directory.
     if (const NodeStatus status = dependencies_.status(); id == change.id && id == status.id) {
       member.incarnation = status.incarnation;
     }

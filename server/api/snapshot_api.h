@@ -11,7 +11,7 @@
 
 namespace raftly {
 
-// The node operations that SnapshotApi needs, which tests can replace. They may block and must be thread-safe.
+// Gives SnapshotApi access to the Raft node, or to a fake in tests. The functions may block and must be thread-safe.
 struct SnapshotApiDependencies {
   NodeId self;
   KvService& service;

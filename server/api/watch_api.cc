@@ -15,11 +15,12 @@
 namespace raftly {
 namespace {
 
-// A watch that has sent nothing for this long sends its current position as an event id. This stops proxies from
-// closing the connection. It also keeps a reconnecting client from asking for old changes that were already evicted.
+// After this long without output, a watch sends a keep-alive event, so that proxies do not close the connection. The
+// event also tells the client where to resume after a reconnect.
 constexpr std::chrono::seconds kWatchKeepAlive{15};
 
-// Wakes a stream when watched keys have changed. Does nothing before the stream begins and after it is destroyed.
+// Tells a watching client's HTTP connection that there are new key changes to send. Wake() does nothing before
+// Attach(), or once the connection has been destroyed.
 class StreamWaker {
  public:
   void Attach(std::weak_ptr<ResponseSink> sink) {
@@ -51,8 +52,8 @@ class WatchStream : public ResponseStream {
     const bool first = last_written_ == Time();
     if (first) out = "retry: 1000\n";
     if (first || now >= next_wakeup()) {
-      // At the start and as a keep-alive, tell the client where to resume if it has to reconnect. The event has only an
-      // id and no data, so the client does not report it as a change.
+      // Tell the client where to resume if it has to reconnect. This is sent when the watch starts, and again whenever
+      // it has been idle for a while. The event has no data, so clients do not mistake it for a key change.
       absl::StrAppend(&out, "id: ", ToEventId(watcher_->position()), "\n\n");
       last_written_ = now;
       return ReadResult::kData;

@@ -6,7 +6,8 @@
 
 namespace raftly {
 
-// `hub` must outlive the router. Streams end when `hub` is stopped.
+// Adds /api/watch to `router`. `hub` supplies the key changes and must outlive `router`. Stopping `hub` ends all
+// watches.
 void RegisterWatchApi(Router& router, WatchHub& hub);
 
 }  // namespace raftly

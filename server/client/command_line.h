@@ -56,8 +56,8 @@ struct ClientCommand {
   std::optional<uint64_t> from = {};
   std::string last_id = {};
 
-  // The node that a `member` command acts on, or the transfer target of the `leader` command. If the transfer target is
-  // empty, the current leader chooses one.
+  // For `member` commands: the id of the node to act on. For the `leader` command: the id of the new leader, or empty
+  // to let the current leader choose.
   std::string member = {};
   std::string replacement = {};  // id of the node that replaces `member`
   std::string grpc = {};         // gRPC address of the new member

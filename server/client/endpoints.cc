@@ -63,8 +63,8 @@ void SleepUntil(Clock::time_point time, const std::stop_token& stop) {
   never.wait_until(lock, stop, time, [] { return false; });
 }
 
-// Whether the HTTP status says nothing about earlier attempts of the same write. The server sends these statuses
-// without checking the idempotency key, so the write may already have been executed.
+// If a retried write gets one of these HTTP statuses, an earlier attempt may still have succeeded. The server sends
+// them without checking whether it has already executed the write.
 bool RejectsOnlyThisAttempt(int status) { return status == 401 || status == 403 || status == 408 || status == 507; }
 
 absl::Status NotDone(const std::string& why) { return absl::UnavailableError(why); }
@@ -147,9 +147,9 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
         if (request.idempotency_key.empty()) return Unknown(why);
         break;
       case Verdict::kUnsupported:
-        // Keep retrying if an earlier attempt may have been executed. Reporting "unsupported" would imply that the
-        // write had no effect, and resending it without the idempotency key could execute it twice. This server may
-        // simply not know yet that the cluster supports the request.
+        // If an earlier attempt may have executed the write, keep retrying it unchanged to learn the outcome. Returning
+        // "unsupported" would wrongly promise that the write had no effect. Dropping the idempotency key could execute
+        // it twice.
         if (unknown) break;
         if (request.key_optional && !request.idempotency_key.empty()) {
           request.idempotency_key.clear();
@@ -209,7 +209,8 @@ void Endpoints::ReportFailure(size_t index, Clock::duration backoff) {
   state.idle.clear();
   if (preferred_ == index) preferred_ = (index + 1) % size();
   const Clock::time_point now = Clock::now();
-  // Concurrent requests often fail for the same reason. So a failure does not extend a backoff that is already running.
+  // If the endpoint is already in backoff, do not count this failure. One outage can fail many concurrent requests, and
+  // should double the backoff only once.
   if (state.ready > now) return;
   const auto full_backoff =
       std::min<Clock::duration>(kInitialBackoff * (1 << std::min(state.failures, kMaxDoublings)), kMaxBackoff);
@@ -250,7 +251,7 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
       attempt.verdict = Verdict::kUnsupported;
       break;
     case 500:
-    case 502:  // Bad Gateway: a proxy may have delivered the request before it failed
+    case 502:  // Bad Gateway comes from a proxy; the server behind it may have executed the request
     case 504:
       attempt.verdict = Verdict::kUnknown;
       break;
@@ -263,7 +264,8 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
 std::unique_ptr<httplib::Client> Endpoints::Connect(size_t index) const {
   const Endpoint& endpoint = at(index);
   auto created = NewHttpClient(endpoint.address, endpoint.tls ? &trust_ : nullptr);
-  auto client = *std::move(created);  // cannot fail, because the certificates were checked when they were read
+  // No error check is needed: NewHttpClient() fails only on invalid certificates, and `trust_` was already validated.
+  auto client = *std::move(created);
   client->set_keep_alive(true);
   client->set_tcp_nodelay(true);
   client->set_url_encode(false);  // the request targets are already encoded

@@ -49,7 +49,7 @@ struct Request {
   std::string body = {};  // JSON
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string idempotency_key = {};  // value of the Idempotency-Key header; empty to omit the header
-  // Whether the request may be resent without its Idempotency-Key if the cluster does not support that header.
+  // If true and the cluster does not support the Idempotency-Key header, the request may be resent without it.
   bool key_optional = false;
   // Set for writes without an idempotency key. Such a request is not retried once a server may have executed it.
   bool at_most_once = false;

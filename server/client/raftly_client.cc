@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::chrono::seconds kStatusTimeout{5};
 
-// Returns 128 random bits from the operating system, in hex. A pseudo-random generator with a 32-bit seed could give
-// two clients the same key.
+// Returns 128 random bits in hex. They come from the operating system, because with a pseudo-random generator, two
+// clients with the same seed would produce the same idempotency keys.
 std::string NewIdempotencyKey() {
   std::random_device device;
   std::string key;
@@ -40,8 +40,8 @@ absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const Wr
                                  std::chrono::milliseconds deadline) {
   if (request.target == "/keys/") return absl::InvalidArgumentError("the key is empty");
   request.idempotency_key = options.idempotency_key.empty() ? NewIdempotencyKey() : options.idempotency_key;
-  // Never omit an idempotency key that the caller supplied. The caller may be retrying an earlier write, which could
-  // then be executed twice.
+  // If the caller supplied the idempotency key, always send it. This call may be a retry of an earlier write, and
+  // without the key the cluster could execute that write twice.
   if (!options.idempotency_key.empty()) request.key_optional = false;
   auto answer = endpoints.SendInPlace(request, Clock::now() + deadline);
   if (!answer.ok()) return AttachIdempotencyKey(answer.status(), request.idempotency_key);

@@ -12,14 +12,15 @@
 //   const auto result = (*client)->Put("colour", "red", {.if_version = *version});
 //   if (const auto other = rc::ConflictingVersion(result.status())) std::cout << "the version is now " << *other;
 //
-// Every write carries a random 128-bit Idempotency-Key. The cluster remembers the response for each key, and returns it
-// again for a retry. So if a request gets no response, the client can safely resend it to the next node until the
-// call's deadline. By default, the cluster remembers the last 100,000 keys for up to an hour, so choose a much shorter
-// deadline.
+// Every write carries a random 128-bit id in its Idempotency-Key header. If the cluster sees an id again, it returns
+// the original response instead of repeating the write. So the client can safely resend an unanswered write to another
+// node until the call's deadline. By default, the cluster remembers the last 100,000 ids for up to an hour, so keep the
+// deadline far below an hour.
 //
-// All nodes in `endpoints` must support Idempotency-Key. If another member of the cluster does not (status 501), the
-// client sends unconditional puts and deletes without a key, and never retries one that may have been executed.
-// It never omits a key that the caller has chosen.
+// Older server versions do not support Idempotency-Key, and must not be listed in `endpoints`. While such a server is a
+// member, the cluster rejects the header with status 501. The client then resends unconditional puts and deletes
+// without the header, unless the caller chose the id. A write without the header is never retried once it may have been
+// executed.
 //
 // Errors, as absl::StatusCode:
 //   kUnavailable        no node executed the request before the deadline; it certainly had no effect
@@ -60,7 +61,7 @@ struct ClientOptions {
   std::string token = {};  // authentication token; leave it empty to send no token
   // For https endpoints: a PEM file with certificate authorities to trust in addition to those of the operating system.
   std::string ca_certificates = {};
-  // Time limit for a call, including retries. Allow for a server taking up to five seconds to answer one attempt.
+  // Time limit for a call, including retries. A single attempt can take about five seconds.
   std::chrono::milliseconds deadline{10'000};
 };
 
@@ -185,7 +186,7 @@ class Client {
   // Returns
   // - Ok when `on_change` returns false,
   // - Cancelled when `stop` is used,
-  // - Unavailable when no endpoint has responded for the length of the deadline,
+  // - Unavailable when no endpoint could serve the watch for as long as ClientOptions::deadline,
   // - OutOfRange when no endpoint stores the requested changes any more; the error names the oldest index available.
   //
   // To keep an up-to-date copy of all keys, read them with List, and then watch from the first page's Page::index + 1.

@@ -10,7 +10,7 @@
 namespace raftly::client {
 
 struct StreamEvent {
-  std::string name = {};  // the "event:" field, such as "gone"; empty in events that report a changed key
+  std::string name = {};  // the event type, from the "event:" field; empty for ordinary key changes
   std::string id = {};
   std::string data = {};
 };

@@ -71,7 +71,7 @@ class Stream {
       received_changes_ = true;
       finished_ = !on_change_(*change);
     }
-    // Remember where to resume. The server also sends events without data, only to advance this position.
+    // Remember where to resume after a reconnect, even if this event carries no change.
     if (!event.id.empty()) last_id_ = event.id;
     return absl::OkStatus();
   }

@@ -46,7 +46,7 @@ std::string ClientSocket::Address() const {
     return text;
   }
   const in6_addr& ipv6 = reinterpret_cast<const sockaddr_in6&>(address).sin6_addr;
-  // A socket for both IPv4 and IPv6 reports an IPv4 client with an address such as ::ffff:10.0.0.1.
+  // On an IPv6 socket, an IPv4 client has an address such as ::ffff:10.0.0.1. Return only the IPv4 part.
   if (IN6_IS_ADDR_V4MAPPED(&ipv6)) {
     inet_ntop(AF_INET, &ipv6.s6_addr[12], text, sizeof text);
   } else {

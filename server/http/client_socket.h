@@ -1,9 +1,8 @@
 // The socket of one client. No function blocks: an operation that cannot continue returns kWouldBlock, and the caller
-// repeats it after the poller's next event.
+// retries it when epoll reports an event for the socket.
 //
-// A protocol layer between HTTP and the socket, such as TLS, derives from this class and overrides Receive, Send and
-// ShutdownWrite. Such a layer may have to write before it can read, or the other way round. So after any event the
-// caller retries both.
+// A subclass adds TLS by overriding Receive(), Send() and ShutdownWrite(). With TLS, receiving may require a write to
+// the socket, and sending may require a read. So the caller must retry on every event, whether readable or writable.
 #pragma once
 
 #include <cstddef>

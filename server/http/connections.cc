@@ -141,8 +141,8 @@ void Connections::Clear() {
     all.swap(all_);
     busy_ = 0;
   }
-  // Destroy the response streams now, so that no stream outlives its data source. The connections themselves may live a
-  // little longer, because another thread may still hold one, for example in ResponseSink::Wake.
+  // Release the streamed responses explicitly, because the objects that they read from may be destroyed soon. Leaving
+  // this to a connection's destructor could be too late: another thread may still hold a shared_ptr to the connection.
   for (auto& [fd, state] : all) state.connection->DropStream();
 }
 

@@ -23,14 +23,14 @@ class Connections {
     kHandshake,
     // Waiting for the client to send a request or to disconnect. A timeout closes the connection.
     kRequest,
-    // Waiting for a handler's response, or for more data from a response stream. On a timeout, the connection stays
-    // open and calls ResponseStream::Next again.
+    // Waiting for the application to produce a response, or the next chunk of a streamed one. A timeout does not close
+    // the connection; it only makes the connection ask the stream for data again.
     kResponse,
     // Waiting for the client to read more of the response. A timeout disconnects the client.
     kClientRead,
   };
 
-  // Adds a connection. Until Set is called, it is not treated as idle. Returns false if the server is stopping.
+  // Adds a connection. It counts as busy until Set() changes its state. Returns false if the server is stopping.
   bool Add(int fd, std::shared_ptr<HttpConnection> connection);
   void Remove(int fd);
   size_t size() const;
@@ -40,11 +40,11 @@ class Connections {
   void Set(int fd, WaitingFor waiting_for, Time since, Time until);
   // Whether the server closed the connection because it timed out or was evicted.
   bool WasClosedByServer(int fd) const;
-  // Closes the connection that has spent the longest time in the state `waiting_for`, if it entered that state before
-  // the time `before`. Returns false if there is no such connection.
+  // Closes the connection that has been in the state `waiting_for` the longest. Considers only connections whose wait
+  // began earlier than `before`. Returns whether one was closed.
   bool CloseLongestWaiting(WaitingFor waiting_for, Time before);
-  // Closes one connection that has been idle since before the time `before`. Picks the oldest unfinished TLS handshake,
-  // or else the connection that has waited longest for a request. Returns false if no connection qualifies.
+  // Closes one idle connection, preferably one that has not finished its TLS handshake. Considers only connections that
+  // became idle earlier than `before`. Returns whether one was closed.
   bool CloseIdle(Time before) {
     return CloseLongestWaiting(WaitingFor::kHandshake, before) || CloseLongestWaiting(WaitingFor::kRequest, before);
   }
@@ -61,7 +61,7 @@ class Connections {
   bool WaitUntilIdle(Time deadline) const;
   // Shuts down all connections, even those whose request has not been answered.
   void CloseAll();
-  // Removes all connections from the table. Requires: their pollers have stopped.
+  // Removes all connections. The event loops that serve them must have stopped.
   void Clear();
 
  private:
@@ -75,8 +75,8 @@ class Connections {
     bool busy() const { return waiting_for != WaitingFor::kRequest && waiting_for != WaitingFor::kHandshake; }
   };
 
-  // Shuts the socket down. The connection's poller notices that and removes the connection. If a request has already
-  // arrived on an idle connection, it is answered first.
+  // Starts closing a connection by calling shutdown() on its socket. The connection's event loop does the rest. If the
+  // connection was waiting for a request and one has just arrived, that request is still answered.
   static void End(int fd, State& state);
 
   mutable Mutex mutex_;

@@ -26,8 +26,8 @@ size_t DescriptorsForConnections(size_t spare) {
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return kMinDescriptors;
   const size_t all =
       limit.rlim_cur == RLIM_INFINITY ? kMaxDescriptors : std::min<size_t>(limit.rlim_cur, kMaxDescriptors);
-  // Set descriptors aside for Raft's log, snapshots and peer connections. These get at most half of the limit, so that
-  // a low limit still leaves some for clients.
+  // Reserve file descriptors for Raft's log, snapshots and peer connections. Raft gets at most half of all descriptors,
+  // so that some always remain for clients.
   const size_t reserved = std::min(kNodeDescriptors, all / 2) + spare;
   return all > reserved + kMinDescriptors ? all - reserved : kMinDescriptors;
 }

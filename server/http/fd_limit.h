@@ -9,8 +9,9 @@ namespace raftly {
 // a server. Ignores errors.
 void RaiseDescriptorLimit();
 
-// Returns how many file descriptors are available for client connections: at least 16 and fewer than 65,536. Starts
-// from the process's limit, subtracts a reserve for Raft's log, snapshots and peers, and then subtracts `spare`.
+// Returns how many file descriptors client connections may use. This is the process's limit, minus a reserve for Raft's
+// files and sockets, minus `spare` descriptors that the caller wants to keep free. The result is at least 16 and below
+// 65,536.
 size_t DescriptorsForConnections(size_t spare);
 
 }  // namespace raftly

@@ -22,8 +22,8 @@ constexpr int kMaxChunksPerTurn = 4;
 constexpr size_t kSmallRequestBytes = size_t{4} << 10;
 // A client that has read nothing for this long may be disconnected when the server's response buffers are full.
 constexpr std::chrono::milliseconds kStalledClientTimeout{1000};
-// After its last response, a connection reads and discards input for up to this long. Closing a socket with unread
-// input causes a TCP reset, which could make the client lose that response.
+// Before closing its socket, a connection reads and discards input for up to this long. Closing a socket with unread
+// input causes a TCP reset, which could make the client lose the last response.
 constexpr std::chrono::milliseconds kLinger{1000};
 // A closing connection discards at most this much input while it waits for the client to disconnect.
 constexpr size_t kMaxDiscardedBytes = size_t{16} << 20;
@@ -85,8 +85,8 @@ void HttpConnection::Read() {
     const auto [bytes, status] = socket_->Receive(buffer.data(), buffer.size());
     if (in_handshake_ && socket_->handshake_done()) OnHandshakeDone();
     if (status == ClientSocket::IoStatus::kClosed) return OnEnd();
-    // The poller reports a client's hang-up only once (edge-triggered epoll). So after a hang-up, keep reading until
-    // Receive returns kClosed instead of waiting for another event.
+    // If the client has hung up, keep reading until Receive() returns kClosed. We cannot wait for another epoll event,
+    // because a hang-up is reported only once.
     readable_ = status == ClientSocket::IoStatus::kReady || (hung_up_ && bytes > 0);
     if (bytes > 0 && !ProcessBytes({buffer.data(), bytes})) return;
   }
@@ -139,7 +139,7 @@ bool HttpConnection::OnPartialRequest() {
   return false;
 }
 
-// No more data will arrive: the client has closed its sending side, or this server has stopped reading.
+// Handles the end of the socket's input, whichever side shut it down. A partly received request gets an error response.
 void HttpConnection::OnEnd() {
   if (phase_ == Phase::kLingering || !request_started_) return Remove();
   readable_ = false;
@@ -244,9 +244,8 @@ void HttpConnection::Write() {
   Wake();
 }
 
-// Called when the server holds too much unsent response data. Pauses this connection's streamed response for up to
-// about a second. To free memory, also disconnects the client that has gone longest without reading, provided that it
-// has read nothing for kStalledClientTimeout.
+// Pauses this connection's streamed response for up to about a second, because the server's response buffers are full.
+// To free buffer space, also disconnects one client that has read nothing for kStalledClientTimeout, if there is any.
 void HttpConnection::WaitForBufferSpace() {
   const Time now = SteadyNow();
   shared_.connections.CloseLongestWaiting(WaitingFor::kClientRead, now - kStalledClientTimeout);
@@ -275,8 +274,8 @@ bool HttpConnection::Flush() {
   return true;
 }
 
-// Records how many response bytes are still buffered for this client. If the total for all clients exceeds
-// max_unsent_bytes, disconnects the client that has gone longest without reading.
+// Called when the socket cannot take the rest of a response. `progress` is true if it took some bytes. Counts the rest
+// toward the server-wide limit max_unsent_bytes. Above that limit, may disconnect the slowest client to free memory.
 void HttpConnection::NoteUnsent(bool progress) {
   const size_t total = Charge(shared_.unsent_bytes, unsent_bytes_, out_.size() - sent_);
   const bool first = !std::exchange(blocked_, true);

@@ -38,8 +38,8 @@ class HttpConnection : public Poller::EventHandler,
     std::atomic<size_t> unsent_bytes{0};            // response bytes that are buffered for slow clients
   };
 
-  // `poller` and `shared` must outlive the connection. Set `priority_only` if the server is at its connection limit.
-  // The connection then serves only requests that can be answered at once, such as health checks. All others get 503.
+  // `poller` and `shared` must outlive the connection. If `priority_only` is true, only quick requests such as health
+  // checks are served, and all others get 503. The server sets it for connections beyond its connection limit.
   HttpConnection(std::unique_ptr<ClientSocket> socket, bool priority_only, Poller& poller, ServerState& shared);
 
   int fd() const { return socket_->fd(); }
@@ -93,8 +93,8 @@ class HttpConnection : public Poller::EventHandler,
   Poller& poller_;
   ServerState& shared_;
 
-  // Only the poller's thread uses the following fields. Exception: a handler on another thread may read its request,
-  // which is stored in `reader_`.
+  // Only the event loop thread uses the following fields. Exception: a request handler on another thread may read
+  // `reader_.request()`.
   Phase phase_ = Phase::kReading;
   bool readable_ = false;  // the socket may have more data
   bool hung_up_ = false;   // the client has closed its sending side, or is gone

@@ -4,7 +4,7 @@
 //     node.Read([reply = std::move(reply)](Value value) mutable { reply([value] { return ToJson(value); }); });
 //   }
 //
-// The request stays valid until the response has been built, so a ResponseFactory may refer to it.
+// The HttpRequest stays valid until the response has been built, so a lambda passed to `reply` may refer to it.
 #pragma once
 
 #include <functional>
@@ -20,7 +20,7 @@ namespace raftly {
 // Builds a response. The HTTP server calls it on its own threads, so the Raft threads spend no time on formatting.
 using ResponseFactory = absl::AnyInvocable<HttpResponse()>;
 
-// Receives the response to one request, and passes it to the client or to a caller within this process. Thread-safe.
+// The destination of a handler's response: an HTTP connection, or a waiting caller in this process. Thread-safe.
 class ResponseSink {
  public:
   virtual ~ResponseSink() = default;
@@ -65,11 +65,11 @@ HttpHandler NonBlocking(SyncHttpHandler function);
 // Converts a function to a handler. The function may block, for example on the disk or on other nodes: it runs on a
 // worker thread.
 HttpHandler Blocking(SyncHttpHandler function);
-// Returns the identity of the client whose request this thread is handling, so that requests to other nodes can be sent
-// on its behalf. Returns null if the client is unidentified, or outside a handler created with Blocking().
+// Returns the sender of the request that this thread is handling. Used to contact other nodes on the sender's behalf.
+// Works only inside a handler created with Blocking(). Returns null elsewhere, or if the sender is unknown.
 std::shared_ptr<const Caller> CurrentCaller();
 
-// Runs the handler and waits for its response. Work that may block runs on the calling thread.
+// Runs the handler and waits for its response. Uses no worker thread: the response is built on the calling thread.
 HttpResponse Await(const HttpHandler& handler, const HttpRequest& request);
 
 }  // namespace raftly

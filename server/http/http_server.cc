@@ -26,8 +26,8 @@ constexpr milliseconds kMinIdleBeforeEviction{1000};
 constexpr int kNoDescriptorsPauseMs = 10;
 // How often a server with too many connections looks for idle ones to close.
 constexpr milliseconds kEvictionInterval{100};
-// How long idle connections stay open during a graceful shutdown. A request that arrives in this time is still
-// answered, with "Connection: close", so the client learns of the close without a failed request.
+// How long idle connections stay open during a graceful shutdown, in case a request is already on its way. Such a
+// request is still answered, with "Connection: close".
 constexpr milliseconds kDrainGracePeriod{100};
 
 size_t PollersFor(size_t configured) {
@@ -66,7 +66,8 @@ absl::Status HttpServer::Start() {
 void HttpServer::Accept() {
   while (true) {
     pollfd waiting{.fd = listen_fd_, .events = POLLIN, .revents = 0};
-    // WaitForCapacity may close an idle connection to make room, so call it only once a new client is connecting.
+    // Wait for a new client first. Otherwise WaitForCapacity() might close an idle connection to make room that nobody
+    // needs.
     poll(&waiting, 1, -1);
     const Capacity room = WaitForCapacity();
     if (room == Capacity::kNone) return;

@@ -7,10 +7,11 @@
 //   http.Drain(now + 2s);
 //   http.Stop();
 //
-// Every error response is JSON. A connection needs no thread while it waits for a client or for the node. Only handlers
-// that block occupy a thread, from a pool. If there are too many connections, the server closes idle ones to accept new
-// ones. If all are busy, new clients wait in the listen backlog. Requests that never block (health, status, metrics)
-// have reserved connections, so they are answered even then.
+// Every error response is JSON. Connections share a few event loop threads. Handlers that block run on a thread pool.
+//
+// At the connection limit, the server closes idle connections to accept new ones. If none is idle, new clients wait in
+// the listen backlog. A few extra connections are reserved for health, status and metrics requests, so that an
+// overloaded server can still be monitored.
 #pragma once
 
 #include <atomic>
@@ -35,9 +36,10 @@ class TlsContext;
 
 struct HttpServerConfig {
   Address listen;
-  HttpHeaders headers = {};   // added to every response that has no header of that name
+  HttpHeaders headers = {};   // default headers for all responses; a response's own headers override them
   TlsContext* tls = nullptr;  // must outlive the server; null means plain HTTP
-  // Maximum number of regular client connections. 0 means as many as the file descriptor limit allows.
+  // Maximum number of client connections, not counting `reserved_connections`. 0 means as many as the file descriptor
+  // limit allows.
   size_t max_connections = 0;
   // Number of extra connections allowed beyond max_connections, so that an overloaded server can still be monitored.
   // They serve only requests that can be answered at once, such as health checks.
@@ -49,7 +51,8 @@ struct HttpServerConfig {
   size_t max_queued_requests = 16384;
   // Number of event loop threads. 0 means half the number of processors, but at least 1 and at most 4.
   size_t pollers = 0;
-  // A larger request body is rejected with 413. The default fits a 1 MiB value even if JSON escapes every byte.
+  // Maximum size of a request body; larger ones get HTTP 413. The default leaves room to write a 1 MiB value, which
+  // JSON escaping can grow to 6 MiB.
   size_t max_body_bytes = size_t{8} << 20;
   size_t max_line_bytes = size_t{64} << 10;  // a longer request line is rejected with 414
   size_t max_head_bytes = size_t{64} << 10;  // a larger header section is rejected with 431
@@ -60,7 +63,7 @@ struct HttpServerConfig {
   // disconnected.
   size_t max_unsent_bytes = size_t{512} << 20;
   std::chrono::milliseconds idle_timeout{60'000};     // how long a connection may stay open without a request
-  std::chrono::milliseconds request_timeout{30'000};  // a request that takes longer to arrive gets 408
+  std::chrono::milliseconds request_timeout{30'000};  // time limit for receiving a request (else HTTP 408)
   std::chrono::milliseconds write_timeout{10'000};    // a client that reads nothing for this long is disconnected
 };
 
@@ -106,7 +109,8 @@ class HttpServer {
   std::atomic<bool> accepting_ = true;
   int port_ = 0;
   std::vector<std::unique_ptr<Poller>> pollers_;
-  size_t next_poller_ = 0;  // index for assigning new connections to pollers in turn; used only by acceptor_
+  // Selects the event loop for the next new connection, round-robin. Only the `acceptor_` thread uses it.
+  size_t next_poller_ = 0;
   std::thread acceptor_;
 };
 

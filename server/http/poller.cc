@@ -67,8 +67,8 @@ void Poller::Post(Task task) {
     if (!std::exchange(asleep_, false)) return;
     wake = wake_;
   }
-  // Wake the poller's thread only after unlocking, or it would block on the mutex right away. Use the local copy of
-  // `wake_`, because the poller may have been destroyed by now.
+  // Wake the poller's thread. This happens outside the lock, so that the woken thread need not wait for `mutex_`. Do
+  // not use any member here: another thread may already have destroyed this Poller.
   eventfd_write(*wake, 1);
 }
 

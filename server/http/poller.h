@@ -32,9 +32,9 @@ class Poller : public Executor {
   static absl::StatusOr<std::unique_ptr<Poller>> Start(const std::string& thread_name, Handlers handlers);
   ~Poller() override;
 
-  // Reports the events of `fd` to `handler` from now on. Events are edge-triggered, so the handler must read or write
-  // until the socket would block, or post a task to continue later. Returns false if the kernel cannot watch another
-  // descriptor. Call it on the poller's thread.
+  // Calls `handler` whenever `fd` becomes readable or writable. Each such change is reported only once
+  // (edge-triggered). So a handler that stops before the socket would block must Post() a task to continue. Returns
+  // false if the kernel cannot watch another descriptor. Must be called on the poller's thread.
   bool Watch(int fd, EventHandler& handler) const;
   // Stops reporting the events of `fd`. Call it on the poller's thread before closing `fd`. Closing alone is not
   // enough: a child process that is just starting may hold a copy of the descriptor, and events would continue.
@@ -53,8 +53,8 @@ class Poller : public Executor {
 
   const Handlers handlers_;
   const int epoll_;
-  // Writing to this eventfd wakes the poller's thread. Post writes to it after unlocking, when another thread may
-  // already have destroyed the poller. So Post holds a copy of this shared_ptr to keep the eventfd open.
+  // An eventfd that Post() writes to in order to wake the poller's thread. It is a shared_ptr so that Post() can keep
+  // it open, even if another thread destroys the poller just before the write.
   const std::shared_ptr<const int> wake_;
   Mutex mutex_;
   std::vector<Task> posted_ ABSL_GUARDED_BY(mutex_);

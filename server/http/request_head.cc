@@ -41,7 +41,7 @@ constexpr Characters kAddress = LettersDigitsAnd("-._~%!$&'()*+,;=:");
 // The characters of a header value. Tabs and bytes from 0x80 up are allowed (RFC 9110, section 5.5).
 constexpr Characters kValue([](char c) { return c == '\t' || !IsControl(c); });
 // The characters allowed in the URL of a request. Non-ASCII bytes are accepted although the standard forbids them,
-// because some clients do not percent-encode keys. '#' is rejected, because clients must not send fragments.
+// because some clients do not percent-encode them. '#' is rejected, because a URL's "#fragment" must never be sent.
 constexpr Characters kTarget([](char c) { return c != ' ' && c != '#' && !IsControl(c); });
 
 template <class Predicate>
@@ -146,8 +146,8 @@ OptionalError CheckTransferEncoding(RequestHead& head) {
   size_t headers = 0;
   FindAndCount(head.request.headers, "Transfer-Encoding", headers);
   if (headers == 0) return std::nullopt;
-  // HTTP/1.0 has no Transfer-Encoding, so a proxy may have forwarded the header without decoding the body. The body
-  // length is then ambiguous (RFC 9112, section 6.1).
+  // HTTP/1.0 does not define Transfer-Encoding. Reject it, because an HTTP/1.0 proxy and this server could disagree
+  // about where the body ends (RFC 9112, section 6.1).
   if (head.http_1_0) return HttpError{400, "Transfer-Encoding is not allowed in HTTP/1.0"};
   if (headers > 1 || !EqualsIgnoreCase(final_coding, "chunked"))
     return HttpError{400, "the body's length is unknown, use a single Transfer-Encoding: chunked"};

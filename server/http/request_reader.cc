@@ -60,8 +60,8 @@ std::optional<std::string_view> RequestReader::TakeLine(std::string_view& data) 
     joined_line_ = std::exchange(line_, {});
     line = joined_line_;
   }
-  // RFC 9112, section 2.2 allows servers to accept a lone line feed. We reject it, because a proxy may interpret the
-  // request differently.
+  // Lines must end in CRLF. RFC 9112, section 2.2 lets servers accept a bare LF too, but a proxy in front of this
+  // server might then split the request into lines differently.
   if (line.size() < 2 || line[line.size() - 2] != '\r') {
     Fail({400, "a line does not end with CR LF"});
     return std::nullopt;

@@ -20,8 +20,8 @@ class ResponseStream {
   enum class ReadResult {
     kData,     // Next produced a chunk, which may be empty; call Next again for more
     kPending,  // no data yet; call Next again after ResponseSink::Wake or at next_wakeup()
-    // The stream has finished or failed. Both just close the connection, so the body's own format must show the client
-    // whether it is complete.
+    // The stream has finished or failed. The server closes the connection in both cases, so a client can detect a
+    // failure only from the content of the body.
     kEnd,
   };
 
@@ -33,8 +33,8 @@ class ResponseStream {
   // When to call Next again after it returned kPending, even if nothing wakes the stream. The time is on the steady
   // clock, and the call may be about a second late.
   virtual Time next_wakeup() const { return Time::max(); }
-  // Whether to end the stream when the client closes its sending side. Endless streams need this to notice that the
-  // client has disconnected.
+  // Whether to end the stream when the client closes its sending side (TCP half-close). To the server, a disconnect
+  // looks the same. So an endless stream should return true, or it would keep running after its client has left.
   virtual bool ends_on_half_close() const { return true; }
 };
 

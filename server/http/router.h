@@ -11,8 +11,8 @@
 
 namespace raftly {
 
-// Whether `route` serves `path`: they are equal, or `route` ends with '/' and is a prefix of `path`. The route "/"
-// serves only the path "/".
+// Whether a request for `path` matches `route`. A route that ends in '/', such as "/keys/", matches every path that
+// begins with it. All other routes, and the root route "/", require an exact match.
 bool RouteMatches(std::string_view route, std::string_view path);
 
 // Add all routes before the server starts. After that, the router does not change and is thread-safe.
@@ -31,7 +31,7 @@ class Router : public HttpApplication {
   // Like Handle, for requests from within this process. Waits for the response, and runs blocking handlers on the
   // calling thread.
   HttpResponse HandleLocally(const HttpRequest& request) const;
-  // Whether the request's handler was added with AddPriority.
+  // Whether the request goes to a handler that replies immediately, that is, one registered with AddPriority().
   bool IsNonBlocking(const HttpRequest& request) const override;
   // Whether a handler exists for the request's path and method.
   bool HasHandler(const HttpRequest& request) const;

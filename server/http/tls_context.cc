@@ -29,14 +29,13 @@ int SelectProtocol(SSL*, const unsigned char** out, unsigned char* out_size, con
 
 void Configure(SSL_CTX* context) {
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_IGNORE_UNEXPECTED_EOF);
-  // Allow partial writes, and let a retried write use a different buffer address. Free the buffers of idle connections.
-  // Read ahead, so that one system call fetches all available data.
+  // The socket is non-blocking, so let SSL_write() send part of the data and be retried from another buffer address.
+  // RELEASE_BUFFERS saves memory on idle connections, and read-ahead saves system calls.
   SSL_CTX_set_mode(context,
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_read_ahead(context, 1);
   SSL_CTX_set_alpn_select_cb(context, SelectProtocol, nullptr);
-  // Clients resume TLS sessions with session tickets, which they store themselves, so the server needs no session
-  // cache. Reloading the certificates (TlsContext::Replace) invalidates all tickets.
+  // No session cache is needed: clients resume TLS sessions with session tickets, which they store themselves.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_session_id_context(context, kSession, sizeof kSession - 1);
   SSL_CTX_set_num_tickets(context, 1);
@@ -69,8 +68,8 @@ absl::Status TlsContext::Replace(const TlsMaterial& material, const std::string&
   Configure(context);
   if (!files.ca_certificates.path.empty()) {
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
-    // Tell clients which authorities are accepted. Browsers then ask the user for a certificate only if there is a
-    // suitable one.
+    // Tell clients which CAs we accept for client certificates. A browser then prompts its user to pick a certificate
+    // only if it has one from these CAs.
     STACK_OF(X509_OBJECT)* trusted_objects = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context));
     for (int i = 0; i < sk_X509_OBJECT_num(trusted_objects); ++i) {
       X509* const one = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(trusted_objects, i));

@@ -16,13 +16,16 @@ namespace raftly {
 
 class TlsContext {
  public:
-  // Creates a context from `material`, which was read from `files` and holds the server certificate and the CAs for
-  // client certificates. A client certificate is optional, but an invalid one is rejected. A client whose certificate
-  // is signed by one of `peer_ca_certificates` (PEM, may be empty) is recognized as another Raftly server.
+  // Creates a context. `material` is the content of `files`: the server's certificate and the CAs for verifying
+  // clients. Clients need no certificate, but an invalid one is rejected.
+  //
+  // `peer_ca_certificates` (PEM, may be empty) holds the CAs for cluster members. A client with a certificate from one
+  // of them is recognized as another Raftly server.
   static absl::StatusOr<std::unique_ptr<TlsContext>> Create(TlsFiles files, const TlsMaterial& material,
                                                             const std::string& peer_ca_certificates);
 
-  // Replaces certificates and authorities for new connections. On an error nothing changes. Thread-safe.
+  // Replaces the server's certificate and the trusted CAs. Affects only new connections. On an error nothing changes.
+  // Thread-safe.
   absl::Status Replace(const TlsMaterial& material, const std::string& peer_ca_certificates);
   // Returns a TLS socket that owns `fd`. The handshake starts when the client sends data.
   std::unique_ptr<ClientSocket> Accept(int fd);
@@ -33,8 +36,8 @@ class TlsContext {
   const TlsFiles files_;
   Mutex mutex_;
   SslContext context_ ABSL_GUARDED_BY(mutex_);
-  // Trusts only the CAs that sign the certificates of Raftly servers, and is used to tell peers from ordinary clients.
-  // Null if no such CA is configured.
+  // Used to check whether a client is another Raftly server. Trusts only the CAs for Raftly servers. Null if no such CA
+  // is configured.
   SslContext peers_ ABSL_GUARDED_BY(mutex_);
 };
 

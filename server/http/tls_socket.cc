@@ -95,8 +95,9 @@ ClientSocket::IoResult TlsSocket::Receive(char* buffer, size_t size) {
   ERR_clear_error();
   const int max_bytes = static_cast<int>(std::min<size_t>(size, INT_MAX));
   int got = SSL_read(ssl_, buffer, max_bytes);
-  // OpenSSL needs more data, but ReadWire has only guessed that the socket is empty. Read the socket again to be sure.
-  // Otherwise we could miss that the client has hung up, which the edge-triggered poller reports only once.
+  // After a short read, ReadWire() assumes that the socket is empty and stops reading. If OpenSSL needs more data, drop
+  // that assumption and read again. Otherwise we could wait forever for a client that has already hung up, because
+  // epoll does not report the hang-up a second time.
   while (got <= 0 && drain_assumed_ && SSL_get_error(ssl_, got) == SSL_ERROR_WANT_READ) {
     drained_ = drain_assumed_ = false;
     got = SSL_read(ssl_, buffer, max_bytes);
@@ -124,8 +125,8 @@ void TlsSocket::ShutdownWrite() {
   ClientSocket::ShutdownWrite();
 }
 
-// The handshake accepts the certificates of both ordinary clients and peer servers. To find out whether this client is
-// a peer, verify its certificate again against the peer CAs only.
+// Finds out whether this client is another Raftly server. The TLS handshake cannot tell, because it also accepts
+// ordinary clients. So verify the certificate again, trusting only the CAs for Raftly servers.
 std::vector<std::string> TlsSocket::PeerNames() const {
   const std::unique_ptr<X509, decltype(&X509_free)> certificate(SSL_get1_peer_certificate(ssl_), X509_free);
   if (certificate == nullptr || peers_ == nullptr) return {};

@@ -38,10 +38,12 @@ class TlsSocket : public ClientSocket {
   SSL* const ssl_;
   const SslContext peers_;
   bool handshake_done_ = false;
-  bool failed_ = false;         // TLS has failed: nothing more can be sent or received
-  bool drained_ = false;        // the socket seems to have no more data, so ReadWire does not read it
-  bool drain_assumed_ = false;  // `drained_` is only a guess: the last read returned fewer bytes than requested
-  bool ended_ = false;          // the client has closed its sending side
+  bool failed_ = false;  // TLS has failed: nothing more can be sent or received
+  // True if the socket seems to have no more data. Reads are then skipped, to save system calls.
+  bool drained_ = false;
+  // True if we only assume that the socket is empty, because the last read returned fewer bytes than requested.
+  bool drain_assumed_ = false;
+  bool ended_ = false;  // the client has closed its sending side
 };
 
 }  // namespace raftly

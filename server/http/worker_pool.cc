@@ -11,7 +11,7 @@ WorkerPool::SubmitResult WorkerPool::Submit(Task task) {
   {
     MutexLock lock(mutex_);
     ended.swap(ended_);
-    // Queued tasks run first, so a thread is free for the new task only if idle threads outnumber queued tasks.
+    // Each queued task will take one idle thread. Check whether an idle thread is left over for the new task.
     const size_t spare = threads_.size() - running_;
     const bool free = waiting_.size() < spare;
     const bool grow = !free && threads_.size() < max_threads_;
@@ -61,8 +61,8 @@ void WorkerPool::Work(Threads::iterator self) {
     {
       MutexLock lock(mutex_);
       if (!WaitForTask(task)) {
-        // A thread cannot join itself. If the pool is stopping, Stop joins it. Otherwise move it to `ended_`, so that
-        // the next call of Submit or Stop joins it.
+        // This thread is exiting, and another must join it. Put it in `ended_`, whose threads the next Submit() or
+        // Stop() joins. This is unnecessary if Stop() is already running, because it joins all threads.
         if (!stopping_) ended_.splice(ended_.end(), threads_, self);
         return;
       }

@@ -20,8 +20,8 @@ struct VersionedValue {
   Index version;  // index of the log entry that last changed the key
 };
 
-// Checks the command's condition and calculates the new value, which it stores in `command.value`. `current` is the
-// key's current value, or null if the key does not exist. Returns kDone, or why the command has no effect.
+// Checks `command.if_version`, then calculates the key's new value and stores it in `command.value`. `current` is the
+// key's current value, or null if the key does not exist. Returns kDone on success, or else the reason for the failure.
 WriteOutcome EvaluateCommand(Command& command, const VersionedValue* current);
 // Encodes the result of a command that was applied at log index `at`. `outcome` is what EvaluateCommand returned. A
 // successful put or delete is encoded as an empty string to save space.

@@ -61,7 +61,8 @@ void ChangeLog::Append(Index at, std::span<Change> changes) {
   if (listener_) listener_(appended);
 }
 
-// Removes all changes of the oldest entry at once. Otherwise watchers could get only a part of a transaction.
+// Removes the oldest change, and all others made by the same Raft log entry. Removing only some of them would let
+// watchers see an incomplete transaction.
 void ChangeLog::EvictOldest() {
   bounds_.begin = {changes_.front().index + 1};
   while (!changes_.empty() && PositionBefore(changes_.front()) < bounds_.begin) {

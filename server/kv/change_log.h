@@ -1,5 +1,5 @@
-// Keeps the latest changes of keys in memory, for clients that watch keys. The total size is limited. After a restart
-// the log contains only changes that are newer than the latest snapshot.
+// Keeps a history of recent key changes in memory, for clients that watch keys. Its size is limited. After a restart,
+// the history contains only changes that are newer than the latest snapshot.
 #pragma once
 
 #include <compare>
@@ -25,12 +25,13 @@ struct Change {
   std::optional<Bytes> value = {};  // nullopt: the key was deleted
   // Index of the log entry that made the change. ChangeLog::Append fills in `index`, `sub_index` and `last`.
   Index index = {};
-  uint32_t sub_index = 0;  // position of this change among all changes of the same entry
-  bool last = true;        // whether this is the last change made by the log entry at `index`
+  // One log entry can change several keys. This field numbers those changes, starting at 0.
+  uint32_t sub_index = 0;
+  bool last = true;  // whether this is the last change made by the log entry at `index`
 };
 
-// A cursor in the sequence of changes. It points just before change number `sub_index` (counted from 0) of the log
-// entry at `index`. A position means the same on all nodes.
+// A position in the history of key changes, valid on every node. At this position, the next change to read is number
+// `sub_index` (counted from 0) among the changes made by log entry `index`.
 struct ChangePosition {
   Index index;
   uint32_t sub_index = 0;
@@ -48,22 +49,24 @@ absl::StatusOr<ChangePosition> ParseEventId(std::string_view id);
 
 class ChangeLog {
  public:
-  // Deletes the oldest changes when the total size exceeds `max_bytes`, but never those of the latest entry.
+  // `max_bytes` limits the total size of the stored changes; the oldest are deleted first. The newest changes (all
+  // those made by one Raft log entry) are always kept, even if they exceed the limit.
   explicit ChangeLog(size_t max_bytes) : max_bytes_(max_bytes) {}
 
-  // Records the changes made by the log entry at index `at`, moving them out of `changes`. They must be sorted by key.
-  // Call this for every applied entry, even one that changes no key, on the executor that applies log entries.
+  // Records the key changes made by the Raft log entry at index `at`. `changes` must be sorted by key, and its elements
+  // are moved from. Call this for every applied entry, even one that changes no key. Must run on the state machine's
+  // executor.
   void Append(Index at, std::span<Change> changes);
-  // Call this when a snapshot has replaced the key-value state. `at` is the index of the snapshot's last entry. Deletes
-  // all stored changes: a snapshot does not list the changes that led to it, so the history would have a gap.
+  // Deletes all stored changes. Call this after loading a snapshot whose last log index is `at`. A snapshot does not
+  // list individual changes, so keeping the older ones would leave a gap in the history.
   void Reset(Index at);
-  // Sets a callback that every Append and Reset calls, on the executor that applies log entries. The callback receives
-  // the total size in bytes of all changes ever appended. Call Listen before the first Append.
+  // Sets a callback that runs at the end of every Append() and Reset(), on the same thread. Its argument is the total
+  // size in bytes of all changes ever appended. Set the callback before the first Append().
   void Listen(std::function<void(uint64_t appended)> listener) { listener_ = std::move(listener); }
 
   struct Bounds {
     ChangePosition begin;   // the earliest position from which a watcher can still get all changes
-    ChangePosition end;     // the position after the last applied entry
+    ChangePosition end;     // the position after all changes recorded so far
     uint64_t appended = 0;  // total size in bytes of all changes ever appended, including evicted ones
   };
   Bounds bounds() const;

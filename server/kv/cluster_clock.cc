@@ -25,8 +25,8 @@ struct ClusterClock::State : std::enable_shared_from_this<State> {
     {
       MutexLock lock(mutex);
       if (stopped) return;
-      // The leader proposes the current time, so that stored idempotency keys can expire. A failed proposal is ignored,
-      // because the next tick proposes a newer time.
+      // Idempotency keys must expire at the same log index on all nodes, so the leader writes its current time to the
+      // Raft log. A failure is ignored, because the next Tick() tries again.
       if (store.idempotency_key_count() > 0 && consensus.status().role == Role::kLeader) {
         consensus.Propose(
             EncodeClock(wall_clock_ms(), limits), loop.Now() + interval, [](const auto&) {}, Batching::kImmediate,

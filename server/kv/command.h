@@ -9,8 +9,8 @@
 // key must not exist. If the last field is "idempotency_key":KEY, a retry of the command returns the result of the
 // first attempt. Other fields are ignored.
 //
-// Later versions of Raftly may add commands. They may propose them only when every node supports the feature
-// (RaftNode::Propose).
+// Later versions of Raftly may add commands. A new command may be proposed only once every node supports it (see
+// RaftNode::Propose).
 #pragma once
 
 #include <cstddef>

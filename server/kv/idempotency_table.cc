@@ -22,7 +22,7 @@ void SerializeRecord(std::string& out, const IdempotencyTable::Record& record) {
   PutString(out, record.answer);
 }
 
-// Reads integers and strings from a serialized table, front to back. Take returns false if too few bytes are left.
+// Reads integers and strings from a serialized table, front to back. Take() returns false if too few bytes are left.
 class Parser {
  public:
   explicit Parser(std::string_view bytes) : bytes_(bytes) {}

@@ -2,9 +2,10 @@
 // again. The table is part of the replicated state: it is the same on every node, and is saved in snapshots.
 //
 // The oldest results are deleted when the table has too many keys or bytes, or when their time to live has passed.
-// Nodes must agree on the time, so it comes from a replicated clock that advances through log entries (ClusterClock).
-// The clock does not advance while the table is empty, so it may be far behind when a result is inserted. A result's
-// time to live therefore starts at the next clock update.
+//
+// All nodes must expire the same results, so the table takes its time from timestamps that the leader writes to the log
+// (ClusterClock). The latest timestamp can be very old, because none are written while the table is empty. To keep a
+// new result from expiring early, its time to live starts only with the next timestamp.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +28,7 @@ class IdempotencyTable {
     std::string key;
     uint64_t request = 0;  // hash of the original command, to detect reuse of the key for a different one
     std::string answer;
-    // When the record's time to live started. kUntimed until the first clock update after the record was inserted.
+    // The start of the record's time to live. A new record has kUntimed, until the next SetClock() fills in the time.
     uint64_t at_ms = kUntimed;
   };
   struct Limits {
@@ -42,7 +43,8 @@ class IdempotencyTable {
   // Returns the stored result of the write with this key, or null if there is none. The pointer is valid until the next
   // change.
   const Record* Find(std::string_view key) const;
-  // Stores the result of a write. The table must not contain the key yet.
+  // Stores `answer` as the result for the idempotency key `key`, which must not be in the table yet. `request` is the
+  // hash of the write's command.
   void Insert(std::string key, uint64_t request, std::string answer);
   // Advances the table's clock to `now_ms`, but never moves it back. Then deletes the oldest results while the table
   // exceeds `limits`, which give the maximum number and age of results.
@@ -50,7 +52,7 @@ class IdempotencyTable {
 
   size_t size() const { return by_key_.size(); }
   uint64_t clock_ms() const { return clock_ms_; }
-  // A hash of all keys and commands. Equal tables have equal digests.
+  // A hash for comparing tables. It covers each idempotency key and the command that used the key.
   uint64_t digest() const { return digest_; }
 
   // Serializes the table in several parts. Later changes of the table do not affect the output. Creating a reader is
@@ -58,7 +60,7 @@ class IdempotencyTable {
   class Reader {
    public:
     explicit Reader(const IdempotencyTable& table);
-    // Appends the next part, of about `bytes` bytes, to `out`. Returns false after the last part.
+    // Appends roughly the next `bytes` bytes of the serialized table to `out`. Returns false if these were the last.
     bool Read(size_t bytes, std::string& out);
 
    private:
@@ -84,9 +86,8 @@ class IdempotencyTable {
   void DropOldest();
   void Trim();
 
-  // The records in insertion order, split into chunks. Snapshot readers share these chunks, so a shared chunk is copied
-  // before one of its records is modified. Appending needs no copy, because each reader ignores records that are newer
-  // than the reader.
+  // The records in insertion order, split into chunks. A Reader shares the chunks, so a shared chunk must be copied
+  // before one of its records is modified. Appending needs no copy, because a Reader ignores records added later.
   std::deque<std::shared_ptr<std::vector<Record>>> chunks_;
   uint64_t base_ = 0;   // sequence number of the first record in chunks_; records are numbered in insertion order
   uint64_t begin_ = 0;  // sequence number of the oldest record that has not been deleted

@@ -14,8 +14,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Maximum time to wait for a new leader before retrying a rejected request. The wait is short because the same leader
-// may accept the retry, for example once it has committed the first entry of its term.
+// Pause before retrying a rejected request. A change of leader ends the pause early. It is short because many
+// rejections are brief, for example while a new leader commits the first entry of its term.
 constexpr Duration kRetryPause = milliseconds(20);
 // A node whose disk is full cannot become the leader. A write on such a node waits at most this long for another node
 // to be elected, and then fails.

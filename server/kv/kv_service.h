@@ -2,9 +2,9 @@
 //
 //   KvResult result = service.Write(*MakePut("greeting", "hello"), service.Now() + 5s);
 //
-// Write, Get and ReadBarrier block. They retry until the deadline if a request was certainly not applied. The Try
-// variants neither block nor retry. They batch their requests, so call RaftNode::EndBatch afterwards. All functions are
-// thread-safe.
+// Write(), Get() and ReadBarrier() block. They retry until the deadline if a request was certainly not applied.
+// TryWrite(), TryGet() and TryReadBarrier() neither block nor retry. They only queue a request: call
+// RaftNode::EndBatch() afterwards to wake the Raft node. All functions are thread-safe.
 #pragma once
 
 #include <functional>
@@ -81,9 +81,9 @@ class KvService {
     return store_.List(prefix, after, limit, bytes);
   }
 
-  // Receives the result of a Try function. Called exactly once, on any thread, possibly before the Try function
-  // returns. The result is nullopt if the request was certainly not applied and a retry may succeed. The caller can
-  // then use Write, Get or ReadBarrier, which wait for a leader.
+  // Callback for the three non-blocking functions below. Called exactly once, on any thread, possibly before the
+  // function returns. It receives nullopt if the request was certainly not applied and a retry may succeed. To retry,
+  // use Write(), Get() or ReadBarrier(), which wait for a leader.
   using TryDone = absl::AnyInvocable<void(std::optional<KvResult>)>;
   void TryWrite(KvWrite write, Time deadline, TryDone done);
   void TryGet(std::string key, Time deadline, TryDone done);
@@ -106,9 +106,10 @@ class KvService {
   // applied and should be retried.
   static std::optional<KvResult> Outcome(Kind kind, const absl::Status& status);
   static std::optional<KvResult> Outcome(const absl::StatusOr<Applied>& applied);
-  // Waits until the leader changes or the deadline passes. `seen` is the LeaderTracker::View::version that the caller
-  // last read. If this node's disk is full, a write waits for at most kFullDiskTimeout. Returns false only if that
-  // shorter wait times out while the disk is still full.
+  // Waits until the leader changes or the deadline passes. `seen` is the last LeaderTracker::View::version that the
+  // caller read. Normally returns true, even after a timeout.
+  // A write on a node with a full disk waits for at most kFullDiskTimeout. If no leader appears and the disk stays
+  // full, the result is false, and the write should fail.
   bool AwaitLeader(uint64_t seen, Kind kind, Time deadline) const;
 
   Consensus& consensus_;

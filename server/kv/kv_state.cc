@@ -11,9 +11,8 @@ namespace {
 constexpr size_t kSize = sizeof(uint32_t);
 constexpr size_t kVersion = sizeof(uint64_t);
 
-// Returns the encoded size of the first key-value pair in `bytes`. The size is unknown if `bytes` is too short to
-// contain both length fields. The result is then a lower bound: the offset at which the first incomplete length field
-// ends.
+// Returns the encoded size of the first key-value pair in `bytes`. If `bytes` is too short to tell, returns a lower
+// bound: the size that `bytes` needs for the next length field to be readable.
 size_t PairSize(std::string_view bytes) {
   size_t size = 0;
   for (int strings = 0; strings < 2; ++strings) {
@@ -63,7 +62,6 @@ bool KvPairReader::AtMark() const {
   return all(partial_) && all(rest_.substr(0, kSize - partial_.size()));
 }
 
-// Parses complete pairs directly from the chunk. Only incomplete pairs are copied.
 std::optional<KvPair> KvPairReader::Next() {
   if (!table_bytes_ && AtMark()) {
     rest_.remove_prefix(kSize - partial_.size());

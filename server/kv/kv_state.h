@@ -34,8 +34,8 @@ void AppendPair(std::string& out, std::string_view key, std::string_view value, 
 // checksums protect the snapshot.
 class KvPairReader {
  public:
-  // Adds the next chunk. Call this only when Next has returned nullopt. `bytes` must stay valid until Next returns
-  // nullopt again.
+  // Adds the next chunk of the snapshot. First call Next() until it returns nullopt, to use up the previous chunk.
+  // `bytes` must stay valid until this chunk is used up too.
   void Feed(std::string_view bytes) { rest_ = bytes; }
   // Returns the next complete pair, or nullopt if more bytes are needed.
   std::optional<KvPair> Next();

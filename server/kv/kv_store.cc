@@ -26,9 +26,9 @@ uint64_t PairHash(std::string_view key, std::string_view value) {
 
 // ---- Snapshots -----------------------------------------------------------------------------------------------------
 
-// Serializes a point-in-time view of the store for a snapshot, in key order, while writes continue. Before the store
-// changes a key, it calls SaveOldValue, which keeps the old value if the key has not been serialized yet. This costs
-// little memory, because values are reference-counted.
+// Serializes the store for a snapshot, in key order. Writes may continue, but the output shows the store as it was when
+// the reader was created. To make this possible, the store calls SaveOldValue() before it changes a key. Saved values
+// are reference-counted, not copied.
 class KvStore::Reader : public StateExporter {
  public:
   explicit Reader(KvStore& store) : store_(store), values_(store.values_), table_reader_(*store.idempotency_table_) {
@@ -58,8 +58,8 @@ class KvStore::Reader : public StateExporter {
     return has_table_ && ReadTable(bytes, out);
   }
 
-  // Called before the store changes `key`. If the key is not serialized yet, saves its value for the snapshot.
-  // `current` is nullopt if the key does not exist.
+  // Called before the store changes `key`. If the snapshot has not reached this key yet, saves the value `current`, so
+  // that the change does not affect the snapshot. `current` is nullopt if the key does not exist.
   void SaveOldValue(const std::string& key, const std::optional<Value>& current) {
     if (!begun_ || key > cursor_) old_values_.try_emplace(key, current);
   }
@@ -79,9 +79,11 @@ class KvStore::Reader : public StateExporter {
   }
 
   KvStore& store_;
-  // The store's live map, not a copy. Shared ownership keeps this map alive even if the store loads a snapshot.
+  // The store's keys and values, not a copy. Shared ownership keeps them alive if the store replaces its map by loading
+  // another snapshot.
   const std::shared_ptr<const Values> values_;
-  // The original values of keys that have changed since the snapshot began and are not serialized yet.
+  // The original values of keys that have changed since the snapshot began. Each is kept until it has been serialized.
+  // nullopt means that the key did not exist.
   absl::btree_map<std::string, std::optional<Value>> old_values_;
   IdempotencyTable::Reader table_reader_;
   bool has_table_ = false;
@@ -131,8 +133,8 @@ std::unique_ptr<StateExporter> KvStore::Save() { return std::make_unique<Reader>
 std::unique_ptr<StateImporter> KvStore::Load(uint32_t, Index at) { return std::make_unique<Writer>(*this, at); }
 
 void KvStore::Replace(std::shared_ptr<Values> values, std::shared_ptr<IdempotencyTable> table, Index applied) {
-  // Snapshot readers that are still running keep using the old map of values. Later writes go to the new map, so these
-  // readers no longer need to be told about writes.
+  // Stop reporting writes to snapshots that are still being serialized. They keep reading the old map of values, which
+  // never changes again.
   readers_.clear();
   {
     MutexLock lock(mutex_);
@@ -154,7 +156,7 @@ KvStore::KvStore(const Protections& protections, size_t change_bytes)
       idempotency_table_(std::make_shared<IdempotencyTable>()) {}
 KvStore::~KvStore() = default;
 
-// Must be called on the apply executor. Only this executor changes keys, so no lock is needed.
+// Call this only on the executor that runs Apply(). Only that executor changes keys, so no lock is needed.
 const VersionedValue* KvStore::FindCurrent(std::string_view key) const {
   const auto found = values_->by_key.find(key);
   return found == values_->by_key.end() ? nullptr : &found->second;
@@ -180,8 +182,8 @@ std::string KvStore::Apply(const Entry& entry) {
   }
   std::string idempotency_key = std::move(command.idempotency_key);
   std::string outcome = ApplyCommand(command, entry.index);
-  // An empty outcome is shorthand for "succeeded, and the version is this entry's index". Store the version explicitly,
-  // because a retry has a different log index but must return the original version.
+  // A retry must return the same version as the original write, so store the version explicitly. An empty outcome would
+  // not do: it means "success, version = this entry's index", and a retry has a different index.
   if (outcome.empty()) outcome = EncodeOutcome({.kind = WriteOutcome::Kind::kDone, .version = entry.index});
   idempotency_table_->Insert(std::move(idempotency_key), request, outcome);
   idempotency_table_size_ = idempotency_table_->size();

@@ -41,8 +41,8 @@ class KvStore : public StateMachine {
   explicit KvStore(const Protections& protections = {}, size_t change_bytes = kDefaultChangeLogBytes);
   ~KvStore() override;
 
-  // These functions implement StateMachine. The Raft node calls them on the executor that applies committed entries
-  // (the "apply executor"). Apply returns an encoded WriteOutcome.
+  // These functions implement StateMachine. The Raft node calls all except format() on the executor that applies
+  // committed entries. Apply() returns an encoded WriteOutcome.
   std::string Apply(const Entry& entry) override;
   Format format() const override;
   std::unique_ptr<StateExporter> Save() override;
@@ -61,20 +61,20 @@ class KvStore : public StateMachine {
   // The following functions may be called from any thread, unless noted otherwise.
   std::optional<VersionedValue> Find(std::string_view key) const;
   std::optional<Bytes> Get(std::string_view key) const;
-  // Lists the keys that begin with `prefix` and come after `after`, in byte order. Returns at most `limit` keys, and
-  // stops when the returned keys and values have reached `bytes`.
+  // Lists the keys that begin with `prefix` and sort after the key `after`, in byte order. The list ends once it has
+  // `limit` keys, or once the total size of its keys and values reaches `bytes`.
   Page List(std::string_view prefix, std::string_view after, size_t limit, size_t bytes) const;
   size_t size() const;
   // Calls `visit` for each key, in byte order. Holds the lock, so the store does not change meanwhile.
   void ForEach(absl::FunctionRef<void(std::string_view key, const VersionedValue&)> visit) const;
-  // Returns the results of writes that had an Idempotency-Key. Call this only on the apply executor. The reference is
-  // valid until a snapshot is loaded.
+  // Returns the results of writes that had an Idempotency-Key. Call this only on the executor that runs Apply(). The
+  // reference is valid until a snapshot is loaded.
   const IdempotencyTable& idempotency_table() const { return *idempotency_table_; }
   // Number of idempotency keys. Other threads may get a slightly outdated number.
   size_t idempotency_key_count() const { return idempotency_table_size_; }
   ChangeLog& changes() { return changes_; }
   const ChangeLog& changes() const { return changes_; }
-  // Calculates the hash from all keys and values. This is slow, so do not call it for every write.
+  // Hashes all keys and values, so that the states of nodes can be compared. Too slow to call for every write.
   Digest digest() const;
 
  private:
@@ -103,13 +103,15 @@ class KvStore : public StateMachine {
   const bool deduplication_;
   const bool table_in_snapshots_;
   mutable Mutex mutex_;
-  // Modified only on the apply executor, with `mutex_` held. Code on that executor may therefore read the values
+  // Only the executor that runs Apply() modifies the values, with `mutex_` held. That executor may therefore read them
   // without locking. All other threads must hold `mutex_` to read them.
   std::shared_ptr<Values> values_;
   Index applied_ ABSL_GUARDED_BY(mutex_);
-  std::shared_ptr<IdempotencyTable> idempotency_table_;  // used only on the apply executor
+  std::shared_ptr<IdempotencyTable> idempotency_table_;  // used only on the executor that runs Apply()
   std::atomic<size_t> idempotency_table_size_{0};
-  std::vector<Reader*> readers_;  // snapshot readers that still use values_; used only on the apply executor
+  // The readers that are serializing values_ for a snapshot. They must be told before a key changes. Used only on the
+  // executor that runs Apply().
+  std::vector<Reader*> readers_;
 };
 
 }  // namespace raftly

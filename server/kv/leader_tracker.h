@@ -25,8 +25,8 @@ class LeaderTracker : public NodeObserver {
 
   // Returns the current leader. Thread-safe.
   View view() const;
-  // Blocks until the leader changes, which means that View::version differs from `seen`. Also returns at `deadline`
-  // (steady clock) or after Stop. Returns the current view. Thread-safe.
+  // Blocks until the leader changes, `deadline` passes (steady clock), or Stop() is called. Then returns view().
+  // Changes are detected by comparing with `seen`, the View::version that the caller last read. Thread-safe.
   View Await(uint64_t seen, Time deadline) const;
   // Makes all current and later calls of Await return immediately.
   void Stop();

@@ -18,7 +18,7 @@ namespace raftly {
 
 // Maximum number of conditions in `if`, and of steps in each of `then` and `else`.
 inline constexpr size_t kMaxSteps = 128;
-inline constexpr size_t kMaxResultBytes = size_t{4} << 20;  // maximum size of the results of all steps
+inline constexpr size_t kMaxResultBytes = size_t{4} << 20;  // maximum total size of a transaction's results
 
 struct Transaction {
   struct Check {

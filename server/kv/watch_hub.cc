@@ -10,12 +10,12 @@
 namespace raftly {
 namespace {
 
-// Maximum number of changes that are processed while the lock is held.
+// Changes are read and published in batches of at most this many, so that locks are held only briefly.
 constexpr size_t kMaxBatchChanges = 512;
 constexpr size_t kMaxBatchBytes = size_t{64} << 10;
 
-// Limits the hub to about 1/16 of a CPU core in normal operation. After notifying watchers, the hub estimates how much
-// CPU time that took, multiplies the estimate by this factor, and pauses for that long.
+// After notifying watchers, the hub pauses, so that it normally uses at most about 1/16 of a CPU core:
+// pause = kPauseFactor * estimated CPU time of the notifications.
 constexpr int kPauseFactor = 16;
 constexpr Duration kChangeCost = std::chrono::microseconds(1);
 constexpr Duration kWakeCost = std::chrono::microseconds(20);
@@ -50,8 +50,7 @@ struct WatchHub::Subscriber {
 struct WatchHub::Group {
   std::string prefix;
   std::vector<std::shared_ptr<Subscriber>> subscribers;
-  // `frames` caches this prefix's published changes from this position on. A watcher that needs earlier changes reads
-  // them from the change log.
+  // The position at which the cache `frames` begins. A watcher that needs earlier changes reads the change log instead.
   ChangePosition complete_from;
   std::deque<Frame> frames;
   bool touched = false;  // whether `subscribers` still have to be woken for new changes
@@ -71,8 +70,8 @@ absl::StatusOr<std::unique_ptr<WatchHub::Watcher>> WatchHub::Watch(std::string p
   MutexLock lock(mutex_);
   if (stopped_) return absl::UnavailableError("the node is stopping");
   const bool first = groups_.empty();
-  // Count the new watcher before reading the change log's bounds. OnAppended ignores changes while there are no
-  // watchers, so the opposite order could lose a notification.
+  // Increment watchers_ before calling bounds(). Changes trigger no notification while watchers_ is 0, so in the
+  // opposite order the new watcher might not be woken for a change between the two steps.
   ++watchers_;
   const ChangeLog::Bounds bounds = changes_.bounds();
   if (from && *from < bounds.begin) {
@@ -131,8 +130,8 @@ void WatchHub::OnAppended(uint64_t appended) {
 
 void WatchHub::RoundWhenDue() {
   if (loop_.Now() >= next_round_) return Round();
-  // OnAppended may trigger an urgent call to Round before this timer fires. That call starts a new pause, so the timer
-  // is then outdated and must do nothing.
+  // Publish the changes later, at next_round_. If Round() is called earlier because the change log is filling up,
+  // rounds_ changes and this timer does nothing.
   loop_.PostAt(next_round_, [this, after = rounds_] {
     if (rounds_ == after) Round();
   });
@@ -142,14 +141,14 @@ void WatchHub::Round() {
   scheduled_ = urgent_ = false;
   ++rounds_;
   const ChangeLog::Bounds bounds = changes_.bounds();
-  // Update this counter before the changes are sent. Otherwise OnAppended, which can run concurrently, would still
-  // count them as unpublished and might schedule an unnecessary call to Round.
+  // Count the changes as published before sending them. Otherwise a concurrent OnAppended() could see a large backlog
+  // and schedule another Round() for the same changes.
   published_bytes_ = bounds.appended;
   {
     MutexLock lock(mutex_);
     if (stopped_) return;
-    // Free the cached events, except those from the previous call to Round. Slow watchers can still read the older
-    // changes from the change log.
+    // Free old cached events, and keep only those that the previous Round() published. Slow watchers can still read
+    // older changes from the change log.
     for (const auto& group : groups_with_frames_) {
       while (!group->frames.empty() && group->frames.front().at < last_begin_) {
         group->complete_from = group->frames.front().after;
@@ -178,8 +177,8 @@ void WatchHub::Round() {
   next_round_ = loop_.Now() + std::max<Duration>(kMinDelay, (changes * kChangeCost + woken * kWakeCost) * kPauseFactor);
 }
 
-// Makes the next batch of changes available to watchers, stopping at `until`. Adds the groups that must be woken to
-// `touched`, and the number of changes to `changes`. Returns false once `until` is reached.
+// Makes the next batch of changes available to watchers. Returns false once all changes before `until` are published.
+// Adds each group of watchers that must be woken to `touched`, and increases `changes` by the size of the batch.
 bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
   ChangePosition from;
   {
@@ -189,8 +188,8 @@ bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
   const ChangeLog::Batch batch = changes_.Read(from, until, "", kMaxBatchChanges, kMaxBatchBytes);
   const ChangePosition begin = changes_.bounds().begin;
   MutexLock lock(mutex_);
-  // Another thread may have called Watch() and advanced `published_` while the lock was released. The batch is then
-  // outdated, so return true to make the caller try again.
+  // `batch` was read without the lock. If another thread advanced `published_` meanwhile (in Watch()), `batch` is
+  // outdated. Return true, so that the caller tries again.
   if (published_ != from) return true;
   if (batch.gone) {
     SkipTo(begin, touched);
@@ -215,8 +214,8 @@ void WatchHub::Dispatch(const Change& change, Groups& touched) {
   }
 }
 
-// Skips ahead to `begin`, the oldest position in the change log, after changes were evicted before they could be
-// published. Watchers detect the gap on their next read.
+// Called when the change log has evicted changes that were not published yet. Publishing continues at `begin`, the
+// oldest position that is left. Watchers notice the missing changes on their next read.
 void WatchHub::SkipTo(ChangePosition begin, Groups& touched) {
   published_ = begin;
   for (const auto& [length, groups] : groups_) {

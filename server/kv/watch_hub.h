@@ -33,7 +33,7 @@ namespace raftly {
 class WatchHub {
  public:
   enum class ReadResult {
-    // Call Next again right away. This call may or may not have appended events.
+    // More changes may be ready, so call Next() again right away, even if it produced no text this time.
     kData,
     kPending,  // no new changes; call Next again after the watcher's `wake` callback has run
     kEnd,      // the watch has ended, and Next will never return more text
@@ -45,9 +45,10 @@ class WatchHub {
   WatchHub(ChangeLog& changes, EventLoop& loop);
   ~WatchHub();
 
-  // Starts watching the keys that begin with `prefix`. The watch starts at `from`, which may be in the future, or now
-  // if `from` is nullopt. `wake` is called, on any thread, when the watcher may have new data. Returns OutOfRange if
-  // changes after `from` were already evicted, and Unavailable after Stop. Thread-safe.
+  // Starts watching the keys that begin with `prefix`. Thread-safe.
+  // The watch reports changes from position `from` on, which may be in the future. Pass nullopt to start now.
+  // `wake` is called, on any thread, when the watcher may have new data.
+  // Returns OutOfRange if the change log no longer reaches back to `from`, and Unavailable after Stop().
   absl::StatusOr<std::unique_ptr<Watcher>> Watch(std::string prefix, std::optional<ChangePosition> from,
                                                  std::function<void()> wake);
   size_t watchers() const { return watchers_; }
@@ -77,26 +78,25 @@ class WatchHub {
 
   std::atomic<size_t> watchers_{0};
   std::atomic<bool> scheduled_{false};
-  // True while an immediate call to Round is queued. The hub queues one when the change log is about to evict changes
-  // that have not been sent to the watchers yet.
+  // Set when unpublished changes are close to being evicted from the change log, and a task has been queued to publish
+  // them at once. Prevents queuing that task twice.
   std::atomic<bool> urgent_{false};
-  // The change log counts all bytes that were ever appended to it. This is that count at the time the hub last began to
-  // publish. Subtracting it from the current count gives the size of the unpublished changes.
+  // Used to detect a large backlog of unpublished changes:
+  // backlog = all bytes ever appended to the change log - published_bytes_.
   std::atomic<uint64_t> published_bytes_{0};
   Time next_round_ = {};  // earliest time to publish changes again; used only on loop_
-  // Counts the calls to Round, so that a timer can tell whether Round has run since the timer was set. Used only on
-  // loop_.
+  // How often the hub has published changes. A timer for publishing does nothing if this number has changed since the
+  // timer was set. Used only on loop_.
   uint64_t rounds_ = 0;
-  // The change log position at which the latest call to Round began to publish. The next call frees the cached events
-  // before this position. Used only on loop_.
+  // Cached events before this position are freed the next time that the hub publishes changes. It is the position at
+  // which the hub last began to publish. Used only on loop_.
   ChangePosition last_begin_;
-  // The watcher groups that have cached events (Group::frames). Round goes through this list to free old events. Used
-  // only on loop_.
+  // The groups of watchers that have cached events, listed here so that old events can be freed. Used only on loop_.
   Groups groups_with_frames_;
 
   mutable Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
-  ChangePosition published_ ABSL_GUARDED_BY(mutex_);  // watchers can read the changes before this position
+  ChangePosition published_ ABSL_GUARDED_BY(mutex_);  // watchers can read all changes that precede this position
   // The watchers, grouped by the prefix that they watch. The outer map is keyed by prefix length, so finding all
   // watchers of a key takes one hash lookup per length.
   std::map<size_t, absl::flat_hash_map<std::string, std::shared_ptr<Group>>> groups_ ABSL_GUARDED_BY(mutex_);

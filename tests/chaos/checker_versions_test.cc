@@ -125,7 +125,8 @@ TEST(LinearizabilityOfVersions, ReadsThatShowHalfOfATransactionAreRejected) {
 
 TEST(LinearizabilityOfVersions, OnlyOneBranchOfATransactionIsExecuted) {
   const Operation first = At(3, Put("x", 0, 1));
-  // This transaction deletes key k unless k has version 3. The client never learns its outcome.
+  // A transaction whose outcome the client never learns. If key k has version 3, it writes "w" to keys a and b.
+  // Otherwise it deletes k.
   const Operation lost = Unknown(Both(3, "w", 2, 3));
   ExpectHolds({first, lost, At(3, Get("x", 4, 5)), WithKey("a", Get("w", 6, 7))});
   ExpectHolds({first, At(4, Put("y", 2, 3)), lost, At(0, Get({}, 4, 5))});

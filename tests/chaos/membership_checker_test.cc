@@ -1,4 +1,5 @@
-// Tests that MembershipChecker reports two configurations with disjoint quorums, but only if both can commit entries.
+// Tests MembershipChecker. It must report a violation if two cluster configurations can both commit entries although
+// their quorums need not overlap. It must stay silent if only one of them can commit.
 #include "chaos/sim/membership_checker.h"
 
 #include <gtest/gtest.h>

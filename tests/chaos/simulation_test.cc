@@ -1,5 +1,5 @@
-// Tests the simulator as a whole: runs are repeatable, and a correct cluster passes. tests/mutations checks that the
-// simulator finds the failures of incorrect clusters.
+// Tests the simulator as a whole: runs are repeatable, and a correct cluster passes. The tests in tests/mutations check
+// the opposite case: that the simulator detects deliberate bugs.
 #include "chaos/sim/simulation.h"
 
 #include <gtest/gtest.h>
@@ -106,9 +106,8 @@ TEST(LivenessChecker, ReportsNothingIfEveryMajorityHasAFault) {
       },
   };
   for (size_t i = 0; i < faults.size(); ++i) {
-    // No liveness violation may be reported unless two of the three nodes are healthy and well connected. To rule out
-    // every pair, inject the fault into nodes 0 and 1. Some faults do not affect the link between these two, so also
-    // make that link lossy.
+    // The checker demands progress only if two of the three nodes are healthy and well connected. Leave no such pair:
+    // the fault rules out the pairs (0, 2) and (1, 2), and a lossy link rules out (0, 1).
     const std::string reported = Idle().Verdict([&](SimCluster& cluster) {
       faults[i](cluster, 0);
       faults[i](cluster, 1);

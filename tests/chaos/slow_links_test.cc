@@ -92,7 +92,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
   }
   void MissEntries(uint64_t bytes) { MissWrites(bytes / (16 * kKiB), 16 * kKiB, 1); }
   void MissSnapshot(uint64_t bytes) {
-    // A node compacts its log only if automatic snapshots are enabled.
+    // Enable automatic snapshots. Otherwise the leader would keep its whole log, and never need to send a snapshot.
     if (settings_.snapshots.log_bytes == 0) settings_.snapshots.log_bytes = 2 * bytes;
     MissWrites(bytes / kMiB, kMiB, bytes / kMiB);
     cluster_->node(leader_).TakeSnapshot([](const absl::StatusOr<SnapshotInfo>&) {});
@@ -100,8 +100,8 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     EXPECT_GT(cluster_->status(leader_).first_index, Index{2});
   }
 
-  // Restarts the follower on a link with limited bandwidth, and measures how long it takes to catch up once data flows.
-  // Returns measured time / ideal time, so 1 means that the link was fully used. The test fails if the ratio exceeds 5.
+  // Restarts the crashed follower on a link with limited bandwidth. Returns the time that it takes to catch up, divided
+  // by the shortest time that the bandwidth allows. Timing starts once data flows. A ratio above 5 fails the test.
   double CatchUpRatio(uint64_t bytes_per_second) {
     const ByteRate bandwidth{bytes_per_second};
     SimNetwork& network = cluster_->network();
@@ -143,7 +143,8 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     RunFor(3s);
     return PrintRatio("writes per second", static_cast<double>(acknowledged_) / 3, clients * 10);
   }
-  // Writes in a loop, with random pauses. Otherwise all clients would write at the same instant and share one append.
+  // Writes in a loop, with random pauses. Without the pauses, all clients would write at the same instant, and the
+  // leader would batch their writes into one message.
   void PutAfterShortPauses() {
     scheduler_.At(scheduler_.now() + scheduler_.random().Between(100us, 2ms), kEnvironment,
                   [this] { Put(0, 100, [this] { PutAfterShortPauses(); }); });
@@ -270,8 +271,8 @@ TEST_F(SlowLinks, ALeaderWhoseDataChannelIsCutIsReplaced) {
   Put(0, 100);
   EXPECT_TRUE(RunUntil(5s, [&] { return safety_checker_.highest_commit() > committed; }));
   EXPECT_NE(cluster_->leader(), leader_);
-  // Compare with the ideal failover time of five election timeouts. The leader gives up leadership after four timeouts
-  // without replication, and a follower campaigns one timeout later.
+  // Ideally, failover takes five election timeouts: four until the leader steps down because it cannot replicate, and
+  // one more until a follower campaigns.
   PrintRatio("seconds", Seconds(scheduler_.now() - begin), Seconds(5 * settings_.timings.election_timeout));
 }
 

@@ -71,8 +71,8 @@ using Adders = std::vector<std::unique_ptr<Adder>>;
 Adders StartAdders(const TestCluster& cluster, int count);
 // Waits until each client has incremented its counters another `more` times.
 bool AllAddMore(const Adders& adders, int more);
-// Stops the adders and compares their results with each other and with the counters in the cluster. Returns the first
-// linearizability violation or lost or duplicate add, or "" if there is none.
+// Stops the clients in `adders`, and checks their results against each other and the counters in the cluster. Returns
+// the first problem, or "" if there is none. Lost, duplicate and non-linearizable increments are problems.
 std::string StopAndCheck(const Adders& adders, client::Client& client);
 
 }  // namespace raftly::test

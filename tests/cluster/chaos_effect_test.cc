@@ -232,7 +232,7 @@ TEST_F(ChaosEffect, ChangedTimeoutsApplyAtOnceToOneNodeOnly) {
   ASSERT_EQ(set(follower_, {{"election_timeout_ms", 50}, {"heartbeat_ms", 10}}), 200);
   EXPECT_TRUE(Becomes(follower_, "PreCandidate"));
   ExpectWritesPass();
-  // Send heartbeats more often, and give the follower a longer election timeout. Then it follows the leader again.
+  // Stop the follower from timing out: shorten the leader's heartbeat interval, and raise the follower's timeout.
   ASSERT_EQ(set(leader_, {{"heartbeat_ms", 20}}), 200);
   ASSERT_EQ(set(follower_, {{"election_timeout_ms", 2000}}), 200);
   EXPECT_TRUE(Becomes(follower_, "Follower"));

@@ -18,7 +18,7 @@ class Conditions : public ::testing::Test {
   void SetUp() override {
     cluster_.StartAll();
     ASSERT_TRUE(cluster_.WaitForLeader());
-    // Wait until the cluster accepts the add command, which requires every node to have reported support for it.
+    // The cluster rejects the "add" command until every node has reported that it supports it. Wait for that.
     ASSERT_TRUE(Eventually([&] { return Change(1, "begin", R"({"add":1})").status == 200; }));
   }
   Answer Change(int node, const std::string& key, const std::string& body) const {

@@ -172,8 +172,8 @@ TEST(Corruption, NodeRestoresCorruptEntriesFromPeers) {
   EXPECT_THAT(WholeLog(cluster, damaged), HasSubstr("value7."));
 }
 
-// The node joined with the flag -join instead of a list of its peers. To repair its log from the members, it must find
-// their addresses in the log itself.
+// A node repairs its corrupt log by fetching entries from its peers. A node that was started with -join has no -peers
+// flag, so it must find the peers' addresses in its own log.
 TEST(Corruption, JoinedNodeRepairsItsLogFromMembersNamedInTheLog) {
   TestCluster cluster(3);
   cluster.StartAlone(1);

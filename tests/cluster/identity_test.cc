@@ -1,4 +1,4 @@
-// Tests how nodes detect the wrong node or cluster, and the messages that operators see (docs/formats.md).
+// Tests that nodes detect mismatched node ids and cluster ids, and checks their error messages (docs/formats.md).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -111,7 +111,7 @@ TEST(IdentityOfCluster, PeerAddressOfAnotherClusterDisturbsNeitherCluster) {
   EXPECT_TRUE(ours.process(3).running());
   EXPECT_EQ(ours.Get(3, "k").Field("value"), "ours");
   EXPECT_EQ(ours.Status(3).Field("term"), term);
-  // The misconfigured cluster must accept writes too, because its nodes 1 and 2 are a majority without node 3.
+  // The cluster with the wrong address for node 3 must still accept writes, because its nodes 1 and 2 are a majority.
   EXPECT_TRUE(Eventually([&] { return theirs.Put(1, "k", "theirs").status == 200; }));
 }
 

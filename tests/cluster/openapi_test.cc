@@ -93,8 +93,8 @@ TEST_F(OpenApi, ResponsesMatchTheSpecWhileNodesAreDown) {
   alone.Start(1);
   ASSERT_TRUE(Eventually([&] { return alone.Status(1).status == 200; }));
   for (const Operation& operation : ServerApiSpec().operations()) {
-    // There is no leader, so test only the /api/cluster operations that work without one. Operations that need a leader
-    // are recognized by their documented status 503.
+    // This cluster has no leader. Test the /api/cluster operations, but skip those that document status 503, because
+    // they need a leader.
     if (operation.path.rfind("/api/cluster", 0) != 0 || operation.Describes(503)) continue;
     const Answer answer = Ask(alone.http_port(1), operation.method, operation.target, operation.body);
     EXPECT_EQ(answer.status, 200) << operation.name();

@@ -56,8 +56,8 @@ class Remedy : public ::testing::Test {
   std::unique_ptr<Process> server_;
 };
 
-// Corrupts the last entry of a log file. The server cannot repair this from its peers: it would need an intact later
-// entry to verify that a peer's copy is the same entry.
+// Corrupts the last entry of a log file, which is damage that the server cannot repair. A repair fetches the entry from
+// a peer, and needs an intact later entry to verify the fetched copy.
 void CorruptLastEntry(const std::string& path) {
   std::string log = ReadFile(path);
   size_t last = 0;

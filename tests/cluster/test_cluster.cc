@@ -221,7 +221,7 @@ bool TestCluster::WaitForLeader() const {
     for (int node = 1; node <= nodes_; ++node) {
       const Answer status = Status(node);
       if (status.status != 0) starting_.erase(node);
-      // Wait for a node that was started but does not respond yet. Ignore nodes that have exited or were paused.
+      // Keep waiting if this node's process is running but has not responded since it was started.
       if (starting_.contains(node) && processes_.at(node)->running()) return false;
       if (status.status != 0 && status.Field("leader_id") != Name(*leader)) return false;
     }

@@ -121,7 +121,7 @@ class TestCluster {
   std::optional<int> Leader() const;
   // Waits until every running node knows the current leader, including nodes that have just been started.
   bool WaitForLeader() const;
-  // Waits until the cluster configuration contains the data directory id (incarnation) of every member.
+  // Each data directory has a unique id. Waits until the leader's member list records this id for every member.
   bool WaitForMembers() const;
   // Returns the node's id and addresses as a request body for /api/cluster/members.
   std::string MemberJson(int node) const;

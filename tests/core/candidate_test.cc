@@ -79,8 +79,8 @@ TEST(Election, Figure2_ItsOwnVoteCountsOnlyOnceItIsOnDisk) {
   EXPECT_EQ(a.core().role(), Role::kLeader);
 }
 
-// A candidate's vote requests are sent as soon as its own vote is on disk. The core learns of the finished write
-// (WriteDone) slightly later, so votes from peers can arrive first.
+// A candidate's vote requests are sent as soon as its own vote is on disk. Peers may reply before the candidate is told
+// that the disk write has finished (WriteDone). Their votes must still count once it is told.
 TEST(Election, Figure2_VotesThatArriveBeforeWriteDoneCountOnceItArrives) {
   auto a = Candidate({.log = "1:1"});
   a.StoreWrite();
@@ -91,8 +91,8 @@ TEST(Election, Figure2_VotesThatArriveBeforeWriteDoneCountOnceItArrives) {
   EXPECT_EQ(a.core().role(), Role::kLeader);
 }
 
-// A candidate may count its own vote only once that vote is on disk. It must not mistake the completed disk write of an
-// earlier election for the current one.
+// A candidate may count its own vote only once that vote is on disk. Having stored a vote in an earlier term is not
+// enough.
 TEST(Election, Figure2_TheWriteOfAnEarlierElectionIsNotAVoteInThisOne) {
   auto a = Follower({.protections = Without(&Protections::pre_vote, &Protections::sync_before_send)});
   a.TimeOut();

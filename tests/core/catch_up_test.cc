@@ -1,5 +1,4 @@
-// Tests how committed entries are passed to the state machine. Also tests up to which index a restarted node must apply
-// entries to count as caught up.
+// Tests how committed entries are passed to the state machine, and when a restarted node counts as caught up.
 #include <gtest/gtest.h>
 
 #include "tests/core/driver.h"

@@ -33,8 +33,8 @@ TEST(CheckQuorum, DeadlineDependsOnTheLastContactWithAQuorum) {
   a.AnswerFrom("b", Accept(1));
   a.AdvanceClock(10ms);
   a.AnswerFrom("c", Accept(1));
-  // Nodes a, b and c are a quorum of the five. The reply from b is older than that from c, so the leader steps down one
-  // election timeout (150 ms) after the reply from b.
+  // With five nodes, the leader needs recent replies from both b and c. It must step down when b's reply is one
+  // election timeout (150 ms) old, which is 140 ms from now.
   a.Wait(139ms);
   EXPECT_EQ(a.core().role(), Role::kLeader);
   EXPECT_EQ(a.until_deadline(), 1ms);

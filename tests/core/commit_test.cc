@@ -56,8 +56,11 @@ TEST(Commit, RepliesToFinishedOrUnknownCallsAreIgnored) {
 // entry 1.
 class Figure8 : public testing::TestWithParam<bool> {
  protected:
-  // Steps (a) to (c) of Figure 8. Node a leads term 2 and replicates its entry 2 only to b. Then e leads term 3, and
-  // appends a different entry 2. Finally a leads again, in term 4, and replicates its old entry 2 to c as well.
+  // Sets up the first three steps of Figure 8 in the Raft paper:
+  // 1. Node a leads term 2 and replicates its entry 2 only to node b.
+  // 2. Node e leads term 3 and appends a different entry 2.
+  // 3. Node a leads term 4 and replicates its old entry 2 to node c.
+  // If `rule` is false, leaders wrongly commit entries of earlier terms by counting replicas.
   void UpToC(bool rule) {
     const Protections protections =
         rule ? Without(&Protections::pre_vote) : Without(&Protections::pre_vote, &Protections::current_term_commit);
@@ -91,7 +94,7 @@ class Figure8 : public testing::TestWithParam<bool> {
     ASSERT_EQ(cluster().leader(), node);
   }
 
-  // Delivers messages until the node is leader. The appends that it sends as leader stay in the network.
+  // Delivers messages until `node` is leader. Its first AppendEntries requests remain queued, undelivered.
   void DeliverVotes(const NodeId& node) {
     while (!cluster().network().empty() && cluster().leader() != node) {
       cluster().DeliverAll();
@@ -99,7 +102,8 @@ class Figure8 : public testing::TestWithParam<bool> {
     }
   }
 
-  // Delivers all messages, except appends with an entry of the leader's current term.
+  // Lets the leader `node` replicate only entries of earlier terms. Drops the messages that would replicate the entry
+  // of its current term, and delivers all others.
   void KeepOwnEntriesOf(const NodeId& node) {
     const Term own = cluster()[node].core().term();
     for (const NodeId& other : cluster().names()) cluster().FinishWrites(other);
@@ -122,8 +126,8 @@ class Figure8 : public testing::TestWithParam<bool> {
   std::optional<VirtualCluster> cluster_;
 };
 
-// Step (d) of Figure 8. Node a fails, and e is elected. Then e's entry 2 replaces a's entry 2 on all nodes, so a must
-// not have committed its entry.
+// Figure 8(d) of the Raft paper. Leader a has replicated entry 2, from an earlier term, to a majority. It must not
+// commit that entry, because node e can still be elected and overwrite it.
 TEST_P(Figure8, Sec5_4_2_AnEntryOfAnEarlierTermIsNotCommittedByCounting) {
   const bool rule = GetParam();
   ASSERT_NO_FATAL_FAILURE(UpToC(rule));
@@ -140,8 +144,8 @@ TEST_P(Figure8, Sec5_4_2_AnEntryOfAnEarlierTermIsNotCommittedByCounting) {
 INSTANTIATE_TEST_SUITE_P(RuleOnAndOff, Figure8, testing::Bool(),
                          [](const auto& on) { return std::string(on.param ? "On" : "Off"); });
 
-// Step (e) of Figure 8. Node a replicates an entry of its current term to a majority. This also commits all earlier
-// entries, and e cannot win an election any more.
+// Figure 8(e) of the Raft paper. Leader a replicates an entry of its current term to a majority, which also commits all
+// earlier entries. Node e, whose log conflicts with them, can no longer win an election.
 TEST_F(Figure8, Sec5_4_2_AnEntryOfTheOwnTermCommitsAllEarlierOnes) {
   ASSERT_NO_FATAL_FAILURE(UpToC(true));
   cluster().Wait(std::chrono::milliseconds(300));

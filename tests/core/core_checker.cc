@@ -129,8 +129,8 @@ void CoreChecker::CheckMessages() {
   }
   node_.outbox.clear();
   if (node_.disk_is_busy() || !node_.chunks.empty()) return;
-  // Once all disk writes are complete, the node must have answered every request. Only a leader may still hold
-  // ReadIndex requests, because they wait for a heartbeat round.
+  // Once all disk writes are complete, the node must have answered every request. The exception is a ReadIndex request
+  // to a leader, which must first confirm its leadership with a quorum.
   const bool leads = core().role() == Role::kLeader;
   Require(std::all_of(asked_.begin(), asked_.end(),
                       [&](const auto& open) { return leads && std::holds_alternative<ReadIndexRequest>(open.second); }),

@@ -46,7 +46,8 @@ class CoreChecker {
   // Describes the first violation; empty if there was none.
   const std::string& violation() const { return violation_; }
   const std::vector<NodeId>& peers() const { return peers_; }
-  // Returns the node's most recent unanswered calls to peers. The caller may remove calls from the list.
+  // Returns the latest requests that the node has sent to peers, so that a test can answer them and remove them from
+  // the list.
   std::deque<Call>& open_calls() { return open_calls_; }
   const Tally& tally() const { return tally_; }
 

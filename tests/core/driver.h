@@ -45,7 +45,8 @@ class DrivenNode {
   // Passes the request to the core, completes all disk writes, and returns the reply.
   std::optional<Reply> Ask(const Request& request);
   void Answer(const Call& call, std::optional<Reply> reply);
-  void AnswerFrom(const NodeId& peer, std::optional<Reply> reply);  // replies to all open calls to the peer
+  // Removes all requests to `peer` from `outbox`, and answers each of them with `reply`.
+  void AnswerFrom(const NodeId& peer, std::optional<Reply> reply);
   // Makes the oldest pending write durable and sends the messages that waited for it, but does not notify the core yet.
   void StoreWrite();
   void FinishWrite();                    // completes the oldest disk write, and reports it to the core
@@ -76,14 +77,14 @@ class DrivenNode {
   std::string log() const { return Text(core_->log()); }
   bool disk_is_busy() const { return !writes_.empty(); }
   const HardState& hard_state_on_disk() const { return disk_.hard_state; }
-  std::vector<Call> TakeCalls();  // returns the calls in the outbox, and removes them from it
+  std::vector<Call> TakeCalls();  // removes the node's outgoing requests from `outbox`, and returns them
   std::vector<Call> TakeCallsTo(const NodeId& peer);
 
   std::vector<Message> outbox;
   Entries committed;
   std::vector<SnapshotChunk> chunks;
   std::vector<LogReadRequest> reads;
-  // The snapshots that the core told the state machine to load, each given by the position of its last entry.
+  // For each snapshot that the state machine was told to load, the term and index of the snapshot's last entry.
   std::vector<LogPosition> loads;
   std::vector<RequestOutcome> outcomes;
   std::vector<NodeEvent> events;
@@ -119,13 +120,13 @@ std::vector<Event> EventsOfType(const std::vector<NodeEvent>& events) {
 // Returns the first Answer in the list, or nullopt if there is none.
 std::optional<Answer> AnswerIn(const std::vector<Message>& messages);
 std::vector<Call> CallsIn(const std::vector<Message>& messages);
-// Returns the messages that may be sent only after the output's write is durable.
+// Returns the messages in `output` that must wait for a disk write before they may be sent.
 std::vector<Message> MessagesAfterWrite(const Output& output);
 const AppendRequest& AppendIn(const Call& call);
 const VoteRequest& VoteIn(const Call& call);
 
-// Returns the protections (safety rules that can be switched off) with the given ones turned off. For example:
-// Without(&Protections::pre_vote). Any protection that a mutation test has turned off stays off too.
+// Returns settings in which the given Raft safety rules are turned off, for example Without(&Protections::pre_vote).
+// All other rules are as in ProtectionsUnderTest().
 template <class... Switches>
 Protections Without(Switches... switches) {
   Protections protections = ProtectionsUnderTest();

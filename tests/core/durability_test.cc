@@ -92,8 +92,8 @@ TEST(Durability, ALeaderWaitsForAQuorumBeforeItCommits) {
 
 // ---- Truncation while writes are in flight --------------------------------------------------------------------------
 
-// Returns a follower whose disk is still writing entries 2 and 3 of an old leader, while a new leader already replaces
-// entry 2.
+// Returns a follower with two unfinished disk writes. The first appends entries 2 and 3 from an old leader. The second
+// replaces them with entry 2 from a new leader.
 DrivenNode Overtaken(Protections protections = ProtectionsUnderTest()) {
   auto b = Follower({.log = "1:1", .term = 2, .protections = protections});
   b.Receive(Append({.term = 2, .prev = "1:1", .entries = "1:2 1:3"}));

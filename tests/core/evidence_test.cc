@@ -1,6 +1,6 @@
-// Tests a follower that suspects that its leader's process has died (PeerFailureSuspected). It starts a pre-vote
-// without waiting for its election timeout, and grants votes despite recent contact with the leader. A false suspicion
-// must not depose a live leader.
+// Tests fast failover. A follower may get a hint that the leader's process has died (PeerFailureSuspected). The
+// follower then starts a pre-vote before its election timeout, and grants votes even if it recently heard from the
+// leader. A wrong hint must not depose a live leader.
 #include <gtest/gtest.h>
 
 #include <chrono>

@@ -322,8 +322,8 @@ TEST(LeadershipTransfer, LeadershipMovesWithoutAnElectionTimeout) {
   for (const NodeId node : {"a", "b", "c"}) EXPECT_EQ(cluster[node].core().commit(), Index{4}) << node;
 }
 
-// A leader that is removed from the cluster transfers leadership. The new leader sends no requests to the removed node,
-// so that node can learn of the new term only from a reply.
+// A leader that is removed from the cluster transfers leadership. Its successor will never contact it, so it must treat
+// the transfer as complete when a reply from a peer carries a higher term.
 TEST(LeadershipTransfer, Sec6_ARemovedLeaderTransfersLeadershipOnceItsWholeLogIsCommitted) {
   auto a = Leader({.log = "1:1=bc/abc"});
   a.FinishWrites();

@@ -35,7 +35,7 @@ class SingleServerChanges : public testing::TestWithParam<bool> {
     }
   }
 
-  // Lets the node win an election. The messages that it then sends as leader stay in the network.
+  // Lets `node` win an election. Its first messages as leader remain queued, undelivered.
   void CampaignUntilLeader(const NodeId& node) {
     for (int i = 0; i < 5 && cluster_.leader() != node; ++i) {
       for (const NodeId& other : cluster_.names()) cluster_[other].AdvanceClock(milliseconds(150));

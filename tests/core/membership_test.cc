@@ -297,8 +297,8 @@ TEST(Membership, ALearnerDoesNotCampaign) {
   EXPECT_EQ(a.core().role(), Role::kFollower);
 }
 
-// Node a has an uncommitted entry that removes a from the cluster. Node b lacks that entry, so b still needs a's vote,
-// and cannot get it with a shorter log. Unless a campaigns, no leader is ever elected. The simulator found this case.
+// Node a must campaign although an uncommitted entry in its log removes it from the cluster. The only other node, b,
+// lacks that entry and cannot win: it still needs the vote of node a, whose log is longer.
 TEST(Membership, Thesis4_2_2_ARemovedNodeCampaignsUntilItsRemovalIsCommittedButDoesNotCount) {
   auto a = Follower({.servers = 2, .log = "1:1 1:2=b/ab 1:3=b"});
   a.TimeOut();

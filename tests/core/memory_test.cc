@@ -12,8 +12,8 @@ using namespace std::chrono_literals;
 
 constexpr Limits kNothingInMemory{.bytes_in_memory = 0};
 
-// Returns a leader of term 2 with four entries, all of them on disk and none in memory. Node c has them; b has not
-// replied yet.
+// Returns a leader of term 2 whose four log entries are on disk but not in memory. Follower c has acknowledged all
+// four. Follower b has not replied yet.
 DrivenNode LeaderWithoutMemory(const Limits& limits = kNothingInMemory) {
   auto a = Leader({.log = "1:1 1:2 1:3", .limits = limits});
   a.FinishWrites();

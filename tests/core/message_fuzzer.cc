@@ -36,8 +36,7 @@ MessageFuzzer::MessageFuzzer(uint64_t seed, bool tracing)
 std::string MessageFuzzer::Run(int steps) {
   for (int i = 0; i < steps && checker_.violation().empty(); ++i) {
     Step();
-    // The core delivers committed entries in batches, one batch per input. Feed it a dummy input until it has delivered
-    // them all.
+    // Drain the committed entries. The core outputs only one batch of them per Step(), so step it with a dummy event.
     while (core().HasCommittedEntries()) node_.Step(LogReadDone{.reader = "nobody", .entries = {}});
     if (tracing_) NoteEvents();
     checker_.Check();

@@ -68,7 +68,7 @@ class MessageFuzzer {
 
   std::mt19937_64 random_;
   const bool tracing_;
-  const bool calm_;  // if true, the node gets few requests, so it stays leader for longer
+  const bool calm_;  // if true, the fuzzer sends fewer requests, so that the node is deposed less often
   DrivenNode node_;
   CoreChecker checker_;
   uint64_t last_request_ = 0;

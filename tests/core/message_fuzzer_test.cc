@@ -25,7 +25,8 @@ uint64_t FromEnvironment(const char* name, uint64_t otherwise) {
   return text != nullptr && absl::SimpleAtoi(text, &value) ? value : otherwise;
 }
 
-// Message that explains how to rerun the current fuzzing episode. A signal handler prints it if the core aborts.
+// Holds "RAFTLY_FUZZ_EPISODE=<number>", the setting that reproduces the current fuzzer run. A signal handler prints it
+// if the Raft core aborts.
 char episode_line[64];
 void PrintEpisode(int) { [[maybe_unused]] const ssize_t written = write(2, episode_line, sizeof(episode_line)); }
 

@@ -18,7 +18,7 @@ namespace raftly {
 Entries EntriesOf(std::string_view log);
 // Parses a configuration. For example, "abd/abc+e" means new voters a, b, d, old voters a, b, c, and learner e.
 Configuration MembersOf(std::string_view members);
-// Parses the configuration in an entry's data, which is written in the notation of MembersOf.
+// Parses the entry's data as a cluster configuration in text form, such as "abc". See MembersOf() for the syntax.
 std::optional<Configuration> DecodeMembers(const Entry& entry);
 // Parses "term:index", for example "1:2". An empty string means the position before the first entry.
 LogPosition PositionOf(std::string_view position);

@@ -1,4 +1,4 @@
-// Tests pre-votes: before an election, a node asks whether it could win (thesis §9.6).
+// Tests pre-votes: before an election, a node asks whether it could win (Raft thesis, §9.6).
 #include <gtest/gtest.h>
 
 #include <chrono>

@@ -70,7 +70,8 @@ class RandomWalk {
       if (queued > 0) cluster_.Repeat(Pick(queued));
     } else if (dice < 760) {
       DrivenNode& node = cluster_[AnyNode()];
-      // Sometimes make a write durable and send the messages that waited for it, but notify the core only later.
+      // Sometimes delay the notification of a finished disk write. StoreWrite() makes the data durable and sends the
+      // messages that waited for it. Unlike FinishWrite(), it does not notify the Raft core.
       if (node.disk_is_busy() && Pick(4) == 0) {
         node.StoreWrite();
       } else if (node.disk_is_busy()) {

@@ -1,4 +1,4 @@
-// Tests linearizable reads that need no log entry (thesis §6.4).
+// Tests linearizable reads that need no log entry (Raft thesis, §6.4).
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -45,7 +45,7 @@ TEST(Read, Thesis6_4_WaitsUntilAnEntryOfTheLeadersTermIsCommitted) {
   auto a = Leader({.log = "1:1 1:2"});
   const RequestId read = a.Read();
   a.Wait(50ms);
-  // These calls are the append with the leader's no-op entry and the heartbeats after it.
+  // Acknowledge only the heartbeats, so that the leader's no-op entry (in calls[0]) stays uncommitted.
   const auto calls = a.TakeCallsTo("b");
   for (const Call& call : calls) {
     if (AppendIn(call).entries.empty()) a.Answer(call, Accept(2));

@@ -1,4 +1,5 @@
-// Tests how a leader finds the last entry that it shares with a peer (§5.3), even if the peer has lost its log.
+// Tests how a leader finds the last entry that it shares with a peer (Raft paper, §5.3), even if the peer has lost its
+// log.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -15,7 +16,7 @@ int RoundTrips(DrivenNode& leader, DrivenNode& follower) {
   int trips = 0;
   for (; follower.log() != leader.log() && trips < 100; ++trips) {
     const auto calls = leader.TakeCallsTo("b");
-    // While the logs differ, the leader must send exactly one append at a time. The result -1 reports that it did not.
+    // The leader must send one append at a time until the follower has caught up. Otherwise fail by returning -1.
     if (calls.size() != 1) return -1;
     leader.Answer(calls[0], follower.Ask(calls[0].request));
   }
@@ -36,8 +37,8 @@ TEST(Repair, Sec5_3_AShorterLogTakesTwoRoundTrips) {
   EXPECT_EQ(RoundTrips(a, b), 2);
 }
 
-// The follower has uncommitted entries from two terms that the leader's log lacks, like follower (f) in Figure 7 of the
-// Raft paper.
+// The follower has uncommitted entries from terms 2 and 3. The leader has no entries from these terms. This is case (f)
+// in Figure 7 of the Raft paper.
 TEST(Repair, Sec5_3_EachConflictingTermTakesOneRoundTrip) {
   auto a = Leader({.log = "1:1 1:2 1:3 4:4 4:5 5:6 5:7 6:8 6:9 6:10", .term = 7});
   auto b = PeerB("1:1 1:2 1:3 2:4 2:5 2:6 3:7 3:8 3:9 3:10 3:11");

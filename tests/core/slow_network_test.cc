@@ -43,7 +43,7 @@ class SlowNetwork : public ::testing::Test {
   DrivenNode a_ = Leader();
 
  private:
-  // Replies to a call as the peer would, but refuses to take over leadership.
+  // Replies on behalf of a peer: accepts appends, and rejects leadership transfers (TimeoutNow).
   void Answer(const Call& call) {
     const Term term = a_.core().term();
     const bool to_lead = std::holds_alternative<TimeoutNowRequest>(call.request);

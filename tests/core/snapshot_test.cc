@@ -1,4 +1,4 @@
-// Tests how a leader sends snapshots, and how a follower installs them (§7 and Figure 13).
+// Tests how a leader sends snapshots, and how a follower installs them (Raft paper, §7 and Figure 13).
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -216,8 +216,8 @@ TEST(InstallSnapshot, SlowsDownWhileClientsWrite) {
   }
 }
 
-// While a snapshot transfer makes progress, the leader keeps the entries after that snapshot (up to a limit), even if
-// it takes a newer one. Without these entries, the peer would need a second snapshot right after the first.
+// The leader takes a new snapshot while it is still sending an old one. It must keep the log entries after the old
+// snapshot, up to a limit. Otherwise the peer would need a second snapshot right after the first.
 TEST(InstallSnapshot, ANewerSnapshotDoesNotReplaceATransferThatMakesProgress) {
   auto a = Compacted();
   FindEmpty(a, "b");
@@ -425,8 +425,8 @@ TEST(LoadSnapshot, TheLastChunkChangesNothingIfTheLogHasCaughtUp) {
   EXPECT_EQ(a.log(), "1:1 1:2 1:3 1:4");
 }
 
-// A node becomes leader while it is receiving a snapshot that goes beyond its log. The node must not load the snapshot.
-// A valid snapshot contains only committed entries, and a leader already has all of those (§5.4.3).
+// A node becomes leader while it is receiving a snapshot with entries that its log lacks. A leader has all committed
+// entries (Raft paper, §5.4.3), so this snapshot cannot be valid and must not be loaded.
 TEST(LoadSnapshot, ALeaderDoesNotLoadASnapshotWithEntriesThatItsLogLacks) {
   auto a = Follower({.log = "1:1 1:2"});
   a.Receive(ChunkOf("1:9", 1));

@@ -16,8 +16,7 @@ DrivenNode With(DiskSpace space, DrivenNode node) {
 }
 DrivenNode Full(DrivenNode node) { return With(DiskSpace::kReserve, std::move(node)); }
 
-// Returns a leader whose first entry is on both followers. The parameters say how much disk space the followers b and c
-// report.
+// Returns a leader that has replicated its first entry to followers b and c. They report the given disk space.
 DrivenNode LeaderOver(DiskSpace b, DiskSpace c) {
   auto a = Leader();
   a.FinishWrites();

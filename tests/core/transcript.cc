@@ -77,8 +77,8 @@ class TranscriptRunner {
     for (const NodeId& node : words.empty() ? cluster().names() : words) cluster().FinishWrites(node);
   }
 
-  // Implements the script commands `deliver` and `drop` by calling `move` on each message in flight. `words` holds the
-  // command's arguments. For example, "a->b" selects only the messages from a to b.
+  // Delivers or drops the messages in flight, by calling `move` for each. An argument such as "a->b" in `words` limits
+  // this to the messages from a to b.
   void Move(const Words& words, void (VirtualCluster::*move)(size_t)) {
     size_t position = 0;
     for (size_t left = cluster().network().size(); left > 0; --left) {

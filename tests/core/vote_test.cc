@@ -1,4 +1,4 @@
-// Tests when a node grants its vote (§5.2 and §5.4.1).
+// Tests when a node grants its vote (Raft paper, §5.2 and §5.4.1).
 #include <gtest/gtest.h>
 
 #include <chrono>

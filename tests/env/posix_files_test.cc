@@ -115,8 +115,8 @@ TEST_F(PosixFiles, AWriteWithoutSpaceIsNotReportedAsRetryable) {
   EXPECT_TRUE(absl::IsInternal(status)) << status;
 }
 
-// An existing directory can still vanish in a power failure, if the process that created it crashed before syncing the
-// parent directory.
+// CreateDirectory() must sync the parent even if the directory already exists. An earlier process may have created the
+// directory and crashed before that sync, so a power failure could still remove it.
 TEST_F(PosixFiles, AnExistingDirectoryIsMadeDurableInItsParent) {
   std::filesystem::create_directories(Path("a/b"));
   synced_paths.clear();

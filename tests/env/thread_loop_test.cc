@@ -133,7 +133,7 @@ TEST(ThreadLoop, ADueTimerIsNotStarvedByTasks) {
   loop.PostAt(due, [&] { timer_ran = true; });
   while (!timer_ran) {
     const bool is_due = loop.Now() >= due;
-    // The flag is in a shared_ptr because the posted task may outlive this iteration of the loop.
+    // Use a shared_ptr, because the task below may run after this variable has gone out of scope.
     const auto ran_before_it = std::make_shared<std::atomic<bool>>(false);
     loop.RunOrPost([&timer_ran, ran_before_it] { *ran_before_it = !timer_ran; });
     ASSERT_FALSE(is_due && *ran_before_it && !timer_ran) << "the due timer must run before this task";

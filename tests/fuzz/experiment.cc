@@ -15,8 +15,8 @@
 namespace raftly::fuzz {
 namespace {
 
-// The fuzzer runs only one in 256 of the small experiments that it parses, because running is several hundred times
-// slower than parsing.
+// Running an experiment is several hundred times slower than parsing it. So the fuzzer runs only small experiments, and
+// only one in 256 of those.
 constexpr size_t kRunOneOf = 256;
 constexpr int kFewNodes = 3;
 constexpr size_t kMaxActions = 8;

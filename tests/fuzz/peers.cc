@@ -19,8 +19,8 @@ namespace raftly::fuzz {
 namespace {
 
 constexpr int kMaxSteps = 64;
-// One input byte selects the kind of each fuzzing step. The values 84 to 95 send a TimeoutNow, FetchEntries or
-// FetchSnapshot request.
+// Each fuzzing step is selected by one input byte. Bytes from this value up to 95 select the rarer requests:
+// TimeoutNow, FetchEntries and FetchSnapshot.
 constexpr uint8_t kFirstRareRequest = 84;
 
 // ---- Decoding of messages ------------------------------------------------------------------------------------------
@@ -147,8 +147,8 @@ class CoreFuzzer {
     node_.Step(CallDone{call.id, *std::move(reply)});
   }
 
-  // Completes at most one disk operation. With several, one fuzzing step could both load a snapshot and commit entries,
-  // and CoreChecker cannot check that combination.
+  // Completes at most one pending disk operation. Completing several could load a snapshot and commit entries in the
+  // same fuzzing step, which the invariant checker (CoreChecker) does not support.
   void RunDisk(uint8_t what) {
     if (node_.disk_is_busy() && what < 190) return what % 4 == 0 ? node_.StoreWrite() : node_.FinishWrite();
     if (!node_.reads.empty() && what < 195) return node_.FinishRead();

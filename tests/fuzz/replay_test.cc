@@ -17,8 +17,8 @@
 
 #include "tests/fuzz/targets.h"
 
-// This function registers a callback that runs when AddressSanitizer aborts the test. Only g++ defines the macro below.
-// That is enough, because clang builds run the fuzz targets with libFuzzer.
+// Lets the test print its current input when AddressSanitizer aborts it. This is only needed with g++, which defines
+// __SANITIZE_ADDRESS__. Clang builds use libFuzzer to run the fuzz targets.
 #ifdef __SANITIZE_ADDRESS__
 extern "C" void __sanitizer_set_death_callback(void (*callback)());
 #endif
@@ -83,8 +83,8 @@ std::vector<Sample> Samples(const Target& target) {
   return samples;
 }
 
-// Makes one to three random changes: changes, removes or duplicates some bytes, or replaces the end with the end of
-// another input.
+// Makes one to three random edits. An edit changes, removes or duplicates some bytes, or replaces the tail of `bytes`
+// with the tail of an input from `others`.
 std::string Mutated(std::string bytes, const std::vector<Sample>& others, std::mt19937_64& random) {
   for (size_t changes = 1 + random() % 3; changes > 0 && !bytes.empty(); --changes) {
     const size_t at = random() % bytes.size();

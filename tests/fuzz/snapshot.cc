@@ -35,7 +35,7 @@ Decoded Decode(std::string_view bytes, size_t chunk) {
   return decoded;
 }
 
-// Walks through a fuzzed snapshot file and corrects its checksums and the totals at its end.
+// Corrects the checksums, the block count and the byte count in a fuzzed snapshot file, so that it can pass validation.
 std::string Repaired(std::string bytes) {
   constexpr size_t kFour = sizeof(uint32_t);
   constexpr size_t kEnd = 8 + 8 + 4;

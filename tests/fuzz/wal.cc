@@ -26,17 +26,18 @@ constexpr WalOptions kOptions{.reserve_bytes = 64, .low_water_bytes = 64, .segme
 
 constexpr int kMaxFiles = 4;
 
-// The second byte of the fuzzer's input holds three flags, which control how the log is prepared for recovery.
+// The next three constants are flags in the second byte of the fuzzer's input.
 //
-// If set, the checksums of all records are made valid.
+// If set, the checksums in the fuzzed log are corrected before recovery reads the log.
 constexpr uint8_t kRightChecksums = 1;
-// If set, the offsets in marker records are made valid. A marker record stores its own offset, and the offset up to
-// which the log was synced.
+// Besides entries, a log contains markers: records that say up to which file offset the log was synced. If this flag is
+// set, the offsets in the fuzzed markers are corrected, so that recovery accepts them.
 constexpr uint8_t kRightMarkers = 2;
 // If set, the log is written as several segment files instead of one file.
 constexpr uint8_t kSegments = 4;
 
-// Walks through a fuzzed log and corrects its checksums, its marker records, or both, as `flags` specifies.
+// Makes a fuzzed log more likely to pass validation. `flags` selects the corrections: kRightChecksums, kRightMarkers,
+// or both.
 std::string Repaired(std::string bytes, uint8_t flags) {
   uint64_t offset = 0;
   while (const auto frame = wal::ReadFrame(bytes, offset)) {
@@ -103,8 +104,10 @@ Wal::OpenResult MustOpen(FileSystem& files) {
   return *std::move(opened);
 }
 
-// Simulates an interrupted write by truncating a valid log file, and checks that recovery accepts the result. Recovery
-// may report corruption only if a record's payload itself looks like log records, which no real node writes.
+// Simulates an interrupted write by truncating a valid log file. Recovery must accept the truncated file.
+//
+// There is one exception. A fuzzed payload can itself look like log records. Recovery then sees intact records after a
+// broken one, and may report corruption.
 void CheckCut(std::string bytes, uint8_t cut) {
   wal::WalContents contents;
   const auto whole = wal::Recover(bytes, "raft.wal", kOptions, true, contents);

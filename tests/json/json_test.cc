@@ -105,8 +105,8 @@ TEST(JsonDocument, RejectsDeepNestingAndTooManyValues) {
   EXPECT_THAT(ErrorOf(many + ",0]}"), HasSubstr("more than 200000 values"));
 }
 
-// Parses a JSON object with these members. Returns the names and values of its fields, or "invalid" if parsing fails.
-// Omits the field "n", which the test below adds only to force the general parser.
+// Parses "{" + members + "}". Returns the names and values of the fields, or "invalid" if parsing fails. Skips the
+// dummy field "n", which the test below adds to bypass the parser's fast path.
 std::string Fields(const std::string& members) {
   const std::string text = "{" + members + "}";
   JsonDocument document(text);

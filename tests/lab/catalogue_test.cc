@@ -1,5 +1,5 @@
-// Tests the incident catalogue: with each of 20 seeds, the failure of every incident occurs without the protections,
-// and does not occur with them.
+// Tests the lab's catalogue of known failures. For each of 20 seeds, a failure must occur if the rules that protect
+// against it are disabled, and must not occur if they are enabled.
 #include "lab/catalogue.h"
 
 #include <gmock/gmock.h>
@@ -34,8 +34,8 @@ TEST(Catalogue, EveryFileContainsACompleteIncidentWithTheNameOfTheFile) {
   }
 }
 
-// The real-world incidents are numbered from 1 to 21 (Incident::row). The catalogue must describe all of them, and have
-// a runnable experiment for at least 18.
+// The lab's catalogue must describe 21 real-world incidents, and have a runnable experiment for at least 18 of them.
+// `row` is an incident's number, from 1 to 21.
 TEST(Catalogue, CoversAllIncidentsOfTheList) {
   std::set<int> described, runnable;
   for (const Incident& incident : Incidents()) {

@@ -1,5 +1,5 @@
-// Tests how experiments are run: the same JSON document always gives the same trace, changing an action does not change
-// earlier events, and verdicts refer to the events that prove them.
+// Tests running lab experiments. The same experiment must always give the same trace of events. Editing one of its
+// steps must not change earlier events. A check's verdict must refer to the events that prove it.
 #include "lab/experiment_runner.h"
 
 #include <gmock/gmock.h>
@@ -70,8 +70,8 @@ TEST(Lab, EqualDocumentsGiveEqualTraces) {
   EXPECT_NE(RunExperiment(experiment).trace, RunExperiment(other).trace);
 }
 
-// In the lab's web page, users can edit an action of an experiment and resume the run from that point. This works only
-// if the events before the action stay the same.
+// In the lab's web page, users can edit a step of an experiment, such as a crash, and resume the run from there. This
+// works only if the events before that step stay the same.
 TEST(Lab, ChangingAnActionDoesNotChangeEarlierEvents) {
   const Experiment experiment = Parsed(kBusy);
   const std::string trace = RunExperiment(experiment).trace;

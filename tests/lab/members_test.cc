@@ -1,4 +1,5 @@
-// Tests the actions that change the members or delete a data directory: their effects, and their events in the trace.
+// Tests lab experiments that change the cluster's members or delete a node's data directory. Checks the effects and the
+// recorded events.
 #include <gmock/gmock.h>
 
 #include "absl/strings/str_cat.h"
@@ -86,8 +87,8 @@ TEST(MembershipActions, AChangeThatNamesTheLeaderIsSkippedIfThereIsNone) {
   EXPECT_THAT(EventsOf(result, "change"), IsEmpty());
 }
 
-// The added nodes n4 and n5 are down during the experiment. The checks at its end must still pass, because
-// RunExperiment starts all members before these checks.
+// The experiment adds n4 and n5 to the cluster, but never starts them. The final checks must still pass, because
+// RunExperiment() starts all members first.
 TEST(MembershipActions, AddingNodesThatAreNotRunningViolatesNoGuarantee) {
   const LabResult result = RunExperiment(
       Parsed(R"("nodes": 3, "spares": 2)", R"({"at_ms": 500, "do": "member", "node": "L", "learn": ["n4", "n5"]})"));
@@ -109,8 +110,8 @@ TEST(LoseDirectory, RestartsARunningNodeButNotAStoppedOne) {
       << "a node that was down must stay down";
 }
 
-// The cluster configuration records each node's incarnation (the id of its data directory). A node with a new directory
-// is excluded until a membership change records its new incarnation.
+// The cluster configuration records the id of each node's data directory. A node that loses its directory gets a new
+// id. It is then excluded from the cluster until a membership change records that id.
 TEST(LoseDirectory, ANewIncarnationJoinsThroughAMembershipChange) {
   const std::string lose = R"({"at_ms": 500, "do": "put", "node": "L", "key": "k", "value": "v"},
     {"at_ms": 800, "do": "lose_directory", "node": "F1"})";
@@ -154,8 +155,8 @@ TEST(MembershipActions, AreRepeatableAndDoNotChangeEarlierEvents) {
   EXPECT_FALSE(other.has_violation());
 }
 
-// Runs the named incident from the lab's catalogue with all protections on, except those that a mutation test disables.
-// Returns "" if the protections prevented the incident, and otherwise a description of what went wrong.
+// Tries to reproduce a known failure from the lab's catalogue. Returns "" if the cluster withstands it, and otherwise
+// what went wrong. All safety rules are enabled, unless a mutation test has disabled some.
 std::string AnomalyOfIncident(const char* incident) {
   Experiment experiment = FindIncident(incident)->experiment;
   const Protections protections = ProtectionsUnderTest();

@@ -14,8 +14,8 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::UnorderedElementsAre;
 
-// An experiment that violates a guarantee, but has more actions, nodes and time than the violation needs. It also turns
-// off a protection that has nothing to do with the violation.
+// Returns a failing experiment with padding for Shrink() to remove: extra reads, extra nodes, extra time, and a safety
+// rule that is disabled needlessly.
 Experiment Inflated() {
   Experiment experiment = Unprotected(*FindIncident("ack-before-quorum"));
   experiment.nodes = 5;
@@ -58,8 +58,8 @@ TEST(Shrink, FailsIfTheExperimentViolatesNoGuarantee) {
   EXPECT_TRUE(absl::IsFailedPrecondition(Shrink(FindIncident("ack-before-quorum")->experiment).status()));
 }
 
-// This experiment lists no actions. Instead, "swarm": 6 generates the random clients and faults of simulator seed 6,
-// which lead to a violation.
+// This experiment has no scripted steps. Its field "swarm" is a seed for random clients and faults. Seed 6 is known to
+// cause a safety violation.
 TEST(Shrinking, ShortensARandomExperiment) {
   const auto failing = ParseExperiment(
       R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 10000, "swarm": 6, "off": ["vote_persistence"], "actions": []})");

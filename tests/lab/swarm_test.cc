@@ -1,5 +1,5 @@
-// Tests experiments that take their random clients and faults from a simulator seed (a "swarm"). The lab must find the
-// same violations as the simulator does with that seed.
+// A lab experiment can reuse the random clients and faults that the simulator generates from a seed. Tests that the lab
+// then finds the same violations as the simulator.
 #include <gmock/gmock.h>
 #include <unistd.h>
 
@@ -39,8 +39,8 @@ TEST(Swarm, FindsTheSameViolationsAsTheSimulator) {
     Experiment experiment = SwarmOf(seed, settings.nodes, {"vote_persistence"});
     experiment.duration = settings.chaos_duration;
     const LabResult here = RunExperiment(experiment);
-    // Compare only safety violations that occur while faults are being injected. After that, the two runs differ,
-    // because the simulator and the lab heal the faults in different ways.
+    // Skip seeds without a safety violation during fault injection. Later violations cannot be compared, because the
+    // simulator and the lab heal their faults in different ways.
     if (simulated.verdict != Verdict::kSafety || simulated.simulated >= settings.chaos_duration) continue;
     ++found;
     const auto promises = std::find_if(here.verdicts.begin(), here.verdicts.end(),

@@ -41,13 +41,13 @@ const std::vector<Mutation>& AllMutations() {
       {"vote_persistence", Simulator{"durability", 10}},
       {"quorum_commit", NamedTest{"core_test", "Durability.ALeaderWaitsForAQuorumBeforeItCommits"}},
       {"quorum_commit", Simulator{"durable on a quorum", 10}},
-      // Only a unit test checks this mutation, because the simulator rarely produces Figure 8 of the Raft paper.
+      // No simulator run for this rule: the case that it guards against (Raft paper, Figure 8) is too rare there.
       {"current_term_commit",
        NamedTest{"core_test", "RuleOnAndOff/Figure8.Sec5_4_2_AnEntryOfAnEarlierTermIsNotCommittedByCounting/On"}},
       {"log_matching", NamedTest{"core_test", "Replication.Sec5_3_FollowerRejectsAppendIfTheTermAtPrevDiffers"}},
       {"log_matching", Simulator{"log matching", 40}},
-      // Leader and follower both limit an append's commit index to the index of its last entry. Either limit is enough
-      // for safety, so the simulator finds a violation only if both are off.
+      // The commit index in an append is capped at the append's last entry twice: by the leader and by the follower.
+      // One cap is enough for safety. So each cap has its own unit test, and the simulator runs with both disabled.
       {"clamp_commit_on_send", NamedTest{"core_test", "Commit.LeaderNeverSendsACommitIndexThatTheAppendDoesNotProve"}},
       {"clamp_commit_on_receive", NamedTest{"core_test", "Commit.FollowerCommitsOnlyEntriesThatTheAppendProves"}},
       {"clamp_commit_on_send,clamp_commit_on_receive", Simulator{"state machine safety", 20}},
@@ -56,7 +56,7 @@ const std::vector<Mutation>& AllMutations() {
       {"match_proposal_term", Simulator{"acknowledged write", 20}},
       {"lower_in_flight_writes", NamedTest{"core_test", "Truncation.ACompletedWriteDoesNotMakeRemovedEntriesStable"}},
       {"lower_in_flight_writes", Simulator{"durable on a quorum", 120}},
-      // Pre-vote and leader stickiness both guard against disruptive elections, so the simulator runs with both off.
+      // The next two rules both prevent disruptive elections. Each has a unit test; the simulator run disables both.
       {"pre_vote", NamedTest{"core_test", "PreVote.DoesNotChangeTheCandidatesTermOrVote"}},
       {"stickiness", NamedTest{"core_test", "Stickiness.WithALiveLeaderNoVoteIsGrantedAndNoTermAdopted"}},
       {"pre_vote,stickiness", Simulator{"liveness", 100}},
@@ -73,14 +73,14 @@ const std::vector<Mutation>& AllMutations() {
       {"network_watchdog", NamedTest{"core_test", "SlowNetwork.ALeaderFarFromAllPeersTransfersLeadership"}},
       {"disk_watchdog", NamedTest{"core_test", "DiskWatchdog.ALeaderWithAStalledDiskStepsDown"}},
       {"read_confirmation", NamedTest{"core_test", "Read.Thesis6_4_AQuorumConfirmsTheLeaderFirst"}},
-      // Switch off check-quorum, too, because it makes stale reads rare by deposing an isolated leader.
+      // A stale read needs an isolated leader. check_quorum makes such a leader step down soon, so disable it, too.
       {"read_confirmation,check_quorum", Simulator{"linearizability", 60}},
       {"fresh_read_round",
        NamedTest{"core_test", "ReadAtAFollower.Thesis6_4_IsNotConfirmedByTheReplyToAnEarlierRequest"}},
       {"sync_before_send", NamedTest{"core_test", "Vote.Figure2_TermAndVoteAreOnDiskBeforeTheVoteIsSent"}},
       {"sync_before_send", NamedTest{"storage_test", "Wal.SyncedEntriesSurviveACrash"}},
       {"sync_before_send", Simulator{"durability", 10}},
-      // Needs a unit test: only about 1 in 1000 simulator runs installs a snapshot over a longer, conflicting log.
+      // No simulator run for this rule: only about 1 run in 1000 installs a snapshot over a longer, conflicting log.
       {"discard_conflicting_log", NamedTest{"core_test", "LoadSnapshot.AConflictingLogIsDiscardedEntirely"}},
       {"reject_stale_snapshot", NamedTest{"core_test", "LoadSnapshot.AnOutdatedSnapshotChangesNothing"}},
       {"durable_snapshot_before_compaction",

@@ -1,5 +1,6 @@
-// Mutation tests. Each mutation switches off one protection, together with others that would hide the effect. A named
-// test or the simulator must detect it, because otherwise nothing tests the protection.
+// Mutation tests. A protection is a rule of the implementation that can be switched off, such as "one vote per term".
+// Each mutation switches off one protection, plus any others that would hide the effect. A named test or the simulator
+// must then fail. Otherwise nothing tests that protection.
 //
 //   make mutants                      prints a table: the protections, what detected the mutation, seeds and CPU time
 //   build/release/bin/mutations_test  runs the mutations as test cases, and tests RunMutation itself
@@ -9,7 +10,7 @@
 // - The simulator must report a violation of the named property within the given number of seeds. The same seed must
 //   pass with all protections on.
 //
-// Every field of Protections needs at least one row in mutations.cc.
+// Every field of Protections needs at least one mutation in mutations.cc.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +32,7 @@ struct Simulator {
 };
 
 struct Mutation {
-  std::string off;  // names of the protections that are off, such as "pre_vote,stickiness"
+  std::string off;  // comma-separated names of the rules to disable, such as "pre_vote,check_quorum"
   std::variant<NamedTest, Simulator> detector;
 };
 

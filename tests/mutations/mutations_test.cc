@@ -74,7 +74,7 @@ TEST(RunMutation, ATestNameThatMatchesNotExactlyOneTestIsAnError) {
   EXPECT_FALSE(RunMutation({"one_vote_per_term", NamedTest{"no_such_test", "Vote.NoSuchTest"}}).caught);
 }
 
-// A test program aborts if it is asked to disable an unknown protection, so the name "misspelt" causes an abort.
+// To make the test program abort, this test asks it to disable a rule that does not exist ("misspelt").
 TEST(RunMutation, AnAbortCountsOnlyIfTheMutationExpectsIt) {
   EXPECT_FALSE(RunMutation({"misspelt", kTestOfOneVote}).caught);
   EXPECT_TRUE(RunMutation({"misspelt", NamedTest{kTestOfOneVote.binary, kTestOfOneVote.test, /*aborts=*/true}}).caught);

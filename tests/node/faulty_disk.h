@@ -16,8 +16,8 @@ class FaultyDisk : public FileSystem {
   std::atomic<bool> full{false};  // if true, files cannot reserve more disk space
   std::atomic<bool> syncs_fail{false};
   std::atomic<bool> snapshots_fail{false};  // if true, writes to snapshot files fail
-  // The error code that failed syncs return. Tests may set kResourceExhausted to simulate a file system that breaks its
-  // contract by reporting a failed sync as retryable.
+  // The error code of a failed sync. A file system must never return the retryable code kResourceExhausted from a sync.
+  // Tests set that code to check that the node stops anyway.
   std::atomic<absl::StatusCode> sync_error{absl::StatusCode::kInternal};
 
   absl::Status CreateDirectory(const std::string& path) override { return real_->CreateDirectory(path); }

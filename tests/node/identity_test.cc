@@ -198,8 +198,8 @@ TEST_F(PeerIdentity, WithoutAClusterIdAPeerMustBeAMemberWithTheExpectedIncarnati
 
 class IdentifiedCluster : public ::testing::Test {
  protected:
-  // Restarts all nodes. As in production, each node is given a fresh data directory id and a fresh cluster id, which it
-  // uses only if it has to create a directory or a cluster.
+  // Restarts all nodes. As in production, each node gets two new ids, in case it has to create a data directory or a
+  // cluster.
   void Restart() {
     for (const NodeId& id : kIds) {
       if (cluster_.running(id)) cluster_.Stop(id);

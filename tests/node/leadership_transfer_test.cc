@@ -72,8 +72,7 @@ TEST_F(LeadershipTransfer, ASecondTransferToAnotherNodeAlreadyExists) {
   const NodeId other = *std::find_if(cluster_.ids().begin(), cluster_.ids().end(),
                                      [&](const NodeId& id) { return id != leader_ && id != follower_; });
   Server& server = cluster_.at(leader_);
-  // Request both transfers in one task of the event loop. So the first one is still in progress when the second one is
-  // requested.
+  // Request two leadership transfers in a single event loop task, so that they overlap.
   std::promise<absl::Status> first, second;
   server.loop.Post([&] {
     const auto report = [](std::promise<absl::Status>& result) {
@@ -82,8 +81,8 @@ TEST_F(LeadershipTransfer, ASecondTransferToAnotherNodeAlreadyExists) {
     server.node.TransferLeadership(follower_, server.loop.Now() + kTimeout, report(first));
     server.node.TransferLeadership(other, server.loop.Now() + kTimeout, report(second));
   });
-  // Expect the second transfer to be rejected only if the first one succeeded. The first can fail immediately, if its
-  // target has not replied to the leader yet.
+  // The first transfer fails immediately if its target has not replied to the leader yet. In that case the two
+  // transfers do not overlap, so the second need not be rejected.
   const absl::Status result = second.get_future().get();
   if (first.get_future().get().ok()) {
     EXPECT_TRUE(absl::IsAlreadyExists(result)) << result;

@@ -7,8 +7,8 @@ namespace {
 
 class MemberTableTest : public ::testing::Test {
  protected:
-  // Adds an uncommitted configuration at `index` and makes it current. The argument `node2` holds the details, such as
-  // the address, that this configuration stores for the node "node2".
+  // Adds an uncommitted configuration at `index` and makes it current. `node2` gives that member's address and other
+  // details.
   void Append(Index index, const Member& node2) {
     table_.Record(index, EncodeMembers(BuildMembers(both_, {{"node2", node2}})));
     EXPECT_TRUE(table_.SwitchTo(both_, index, /*commit=*/index - 1));

@@ -165,8 +165,8 @@ TEST(Changes, OfUnknownNodesAreRejected) {
   EXPECT_TRUE(absl::IsAlreadyExists(ReplaceMember(Abc(), "a", "b", At("b")).status()));
 }
 
-// The configuration of a new cluster must record the incarnations (data directory ids) of all members in one step. If
-// it recorded only some, the members without a recorded incarnation would be rejected.
+// A new cluster records the id of each member's data directory (`incarnation`) in its configuration. It must wait until
+// it knows all ids. If it recorded only some, the other members would be rejected.
 TEST(NextMembershipStep, TheFirstIncarnationsAreRecordedAllTogether) {
   Members first = Abc();
   for (auto& [node, member] : first.nodes) member.incarnation.clear();

@@ -1,4 +1,4 @@
-// Tests membership changes (§6, thesis chapter 4) while clients write, with real threads and files.
+// Tests membership changes while clients write, with real threads and files (Raft paper, §6; Raft thesis, chapter 4).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -33,7 +33,8 @@ class MembershipTest : public ::testing::Test {
       return now;
     });
   }
-  // Restarts the node with an empty data directory, as after a disk failure. `joins` is the value of its flag -join.
+  // Restarts the node with an empty data directory, as after a disk failure. If `joins` is true, the node waits to be
+  // added to an existing cluster, as with the flag -join.
   void RestartWithoutDirectory(const NodeId& node, bool joins) {
     cluster_.Stop(node);
     std::filesystem::remove_all(cluster_.directory(node));

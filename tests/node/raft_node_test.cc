@@ -288,8 +288,8 @@ TEST(RaftNode, AFullDiskThatOnlyASyncDetectsStopsTheNodeAndIsReported) {
   disk.syncs_fail = true;
   EXPECT_TRUE(Eventually([&] { return watcher.fatal == 1; }));
   disk.syncs_fail = false;
-  // Proposals must now fail with Unavailable. Retry until they do, because `watcher` is told of the disk failure before
-  // the node's event loop is.
+  // Proposals must now fail with Unavailable. Retry, because the node's event loop may not have learned of the disk
+  // failure yet.
   EXPECT_TRUE(Eventually([&] {
     std::promise<absl::Status> completed;
     server.node.Propose("x", server.loop.Now() + kTimeout,
@@ -313,7 +313,7 @@ class TurnWatcher : public NodeObserver {
   std::atomic<bool> overlapped{false};
 
  private:
-  // Stays in the observer callback for a moment, and sets `overlapped` if a second thread enters it meanwhile.
+  // Sets `overlapped` if two threads are in this function at once. Lingers briefly to make that easier to catch.
   void Dwell() {
     if (inside_.exchange(true)) overlapped = true;
     for (int i = 0; i < 20; ++i) std::this_thread::yield();
@@ -330,8 +330,8 @@ TEST(RaftNode, FailedCallsAreReportedOneAtATimeWhereverTheyFail) {
   NodeConfig config = directory.config("node1");
   directory.Stop("node1");
   config.core.peers = {"nobody"};
-  // Disable pre-vote, so that the node sends real vote requests. The disk thread sends them after syncing the vote.
-  // They fail because the peer does not exist, so the disk thread calls the observer, too.
+  // The test needs a second thread that calls the observer. Without pre-vote, the disk thread does so: it sends the
+  // vote requests after syncing the node's own vote, and reports that the peer is unreachable.
   config.core.protections.pre_vote = false;
   Server server(network, disk, config, 1, &watcher);
   ASSERT_TRUE(server.node.Start().ok());

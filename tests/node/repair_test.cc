@@ -310,8 +310,8 @@ class RepairFromPeers : public ::testing::Test {
   void Write(size_t count) {
     for (size_t i = 0; i < count; ++i) cluster_.ProposeUntilDone("command " + std::to_string(written_++) + ".");
   }
-  // Writes `count` commands, the last one with a separate sync. If a test then corrupts an earlier command, the intact
-  // records after it show that the damage is not an interrupted write.
+  // Writes `count` commands, and syncs the last one separately. This lets a test corrupt an earlier command. Without a
+  // later sync, recovery could mistake that corruption for an interrupted write.
   void WriteInBatches(size_t count) {
     Write(count - 1);
     cluster_.WaitForAgreement(written_);
@@ -403,8 +403,8 @@ TEST_F(RepairFromPeers, IfAllSnapshotsAreCorruptThatOfAPeerReplacesThem) {
   ExpectRepaired("node3");
 }
 
-// A node that joined the cluster later knows its peers only from its snapshots, once its log is compacted. Even if the
-// snapshots are corrupt, it must read the peers' names from them to ask for a repair.
+// Node4 joins an existing cluster and compacts its log, so only its snapshots list its peers. Then these snapshots
+// become corrupt. Node4 must still read the list from them, so that it can ask the peers for intact data.
 TEST_F(RepairFromPeers, ANodeThatJoinedAsksTheMembersThatItsCorruptSnapshotsName) {
   NodeCluster cluster(3, nullptr, /*members_may_change=*/true);
   ASSERT_TRUE(cluster.StartToJoin("node4").ok());
@@ -424,8 +424,8 @@ TEST_F(RepairFromPeers, ANodeThatJoinedAsksTheMembersThatItsCorruptSnapshotsName
   for (const auto& file : std::filesystem::directory_iterator(cluster.directory("node4"))) {
     if (file.path().extension() == ".snap") FlipAt(file.path(), file.file_size() - 1);
   }
-  // Interrupt the repair after the node has quarantined (renamed) its corrupt snapshots. After the next start, the node
-  // must still find its peers' names in the renamed files.
+  // Start node4 in isolation: it renames its corrupt snapshots, but cannot fetch new ones. After a restart, it must
+  // read its peers' names from the renamed files.
   cluster.Isolate("node4");
   ASSERT_TRUE(cluster.Start("node4").ok());
   cluster.Stop("node4");

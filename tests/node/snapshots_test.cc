@@ -44,8 +44,8 @@ class AtOnce : public Executor {
   void Post(Task task) override { task(); }
 };
 
-// A state machine that saves its state in slices of one millisecond each. After each slice it calls `apply_one`, with
-// which a test simulates a concurrent write.
+// A state machine that saves its state in ten parts, which take 1 ms each by default. It calls `apply_one` after each
+// part, so that a test can simulate client writes during a snapshot.
 class Busy : public StateMachine {
  public:
   explicit Busy(ManualLoop& loop) : loop_(loop) {}
@@ -115,7 +115,7 @@ class SnapshotsSent : public ::testing::Test {
   Snapshots::Info info_;
 };
 
-// Fixture that measures how long it takes to write a snapshot whose state is saved in ten slices.
+// Fixture that measures how much simulated time it takes to write a snapshot.
 class SnapshotsTaken : public ::testing::Test {
  protected:
   Duration Make(const SnapshotPolicy& policy, bool writes, bool hurry = false) {
@@ -149,8 +149,8 @@ class SnapshotsTaken : public ::testing::Test {
 
 TEST_F(SnapshotsTaken, DoesNotPauseWithoutWrites) { EXPECT_EQ(Make({}, /*writes=*/false), 10ms); }
 
-// The snapshot is saved in ten slices. Each takes 1 ms and is followed by a 20 ms pause. The node works on two slices
-// at a time, so their pauses overlap and the total is about 100 ms.
+// The snapshot is saved in ten parts. Each takes 1 ms and is followed by a 20 ms pause. Two parts are in progress at a
+// time, so the total is about 100 ms instead of 210 ms.
 TEST_F(SnapshotsTaken, PausesWhileClientsWrite) {
   const Duration took = Make({.pause_factor = 20}, /*writes=*/true);
   EXPECT_GE(took, 80ms);
@@ -261,7 +261,7 @@ TEST_F(SnapshotsReceived, LoadingBeginsBeforeTheWholeSnapshotHasArrived) {
   EXPECT_EQ(applier_->applied(), kReceivedAt.index);
 }
 
-// Snapshots of two leaders can differ, even if both end at the same index. So their chunks must not be mixed.
+// Two leaders' snapshots of the same log index can differ in their bytes. So a follower must not mix their chunks.
 TEST_F(SnapshotsReceived, ANewTransferKeepsNothingOfThePreviousOne) {
   const std::string first = FileOf("aaaaaaaa"), second = FileOf("bbbbbbbb");
   Receive(first, 0, first.size() - 40);
@@ -282,8 +282,8 @@ TEST_F(SnapshotsReceived, ANewTransferKeepsNothingOfThePreviousOne) {
   EXPECT_EQ(machine_.state, "bbbbbbbb");
 }
 
-// The loader fails because the snapshot's version is too new. Its size() must still count every byte that it was fed,
-// because the node uses size() as the offset at which to continue reading the snapshot.
+// A node uses StateLoader::size() as its read offset in a snapshot. So size() must count all bytes passed to Feed(),
+// even after an error. Here the error is that the snapshot's format version is too new.
 TEST_F(SnapshotsReceived, AFailedLoaderStillCountsTheBytes) {
   const std::string file = FileOf("abcdef");
   StateLoader loader(machine_, {"letters", 0}, kReceivedAt.index, "the snapshot received");

@@ -46,7 +46,7 @@ class InjectorTest : public ::testing::Test {
 
   Timeline timeline_;
   HarnessUnderTest harness_;
-  raftly::Run run_;  // the namespace avoids a clash with testing::Test::Run
+  raftly::Run run_;  // without "raftly::", the name would refer to testing::Test::Run()
   FaultInjector& inject_ = run_.inject;
   int leader_ = -1, follower_ = -1, other_ = -1;
   int values_ = 0;
@@ -160,7 +160,8 @@ TYPED_TEST(InjectorTest, ATornTailIsRemovedAndEarlierEntriesAreKept) {
 
 TYPED_TEST(InjectorTest, ANodeWithACorruptSealedLogRepairsUntilTheByteIsRestored) {
   EXPECT_TRUE(this->Put() && this->FollowerHasAll());
-  // Wait until the idle follower seals its log, that is, appends a record that marks all earlier records as durable.
+  // Wait until the idle follower marks its whole log as durable. After that, recovery cannot mistake a flipped byte for
+  // an interrupted write.
   this->harness_.RunFor(500ms);
   // Isolate the follower, so that it cannot repair its log from its peers.
   auto isolation = this->inject_.Isolate(this->follower_);

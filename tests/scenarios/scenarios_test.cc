@@ -1,5 +1,5 @@
-// Runs every scenario with many seeds. With the scenario's protections on, no guarantee may be violated. With them off,
-// the checks must find a violation.
+// Runs every failure scenario with many seeds. The cluster must behave correctly if the rules that protect against the
+// failure are enabled. If they are disabled, the scenario must find a violation.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -31,7 +31,7 @@ void ExpectShownBothWays(const std::string& name) {
   }
 }
 
-// Expects the summary of the scenario's report to have these keys. scenarios/README.md prescribes them.
+// Expects these keys in the result summary of the scenario `name`. The required keys are listed in scenarios/README.md.
 void ExpectKeys(const std::string& name, const std::vector<std::string>& keys) {
   const std::string text = Perform(*FindScenario(name), {}).text;
   const std::string block = text.substr(0, text.find("\n\n"));
@@ -101,8 +101,8 @@ TEST(Scenarios, ReportsShowTheRunsWithAndWithoutTheProtection) {
   EXPECT_THAT(text, HasSubstr("put k1=old-1 was acknowledged by n"));
 }
 
-// A scenario also runs with its protection (the rule that prevents the incident) disabled. If that run violates no
-// guarantee, the scenario has not reproduced its incident and must fail.
+// A scenario must show that its failure really occurs when the rule that prevents it is disabled. If nothing goes wrong
+// in that run, the scenario proves nothing and must be reported as failed.
 TEST(Scenarios, AScenarioFailsIfTheRunWithoutTheProtectionViolatesNothing) {
   Scenario harmless = *FindScenario("split-brain-2011");
   harmless.script = [](raftly::Run& run) { run.Assemble(); };

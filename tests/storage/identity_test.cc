@@ -1,4 +1,4 @@
-// Tests writing, reading and validation of the identity file.
+// Tests the identity file, which records the node and the cluster that a data directory belongs to.
 #include "raft/storage/identity.h"
 
 #include <gmock/gmock.h>

@@ -237,8 +237,8 @@ TEST_F(LogRepairTest, UnrequestedEntriesAreRejectedWithoutEffect) {
                                Entries{six_[1], six_[3]},                    // entry 3 is missing
                                Entries{six_[1], E(3, 1)},                    // the term decreases
                                Entries{six_[1], E(3, 0)},                    // entry 3 has the invalid term 0
-                               Entries{six_[1], E(3, 9)},                    // entry 3 has a higher term than entry 5
-                               Entries{six_[1], six_[2], six_[3], six_[4]},  // entry 5 was not requested
+                               Entries{six_[1], E(3, 9)},                    // term 9 cannot precede entry 5 (term 3)
+                               Entries{six_[1], six_[2], six_[3], six_[4]},  // too many: entry 5 needs no repair
                                Entries{}}) {
     EXPECT_FALSE(repair->AddEntries(AnchorStatus::kHeld, one, wrong).ok());
   }

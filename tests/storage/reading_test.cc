@@ -43,7 +43,8 @@ TEST(EntryOffsetIndex, HasLocationWhereEntriesWereReplaced) {
 TEST(EntryOffsetIndex, HasOneLocationPer64KiBOfSmallEntries) {
   wal::EntryOffsetIndex entry_offsets;
   for (uint64_t index = 1; index <= 3000; ++index) entry_offsets.Add(Index{index}, index * 100);
-  // EntryOffsetIndex stores one file offset per 64 KiB. Entry 657 is the first that lies at least 64 KiB after entry 1.
+  // The index stores the location of only one entry per 64 KiB. These entries are 100 bytes apart, so the next stored
+  // location after entry 1 is that of entry 657.
   EXPECT_EQ(entry_offsets.Find(Index{1})->end->index, Index{657});
 }
 

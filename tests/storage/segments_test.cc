@@ -165,8 +165,8 @@ TEST(Segments, CorruptByteInClosedSegmentIsDataLoss) {
       for (const auto& [name, contents] : healthy.Everything()) files.Put(name, contents);
       files.Put(path, bytes.substr(0, i));
       const auto opened = Wal::Open(files, kDirectory, Segmented());
-      // Wal::Open may succeed if the segment lost only its final marker record, which holds no entry. It must then
-      // return all entries.
+      // A segment ends with a bookkeeping record that holds no entry. If the truncation hit only that record, the log
+      // may still open, but then no entry may be missing.
       if (opened.ok()) {
         EXPECT_EQ(opened->entries, all) << path << " " << i;
       }

@@ -29,7 +29,7 @@ class History {
 
     LogPosition last() const { return entries.empty() ? base : entries.back().position(); }
   };
-  // Compares the two logs, but ignores compacted entries, because these may or may not still exist.
+  // Whether the two logs are equal. Ignores entries that a snapshot covers, because compaction may have deleted them.
   bool Same(const Contents& wanted, const Contents& found) const {
     if (wanted.hard_state != found.hard_state || wanted.last() != found.last()) return false;
     const Index from = std::max({snapshot_index_, wanted.base.index, found.base.index});
@@ -69,8 +69,8 @@ class History {
     }
   }
 
-  // Appends random records without syncing them. A crash may cut the log after any of them, so the state after each
-  // record is added to `possible_`.
+  // Appends random records without syncing them. A crash may cut the log after any of them, so each intermediate state
+  // is remembered in `possible_` as a valid result of recovery.
   void Append() {
     std::optional<HardState> hard_state;
     Contents now = possible_.back();

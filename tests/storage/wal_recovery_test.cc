@@ -77,8 +77,8 @@ void ExpectRejected(const std::string& damaged, uint64_t record_offset) {
   EXPECT_EQ(files.writes + files.syncs, 0);
 }
 
-// Returns how many bytes of the log are known to be synced. The log must end with a marker record, which stores this
-// number.
+// Returns how many bytes of the log are known to be synced. Reads this number from the log's last record, which must be
+// of type wal::Marker.
 uint64_t ProvenIn(const std::string& bytes, const std::map<uint64_t, Contents>& by_end) {
   const auto record = wal::Parse(wal::ReadFrame(bytes, std::prev(by_end.end(), 2)->first)->data);
   return std::get<wal::Marker>(*record).synced_to;
@@ -234,8 +234,8 @@ TEST(WalRecovery, DecreasingTermIsRejected) {
 }
 
 TEST(WalRecovery, MisplacedMarkerWithValidChecksumIsRejected) {
-  // A marker record stores its own file offset. Here that offset is wrong, but the checksum is correct. An interrupted
-  // write cannot cause that, so the log must be rejected.
+  // Append a record that has a valid checksum, but wrongly claims to be at file offset 7. An interrupted write cannot
+  // produce such a record, so the log must be rejected.
   const std::string good = Golden("raftly.wal.hex");
   ExpectRejected(good + Record(wal::Marker{.offset = 7, .synced_to = 0}), good.size());
 }
@@ -249,8 +249,8 @@ TEST(WalRecovery, CopiedMarkerIsNoProofOfSync) {
   EXPECT_EQ(files.Contents(kLog), good);
 }
 
-// A log written by the original Go implementation must be rejected. It is recognized by its lack of marker records.
-// Even if such a log is very short, recovery must not mistake it for an interrupted write and truncate it.
+// A log written by Raftly's original Go implementation has a different format: it lacks wal::Marker records. Recovery
+// must reject such a log, however short it is, and not truncate it like an interrupted write.
 TEST(WalRecovery, LogWithoutMarkersIsRejectedAsAnotherProgramsLog) {
   const std::string bytes = Golden("go.wal.hex");
   uint64_t end = 0;
@@ -265,8 +265,8 @@ TEST(WalRecovery, LogWithoutMarkersIsRejectedAsAnotherProgramsLog) {
   }
 }
 
-// The first record of a log (a marker) is synced before anything else is written. If it is corrupt and more data
-// follows, the cause cannot be an interrupted write.
+// A log's first record is synced before anything else is written. So if more data follows, damage to the first record
+// cannot come from an interrupted write, and the log must be rejected.
 TEST(WalRecovery, DamagedFirstMarkerIsNoTornTailIfAnythingFollows) {
   const std::string bytes = Golden("raftly.wal.hex").substr(0, wal::kMarkerRecordBytes);
   for (const std::string& rest : {std::string(), std::string("x")}) {
@@ -288,8 +288,8 @@ TEST(WalRecovery, EmptyOrZeroedFileIsAnEmptyLog) {
   }
 }
 
-// Returns a log whose last command has a flipped bit. The marker record that declared this command durable is cut off,
-// so the damage looks like an interrupted write.
+// Returns a log whose last command has a flipped bit. The log is cut off after that command, so no later record shows
+// that it was synced. The damage therefore looks like an interrupted write.
 std::string WithDamagedCommand() {
   std::string log = Golden("raftly.wal.hex");
   log.resize(ProvenIn(log, ContentsByEnd(log)));

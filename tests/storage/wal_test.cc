@@ -6,7 +6,8 @@ namespace {
 
 using ::testing::IsEmpty;
 
-// Returns one letter for each record in a log file: M (marker), S (hard state), E (entry) or V (permission to vote).
+// Returns the type (wal::RecordType) of each record in a log file as a letter: S for kState, E for kEntry, M for
+// kMarker and V for kMayVote.
 std::string TypesIn(const std::string& bytes) {
   std::string types;
   uint64_t offset = 0;
@@ -226,7 +227,8 @@ TEST(Wal, SpaceIsPreallocatedInSteps) {
   const uint64_t end = opened.log->stats().end;
   ASSERT_TRUE(opened.log->Reserve(10).ok());
   EXPECT_EQ(opened.log->stats().reserved, end + 1000);
-  // The file grows when fewer than low_water_bytes (100) would remain preallocated. Reserving 900 leaves exactly 100.
+  // 1000 bytes are preallocated, and the file grows if fewer than 100 of them would remain (low_water_bytes). So
+  // reserving 900 bytes must not grow the file, but reserving 901 must.
   ASSERT_TRUE(opened.log->Reserve(900).ok());
   EXPECT_EQ(opened.log->stats().reserved, end + 1000);
   ASSERT_TRUE(opened.log->Reserve(901).ok());
@@ -245,7 +247,7 @@ TEST(Wal, SyncIntoPreallocatedSpaceDoesNotGrowTheFile) {
 
 TEST(Wal, FullDiskAcceptsOnlyRecordsThatFit) {
   FaultyFiles files;
-  // Leave 300 bytes free on the disk, after the marker record that Open writes at the start of a new log.
+  // Leave 300 bytes free on the disk. A new log already occupies kMarkerRecordBytes.
   auto opened = Open(files);
   files.capacity = wal::kMarkerRecordBytes + 300;
   EXPECT_TRUE(opened.log->Reserve(200).ok());

@@ -29,7 +29,8 @@ std::string WithoutPunctuation(const std::string& text) {
   return {begin, end};
 }
 
-// Returns the string literals in `text`. `code` must be CodeOf(text). Adjacent literals count as one.
+// Returns the string literals in `text`. Adjacent literals count as one. `code` must be CodeOf(text): the same text
+// with its comments and literals blanked out.
 std::vector<Literal> LiteralsIn(std::string_view text, std::string_view code) {
   std::vector<Literal> literals;
   for (size_t begin = code.find('"'); begin != std::string_view::npos;) {

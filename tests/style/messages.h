@@ -19,7 +19,8 @@ struct Message {
   std::string text;  // one string literal, without punctuation at its ends
 };
 
-// Returns the message of each call of Logger::Warn or Logger::Error. Its text is empty if it is not a string literal.
+// Returns one Message for each call of Logger::Warn() or Logger::Error() in `source`. If a call logs something other
+// than a string literal, Message::text is empty.
 std::vector<Message> LoggedEvents(const Source& source);
 
 // All string literals of at least three words, except raw strings and the texts of RAFTLY_CHECK.

@@ -48,8 +48,8 @@ TEST(Messages, EveryWarningAndErrorOfTheLogIsDocumented) {
     const std::vector<Message> found = LoggedEvents(source);
     events += found.size();
     for (const Message& event : found) {
-      // Only main.cc may log a message that is not a string literal. It logs the warnings from options.cc, which the
-      // next test checks.
+      // A log message must be a string literal, so that this test can look it up in the documentation. main.cc is
+      // exempt, because it logs texts that are defined in options.cc. The next test checks those.
       EXPECT_TRUE(!event.text.empty() || source.path == "server/admin/main.cc")
           << source.path << ":" << event.line << ": the event of a log line must be a string literal";
     }

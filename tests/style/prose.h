@@ -1,5 +1,5 @@
-// Checks comments and documents for wording that makes a reader stop: statements that begin with "Who" or "What", and
-// words for which the field has a standard term (docs/glossary.md).
+// Checks the wording of comments and documents. Reports statements that begin with "Who" or "What", and unusual words
+// that should be replaced by a standard technical term (docs/glossary.md).
 //
 //   for (const Violation& violation : CheckProse({.path = "raft/core/log.h", .text = "..."})) { ... }
 #pragma once

@@ -29,7 +29,8 @@ inline constexpr size_t kMaxFunctionLines = 80;
 // Tests may be longer than other functions, because they contain data and assertions.
 inline constexpr size_t kMaxTestLines = 120;
 
-// Returns the layer of a file, according to its path. Returns nullopt for generated code and third-party files.
+// Returns the number of the architectural layer that the file belongs to. Layers restrict which files may include each
+// other. Returns nullopt for generated code and third-party files.
 std::optional<int> LayerOf(std::string_view path);
 
 // Returns the text with comments and the contents of string and character literals replaced by spaces, so that all

@@ -15,7 +15,7 @@ size_t LineAt(std::string_view code, size_t at) {
   return 1 + static_cast<size_t>(std::count(code.begin(), code.begin() + static_cast<std::ptrdiff_t>(at), '\n'));
 }
 
-// Returns the source text with comments, the contents of literals and preprocessor lines replaced by spaces.
+// Returns `text` with these parts replaced by spaces: comments, preprocessor lines, and the contents of literals.
 std::string ParsableCode(std::string_view text) {
   static const std::regex preprocessor(R"((^|\n)[ ]*#([^\n]*\\\n)*[^\n]*)");
   std::string code = CodeOf(text);
@@ -81,12 +81,13 @@ void CheckTypeNames(const std::map<std::string, std::vector<TypeDefinition>>& ty
 
 // ---- Random draws --------------------------------------------------------------------------------------------------
 
-// Finds expressions that draw two random numbers in an order that the compiler chooses. A draw is a call of a member of
-// Random (chaos/sim/random.h), of a standard random engine, or of a function that itself draws.
+// Finds expressions such as F(random(), random()), whose result depends on the compiler's order of evaluation. A "draw"
+// is any call that generates a random number: directly, with Random (chaos/sim/random.h) or a standard engine, or
+// through other functions.
 class DrawFinder {
  public:
-  // `drawing` holds the names of functions that are known to generate random numbers. Find adds the ones that `code`
-  // defines.
+  // `drawing` holds the names of functions that are known to generate random numbers. If `code` defines more such
+  // functions, Find() adds their names to the set.
   DrawFinder(std::string_view code, std::set<std::string>& drawing) : code_(code), drawing_(drawing) {}
 
   // Returns the offset of each random number call that may be evaluated either before or after another such call.
@@ -98,19 +99,18 @@ class DrawFinder {
  private:
   struct Part {
     bool draws = false;
-    bool is_code = false;  // whether the brackets contain statements, not an initializer list
+    bool is_code = false;  // true if the scanned text is a block of statements, and not an initializer list
   };
 
   // Scans for calls that generate random numbers, up to the closing bracket `close` or the end of the code.
   Part Scan(char close) {
     Part part;
-    // Whether a random number was generated since the last sequence point, such as a semicolon.
+    // Whether a random number was generated since the last token that fixes the order of evaluation, such as ; or &&.
     bool drawn = false;
-    // Whether the next call is chained to the last random number call, as in Draw().Draw(). Chained calls have a
-    // defined order.
+    // True right after a call that generates a random number. A call that is chained to it, as in Draw().Draw(), is not
+    // reported, because the order of the two is defined.
     bool object = false;
-    // The function name last seen at this nesting level. If a block of code follows, it is taken as that function's
-    // body.
+    // The last name that was followed by "(...)". If "{...}" comes next, this is the function being defined.
     std::string function;
     const auto draw = [&](size_t at) {
       if (drawn && !object) found_.push_back(at);
@@ -144,8 +144,8 @@ class DrawFinder {
           if (inside.draws) draw(begin);
           continue;
         }
-        // A block of code inside parentheses is the body of a lambda argument. Ignore it, because it does not run while
-        // the arguments are evaluated.
+        // Skip the body of a lambda that is passed as an argument. It does not run while the arguments are evaluated,
+        // so its random numbers do not depend on their order.
         if (close == ')') continue;
         if (inside.draws && !function.empty()) drawing_.insert(function);
         part.draws |= inside.draws;
@@ -179,7 +179,7 @@ class DrawFinder {
 
   bool IsArrow(size_t at) const { return code_.substr(at, 2) == "->" || (at > 0 && code_.substr(at - 1, 2) == "->"); }
 
-  // Whether the character is part of && or ||, or a single colon, as in a conditional expression or after a label.
+  // Whether the character at offset `at` belongs to one of the tokens "&&", "||" and ":". "::" does not count.
   bool IsAndOrColon(size_t at) const {
     const char c = code_[at];
     const bool doubled = (at + 1 < code_.size() && code_[at + 1] == c) || (at > 0 && code_[at - 1] == c);
@@ -191,7 +191,7 @@ class DrawFinder {
   bool IsDraw(const std::string& word, size_t begin, bool has_arguments) const {
     const bool of_object = begin > 0 && (code_[begin - 1] == '.' || code_[begin - 1] == '>');
     if (of_object) return word == "Below" || word == "Between" || word == "Chance";
-    // A plain random() generates a number. In random().Below(2), however, random() only returns the generator.
+    // `random()` counts as generating a number, unless a dot follows. In `random().Below(2)` it is only a getter.
     if (word == "random" || word == "random_") return !has_arguments && Next() != '.';
     return drawing_.contains(word);
   }

@@ -53,9 +53,11 @@ class FaultyFiles : public FileSystem {
     return all;
   }
 
-  // Simulates a power loss. Each block of `grain` unsynced bytes, and each rename or removal in an unsynced directory,
-  // either survives or is lost, at random. An unsynced file size becomes a random one between the old and the new size.
-  // New files in an unsynced directory are lost. All open files and locks must have been destroyed before.
+  // Simulates a power loss. The caller must first destroy all file handles and locks. Effects on unsynced changes:
+  // - File data survives or is lost at random, in blocks of `grain` bytes.
+  // - A resized file gets a random size between the old and the new one.
+  // - Each rename or removal survives or is lost at random.
+  // - A new file is lost if its directory was not synced.
   void Crash(std::mt19937_64& random, size_t grain) {
     locked_.clear();
     operations_until_power_loss = -1;

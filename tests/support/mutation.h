@@ -1,5 +1,5 @@
-// Returns the protections that tests run with: all of them, except those that the environment variable RAFTLY_WITHOUT
-// disables.
+// Switches off individual Raft rules ("protections"), to check that the tests notice. The environment variable
+// RAFTLY_WITHOUT names the rules to switch off.
 //
 //   RAFTLY_WITHOUT=quorum_commit build/release/bin/core_test
 //

@@ -41,7 +41,7 @@ bool CommandLineHas(const char* word) {
   return false;
 }
 
-// Returns the delay that the settings file asks for, or -1 to simulate a full disk.
+// Returns how many milliseconds to delay a sync, or -1 to simulate a full disk. Reads this from $SLOW_SYNC_FILE.
 int WantedMs() {
   char text[64];
   ReadInto(std::getenv("SLOW_SYNC_FILE"), text);

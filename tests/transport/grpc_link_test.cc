@@ -74,7 +74,7 @@ class GrpcLinkTest : public testing::Test {
   void Call(const Request& request, Duration timeout = kLong) {
     a_->Call("b", request, timeout, [this](const absl::StatusOr<Reply>& reply) { codes_.Put(reply.status().code()); });
   }
-  // Sends an append, lets b accept it if it arrives, and returns the result.
+  // Sends an append from node a to node b and returns the call's status. If the append arrives, b replies with success.
   absl::StatusCode RoundTrip(const Request& append) {
     Call(append);
     while (true) {
@@ -82,7 +82,8 @@ class GrpcLinkTest : public testing::Test {
       if (arrived_.size() > 0) arrived_.Take()->reply(Appended(true));
     }
   }
-  // Opens only the data connection, and stalls it with a message that is larger than all buffers.
+  // Blocks the connection that carries log entries: freezes it, then sends a message larger than all buffers. The
+  // separate connection for heartbeats is not open yet, so it is not frozen.
   void StallDataConnection() {
     ASSERT_EQ(RoundTrip(EntryOf(1)), kOk);
     link_->Freeze(SlowLink::kToTarget);
@@ -118,8 +119,8 @@ TEST_F(GrpcLinkTest, HeartbeatsAloneSufficeToDetectADeadLeader) {
   Start();
   b_.SetPeers({{"a", ":" + std::to_string(a_->bound_port())}});
   ASSERT_EQ(RoundTrip(Heartbeat()), kOk);
-  // When the stream breaks, b checks whether a's port refuses connections. Freeze the link, so that b notices the break
-  // only after that port is closed.
+  // Node b reports node a as dead only if a's port is closed when b sees their stream break. Freeze the link, so that b
+  // cannot see the break until node a has shut down completely.
   link_->Freeze(SlowLink::kToTarget);
   a_.reset();
   link_.reset();
@@ -133,14 +134,16 @@ TEST_F(GrpcLinkTest, LargeAndEmptyChunksInFlightArriveInOrder) {
   for (uint64_t i = 0; i < 20; ++i) ASSERT_TRUE(arrived_.Take().value().request == chunk(i)) << i;
 }
 
-// The receiver holds back a request while 256 earlier ones are unanswered. The thread that next sends a reply then runs
-// the handler for that request. Until the handler returns, the transport's own thread must not handle a later request.
+// Requests must be handled in order, even by different threads. To involve a second thread, the test leaves 256
+// requests unanswered, which makes the receiver stop reading. When the test then replies to one, reading resumes, and
+// the next request is handled on the test's thread.
 TEST_F(GrpcLinkTest, RequestIsNotOvertakenWhileAnotherThreadHandlesIt) {
   constexpr uint64_t kLimit = 256;
   std::vector<Arrived> held;
   before_arrival_ = [&](const Request& request) {
     if (request != Chunk(kLimit, 0)) return;
-    // Finish two more requests, so that the limit on unanswered requests no longer holds back the last one.
+    // Answer one request and discard another, so that the receiver is below its limit of unanswered requests. It must
+    // still not deliver the next request while this handler runs.
     held[1].reply(InstallSnapshotReply{});
     held[2].reply = nullptr;
     EXPECT_FALSE(arrived_.Take(50ms));
@@ -153,8 +156,8 @@ TEST_F(GrpcLinkTest, RequestIsNotOvertakenWhileAnotherThreadHandlesIt) {
   EXPECT_TRUE(Eventually([&] { return arrived_.size() == 2; }));
 }
 
-// The initial HTTP/2 flow-control window must be large. At 20 MiB/s and a round trip of 100 ms, a node sends 2 MiB
-// before the first window update can arrive.
+// A new connection must not have to wait for HTTP/2 flow control. At 20 MiB/s and a round trip of 100 ms, a node sends
+// 2 MiB before the receiver can grant it more. So the initial window must be larger than that.
 TEST_F(GrpcLinkTest, NewConnectionCarries3MiBWithoutWindowUpdate) {
   Start();
   ASSERT_EQ(RoundTrip(EntryOf(1)), kOk);
@@ -179,7 +182,8 @@ TEST_F(GrpcLinkTest, SilentDataConnectionIsReplaced) {
   EXPECT_TRUE(Eventually([&] { return RoundTrip(EntryOf(1)) == kOk; }));
 }
 
-// A test cannot drop packets on loopback, so this one only checks that gRPC asks the kernel to detect partitions.
+// TCP_USER_TIMEOUT makes the kernel close a connection during a partition. This test only checks that the option is
+// set, because it cannot cause a real partition on the loopback interface.
 TEST_F(GrpcLinkTest, BothConnectionsHaveAShortTcpUserTimeout) {
   Start();
   ASSERT_EQ(RoundTrip(Heartbeat()), kOk);

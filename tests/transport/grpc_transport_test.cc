@@ -55,7 +55,7 @@ struct Node {
   GrpcTransport transport;
 };
 
-// Two nodes, a and b. Only a knows the other node's address, so only a can send requests.
+// Two nodes, "a" and "b". Requests go only from "a" to "b", because "b" does not know the address of "a".
 struct GrpcTransportTest : testing::Test {
   void SetUp() override {
     b.emplace();
@@ -374,7 +374,7 @@ struct PlainStubTest : testing::Test {
   grpc::ClientContext context;
 };
 
-// Sends the three RPCs of the original Go implementation, with only the fields that the Go code sets.
+// Tests compatibility with Raftly's original Go implementation: sends its three RPCs, with only the fields it sets.
 TEST_F(PlainStubTest, TheThreeUnaryRpcsAreServed) {
   pb::VoteRequest vote;
   vote.set_term(4);

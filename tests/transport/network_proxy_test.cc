@@ -68,8 +68,8 @@ struct NetworkProxyTest : testing::Test {
   Node b{network, "b", loop};
 };
 
-// The transport notifies a node when a peer's process seems to have died. A partitioned node could not detect that, so
-// a rule that drops messages in either direction must also suppress the notification.
+// A real node cannot detect a peer's death across a partition. So while the proxy drops messages to or from a peer, it
+// must also suppress reports that this peer has died.
 TEST_F(NetworkProxyTest, RulesApplyToPeerFailureReports) {
   Node c(network, "c", loop);
   std::vector<NodeId> gone;

@@ -106,8 +106,8 @@ TEST_F(NetworkRulesTest, RejectsMoreRulesThanTheLimit) {
   EXPECT_EQ(rules.List().size(), kMaxRules);
 }
 
-// The number of rules must be checked first. Processing ten thousand rules would block all of the node's messages for a
-// second.
+// Install() must reject an overlong list before it processes the rules. The node's messages are blocked during that
+// processing, which would take a second for ten thousand rules.
 TEST_F(NetworkRulesTest, RejectsTooManyRulesBeforeProcessingThem) {
   EXPECT_EQ(rules.Install(std::vector<Rule>(kMaxRules + 1, LossRule(0.5))).status().code(),
             absl::StatusCode::kResourceExhausted);

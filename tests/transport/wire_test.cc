@@ -69,8 +69,8 @@ TEST(Wire, ReadIndex) {
   ExpectGolden<pb::ReadIndexResponse>(ReadIndexReply{.term = {3}, .commit = {}}, "08 03");
 }
 
-// Tests the fields that identify a peer. A request can carry the incarnation (data directory id) that it expects the
-// receiver to have. A reply can carry the receiver's actual incarnation and version.
+// Tests the fields that identify a peer. An "incarnation" is the id of a node's data directory. A request can say which
+// incarnation it is meant for. A reply can give the replying node's incarnation and version.
 TEST(Wire, PeerInfo) {
   AppendRequest asks{.term = {3}, .leader = "n2"};
   asks.header.wants_peer_info = true;

@@ -1,5 +1,5 @@
-// Tests the dashboard while nodes crash and return, including the one that serves the page. Also tests clusters with
-// other numbers of nodes.
+// Tests the dashboard while nodes crash and restart, including the node that serves the page. Also tests clusters of
+// one and seven nodes.
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { TestCluster } from "./support/cluster";

@@ -269,7 +269,7 @@ it("shows the server's error", async () => {
   await page.reload();
   await page.getByRole("alert").waitFor();
   await expect.poll(() => page.getByRole("alert").textContent()).toContain('field "format" must be 1');
-  // The server rejected the experiment with status 400, which the browser logs. No other error is allowed.
+  // The browser logs the expected HTTP 400 response as an error. Check that it logged no other errors.
   expect(pageErrors.every((line) => line.includes("400"))).toBe(true);
   pageErrors.length = 0;
 });

@@ -51,7 +51,8 @@ describe.each([3, 5, 7])("%i nodes with all kinds of faults", (count) => {
   });
 });
 
-// Returns the pairs of texts and circles in the topology that overlap. A node's label may overlap its own circle.
+// Returns the pairs of elements (texts or circles) that overlap in the drawing of the cluster. Ignores overlaps between
+// parts of the same node.
 function overlaps(dashboard: Dashboard): Promise<string[]> {
   return dashboard.page.locator("[aria-labelledby] svg[role=img]").evaluate((drawing) => {
     const boxes = [...drawing.querySelectorAll("[data-label], [data-mark] > circle:not(.ring), [data-mark] > text")]
@@ -76,8 +77,7 @@ function overlaps(dashboard: Dashboard): Promise<string[]> {
   });
 }
 
-// Returns all texts that are cut off: truncated ones in the health display and the node cards, and those that extend
-// beyond the edge of the drawing.
+// Returns the texts that are not fully visible, because they are truncated or stick out of the drawing of the cluster.
 function cutOff(dashboard: Dashboard): Promise<(string | null)[]> {
   return dashboard.page.locator("#column-cluster").evaluate((column) => {
     const short = [...column.querySelectorAll("[data-node] .truncate, [data-pill] dt, [data-pill] dd")].filter(

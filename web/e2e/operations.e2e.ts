@@ -123,7 +123,7 @@ describe("Settings", () => {
 
   it("shows the server's error", async () => {
     await openSettings();
-    // Change the request on its way to the server, because the page itself would not send invalid timings.
+    // To provoke a server error, intercept the request and put invalid values into it. The form would refuse them.
     await dashboard.page.route("**/api/cluster/config", (route) =>
       route.request().method() === "POST"
         ? route.continue({ postData: '{"heartbeat_ms":499,"election_timeout_ms":50}' })

@@ -31,7 +31,7 @@ it("shows the live cluster", async () => {
   await dashboard.waitForNodeStatus(leader, "leader");
   await expect.poll(() => dashboard.page.locator("[data-node]").count()).toBe(3);
   await expect.poll(() => dashboard.page.locator("[data-edge]").count()).toBe(3);
-  // The topology must show messages with entries, which only a leader sends.
+  // The drawing of the cluster must animate the leader's AppendEntries messages.
   await dashboard.page.locator('[data-pulse="append"]').first().waitFor({ state: "attached" });
   await dashboard.page.locator("[data-index]").first().waitFor();
 });

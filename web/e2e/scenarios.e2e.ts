@@ -19,8 +19,8 @@ beforeEach(async () => {
 });
 afterEach(() => dashboard.close());
 
-// Opens the dashboard on `node` and increases the auto-heal delay. Faults must last longer than usual here, because the
-// test servers have a long election timeout.
+// Opens the dashboard on `node`, and makes injected faults last 8 s. The test servers have a long election timeout, so
+// a shorter fault could end before they react to it.
 async function openOn(node: string): Promise<void> {
   dashboard = await Dashboard.open(browser, cluster.url(node), "#/settings");
   await dashboard.field("Auto-heal delay").fill("8");
@@ -39,7 +39,7 @@ interface Verdict {
   facts: Record<string, string>;
 }
 
-// Waits until the page shows the final result of scenario `id`, and returns it. The result never changes afterwards.
+// Waits until the page shows the final result of scenario `id`, and returns that result.
 const verdict = (id: string) =>
   eventually(`a verdict of ${id}`, () =>
     dashboard.page.locator(`[data-scenario="${id}"] [data-outcome]`).evaluateAll(([box]): Verdict | undefined => {

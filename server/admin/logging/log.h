@@ -24,9 +24,11 @@ class Logger {
   // Writes to the file descriptor `fd`, by default stderr. Omits lines below `min_level`.
   explicit Logger(NodeId node, LogLevel min_level = LogLevel::kInfo, int fd = 2);
 
-  // Debug, Info, Warn and Error each write one line. They are thread-safe and never block, so lines are dropped if
-  // stderr is read too slowly. Keep `message` constant, so that it can be searched for, and put values in `fields`. A
-  // test checks that docs/messages.md explains every warning and error.
+  // Debug(), Info(), Warn() and Error() each write one line. They are thread-safe. If stderr is read too slowly, they
+  // drop lines instead of blocking.
+  //
+  // Keep `message` constant, so that it can be searched for, and put values in `fields`. Explain every warning and
+  // error in docs/messages.md; a test checks this.
   void Debug(std::string_view message, const LogFields& fields = {}) const {
     WriteLine(LogLevel::kDebug, message, fields);
   }

@@ -18,7 +18,7 @@ namespace raftly {
 
 class LogRateLimiter {
  public:
-  // To bound the memory, only this many kinds of lines are limited separately. All others share one limit.
+  // Maximum number of distinct `kind` values that Allow() tracks, to bound memory. Further kinds share one rate limit.
   static constexpr size_t kKinds = 64;
 
   explicit LogRateLimiter(Duration every) : every_(every) {}

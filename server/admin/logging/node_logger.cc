@@ -88,8 +88,8 @@ void NodeLogger::OnStep(Time now, const RaftCore& core) {
   std::vector<NodeId> responded;
   for (const auto& [peer, progress] : core.progress()) {
     const auto failed = unreachable_.find(peer);
-    // Skip peers that have not answered an AppendEntries request in this term. Their last_contact() proves nothing,
-    // because a new leader initializes it before any reply arrives.
+    // Look for unreachable peers that have responded again. Trust last_contact() only if the peer has answered in this
+    // term (confirmed()), because a new leader initializes last_contact() before any reply arrives.
     if (failed == unreachable_.end() || !progress.confirmed()) continue;
     if (progress.last_contact() > failed->second) responded.push_back(peer);
   }

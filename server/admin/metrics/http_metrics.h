@@ -1,8 +1,7 @@
 // Metrics of the HTTP server: how many requests it answered, and how long they took.
 //
-// The values of all labels come from fixed lists, so that clients cannot create any number of time series: `route` is a
-// route of the router or "unknown", `method` a common HTTP method or "other", and `code` a three-digit status or
-// "other".
+// Label values come from fixed lists, so that clients cannot create an unbounded number of time series. An unregistered
+// route is counted as "unknown". An uncommon method or an invalid status code is counted as "other".
 #pragma once
 
 #include <cstddef>

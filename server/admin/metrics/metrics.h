@@ -27,7 +27,7 @@ struct MetricsConfig {
   NodeId self;
   std::string data_dir;             // the disk space metrics describe this directory's file system
   uint64_t snapshot_log_bytes = 0;  // log size that triggers a snapshot; 0: automatic snapshots are off
-  // Render calls these functions to get the current values of the corresponding metrics.
+  // Callbacks that supply current metric values. Metrics::Render() calls them for each scrape.
   std::function<WalStats()> wal;
   std::function<uint64_t()> log_since_snapshot;
   std::function<size_t()> event_streams;

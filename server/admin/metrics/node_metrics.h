@@ -1,7 +1,7 @@
 // Metrics of the Raft node (docs/operations/monitor.md).
 //
-// The node calls the observer methods on its own threads, so they must be fast. All metrics are therefore created in
-// advance, and values that rarely change are written only when they do.
+// The methods that update metrics run on the node's threads, so they must be fast. To save time, metrics are created in
+// advance, and gauges that rarely change are written only when their value differs.
 #pragma once
 
 #include <atomic>

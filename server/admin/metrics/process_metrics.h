@@ -10,7 +10,8 @@
 
 namespace raftly {
 
-// Collect reads /proc at each call, and omits metrics whose values are missing or invalid. Callable from any thread.
+// Provides this process's metrics to Prometheus. Collect() reads /proc at each call, and omits values that are missing
+// or invalid. Thread-safe.
 class ProcessMetrics : public prometheus::Collectable {
  public:
   explicit ProcessMetrics(std::string proc = "/proc");

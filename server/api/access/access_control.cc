@@ -100,12 +100,12 @@ bool WithinPrefixes(const HttpRequest& request, const Caller& caller) {
   if (caller.prefixes.empty() || request.path() == "/status") return true;
   if (request.path().substr(0, kKeys.size()) == kKeys) {
     const auto key = PercentDecode(request.path().substr(kKeys.size()));
-    // Let invalid keys pass: the handler rejects them.
+    // A key that cannot be decoded needs no permission check, because the request handler will reject it.
     return !key.ok() || Covers(caller.prefixes, *key);
   }
   if (request.path() == "/api/txn") {
     const auto transaction = ParseTransaction(request.body);
-    // Let invalid transactions pass: the handler rejects them.
+    // A transaction that cannot be parsed needs no permission check, because the request handler will reject it.
     return !transaction.ok() || Covers(caller.prefixes, *transaction);
   }
   if (request.path() != "/keys" && request.path() != "/api/watch") return false;
@@ -134,9 +134,9 @@ std::shared_ptr<const TokenTable> AccessControl::Tokens() const {
   return tokens_;
 }
 
-// Identifies the caller of a request from another node. Returns nullptr unless the sender's TLS certificate belongs to
-// a node of this cluster. The caller is the client named in kCallerHeader. Without that header, the caller is the
-// sending node, with read-only access.
+// Authenticates a request from another node. Returns nullptr unless the sender's TLS certificate belongs to a node of
+// this cluster. If the node acts for a client, named in kCallerHeader, returns that client. Otherwise returns the node
+// itself, with read-only access.
 std::shared_ptr<const Caller> AccessControl::AuthenticateNode(const HttpRequest& request) const {
   if (request.client == nullptr) return nullptr;
   const auto& presented = request.client->peer_names;
@@ -227,7 +227,8 @@ class AccessControl::AuthorizedStream : public ResponseStream {
   const AccessControl& access_;
   const HttpRequest request_;
   const std::shared_ptr<ResponseStream> stream_;
-  // The value of AccessControl::revision_ when the caller was last checked. UINT64_MAX: not checked yet.
+  // Detects token changes and logouts: holds the value of AccessControl::revision_ at this stream's last authorization
+  // check. The initial value forces a first check.
   uint64_t checked_revision_ = UINT64_MAX;
   Time checked_at_ = {};
 };
@@ -251,7 +252,7 @@ std::string AccessControl::SetCookie(const HttpRequest& request, const std::stri
                       encrypted ? "; Secure" : "");
 }
 
-// Starts a session. Authorize has already checked the token and stored its owner in `request.caller`.
+// Starts a login session. Authorize() has already checked the access token and stored its owner in `request.caller`.
 HttpResponse AccessControl::Begin(const HttpRequest& request) {
   const auto token = ParseLoginToken(request);
   if (!token.ok()) return NoToken(token.status());

@@ -1,9 +1,9 @@
 // Decides whether a request is allowed: finds out who sent it, and checks that caller's roles against the table in
 // roles.cc.
 //
-// Without tokens, all requests are allowed. With tokens, a caller is identified by a token (`Authorization: Bearer`),
-// by a session cookie, or by the certificate of a node of this cluster. A node sends a header that names the caller on
-// whose behalf it acts.
+// If no access tokens are configured, all requests are allowed. Otherwise a caller is identified by a token
+// (`Authorization: Bearer`), a session cookie, or the TLS certificate of a node of this cluster. A node that forwards a
+// client's request names that client in a header.
 #pragma once
 
 #include <atomic>
@@ -47,9 +47,8 @@ class AccessControl {
   // Decides whether the request is allowed. `served` tells whether a handler exists for the request.
   Decision Authorize(const HttpRequest& request, bool served) const;
 
-  // Wraps the response stream of an allowed request, so that it ends when the request would no longer be allowed, for
-  // example because its token was removed. If a session expires, its streams may continue for a minute. This object
-  // must outlive the returned stream.
+  // Wraps a streaming response so that it ends when the client loses access, for example because its token is revoked.
+  // Noticing an expired login session can take a minute. This object must outlive the returned stream.
   std::shared_ptr<ResponseStream> WrapStream(HttpRequest request, std::shared_ptr<ResponseStream> stream) const;
 
   // Registers /api/session: POST with a token starts a session, DELETE ends it, GET describes the caller.

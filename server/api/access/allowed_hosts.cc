@@ -16,7 +16,7 @@ constexpr std::string_view kAnyHost = "*";
 struct Authority {
   std::string name;  // host in lower case, without IPv6 brackets or a trailing dot
   int port = 0;
-  bool well_formed = true;  // whether the port is valid; the name is not checked
+  bool well_formed = true;  // false if the text after the host is not a valid ":port"
 };
 
 Authority Split(std::string_view text) {

@@ -1,5 +1,6 @@
-// The host names under which this server may be reached. They protect against DNS rebinding, where the DNS name of a
-// malicious web page points to this server: the browser's request then contains the page's host name and is rejected.
+// Lists the host names under which this server may be reached, to prevent DNS rebinding. In that attack, a malicious
+// site points its own DNS name at this server, so that its scripts can call the server from a visitor's browser. Such
+// requests carry the site's name in their Host header, and are rejected because that name is not listed.
 //
 //   AllowedHosts hosts({"localhost", "node1:8001"}, {"raftly.example.com", ".cluster.local"});
 //   hosts.AllowsHost("RAFTLY.example.com:443")          // any port
@@ -16,16 +17,16 @@ class AllowedHosts {
  public:
   // Allows all hosts.
   AllowedHosts() = default;
-  // `own` lists this server's names. `others` lists additional names, which are accepted in both the Host and the
-  // Origin header. An entry such as ".example.com" matches all subdomains. "*" in `others` matches every Host, but no
-  // Origin. Ports are compared only for Origin.
+  // `own` lists this server's names, which are accepted in the Host header. `others` lists names that are accepted in
+  // both the Host and the Origin header. An entry such as ".example.com" matches all subdomains.
   AllowedHosts(const std::vector<std::string>& own, const std::vector<std::string>& others);
 
-  // Checks a Host header. IP addresses are always allowed, because DNS rebinding needs a host name. An empty value is
-  // allowed too, because browsers never send one.
+  // Whether to accept a request with this Host header, ignoring the port. A "*" in the constructor's `others` list
+  // allows every host. IP addresses and empty values are always allowed, because a DNS rebinding attack always sends a
+  // host name.
   bool AllowsHost(std::string_view host) const;
-  // Whether web pages from `origin`, such as "https://host:port", may send cross-origin requests. Only the hosts in the
-  // constructor's `others` list may do so.
+  // Whether web pages from `origin`, such as "https://host:port", may send cross-origin requests. The origin must match
+  // an entry of the constructor's `others` list, including the entry's port if it has one. "*" is not a wildcard here.
   bool AllowsOrigin(std::string_view origin) const;
 
   // Whether `text` is a valid host pattern, such as "name", "name:port", ".domain" or "*".

@@ -14,7 +14,7 @@ namespace raftly {
 class RateLimiter {
  public:
   static constexpr int kPerSecond = 10;
-  // Maximum number of addresses that are counted separately. All further addresses share one count.
+  // Maximum number of client addresses with their own counter, to bound memory. Further addresses share one counter.
   static constexpr size_t kAddresses = 4096;
 
   // Counts a rejected request from the IP address `address`. Returns false if there were too many from this address.

@@ -14,7 +14,7 @@ bool IsCrossOrigin(const HttpRequest& request) {
   const std::string_view origin = request.header("Origin");
   if (origin.empty()) return false;
   const size_t scheme = origin.find("://");
-  if (scheme == std::string_view::npos) return true;  // browsers send "null" to hide the page's origin
+  if (scheme == std::string_view::npos) return true;  // for example "Origin: null", from a sandboxed page
   const std::string_view page = origin.substr(scheme + 3);
   const std::string_view host = request.header("Host");
   return !absl::EqualsIgnoreCase({page.data(), page.size()}, {host.data(), host.size()});

@@ -17,9 +17,11 @@
 
 namespace raftly {
 
-// A request that was answered, or that the HTTP server rejected.
+// Describes a finished HTTP request, for metrics and logs.
 struct CompletedRequest {
-  const HttpRequest* request = nullptr;  // null if the HTTP server rejected the request; valid only during the callback
+  // Valid only during the callback that receives this struct. Null if the HTTP server rejected the request before
+  // routing, for example as malformed.
+  const HttpRequest* request = nullptr;
   std::string_view method;
   std::string_view target;
   // The route that matches the request's path, as passed to Router::Add. Empty if no route matches or `request` is

@@ -1,5 +1,5 @@
-// Parses the file given with -tokens, which lists the tokens and their roles. It contains no token, only SHA-256
-// digests.
+// Parses the file given with -tokens, which assigns roles to access tokens. The file stores each token's SHA-256 digest
+// instead of the secret itself.
 //
 //   [{"name": "ci", "sha256": "9f86…", "role": "read"},
 //    {"name": "app", "sha256": "…", "role": ["read", "write"], "prefixes": ["app/"]}]

@@ -24,7 +24,7 @@ struct NodeSummary {
   uint64_t log_bytes = 0;       // size of the log on disk
   std::vector<SnapshotTransferStatus> snapshot_transfers = {};
   bool reachable = false;
-  // Why the node is unreachable. For a reachable node, holds any error that the node itself reports in /status.
+  // If the node is unreachable, the reason. Otherwise the error that the node reports in /status, if any.
   std::string error = {};
 
   bool operator==(const NodeSummary&) const = default;
@@ -51,8 +51,8 @@ ClusterView FetchClusterView(FanOut& fan_out);
 // The response of GET /api/cluster.
 std::string ToJson(const ClusterView& view);
 
-// Combines the JSON responses of all nodes into one array: `{"<name>":[…]}`. A node that did not respond appears as
-// {"node":…,<blank>,"error":…}. `blank` is JSON text with empty values for the usual fields, such as `"rules":[]`.
+// Combines the JSON responses of all nodes into one array: `{"<name>":[…]}`. A node that did not respond appears as,
+// for example, {"node":…,"rules":[],"error":…}. `blank` supplies the empty fields in the middle, here `"rules":[]`.
 std::string MergeResponses(std::string_view name, const FanOut::Bodies& bodies, std::string_view blank);
 std::string MergeRules(const FanOut::Bodies& bodies);    // for GET /api/cluster/chaos/state
 std::string MergeLogs(const FanOut::Bodies& bodies);     // for GET /api/cluster/log

@@ -43,8 +43,8 @@ class FanOut {
   FanOut(NodeId self, Nodes nodes, Handler own, PeerClientInterface& peers);
   ~FanOut();
 
-  // Sends each node its request, and returns one result per node. Stops waiting for peers shortly after kTimeout. The
-  // request to this node itself has no timeout.
+  // Sends each node its request, and returns one result per node. A peer that takes longer than about kTimeout gets an
+  // error as its result. A request to the local node is a direct call without a timeout.
   Bodies Send(const std::map<NodeId, HttpRequest>& requests);
   Bodies Broadcast(const HttpRequest& request);
 
@@ -69,8 +69,7 @@ class FanOut {
   PeerClientInterface& peers_;
   Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
-  // One thread pool per peer, for sending requests to that peer. A pool is kept even after its peer has left the
-  // cluster; that happens too rarely to waste much memory.
+  // One thread pool per peer, for sending requests to that peer. Pools of removed peers are kept, as removals are rare.
   std::map<NodeId, std::shared_ptr<WorkerPool>> threads_ ABSL_GUARDED_BY(mutex_);
 };
 

@@ -39,8 +39,8 @@ HttpResponse LeaderProxy::Run(const HttpRequest& request,
       // find the real leader itself.
       return ErrorResponse(503, "this node is not the leader");
     } else if (!view.leader.empty()) {
-      // If the leader answers 503, the request had no effect and is safe to repeat. In that case, wait briefly for a
-      // leader change, and retry if one happens.
+      // Forward the request to the leader. A 503 response means that the request had no effect. In that case, retry if
+      // the leader changes soon, and otherwise pass the 503 on to the client.
       HttpResponse response = Forward(request, view.leader);
       const Time next_by = std::min(until, SteadyNow() + kNextLeader);
       if (response.status != 503 || leaders_.Await(view.version, next_by).version == view.version) return response;

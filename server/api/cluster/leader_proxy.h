@@ -22,9 +22,11 @@ class LeaderProxy {
   LeaderProxy(NodeId self, PeerClientInterface& peers, const LeaderTracker& leaders)
       : self_(std::move(self)), peers_(peers), leaders_(leaders) {}
 
-  // Executes the request on the leader and returns the response, or 503 if no leader is found in time. If this node is
-  // the leader, calls `handle_locally`, which may return nullopt to ask for a retry, for example after losing
-  // leadership. Blocks, and is thread-safe.
+  // Executes the request on the leader and returns the response, or 503 if no leader is found in time. Blocks, and is
+  // thread-safe.
+  //
+  // If this node is the leader, `handle_locally` produces the response. That callback can return nullopt to ask for a
+  // retry, for example because the node has just lost leadership.
   HttpResponse Run(const HttpRequest& request,
                    const std::function<std::optional<HttpResponse>()>& handle_locally) const;
 

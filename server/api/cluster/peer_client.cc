@@ -29,7 +29,7 @@ using Connection = std::unique_ptr<httplib::Client>;
 
 PeerResponse Failure(PeerResponse::Outcome outcome, std::string error) { return {outcome, {}, std::move(error)}; }
 
-// Returns a readable error message. httplib itself has only single words, such as "Read".
+// Returns a readable message for `error`. httplib's own error texts are single words, such as "Read".
 const char* Explain(httplib::Error error) {
   if (const char* tls = TlsErrorMessage(error)) return tls;
   switch (error) {

@@ -40,7 +40,7 @@ void ClusterChanges::Term(const ClusterView& view, std::vector<Event>& events) {
 }
 
 void ClusterChanges::Nodes(const ClusterView& view, std::vector<Event>& events) {
-  // Forget nodes that have left the cluster, so that one that joins again is not compared with its old reachability.
+  // Forget nodes that have left the cluster, so that a node that rejoins causes no false node_up or node_down event.
   std::erase_if(reachable_, [&](const auto& one) {
     return std::none_of(view.nodes.begin(), view.nodes.end(),
                         [&](const NodeSummary& row) { return row.id == one.first; });
@@ -65,8 +65,9 @@ void LinkChanges::Add(const NodeId& node, const std::string& answer) {
     const Counts now{link.Get<uint64_t>("appends"), link.Get<uint64_t>("votes"), link.Get<uint64_t>("losses")};
     if (!document.ok()) return;
     const Counts before = std::exchange(seen->second[ends], now);
-    // Both ends of a link count appends and votes. Use only the sender's numbers, which include requests that were
-    // lost. A lost message adds to `losses` only on the node that dropped it, so use that counter from both ends.
+    // Avoid counting a request twice: both its sender and its receiver report it in `appends` or `votes`. Use the
+    // sender's counts, which include lost requests. `losses` needs no such check, because only the node that drops a
+    // message counts it there.
     const bool sender = ends.first == node;
     const Counts more{.appends = sender ? Since(before.appends, now.appends) : 0,
                       .votes = sender ? Since(before.votes, now.votes) : 0,

@@ -20,7 +20,7 @@ class ClusterChanges {
   // Compares `view`, the cluster's current status, with the one passed to the previous call. Returns the differences as
   // leader_change, term_change, node_down and node_up events. The first call returns no events.
   std::vector<Event> Next(const ClusterView& view);
-  // Forgets all earlier calls to Next, so the following call returns no events.
+  // Forgets the last known cluster status. The following call to Next() has nothing to compare and returns no events.
   void Reset() { *this = {}; }
 
  private:
@@ -47,7 +47,7 @@ class LinkChanges {
   // Takes a node's response to GET /api/links and adds the traffic since its previous response. A node's first response
   // only sets the baseline. Invalid responses are ignored.
   void Add(const NodeId& node, const std::string& answer);
-  // Returns the traffic since the last Take, without idle links.
+  // Returns the message counts since the previous call. Omits pairs of nodes that had no traffic.
   Links Take() { return std::exchange(since_, {}); }
   void Reset() { *this = {}; }
 

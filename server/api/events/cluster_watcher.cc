@@ -16,8 +16,8 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-// How long a poll waits for responses. A healthy node responds within a few milliseconds; later responses are used in
-// the next poll.
+// How long one poll of the nodes waits for responses. A healthy node needs only a few milliseconds. A response that
+// arrives too late is kept for the next poll.
 constexpr milliseconds kPollTimeout{60};
 constexpr std::array<Topic, 5> kAllTopics = {Topic::kStatus, Topic::kChaos, Topic::kLog, Topic::kLinks,
                                              Topic::kMembers};
@@ -32,8 +32,8 @@ HttpRequest MembersRequest(const NodeId& self) {
   return {.method = "GET", .target = "/api/cluster/members", .headers = {{kForwardedHeader, self}}};
 }
 
-// Returns every node's response to one kind of request. `member` selects the kind, for example &NodeResponses::log.
-// Returns nullopt if that field is still unset for any node.
+// Collects one field, such as &NodeResponses::log, from each node's poll results. `member` points to that field.
+// Returns nullopt unless the field is set for every node.
 template <class SeenT, class MemberT>
 std::optional<FanOut::Bodies> Gather(const std::map<NodeId, SeenT>& responses, MemberT member) {
   FanOut::Bodies bodies;

@@ -1,11 +1,11 @@
-// Polls the cluster on behalf of all event streams of this server, and publishes what it finds in the EventLog.
+// Polls the nodes while clients are connected to /api/events, and stores the results in the EventLog for those clients.
 //
 //   auto watching = watcher.Watch({Topic::kStatus, Topic::kLog});
 //   if (!watching.ok()) ...                                   // too many streams
 //   auto cursor = events.Connect();
 //   ... events.Take(cursor, topics) ...                       // while `watching` exists
 //
-// It stops polling when there has been no stream for kLinger.
+// Polling pauses once no client has been connected for the duration kLinger.
 #pragma once
 
 #include <array>
@@ -30,7 +30,7 @@ class ClusterWatcher {
   static constexpr size_t kMaxStreams = 64;
   static constexpr std::chrono::milliseconds kTick{100};         // how often the nodes' status is polled
   static constexpr std::chrono::milliseconds kStatusEvery{500};  // how often the status is published
-  // How often fault rules, logs, traffic and members are polled.
+  // How often the nodes are polled for their injected faults, log entries, message counters and member lists.
   static constexpr std::chrono::milliseconds kDetailsEvery{250};
   // Polling continues for this long after the last client has disconnected, so that a client that reconnects soon
   // misses no events.
@@ -80,8 +80,8 @@ class ClusterWatcher {
   void Run();
   // Blocks until there is a subscriber. Returns false if the watcher is stopped.
   bool WaitForSubscribers();
-  // Asks the nodes for the state selected by `topics`, and waits briefly for the responses. Skips a node whose previous
-  // poll is still in progress.
+  // Asks each node for the kinds of state listed in `topics` (status, log, …), and waits briefly for the responses.
+  // Skips nodes whose previous poll is still in progress.
   void PollNodes(Topics topics);
   void AskNode(const NodeId& node, Topics topics);
   Topics SubscribedTopics() const;
@@ -108,7 +108,8 @@ class ClusterWatcher {
 
   mutable Mutex mutex_;
   CondVar changed_;
-  // The number of subscribers of each topic. Every subscriber also watches kStatus.
+  // How many clients subscribe to each kind of state, indexed by Topic. The count for Topic::kStatus includes all
+  // clients.
   std::array<size_t, kTopics> subscriber_counts_ ABSL_GUARDED_BY(mutex_) = {};
   TimePoint last_left_ ABSL_GUARDED_BY(mutex_){};
   std::map<NodeId, NodeResponses> responses_ ABSL_GUARDED_BY(mutex_);

@@ -14,8 +14,8 @@ std::string Format(const std::string& epoch, uint64_t id, const Event& event) {
                                  ",\"timestamp\":", event.timestamp_ms);
   if (!event.node.empty()) absl::StrAppend(&out, ",\"node_id\":", JsonString(event.node));
   absl::StrAppend(&out, ",\"data\":", event.data, "}\n\n");
-  // A line break would end the data field of a Server-Sent Event. JSON has raw line breaks only between tokens, so they
-  // can safely be replaced with spaces.
+  // Replace line breaks in the JSON with spaces, because they would end the data field of a Server-Sent Event. This
+  // changes no value, since line breaks inside JSON strings are escaped.
   std::replace(out.begin() + static_cast<ptrdiff_t>(out.find('\n')) + 1, out.end() - 2, '\n', ' ');
   return out;
 }

@@ -1,9 +1,9 @@
-// Holds the events that /api/events sends to its clients. State events describe one topic, such as the nodes' status or
-// their logs. Change events report something that has happened, such as a leader change.
+// Holds the events that /api/events sends to its clients. A state event describes part of the cluster's current state,
+// such as the nodes' logs. A change event reports something that has happened, such as a leader change.
 //
-// Slow readers never cause events to queue up: a new state replaces the old one, and only a limited number of changes
-// is kept. A slow reader therefore skips events. A reader that reconnects gets the changes that it missed, if they are
-// still kept.
+// To bound memory, only the newest state event of each kind, the last kMaxLinkFrames traffic reports and the last
+// kMaxChanges change events are kept. A slow client therefore skips events. A client that reconnects gets the change
+// events it missed, if they are still kept.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +23,8 @@
 
 namespace raftly {
 
-// The kinds of cluster state that a client of /api/events can subscribe to (docs/api.md). Change events such as
-// leader_change go to every client.
+// The kinds of cluster state that a client of /api/events can subscribe to (docs/api.md). Notifications such as
+// leader_change need no subscription.
 enum class Topic : uint8_t { kStatus, kChaos, kLog, kLinks, kMembers };
 
 class Topics {
@@ -49,7 +49,7 @@ struct Event {
   std::string data;  // JSON
 };
 
-// One event as sent to clients: "id: …\ndata: …\n\n".
+// One event in the wire format of Server-Sent Events: "id: …\ndata: …\n\n".
 using Frame = std::shared_ptr<const std::string>;
 
 // The events for all streams of /api/events. Thread-safe.
@@ -64,21 +64,23 @@ class EventLog {
 
   void AddChange(const Event& change);
   void AddLinks(const Event& links);
-  // Stores `state` in place of the previous event for `topic`. For Topic::kLinks, call AddLinks instead: each of those
-  // events counts the messages since the previous one, so replacing an event would lose counts.
+  // Stores the newest value of one kind of cluster state, replacing the previous value. For message counts
+  // (Topic::kLinks), use AddLinks() instead: they are increments, so replacing one would lose counts.
   void SetLatestState(Topic topic, const Event& state);
   // Discards the state stored by SetLatestState. Call it when `topic` is no longer polled, so that a client that
   // connects later does not get outdated data.
   void RemoveState(Topic topic);
 
-  // Records how far one client has read. For each kind of event, only those with a higher id are still to be sent.
+  // Records how far one client has read. Each field is the event id after which reading continues for that kind of
+  // event.
   struct Cursor {
     uint64_t changes = 0;
     uint64_t states = 0;
     uint64_t links = 0;
   };
-  // Returns the cursor for a client that has just connected. Reading from it first yields the current cluster state. If
-  // `last_id`, the client's Last-Event-ID header, is valid, it also yields the stored change events after that id.
+  // Returns the read position for a client that has just connected. The client's first Take() includes the current
+  // cluster state. `last_id` is the Last-Event-ID header of a reconnecting client. If that id is valid, the client also
+  // gets the stored events that it missed, such as leader changes.
   Cursor Connect(std::string_view last_id = {}) const;
 
   // Returns the events after the cursor, in order, and advances the cursor.

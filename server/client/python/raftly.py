@@ -51,8 +51,8 @@ _UNSUPPORTED_RETRY_TIMEOUT = 2.0
 # minute. If the server closed the connection just as we sent a request, we could not tell whether it was executed.
 _REUSE_WITHIN = 20.0
 _MAX_IDLE = 64
-# HTTP statuses that say nothing about earlier attempts of the same write. The server sends them without checking the
-# idempotency key, so the write may already have been executed.
+# If a retried write gets one of these HTTP statuses, an earlier attempt may still have succeeded. The server sends them
+# without checking whether it has already executed the write.
 _REJECTS_ONLY_THIS_ATTEMPT = (401, 403, 408, 507)
 # A watch reconnects if nothing arrives for this many seconds. Servers send something at least every 15 seconds.
 _WATCH_READ_TIMEOUT = 30.0
@@ -313,11 +313,11 @@ class Client:
                 else:
                     gone, opened = 0, True
                     for name, event_id, data in _events(response):
-                        # The server sends "gone" if this client reads too slowly or needs changes that are no longer
-                        # stored. Treat it as a lost connection, to try another server.
+                        # A "gone" event means that this server no longer stores the changes that we need next, for
+                        # example because we read too slowly. Another server may still have them, so reconnect.
                         if name == "gone":
                             raise _ConnectionLost("the server ended the stream: " + data)
-                        # An event without data only updates the position in the stream.
+                        # Remember where to resume after a reconnect, even if this event carries no change.
                         last_id = event_id or last_id
                         if data:
                             change = json.loads(data)
@@ -351,8 +351,8 @@ class Client:
         if if_version is not None:
             headers["If-Match"] = f'"{if_version}"'
         key = idempotency_key or secrets.token_hex(16)
-        # Never omit an idempotency key that the caller supplied. The caller may be retrying an earlier write, which
-        # could then be executed twice.
+        # If the caller supplied the idempotency key, always send it. This call may be a retry of an earlier write, and
+        # without the key the cluster could execute that write twice.
         key_optional = key_optional and not idempotency_key
         answer = self._send(method, target, body, headers, key, key_optional and not headers)
         if answer.status == 412:
@@ -406,8 +406,8 @@ class Client:
             else:
                 why, status, retry_after = answer.describe(), answer.status, answer.retry_after()
                 if answer.status == 501 and not unknown:
-                    # The cluster does not support the request, and no earlier attempt was executed. So it is safe to
-                    # resend it without the idempotency key, or to report the error.
+                    # 501 (Not Implemented) may mean that the cluster does not support idempotency keys. If the key is
+                    # optional, resend without it. This is safe because no attempt has been executed so far.
                     if key_optional and sent_key:
                         sent_key = ""
                         continue
@@ -448,7 +448,7 @@ class Client:
             connection.close()
             raise _ConnectionLost(f"no answer from {endpoint.name}: {error or type(error).__name__}") from error
         if connection.sock is None:
-            return answer  # the server has closed the connection
+            return answer  # the server has closed the connection, so it cannot be reused
         with self._lock:
             if len(endpoint.idle) < _MAX_IDLE:
                 endpoint.idle.append((connection, time.monotonic()))
@@ -500,8 +500,8 @@ class Client:
         with self._lock:
             if self._endpoints[self._preferred] is endpoint:
                 self._preferred = (self._preferred + 1) % len(self._endpoints)
-            # Do not extend a backoff that is already running. Otherwise one outage would count once per concurrent
-            # call.
+            # If the endpoint is already in backoff, do not count this failure. One outage can fail many concurrent
+            # requests, and should double the backoff only once.
             if endpoint.ready > now:
                 return
             backoff = min(_INITIAL_BACKOFF * 2 ** min(endpoint.failures, 6), _MAX_BACKOFF)

@@ -1,4 +1,4 @@
-// Tests -inspect, -recover and the remedies that are suggested for corrupt data directories.
+// Tests the server's flags -inspect and -recover, and the advice that it prints for a corrupt data directory.
 #include "server/admin/data_dir_tools.h"
 
 #include <gmock/gmock.h>
@@ -47,7 +47,7 @@ class DataDirToolsTest : public ::testing::Test {
     return report.ok() ? *report : DirectoryReport{};
   }
   Inspection Look() { return Inspect(Report(), kDirectory); }
-  // Runs Recover and stores what it prints in `printed_`. `agree` is the answer to the confirmation prompt.
+  // Runs the server's -recover tool and stores its output in `printed_`. `agree` answers its confirmation prompt.
   absl::Status Repair(bool agree, const NodeId& self = {}) {
     printed_.clear();
     const auto print = [this](const std::string& text) { printed_ += text; };

@@ -30,7 +30,7 @@ class Pipe {
   void CloseReader() { Close(ends_[0]); }
   void CloseWriter() { Close(ends_[1]); }
 
-  // Reads until the text `enough` has arrived or the pipe is closed. Returns everything that was read.
+  // Reads until the output contains the string in `enough`, or the pipe is closed. Returns everything that was read.
   std::string Read(const std::string& enough = "\n\n") {
     std::string text;
     char buffer[65536];

@@ -31,8 +31,7 @@ TEST(MemberMetrics, FollowMembershipChanges) {
                                  "raftly_append_in_flight{peer=\"d\"} 0", "raftly_append_in_flight{peer=\"e\"} 0"}));
   Follow(metrics, {.voters = {"a", "c", "d"}});
   EXPECT_THAT(MetricLines(metrics), IsSupersetOf<std::string>({"raftly_learners 0", "raftly_members_changing 0"}));
-  // Node b has been removed. Its metrics are still exported, but failed calls to b count only once it is a member
-  // again.
+  // Node b has been removed. Its counter of failed calls is still exported, but must not increase until b rejoins.
   const auto failed = [](int times) {
     return "raftly_rpc_failures_total{kind=\"unreachable\",peer=\"b\"} " + std::to_string(times);
   };

@@ -309,8 +309,8 @@ TEST(NodeMetricsOnARealNode, ReflectElectionAndProposal) {
   testing::Server server(network, *files, config, 1, &metrics.node());
   running = &server;
   ASSERT_TRUE(server.node.Start().ok());
-  // The test expects two samples of the apply duration. So wait until the leader's no-op entry is applied; otherwise it
-  // could be applied in one batch with the proposal below.
+  // Wait until the leader's no-op entry is applied, so that the proposal below is applied in a separate batch. The test
+  // expects two timing samples, one per batch.
   ASSERT_TRUE(testing::Eventually([&] { return server.node.status().last_applied == Index{1}; }));
 
   std::promise<absl::Status> result;
@@ -340,8 +340,8 @@ TEST_F(MetricsTest, LogSizeAndStreamCountAreReadWhenRendering) {
   streams_ = 3;
   EXPECT_THAT(lines(), IsSupersetOf<std::string>({"raftly_wal_bytes 1000", "raftly_wal_preallocated_bytes 3096",
                                                   "raftly_event_streams 3", "raftly_watchers 2"}));
-  // The preallocated space is `reserved` - `end`, but must never be negative. `end` can exceed `reserved` if the log
-  // grows while its statistics are being read.
+  // If the log grows while its statistics are read, its size (`end`) can exceed its allocated space (`reserved`). The
+  // metric for the unused space must then be 0, not negative.
   wal_ = {.end = 4097, .reserved = 4096};
   EXPECT_EQ(value("raftly_wal_preallocated_bytes"), 0);
 }

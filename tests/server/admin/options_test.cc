@@ -31,7 +31,7 @@ TEST(Options, Defaults) {
   EXPECT_EQ(options->timings, (Timings{milliseconds(150), milliseconds(50)}));
   EXPECT_TRUE(options->pre_vote);
   EXPECT_EQ(options->http_peers, (std::map<NodeId, Address>{{"node1", {"localhost", 8001}}}));
-  // The only warning says that HTTP is served on all interfaces without protection.
+  // The one expected warning says that the HTTP API is open to anyone on the network.
   EXPECT_EQ(options->warnings.size(), 1u);
 }
 
@@ -63,8 +63,7 @@ TEST(Options, ParsesAllowedHostsAndChaos) {
 TEST(Options, PeerWithoutHttpAddressCausesWarning) {
   const auto options = Parse(std::string(kGood) + "-peers node2=:7002 -http-peers node1=:8001");
   ASSERT_TRUE(options.ok()) << options.status();
-  // The first warning says that node2 has no HTTP address. The second is unrelated: HTTP is served on all interfaces
-  // without protection.
+  // Expect two warnings: node2 has no HTTP address, and the HTTP API is open to anyone on the network.
   ASSERT_EQ(options->warnings.size(), 2u);
   EXPECT_THAT(options->warnings[0], HasSubstr("node2"));
 }

@@ -160,7 +160,8 @@ TEST_F(AccessTest, CallerHeaderIsAcceptedFromNodesOnly) {
   EXPECT_EQ(HandleLocally(request).status, 200);
   request.headers = {{kCallerHeader, "reader;read"}};
   EXPECT_EQ(HandleLocally(request).status, 403);
-  // A peer that forwards a request names the original caller in kCallerHeader. Without this header, it may only read.
+  // A peer that forwards a request names the original caller in kCallerHeader. A peer that sends no such header gets
+  // read-only access.
   request.headers = {};
   EXPECT_EQ(HandleLocally(request).status, 403);
   request.method = "GET";

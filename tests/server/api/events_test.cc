@@ -182,8 +182,9 @@ TEST(LinkChanges, CountsSinceLastTake) {
   changes.Add("b", Links(7, 0));
   EXPECT_THAT(changes.Take(), IsEmpty());
   changes.Add("a", Links(13, 1));
-  // Nodes a and b both report counters for the link from a to b. Both count the same appends, so only a's increase is
-  // used (13 - 10). They see different lost messages, so their losses are added up (1 + 2).
+  // Both a and b report statistics for the link from a to b.
+  // - Appends: both nodes count the same messages, so only a's count is used. It rose from 10 to 13.
+  // - Losses: each node sees different ones, so a's 1 and b's 2 are added up.
   changes.Add("b", Links(9, 2));
   EXPECT_EQ(ToJson(changes.Take()), R"({"links":[{"from":"a","to":"b","appends":3,"votes":0,"losses":3}]})");
   EXPECT_THAT(changes.Take(), IsEmpty());
@@ -199,8 +200,7 @@ TEST(LinkChanges, CountersOfRestartedNodeStartAtZero) {
   EXPECT_THAT(changes.Take(), IsEmpty());
 }
 
-// Provides the responses of nodes a and b. The test can make b unreachable, or delay its responses until
-// SetHangs(false).
+// Fakes the responses of nodes a and b. The test can make b unreachable, or make requests to b hang.
 class ScriptedPeers : public PeerClientInterface {
  public:
   PeerResponse Call(const NodeId&, const HttpRequest& request, std::chrono::milliseconds) override {
@@ -246,7 +246,7 @@ class WatcherTest : public ::testing::Test {
         watcher_(fan_out_, events_) {
     watcher_.Start();
   }
-  // Waits for the next server-sent event that contains the text `words`.
+  // Waits for the next server-sent event that has `words` as a substring.
   std::string Next(EventLog::Cursor& cursor, const std::string& words) {
     Mutex mutex;
     CondVar news;

@@ -25,8 +25,8 @@ class FuzzClient {
   FuzzClient& operator=(const FuzzClient&) = delete;
 
   FuzzAnswer HandleLocally(const FuzzRequest& request);
-  // Sends `bytes` on a separate connection and then half-closes it. Returns what is wrong with the first response, or
-  // an empty string if it is valid or missing.
+  // Sends `bytes` on a new connection and then half-closes it. Returns an error message if the first response is
+  // malformed. Returns "" if the response is valid, or if there is no response.
   std::string SendAndClose(const std::string& bytes) const;
 
  private:

@@ -67,8 +67,8 @@ TEST_F(Handlers, BlockingHandlersRespondFromWorkerThread) {
   EXPECT_EQ(Await(waiting, request).body, "/a");
 }
 
-// A read completes on the node's event loop. Encoding a large value as JSON would block that loop, so the encoding must
-// be deferred until the response is built.
+// The callback of a read runs on the node's event loop, so it must not spend time encoding a large value as JSON. The
+// value must be encoded later, when the HTTP server builds the response.
 TEST_F(Handlers, ValuesAreEncodedWhenResponseIsMade) {
   KvStore store;
   FakeConsensus consensus(store);

@@ -89,8 +89,7 @@ TEST_F(RequestFilterTest, OriginBehindProxyMustBeAllowed) {
   EXPECT_EQ(Status({"raftly.example.com:80"}, "POST", proxied), 403);
   EXPECT_EQ(Status({".example.com"}, "POST", proxied), 200);
   EXPECT_EQ(Status({"other.example.com"}, "POST", proxied), 403);
-  // Other proxies forward the browser's Host header unchanged. Then that host name must be on the list of allowed
-  // hosts.
+  // If a proxy forwards the browser's Host header unchanged, the name in that header must be an allowed host.
   EXPECT_EQ(Status({}, "GET", {{"Host", "raftly.example.com"}}), 403);
   EXPECT_EQ(Status({"raftly.example.com"}, "GET", {{"Host", "raftly.example.com"}}), 200);
   EXPECT_EQ(Status({".example.com"}, "GET", {{"Host", "example.com"}}), 403);

@@ -26,8 +26,8 @@ class UntrustedServer {
     port_ = server_->bind_to_any_port("127.0.0.1");
     thread_ = std::jthread([this] { server_->listen_after_bind(); });
   }
-  // Destroy the server only after a client has connected. Before that, its thread may not be listening yet. Then stop()
-  // would have no effect, and joining the thread would hang.
+  // A test must connect to this server before destroying it. Otherwise stop() may run before the server's thread
+  // listens, and the destructor would hang.
   ~UntrustedServer() { server_->stop(); }
 
   std::string address() const { return "https://127.0.0.1:" + std::to_string(port_); }

@@ -42,7 +42,7 @@ class FakeConsensus : public Consensus {
     MutexLock lock(mutex_);
     rejections_.push_back(std::move(status));
   }
-  // Makes this node a follower: later results say that `leader` has applied the command.
+  // Simulates a follower: from now on, the result of each proposal says that it was forwarded to `leader`.
   void Follow(NodeId leader) {
     MutexLock lock(mutex_);
     helper_ = std::move(leader);

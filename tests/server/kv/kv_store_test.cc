@@ -1,4 +1,4 @@
-// Tests the key-value store: conditional writes, lists, and saving and loading its state for snapshots (§7).
+// Tests the key-value store: conditional writes, listing keys, and saving and loading its state for snapshots.
 #include "server/kv/kv_store.h"
 
 #include <gmock/gmock.h>

@@ -217,8 +217,8 @@ TEST_F(WatchTest, WatcherGetsOnlyChangesWithItsPrefix) {
   EXPECT_EQ(b->Read(), "");
 }
 
-// Watchers are woken together, in periodic rounds. Waking them slows down writes, so with many watchers the rounds must
-// be less frequent.
+// The server periodically wakes the watchers that have new changes. This slows down writes, so it must happen less
+// often if there are many watchers.
 TEST_F(WatchTest, RoundsAreLessFrequentWithManyWatchers) {
   std::vector<std::unique_ptr<Client>> crowd;
   for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("k"));
@@ -242,15 +242,15 @@ TEST_F(WatchTest, RoundsAreLessFrequentWithManyWatchers) {
   EXPECT_GE(crowd[0]->woken - before, 90) << "a single watcher is woken for almost every change";
 }
 
-// Watchers are woken together at a scheduled time, or earlier if new changes threaten to overflow the change log. Such
-// an early wake-up must cancel the scheduled one.
+// Normally a timer wakes the watchers to deliver new changes. If the buffer of changes is nearly full, they are woken
+// immediately. The timer must then be cancelled.
 TEST_F(WatchTest, UrgentRoundReplacesTheScheduledOne) {
   std::vector<std::unique_ptr<Client>> crowd;
   for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("k"));
   Put("k");
   Pass(milliseconds(1));
   ASSERT_EQ(crowd[0]->woken, 1);
-  Put("k");  // schedules the next wake-up of the watchers, about a third of a second from now
+  Put("k");  // with 1000 watchers, the delivery of this change is delayed by about a third of a second
   Pass(milliseconds(200));
   for (int i = 0; i < 7; ++i) Put("k", std::string(100, 'v'));
   Pass(milliseconds(1));

@@ -39,7 +39,7 @@ export interface KeyPage {
   keys: KeyEntry[];
   // The next page begins after this key; null if there are no more keys.
   next: string | null;
-  // This page of the list contains all changes up to this log index.
+  // The log index at which the server read `keys`. They reflect all writes up to this index.
   index: number;
 }
 

@@ -8,9 +8,9 @@ export interface Action {
   from?: string;
   to?: string;
   nodes?: string[];
-  // Nodes to add as learners. The fields from `learn` to `replace` apply only to membership changes (do: "member").
+  // Nodes to add as learners. This field and the next four are used only if `do` is "member" (a membership change).
   learn?: string[];
-  // Whether the learners become voters once they have caught up.
+  // Whether the nodes in `learn` become voters once they have caught up with the leader.
   promote?: boolean;
   // Nodes that become voters.
   vote?: string[];
@@ -35,9 +35,9 @@ export interface Experiment {
   incident?: string;
   nodes: number;
   non_members?: number;
-  // Number of additional nodes with empty data directories. Actions can start them and add them as members.
+  // Number of extra nodes outside the cluster, with no data. The experiment can start them and add them as members.
   spares?: number;
-  // Allows actions that change the cluster's membership. Not needed if `spares` is set, which allows them too.
+  // Whether the experiment may change the cluster's membership. An experiment with spare nodes (`spares`) always may.
   members_change?: boolean;
   seed: number;
   duration_ms: number;
@@ -48,7 +48,7 @@ export interface Experiment {
   appends_in_flight?: number;
   // If set, the simulator adds random clients and faults to the run, and generates them from this seed.
   swarm?: number;
-  // Sequence numbers of the randomly generated faults (see `swarm`) that the run skips.
+  // If the simulator generates random faults for this run, it leaves out those with these sequence numbers.
   skipped_faults?: number[];
   members?: "always" | "never";
   off: string[];

@@ -107,7 +107,7 @@ export interface Members {
   members: Member[];
 }
 
-// Counts of the messages that one node has sent to another since the previous `links` event.
+// How many messages one node has sent to another since the server's previous traffic report (a `links` event).
 export interface LinkTraffic {
   from: string;
   to: string;

@@ -21,7 +21,7 @@ const IDLE_TIMEOUT_MS = 40_000;
 
 interface WatchHandlers {
   prefix: string;
-  // The log index at which the watch starts. Ignored if `lastId` is set.
+  // The first log index whose changes are reported. Ignored when resuming an earlier watch with `lastId`.
   from: number;
   // Id of the last event received, or "" if there is none. Any node can resume the watch after that event.
   lastId: string;
@@ -31,8 +31,9 @@ interface WatchHandlers {
   onChange(change: KeyChange): void;
 }
 
-// Reports changes until the stream ends. Rejects if `signal` is aborted, if the server cannot be reached, or if it
-// returns an error other than 410.
+// Calls `onChange` for every change to a key with `prefix`, until the stream ends. Resolves to "lost" if the server has
+// already discarded some of the requested changes (HTTP 410). Rejects on any other HTTP error, if the server cannot be
+// reached, or if `signal` is aborted.
 export async function watchKeys({
   prefix,
   from,
@@ -53,7 +54,8 @@ export async function watchKeys({
   onOpen();
   try {
     for await (const { event, id, data } of events(response.body)) {
-      // The server sends "message" for a change, and "gone" if it has discarded changes that we have not received.
+      // Changes arrive as "message" events. The only other event, "gone", means that the server has discarded changes
+      // before we received them.
       if (event !== "message") return "lost";
       const change = parseChange(data);
       if (change) onChange(change);

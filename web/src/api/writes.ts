@@ -18,8 +18,7 @@ export function newIdempotencyKey(): string {
   return [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-// Whether a failed write may have been applied anyway. This is the case if there was no response, or if the status is
-// 504.
+// Whether a failed write may have been applied anyway: there was no response, or the server timed out (HTTP 504).
 export function isOutcomeUnknown(error: unknown): boolean {
   return error instanceof RequestError && (error.status === 0 || error.status === 504);
 }

@@ -3,7 +3,7 @@ import { beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { App } from "@/app/App";
 import { cluster, isolated, renderWith, storeWith } from "@/test/fixtures";
 
-// Load the lazy tabs before the tests, so that their loading time does not matter.
+// Some tabs are imported on demand. Import them in advance, so that a slow import cannot make a test time out.
 beforeAll(() => import("@/app/lazyTabs"));
 beforeEach(() => vi.stubGlobal("fetch", () => Promise.reject(new TypeError("no network in this test"))));
 

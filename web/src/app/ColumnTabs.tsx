@@ -7,7 +7,7 @@ const COLUMNS: { id: Column; title: string }[] = [
   { id: "timeline", title: "Timeline" },
 ];
 
-// Lets the user select the column that a narrow window shows.
+// A narrow window shows only one of the dashboard's three columns. These tabs let the user choose which.
 export function ColumnTabs({ column, route }: { column: Column; route: Route }) {
   const show = (id: Column) => {
     location.hash = id === "controls" ? addressOf(route.tab, route.items[route.tab]) : `#/${id}`;

@@ -5,7 +5,8 @@ import { Button } from "@/components/Button";
 
 const LOCAL = new Set(["localhost", "127.0.0.1", "[::1]"]);
 
-// Shows the name of the token that the user logged in with. Also warns if a remote node runs without tokens or TLS.
+// Shows a logout button with the name of the user's access token. Also warns if the server lacks authentication or TLS,
+// except on localhost.
 export function SessionMark() {
   const session = useContext(SessionContext);
   if (!session) return null;

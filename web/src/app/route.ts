@@ -23,7 +23,7 @@ export const ITEMS = {
 export type Column = "cluster" | "controls" | "timeline";
 
 export interface Route {
-  // The column that a narrow window shows.
+  // Which of the dashboard's three columns is shown if the window has room for only one.
   column: Column;
   tab: TabId;
   // The selected item of every tab, including hidden tabs.

@@ -20,8 +20,8 @@ export async function healWithRetries(): Promise<string[]> {
   }
 }
 
-// Repeats healWithRetries until it succeeds, and never throws. Requests fail while the node that serves this page is
-// down, but the other nodes still have their faults, so this function must not give up.
+// Calls healWithRetries() until it returns without throwing. The node that serves this page may be down for a while,
+// and giving up then would leave the faults active on the other nodes.
 export async function healUntilDone(): Promise<string[]> {
   for (;;) {
     try {

@@ -50,9 +50,9 @@ export const leaderCrash: Scenario = {
   },
 };
 
-// Verifies that the new leader can commit, normally by writing a key. If this page is served by the isolated old leader
-// (`cutOff`), it cannot write. Then the function waits until the new leader's commit index is higher than the commit
-// index at the start of the scenario.
+// Verifies that the new leader can commit, by writing a key.
+// Writing is impossible if this page is connected to the isolated old leader (`cutOff`). In that case, it is enough
+// that the new leader's commit index passes the commit index recorded at the start of the scenario.
 async function commitUnder(
   context: ScenarioContext,
   leader: string,

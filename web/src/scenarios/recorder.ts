@@ -24,8 +24,8 @@ export class Recorder implements Recording {
   readonly #stop: () => void;
   readonly #losses = new Map<string, number>();
   #lastSequence: number;
-  // The node that the scenario has isolated. It stops counting as a leader for leaderlessMs() immediately, even before
-  // the cluster reports the isolation.
+  // The node that the scenario has isolated, or "". leaderlessMs() does not count this node as a leader, even while the
+  // cluster still reports it as one.
   #cutOff = "";
   #leaderlessSince: number | null = null;
   #leaderlessMs = 0;

@@ -43,9 +43,9 @@ export interface ScenarioContext {
   // Waits until all nodes follow one leader and have its commit index. Returns the leader.
   waitUntilConverged(): Promise<ClusterNode>;
   // Waits until `condition` returns a truthy value, and returns that value. Rejects with ConditionNotMetError on
-  // timeout. While an injected fault is active, the deadline is the time at which the fault is due to be healed.
+  // timeout. If a fault from inject() is active, the wait times out when that fault is due to be removed.
   waitUntil<Result>(what: string, condition: (state: State) => Result | false | null | undefined): Promise<Result>;
-  // Returns the follower that the next fault should affect. If possible, this is not the node that serves the page.
+  // Picks a follower to inject a fault into. Avoids the node that serves this page, if possible.
   chooseFollower(): string;
   // Injects a fault. It is healed automatically after the delay set in Settings.
   inject(fault: Fault): Promise<void>;

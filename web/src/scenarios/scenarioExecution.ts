@@ -11,10 +11,10 @@ import { installedRules } from "@/state/links";
 import { votersOf } from "@/state/members";
 import type { AppStore, State } from "@/state/state";
 
-// Default timeout of waitUntil. While an injected fault is active, the time left until it is healed is used instead.
+// Default timeout of waitUntil() while the scenario has no active fault.
 const TIMEOUT_MS = 15_000;
-// A scenario requires a cluster without faults. It waits this long for that, because the page learns with some delay
-// that earlier faults were healed.
+// How long a scenario waits for earlier faults to disappear before it gives up. The page may still show faults that
+// were healed a moment ago.
 const FAULTS_CLEARED_TIMEOUT_MS = 3000;
 
 export class ScenarioExecution implements ScenarioContext {
@@ -23,7 +23,7 @@ export class ScenarioExecution implements ScenarioContext {
   readonly #scenario: Scenario;
   readonly #signal: AbortSignal;
   #step = -1;
-  // The time at which the scenario's fault will be healed; null if it has none.
+  // The time at which the injected fault will be healed; null if this scenario has no active fault.
   #healAt: number | null = null;
   #healTimer: ReturnType<typeof setTimeout> | undefined;
   #healedOnTime: Promise<unknown> = Promise.resolve();
@@ -144,13 +144,14 @@ export class ScenarioExecution implements ScenarioContext {
   async inject(fault: Fault): Promise<void> {
     this.#throwIfCancelled();
     const delay_ms = this.state().preferences.autoHealMs;
-    // Schedule the healing before injecting the fault, because the fault may take effect even if the request fails.
+    // Schedule the fault's removal first, because the fault may take effect even if injectFault() throws.
     this.#setHealAt(Date.now() + delay_ms);
     if (fault.kind === "isolate") this.recording.setIsolatedNode(fault.node);
     this.#healedOnTime = new Promise((resolve, reject) => {
       this.#healTimer = setTimeout(() => this.heal().then(resolve, reject), delay_ms);
     });
-    // Ignore errors here: waitForAutoHeal reports them, and healing is repeated at the end of the run.
+    // Prevent an unhandled rejection if healing fails. waitForAutoHeal() still throws the error, and healing is tried
+    // again when the scenario ends.
     this.#healedOnTime.catch(() => undefined);
     const failed = await injectFault(fault, this.#signal);
     const detail = failed.length > 0 ? `not installed on ${failed.join(", ")}` : this.#scenario.title;

@@ -3,7 +3,7 @@ import type { StreamStatus } from "@/api/eventStream";
 import type { Preferences } from "@/state/preferences";
 import type { RunAction } from "@/state/run";
 
-// The kinds of timeline events that this page creates. All others come from the cluster.
+// The kinds of timeline events that the dashboard creates itself, instead of receiving them from the cluster.
 export type LocalKind = "chaos" | "scenario" | "kv" | "settings" | "stream";
 
 // All actions that change the page's state. Timestamps (`at`, in ms since 1970) are passed in, to keep reducers pure.

@@ -2,10 +2,10 @@
 import type { ChaosState, Cluster, ClusterLog, ClusterNode, LinkTraffic, Members } from "@/api/types";
 import type { Action } from "@/state/actions";
 
-// One report of the messages that nodes have sent to each other. It is kept until the animation of the messages has
-// ended.
+// The nodes regularly report how many messages they have sent to each other. This is one such report. The page keeps it
+// until it has finished animating these messages.
 export interface TrafficFrame {
-  // Increases with every report, so that each one is drawn once.
+  // Numbers the traffic reports in order of arrival, so that no report is animated or counted twice.
   sequence: number;
   at: number;
   links: LinkTraffic[];
@@ -21,7 +21,7 @@ export interface ClusterState {
 
 export const initialClusterState: ClusterState = { cluster: null, chaos: null, log: null, members: null, traffic: [] };
 
-// Maximum duration of the animation of a message, including its delayed start.
+// Maximum time from when the page learns of a message between nodes until the message's animation ends.
 export const PULSE_LIFETIME_MS = 1_500;
 
 export function reduceClusterState(clusterState: ClusterState, action: Action): ClusterState {

@@ -4,7 +4,8 @@ import { votersOf } from "@/state/members";
 
 export type Health = "PARTITIONED" | "HEALTHY" | "DEGRADED" | "CRITICAL" | "UNKNOWN";
 
-// A cluster is healthy only if all its nodes are up, including learners. Only voters count for the majority.
+// Rates the cluster's health. Any injected "drop" rule makes it "PARTITIONED". Otherwise, "HEALTHY" requires a leader
+// and every node up, including learners. "DEGRADED" requires only that a majority of the voters is up.
 export function healthOf(cluster: Cluster | null, chaos: ChaosState | null, members: Members | null = null): Health {
   if (!cluster) return "UNKNOWN";
   if (installedRules(chaos).some((rule) => rule.action === "drop")) return "PARTITIONED";

@@ -71,8 +71,8 @@ function worse(a: LinkFault, b: LinkFault): LinkFault {
   };
 }
 
-// The faults between two nodes. `kind` and `label` summarize both directions, because an RPC suffers from a fault on
-// either its request or its response.
+// The injected faults between two nodes. `kind` and `label` combine both directions, because every RPC uses both: one
+// for the request and one for the response.
 export interface EdgeFault {
   kind: LinkKind;
   label: string;
@@ -93,8 +93,8 @@ export function edgeFaultOf(chaos: ChaosState | null, a: string, b: string, rule
   return { kind, label: labelOf(both), ...(direction && { direction }), forward, backward };
 }
 
-// Returns a filter for the fault rules that target `node` as a whole, rather than its link to one particular peer.
-// These rules may be installed on any node.
+// Returns a filter that selects the fault rules for all messages from or to `node`. Rules for a single link do not
+// match. `owner` is the node on which a rule is installed.
 function rulesTargeting(node: string): RuleFilter {
   return (rule, owner) =>
     (rule.from_node === node && !rule.to_node) ||
@@ -102,9 +102,8 @@ function rulesTargeting(node: string): RuleFilter {
     (!rule.from_node && !rule.to_node && owner === node);
 }
 
-// A fault that affects all links of a node in the same way, so it is shown once, at the node. For example, the node is
-// cut off from all others, or all messages from and to it are delayed equally. In a cluster of two nodes, faults are
-// always shown on the link.
+// A fault that affects all links of a node equally, such as being cut off from all other nodes. The page shows it once
+// at the node instead of on every link. Not used in a cluster of two nodes, which has only one link.
 export interface NodeFault {
   kind: Exclude<LinkKind, "healthy">;
   label: string;

@@ -2,14 +2,14 @@ import type { ChaosState, Cluster, ClusterNode, MemberRole, Members, NodeState }
 import { isPartitioned } from "@/state/links";
 import { roleOf } from "@/state/members";
 
-// Selects how a node is drawn. "candidate" includes pre-candidates. "down" and "partitioned" override the state that
-// the node reports. "learner" and "leaving" (being removed) are special kinds of follower.
+// Selects how a node is drawn. A node that is "down" or "partitioned" has that status whatever its Raft role is.
+// "leaving" is a follower that is being removed from the cluster. "candidate" includes pre-candidates.
 export type NodeStatus = "leader" | "follower" | "learner" | "leaving" | "candidate" | "down" | "partitioned";
 
 export interface NodeView {
   node: ClusterNode;
   status: NodeStatus;
-  // The node's state as text, such as "Leader". Unlike `status`, it still names that state if the node is partitioned.
+  // Text to display, such as "Leader" or "Down". For a partitioned node, this is still its Raft role.
   label: string;
   role: MemberRole;
 }

@@ -32,7 +32,7 @@ export function restore(): Restored {
   return { state, interrupted: runs.some((run) => !run.verdict) };
 }
 
-// Saves changes after a short delay, or when the page is closed.
+// Keeps the browser's storage up to date with `store`. Saves shortly after each change, and when the page is closed.
 export function persist(store: AppStore): void {
   let saved: State = store.get();
   let timer: ReturnType<typeof setTimeout> | undefined;

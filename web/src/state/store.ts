@@ -1,5 +1,4 @@
-// Holds the state of the page, which changes only through actions. It is independent of React, so that running
-// scenarios can use it as well.
+// A Redux-style store for the state of the page. It does not depend on React, so code outside components can use it.
 
 export interface Store<State, Action> {
   get(): State;

@@ -8,8 +8,8 @@ export class FakeKeys {
   index = 0;
   // All requests so far, by method and path.
   readonly requests: { what: string; headers: Record<string, string> }[] = [];
-  // Errors to inject. The next request that matches `what` fails with `status`, and the entry is then removed. If
-  // `after` is true, the server executes the request before it returns the error.
+  // Errors to inject, each only once. The next request that matches `what` fails with `status`. If `after` is true, the
+  // fake server executes the request before it returns the error.
   readonly instead: { what: RegExp; status: number; after?: boolean }[] = [];
   #held: { what: RegExp; released: Promise<void> } | undefined;
   readonly #answers = new Map<string, { status: number; body: unknown }>();

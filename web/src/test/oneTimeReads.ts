@@ -1,15 +1,15 @@
-// A lint rule against flaky browser tests. They may read the state of the page or the cluster only inside expect.poll
-// or eventually, which retry until the expected value appears.
+// A lint rule that prevents flaky browser tests. A test may read the state of the page or the cluster only inside
+// expect.poll() or eventually(). Both retry until the expected value appears.
 import ts from "typescript";
 
-// Methods of a page or one of its elements that return the current state without waiting.
+// Playwright methods that read the page's current state. Tests must poll them, because the page may still be changing.
 const READS = new Set([
   ...["textContent", "innerText", "innerHTML", "allInnerTexts", "allTextContents", "getAttribute", "inputValue"],
   ...["count", "all", "boundingBox", "ariaSnapshot", "content", "title"],
   ...["isVisible", "isHidden", "isEnabled", "isDisabled", "isChecked", "isEditable"],
   ...["evaluate", "evaluateAll", "evaluateHandle", "$", "$$", "$eval", "$$eval", "elementHandle", "elementHandles"],
 ]);
-// These functions call their argument until it succeeds.
+// Functions that repeat a callback until it returns the expected value.
 const RETRYING = new Set(["expect.poll", "eventually"]);
 
 export type Sources = Readonly<Record<string, string>>;
@@ -54,8 +54,8 @@ function isRead(node: ts.Node, helpers: ReadonlySet<string>): boolean {
   return helpers.has(name) || (READS.has(name) && !runsVoidScript(node));
 }
 
-// Whether the call runs a script that returns nothing, such as evaluate(() => void …). Such a call is allowed, because
-// it does not read a value.
+// Whether the call runs a script that returns nothing, such as evaluate(() => void …). Such a call reads no value, so
+// tests need not poll it.
 function runsVoidScript({ arguments: [script] }: ts.CallExpression): boolean {
   return script !== undefined && ts.isArrowFunction(script) && ts.isVoidExpression(script.body);
 }

@@ -1,4 +1,4 @@
-// Replaces browser features that jsdom lacks.
+// Provides stubs for browser features that jsdom lacks.
 import "@testing-library/jest-dom/vitest";
 import { cleanup } from "@testing-library/react";
 import { afterEach } from "vitest";

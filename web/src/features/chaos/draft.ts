@@ -10,7 +10,7 @@ export interface Draft {
   // The node that the fault targets. "" selects the cluster's first node.
   node: string;
   other: string;
-  // The text as typed, which may not be a valid number yet. The same applies to `jitter_ms`.
+  // `delay_ms` and `jitter_ms` are strings, because the user's input may not be a valid number yet.
   delay_ms: string;
   jitter_ms: string;
   lossPercent: number;

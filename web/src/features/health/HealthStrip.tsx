@@ -41,7 +41,7 @@ export function HealthStrip() {
 
 interface PillProps {
   name: string;
-  // The text is highlighted for a moment when this value changes.
+  // Not displayed. Whenever this value changes, `children` is highlighted for a moment.
   value: string | number | undefined;
   className: string;
   children: React.ReactNode;

@@ -1,6 +1,6 @@
 interface EscapesChoiceProps {
   checked: boolean;
-  // Whether the text contains characters that cannot be entered without escapes. If so, escapes cannot be switched off.
+  // Disables the checkbox. Set if the edited text has characters that can only be entered as escape sequences.
   needed: boolean;
   onChange(checked: boolean): void;
 }

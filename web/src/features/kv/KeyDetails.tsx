@@ -21,8 +21,8 @@ export function KeyDetails({
   actions: RowActions;
 }) {
   const writing = useWrite(actions.applyLocalChange);
-  // The version that the user wants to delete; set while the page asks for confirmation. If another client changes the
-  // key in the meantime, the newer version must not be deleted.
+  // The key's version when the user clicked Delete; set while the page asks for confirmation. Only this version is
+  // deleted, so a value that another client writes in the meantime is not lost.
   const [versionToDelete, setVersionToDelete] = useState<number>();
   const { key, value, version } = row;
 

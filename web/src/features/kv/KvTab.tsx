@@ -18,7 +18,7 @@ interface KvTabProps {
   active: boolean;
 }
 
-// The list of keys and the form both stay mounted, so that they keep what was typed into them.
+// Shows either the key list or a form for a single request. The hidden one stays mounted, to keep the user's input.
 export function KvTab({ selected, onSelect, active }: KvTabProps) {
   const kind = KINDS.find(({ id }) => id === selected)?.id ?? "keys";
   return (

@@ -22,8 +22,8 @@ export function getNextCursor({ spans }: KeyList): string | null {
   return spans.at(-1)?.until ?? null;
 }
 
-// Returns the log index at which the first page of keys was read. Later pages are at least as recent, so a watch for
-// changes after this index misses nothing.
+// Keys are loaded in pages, each read at some log index. Returns the lowest such index, which is the first page's. A
+// watch that starts right after this index misses no change to any page.
 export function oldestIndex({ spans }: KeyList): number {
   return spans[0]?.index ?? 0;
 }
@@ -61,8 +61,7 @@ export function applyChanges(list: KeyList, changes: Iterable<KeyChange>): KeyLi
   let added = false;
   for (const { op, key, value = "", version } of relevant) {
     const before = rows.get(key);
-    // Skip a change that the row already contains. Comparing the versions is not enough: if a transaction changes a key
-    // twice, both changes have the same version.
+    // Skip a change that is outdated or already applied. Only a put with the row's version and value counts as applied.
     if (before && (version < before.version || (version === before.version && value === before.value && op === "put")))
       continue;
     if (op === "delete") rows.delete(key);

@@ -107,7 +107,8 @@ export class KeyWatcher {
     }
   }
 
-  // Reads the list again, with at least as many rows as are shown, so that no row disappears from the page.
+  // Loads the key list from its beginning. Requests at least as many keys as are shown now, so that a reload does not
+  // shorten the list.
   async #list(signal: AbortSignal): Promise<void> {
     const { list: before } = this.#watchedKeys;
     const now = await this.#withFlushPaused(async () => {

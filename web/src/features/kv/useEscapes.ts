@@ -9,7 +9,7 @@ export function useEscapes<Name extends string>(initial: Record<Name, string>) {
 
   const [escapes, setEscapes] = useState(() => names.some((name) => needsEscapes(initial[name])));
   const [texts, setTexts] = useState(() => (escapes ? map(initial, escapeText) : initial));
-  // Returns the text of a field with its escapes replaced; undefined if it contains an invalid escape.
+  // Returns the text of a field. If escape sequences are switched on, decodes them; an invalid one yields undefined.
   const plain = (name: Name) => (escapes ? unescapeText(texts[name]) : texts[name]);
 
   return {

@@ -61,7 +61,7 @@ const describe = ({
     .filter(Boolean)
     .join(" ");
 
-// Memoized, so that moving the time cursor does not re-render what may be thousands of actions.
+// Memoized, because the list may have thousands of items and need not re-render when the user selects another time.
 const List = memo(function List({ actions, onEdit }: { actions: Action[]; onEdit: (edit: Edit) => void }) {
   return (
     <ol className="mt-2 max-h-44 overflow-y-auto px-3 pb-2">

@@ -1,4 +1,5 @@
-// Lists the incidents that the lab reproduces, in the suggested reading order or grouped by Raft rule or by system.
+// Lists the incidents (known failures) that the user can simulate. They appear in a suggested reading order. The user
+// can instead group them by Raft rule or by affected system.
 import { useEffect, useRef, useState } from "react";
 import type { Incident } from "@/api/lab";
 import { Button } from "@/components/Button";

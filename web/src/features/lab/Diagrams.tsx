@@ -40,15 +40,14 @@ export function Diagrams({ runs, cursor, evidence, chosen, vertical, onTurn, onM
   const move = useCallback((t: number) => onCursor(t), [onCursor]);
   const play = usePlay(end, cursor, move);
 
-  // Each run is checked for correctness. When the user selects one of these checks, zoom in on the trace events that
-  // explain its result (`evidence`).
+  // When the user selects the result of a correctness check, zoom in on the events that explain it (`evidence`).
   useEffect(() => {
     const run = evidence && runs[evidence.run];
     const times = evidence?.events.map((event) => run?.trace.events[event]?.t ?? 0) ?? [];
     if (times.length === 0) return;
     const margin = Math.max((Math.max(...times) - Math.min(...times)) * 0.15, 250);
     setView({ begin: Math.max(0, Math.min(...times) - margin), end: Math.min(end, Math.max(...times) + margin) });
-    // Depend only on `evidence`, so that the effect does not undo the user's own zooming and panning.
+    // `runs` and `end` are left out on purpose: a change to them must not undo the user's zooming and panning.
     // eslint-disable-next-line react-hooks/exhaustive-deps
   }, [evidence]);
 

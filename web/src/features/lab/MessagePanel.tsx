@@ -1,5 +1,5 @@
-// Shows the selected message. If none is selected, shows the messages in flight at the selected time. A button adds an
-// action that drops the message.
+// Shows the message that the user selected in the diagram, or else the messages in flight at the selected time. A
+// message's Drop button edits the experiment so that the network loses this message.
 import { Button } from "@/components/Button";
 import { Panel } from "@/components/Panel";
 import type { Run } from "@/features/lab/useRuns";

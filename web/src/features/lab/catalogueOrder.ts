@@ -1,4 +1,4 @@
-// Sorts and groups the incidents in the catalogue.
+// Sorts and groups the list of incidents (known failures of distributed systems) that the user can simulate.
 import type { Incident } from "@/api/lab";
 
 export type Order = "first" | "rule" | "system";
@@ -14,8 +14,8 @@ const PAPER = "Raft paper and thesis only";
 // Compares numbers by value, so that "Raft 5.4.2" comes before "Raft 10".
 const collator = new Intl.Collator("en", { numeric: true });
 
-// Groups the incidents by Raft rule or by affected system, as [heading, incidents] pairs. An incident can be in several
-// groups. The order "first" yields a single group without a heading.
+// Returns [heading, incidents] pairs, grouped by Raft rule or by affected system. An incident can be in several groups.
+// If `order` is "first" (the suggested reading order), there is one group, without a heading.
 export function grouped(incidents: Incident[], order: Order): [string, Incident[]][] {
   if (order === "first") return [["", incidents]];
   const groups = new Map<string, Incident[]>();

@@ -47,7 +47,7 @@ export interface Mark {
 
 export interface DiagramData {
   nodes: string[];
-  // Configured duration of the experiment. The trace is longer, because the run then heals faults and reads all keys.
+  // Configured duration of the experiment. The simulation continues past this time, to heal faults and read all keys.
   duration: number;
   end: number;
   messages: Message[];
@@ -196,8 +196,9 @@ export function diagramOf(trace: Trace): DiagramData {
 export const inFlight = (diagram: DiagramData, t: number): Message[] =>
   diagram.messages.filter((message) => message.sent <= t && t < message.until);
 
-// Returns the time at which two traces first differ, or undefined if they do not. Ignores "action" events, because
-// inserting an action into the experiment renumbers the later ones.
+// Returns the time at which two traces first differ, or undefined if they do not.
+// Ignores "action" events, which record the experiment's scripted steps by number. Inserting a step changes these
+// numbers, even where the cluster behaves the same.
 export function firstDifference(a: Trace, b: Trace): number | undefined {
   const left = a.events.filter((event) => event.e !== "action");
   const right = b.events.filter((event) => event.e !== "action");

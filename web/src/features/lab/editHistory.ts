@@ -2,9 +2,9 @@
 import type { Action, Experiment, Incident } from "@/api/lab";
 
 export interface ExperimentSetup {
-  // The baseline experiment. The lab runs it as it is, and a second time with the protections in `switches` disabled.
+  // The experiment to simulate. For comparison, it runs a second time without the safety rules listed in `switches`.
   experiment: Experiment;
-  // Names of the protections (safety rules) that are enabled in the baseline run and disabled in the comparison run.
+  // Names of the safety rules to disable in a second run of `experiment`. If empty, there is no second run.
   switches: string[];
 }
 
@@ -34,22 +34,20 @@ export const DEFAULT_SETUP: ExperimentSetup = {
 export const setupFromIncident = (incident: Incident): ExperimentSetup =>
   incident.on ? { experiment: incident.on, switches: incident.switches } : DEFAULT_SETUP;
 
-// Returns a setup whose clients and faults the simulator generates at random from the seed `swarm`.
+// Sets up an experiment with random clients and faults. `swarm` is the seed from which the simulator generates them.
 export const createSwarmSetup = (swarm: number, nodes: number): ExperimentSetup => ({
   experiment: { ...DEFAULT_SETUP.experiment, nodes, duration_ms: 5000, swarm },
   switches: [],
 });
 
-// Builds the editor's setup from two experiments. `on` becomes the baseline, and `switches` lists the protections
-// (safety rules) that are enabled in `on` but disabled in `off`.
+// Sets up a comparison of two versions of an experiment. `off` is the same as `on`, but disables more safety rules.
 export const setupFromRuns = (on: Experiment, off: Experiment | undefined): ExperimentSetup => ({
   experiment: on,
   switches: off ? off.off.filter((name) => !on.off.includes(name)) : [],
 });
 
-// Builds the editor's setup from the experiment in a shared link. The lab compares that experiment with a baseline, in
-// which the disabled protections (safety rules) are enabled again. If the link names an incident, protections unrelated
-// to the incident stay as they are.
+// An experiment from a shared link may disable safety rules. This sets up a comparison of runs with and without those
+// rules. If the experiment reproduces one of `incidents`, rules unrelated to that incident stay disabled in both runs.
 export function setupFromLink(experiment: Experiment, incidents: Incident[] = []): ExperimentSetup {
   const incident = incidents.find(({ name }) => name === experiment.incident);
   const switches = experiment.off.filter((name) => !incident || incident.switches.includes(name));
@@ -58,8 +56,8 @@ export function setupFromLink(experiment: Experiment, incidents: Incident[] = []
 
 export const MAX_NODES = 7;
 
-// Sets the experiment's `members_change` flag if `action` is a membership change. The server rejects such an action
-// unless the experiment has this flag or spare nodes.
+// The server accepts a membership change only in an experiment that sets `members_change` or `spares`. This sets
+// `members_change` if `action` would otherwise be rejected.
 const allowMembershipChanges = (experiment: Experiment, action: Action): Experiment =>
   action.do !== "member" || experiment.spares || experiment.members_change
     ? experiment
@@ -133,8 +131,8 @@ export function reduceEditHistory(editHistory: EditHistory, edit: Edit): EditHis
   }
 }
 
-// Returns the two experiments to compare. `on` is the experiment unchanged. `off` is a copy with the protections
-// (safety rules) in `switches` disabled, and is omitted if `switches` is empty.
+// Returns the two experiments to compare: `on` is the original, and `off` also disables the safety rules listed in
+// `switches`. If that list is empty, `off` is omitted.
 export const experimentsOf = ({ experiment, switches }: ExperimentSetup): { on: Experiment; off?: Experiment } => ({
   on: experiment,
   ...(switches.length > 0 && { off: { ...experiment, off: [...experiment.off, ...switches] } }),

@@ -7,8 +7,8 @@ export interface FaultInterval {
   node: number;
 }
 
-// Maps each action that starts a lasting fault to a category. Overlapping faults of one category on one node are drawn
-// as a single interval.
+// The category of each kind of fault that lasts for some time. If faults of the same category overlap on a node, the
+// diagram shows them as a single interval.
 const FAULT_CATEGORIES: Record<string, string> = {
   isolate: "links",
   partition: "links",

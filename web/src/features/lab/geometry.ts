@@ -26,7 +26,8 @@ export interface Frame {
   height: number;
   vertical?: boolean;
   view: View;
-  // Indexes of the trace events to highlight. These events explain the result of the check that the user selected.
+  // Indexes of the trace events to highlight. When the user selects a correctness check of the run, these are the
+  // events that explain its result.
   evidence: ReadonlySet<number>;
   difference?: number | undefined;
   // Sequence number of the message that the user selected.
@@ -34,8 +35,8 @@ export interface Frame {
 }
 
 export const LEFT_MARGIN = 34;
-// Space in pixels for the labels of actions such as a crash. In a vertical diagram this margin is at the side, so it
-// must be as wide as a label.
+// Margin in pixels for labels such as "crash". If time runs downwards, this margin is at the side of the diagram, so it
+// must fit a label's width instead of its height.
 export const topMargin = (vertical = false): number => (vertical ? 100 : 20);
 // Space for the labels of the time axis.
 export const bottomMargin = (vertical = false): number => (vertical ? 52 : 18);

@@ -1,4 +1,4 @@
-// Describes in words whether a node votes, and which membership changes an action requests.
+// Describes the membership of simulated nodes, and requested membership changes, in words.
 import type { Action, Trace } from "@/api/lab";
 import type { Configuration } from "@/state/configuration";
 

@@ -17,7 +17,7 @@ export interface ReplayedNode {
   commit: number;
   applied: number;
   registers: Record<string, string>;
-  // The configuration that the node uses; undefined until its log contains one.
+  // The cluster's members as this node sees them; undefined until the trace reports them.
   members?: Configuration;
 }
 

@@ -20,7 +20,7 @@ export interface Runs {
   error?: string;
 }
 
-// Maximum number of attempts to run an experiment. The server returns 429 while too many experiments are running.
+// Maximum number of attempts to run an experiment while the server answers that it is busy (HTTP 429).
 const TRIES = 10;
 const WAIT_MS = 400;
 

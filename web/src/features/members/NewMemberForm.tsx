@@ -14,7 +14,7 @@ interface NewMemberFormProps {
   replica?: boolean;
   permissionError: string | undefined;
   change: MembershipChange;
-  // Resolves to true if the change succeeded.
+  // Called with the node that the user entered. Resolves to true if the membership change succeeded.
   onSubmit(node: NewMember): Promise<boolean>;
   onCancel?(): void;
 }

@@ -27,7 +27,7 @@ interface SettingsTabProps {
 export function SettingsTab({ selected, onSelect }: SettingsTabProps) {
   const dispatch = useDispatch();
   const { nodes, busy, applied, apply } = useTimings();
-  // The timings that the user has typed. Undefined until the user types, so that the fields show the current timings.
+  // The user's edits to the election timeout and heartbeat. While undefined, the fields show the current values.
   const [draft, setDraft] = useState<TimingsDraft>();
   const inForce = nodes.find(({ error }) => !error);
   const shown = draft ?? draftOf(inForce ?? DEFAULT_TIMINGS);

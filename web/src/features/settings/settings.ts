@@ -1,4 +1,4 @@
-// Checks the timings that the user edits.
+// Validates the election timeout and the heartbeat interval that the user enters.
 import type { Timings } from "@/api/config";
 import { validateNumber } from "@/components/number";
 
@@ -11,7 +11,7 @@ export interface TimingsDraft {
   heartbeat: string;
 }
 
-// Returns the timings, or an error message if they are invalid.
+// Converts the two text fields to numbers. Returns an error message if they are invalid.
 export function parseTimings({ electionTimeout, heartbeat }: TimingsDraft): Timings | string {
   if (validateNumber(electionTimeout, ELECTION_TIMEOUT_MS)) return "Check the election timeout";
   if (validateNumber(heartbeat, HEARTBEAT_MS)) return "Check the heartbeat";
@@ -21,7 +21,7 @@ export function parseTimings({ electionTimeout, heartbeat }: TimingsDraft): Timi
     : "The heartbeat must be below the election timeout";
 }
 
-// Returns a warning for timings that are valid but risky.
+// Returns a warning if heartbeats are so rare that losing a few can cause an election.
 export function hintOf({ election_timeout_ms, heartbeat_ms }: Timings): string | undefined {
   return heartbeat_ms > election_timeout_ms / 5
     ? "The heartbeat is more than a fifth of the election timeout. A few lost heartbeats can cause an election."

@@ -31,7 +31,8 @@ const DASHES: Partial<Record<NodeStatus, string>> = {
 
 export function NodeMark({ view, name, state, fault, joint, position, radius, scale }: NodeMarkProps) {
   const { node, status, label, role } = view;
-  // The node's term if it was already leader when first drawn. The "new leader" animation is skipped for that term.
+  // A node that is already leader when first drawn must not play the "new leader" animation. Remember its term, so that
+  // the animation plays only if the node wins a later election.
   const initialLeaderTerm = useRef(status === "leader" ? node.term : undefined);
   const { anchor, x, y } = textAt(position.text, radius);
   return (

@@ -32,8 +32,8 @@ export interface NodeTexts {
   fault: string;
 }
 
-// Returns the labels of the edges with their positions. A label is omitted if there is no room for it: the edge's style
-// and tooltip also show the fault.
+// Returns the fault labels and other texts of the edges, with their positions. Omits a label that does not fit. The
+// user can still see a fault from the edge's line style and tooltip.
 export function placeLabels(
   edges: readonly EdgeView[],
   ids: readonly string[],

@@ -35,7 +35,7 @@ const SIDE_BELOW = 70;
 const SIDE_BESIDE = 108;
 
 // Places the nodes on the corners of a regular polygon, stretched to fill the drawing. With more than three nodes,
-// their text is beside them, because there is no room for it between the rows.
+// captions go beside the nodes, because there is no room below them.
 export function placeNodes(count: number, width: number, height: number): Layout {
   const crowded = count > 3;
   const scale = Math.min(1.25, Math.max(1, Math.min(width / 430, height / 230)));

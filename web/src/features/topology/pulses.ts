@@ -10,7 +10,8 @@ export interface Pulse {
 }
 
 const MAX_PER_LINK = 3;
-// On each link, symbols of the same kind start one after another within this time, so that they do not overlap.
+// Messages are drawn as symbols that move along a link. Their start times are spread over this period, so that symbols
+// of the same kind do not overlap.
 const SPREAD_MS = 300;
 
 export function pulsesOf(traffic: readonly TrafficFrame[]): Pulse[] {
@@ -26,7 +27,7 @@ export function pulsesOf(traffic: readonly TrafficFrame[]): Pulse[] {
   );
 }
 
-// Returns up to three animated symbols that represent `messages` messages. A busier link gets more symbols.
+// Returns up to three animated symbols for the traffic on a link. The higher the message count, the more symbols.
 function marks(kind: Pulse["kind"], messages: number): Pick<Pulse, "kind" | "delay_ms">[] {
   if (messages <= 0) return [];
   const count = Math.min(MAX_PER_LINK, 1 + Math.floor(Math.log2(messages) / 2));
