@@ -43,7 +43,8 @@ Progress::Action Progress::Next(Time now, const Log& log) const {
   // Do not read the same entries from disk again and again for a peer that may be down.
   if (probing_ && IsSilent(now) && !log.IsInMemory(next_)) return Action::kWait;
   // Do not start a snapshot transfer to an unresponsive peer, because the transfer would hold up log compaction.
-  if (!snapshot_ && next_ <= log.base().index) return IsSilent(now) ? Action::kWait : Action::kBeginSnapshot;
+  if (!snapshot_ && next_ <= log.base().index)
+    return IsSilent(now) || last_call_failed_ ? Action::kWait : Action::kBeginSnapshot;
   // If a reply is overdue, send an empty request (a probe) to ask the peer what it has received. The probe must not
   // overtake the data. So wait if a snapshot chunk is still being read from disk, which shows as sent_at == kNever.
   const bool overdue = now >= probe_deadline_ && !window_.empty() && window_.in_flight().back().sent_at != kNever;
@@ -159,6 +160,7 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
   features_ = reply.features;
   may_vote_ = reply.may_vote;
   last_contact_ = now;
+  last_call_failed_ = false;
   confirmed_ = std::max(confirmed_, call.id);
 }
 
@@ -205,6 +207,7 @@ bool Progress::Rejected(Time now, const PendingCall& call, const AppendReply& re
 }
 
 void Progress::Lost(Time now, const PendingCall& call, bool leader_rejected, const Log& log) {
+  last_call_failed_ = true;
   if (leader_rejected) {
     ProbeFrom((match_ ? match_ : log.last().index) + 1);
     return PauseUntil(kNever);
@@ -232,6 +235,7 @@ void Progress::ChunkSent(Time now, CallId call) {
 
 bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSnapshotReply& reply) {
   last_contact_ = now;
+  last_call_failed_ = false;
   if (!snapshot_ || snapshot_->last_included != call.prev) return false;
   if (reply.installed) {
     match_ = std::max(match_, call.prev.index);
@@ -303,7 +307,7 @@ bool Progress::CanCatchUpWithin(Time now, Duration time, const Log& log) const {
 bool Progress::IsFollowingLog(Time now, const Log& log) const {
   // While replication runs normally (not probing_), a briefly silent peer still counts as responding. This keeps the
   // leader from compacting entries that the peer needs, which would force an expensive snapshot transfer.
-  const bool responds = !probing_ || (IsReachable(now) && now >= paused_until_);
+  const bool responds = !probing_ || (IsReachable(now) && !last_call_failed_);
   return responds && !IsStalled(now) && space_ != DiskSpace::kNone && match_ && match_ >= log.base().index;
 }
 

@@ -165,6 +165,7 @@ class Progress {
   std::optional<Time> slow_since_;
 
   Time last_contact_;
+  bool last_call_failed_ = false;
   CallId confirmed_;
   Index commit_sent_;
   Index awaited_commit_;

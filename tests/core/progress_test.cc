@@ -90,6 +90,15 @@ TEST_F(ProgressTest, SendsNothingToAPeerThatRejectsTheLeader) {
   EXPECT_EQ(peer.Next(now + 2 * Timings{}.heartbeat, log), Action::kWait);
 }
 
+TEST_F(ProgressTest, BeginsNoSnapshotAfterAFailedCallUntilThePeerReplies) {
+  peer.Lost(now, SendEntry(), /*leader_rejected=*/false, log);
+  log.CompactTo(Index{8});
+  now += Timings{}.heartbeat;
+  EXPECT_EQ(peer.Next(now, log), Action::kWait);
+  peer.Accepted(now, {.id = ++last_call}, {}, log);
+  EXPECT_EQ(peer.Next(now, log), Action::kBeginSnapshot);
+}
+
 TEST_F(ProgressTest, ContinuesAfterAnInstalledSnapshot) {
   log.CompactTo(Index{8});
   peer.BeginSnapshot(now, log.base(), 100);
