@@ -121,7 +121,7 @@ struct Limits {
   // The maximum rate for sending a snapshot to a peer, in bytes per second. 0 means no fixed limit.
   uint64_t snapshot_rate = 0;
   // If `snapshot_rate` is 0, snapshots are limited to this many bytes per second while clients are writing.
-  uint64_t busy_snapshot_rate = uint64_t{32} << 20;
+  uint64_t busy_snapshot_rate = uint64_t{24} << 20;
   // A follower that suspects that its leader is dead waits for a random time, at most this long, before it asks for
   // pre-votes. So several followers rarely ask at the same moment.
   Duration peer_failure_jitter = std::chrono::milliseconds(10);

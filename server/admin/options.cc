@@ -429,7 +429,7 @@ std::string Usage() {
                             needs them (default 64)
   -watch-cache-mib MIB      size of the in-memory cache of recent changes, for watchers that reconnect (default 32)
   -snapshot-rate-mib MIB    limit for sending a snapshot, per second and peer;
-                            0: 32 while clients write, otherwise unlimited (default 0)
+                            0: 24 while clients write, otherwise unlimited (default 0)
   -idempotency-keys N       number of responses kept for writes with an Idempotency-Key, 64 MiB at most; the leader's
                             value applies (default 100000)
   -idempotency-minutes N    how long these responses are kept; the leader's value applies (default 60)
