@@ -36,13 +36,13 @@ metric() {
 
 snapshots=0 installs=0
 count_before_kill() {
-  snapshots=$((snapshots + $(metric "$1" 'raftly_snapshots_total{outcome="made"')))
+  snapshots=$((snapshots + $(metric "$1" 'raftly_snapshots_total{outcome="taken"')))
   installs=$((installs + $(metric "$1" raftly_snapshots_installed_total)))
 }
 row() {
   local node made=$snapshots installed=$installs memory=() log=() cache=()
   for node in 1 2 3; do
-    made=$((made + $(metric "$node" 'raftly_snapshots_total{outcome="made"')))
+    made=$((made + $(metric "$node" 'raftly_snapshots_total{outcome="taken"')))
     installed=$((installed + $(metric "$node" raftly_snapshots_installed_total)))
     memory+=("$(($(resident "$node") >> 10))")
     log+=("$(($(metric "$node" raftly_wal_bytes) >> 20))")

@@ -36,7 +36,7 @@ SnapshotMetrics::SnapshotMetrics(prometheus::Registry& registry, NodeId self)
                            ExponentialBuckets(0.00005, 14))),
       received_(AddCounter(registry, "raftly_snapshots_installed_total",
                            "Snapshots from a leader that replaced the state of this node")),
-      taken_(TakenFamily(registry), {}, "outcome", {"made", "failed"}),
+      taken_(TakenFamily(registry), {}, "outcome", {"taken", "failed"}),
       sent_family_(prometheus::BuildCounter()
                        .Name("raftly_snapshots_sent_total")
                        .Help("Snapshot transfers to a peer that needs compacted entries, by outcome")
