@@ -23,8 +23,8 @@ constexpr size_t kCommandBytes = 64;
 constexpr size_t kRecordBytes = kCommandBytes + 30 + 33;
 constexpr int kBlock = 32;  // number of proposals between two measurements of the disk's speed
 
-// Measures proposals that are made one after another. After each block of proposals, measures the disk for comparison:
-// one thread per node writes and syncs as many bytes as a proposal does.
+// Measures proposals that are made one after another. As a baseline, also measures plain disk writes and syncs of the
+// same size, with one thread per node.
 void ProposeOneByOne(benchmark::State& state, size_t nodes) {
   LocalCluster cluster(nodes);
   const size_t leader = cluster.AwaitLeader();

@@ -45,8 +45,8 @@ inline void ReportPercentiles(benchmark::State& state, Samples& samples) {
   state.counters["p99_us"] = samples.Quantile(0.99);
 }
 
-// Reports the percentiles of `samples`, the median of `baseline`, and the ratio of the two medians. `baseline` holds
-// the latencies of the raw operation, such as a plain write and sync.
+// Reports the percentiles of `samples`, and compares their median with that of `baseline`: the latencies of a reference
+// operation, such as a plain write and sync.
 inline void ReportAgainst(benchmark::State& state, Samples& samples, Samples& baseline) {
   ReportPercentiles(state, samples);
   state.counters["limit_us"] = baseline.Quantile(0.50);

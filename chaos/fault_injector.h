@@ -67,8 +67,8 @@ class FaultInjector {
   // The node must be down for these faults. Healing one restores the original bytes, unless the node is running again
   // or the file has changed since.
 
-  // Simulates a log write that a power failure interrupted. Encodes `entry` as a log record, and writes only its first
-  // `kept` bytes after the last record in the node's log file. `kept` must be less than the size of the new record.
+  // Simulates a log write that a power failure interrupted: appends an incomplete record of `entry` to the node's log.
+  // `kept` is the number of bytes to write, and must be less than the record's size.
   Fault TearTail(int node, const Entry& entry, size_t kept);
   // Inverts the byte at `offset` of the node's log file. `offset` must be less than the size of the file.
   Fault FlipByte(int node, uint64_t offset);

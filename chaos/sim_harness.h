@@ -48,8 +48,7 @@ class SimHarness : public ClusterHarness {
 
  private:
   SimScheduler scheduler_;
-  // A dummy scheduler for the checker of Raft's safety properties. The checker stops its scheduler at the first
-  // violation. With a dummy, the simulation keeps running.
+  // SafetyChecker stops its scheduler when it finds a violation. It gets this dummy, so that the simulation continues.
   SimScheduler checker_scheduler_;
   SafetyChecker safety_checker_;
   SimCluster cluster_;

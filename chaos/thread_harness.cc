@@ -27,7 +27,7 @@ std::filesystem::path MakeDirectory() {
 
 }  // namespace
 
-// Tasks for the thread that drives the harness. Also wakes that thread when a node's state changes.
+// The task queue of the harness's main thread. Also used to wake that thread when a node's state changes.
 class ThreadHarness::Inbox {
  public:
   void Post(Task task) {

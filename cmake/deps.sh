@@ -13,8 +13,8 @@ for group in "$@"; do
                  protobuf-compiler-grpc libprotobuf-dev nlohmann-json3-dev libcpp-httplib-dev prometheus-cpp-dev
                  libgtest-dev libgmock-dev libbenchmark-dev libyaml-cpp-dev curl openssl procps python3) ;;
     web)
-      # Install Node and Chromium only if they are missing. Debian's packages may conflict with other installations.
       packages+=(ca-certificates)
+      # Install Node and Chromium only if they are missing. Debian's packages may conflict with other installations.
       command -v node >/dev/null && command -v npm >/dev/null || packages+=(nodejs npm)
       command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium)
       ;;

@@ -76,8 +76,8 @@ start_etcd() {
 
 signal() { for name in "${!pids[@]}"; do [[ $name != $2* ]] || kill -"$1" "${pids[$name]}"; done; }
 
-# load API ENDPOINTS CONNECTIONS GETS SECONDS: runs raftly-load and prints its result as JSON. Retries until the cluster
-# has a leader.
+# load API ENDPOINTS CONNECTIONS READ_PERCENT SECONDS: runs raftly-load and prints its result as JSON. Retries until the
+# cluster has a leader.
 load() {
   local tries
   for ((tries = 0; tries < 100; ++tries)); do
@@ -103,7 +103,7 @@ etcd_leader() {
   echo "etcd has no leader" >&2
   return 1
 }
-# load_etcd CONNECTIONS GETS SECONDS: runs a load against the etcd cluster and prints the result as JSON.
+# load_etcd CONNECTIONS READ_PERCENT SECONDS: benchmarks the etcd cluster and prints the result as JSON.
 load_etcd() {
   if [[ -z $grpc ]]; then
     load etcd "$theirs" "$@"

@@ -46,7 +46,7 @@ not_run=$(grep -c ' not_run ' "$home/list")
 # Override the BUILD command of the Makefile, so that make builds nothing.
 echo 'make() { command make --no-print-directory BUILD=true "$@"; }' >"$home/functions"
 
-# Generate the script that runs the blocks. It must work in both bash and zsh.
+# Generate a script that runs the shell code blocks extracted from the Markdown file. It must work in bash and zsh.
 cat >"$home/run" <<'END'
 : >"$HOME/output"
 source "$HOME/functions"

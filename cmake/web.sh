@@ -25,7 +25,7 @@ needs_node() {
   fi
 }
 
-# Without a browser, prints a message and exits successfully, because a browser is optional.
+# Looks for Chromium. If it is not installed, ends the script successfully, because the browser steps are optional.
 needs_browser() {
   for name in chromium chromium-browser google-chrome; do
     if chromium=$(command -v "$name"); then

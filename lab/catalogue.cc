@@ -15,7 +15,7 @@
 namespace raftly {
 namespace {
 
-// The fields of TraceSummary that Measure::number can name.
+// Maps the names of a run's statistics, as used in Measure::number, to their fields.
 constexpr std::array<std::pair<std::string_view, uint64_t TraceSummary::*>, 4> kNumbers = {{
     {"acknowledged", &TraceSummary::acknowledged},
     {"aborted", &TraceSummary::aborted},

@@ -17,8 +17,8 @@
 
 namespace raftly {
 
-// Expected ranges for one statistic of a run. They detect failures that violate no checked guarantee, such as a stalled
-// cluster. The `on_` limits apply with the safety mechanisms enabled, and the `off_` limits with them disabled.
+// Expected ranges for a statistic of a simulated run, such as the number of leader changes. Used to detect failures
+// that break no safety guarantee. `on_*` applies with the safety mechanisms enabled, `off_*` with them disabled.
 struct Measure {
   // The name of the statistic: "acknowledged", "aborted", "leader_changes" or "max_undurable_entries".
   std::string number;
@@ -44,14 +44,14 @@ struct Incident {
   // Name of the check that detects the failure, such as "linearizability". Empty if a statistic (`measure`) detects it.
   std::string checker;
   std::optional<Measure> measure;
-  // Injects the faults that caused the incident, but leaves the safety mechanisms enabled that prevent the failure.
+  // A simulation of the faults behind this incident. The failure occurs only if `switches` are disabled as well.
   Experiment experiment;
-  // The feature that Raftly lacks to reproduce the incident. If this is set, the incident has no experiment.
+  // If Raftly cannot reproduce this incident yet, names the missing feature. There is no experiment in that case.
   std::string waits_for;
   bool runs() const { return waits_for.empty(); }
 };
 
-// Returns all incidents in ascending order of their field `row`, except that those with row == 0 come last.
+// Returns all known incidents, sorted by Incident::row. A value of 0 sorts last.
 const std::vector<Incident>& Incidents();
 // Returns nullptr if there is no incident of this name.
 const Incident* FindIncident(std::string_view name);
@@ -62,8 +62,8 @@ Experiment Unprotected(const Incident& incident);
 // Returns the incident as JSON. If it has an experiment, includes two versions of that experiment: one that prevents
 // the failure and one that reproduces it.
 nlohmann::ordered_json ToJson(const Incident& incident);
-// Checks the result of running the incident's experiment: the failure must occur if and only if `with_protections` is
-// false. Returns a description of the mismatch, or an empty string if there is none. Requires incident.runs().
+// An incident's experiment must show the failure without protections, and must not show it with them. Returns how
+// `result` deviates from that, or "" if it does not. Requires incident.runs().
 std::string UnmetExpectation(const Incident& incident, bool with_protections, const LabResult& result);
 
 // Returns the names and descriptions of all safety mechanisms that an experiment can disable.

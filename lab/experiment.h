@@ -103,8 +103,8 @@ struct Experiment {
   int non_members = 0;
   // Extra nodes that a membership change can add to the cluster. They stay down until an action starts them.
   int spares = 0;
-  // Allows membership changes in this experiment. They are also allowed if `spares` > 0. Off by default, because the
-  // nodes then send extra messages that clutter the trace.
+  // Enables membership changes even if there are no spare nodes. Off by default, because enabling them adds messages
+  // that clutter the trace.
   bool members_change = false;
   uint64_t seed = 1;
   Duration duration = std::chrono::seconds(3);
@@ -118,11 +118,10 @@ struct Experiment {
   // Makes connections behave like streams: messages arrive in order, and a randomly lost message fails all pending
   // calls on its connection.
   bool ordered_connections = false;
-  // A simulator seed. If set, the run uses the same random clients, faults and settings as `raftly-sim --seed <swarm>`,
-  // and so reproduces that seed's failures. This experiment still sets the cluster size and the disabled safety
-  // mechanisms.
+  // If set, replays the random clients, faults and settings of `raftly-sim --seed N`, where N is this value. The
+  // cluster size and the disabled safety mechanisms still come from this experiment.
   std::optional<uint64_t> swarm;
-  std::vector<uint64_t> skipped_faults;  // sequence numbers of the random faults (see `swarm`) to leave out
+  std::vector<uint64_t> skipped_faults;  // numbers of the faults to omit when replaying a simulator seed
   // Whether the random faults include membership changes. Only used when replaying a simulator seed (`swarm`).
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
   // Whether the links have limited bandwidth. Only used when replaying a simulator seed (`swarm`).

@@ -15,8 +15,8 @@ using namespace std::chrono_literals;
 using Type = Action::Type;
 using Fields = Trace::Fields;
 
-// Returns the settings for replaying a simulator seed (Experiment::swarm). They are derived from that seed, except that
-// the experiment chooses the cluster size, the disabled safety mechanisms and the faults to skip.
+// Returns the settings for replaying the random simulation whose seed is `experiment.swarm`. The experiment overrides a
+// few of them.
 Settings SwarmOf(const Experiment& experiment) {
   Settings settings = raftly::SettingsOf(*experiment.swarm, experiment.members, experiment.bandwidth);
   settings.nodes = experiment.nodes;

@@ -75,11 +75,11 @@ class ExperimentRunner : public Trace {
     Operation operation;
     int node = 0;
     int attempt = 1;         // number of the current attempt; responses to earlier ones are ignored
-    bool uncertain = false;  // an earlier attempt may have taken effect
+    bool uncertain = false;  // an earlier attempt of this operation may have taken effect
     bool answered = false;
     LogPosition at;     // for a write: index and term from the response
-    size_t call = 0;    // position of the request's event in the trace
-    size_t answer = 0;  // position of the response's event in the trace
+    size_t call = 0;    // index of the request in the run's recorded events
+    size_t answer = 0;  // index of the response in the run's recorded events
   };
 
   // Describes a violated guarantee and lists the trace events that prove it. `text` is empty if the guarantee held.
@@ -99,8 +99,8 @@ class ExperimentRunner : public Trace {
   void Heal(int node);
   // ---- Membership (lab_members.cc)
 
-  // Returns the membership change that `action` requests, or an empty plan for other kinds of actions. Returns nullopt
-  // if a node alias cannot be resolved because the cluster has no leader.
+  // Returns the membership change that `action` requests, or an empty plan if it requests none. Returns nullopt if the
+  // action names a node by its role, such as "leader", while there is no leader.
   std::optional<MembershipChangePlan> PlanMembershipChange(const Action& action);
   static Fields FieldsOf(const MembershipChangePlan& plan);
   void RequestMembershipChange(size_t number, int node, const MembershipChangePlan& plan);
@@ -137,9 +137,8 @@ class ExperimentRunner : public Trace {
 
   const Experiment& experiment_;
   SimScheduler& scheduler_;
-  // A dummy scheduler that lets an experiment continue after a safety violation: the safety checker stops this
-  // scheduler instead of the real one. Not used when replaying a simulator seed, because such a run must stop as
-  // raftly-sim does.
+  // The safety checker stops its scheduler at the first violation. It gets this dummy one, so that the experiment keeps
+  // running. Replays of a simulator seed use the real scheduler instead.
   SimScheduler checker_scheduler_;
   SafetyChecker safety_checker_;
   std::vector<Invocation> invocations_;

@@ -74,8 +74,7 @@ int Run(const std::string& path, bool perfetto) {
   return result.has_violation() ? kExitViolation : kExitOk;
 }
 
-// Prints the parts that shrinking removed from an experiment. Uses stderr, because the shrunk experiment goes to
-// stdout.
+// Prints the parts that were removed to minimize an experiment. Uses stderr, because the result goes to stdout.
 void PrintRemoved(const Shrunk& shrunk, const Experiment& before) {
   for (const std::string& line : shrunk.dropped) std::fprintf(stderr, "removed: %s\n", line.c_str());
   std::fprintf(stderr, "%zu of %zu actions remain after %lu runs; %s is still violated\n",

@@ -8,12 +8,11 @@
 
 namespace raftly {
 
-// Renders a page that compares two runs of the incident: with and without the safety mechanisms that prevent it. The
-// incident must have an experiment (incident.runs()).
+// Renders an HTML page that simulates a known failure twice: with and without the safety mechanisms that prevent it.
+// Requires incident.runs().
 std::string RenderPage(const Incident& incident);
-// Renders a page with the experiment's run. If the experiment disables safety mechanisms, the page adds a second run
-// with them enabled, for comparison. For an experiment that reproduces an incident, the second run re-enables only the
-// mechanisms that prevent this incident.
+// Renders an HTML page with the experiment's run. If the experiment disables safety mechanisms, adds a run with them
+// enabled, for comparison. If `experiment.incident` names a known failure, only its mechanisms are re-enabled.
 std::string RenderPage(const Experiment& experiment);
 
 }  // namespace raftly

@@ -19,7 +19,7 @@ class Shrinker {
       : shrunk_(shrunk), faults_(faults), limits_(limits) {}
 
   void Run() {
-    // With random faults, shorten the run first. A shorter run has fewer faults, which speeds up the next step.
+    // If the run has random faults, shorten it first. LeaveOutFaults() then has fewer faults to try.
     if (now().swarm) HalveTime();
     LeaveOutFaults();
     RemoveActions();
@@ -125,7 +125,7 @@ class Shrinker {
     }
   }
 
-  // Removes nodes, beginning with the last one, unless an action uses them.
+  // Removes nodes from the experiment one by one, as long as it stays valid and still fails.
   void LeaveOutNodes() {
     while (now().spares > 0 && TakeWithoutOneOf(&Experiment::spares)) shrunk_.dropped.emplace_back("a spare");
     while (now().nodes > 1 && TakeWithoutOneOf(&Experiment::nodes)) {

@@ -19,7 +19,7 @@ namespace raftly {
 struct Shrunk {
   Experiment experiment;
   std::string checker;  // the checker that reports the violation, in the original and in the smaller experiment
-  std::vector<std::string> dropped;  // what was removed, one line per item
+  std::vector<std::string> dropped;  // describes each part that was removed from the experiment
   uint64_t runs = 0;
 };
 

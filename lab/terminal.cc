@@ -22,8 +22,7 @@ std::string Names(const json& event, const char* field) {
   return absl::StrJoin(names, ", ");
 }
 
-// Describes an action's membership change, as a suffix for its line of output. For example, adding n4 as a learner and
-// removing n1 gives ": n4 to learn: n1 to leave".
+// Returns the text to print after an action that changes members, such as ": n1 to leave" if it removes node n1.
 std::string DescribeMembershipChange(const json& action) {
   std::string words;
   for (const char* what : {"learn", "vote", "leave"}) {

@@ -104,7 +104,7 @@ std::string_view NameOf(Operation::Outcome outcome) {
   return "unknown";
 }
 
-// Adds the kind and the content of a message to the fields of its event.
+// A visitor that describes a Raft message by filling in the JSON fields of a trace event.
 struct Content {
   Fields& fields;
 
@@ -317,8 +317,8 @@ void Trace::OnNodeEvent(int node, const NodeEvent& event) {
   }
 }
 
-// Adds an event `members` if the node's configuration has changed since the previous call. The first call for a node
-// adds no event.
+// Adds a "members" event to the trace if the node's cluster configuration has changed. The initial configuration does
+// not count as a change.
 void Trace::NoteConfiguration(int node, const RaftCore& core) {
   std::optional<Configuration>& known = of(node).members;
   const Configuration& now = core.configuration();

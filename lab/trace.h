@@ -5,6 +5,7 @@
 // is on a line of its own. It has `t`, the simulated time in milliseconds, and `e`, its type. The types and their other
 // fields:
 //
+//   TYPE       FIELDS (a colon after a field introduces its meaning or its possible values)
 //   action     action: its position in the experiment, do, nodes, membership changes; why: if it could not be done
 //   process    node, what: started, killed, power_lost, paused, resumed, refused_to_start, aborted, lost_directory; why
 //   recovered  node, term, voted_for, base, entries, torn_bytes: what a node found on its disk when it started
@@ -24,7 +25,7 @@
 //   apply      node, index, term, key, value: one event for each key of a transaction
 //   loaded     node, index, term, state: the node loaded a snapshot
 //   disk       node, what: synced, sync_failed, found_unsynced; bytes
-//   members    node, at: index of the configuration entry, 0: none; voters, outgoing (if joint), learners
+//   members    node, at: index of the configuration entry, or 0 if none; voters, outgoing (if joint), learners
 //   change     action, node, outcome, index, term, why: the response to a requested membership change
 //   note       node, text: any other event of a node
 //   call       op: the operation's number, node, do, key, value

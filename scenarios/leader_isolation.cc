@@ -98,8 +98,8 @@ Scenario LeaderIsolation() {
       .name = "leader-isolation-write-loss",
       .test = "TestChaosLeaderIsolation",
       .incidents = {"stale-read", "acknowledged-by-index"},
-      // These features are off in every run. With check_quorum on, the isolated leader would step down and reject its
-      // clients before it could give them a wrong answer.
+      // Always disable these features, because they could hide the failure. For example, check_quorum makes the
+      // isolated leader step down before it can give a wrong answer.
       .masks = {"check_quorum", "stickiness"},
       .script = Script,
   };

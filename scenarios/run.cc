@@ -54,8 +54,8 @@ bool Run::HasConverged() const {
 bool Run::Agree() {
   const Time deadline = harness.now() + kTimeout;
   while (harness.now() < deadline && harness.RunUntil([this] { return HasConverged(); }, deadline - harness.now())) {
-    // HasConverged reads the nodes one after the other, so it can miss a change that happens meanwhile. To confirm its
-    // result, check that all logs end with the same entry, and then call it again.
+    // HasConverged() reads the nodes one by one, so it can miss a concurrent change. Double-check by comparing the last
+    // entries of all logs.
     std::vector<LogPosition> ends;
     for (int node = 0; node < harness.size(); ++node) {
       if (!harness.up(node)) continue;

@@ -34,8 +34,8 @@ class Run {
 
   // Records a failed precondition if `holds` is false, which makes the run inconclusive. Returns `holds`.
   bool Need(bool holds, const std::string& what);
-  // Records a failed expectation if `holds` is false. This fails the scenario, unless the run is meant to go wrong
-  // because the safety mechanism under test is off.
+  // Fails the scenario if `holds` is false. If the safety mechanism under test was turned off on purpose, the failure
+  // is only recorded.
   void Expect(bool holds, const std::string& what);
   // Adds a result to the summary of the run.
   template <class Value>
@@ -51,10 +51,9 @@ class Run {
   // Waits until all running nodes follow one leader and have the same log, completely committed and applied.
   bool Agree();
   bool WaitForLeader(const ClusterHarness::Condition& acceptable, const std::string& what);
-  // Sends one put for each number from `from` to `to`, with the number appended to `key` and `value` (k1=v1, k2=v2,
-  // ...). Does not wait for responses.
+  // Sends numbered puts without waiting for responses. Ask(node, "k", "v", 1, 2, timeout) sends k1=v1 and k2=v2.
   Operations Ask(int node, const std::string& key, const std::string& value, int from, int to, Duration timeout);
-  // Sends numbered puts (k1=v1, k2=v2, ...) like Ask, and waits until all of them are acknowledged.
+  // Sends numbered puts (k1=v1, k2=v2, ...) and waits until all of them are acknowledged.
   bool Put(int node, const std::string& key, const std::string& value, int from, int to);
   // Writes entries until `node`, which must be the leader, has committed everything up to `index`.
   bool CommitUpTo(int node, Index index);

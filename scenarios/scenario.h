@@ -21,8 +21,8 @@ namespace raftly {
 struct Scenario {
   std::string name;  // name on the command line, such as "split-brain-2011"
   std::string test;  // heading in the report, such as "TestChaosSplitBrain"
-  // Names of the failures that this scenario reproduces, as described in lab/incidents. For each one, the script runs
-  // once more without the safety mechanisms that prevent it. The failure must then occur.
+  // Names of the failures (see lab/incidents) that this scenario must reproduce. Each failure gets an extra run, with
+  // the safety mechanisms against it turned off.
   std::vector<std::string> incidents;
   // Safety mechanisms that are off in every run of this scenario, because they would hide the failure to be shown.
   std::vector<std::string> masks;
@@ -46,7 +46,7 @@ struct PerformOptions {
 struct Report {
   bool passed = false;
   bool safe_with_protections = false;  // whether the run with the safety mechanisms on passed all checks
-  std::vector<bool> violation_found;   // for each of Scenario::incidents: whether that failure was reproduced
+  std::vector<bool> violation_found;   // element i is true if Scenario::incidents[i] was reproduced
   std::string text;                    // a report with one section per run
 };
 Report Perform(const Scenario& scenario, const PerformOptions& options);

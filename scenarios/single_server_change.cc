@@ -15,10 +15,12 @@ constexpr int kProposals = 5;
 constexpr Duration kTimeout = 20s;
 
 struct Roles {
-  int first = -1;   // the first leader; promotes the new node n5 to voter while it can reach only n5
+  // The first leader. It makes the new node n5 a voter while the two are cut off from the other nodes.
+  int first = -1;
   int second = -1;  // the second leader, which tries to remove the first leader from the cluster
   int supporter = -1;
-  int voter = -1;  // the node that changes sides: it helps to elect `second`, and later rejoins `first`
+  // The node that votes for the second leader, but later forms a majority with the first leader and n5.
+  int voter = -1;
 };
 
 Configuration Of(const ClusterHarness& harness, const std::vector<int>& voters, const std::vector<int>& learners = {}) {
@@ -51,8 +53,8 @@ std::vector<FaultInjector::Fault> CutBetween(Run& run, const std::vector<int>& s
   return cuts;
 }
 
-// Makes `roles.second` the leader. The node `roles.voter` must vote for it but receive none of its entries, so messages
-// from the leader to that node are blocked right after the vote.
+// Makes `roles.second` the leader. Right after `roles.voter` has voted, blocks the new leader's messages to it, so that
+// it receives no entries of the new term.
 bool ElectSecond(Run& run, const Roles& roles, std::vector<FaultInjector::Fault>& cuts) {
   ClusterHarness& harness = run.harness;
   const Timings usual = harness.options().timings;
@@ -84,8 +86,8 @@ void Script(Run& run) {
   harness.RunFor(timeout / 2);
   const int acknowledged = run.CountAcknowledged(second);
 
-  // Let the other three nodes elect a leader: crash `roles.second` and isolate its only follower. If `roles.second`
-  // kept running, there could be two leaders in one term, and the cluster would never converge.
+  // Crash the second leader and isolate its only follower, so that the other three nodes elect a leader. Without the
+  // crash, there could be two leaders in one term, and the cluster would never converge.
   outside.push_back(run.inject.Isolate(roles.supporter));
   auto second_down = run.inject.Crash(roles.second);
   from_voter.clear();
@@ -116,8 +118,8 @@ Scenario SingleServerChange() {
       .name = "single-server-change-2015",
       .test = "TestChaosSingleServerChange",
       .incidents = {"single-server-change"},
-      // Both features are off in every run. Joint consensus would make the membership changes safe. Stickiness would
-      // make nodes refuse to vote while they believe that a leader is alive.
+      // Always disable these features, because they would hide the bug. Joint consensus makes the membership changes
+      // safe. Stickiness makes nodes refuse to vote while they believe that a leader is alive.
       .masks = {"joint_consensus", "stickiness"},
       .script = Script,
       .nodes = kMembers + 1,

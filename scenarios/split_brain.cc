@@ -56,8 +56,8 @@ Scenario SplitBrain() {
       .name = "split-brain-2011",
       .test = "TestChaosSplitBrain",
       .incidents = {"ack-before-quorum"},
-      // These features are off in every run. With check_quorum on, the isolated leader would step down too early to
-      // show a split brain.
+      // Turn these safety features off. With check_quorum, the isolated leader would step down before a split brain
+      // could be seen.
       .masks = {"check_quorum", "stickiness"},
       .remark =
           "The name refers to another incident (make lab: /lab/recovery-storm), which was not a split brain of a "

@@ -20,10 +20,8 @@ bool AssembleWithLeaderElsewhere(Run& run) {
          run.Need(run.harness.leader() != kStaleNode, "the node that will fall behind is not the leader");
 }
 
-// Makes `node` willing to vote but slow to campaign, so that the node with the stale log campaigns first.
-//
-// A node refuses to vote for one election timeout after it last heard from a leader (Raft thesis §4.2.3). The wait
-// below outlasts the timeout that is set last. The very long timeout keeps `node` from campaigning during the wait.
+// Makes `node` willing to vote but slow to campaign, so that the node with the stale log campaigns first. A node
+// refuses to vote if it has recently heard from a leader (Raft thesis §4.2.3), so this function lets some time pass.
 void HoldBack(ClusterHarness& harness, int node) {
   const Timings usual = harness.options().timings;
   harness.SetTimings(node, {.election_timeout = 50 * usual.election_timeout, .heartbeat = usual.heartbeat});
@@ -79,8 +77,7 @@ Scenario StaleLog() {
       .name = "stale-log-elected-leader",
       .test = "TestChaosStaleElection",
       .incidents = {"stale-log-elected"},
-      // Switch off pre-vote. In the run where voters compare logs, the node with the stale log would lose the pre-vote
-      // and never start a real election.
+      // Switch off pre-vote, which would keep the node with the stale log from starting a real election.
       .masks = {"pre_vote"},
       .script = Script,
   };

@@ -10,8 +10,7 @@ using namespace std::chrono_literals;
 
 constexpr Index kBeforeCrash{10};
 constexpr Index kMissed{15};  // the cluster commits up to this index while the crashed node is down
-// The cluster commits up to this index between the two power failures. One follower is down meanwhile, so only the
-// leader and the follower with the torn write store the new entries.
+// The cluster commits up to this index before the scenario's second power failure.
 constexpr Index kAfterwards{20};
 
 // Simulates an interrupted write: appends only the first part of the record for `entry` to the node's log. Returns the
@@ -38,8 +37,8 @@ bool Recover(Run& run, int node, int leader, FaultInjector::Fault& crash) {
   return true;
 }
 
-// Tests that `node` recovers the latest entries from its own disk. Cuts the power of `leader` and `node`. Then starts
-// `node` and `other`, a stopped follower that lacks those entries.
+// Crashes the follower `node` again, together with the leader, and checks that it recovers all its entries. The third
+// node, `other`, lacks the latest entries, so it cannot hide their loss.
 bool SecondCrash(Run& run, int node, int leader, int other) {
   ClusterHarness& harness = run.harness;
   auto leader_down = run.inject.Crash(leader);
@@ -52,7 +51,7 @@ bool SecondCrash(Run& run, int node, int leader, int other) {
   // Wait until no message from the dead leader can arrive any more.
   harness.RunFor(harness.options().timings.heartbeat);
   if (!run.Start(other)) return false;
-  // The old leader stays down during this election. The destructor of `leader_down` restarts it afterwards.
+  // The old leader stays down until this function returns.
   return run.WaitForLeader([&] { return harness.leader() != leader; }, "the two survivors elect a leader") &&
          run.Agree();
 }

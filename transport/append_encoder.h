@@ -15,7 +15,7 @@
 
 namespace raftly {
 
-// The serialized entries of an append. Copies of this object share the bytes.
+// The serialized entries of an AppendEntries request. Copying this object does not copy the bytes.
 struct EncodedEntries {
   std::vector<grpc::Slice> slices;
   size_t bytes = 0;
@@ -25,8 +25,8 @@ struct EncodedEntries {
 // peer. Thread-safe.
 class EntryEncoder {
  public:
-  // All calls must pass entries of the same Raft log, because the cache compares only the index and term of the first
-  // and last entry (Log Matching, §5.3).
+  // Always pass entries of the same Raft log. The encoder reuses its previous result if the first and last entries have
+  // the same index and term as before (Log Matching, §5.3).
   EncodedEntries Encode(const Entries& entries);
 
  private:

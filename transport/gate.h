@@ -47,8 +47,7 @@ class Gate {
   }
   void Leave() {
     MutexLock lock(mutex_);
-    // Notify while holding the lock. Otherwise the thread in Close could destroy the gate before NotifyAll has
-    // finished.
+    // Notify under the lock. Otherwise Close could return, and this object be destroyed, while NotifyAll still runs.
     if (--inside_ == 0) empty_.NotifyAll();
   }
 

@@ -22,9 +22,8 @@ struct Keepalive {
   std::chrono::milliseconds timeout;
 };
 constexpr Keepalive kControlKeepalive{.silence = std::chrono::seconds(2), .timeout = std::chrono::seconds(2)};
-// Detects partitions on the connections that carry entries and snapshots. The kernel closes such a connection if sent
-// bytes get no TCP acknowledgement for this long (see Keepalive::timeout). Frequent pings would not work here, because
-// on a slow link they would time out behind large messages.
+// A connection for entries and snapshots is closed if sent bytes get no TCP acknowledgement for this long. This detects
+// partitions without frequent pings, which could time out behind large messages.
 constexpr std::chrono::seconds kDataKeepaliveTimeout{3};
 
 grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
@@ -205,7 +204,8 @@ void GrpcClient::OnResolved(const NodeId& id, const absl::StatusOr<std::string>&
   {
     MutexLock lock(peers_mutex_);
     const auto current = peers_.find(id);
-    if (current == peers_.end() || current->second != known) return;  // SetPeers has changed the peer meanwhile
+    // Give up if a concurrent SetPeers() has removed or replaced this peer.
+    if (current == peers_.end() || current->second != known) return;
     current->second = std::move(peer);
   }
   Disconnect(*known);
@@ -306,8 +306,8 @@ absl::StatusOr<std::shared_ptr<PeerStream>> GrpcClient::StreamTo(const PeerPtr& 
   MutexLock lock(connection.mutex);
   if (!connection.closed.ok()) return connection.closed;
   if (connection.stream != nullptr) return connection.stream;
-  // Having to open a new stream for heartbeats may mean that the peer has restarted. Reconnect the separate connection
-  // for log entries too, so that it is ready when the peer answers a heartbeat.
+  // The peer may have restarted. While opening the heartbeat stream (kControl), also connect the data channel, so that
+  // log entries can follow without delay.
   if (channel == Channel::kControl) peer->data->ConnectNow();
   auto stream = std::make_shared<PeerStream>(peer->name);
   connection.stream = stream;

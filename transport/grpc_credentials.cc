@@ -100,8 +100,7 @@ absl::StatusOr<std::shared_ptr<PeerCredentials>> PeerCredentials::Create(const T
 }
 
 PeerCredentials::~PeerCredentials() {
-  // `provider_` owns a gRPC thread that keeps rereading the certificate files, so release it before closing them. If a
-  // channel or server still shares `provider_`, the thread lives on and its reads fail.
+  // Release `provider_` before closing the certificate files, because it rereads them until its last owner is gone.
   provider_.reset();
   if (identity_fd_ >= 0) close(identity_fd_);
   if (ca_fd_ >= 0) close(ca_fd_);

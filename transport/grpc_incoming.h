@@ -28,8 +28,7 @@ inline grpc::Status ToGrpc(const absl::Status& status) {
   return grpc::Status(static_cast<grpc::StatusCode>(status.code()), std::string(status.message()));
 }
 
-// The completion queue tag for one kind of operation on an incoming call, such as a read. It forwards the completion to
-// GrpcServer::OnEvent.
+// A gRPC completion queue tag. Calls GrpcServer::OnEvent when an operation on an incoming call, such as a read, ends.
 class GrpcServer::Tag final : public Completion {
  public:
   enum What { kReceived, kRead, kWritten, kFinished, kOver };
@@ -69,13 +68,13 @@ class GrpcServer::Incoming {
   };
   virtual Numbered TakeRequest() = 0;
   virtual void Answer(uint64_t number, const absl::StatusOr<Reply>& reply) = 0;
-  // Called when the handler destroyed its ReplyFn without a reply.
+  // Called when the request handler destroys its reply callback without having called it.
   virtual void OnReplyDropped() {}
   virtual void OnWritten() {}
   // Called when the client has sent its last message.
   virtual void OnHalfClose() {}
-  // Returns the leader's id if this call was a stream of appends that broke, and an empty id otherwise. Call it only
-  // after the call has ended.
+  // If this RPC was a stream of appends and it broke, returns the id of the leader that sent them. Otherwise returns an
+  // empty id. Requires: the RPC has ended.
   virtual NodeId DisconnectedLeader() const { return {}; }
 
   // With mutual TLS: checks that the caller's certificate names `sender`, the node that the message claims to be from.

@@ -117,8 +117,7 @@ absl::StatusOr<Reply> PeerStream::DecodeResponse(pb::ReplicateResponse& response
 
 // ---- Deadlines -----------------------------------------------------------------------------------------------------
 
-// Sets the alarm for the earliest deadline. One alarm serves all requests, because most are answered long before their
-// deadline.
+// Sets a timer for the earliest deadline of all unanswered requests. They share one timer, because few ever time out.
 void PeerStream::Arm() {
   if (ended_ || waiting_.empty()) return;
   Time earliest = kNever;

@@ -33,8 +33,8 @@
 
 namespace raftly {
 
-// Returns the error for a request that could not be sent because of `why`. If `report_unsent` is true, the error is
-// Aborted, which tells the caller that a retry is safe. Otherwise it is `why` itself.
+// Returns the error to report for a request that was never sent. With `report_unsent` set, this is Aborted, which means
+// that a retry is safe. Otherwise the given status is returned unchanged.
 absl::Status UnsentError(const absl::Status& why, bool report_unsent);
 
 class PeerStream : public std::enable_shared_from_this<PeerStream> {
@@ -44,8 +44,8 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   struct Outgoing {
     absl::FunctionRef<grpc::ByteBuffer(uint64_t number)> encode;
     size_t bytes = 0;  // approximate size of the request
-    // Set this to learn whether a failed request is safe to retry: the error is then Aborted if the request was never
-    // sent. To leave time for the retry, the request fails early if it is still unsent after half of its timeout.
+    // If true, a request that was never sent fails with Aborted, so the caller knows that a retry is safe. Such a
+    // request waits for only half of its timeout, which leaves time to retry.
     bool report_unsent = false;
   };
   // Called once when the stream has ended, on the thread that polls the gRPC completion queue. By then all pending
@@ -61,7 +61,7 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   // Sends a request and passes the reply or error to `done`. The request is not sent if too many requests are pending.
   // If the stream has ended, returns false and leaves `done` untouched, so that the caller can retry on a new stream.
   bool Send(const Outgoing& message, Duration timeout, ReplyFn& done);
-  // Ends the stream. All open requests fail with `why`.
+  // Ends the stream, and fails all pending requests. The given status describes the reason.
   void Cancel(absl::Status why);
 
  private:
@@ -89,7 +89,7 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
     void Fail(const absl::Status& why) { done(UnsentError(why, /*report_unsent=*/send_by != kNever)); }
 
     Time deadline;
-    // The request fails if it is still in the send queue at this time. kNever if it was sent or has no such deadline.
+    // Deadline for sending the request. kNever if there is none, or once the request has been sent.
     Time send_by;
     ReplyFn done;
   };
@@ -125,7 +125,7 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   Mutex mutex_;
   bool started_ ABSL_GUARDED_BY(mutex_) = false;
   bool write_in_flight_ ABSL_GUARDED_BY(mutex_) = false;
-  bool ending_ ABSL_GUARDED_BY(mutex_) = false;  // Finish was called: no more reads and writes
+  bool ending_ ABSL_GUARDED_BY(mutex_) = false;  // the stream is closing, so no read or write may start
   bool ended_ ABSL_GUARDED_BY(mutex_) = false;   // the stream has finished and no longer uses the completion queue
   absl::Status cancelled_ ABSL_GUARDED_BY(mutex_);
   uint64_t last_number_ ABSL_GUARDED_BY(mutex_) = 0;

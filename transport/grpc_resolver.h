@@ -47,7 +47,7 @@ class Resolver {
   // Does not wait for a lookup in progress. After the destructor returns, `on_resolved` is not called any more.
   ~Resolver();
 
-  // Replaces all addresses, and looks up those that are new. Thread-safe.
+  // Replaces the list of peers and their "host:port" addresses. Looks up only new or changed ones. Thread-safe.
   void SetAddresses(const std::map<NodeId, std::string>& addresses);
 
   // Call this when a peer could not be reached, so that its name is looked up again. Cheap enough to call after every

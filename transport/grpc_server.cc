@@ -74,8 +74,8 @@ struct GrpcServer::Calls {
     if (Incoming* call = Find(id)) call->Answer(number, reply);
   }
 
-  // Called when the request handler destroys its reply callback without calling it. Do not use InlineCompletion here:
-  // it would run completion callbacks on this thread, which may hold arbitrary locks.
+  // Called when a request's reply callback is destroyed without being called. This thread may hold any lock, so it must
+  // not run gRPC completion callbacks (no InlineCompletion here).
   void OnReplyDropped(CallId id) {
     Gate::Pass pass(answering);
     if (!pass) return;
@@ -88,7 +88,7 @@ struct GrpcServer::Calls {
     if (Incoming* call = Find(id)) call->ReadNext();
   }
 
-  // Allows a new call to be destroyed once it has ended. OnReceived() calls this when it no longer uses the call.
+  // Records that OnReceived() no longer uses the call. Destroys the call if gRPC is done with it too.
   void OnHandled(CallId id) {
     std::unique_ptr<Incoming> ended;  // declared before the lock, so that the call is destroyed after unlocking
     MutexLock lock(mutex);
@@ -104,9 +104,8 @@ struct GrpcServer::Calls {
     return ended;
   }
 
-  // Records that a gRPC operation on a call has finished. Destroys the call if it has ended and has no operations left.
-  // If the call was a leader's stream of appends and has broken, returns the leader's id. Otherwise returns an empty
-  // id.
+  // Records that a gRPC operation on a call has finished, and destroys the call if it is no longer in use. Returns the
+  // leader's id if the call is an AppendEntries stream that broke, and otherwise an empty id.
   NodeId OnEnd(CallId id, Tag::What what, bool ok) {
     std::unique_ptr<Incoming> ended;  // declared before the lock, so that the call is destroyed after unlocking
     MutexLock lock(mutex);
@@ -232,13 +231,12 @@ void GrpcServer::OnRead(CallId id) {
   }
   const bool received = message.has_value();
   if (received) Handle(id, *std::move(message));
-  // OnEnd() starts reading the next request. It must come after Handle(), or another thread could handle the next
-  // request before this one.
+  // OnEnd() starts reading the stream's next request. Call it after Handle(), so that requests are handled in order.
   calls_->OnEnd(id, Tag::kRead, received);
 }
 
-// The reply callback (ReplyFn) of one request. If it is destroyed without being called, it tells the server that no
-// reply will come. Otherwise such requests would pile up as unanswered, until the server stopped reading the stream.
+// The callback that sends the reply to one request. If it is never called, its destructor reports that to the server.
+// This matters because the server stops reading a stream that has too many unanswered requests.
 class GrpcServer::Replier {
  public:
   Replier(std::shared_ptr<Calls> calls, CallId id, uint64_t number)

@@ -1,4 +1,4 @@
-// The server side of GrpcTransport. It listens on one port. Its completion queue and thread also serve the client side.
+// The server side of GrpcTransport. It listens on one port. Outgoing RPCs share its thread and completion queue.
 #pragma once
 
 #include <grpcpp/grpcpp.h>

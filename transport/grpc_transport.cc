@@ -31,8 +31,8 @@ absl::Status GrpcTransport::Start(Handler handler) {
     probe_ = std::make_unique<PeerProbe>(on_peer_failure_);
     on_broken = [this](const NodeId& leader) { probe_->Probe(leader, client_->TargetOf(leader)); };
   }
-  // The sender of a vote request may have just restarted, so retry our own connection to it immediately. Otherwise, if
-  // we are the leader, gRPC's reconnect backoff could delay our appends to that node by up to a second.
+  // A peer that asks for a vote may have just restarted. Reconnect to it now, because gRPC's backoff could otherwise
+  // delay our messages to it by up to a second.
   auto handle = [this, handler = std::move(handler)](Request request, ReplyFn reply) {
     if (std::holds_alternative<VoteRequest>(request)) client_->ResetConnectBackoff(SenderOf(request));
     handler(std::move(request), std::move(reply));

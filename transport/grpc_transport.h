@@ -35,8 +35,8 @@ struct GrpcTransportConfig {
   std::map<NodeId, std::string> peers;
   Lookup lookup = SystemLookup;
   std::shared_ptr<PeerCredentials> credentials = nullptr;  // for mutual TLS; null: no encryption
-  // Called when a message was rejected because the sender's certificate does not name `claimed`, the node that the
-  // message claims to be from. Runs on the transport's thread and must not block.
+  // Called when a message is rejected because its sender id (`claimed`) does not match the sender's TLS certificate.
+  // Runs on the transport's thread and must not block.
   std::function<void(const NodeId& claimed, const std::string& why)> on_identity_mismatch = {};
   // If a Channel::kData connection receives nothing for this long, the transport pings the peer. If the ping gets no
   // answer, the transport reconnects.
@@ -78,7 +78,7 @@ class GrpcTransport : public Transport {
   Mutex mutex_;
   std::map<NodeId, std::string> peers_ ABSL_GUARDED_BY(mutex_);
   const std::unique_ptr<GrpcServer> server_;
-  std::unique_ptr<GrpcClient> client_;  // uses the server's completion queue
+  std::unique_ptr<GrpcClient> client_;  // declared after `server_`, because it uses that server's completion queue
   // Points to `client_` once it exists. Atomic, because Call may run concurrently with Start.
   std::atomic<GrpcClient*> started_{nullptr};
   PeerFailureFn on_peer_failure_;

@@ -78,7 +78,7 @@ void InMemNetwork::ReportPeerFailure(const NodeId& node, const NodeId& peer) {
 
 void InMemNetwork::SendRequest(const InMemEnvelope& envelope, Request&& request) {
   if (!carrier_) return DeliverRequest(envelope, std::move(request));
-  // Each delivery copies the request, because the carrier may deliver it several times.
+  // Copy the request on delivery, because a simulated network (carrier_) may deliver it several times.
   carrier_(envelope, [this, envelope, request = std::move(request)] { DeliverRequest(envelope, Request(request)); });
 }
 
@@ -91,7 +91,7 @@ void InMemNetwork::DeliverRequest(const InMemEnvelope& envelope, Request&& reque
   Gate::Pass pass(callee->gate);
   if (!pass) return reject();
   callee->handler(std::move(request), [this, envelope, callee](absl::StatusOr<Reply>&& reply) {
-    // A node may reply after it has stopped, when this InMemNetwork may already be destroyed. Drop such a reply.
+    // Drop the reply if the replying node has stopped, because `this` may already be destroyed.
     Gate::Pass reply_pass(callee->gate);
     if (reply_pass) SendReply(envelope, std::move(reply));
   });

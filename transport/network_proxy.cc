@@ -80,14 +80,14 @@ struct NetworkProxy::State : std::enable_shared_from_this<State> {
   EventLoop& loop;
   const std::shared_ptr<OpenCalls> calls;  // requests that this node has sent
   Links links;
-  Gate gate;  // keeps callbacks from using `inner`, `rules` and `loop` after Stop
+  Gate gate;  // keeps pending callbacks from running after the proxy has stopped
   // Handles incoming requests. Needs no lock, because it is set before the wrapped transport starts.
   Handler handler;
   Mutex mutex;
   std::mt19937_64 random ABSL_GUARDED_BY(mutex);
 };
 
-// A message without a delay is delivered inline, which avoids allocating a task.
+// If the message is not delayed, `deliver` is called directly, which saves an allocation.
 template <class Deliver>
 bool NetworkProxy::State::Pass(const NodeId& from, const NodeId& to, Deliver&& deliver) {
   MessageFault fault;

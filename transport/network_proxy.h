@@ -32,9 +32,10 @@ struct LinkTraffic {
   bool operator==(const LinkTraffic&) const = default;
 };
 
-// If a message is dropped, or delayed for too long, the caller gets DeadlineExceeded after its timeout. Exception: if
-// the sender's own proxy drops a ForwardRequest, the call fails immediately with Aborted, because the commands were
-// certainly not sent. Stop must not be called from a callback.
+// A transport that drops or delays messages. A call whose message is dropped or late fails with DeadlineExceeded after
+// its timeout. But a ForwardRequest that is dropped before sending fails at once with Aborted, which means "not sent".
+//
+// Do not call Stop from a callback.
 class NetworkProxy : public Transport {
  public:
   // All references must outlive the proxy. `self` is the node that uses `inner`. `loop` runs the timers for delayed
@@ -43,8 +44,8 @@ class NetworkProxy : public Transport {
   // Calls Stop.
   ~NetworkProxy() override;
 
-  // Registers a callback for reports that a peer seems to have died. The proxy drops or delays these reports like
-  // messages to and from that peer, because detecting a dead peer takes a network round trip.
+  // Registers a callback for when a peer seems to have died. Such a report is dropped or delayed like a round trip to
+  // that peer, because detecting its death needs the network.
   void OnPeerFailureSuspected(PeerFailureFn on_peer_failure) override;
   void SetPeers(const std::map<NodeId, std::string>& addresses) override;
   absl::Status Start(Handler handler) override;

@@ -39,7 +39,7 @@ struct Delay {
 };
 // Drops each message with probability `rate`, independently of the others.
 struct Loss {
-  double rate = 0;  // 0 < rate <= 1
+  double rate = 0;  // probability that a message is dropped; 0 < rate <= 1
   bool operator==(const Loss&) const = default;
 };
 

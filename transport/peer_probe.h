@@ -19,12 +19,11 @@ class PeerProbe {
 
   explicit PeerProbe(OnRefused on_refused) : on_refused_(std::move(on_refused)) {}
 
-  // Checks whether the peer's process is dead by connecting to `target`, such as "ipv4:10.0.0.7:7002" (no host names).
-  // Calls OnRefused if every address in `target` refuses. Otherwise retries a few times, because a dying process may
-  // hold its port for some milliseconds. Does nothing if this peer is already being probed. Thread-safe.
+  // Calls OnRefused if all IP addresses in `target` (such as "ipv4:10.0.0.7:7002", no host names) refuse connections.
+  // Tries a few times, because a dying process may briefly keep its port. Does nothing if the peer is already being
+  // probed. Thread-safe.
   void Probe(const NodeId& peer, const std::string& target);
-  // After it returns, OnRefused is not called any more. Takes less than two seconds. Must not be called from OnRefused.
-  // Idempotent.
+  // Stops probing within two seconds. OnRefused never runs afterwards, and must not call Stop itself. Idempotent.
   void Stop() { loop_.Stop(); }
 
  private:

@@ -48,8 +48,7 @@ absl::StatusOr<TlsMaterial> ReadTlsFiles(const TlsFiles& files);
 
 using SslContext = std::shared_ptr<ssl_ctx_st>;
 
-// Creates an OpenSSL context with the certificate and its key, for TLS 1.2 or later. It is for a server if `server` is
-// true, otherwise for a client.
+// Creates an OpenSSL server or client context that uses the certificate and key in `material`, and TLS 1.2 or later.
 absl::StatusOr<SslContext> NewSslContext(const TlsMaterial& material, const TlsFiles& files, bool server);
 
 // Like NewSslContext, but configures an existing OpenSSL context. Where a part of `material` is empty, the current

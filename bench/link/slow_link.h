@@ -45,7 +45,7 @@ class SlowLink {
   struct Wire {
     Time busy_until{};
     std::atomic<size_t> bytes{0};
-    // Connections are numbered in the order in which they were accepted. Freeze has stalled those up to this number.
+    // The first `frozen_through` connections that the proxy accepted are stalled; see Freeze().
     std::atomic<int> frozen_through{0};
   };
   struct Pipe;

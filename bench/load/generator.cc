@@ -92,8 +92,8 @@ class Generator {
 
   Clock::time_point NextDue() const { return begin_ + DueTime(operations_, options_.rate); }
   bool IsMeasured(Clock::time_point due) const { return due >= counts_from_ && due < end_; }
-  // Returns whether a fixed-rate run still has operations to send. This can be true after the run's end time: dropping
-  // late operations would hide a server stall from the measured latencies (coordinated omission).
+  // Whether a fixed-rate run still has unsent operations that are due before its end. They are sent even if late,
+  // because skipping them would hide a server stall (coordinated omission).
   bool HasOverdueOperation() const { return options_.rate > 0 && NextDue() < end_; }
 
   void Open(Connection& one) {

@@ -30,8 +30,8 @@ constexpr auto kTimeout = 120s;
 // Time limit for a write, including retries on other nodes.
 constexpr auto kDeadline = 5s;
 
-// The writes whose value a key may hold at the end of the test: the last acknowledged write, and any write with an
-// unknown outcome. Writes are identified by ascending sequence numbers.
+// Tracks the writes to one key by sequence number. The key's final value must come from the last acknowledged write or
+// from a write with an unknown outcome.
 struct Key {
   uint64_t acknowledged = 0;      // sequence number of the last acknowledged write, or 0
   std::vector<uint64_t> unknown;  // writes with an unknown outcome; each may still take effect at any time

@@ -37,8 +37,7 @@ std::variant<std::string, WriteOutcome> DecideNow(const std::string& command, co
     const bool hold = std::all_of(checks.begin(), checks.end(), [&](const Transaction::Check& check) {
       return VersionOf(machine, check.key) == check.version;
     });
-    // Decide now which branch of the transaction will run. Dropping the conditions forces the `then` branch. Replacing
-    // them with one that always fails forces the `else` branch.
+    // Force the transaction into the branch that `hold` selects: give it either no condition, or one that always fails.
     Transaction transaction{.then = requested.transaction->then, .otherwise = requested.transaction->otherwise};
     if (!hold) transaction.checks = {{.key = "none", .version = UINT32_MAX}};
     decided = EncodeTransaction(transaction).value_or("");

@@ -11,8 +11,9 @@
 
 namespace raftly {
 
-// Evaluates the command's condition against the current state of `machine`. Returns the command to propose, without its
-// condition, or the failure to report to the client.
+// Checks a conditional write against the current state of `machine`. Returns it as an unconditional command if the
+// condition holds, or else the failure for the client. A transaction is always returned as a command, forced into the
+// branch that its conditions select now. Other commands are returned unchanged.
 std::variant<std::string, WriteOutcome> DecideNow(const std::string& command, const KvMachine& machine);
 
 }  // namespace raftly

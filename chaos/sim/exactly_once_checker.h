@@ -25,7 +25,7 @@ class ExactlyOnceChecker {
 
   // Call this after a node has applied `entry` to `machine`.
   void OnApplied(const Entry& entry, const KvMachine& machine);
-  // Checks that the response to a committed write names the right log index as its version.
+  // Checks that the version returned for a successful write is the log index at which the write was committed.
   void OnResponse(const std::string& command, const WriteOutcome& outcome);
   // Call this at the end of a run, for a key to which clients only added positive numbers. Its value must be at least
   // the sum of the acknowledged additions, and at most the sum of all additions except the failed ones.

@@ -37,8 +37,8 @@ class KvMachine : public StateMachine {
   uint64_t hash();
 
  private:
-  // Avoids hashing an unchanged key-value pair again. A pair counts as unchanged if its version and the address of its
-  // value are both the same. The address alone is not enough, because a new value may reuse it.
+  // The hash of one key-value pair. It is reused while both the version and the value's memory address stay the same.
+  // The address alone is not enough, because a new value may get the same address.
   struct CachedHash {
     std::string key;
     const char* value = nullptr;

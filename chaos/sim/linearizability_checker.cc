@@ -51,7 +51,8 @@ class Search {
   Linearizability Run();
   uint64_t steps() const { return steps_; }
   std::string Explain() const;
-  // After a violation, returns the end of the longest valid order, followed by the operation that could not come next.
+  // Returns the operations to show in a violation report: the last few that could be linearized, then the one that
+  // could not.
   Operations Contradicting() const;
 
  private:
@@ -68,8 +69,8 @@ class Search {
   struct Guess {
     MapModel::Move move;
     size_t time_rank = 0;  // position of the write's call among all calls and returns, sorted by time
-    // A transaction of unknown outcome appears twice in guesses_: once for its `then` branch and once for its `else`
-    // branch. This field holds the index of the opposite branch, so that the search never uses both.
+    // For a transaction of unknown outcome, guesses_ has one element per branch (`then` and `else`). This is the index
+    // of the other element. The search may use only one of the two.
     size_t other_branch = kNone;
   };
   struct Choice {
@@ -78,17 +79,16 @@ class Search {
     // Where the search resumes after backtracking: the event that it had reached when it chose this operation.
     Event* event;
     size_t guess;  // for a write of unknown outcome: its index in guesses_; otherwise kNone
-    // True for a read or a rejected write that left the state unchanged. Backtracking does not try to place such an
-    // operation later, because no other operation can benefit from that.
+    // True for a read or rejected write that changed nothing. It cannot affect other operations, so the search does not
+    // try other positions for it.
     bool read_only;
   };
   using Bits = std::vector<uint64_t>;
-  // A search state that need not be explored again. `done` marks the answered operations that were linearized. `rows`
-  // marks the writes of unknown outcome that were linearized, with one bitmap for each visit to this state.
+  // A search state that was already visited.
   struct Seen {
-    Bits done;
+    Bits done;  // bit i is set if operations_[i] was linearized
     State state;
-    Bits rows;
+    Bits rows;  // one bitmap per visit: the writes of unknown outcome that were linearized
   };
 
   void Prepare(const Operations& operations, const Versions& seen);
@@ -119,11 +119,11 @@ class Search {
   uint64_t done_hash_ = 0;
   std::unordered_map<uint64_t, std::vector<Seen>> seen_;  // visited search states, grouped by hash
   size_t remaining_ = 0;  // number of elements of operations_ that are not linearized yet
-  // The known log indexes of the writes that are not linearized yet. The search must place these writes in log order.
+  // Log indexes (where known) of the writes that remain to be linearized. Used to linearize writes in log order.
   std::multiset<uint64_t> pending_versions_;
 
-  Operations best_;                          // the longest partial linearization found so far
-  const Operation* best_blocked_ = nullptr;  // the operation that could not follow the longest valid order
+  Operations best_;                          // the longest valid order of operations found so far
+  const Operation* best_blocked_ = nullptr;  // the operation that the search could not append to that order
 };
 
 void Search::Prepare(const Operations& operations, const Versions& seen) {
@@ -185,8 +185,8 @@ Linearizability Search::Run() {
       guess = 0;
       continue;
     }
-    // An operation must be linearized before it returns, but the one that returns here is not. Its response may depend
-    // on a write of unknown outcome, so try each such write that had already started.
+    // The search is stuck at an operation whose response it cannot explain yet. A write of unknown outcome might
+    // explain it, so try each such write that started before the response arrived.
     if (guess < guesses_.size() && guesses_[guess].time_rank < event->time_rank) {
       const bool taken = TryGuess(guess, event);
       event = taken ? head_.next : event;
@@ -255,8 +255,8 @@ bool Search::TryGuess(size_t guess, Event* blocked) {
   return true;
 }
 
-// Removes operations from the end of the linearization, until it has removed one that is not read-only or none is left.
-// Returns the last one removed.
+// Undoes the linearization back to and including its last state-changing operation. If there is no such operation,
+// undoes everything. Returns the operation that was undone last.
 Search::Choice Search::Backtrack() {
   while (true) {
     Choice choice = std::move(choices_.back());
@@ -276,15 +276,15 @@ void Search::Undo(const Choice& choice) {
   ++remaining_;
 }
 
-// Records the current search state, and returns whether it is worth exploring. It is not if the search was in this
-// state before and could then still use every write of unknown outcome that it can use now.
+// Records a visit to the current search state. Returns false if an earlier visit makes this one redundant, because it
+// had at least the same writes of unknown outcome left to try.
 bool Search::IsNew() {
   std::vector<Seen>& alike = seen_[done_hash_ ^ HashOf(state_)];
   const auto same = [this](const Seen& seen) { return seen.done == done_ && seen.state == state_; };
   auto seen = std::find_if(alike.begin(), alike.end(), same);
   if (seen == alike.end()) seen = alike.insert(seen, {.done = done_, .state = state_, .rows = {}});
   const size_t words = guessed_.size();
-  // The loop below can be long, so count its work towards the number of steps after which the search gives up.
+  // The loop below can be slow, so count it against the search's step limit.
   steps_ += seen->rows.size() / 64;
   for (size_t row = 0; row < seen->rows.size(); row += words) {
     bool within = true;
@@ -375,8 +375,8 @@ std::vector<Part> PartsOf(const History& history) {
   return all;
 }
 
-// Speeds up the search by dropping puts and appends of unknown outcome whose text no client ever read. Drops nothing if
-// such a write could have been seen indirectly: through an addition, a transaction or a rejected write.
+// Speeds up the search by dropping puts and appends of unknown outcome whose value no client ever read. Does nothing if
+// other operations, such as transactions, could have observed these writes indirectly.
 void LeaveOutUnread(Operations& operations) {
   std::set<std::string> reads;
   std::set<char> append_first_chars;
@@ -393,7 +393,8 @@ void LeaveOutUnread(Operations& operations) {
     if (operation->kind == Kind::kAppend && !operation->value->empty())
       append_first_chars.insert(operation->value->front());
   }
-  // Whether the text of a write can end at offset `at` of `read`: either the value ends there, or an append may begin.
+  // A value consists of a put's text followed by appended texts. Returns whether one of these pieces could end at the
+  // given offset.
   const auto ends = [&](const std::string& read, size_t at) {
     return at == read.size() || append_first_chars.contains(read[at]);
   };

@@ -10,8 +10,7 @@
 // call, or never. A read of unknown outcome is ignored.
 //
 // The search for each group of keys gives up after `steps_per_part` steps. There is no time limit, so equal histories
-// always give equal verdicts. Each addition or transaction of unknown outcome can double the number of steps needed.
-// Concurrent writes also add steps if no response reveals their versions.
+// always give equal verdicts. Concurrent writes and unknown outcomes can make the number of steps grow exponentially.
 #pragma once
 
 #include <cstdint>
@@ -29,8 +28,8 @@ struct LinearizabilityVerdict {
   // If the result is kViolated, this names the affected keys and the operations that contradict each other. If it is
   // kUnknown, this names keys for which the search took too many steps and gave up.
   std::string explanation;
-  // The operations that show a violation, as indexes into the history. They are the end of the longest valid order,
-  // followed by the operation that could not come next.
+  // Shows where a violation occurs: the last operations that the checker could put in a valid order, and then the one
+  // that did not fit. The values are indexes into the history.
   std::vector<size_t> operations;
   uint64_t steps = 0;
 };

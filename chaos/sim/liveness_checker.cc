@@ -12,9 +12,8 @@ using namespace std::chrono_literals;
 
 constexpr Duration kEvery = 50ms;
 
-// Returns the extra time that a leader gets to step down when the network drops its entries but delivers its
-// heartbeats. To the leader this looks like a slow link at first, so the result includes the time that a very slow link
-// would need for the entries in flight.
+// Returns how long a leader may take to notice that the network drops its entries but delivers its heartbeats. The
+// leader must first wait long enough to rule out a very slow link.
 Duration TimeToNoticeDataCut(const Settings& settings) {
   if (std::count(settings.faults.begin(), settings.faults.end(), Fault::kCutDataChannel) == 0) return {};
   constexpr ByteRate kLowestSupported{32 << 10};
@@ -46,8 +45,8 @@ void LivenessChecker::Check() {
   scheduler_.At(scheduler_.now() + kEvery, kEnvironment, [this] { Check(); });
 }
 
-// Lists in majorities_ all minimal sets of nodes that can commit. Does nothing unless the membership has changed. A
-// change restarts the timeout for making progress, because new members need time to catch up.
+// After a membership change, recomputes majorities_: all minimal sets of nodes that can commit. Each set gets a fresh
+// deadline to make progress, because new members need time to catch up.
 void LivenessChecker::FindMajorities() {
   std::vector<QuorumConfig> active_configs;
   for (const MembershipChecker::Known* known : cluster_.safety_checker().ActiveConfigurations())
@@ -78,7 +77,7 @@ void LivenessChecker::Check(Majority& majority) {
     majority.progress = 0;
     return;
   }
-  // A fault on any node of this majority restarts the timeout for making progress, even if the fault is already over.
+  // Measure the time without progress only from the latest fault on any of these nodes.
   for (const int node : majority.nodes) majority.since = std::max(majority.since, cluster_.disturbed_at(node));
   if (const uint64_t progress = ProgressOf(majority); progress > majority.progress) {
     majority.progress = progress;
@@ -118,8 +117,8 @@ bool LivenessChecker::IsComplete(const Majority& majority) const {
                      [&](int node) { return (connected_to_[node] & majority.set) == majority.set; });
 }
 
-// Returns a number that grows when `majority` commits an entry, or when the shortest log among its nodes grows. The
-// latter counts because these nodes are a bare quorum: on their own, they cannot commit until the slowest catches up.
+// Returns a number that grows when a node of `majority` commits an entry, or when its slowest node appends one.
+// Appending counts as progress, because a minimal majority cannot commit until its slowest node has caught up.
 uint64_t LivenessChecker::ProgressOf(const Majority& majority) const {
   uint64_t committed = 0;
   uint64_t shortest = UINT64_MAX;

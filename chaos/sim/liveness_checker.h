@@ -28,13 +28,13 @@ class LivenessChecker {
   void End() { ended_ = true; }
 
  private:
-  // A set of nodes that is just large enough to commit. During a membership change, it must be a quorum in the last
-  // committed configuration and in every later one.
+  // A set of nodes that is just large enough to commit entries. During a membership change, it must be a quorum in both
+  // the old and the new configurations.
   struct Majority {
     NodeSet set = 0;
     std::vector<int> nodes;
     Time since{};
-    uint64_t progress = 0;  // highest result of ProgressOf() so far; reset while a node or link of this set is faulty
+    uint64_t progress = 0;  // highest result of ProgressOf() since these nodes became healthy and connected
   };
 
   void Check();

@@ -11,8 +11,8 @@ using Step = Transaction::Step;
 using Value = MapModel::Value;
 
 constexpr Value kAbsent = 0;
-// Stands for any value that no client ever saw, either whole or as the start of a longer value. Treating all such
-// values as equal speeds up the linearizability check. Keys used as counters keep their exact values, to compute sums.
+// Stands for all values that no client ever read, not even as a prefix. Treating them as equal speeds up the
+// linearizability check. Not used for counters.
 constexpr Value kUnreadable = 1;
 
 std::optional<int64_t> ParseNumber(const std::string& text) {
@@ -91,7 +91,7 @@ bool MapModel::ObserveVersion(Key& key, std::optional<uint64_t> version, State& 
   return true;
 }
 
-// Records the version of the next write. Returns false if an earlier write has the same or a higher version.
+// Records a write's version. Versions must increase, so returns false if it is not higher than the previous one.
 bool MapModel::AdvanceVersion(std::optional<uint64_t> version, State& state) const {
   if (!version) return true;
   if (*version <= state.last) return false;

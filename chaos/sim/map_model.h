@@ -36,12 +36,12 @@ class MapModel {
     bool operator==(const State&) const = default;
   };
 
-  // A candidate for the next operation of a linearization. A transaction of unknown outcome may have run either of its
-  // branches: `otherwise` is true to try its `else` branch, and false to try its `then` branch.
+  // An operation that the linearizability checker tries next. If it is a transaction whose result is unknown, the field
+  // `otherwise` selects the branch to try: true for "else", false for "then".
   struct Move {
     const Operation* operation = nullptr;
     bool otherwise = false;
-    // The version (log index) of a write of unknown outcome. Set only if a response to another operation revealed it.
+    // For a write whose client never learned the result: the write's log index, if another response revealed it.
     std::optional<uint64_t> version = {};
 
     std::optional<uint64_t> own_version() const { return operation->version ? operation->version : version; }
@@ -50,7 +50,8 @@ class MapModel {
   explicit MapModel(const std::vector<const Operation*>& operations);
 
   State Empty() const { return {.keys = std::vector<Key>(key_indexes_.size())}; }
-  // Applies the move to `state`. Returns false if it cannot happen in this state; `state` is then unspecified.
+  // Applies the operation in `move` to `state`. Returns false if the operation cannot happen in this state; `state` is
+  // then unspecified.
   bool Happen(const Move& move, State& state);
 
  private:
@@ -77,9 +78,9 @@ class MapModel {
   bool Transact(const Move& move, State& state);
 
   std::map<std::string, size_t> key_indexes_;
-  std::vector<Facts> facts_;  // what responses reveal about each key, in the same order as State::keys
+  std::vector<Facts> facts_;  // one element per key, in the same order as State::keys
   std::map<std::string, Value> interned_;
-  // A Value is an index into this table of strings.
+  // The model stores each value as a number (type Value). This table maps the number back to the text.
   std::vector<std::optional<std::string>> texts_;
   bool uses_versions_ = false;  // whether any response or condition contains a version
 };

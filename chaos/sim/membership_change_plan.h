@@ -21,8 +21,8 @@ struct MembershipChangePlan {
   NodeId replace = {};
 };
 
-// Returns the members that result from applying `plan` to `now`. Returns FailedPrecondition if the result has no voter
-// or more than kMaxClusterSize members. Errors of ReplaceMember are passed on.
+// Applies `plan` to the current members (`now`). Returns FailedPrecondition if the result has no voter or more than
+// kMaxClusterSize members. Errors of ReplaceMember are passed on.
 absl::StatusOr<Members> Apply(const MembershipChangePlan& plan, Members now);
 
 }  // namespace raftly

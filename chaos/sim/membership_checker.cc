@@ -25,8 +25,7 @@ QuorumConfig QuorumConfigOf(const Configuration& configuration, const std::vecto
   return quorum_config;
 }
 
-// Tries every way to split the nodes into two groups. Disjoint quorums exist if one group is a quorum of `one` while
-// the remaining nodes are a quorum of `other`.
+// Whether every quorum of the first configuration overlaps every quorum of the second. Tries all subsets of the nodes.
 bool QuorumsIntersect(const QuorumConfig& one, const QuorumConfig& other) {
   const NodeSet all = one.voters | one.outgoing | other.voters | other.outgoing;
   for (NodeSet nodes = all;; nodes = (nodes - 1) & all) {
@@ -55,8 +54,8 @@ void MembershipChecker::OnAppended(const Entry& entry, const NodeId& node, const
 }
 
 void MembershipChecker::CheckOverlap(LogPosition position, const Known& known, const NodeId& node, Held held) {
-  // Once an entry of term T is committed, uncommitted configurations of earlier terms are harmless, so ignore them.
-  // They can never commit, and a node whose log ends before term T cannot win an election (§5.4.1).
+  // Ignore an uncommitted configuration if an entry of a later term is committed. That configuration can no longer
+  // commit or elect a leader (§5.4.1).
   const auto may_commit = [this](LogPosition at) { return at.term >= last_committed_.term; };
   if (!may_commit(position)) return;
   for (const Known* other : ActiveConfigurations([&](LogPosition at) { return may_commit(at) && held(at); })) {

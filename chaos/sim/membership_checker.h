@@ -4,8 +4,8 @@
 //   members.OnAppended(entry, "n1", before, held);   // when an entry first appears in any log
 //   members.OnCommitted(entry.position());
 //
-// The main check is that configurations which may be in use at the same time have no disjoint quorums. It compares the
-// last committed configuration and all later ones that are in some log and could still commit.
+// The main check: if two configurations can be in use at the same time, their quorums must overlap. This applies to the
+// last committed configuration and to all later ones that could still commit.
 //
 // Each configuration must also be a valid successor of the one before it in the log.
 #pragma once
@@ -33,8 +33,8 @@ class MembershipChecker {
   MembershipChecker(std::vector<NodeId> ids, const Configuration& first,
                     std::function<void(std::string)> report_violation);
 
-  // Call this when a configuration entry first appears in any log. `node` owns that log, and `before` is the previous
-  // configuration in it. The callback `held` must tell whether any node, running or not, has a given log position.
+  // Call this the first time that any node appends this configuration entry. Pass the node's previous configuration as
+  // `before`. held(position) must return whether any node, even a stopped one, has that entry.
   void OnAppended(const Entry& entry, const NodeId& node, const Configuration& before, Held held);
   // Call this for every committed entry, in log order.
   void OnCommitted(LogPosition position);

@@ -28,8 +28,7 @@ class MembershipNemesis {
   MembershipNemesis(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings, uint64_t seed);
 
   void Begin();
-  // Stops requesting random membership changes. A change in progress may still complete. Added members are still
-  // started, and members that lost their data are still replaced.
+  // Stops requesting random membership changes. A change in progress may still complete, and Reconcile() still works.
   void Stop() { stopped_ = true; }
   // Does what an operator would do: starts new members, and replaces members that lost their data directory. Until
   // Stop() is called, it also shuts down removed nodes at random.

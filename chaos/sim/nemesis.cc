@@ -9,8 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// To repeat a run without its n-th scheduled leadership transfer, put kTransfers + n in Settings::skipped_faults. The
-// offset keeps these ids apart from the ids of faults.
+// In Settings::skipped_faults, leadership transfer n has the id kTransfers + n, so that it cannot clash with a fault.
 constexpr uint64_t kTransfers = 1'000'000;
 
 }  // namespace
@@ -53,7 +52,7 @@ void Nemesis::TransferLeadership() {
     observer->OnFault(kTransfers + transfer_count_, ToString(Fault::kTransferLeadership));
   Report(absl::StrCat(cluster_.id(leader), " is asked to transfer leadership to ",
                       name.empty() ? "a node of its choice" : name));
-  // The transfer causes an election, which interrupts commits. Tell the liveness checker, so that it allows more time.
+  // A leadership transfer interrupts commits, so make the liveness checker allow more time.
   cluster_.Disturb(leader);
   if (to < cluster_.size()) cluster_.Disturb(to);
   cluster_.node(leader).TransferLeadership(name, kNever, [](const absl::StatusOr<NodeId>&) {});
@@ -182,7 +181,7 @@ void Nemesis::Isolate(int node) {
 // Simulates a network that passes small packets and drops large ones. A leader with this fault still reaches its
 // followers with heartbeats, but commits nothing.
 void Nemesis::CutDataChannel(int node) {
-  // Apply this fault to only one node at a time. Progress is checked only while a majority of the nodes is healthy.
+  // Cut only one node's links at a time, because the liveness checker needs a healthy majority to check anything.
   if (data_channel_is_cut_) return;
   const auto set_cut = [this, node](bool cut) {
     data_channel_is_cut_ = cut;
@@ -191,8 +190,7 @@ void Nemesis::CutDataChannel(int node) {
     for (int i = 0; i < cluster_.size(); ++i) cluster_.link(node, i).data_cut = cluster_.link(i, node).data_cut = cut;
   };
   set_cut(true);
-  // In 75% of the cases, repair the links after a random time. Otherwise they stay broken until fault injection stops,
-  // so that the liveness checker has time to catch a leader that cannot replicate but does not step down.
+  // Repair the links only in 75% of the cases. A lasting fault tests that a leader steps down if it cannot replicate.
   if (random().Chance(750)) Later(RandomFaultDuration(), [set_cut] { set_cut(false); });
 }
 
@@ -324,9 +322,8 @@ void Nemesis::DiskFault(Fault fault, int node) {
   }
 }
 
-// Flips a bit in the node's durable data and crashes the node. The node may lose all its data, so the rest of the
-// cluster must be able to restore it. The fault is therefore skipped unless there are at least three voters, all
-// running and allowed to vote.
+// Flips a bit on the node's disk and crashes the node. The other nodes must be able to restore its data, so this does
+// nothing unless there are at least three voters, all running and allowed to vote.
 void Nemesis::CorruptLog(int node) {
   const Configuration* members = cluster_.StableConfiguration();
   if (members == nullptr || members->voters.size() < 3 || !members->voters.contains(cluster_.id(node))) return;

@@ -185,8 +185,7 @@ void SafetyChecker::FollowLog(Node& node, const Log& log) {
   const uint64_t last = log.last().index.value;
   const LogPosition base = log.base();
   if (!node.Holds(base)) {
-    // The node installed a snapshot that its log did not match, and discarded the whole log (Figure 13, rule 7). This
-    // is safe: none of the discarded entries beyond the snapshot can have been committed.
+    // The node discarded its whole log to install a snapshot (Figure 13, rule 7), so clear the checker's copy too.
     CutTo(node, 0);
     node.durable = base;
     if (!BeginWith(node, base)) return;
@@ -217,8 +216,8 @@ void SafetyChecker::Push(Node& node, Term term) {
   node.quorum_configs.push_back(known->quorum_config);
 }
 
-// Keeps only the first `entries` entries of the recorded log. If this removes a configuration, the one before it takes
-// effect again (§6).
+// Truncates the checker's copy of the node's log to the given length. If this removes a cluster configuration, the
+// previous configuration takes effect again (§6).
 void SafetyChecker::CutTo(Node& node, size_t entries) {
   if (node.terms.size() <= entries) return;
   node.terms.resize(entries);

@@ -74,17 +74,17 @@ class SafetyChecker {
     NodeId id;
     Configuration first;              // initial configuration, used until the log contains one
     std::vector<Index> changes = {};  // indexes of the configuration entries in the log
-    // The configurations that the node used during its current step, newest last. A step can change the configuration,
-    // so the checker accepts a quorum of any of them.
+    // The cluster configurations that the node has used while handling its current input, newest last. The checker
+    // accepts a quorum of any of them.
     std::vector<QuorumConfig> quorum_configs = {};
     std::vector<Term> terms;       // terms of the log entries, starting at index 1
     LogPosition durable;           // highest entry that the node reported as durable; kept across restarts
     std::map<Term, NodeId> votes;  // votes that the node sent, by term; kept across restarts
     // The highest term in which the node has voted. Kept across restarts, but reset if the data directory is lost.
     Term last_vote_term;
-    // True if the node lost its data directory and may not vote yet. Kept across restarts. The check that committed
-    // entries are durable on a quorum always counts such a node, because a leader may rely on acknowledgements that the
-    // node sent before the loss.
+    // True if the node lost its data directory and may not vote yet. Kept across restarts.
+    // The checker counts such a node as storing every entry, since its earlier acknowledgements can still commit
+    // entries.
     bool lost_data = false;
     Index commit;
     Index applied;

@@ -31,9 +31,8 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames = {"isolate",
                                                                    "transfer-leadership",
                                                                    "cut-data-channel"};
 
-// The share of seeds that run a simpler simulation, which finds basic bugs in less CPU time (measured in README.md).
-// Such a run has three nodes and no transactions. By default, it also has no random membership changes and no bandwidth
-// limit.
+// The share of seeds that run a simplified three-node simulation, which finds basic bugs in less CPU time (see
+// README.md).
 constexpr uint64_t kSmallSeedPermille = 330;
 
 constexpr std::array<int, 10> kSizes = {1, 2, 3, 3, 3, 3, 4, 5, 5, 7};
@@ -122,7 +121,7 @@ void ChooseWriteKinds(Settings& settings, Random random) {
 }
 
 void ChooseSessions(Settings& settings, Random random) {
-  // `sessions` makes clients retry writes. Keep it off if disks are very slow, because the retries would pile up.
+  // With sessions, clients retry their writes. On very slow disks the retries would pile up, so use no sessions there.
   settings.sessions = random.Chance(250) && settings.disks.sync_low < 50ms;
 }
 
@@ -173,23 +172,23 @@ void ChooseMembers(Settings& settings, Random random, MembershipChangeMode chang
   settings.quiet_duration = 16s;
 }
 
-// Chooses the bandwidth and the size of large values so that sending one value takes 0.01 to 20 heartbeat intervals.
+// Chooses the network bandwidth and the size of the largest value that clients write. Sending such a value takes
+// between 0.01 and 20 heartbeat intervals.
 void ChooseLargestAppend(Settings& settings, Random& random) {
   constexpr std::array<int64_t, 8> kPercentOfHeartbeat = {1, 3, 10, 30, 100, 300, 1000, 2000};
   constexpr uint64_t kLowestBandwidth = 100 << 10;
   const Duration time =
       settings.timings.heartbeat * kPercentOfHeartbeat[random.Below(kPercentOfHeartbeat.size())] / 100;
   const auto microseconds = static_cast<uint64_t>(time / 1us);
-  // Large values slow down the simulator, so pick a size of at most 32 KiB and derive the bandwidth from it. If that
-  // gives less than kLowestBandwidth, raise both the bandwidth and the size.
+  // Aim for values of 1 to 32 KiB, because larger ones slow down the simulator.
   const uint64_t wanted_bytes = uint64_t{1024} << random.Below(6);
   settings.bandwidth = {std::max(kLowestBandwidth, wanted_bytes * 1'000'000 / microseconds)};
   settings.large_value_bytes = settings.bandwidth.per_second * microseconds / 1'000'000;
   settings.limits.bytes_per_append = std::min<size_t>(settings.limits.bytes_per_append, settings.large_value_bytes);
 }
 
-// Raises the size limits of the log and of snapshots to fit the largest value that clients write. Otherwise one value
-// could fill the log's preallocated disk space, and a snapshot could need thousands of chunks.
+// Increases the log and snapshot sizes in `settings` to suit large values. Otherwise a single value could fill the log,
+// or take thousands of snapshot chunks.
 void FitSizesToLargeValues(Settings& settings, Random& random) {
   const uint64_t bytes = settings.large_value_bytes;
   settings.wal_reserve += 4 * bytes;
@@ -203,11 +202,10 @@ void FitSizesToLargeValues(Settings& settings, Random& random) {
 
 // Slows down the clients and extends the timeouts, so that a correct cluster passes despite its limited bandwidth.
 void FitTimesToBandwidth(Settings& settings) {
-  // Lengthen the pause between a client's operations (`think`), so that all clients together use at most a quarter of
-  // the bandwidth. 2000 bytes is four times the size of a typical operation.
+  // Make clients pause between operations, so that they use at most a quarter of the bandwidth. A typical operation has
+  // 500 bytes, hence 4 * 500.
   settings.think = std::max(settings.think, (settings.clients + 1) * TransferTime(settings, 2000));
-  // A request may be queued behind a large value, so each attempt needs extra time for that value's transfer. Multiply
-  // by 3, because a client may split its timeout among three attempts.
+  // Extra time for the client timeout, which may cover three attempts. Each attempt can be queued behind a large value.
   const Duration longer = 3 * TransferTime(settings, settings.large_value_bytes);
   const Duration allowance = CatchUpAllowance(settings);
   settings.client_timeout += longer;
@@ -242,8 +240,8 @@ Duration TransferTime(const Settings& settings, uint64_t bytes) {
   return settings.bandwidth.TimeFor(bytes) + settings.disks.throughput.TimeFor(bytes);
 }
 
-// Estimates a snapshot's size as one large value plus the responses stored for retried writes. The transfer time is
-// doubled, because the link may have to finish another transfer first.
+// Allows time for two snapshot transfers, because one may be queued behind another. A snapshot is assumed to hold one
+// large value plus the stored responses to clients.
 Duration CatchUpAllowance(const Settings& settings) {
   constexpr uint64_t kResponseBytes = 128 << 10;
   return 2 * TransferTime(settings, settings.large_value_bytes + kResponseBytes);

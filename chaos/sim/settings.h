@@ -27,7 +27,7 @@ struct LinkSettings {
   bool data_cut = false;
   uint32_t loss_permille = 0;
   uint32_t duplicate_permille = 0;
-  uint32_t late_permille = 0;  // share of the messages with an additional delay of up to `late`
+  uint32_t late_permille = 0;  // share of messages that get an extra delay; the field `late` is its maximum
   Duration late = std::chrono::milliseconds(300);
 };
 
@@ -64,8 +64,8 @@ struct Settings {
   int nodes = 3;
   int non_members = 0;  // extra nodes that list the members as their peers but are not in the cluster configuration
   int spares = 0;       // extra nodes that may join later; a value above 0 enables random membership changes
-  // Allows membership changes without enabling random ones (for those, see `spares`). The members then change only on
-  // request, or to replace a member that lost its data directory.
+  // Allows membership changes on request, and the replacement of members that lost their data. For random membership
+  // changes, set `spares`.
   bool members_may_change = false;
   // If true, the leader gives a new cluster a unique id, as in production.
   bool has_cluster_id = false;
@@ -94,8 +94,8 @@ struct Settings {
   uint64_t large_value_bytes = 0;
   uint32_t read_permille = 450;
   uint32_t delete_permille = 50;
-  uint32_t append_permille = 0;  // share of the puts that become appends
-  // Share of the puts that are replaced by adding a number to a counter. Used only if append_permille is above 0.
+  uint32_t append_permille = 0;  // share of client puts that append to a value instead of overwriting it
+  // Share of client puts that become counter increments. Ignored if append_permille is 0.
   uint32_t add_permille = 0;
   bool forward = false;   // followers serve clients by contacting the leader; otherwise they reject requests
   bool sessions = false;  // writes have an Idempotency-Key, and clients retry them if they get no response
@@ -104,8 +104,8 @@ struct Settings {
   int full_api_clients = 0;
   uint32_t condition_permille = 0;    // share of conditional writes among the writes of `full_api_clients`
   uint32_t transaction_permille = 0;  // share of transactions among the writes of `full_api_clients`
-  // How often the leader writes the current time to the log; 0 means never. The state machine needs the time to expire
-  // the responses that it stores for retried writes.
+  // How often the leader writes the current time to the log; 0 means never. These timestamps are used to expire
+  // idempotency keys.
   Duration clock_every{};
   // Limits how many responses the state machine keeps for answering retried writes, and for how long.
   IdempotencyTable::Limits answers;
@@ -117,15 +117,15 @@ struct Settings {
   Duration chaos_duration = std::chrono::seconds(20);  // after this time all faults end
   // Length of the quiet phase after the faults, in which the cluster must make progress.
   Duration quiet_duration = std::chrono::seconds(8);
-  // If true, all links to the leader are cut once the other faults have ended, so that it can send but not receive. The
-  // other nodes must still elect a stable leader. Modelled on Cloudflare's outage of November 2020.
+  // If true, the run has a final fault: the leader can send but not receive. The other nodes must then elect a stable
+  // leader. Modelled on Cloudflare's outage of November 2020.
   bool cut_leader_inbound = false;
 };
 
 // Whether a simulation changes the cluster's members. kBySeed leaves the decision to the seed.
 enum class MembershipChangeMode { kBySeed, kAlways, kDisabled };
-// Whether a simulation limits the bandwidth of links. kBySeed leaves the decision to the seed. Only runs with a limit
-// may also get large values, limited disk throughput, in-order delivery and Fault::kCutDataChannel.
+// Whether a simulation limits the bandwidth of links. With kBySeed, the random seed decides. Only runs with a limit may
+// also get large values, limited disk throughput, in-order delivery and Fault::kCutDataChannel.
 enum class BandwidthMode { kBySeed, kLimited, kUnlimited };
 
 Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipChangeMode::kBySeed,

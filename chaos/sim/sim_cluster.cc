@@ -166,7 +166,7 @@ void SimCluster::EndRun(int node, SimDisk::Crash crash, bool in_a_write) {
   dying_ = node;
   run.alive = false;
   for (SimExecutor* executor : run.executors()) executor->Die();
-  // In half of the crashes the disk is in the middle of a task: it has written the data but not yet synced it.
+  // Sometimes crash in the middle of a disk task, when its data is written but not yet synced.
   if (scheduler_.random().Chance(500) || in_a_write) {
     machine.disk.BeginCrash();
     run.disk.RunPendingTask();
@@ -178,8 +178,7 @@ void SimCluster::EndRun(int node, SimDisk::Crash crash, bool in_a_write) {
   ended_runs_.push_back(std::move(machine.run));
   dying_ = -1;
   network_.OnCrash(node, machine.refuses_connections);
-  // When only the process dies, its machine may refuse connections, which tells the peers about the failure. After a
-  // power failure the machine is silent, so the peers get no report.
+  // Peers are told about the crash only if the node's machine is still running and refuses their connections.
   if (crash != SimDisk::Crash::kProcess || !machine.refuses_connections) return;
   for (int i = 0; i < size(); ++i) {
     if (i != node)
@@ -272,8 +271,8 @@ bool SimCluster::CorruptLog(int node) {
   const std::string bytes = machine.disk.DurableContents(path);
   uint64_t provable = 0;
   uint64_t at = 0;
-  // Corrupt only bytes that the node knows were synced; it would take damage after them for an interrupted write. The
-  // log records how far it was synced in wal::Marker records, so look for the last of these.
+  // Find out how far the log was synced, according to its last wal::Marker record. Corrupt only that part, because
+  // recovery would mistake damage after it for an interrupted write.
   for (auto frame = wal::ReadFrame(bytes, at); frame && wal::ChecksumMatches(*frame);
        frame = wal::ReadFrame(bytes, at)) {
     const auto record = wal::Parse(frame->data);
@@ -373,8 +372,8 @@ void SimCluster::NotifyProcessEvent(int node, SimObserver::Process what, const s
 // Numbers the message that is being sent, and reports it to the observer. Returns `deliver` wrapped in a task that also
 // reports whether the message arrived.
 Task SimCluster::TrackDelivery(int from, int to, Task deliver) {
-  // A node puts each message in `sending_` before sending it. If `sending_` is empty, the simulated network itself is
-  // answering a request with the error "the node is down".
+  // `sending_` is set if the message comes from a node. Otherwise the message is the network's own error reply to a
+  // request whose receiver is down.
   SimObserver::Message message = sending_.has_value()
                                      ? *std::exchange(sending_, std::nullopt)
                                      : SimObserver::Message{.answers = arriving_, .content = DownError()};

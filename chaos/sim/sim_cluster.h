@@ -54,7 +54,7 @@ class SimCluster {
   int members() const { return settings_.nodes; }
   // Whether the node is supposed to be running. False for a spare node before Join() and for any node after Retire().
   bool is_deployed(int node) const { return machines_[node]->is_deployed; }
-  // Whether the node has lost its data directory and has not yet regained the right to vote.
+  // Whether the node may not vote yet because it lost its data directory, and with it the record of its votes.
   bool lost_directory(int node) const { return machines_[node]->lost_directory; }
   const NodeId& id(int node) const { return ids_[node]; }
   // Returns -1 if there is no such node.
@@ -116,8 +116,8 @@ class SimCluster {
   void HealLinks();
   // Heals all links and disks, resumes paused nodes, and starts nodes that are down.
   void HealAll();
-  // Makes the network drop the n-th message of the run, where n is `number`. Messages are counted only after
-  // SetObserver() has been called.
+  // Makes the network drop one message. Messages are numbered from 1 in the order of sending, and are counted only
+  // after SetObserver() has been called.
   void DropMessage(uint64_t number) { to_drop_.insert(number); }
 
   // ---- Health
@@ -213,13 +213,13 @@ class SimCluster {
   int dying_ = -1;  // the node whose process is ending; its messages are dropped
 
   SimObserver* observer_ = nullptr;
-  // Holds the message that a node is sending until TrackDelivery() reports it to observer_. Unused if observer_ is
-  // null.
+  // The message that a node is sending right now, kept so that it can be reported to observer_.
   std::optional<SimObserver::Message> sending_;
   // True while a follower forwards a client's command to the leader. The simulated network must not duplicate that
   // message, because the command would be applied twice.
   bool suppress_duplicate_ = false;
-  uint64_t arriving_ = 0;  // number of the message that is being delivered now; 0: none
+  // The id of the message being delivered right now, or 0. Used to link a reply to its request.
+  uint64_t arriving_ = 0;
   uint64_t messages_ = 0;
   std::set<uint64_t> to_drop_;
 };

@@ -188,8 +188,8 @@ absl::Status SimDisk::ReplaceAtomically(const std::string& path, std::string_vie
   return absl::OkStatus();
 }
 
-// Makes the creation, renaming and removal of files durable. This covers the whole disk, because a simulated node keeps
-// all files in one directory. Does nothing if `path` is not an existing directory.
+// Makes the creation, renaming and removal of files durable. Affects the whole disk, because a simulated node has only
+// one directory.
 absl::Status SimDisk::SyncDirectory(const std::string& path) {
   if (dying_) return DeadError(path);
   if (!directories_.contains(path)) return absl::OkStatus();

@@ -29,10 +29,10 @@ namespace raftly {
 struct DiskSettings {
   Duration sync_low = std::chrono::microseconds(80);
   Duration sync_high = std::chrono::milliseconds(2);
-  uint32_t slow_permille = 5;  // share of the syncs that get an extra delay of at most `slow`
+  uint32_t slow_permille = 5;  // chance that a sync gets an extra delay, up to the duration below
   Duration slow = std::chrono::milliseconds(60);
   uint32_t lost_permille = 500;     // share of the unsynced data that a power failure loses
-  uint32_t damaged_permille = 100;  // of the unsynced data that survives a power failure, the share that is corrupted
+  uint32_t damaged_permille = 100;  // chance that unsynced data is corrupt if it survives a power failure
   ByteRate throughput = {};         // limits writes only, because reads usually come from the page cache
 };
 
@@ -61,11 +61,11 @@ class SimDisk : public FileSystem {
   // Wipe. The disk must outlive it.
   std::unique_ptr<FileSystem> OpenForProcess();
 
-  // Returns how long the next write and its sync take. The size of that write is not known yet, so the throughput limit
-  // is applied to the bytes written since the previous call instead.
+  // Returns how long the next write and sync take. Their size is not known yet, so the calculation uses the number of
+  // bytes written since the previous call.
   Duration ServiceTime(Time now);
 
-  // Begins a crash in the middle of a disk task: until Fail is called, syncs fail and nothing becomes durable.
+  // Makes all syncs fail until Fail() is called. This simulates a crash between a write and its sync.
   void BeginCrash() { dying_ = true; }
   void Fail(Crash crash);
   // Deletes all files. No file may be open.
@@ -78,7 +78,7 @@ class SimDisk : public FileSystem {
   // Until `time`, no sync completes.
   void StallUntil(Time time) { stalled_until_ = time; }
   void SetExtraLatency(Duration by) { slower_by_ = by; }
-  // Whether the disk has no fault at this time.
+  // Whether no injected fault is active or pending.
   bool IsHealthy(Time now) const {
     return !full_ && !fail_next_write_ && !fail_next_sync_ && stalled_until_ <= now && slower_by_ == Duration(0);
   }

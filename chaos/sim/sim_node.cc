@@ -102,8 +102,7 @@ void SimCluster::Observer::OnEvent(Time, const NodeEvent& event) {
 
 void SimCluster::Observer::OnStep(Time, const RaftCore& core) {
   if (!run_.alive) return;
-  // A node that lost its data directory may not vote for a while. Clear lost_directory only once the node may vote
-  // again and has synced this fact to disk, because a crash before the sync would undo it.
+  // A node has recovered from losing its data directory once its right to vote is restored and synced to disk.
   if (core.may_vote() && !core.HasUnsyncedHardState()) cluster_.machines_[run_.index]->lost_directory = false;
   cluster_.safety_checker_.OnStep(run_.index, core);
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnStep(run_.index, core);

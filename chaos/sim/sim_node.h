@@ -51,8 +51,7 @@ class SimCluster::Tap : public Transport {
   void Stop() override { inner_.Stop(); }
 
  private:
-  // The promise that a node makes by accepting a request: to vote for `candidate`, or to keep all entries up to
-  // `up_to`.
+  // A vote for `candidate`, or an acknowledgement of the log entries through position `up_to`.
   struct VoteOrAck {
     bool is_vote = false;
     bool binds = true;  // whether the node must remember its answer after a crash; false for a pre-vote, for example
@@ -91,8 +90,8 @@ struct SimCluster::NodeRun {
   NetworkProxy proxy;
   Tap tap;
   std::unique_ptr<RaftNode> node;
-  // `clock` periodically writes the current time to the Raft log, as in the real server. `consensus` is its interface
-  // to the node. Both are null if Settings::clock_every is 0.
+  // `clock` periodically proposes a timestamp to the node through `consensus`. Both are null if Settings::clock_every
+  // is 0.
   std::unique_ptr<RaftConsensus> consensus;
   std::unique_ptr<ClusterClock> clock;
 };

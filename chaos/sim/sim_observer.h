@@ -27,7 +27,7 @@ class SimObserver {
     uint64_t number = 0;
     int from = 0;
     int to = 0;
-    uint64_t answers = 0;  // for a reply: the number of its request; 0 for a request
+    uint64_t answers = 0;  // in a reply, the `number` field of the request that it answers; 0 in a request
     // An error reply means that the node is down or has rejected the request.
     std::variant<Request, absl::StatusOr<Reply>> content;
   };
@@ -57,8 +57,8 @@ class SimObserver {
 
   virtual void OnCall(int /*node*/, const Operation&) {}
   virtual void OnAnswer(const Operation&) {}
-  // Called when a fault begins, with a positive `number` that identifies the fault. Also called with `number` 0 to
-  // report further details, such as the end of a fault.
+  // Called when a fault begins, with a nonzero `number` that identifies the fault. Also called with `number` 0 for
+  // related events, such as the end of a fault. In both cases, `what` describes the event.
   virtual void OnFault(uint64_t /*number*/, const std::string& /*what*/) {}
 };
 

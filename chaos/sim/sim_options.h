@@ -16,7 +16,7 @@ struct SimOptions {
   uint64_t last_seed = 100;
   bool trace = false;
   bool hashes = false;         // print the hash of all events of each run
-  uint64_t minutes = 0;        // if not 0, ignore last_seed and keep running seeds for this many real minutes
+  uint64_t minutes = 0;        // if not 0, run new seeds for this many wall-clock minutes, ignoring last_seed
   uint64_t threads = 0;        // number of seeds that run in parallel; 0: one per core
   uint64_t verify_every = 16;  // check determinism by running every n-th seed twice; 0: never
   Protections protections;     // the nodes' safeguards; all are on unless the --without flag turns them off

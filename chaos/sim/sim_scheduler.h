@@ -19,8 +19,7 @@ namespace raftly {
 
 class SimExecutor;
 
-// Identifies the source of an event: an executor, a link, or kEnvironment for everything else, such as faults. The
-// source of each event is mixed into SimScheduler::hash().
+// Identifies the source of an event: a simulated thread, a network link, or kEnvironment for anything else.
 using Actor = uint32_t;
 inline constexpr Actor kEnvironment = 0;
 
@@ -44,8 +43,8 @@ class SimScheduler {
   // Makes RunUntil return after the current event. No further events run.
   void Stop() { stopped_ = true; }
   bool stopped() const { return stopped_; }
-  // Runs `action` after `events` more events, counting the one that is running now. Only one action can be pending, so
-  // each call replaces the previous action. Pass 0 to cancel.
+  // Runs `action` after the given number of events, counting the current one. Replaces any action set earlier. A count
+  // of 0 cancels it.
   void AfterEvents(uint64_t events, std::function<void()> action);
   // Discards all events and accepts no new ones. Call this before destroying objects that the tasks refer to.
   void Close();
@@ -119,8 +118,8 @@ class SimExecutor : public EventLoop {
   Time Now() const override { return Local(scheduler_.now()); }
   void PostAt(Time time, Task task) override;
 
-  // Makes this executor's clock run fast or slow by `ppm` parts per million. Adjusts the clock's offset so that its
-  // reading does not jump, and returns both values. Existing timers still fire at the same simulated time.
+  // Makes this executor's clock run fast or slow by `ppm` parts per million from now on, without a jump. Timers that
+  // are already set are not affected. Returns the clock's new offset and drift.
   ClockError SetDrift(int64_t ppm) {
     const Time shown = Now();
     clock_.drift_ppm = ppm;
@@ -130,8 +129,8 @@ class SimExecutor : public EventLoop {
   void Pause() { paused_ = true; }
   void Resume();
 
-  // Stops the executor because its process has died. Timers and tasks still held by the scheduler are dropped. Tasks
-  // already in this executor's own queue, and any posted after this call, wait until RunPendingTask() runs them.
+  // Simulates the death of this executor's process. Tasks and timers that the scheduler has not delivered yet are
+  // dropped. Tasks in this executor's own queue, and later ones from Post(), run only through RunPendingTask().
   void Die() { dying_ = true; }
   // Runs the oldest queued task. Returns false if there is none. Used to finish the tasks of a dead process, so that
   // its objects can be destroyed.
@@ -160,7 +159,7 @@ class SimExecutor : public EventLoop {
   bool dying_ = false;
   bool discarded_ = false;
   bool wake_posted_ = false;
-  Time last_ready_{};  // when the most recently posted task is due; keeps tasks in order despite random latencies
+  Time last_ready_{};  // when the last posted task is due; tasks posted after it must not run earlier
   std::vector<Task> backlog_;
   size_t backlog_head_ = 0;  // index of the first pending task in `backlog_`
 };

@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 
 // How many leader changes are tolerated once all faults have ended and the cluster has had time to recover.
 constexpr size_t kMaxQuietElections = 4;
-// A run is extended while lagging nodes are still catching up, but at most this many times.
+// The maximum number of times that a simulation is extended to let lagging nodes catch up.
 constexpr int kRounds = 1000;
 
 class SimulationRun {
@@ -64,14 +64,14 @@ class SimulationRun {
     result_.violation = std::move(violation);
   }
 
-  // Runs the cluster without faults. In the first half of this phase it may recover. In the second half it must serve
-  // clients. After that, all nodes must agree.
+  // Stops the random faults, runs the cluster for settings_.quiet_duration, and checks that it recovers. The cluster
+  // must serve clients during the second half of this period, and all nodes must agree at the end.
   void RunQuietPhase() {
     progress_.End();
     nemesis_.Stop();
     const Time half = scheduler_.now() + settings_.quiet_duration / 2;
     scheduler_.RunUntil(scheduler_.now() + settings_.quiet_duration / 4);
-    // If cut_leader_inbound is set, cut the leader's incoming links, provided that the others can elect a new leader.
+    // Optionally block all messages to the leader, but only if the other nodes can elect a new one.
     const Configuration* members = cluster_.StableConfiguration();
     const int size = members == nullptr ? 0 : static_cast<int>(members->voters.size());
     const bool others_form_majority = size - cluster_.CountNodesWithoutVote() - 1 > size / 2;
@@ -114,8 +114,8 @@ class SimulationRun {
     return members;
   }
 
-  // If a node lags or a membership change is unfinished, runs the cluster a little longer. Returns true if nodes
-  // applied more entries in that time. A fixed deadline would not work, because catching up over slow links takes long.
+  // Gives lagging nodes or an unfinished membership change some more time. Returns true if that led to progress. There
+  // is no fixed deadline, because catching up over slow links can take very long.
   bool CatchingUp() {
     const auto applied = [this] {
       uint64_t sum = 0;

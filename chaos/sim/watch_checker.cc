@@ -8,8 +8,7 @@ namespace {
 constexpr int kEntriesPerNode = 50;  // the simulated watch client switches nodes after this many entries
 // The simulated watch client switches nodes if its own node is idle while the others apply this many entries.
 constexpr int kMaxLag = 200;
-// The simulated client rebuilds the store from the changes that it watches. This is the number of log entries between
-// two comparisons of that copy with a node's store.
+// How often, in log entries, the simulated watch client's copy of the key-value store is compared with a node's.
 constexpr uint64_t kCompareEvery = 8;
 
 }  // namespace

@@ -76,7 +76,7 @@ void Workload::Client::StartOperation() {
   const Settings& settings = workload_.settings_;
   operation_ = {.client = number_, .key = {}, .value = {}, .invoked = now()};
   operation_.key = absl::StrCat("k", random().Below(static_cast<uint64_t>(settings.keys)));
-  // The last client only writes, so that the cluster always has something to commit and its progress can be checked.
+  // One client never reads, so that the cluster always has writes to commit. The simulator checks progress with them.
   const bool only_writes = number_ == settings.clients;
   const uint64_t dice = only_writes ? 1000 : random().Below(1000);
   if (dice < settings.read_permille) {
@@ -160,8 +160,8 @@ void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<WriteOu
   const bool certainly_not = absl::IsFailedPrecondition(status) || absl::IsAborted(status) ||
                              absl::IsResourceExhausted(status) || absl::IsUnimplemented(status);
   if (certainly_not || operation_.kind == Kind::kGet) return TryElsewhere(LeaderHint(status));
-  // Ignore the error and wait for the timeout, to slow this client down. Otherwise a broken connection would fail many
-  // writes in quick succession, and their unknown outcomes would overwhelm the linearizability checker.
+  // Wait for the write's timeout instead of moving on at once. Otherwise a broken connection would quickly produce more
+  // writes of unknown outcome than the linearizability checker can handle.
   if (workload_.settings_.ordered_connections && !retries_writes()) return;
   Uncertain();
 }
@@ -230,8 +230,8 @@ void Workload::Begin() {
 // Schedules the next write of a large value. On average, these writes use at most an eighth of the network bandwidth.
 // They are not recorded for the linearizability check, because no client reads their key.
 void Workload::ScheduleLargeValue() {
-  // Estimate the time to replicate one large value: sending it and writing it to disk, plus one disk access per node in
-  // case the leader must read entries back from its disk.
+  // Estimate the time to replicate one large value. Allow one extra disk access per node, because the leader may have
+  // to reread the value from its log.
   const Duration cost =
       TransferTime(settings_, settings_.large_value_bytes) + settings_.nodes * settings_.disks.sync_high;
   const Duration interval = std::max<Duration>(8 * cost, 1s);

@@ -1,8 +1,9 @@
 #!/bin/bash
 # Runs in each pod of the StatefulSet: "pod.sh start" is the container's command, "pod.sh stop" its preStop hook. It
-# adds the node to the cluster, and removes it when the StatefulSet is scaled down. raftly.yaml sets the environment
-# variables, and docs/decisions/0045-kubernetes-membership.md explains the design.
+# adds the node to the cluster, and removes it when the StatefulSet is scaled down.
+# docs/decisions/0045-kubernetes-membership.md explains the design.
 #
+# raftly.yaml sets the environment variables that configure this script, such as ID, JOIN, GRPC and HTTP.
 # GRPC and HTTP are the addresses at which pods reach each other. "@" in them stands for the ordinal of a pod.
 set -euo pipefail
 
@@ -63,8 +64,8 @@ begun() {
   [[ $answer =~ \"begun\":\ *\" ]]
 }
 
-# Records that this pod creates the cluster: first in a file on the pod's volume, then in a ConfigMap. The order matters
-# after a crash. A restarted pod that found only the ConfigMap record would wait to join a cluster that does not exist.
+# Records that this pod creates the cluster, in a local file and in a ConfigMap. The file must come first. Otherwise,
+# after a crash between the two steps, the pod would wait to join a cluster that does not exist.
 begin() {
   touch "$DATA/begins"
   sync "$DATA/begins" "$DATA"
@@ -72,8 +73,8 @@ begin() {
   say 'creating a new cluster'
 }
 
-# Adds this node to the cluster under its DNS name, because the IP addresses of pods change. If the node is already a
-# member but its volume is empty, it has lost its data, and joins as a replacement for the old member with the same id.
+# Adds this node to the cluster under its DNS name, because the IP addresses of pods change. A member that has lost its
+# data rejoins as its own replacement.
 enrol() {
   local ours answer last_logged=
   ours="{\"id\":\"$ID\",\"grpc\":\"${GRPC//@/$ordinal}\",\"http\":\"${HTTP//@/$ordinal}\"}"

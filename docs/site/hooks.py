@@ -14,8 +14,8 @@ from pygments.lexers import find_lexer_class_for_filename
 
 ROOT = Path(__file__).resolve().parents[2]
 IMAGES = (".png", ".svg")
-# Matches a relative Markdown link's target (group `path`), or code in backticks. Code is matched only to skip it,
-# because it may contain text that looks like a link.
+# Finds relative Markdown links and captures their targets in the group `path`. The pattern also matches code in
+# backticks, without setting `path`, so that text inside code is not mistaken for a link.
 CODE_OR_LINK = re.compile(r"(`+).*?\1|(?<=\]\()(?P<path>[^\s:#)]+)(?=[#)])", re.DOTALL)
 SOURCE_PAGE_SETTINGS = "---\nhide: [toc]\nsearch:\n  exclude: true\n---\n"
 

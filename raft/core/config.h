@@ -29,12 +29,11 @@ struct Protections {
   // A proposal is reported as committed only if both its index and its term match a committed entry. The index is not
   // enough, because a later leader may have put another entry there.
   bool match_proposal_term = true;
-  // A follower may replace log entries that are still being written to disk. When that old write completes, the new
-  // entries at the same indexes do not count as durable.
+  // If log entries are replaced while being written to disk, that write does not mark their replacements as durable.
   bool lower_in_flight_writes = true;
   bool pre_vote = true;         // thesis §9.6: a node first asks whether it could win an election
   bool check_quorum = true;     // thesis §6.2: a leader that loses contact with a quorum steps down
-  bool stickiness = true;       // thesis §4.2.3: no vote while a leader is alive
+  bool stickiness = true;       // thesis §4.2.3: a node that recently heard from a leader refuses to vote
   bool member_check = true;     // §6: a node does not vote for a candidate outside its cluster
   bool removal_notice = true;   // a node stops campaigning when a peer reports that it was removed
   bool joint_consensus = true;  // §6: voters change only through a joint configuration
@@ -44,7 +43,7 @@ struct Protections {
   bool configuration_rollback = true;             // §6: truncating the log restores the previous configuration
   // A node whose disk was wiped has forgotten its votes. It may not vote until the cluster has admitted it again.
   bool new_directory_cannot_vote = true;
-  // A follower skips the election timeout if the leader seems to have crashed, but it does not skip the pre-vote.
+  // A follower that campaigns early, because its leader seems to have crashed, must still win a pre-vote first.
   bool pre_vote_on_suspected_failure = true;
   bool election_jitter = true;   // §5.2: election timeouts are random, and grow after failed elections
   bool disk_watchdog = true;     // a leader with a stalled or lagging disk gives up leadership
@@ -141,8 +140,8 @@ struct CoreConfig {
   // The other voters when the cluster is first created; empty for a single-node cluster. Ignored once the log or a
   // snapshot contains a cluster configuration. Also ignored if `joins` is set.
   std::vector<NodeId> peers;
-  // True if this node joins an existing cluster instead of creating one. If it starts with an empty disk, it may not
-  // vote until VotingRightChanged allows it, because it may have voted before and lost that record.
+  // True if this node joins an existing cluster instead of creating one. With an empty disk, such a node may have
+  // forgotten earlier votes. It therefore does not vote until it gets permission (the input VotingRightChanged).
   bool joins = false;
   // A function that parses an entry of type kConfig. It returns nullopt if the entry contains no cluster configuration.
   // May be left null if the membership never changes.

@@ -25,8 +25,8 @@ class ConfigurationHistory {
   bool IsVoterInAny(const NodeId& node) const {
     return std::any_of(history_.begin(), history_.end(), [&](const Item& item) { return item.value.IsVoter(node); });
   }
-  // Used to tell a node that it was removed. Returns the index of the committed configuration if neither that
-  // configuration nor a later one contains `node`. Otherwise returns 0.
+  // Returns 0 if `node` is in the committed configuration or a later one. Otherwise returns the committed
+  // configuration's log index, as evidence that the node was removed.
   Index ExcludedAt(const NodeId& node) const { return LastNaming(node) ? Index{} : history_.front().index; }
   // The index of the newest known configuration that contains this node, or nullopt if none ever did.
   std::optional<Index> LastMemberAt() const { return std::max(LastNaming(self_), was_member_at_); }
@@ -43,7 +43,7 @@ class ConfigurationHistory {
     while (history_.size() > 1 && latest_index() >= from) history_.pop_back();
     return history_.size() < before;
   }
-  // Returns true if the new commit index commits a configuration.
+  // Marks the configurations up to log index `commit` as committed. Returns true if any was newly committed.
   bool CommitTo(Index commit) {
     const size_t before = history_.size();
     while (history_.size() > 1 && history_[1].index <= commit) {
@@ -67,8 +67,7 @@ class ConfigurationHistory {
 
   NodeId self_;
   std::deque<Item> history_;  // never empty
-  // Remembers this node's past membership when committed configurations are dropped from history_. It is the index of
-  // the newest dropped one that included this node.
+  // The log index of the last committed configuration that included this node and is no longer in history_.
   std::optional<Index> was_member_at_;
 };
 

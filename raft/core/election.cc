@@ -17,12 +17,12 @@ bool RaftCore::MayCampaign() const {
 
 void RaftCore::OnElectionTimeout() {
   if (now_ >= DiskDeadline()) {
-    RestartElectionTimer();  // our disk is stalled, so we could not lead
+    RestartElectionTimer();  // do not campaign while our disk is stalled
     return;
   }
   if (HasUnsyncedHardState()) {
-    // Our latest term or vote is not durable yet. A new election would only queue another write behind it, and on a
-    // disk that is slower than an election timeout no election would ever succeed.
+    // Do not campaign until our current term and vote are on disk. Each election needs another disk write, so a slow
+    // disk would otherwise never catch up.
     RestartElectionTimer();
     return;
   }
@@ -103,8 +103,8 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
   }
 }
 
-// Counts a granted vote or pre-vote if it belongs to our current campaign. This is checked with the request's term,
-// because the reply to a pre-vote carries the voter's own term, not the proposed one.
+// Counts a granted vote or pre-vote, unless it answers a request from an earlier campaign. The term in a pre-vote reply
+// does not identify the campaign, so we check the term of our request.
 void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) {
   if (reply.excluded_at) OnExcluded(call.peer, reply.excluded_at);
   if (!reply.granted) return;
@@ -122,15 +122,15 @@ void RaftCore::CountPreVote(const NodeId& voter) {
   }
 }
 
-// Counts a vote for us. We become leader once a quorum has voted for us and our own vote is durable, in either order.
+// Counts a vote for us. To become leader, we need a quorum of votes, and our own vote must be on disk.
 void RaftCore::CountVote(const NodeId& voter) {
   candidacy_.votes.insert(voter);
   if (!candidacy_.votes.contains(config_.self)) return;
   if (HasQuorum(configuration(), [&](const NodeId& node) { return candidacy_.votes.contains(node); })) BecomeLeader();
 }
 
-// Restarts the election timer, because our vote requests had to wait until our own vote was on disk. The other voters
-// need a similar disk write, so the time that ours took is added to the timeout.
+// Called when our vote for ourselves is on disk. Our vote requests go out only now, so the election timer restarts. The
+// timeout is extended by the duration of this disk write, because the other voters must write their votes, too.
 void RaftCore::OnOwnVoteDurable() {
   vote_took_ = now_ - candidacy_.election_began;
   candidacy_.own_vote_write = {};
@@ -210,8 +210,8 @@ void RaftCore::HandleVote(CallId call, const VoteRequest& request) {
     return;
   }
   auto rejection = CheckVote(request);
-  // Reject pre-votes while our own term or vote is not durable yet. With a stalled disk we could not grant the vote
-  // that would follow.
+  // A pre-vote promises that we could vote, and voting needs a working disk. So reject pre-votes while we are still
+  // waiting for our term or vote to reach the disk.
   if (request.pre_vote && !rejection && HasUnsyncedHardState()) rejection = VoteRejection::kDiskBusy;
   if (rejection) RecordVoteRejection(request, *rejection);
   if (request.pre_vote) {
@@ -240,11 +240,12 @@ Answer RaftCore::MakeVoteReply(CallId call, const VoteRequest& request, bool gra
 void RaftCore::YieldToCandidate(const NodeId& candidate) {
   const Duration jitter = config_.limits.peer_failure_jitter;
   if (leader_failure_suspected_) {
-    // Postpone our own pre-vote, but not beyond `latest`, so that other candidates cannot delay it forever.
+    // Postpone our own pre-vote to let `candidate` go first. Limit the delay, so that we still get our turn.
     const Time latest = last_leader_contact_.value_or(now_) + config_.timings.election_timeout;
     election_deadline_ = std::max(election_deadline_, std::min(now_ + jitter, latest));
   } else if (role_ == Role::kPreCandidate && candidacy_.on_suspicion && candidate < config_.self) {
-    // Both nodes have begun a pre-vote. The smaller id goes first, so cancel ours and retry later.
+    // Both this node and `candidate` are asking for pre-votes. `candidate` goes first because its id is smaller, so we
+    // cancel our pre-vote and try again later.
     candidacy_.on_suspicion = false;
     candidacy_.pre_votes.clear();
     std::erase_if(calls_, [](const auto& pending) { return pending.second.kind == CallKind::kPreVote; });

@@ -55,8 +55,8 @@ struct SnapshotTaken {
   LogPosition last_included;
   Index log_through;  // compact the log up to here, unless a follower still needs these entries
   uint64_t size = 0;  // size of the snapshot file
-  // Limits how much log a leader keeps for slow followers: compaction does not wait for a follower behind this index,
-  // unless that follower is receiving a snapshot.
+  // A leader does not keep old entries for a follower that lags behind this index, unless that follower is receiving a
+  // snapshot.
   Index retention_limit = {};
 };
 // The result of storing a SnapshotChunk on disk. Also reported for a chunk that was ignored because it did not directly

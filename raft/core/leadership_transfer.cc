@@ -75,8 +75,8 @@ Time RaftCore::SlowNetworkDeadline() const {
   return since == kNever ? kNever : since + leadership_.network_timeout;
 }
 
-// Transfers leadership if the network has been slow for too long. The wait between attempts doubles each time, because
-// every attempt briefly blocks client writes.
+// Transfers leadership if the leader's network has been slow for too long. Attempts back off exponentially, because
+// each one briefly blocks client writes.
 void RaftCore::CheckNetwork() {
   if (role_ != Role::kLeader || leadership_transfer_ || now_ < SlowNetworkDeadline()) return;
   leadership_.network_timeout *= 2;
@@ -94,8 +94,8 @@ void RaftCore::SendTimeoutNow() {
   const Progress* const target = progress_.Find(to);
   if (target == nullptr) return AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLeft);
   if (target->match() < log().last().index) return;
-  // If we were removed from the cluster, wait until all our entries are committed. The next leader will not contact us,
-  // so after the transfer we could not tell our clients whether their writes succeeded.
+  // A leader that was removed from the cluster delays the transfer until its whole log is committed. The next leader
+  // will not contact it, so it would otherwise never learn whether its clients' pending writes succeeded.
   if (!configuration().IsMember(config_.self) && commit_ < log().last().index) return;
   out_.events.push_back(LeadershipTransferEvent{to, term(), LeadershipTransferEvent::Phase::kTimeoutNowSent});
   leadership_transfer_->timeout_now_call = RegisterCall({.kind = CallKind::kTimeoutNow, .peer = to}).id;

@@ -71,12 +71,13 @@ class Log {
   void Append(Entry entry);
   // Removes the entry at `from` and all later ones. Requires: Contains(from).
   void TruncateFrom(Index from);
-  // Removes all entries up to and including `through`, which becomes the base (§7). Does nothing if they were already
-  // removed. Requires: through <= last().index.
+  // Removes all entries with index <= `through` (§7). Does nothing if they were already removed.
+  // Requires: through <= last().index.
   void CompactTo(Index through);
   // Discards the whole log. The next entry follows `base` (Figure 13, rule 7).
   void Reset(LogPosition base);
-  // Removes entries from memory, oldest first, until at most `bytes` are left. Keeps all entries after `through`.
+  // Frees memory by evicting the oldest entries until bytes_in_memory() <= `bytes`. Entries with an index greater than
+  // `through` always stay in memory.
   void Evict(Index through, size_t bytes);
 
   // Returns consecutive entries from memory, beginning with index `from`. The commands are shared, not copied.
@@ -84,7 +85,7 @@ class Log {
   // Returns all entries from `from` to the end of the log, or nothing if `from` is not in memory.
   Entries From(Index from) const;
 
-  // Returns the index of the log's first entry with the term TermAt(index). Requires: Contains(index).
+  // Returns the first index in the log that has the same term as the entry at `index`. Requires: Contains(index).
   Index FirstIndexOfTermAt(Index index) const;
   // Returns the index of the last entry with this term, or 0 if there is none. The search includes base(), the last
   // entry that compaction removed.

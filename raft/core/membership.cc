@@ -93,7 +93,7 @@ void RaftCore::OnConfigurationChanged() {
   if (role_ == Role::kLeader) SyncProgressWithConfiguration();
 }
 
-// Makes `progress_` contain exactly the other members of the configuration in effect.
+// Starts tracking replication to added members, and forgets removed members and the pending calls to them.
 void RaftCore::SyncProgressWithConfiguration() {
   progress_.SetConfiguration(configuration(), config_.self,
                              Progress(config_.timings, config_.limits, log().last().index + 1, now_));
@@ -144,8 +144,8 @@ std::optional<RejectReason> RaftCore::CheckMembershipChange(const Entry& entry) 
 // Whether our log shows that `node` is not a member of this cluster.
 bool RaftCore::IsNonMember(const NodeId& node) const {
   if (node.empty() || node == config_.self) return true;
-  // An unknown node may be a new member that our log does not list yet. So treat it as a non-member only if we are one
-  // of the cluster's initial members and have never seen a membership change.
+  // If the membership has ever changed, an unknown node may be a new member that our log does not list yet. So return
+  // false if we have seen a change, or have joined an existing cluster ourselves.
   // Messages from other clusters are rejected separately, in raft/node/node_identity.h.
   return !configuration_index() && !config_.joins && !configuration().IsMember(node);
 }

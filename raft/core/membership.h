@@ -56,8 +56,8 @@ bool HasQuorum(const Deciders& deciders, Holds holds) {
   return majority(deciders.voters) && (!deciders.joint() || majority(deciders.outgoing));
 }
 
-// Returns the highest value that a majority of the voters has reached, for example the highest index that a majority
-// has stored. `value` returns one voter's value. Returns `none` if there are no voters.
+// Returns the highest value that a majority of the voters has reached, such as the highest index stored by a majority.
+// Calls `value(voter)` for each voter. The argument `none` is the result if there are no voters.
 template <class Deciders, class T, class Value>
 T QuorumValue(const Deciders& deciders, T none, Value value) {
   const auto reached = [&](const auto& voters) {

@@ -51,7 +51,7 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const VoteRequest& reque
   if (config_.protections.member_check && IsNonMember(request.candidate)) return InvalidMessage::kNonMember;
   if (request.term > kMaxTerm || request.last_log.index > kMaxIndex) return InvalidMessage::kOutOfRange;
   if (!IsValidPosition(request.last_log)) return InvalidMessage::kMalformed;
-  // An election always has a higher term than all entries in the candidate's log.
+  // A candidate asks for votes in a new term, so its last log entry must be from an earlier term.
   if (all_protections_on_ && request.last_log.term >= request.term) return InvalidMessage::kMalformed;
   return std::nullopt;
 }
@@ -75,8 +75,7 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const InstallSnapshotReq
     return InvalidMessage::kMalformed;
   if (request.term < term()) return std::nullopt;
   if (ConflictsWithLeader(request.term, request.leader)) return InvalidMessage::kSecondLeader;
-  // A snapshot covers only committed entries. If we have committed an entry at `last.index`, it must therefore be the
-  // same entry, with the term `last.term`.
+  // A snapshot's last entry is committed. Reject the snapshot if we have committed a different entry at that index.
   if (all_protections_on_ && last.index <= commit_ && log().HasTermAt(last.index) &&
       log().TermAt(last.index) != last.term) {
     return InvalidMessage::kConflictsWithCommitted;
@@ -104,8 +103,8 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const PendingCall& call,
   if (theirs > kMaxTerm || (read != nullptr && read->commit > kMaxIndex)) return InvalidMessage::kOutOfRange;
   const auto* append = std::get_if<AppendReply>(&reply);
   if (append == nullptr || append->success || theirs > term()) return std::nullopt;
-  // The follower has rejected an append. A correct follower has adopted our term by then, and names an index between 1
-  // and `call.prev.index` from which we should retry. Any other rejection is malformed.
+  // The follower has rejected an append. A valid rejection has our term and a `conflict_index` to retry from, which
+  // must be between 1 and `call.prev.index`.
   const bool has_valid_hint = append->conflict_index && append->conflict_index <= call.prev.index;
   if (theirs < term() || !has_valid_hint) return InvalidMessage::kMalformed;
   return std::nullopt;
@@ -118,12 +117,12 @@ bool RaftCore::ConflictsWithLeader(Term their_term, const NodeId& leader) const 
   return all_protections_on_ && last_leader_term_ == their_term && last_leader_ != leader;
 }
 
-// A leader of our term, or of a later one, has all entries that we have committed (§5.4.3). If the sender lacks one of
-// them, it was not elected by this cluster.
+// Rejects an append that contradicts our log in a way that Raft rules out. For example, a leader of our term or a later
+// one must have all entries that we have committed (§5.4.3).
 std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const AppendRequest& request) const {
   if (!all_protections_on_) return std::nullopt;
-  // Reject a leader whose log ends before our commit index. Requests of our current term are exempt: they may have been
-  // delayed, and the leader's log may have grown since.
+  // A new leader has all committed entries, so its log cannot end before our commit index. Check this only for a newer
+  // term: a delayed request from our own term may report an outdated log length.
   if (request.term > term() && request.leader_last < commit_) {
     return InvalidMessage::kConflictsWithCommitted;
   }
@@ -141,8 +140,8 @@ std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const AppendRequest& req
 std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const LogPosition& theirs, Term their_term) const {
   if (!log().HasTermAt(theirs.index) || log().TermAt(theirs.index) == theirs.term) return std::nullopt;
   if (theirs.index <= commit_) return InvalidMessage::kConflictsWithCommitted;
-  // If our entry is from the sender's term, the sender itself created it, and now claims a different entry at that
-  // index. A correct leader never overwrites its own entries (§5.3, Leader Append-Only).
+  // The sender's entry differs from ours at this index. If ours is from the sender's term, the sender has overwritten
+  // its own entry, which a correct leader never does (§5.3, Leader Append-Only).
   if (log().TermAt(theirs.index) == their_term) return InvalidMessage::kConflictingEntry;
   return std::nullopt;
 }

@@ -15,15 +15,15 @@
 
 namespace raftly {
 
-// Shows whether a request reached the right node of the right cluster. Nodes set and check it
-// (raft/node/node_identity.h); the core ignores it.
+// Lets the receiver of a request check that the request is meant for it and comes from its own cluster. The code in
+// raft/node/node_identity.h fills in and checks this header; RaftCore ignores it.
 struct MessageHeader {
   // The id of the sender's cluster, or empty if the sender does not know it yet.
   std::string cluster_id;
   NodeId to;
   std::string incarnation;  // id of the sender's data directory
-  // The id of the receiver's data directory according to the cluster configuration, or empty if unknown. A mismatch
-  // shows that the receiver's directory was replaced.
+  // The id that the sender expects the receiver's data directory to have, or empty if unknown. Used to detect that the
+  // directory was replaced.
   std::string to_incarnation = {};
   bool wants_peer_info = false;  // asks the receiver to set AppendReply::peer_info
 
@@ -51,15 +51,14 @@ struct VoteRequest {
 struct VoteReply {
   Term term;  // the voter's current term
   bool granted = false;
-  // If not 0, the log index of a committed configuration that does not list the candidate. If the candidate was last a
-  // member before that index, this tells it that it was removed from the cluster.
+  // The log index of a committed configuration that does not include the candidate, or 0. It shows that the candidate
+  // was removed only if the candidate was last a member before that index.
   Index excluded_at = {};
 
   bool operator==(const VoteReply&) const = default;
 };
 
-// AppendEntries: carries the entries that directly follow `prev` in the leader's log. A request without entries is a
-// heartbeat, unless `probe` is set.
+// AppendEntries: carries the entries that directly follow `prev` in the leader's log. A heartbeat carries no entries.
 struct AppendRequest {
   Term term;
   NodeId leader;
@@ -77,7 +76,7 @@ struct AppendRequest {
 };
 
 struct PeerInfo {
-  std::string incarnation;  // id of the data directory
+  std::string incarnation;  // id of the peer's data directory
   std::string version;
 
   bool operator==(const PeerInfo&) const = default;
@@ -93,12 +92,12 @@ struct AppendReply {
   Index conflict_index;
   DiskSpace space = DiskSpace::kAvailable;  // free space on the follower's disk
   uint32_t features = 0;                    // the follower's CoreConfig::features
-  bool may_vote = true;                     // the follower's HardState::may_vote
+  bool may_vote = true;                     // whether the follower is allowed to vote (HardState::may_vote)
   std::optional<PeerInfo> peer_info = {};   // set if the request has MessageHeader::wants_peer_info
   // True while the follower is writing received data to disk. It tells the leader that missing acknowledgements may
   // just be late, not lost.
   bool writing = false;
-  // How long the follower needed to reply, mostly for its disk. The leader subtracts this when it measures the link.
+  // How long the follower took to reply. The leader subtracts this from the round-trip time to get the network delay.
   Duration processing_time{};
 
   bool operator==(const AppendReply&) const = default;
@@ -164,16 +163,16 @@ struct TimeoutNowReply {
   bool operator==(const TimeoutNowReply&) const = default;
 };
 
-// A node that has lost log entries identifies them by the first intact entry after them, called the anchor
-// (raft/storage/log_repair.h). The peer that it asks for the lost entries answers with this status.
+// Says whether a peer can supply the entries that are missing from a corrupt log (raft/storage/log_repair.h). The
+// "anchor" is the first intact entry after the missing ones.
 enum class AnchorStatus {
-  // The peer has the entry FetchEntriesRequest::anchor. By Log Matching (§5.3), its entries before that one equal those
-  // that the requester lost.
+  // The peer has the entry that follows the gap in the requester's log. By Log Matching (§5.3), the peer's earlier
+  // entries are the right ones to fill that gap.
   kHeld,
-  // The peer has committed a different entry at the index of FetchEntriesRequest::anchor. It sends that entry too.
+  // The entry after the gap in the requester's log is stale. The peer also sends the committed entry that replaces it.
   kReplaced,
   kCompacted,  // the peer has removed some of the requested entries from its log, because a snapshot contains them
-  // The peer cannot help. At the index of FetchEntriesRequest::anchor it has no entry, or a different, uncommitted one.
+  // The peer cannot help. It has neither the entry after the gap in the requester's log nor a committed replacement.
   kMissing,
 };
 
@@ -191,7 +190,7 @@ struct FetchEntriesRequest {
 struct FetchEntriesReply {
   Term term;
   AnchorStatus anchor = AnchorStatus::kMissing;
-  // Position of the entry just before the requested ones. Set only if the peer can supply them (kHeld or kReplaced).
+  // Position of the entry just before the requested ones. Set only if the status is kHeld or kReplaced.
   LogPosition previous;
   Entries entries;       // as many of the requested entries as fit into one message
   Index first_index;     // the first index in the peer's log
@@ -200,8 +199,8 @@ struct FetchEntriesReply {
   bool operator==(const FetchEntriesReply&) const = default;
 };
 
-// A node whose log or snapshot is corrupt asks a peer for a chunk of a snapshot. If the peer's newest snapshot ends
-// before `at_least`, the peer first takes a new one if it can.
+// A node with corrupt data asks a peer for a chunk of a snapshot. If the peer has no snapshot that covers the log index
+// `at_least`, it first tries to take one.
 struct FetchSnapshotRequest {
   NodeId from;
   Index at_least;
@@ -227,14 +226,14 @@ struct ForwardRequest {
   struct Command {
     std::string data;
     bool frees_space = false;
-    // A bit mask of the optional command types (CoreConfig::features) that all nodes must support for this command.
+    // The optional features that this command needs on every node, as a bit mask (see CoreConfig::features).
     uint32_t features = 0;
 
     bool operator==(const Command&) const = default;
   };
   NodeId from;
   std::vector<Command> commands;
-  Duration timeout{};  // time until all of these commands have timed out for their clients
+  Duration timeout{};  // the longest remaining timeout among `commands`
   MessageHeader header = {};
 
   bool operator==(const ForwardRequest&) const = default;
@@ -296,7 +295,7 @@ struct Call {
   CallId id;
   NodeId to;
   Request request;
-  // The node adds this to its usual timeout, because large messages need time on a slow link.
+  // Added to the usual RPC timeout, because large messages take longer on a slow link.
   Duration extra_timeout{};
   // The core leaves InstallSnapshotRequest::data empty. Before sending such a request, the node must fill it with this
   // many bytes of the snapshot file. It is 0 if there is nothing to read.
@@ -310,8 +309,7 @@ struct Call {
 struct Answer {
   CallId id;
   std::optional<Reply> reply;
-  // The error message for the peer if `reply` is nullopt. It is empty for a temporary failure, after which the peer
-  // should retry.
+  // If `reply` is nullopt, the peer gets this error message. An empty message means a temporary failure.
   std::string rejected = {};
 
   bool operator==(const Answer&) const = default;

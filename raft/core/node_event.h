@@ -30,7 +30,7 @@ enum class RoleReason {
   kReplicationStalled,
   kNoSpace,
   kDiskStalled,
-  // The leader starts a leadership transfer because its own disk is late in storing committed entries.
+  // The leader transfers leadership because its disk lags behind its followers' disks.
   kDiskLags,
   // The leader starts a leadership transfer because its heartbeats to all responding voters are slow.
   kNetworkSlow,
@@ -57,8 +57,8 @@ enum class VoteRejection {
   kInvalidMessage,
   kLeaderAlive,  // thesis §4.2.3: we are in contact with a leader, or lead ourselves
   kOldTerm,      // §5.1: the request's term is lower than ours
-  // We joined with an empty data directory, so we may have forgotten earlier votes. We must not vote until the cluster
-  // configuration lists the new directory's id.
+  // We started with an empty data directory, so we may have forgotten earlier votes. We must not vote until the cluster
+  // has recorded the new directory in its configuration.
   kNoVotingRight,
   kLogBehind,      // §5.4.1: the candidate's log is less up to date than ours
   kVotedForOther,  // §5.2: we voted for another candidate in this term
@@ -87,21 +87,21 @@ struct PeerLostLog {
   NodeId peer;
   Index acknowledged;
 };
-// This node joined with an empty data directory and was not allowed to vote. Now it is, because the cluster
-// configuration lists that directory's id.
+// This node may vote from now on. It joined with an empty data directory, and had to wait until the cluster recorded
+// that directory in its configuration.
 struct VotingRightGranted {
   Index commit;
 };
 // This node has learned from a peer that it was removed from the cluster.
 struct RemovalLearned {
   NodeId from;
-  Index configuration;  // index of a committed configuration without this node
+  Index configuration;  // log index of a committed cluster configuration that no longer lists this node
 };
 // Why a message was rejected. No correct member of this cluster could have sent it, so the node ignores its contents,
 // and answers an invalid request with an error.
 enum class InvalidMessage {
   kNonMember,               // the sender is not a member of our configuration
-  kOutOfRange,              // a term exceeds kMaxTerm, or an index kMaxIndex
+  kOutOfRange,              // the message has a term above kMaxTerm or an index above kMaxIndex
   kMalformed,               // the message contradicts itself, for example by entries with gaps or decreasing terms
   kSecondLeader,            // another node already leads in this term
   kConflictsWithCommitted,  // the sender's log lacks or contradicts entries that we have committed
@@ -137,7 +137,7 @@ struct LeadershipTransferEvent {
   enum class Phase {
     kBegun,           // from now on the leader rejects proposals
     kTimeoutNowSent,  // the target has the whole log, and the leader has told it to start an election
-    kDone,            // another node leads
+    kDone,            // the transfer is complete: another node has become leader
     kLate,            // aborted: no other node became leader within an election timeout
     kRejected,        // aborted: the chosen successor cannot start an election
     kLeft,            // aborted: the chosen successor is no longer a cluster member

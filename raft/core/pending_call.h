@@ -1,5 +1,5 @@
-// The core's record of a request that a peer has not answered yet. A reply contains neither the index nor the term of
-// its request, so the core needs this record to interpret it.
+// A request that a peer has not answered yet. A reply does not repeat the index or term of its request, so the sender
+// remembers them here.
 #pragma once
 
 #include <optional>
@@ -22,7 +22,7 @@ struct PendingCall {
   Index last;  // if the peer accepts an append, it has all entries up to here
   Index match_when_sent;
   uint64_t end_offset = 0;  // the offset in the snapshot at which a chunk ends
-  size_t bytes = 0;         // the size of the entries or of the chunk; 0 for heartbeats and probes
+  size_t bytes = 0;         // size of the entries or snapshot chunk in the request; 0 if it carries neither
   // Set for heartbeats only: how many bytes the leader had in flight to all peers when it sent this one.
   std::optional<size_t> bytes_ahead;
 };

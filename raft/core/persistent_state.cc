@@ -27,8 +27,7 @@ void PersistentState::TruncateFrom(Index from) {
   log_.TruncateFrom(from);
   submitted_ = std::min(submitted_, from - 1);
   if (!protections_.lower_in_flight_writes) return;
-  // The writes in flight may contain the truncated entries. When they complete, the new entries at the same indexes
-  // must not count as durable.
+  // Neither finished nor pending disk writes of the truncated entries may make their replacements count as durable.
   stable_ = std::min(stable_, from - 1);
   for (WriteInFlight& write : writes_) write.last = std::min(write.last, from - 1);
 }

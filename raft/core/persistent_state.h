@@ -29,9 +29,9 @@ class PersistentState {
   void SetVotingRight(bool may_vote);
   void Append(Entry entry) { log_.Append(std::move(entry)); }
   void TruncateFrom(Index from);
-  // Discards the whole log. Requires: a durable snapshot ends at `base`.
+  // Replaces the log with an empty one that starts after position `base`. A durable snapshot must end at that position.
   void ResetLog(LogPosition base);
-  // Requires: a durable snapshot contains the entries up to `through`.
+  // Discards the log entries up to the given index. A durable snapshot must already cover them.
   void CompactTo(Index through) { log_.CompactTo(through); }
   // Frees memory by dropping cached log entries (see Log::Evict). Entries that are not durable yet are kept.
   void Evict(Index through, size_t bytes) { log_.Evict(std::min(through, stable_), bytes); }
@@ -43,7 +43,7 @@ class PersistentState {
   WriteId ScheduleWrite() { return NextWrite().id; }
   // Combines all changes since the last call into one write. Returns nullopt if there is nothing to write.
   std::optional<Write> TakeWrite(Time now);
-  // The write `id` and all earlier ones are durable.
+  // Call this when the disk write with this id and all earlier writes are durable.
   void OnWriteDone(Time now, WriteId id);
 
   // ---- Durability
@@ -53,7 +53,7 @@ class PersistentState {
   bool IsHardStateDurable() const;
   // Whether the hard state has changed since the last TakeWrite().
   bool hard_state_changed() const { return hard_state_changed_; }
-  // Since when the disk has been working without completing a write. Returns nullopt if the disk is idle.
+  // The time at which the disk began to work on the oldest pending write, or nullopt if no write is pending.
   std::optional<Time> busy_since() const { return writes_.empty() ? std::nullopt : std::optional(busy_since_); }
 
  private:

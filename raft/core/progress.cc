@@ -8,11 +8,10 @@ namespace {
 
 // A reply is overdue once we have waited for one network round trip plus this many heartbeat intervals.
 constexpr int kOverdueHeartbeats = 2;
-// Replication is stalled if the peer acknowledges no data for this many election timeouts (but at least
-// Limits::network_timeout), plus an allowance for transmission time.
+// Replication to a peer counts as stalled after at least this many election timeouts without acknowledged data.
 constexpr int kStallElectionTimeouts = 4;
 
-// Returns when the reply would have arrived if the peer had answered at once.
+// Returns the arrival time of a reply, minus the time that the peer spent processing the request.
 Time AnsweredAt(Time now, const PendingCall& call, Duration processing_time) {
   return now - std::clamp(processing_time, Duration::zero(), now - call.sent_at);
 }
@@ -25,8 +24,7 @@ Progress::Progress(const Timings& timings, const Limits& limits, Index next, Tim
 void Progress::SetTimings(Time now, const Timings& timings) {
   timings_ = timings;
   window_.SetHeartbeat(timings.heartbeat);
-  // Pretend that the peer has just replied. Otherwise lowering the election timeout could make a healthy peer count as
-  // unresponsive.
+  // Reset the time of last contact, so that a shorter election timeout does not make a healthy peer look unresponsive.
   last_contact_ = now;
 }
 
@@ -40,13 +38,13 @@ Progress::State Progress::state() const {
 
 Progress::Action Progress::Next(Time now, const Log& log) const {
   if (now < paused_until_) return Action::kWait;
-  // Do not read the same entries from disk again and again for a peer that may be down.
+  // The peer may be down, so wait for a reply before reading entries from disk for it.
   if (probing_ && IsSilent(now) && !log.IsInMemory(next_)) return Action::kWait;
   // Do not start a snapshot transfer to an unresponsive peer, because the transfer would hold up log compaction.
   if (!snapshot_ && next_ <= log.base().index)
     return IsSilent(now) || last_call_failed_ ? Action::kWait : Action::kBeginSnapshot;
-  // If a reply is overdue, send an empty request (a probe) to ask the peer what it has received. The probe must not
-  // overtake the data. So wait if a snapshot chunk is still being read from disk, which shows as sent_at == kNever.
+  // If a reply is overdue, send an empty request to ask the peer what it has received. That request must not overtake a
+  // snapshot chunk that is still unsent (sent_at == kNever).
   const bool overdue = now >= probe_deadline_ && !window_.empty() && window_.in_flight().back().sent_at != kNever;
   if (overdue && !IsSilent(now)) return Action::kSendProbe;
   if (now < NextSendTime(log)) return Action::kWait;
@@ -75,15 +73,15 @@ size_t Progress::NextChunkBytes() const {
       {window_.NextMessageBytes(), limits_.bytes_per_chunk, snapshot_->size - snapshot_->next_offset});
 }
 
-// Normally a heartbeat uses matchIndex as its prevLogIndex, so that the peer accepts it. If the leader does not know
-// yet where the two logs match and has no data in flight, the heartbeat tests nextIndex - 1 instead.
+// Returns a heartbeat's prevLogIndex. This is normally matchIndex, which the peer will accept. It is nextIndex - 1 when
+// the leader uses the heartbeat to find where the two logs match.
 Index Progress::HeartbeatIndex() const { return probing_ && window_.empty() && !snapshot_ ? next_ - 1 : match_; }
 
 void Progress::Sent(const PendingCall& call, Index commit) {
   const Time now = call.sent_at;
   last_sent_ = call.id;
   commit_sent_ = std::max(commit_sent_, std::min(commit, call.last));
-  // Only heartbeats have `bytes_ahead` set. The flow control below does not apply to them.
+  // Heartbeats are exempt from flow control. They are the only calls that have `bytes_ahead` set.
   if (call.bytes_ahead) return;
   if (call.bytes == 0 || window_.empty()) probe_deadline_ = ProbeDeadline(now);
   if (call.bytes == 0) return;
@@ -149,11 +147,11 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
   if (reply.writing || reply.space == DiskSpace::kNone) RestartTimeouts(now);
   if (IsSilent(now) || paused_until_ == kNever) paused_until_ = Time::min();
   if (IsSilent(now)) {
-    // The peer is back. Find out at once whether the data in flight was lost while it was away.
+    // The peer replies again after a silence. Ask it at once what it has received, because data may have been lost.
     RestartTimeouts(now);
     probe_deadline_ = now;
-    // The peer may have restarted, and then needs the snapshot from the beginning. Forget how far the transfer got, so
-    // that repeated chunks count as progress and the transfer does not time out.
+    // The peer may have restarted and lost its partial snapshot. Let resent chunks count as progress, so that the
+    // snapshot transfer does not time out.
     if (snapshot_) snapshot_->max_offset = 0;
   }
   space_ = reply.space;
@@ -192,8 +190,7 @@ bool Progress::Rejected(Time now, const PendingCall& call, const AppendReply& re
   } else if (call.id <= last_discarded_) {
     return false;
   } else if (call.prev.index <= match_) {
-    // The peer rejected this append because it lacked the entry `call.prev`, but has acknowledged that entry since. So
-    // just resend the entries that are still unacknowledged.
+    // This rejection is outdated: the peer now has the entry that it was missing. Resend only unacknowledged entries.
     if (call.last > match_) ProbeFrom(match_ + 1);
     return false;
   }
@@ -214,8 +211,8 @@ void Progress::Lost(Time now, const PendingCall& call, bool leader_rejected, con
   }
   if (!window_.Contains(call.id)) return;
   PauseUntil(now + timings_.heartbeat);
-  // Choose where to resend from. Normally that is right after match_. While we do not know where the two logs match
-  // (probing_), match_ may still be 0. In that case repeat the failed append instead of sending the whole log.
+  // Resend from the first unacknowledged entry. While we are still probing for where the logs match, that could mean
+  // the whole log, so go back no further than the failed append.
   if (!snapshot_) next_ = (probing_ ? std::max(match_, call.prev.index) : match_) + 1;
   DiscardInFlight();
 }
@@ -275,8 +272,8 @@ void Progress::EndSnapshot() {
 
 void Progress::UpdateCatchUpRound(Time now, const Log& log) {
   if (match_ < round_end_) return;
-  // The peer now has the whole log as it was at the time round_began_. It is caught up if that took less than an
-  // election timeout (thesis §4.2.1) and it is allowed to vote. round_end_ is 0 before the first such measurement.
+  // A catch-up round (thesis §4.2.1) ends when the peer has all entries that we had at the round's start. To count as
+  // caught up, the peer must finish a round within an election timeout and be allowed to vote.
   if (round_end_) caught_up_ = may_vote_ && now < round_began_ + timings_.election_timeout;
   round_end_ = log.last().index;
   round_began_ = now;
@@ -285,7 +282,6 @@ void Progress::UpdateCatchUpRound(Time now, const Log& log) {
 // A peer stops counting as caught up if it needs more than an election timeout to store the leader's recent entries.
 bool Progress::IsCaughtUp(Time now) const { return caught_up_ && now < round_began_ + timings_.election_timeout; }
 
-// The estimate considers both the network's bandwidth and the time that the peer needs for each append.
 bool Progress::CanCatchUpWithin(Time now, Duration time, const Log& log) const {
   if (snapshot_ || next_ <= log.base().index) return false;
   if (undelivered_since_ < now - time || (!window_.empty() && window_.in_flight().front().sent_at < now - time))
@@ -305,22 +301,20 @@ bool Progress::CanCatchUpWithin(Time now, Duration time, const Log& log) const {
 }
 
 bool Progress::IsFollowingLog(Time now, const Log& log) const {
-  // While replication runs normally (not probing_), a briefly silent peer still counts as responding. This keeps the
-  // leader from compacting entries that the peer needs, which would force an expensive snapshot transfer.
+  // Tolerate a short silence unless we are probing the peer's log. Otherwise we might compact entries that the peer
+  // still needs, and would have to send it a snapshot.
   const bool responds = !probing_ || (IsReachable(now) && !last_call_failed_);
   return responds && !IsStalled(now) && space_ != DiskSpace::kNone && match_ && match_ >= log.base().index;
 }
 
-// Records since when heartbeats to this peer have been slow, so that a leader can notice that its network is bad. A
-// heartbeat may have been queued behind `bytes_ahead` bytes of our own data. That delay is subtracted, because any
-// other leader would have it too.
+// Tracks how long heartbeats to this peer have been slow, so that a leader can notice that its network is bad. Time
+// spent queued behind our own data (`bytes_ahead`) does not count.
 void Progress::UpdateSlowness(Time now, Duration round_trip, size_t bytes_ahead) {
   fastest_heartbeat_ = std::min(fastest_heartbeat_, round_trip);
   const Duration limit = std::max(8 * fastest_heartbeat_, timings_.election_timeout / 4);
   if (round_trip < limit) normal_bandwidth_ = window_.bandwidth();
   Duration own_delay = TimeOnSlowestLink(bytes_ahead);
-  // Compute from the measured bandwidth how long the heartbeat was queued behind our own data. Double the result,
-  // because the measured bandwidth may be too high.
+  // Estimate how long our own queued data delayed this heartbeat. The factor 2 allows for an overestimated bandwidth.
   if (normal_bandwidth_ > 0)
     own_delay = std::min<Duration>(
         own_delay, 2 * std::chrono::microseconds(uint64_t{bytes_ahead} * 1'000'000 / normal_bandwidth_));

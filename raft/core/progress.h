@@ -4,9 +4,8 @@
 // The leader asks Next() what to send, and reports each message with Sent(). Later it reports the outcome with
 // Accepted(), Rejected() or Lost().
 //
-// Data is not sent again while its call is still open: on a slow link, the copies would delay it even more. Instead
-// the leader sends a probe, an empty message that follows the data on the same connection. The reply to the probe shows
-// whether anything is missing.
+// If a reply is late, the leader does not resend the data, which would overload a slow link. It sends an empty message
+// (a probe) instead. The probe follows the data on the same connection, so its reply shows whether anything was lost.
 #pragma once
 
 #include <cstdint>
@@ -68,7 +67,8 @@ class Progress {
 
   // ---- Outcomes of calls
   void Accepted(Time now, const PendingCall& call, const AppendReply& reply, const Log& log);
-  // The peer's log does not contain `call.prev`. Returns true if the peer has lost entries that it had acknowledged.
+  // Call this when the peer rejects an append because of a log mismatch. Returns true if the peer has lost entries that
+  // it had acknowledged.
   bool Rejected(Time now, const PendingCall& call, const AppendReply& reply, const Log& log);
   // The call has failed or timed out. `leader_rejected` means that the peer accepts no messages from this node.
   void Lost(Time now, const PendingCall& call, bool leader_rejected, const Log& log);
@@ -76,14 +76,14 @@ class Progress {
   // ---- Snapshots
   void BeginSnapshot(Time now, LogPosition last_included, uint64_t size);
   void ChunkSent(Time now, CallId call);
-  // Returns true if this reply completes the transfer.
+  // Handles the reply to a snapshot chunk. Returns true if the snapshot transfer is complete.
   bool ChunkAnswered(Time now, const PendingCall& call, const InstallSnapshotReply& reply);
   void EndSnapshot();
 
   // ---- Reads that the peer serves
   void AwaitsCommit(Index read_index) { awaited_commit_ = read_index; }
-  // Reads on a follower wait until it learns that the index given to AwaitsCommit() is committed. Returns true if the
-  // leader should tell it now, with an extra heartbeat. That happens at most once per AwaitsCommit().
+  // Returns true if the leader should send an extra heartbeat now, because a read on this peer is waiting for a newer
+  // commit index. Returns true at most once per call of AwaitsCommit().
   bool TakeCommitNotice();
 
   // ---- State
@@ -104,13 +104,13 @@ class Progress {
   bool IsCaughtUp(Time now) const;
   // Estimates whether the peer can receive and store all entries that it lacks within `time`.
   bool CanCatchUpWithin(Time now, Duration time, const Log& log) const;
-  // Whether the peer is actively replicating from the log. The leader delays log compaction for such a peer, which
-  // would otherwise need a snapshot.
+  // Whether the peer is successfully receiving log entries. If so, the leader delays compacting the entries that the
+  // peer still needs.
   bool IsFollowingLog(Time now, const Log& log) const;
   // Whether entries or snapshot chunks sent to the peer have been unacknowledged for too long. This can be true even
   // though the peer answers heartbeats.
   bool IsStalled(Time now) const;
-  // Since when heartbeats to this peer have been slow (defined at UpdateSlowness). nullopt if the latest one was fast.
+  // When the peer's heartbeat replies became unusually slow, or nullopt if they are not slow now.
   std::optional<Time> slow_since() const { return slow_since_; }
   void RestartSlowTimer(Time now);
 
@@ -131,36 +131,35 @@ class Progress {
   bool probing_ = true;
   SendWindow window_;
   CallId last_sent_;
-  // When an append is lost, the peer also rejects those that follow it. To resend only once, the leader ignores
-  // rejections of requests up to this id, the last one sent before the resending began.
+  // The leader ignores rejections of calls up to this id, because it has already decided to resend their entries.
   CallId last_discarded_;
   Time probe_deadline_ = kNever;
   // For IsStalled(): since when the leader has been waiting for the peer to acknowledge data, or kNever if it is not
   // waiting. Resending the data does not reset this time.
   Time undelivered_since_ = kNever;
   size_t undelivered_bytes_ = 0;
-  // The peer gets only heartbeats before this time. kNever while the peer refuses this leader (State::kRejected).
+  // Until this time, the leader sends the peer only heartbeats. In State::kRejected the pause has no end (kNever).
   Time paused_until_ = Time::min();
   std::optional<SnapshotTransfer> snapshot_;
   LogReadBuffer read_buffer_;
 
-  // The peer reports these three values in every reply to an append.
+  // The peer's disk space, supported features and right to vote, as reported in its replies to appends.
   DiskSpace space_ = DiskSpace::kAvailable;
   uint32_t features_ = 0;
   bool may_vote_ = true;
 
-  // The peer's speed is measured in rounds (thesis §4.2.1). A round ends when the peer reaches round_end_, which was
-  // the leader's last index at round_began_. The peer is caught up if that took less than an election timeout.
+  // The current catch-up round (thesis §4.2.1). It ends when the peer's log reaches round_end_, which was the leader's
+  // last index when the round began. To count as caught up, the peer must finish a round within an election timeout.
   Index round_end_;
   Time round_began_;
   bool caught_up_ = false;
 
-  // Two measurements of the last non-empty append that the peer accepted: its average entry size and its reply time.
+  // The average entry size in the last batch that the peer accepted, and how long the peer took to reply to it.
   size_t bytes_per_entry_ = 0;
   Duration append_took_{};
 
   Duration fastest_heartbeat_ = Duration::max();
-  // The bandwidth to the peer in bytes per second, as estimated when heartbeats were last fast.
+  // Estimated bytes per second to the peer. Not updated while heartbeat replies are unusually slow.
   uint64_t normal_bandwidth_ = 0;
   std::optional<Time> slow_since_;
 

@@ -1,4 +1,4 @@
-// A leader's Progress for each of its peers, and the quorum arithmetic over them.
+// Tracks a leader's replication to each peer, and computes what a quorum of the nodes has acknowledged.
 #pragma once
 
 #include <map>
@@ -12,7 +12,7 @@ namespace raftly {
 class ProgressTracker {
  public:
   ProgressTracker() = default;
-  // A tracker cannot be copied, because electorate_ points into peers_.
+  // Move-only: a copy would keep pointers into the original's peers_ map.
   ProgressTracker(ProgressTracker&&) = default;
   ProgressTracker& operator=(ProgressTracker&&) = default;
 
@@ -33,9 +33,9 @@ class ProgressTracker {
   Index QuorumMatch(Index ours) const;
   // The latest time at which the leader was in contact with a quorum.
   Time LastQuorumContact(Time now) const;
-  // Used to confirm leadership for reads. Requests to peers have increasing ids. Returns the highest id N such that a
-  // quorum has answered requests with ids of at least N. The leader always counts toward that quorum if it is a voter,
-  // and so does the optional peer `confirming`.
+  // Returns the id of the newest request for which a quorum has answered that request or a later one. This shows that
+  // we were still the leader when we sent it.
+  // The leader and the optional peer `confirming` count as having answered every request, if they are voters.
   CallId QuorumConfirmed(const NodeId& confirming = {}) const;
   // Whether a quorum has at least the disk space `needed`. `ours` is the leader's own space.
   bool QuorumHasSpace(DiskSpace needed, DiskSpace ours) const;
@@ -46,8 +46,8 @@ class ProgressTracker {
   // The total of bytes sent but not yet acknowledged. Unresponsive peers are not counted.
   size_t BytesInFlight(Time now) const;
   size_t SnapshotTransfers() const;
-  // Returns since when the leader's own network has seemed slow, or kNever. It seems slow if heartbeats to all
-  // responding voters are slow. At least two must respond, because a single slow voter could itself be the cause.
+  // Returns the time since which heartbeats to all responding voters have been slow. That suggests a problem in the
+  // leader's own network. Returns kNever if any of these voters is fast, or if fewer than two respond.
   Time NetworkSlowSince(Time now) const;
 
  private:

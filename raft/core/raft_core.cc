@@ -1,4 +1,4 @@
-// The core's inputs and timers, and the messages that it may send only after a disk write.
+// Handles RaftCore's inputs and timers, and holds back messages that must wait for a disk write.
 #include "raft/core/raft_core.h"
 
 #include <algorithm>
@@ -47,7 +47,7 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
   OnConfigurationsCommitted();
   out_.events.clear();  // loading the saved state is not an event
   Protections needed = config_.protections;
-  // Switching off pre_vote must not clear all_protections_on_, because Raft is safe without pre-votes.
+  // Ignore pre_vote in the comparison below, because Raft is safe without it.
   needed.pre_vote = true;
   all_protections_on_ = needed == Protections{};
   if (all_protections_on_ && term() < log().last().term) {
@@ -166,8 +166,8 @@ void RaftCore::On(CallDone& input) {
     out_.events.push_back(MessageRejected{call.peer, *error, reply_term});
     return HandleFailedCall(call, /*rejected=*/true);
   }
-  // Handle a ReadIndexReply first, because a higher term would fail all waiting reads below. The commit index in the
-  // reply is valid for those reads even if the leader has changed since.
+  // Handle a ReadIndexReply before checking its term, because moving to a higher term fails all pending reads. The
+  // reply's commit index is valid even if the leader has changed.
   if (call.kind == CallKind::kReadIndex) HandleReadIndexReply(input.call, std::get<ReadIndexReply>(*input.reply));
   if (reply_term > term()) {
     BecomeFollower(reply_term, RoleReason::kHigherTerm);
@@ -194,8 +194,7 @@ void RaftCore::On(const WriteDone& input) {
     OnOwnVoteDurable();
   } else if (vote_write_ && vote_write_ <= input.id) {
     vote_write_ = {};
-    // Our vote for a candidate had to wait for this write, and is sent now. Restart the timer to give the candidate a
-    // full election timeout to win.
+    // The vote that we granted is now on disk and can be sent. Give the candidate a full election timeout to win.
     RestartElectionTimer();
   }
   if (role_ == Role::kLeader) {
@@ -241,8 +240,7 @@ void RaftCore::On(const TimingsChanged& input) {
 void RaftCore::On(const SpaceChanged& input) {
   if (space_ == input.space) return;
   space_ = input.space;
-  // Retry a compaction that was postponed for lagging peers. When disk space is short, it waits only for peers that are
-  // receiving a snapshot.
+  // We may have kept old entries for slow followers. If disk space is now short, compaction may drop them.
   if (log().base().index < compactable_) CompactLog();
   if (role_ == Role::kLeader) {
     TransferIfPeersHaveSpace();
@@ -309,8 +307,8 @@ void RaftCore::RecordLeaderContact(const NodeId& leader) {
   RestartElectionTimer();
 }
 
-// Sets the index that this node must commit to count as caught up after its start: the leader's last index at first
-// contact. A later leader may have a shorter log, so a target that is not reached yet is set again in each new term.
+// After starting, a node counts as caught up once it commits `catch_up_target_`. Until then, this sets the target to
+// the leader's last index once per term, because a new leader may have a shorter log.
 void RaftCore::TrackCatchUp(Index leader_last) {
   if (catch_up_term_ == term() || (catch_up_target_ && commit_ >= *catch_up_target_)) return;
   catch_up_term_ = term();

@@ -80,8 +80,8 @@ class RaftCore {
   bool HasUnsyncedHardState() const { return !state_.IsHardStateDurable(); }
   Index commit() const { return commit_; }
   Index applying_index() const { return applying_; }
-  // Once this node has applied its log up to this index, it has everything that was committed before the node started.
-  // nullopt until a leader has reported the index.
+  // The index that this node must apply to have caught up after its start. It covers everything that was committed
+  // before the start. Returns nullopt until a leader has reported its last index.
   std::optional<Index> catch_up_target() const { return catch_up_target_; }
   Index stable() const { return state_.stable(); }
   const Log& log() const { return state_.log(); }
@@ -244,8 +244,8 @@ class RaftCore {
   void HandleReadIndexReply(CallId id, const ReadIndexReply& reply);
 
   CoreConfig config_;
-  // Experiments can switch off Raft's safety rules (see Protections). This flag is then false, and the core must
-  // tolerate states that correct Raft never reaches. The pre_vote setting does not affect this flag.
+  // False if an experiment has switched off one of the Protections other than pre_vote. The core must then tolerate
+  // states that correct Raft never reaches.
   bool all_protections_on_ = true;
   Time now_;
   std::mt19937_64 random_;
@@ -253,26 +253,26 @@ class RaftCore {
   PersistentState state_;
   Role role_ = Role::kFollower;
   NodeId leader_;  // the leader of the current term; empty: unknown
-  // The last known leader and its term. They remain set after the leader has timed out.
+  // The last known leader and its term. Unlike leader_, they stay set when we lose contact with that leader.
   Term last_leader_term_;
   NodeId last_leader_;
   // The commit index. It can decrease only in experiments that switch off a safety rule (see Protections).
   Index commit_;
   DiskSpace space_ = DiskSpace::kAvailable;
-  LogPosition snapshot_;  // our newest snapshot; it contains at least everything up to log().base()
+  // The last entry that our newest snapshot covers. The log is never compacted beyond it.
+  LogPosition snapshot_;
   uint64_t snapshot_size_ = 0;
   ConfigurationHistory configurations_;
   bool removed_ = false;
   Index compactable_;  // the log may be compacted up to here, unless a peer still needs these entries
-  // Limits how much log the leader keeps for lagging followers. Compaction does not wait for a follower whose match
-  // index is below this index, unless that follower is receiving a snapshot.
+  // The leader delays log compaction for a lagging follower only if the follower has reached this index or is receiving
+  // a snapshot.
   Index retention_limit_;
   SnapshotReceiver receiver_;
 
   Time election_deadline_ = kNever;
   std::optional<Time> last_leader_contact_;
-  // Set when PeerFailureSuspected reports that our leader may be down. Cleared when we hear from the leader again, or
-  // when leader_ changes.
+  // True after a report that our leader may be down, until we hear from that leader again or leader_ changes.
   bool leader_failure_suspected_ = false;
   // The pending disk write that saves our vote for another node, or 0 if there is no such write.
   WriteId vote_write_;

@@ -17,7 +17,7 @@ struct WaitingRead {
   RequestId id;     // set if the read comes from this node's own client
   NodeId follower;  // set if a follower has asked us to confirm its clients' reads
   CallId follower_call;
-  // Only replies to RPCs with this id or a higher one show that the leader still led when this read arrived.
+  // Only RPCs sent after this read arrived can confirm leadership for it. They have this id or a higher one.
   CallId first_confirming_call;
 };
 
@@ -28,8 +28,8 @@ class ReadOnly {
   // Whether a waiting read arrived after the RPC `call` was sent. Such a read needs a newer RPC to confirm leadership.
   bool NeedsCallAfter(CallId call) const { return !empty() && reads_.back().first_confirming_call > call; }
 
-  // Removes and returns the oldest read, or returns nullopt if it must keep waiting. `answered` is an RPC whose reply
-  // has confirmed leadership. That helps only reads that arrived before the RPC was sent.
+  // Removes and returns the oldest read if it arrived before the RPC with the id `answered` was sent. The reply to that
+  // RPC must have confirmed leadership.
   std::optional<WaitingRead> TakeConfirmed(CallId answered) {
     if (empty() || reads_.front().first_confirming_call > answered) return std::nullopt;
     WaitingRead read = std::move(reads_.front());

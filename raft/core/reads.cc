@@ -27,16 +27,16 @@ void RaftCore::On(const ReadRequested& input) {
   if (role_ == Role::kLeader) ConfirmReads();
 }
 
-// Returns the id that our next RPC will get. A new read must wait for replies to that RPC or later ones, because older
-// RPCs cannot prove that the leader still leads now.
+// Returns the id of the first RPC whose reply counts for a new read. This is normally our next RPC, because earlier
+// ones cannot prove that the leader still leads now.
 CallId RaftCore::FirstConfirmingCall() const {
   return reads_.round() && !config_.protections.fresh_read_round ? reads_.round() : last_call_ + 1;
 }
 
 // ---- Leader --------------------------------------------------------------------------------------------------------
 
-// Handles a follower's request for our commit index. Before we answer, a quorum must confirm that we still lead. A
-// request with our current term counts as that follower's confirmation, so a cluster of three needs no heartbeats.
+// Answers a follower's request for our commit index, once a quorum has confirmed that we still lead. The request itself
+// counts as one confirmation if it has our term.
 void RaftCore::HandleReadIndex(CallId call, const ReadIndexRequest& request) {
   const WaitingRead read{
       .id = {}, .follower = request.from, .follower_call = call, .first_confirming_call = FirstConfirmingCall()};

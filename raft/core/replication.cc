@@ -35,8 +35,8 @@ void RaftCore::HandleAppend(CallId call, AppendRequest& request) {
 
   AppendReply accepted{.term = term(), .success = true};
   if (last_matching > stable() || !state_.IsHardStateDurable()) return SendWhenDurable(MakeAppendReply(call, accepted));
-  // Reply now, because the entries that we acknowledge are already durable. Waiting for other pending writes would let
-  // a slow disk delay our replies to heartbeats.
+  // The acknowledged entries are already durable, so reply now, even if the disk is still writing other data. Otherwise
+  // a slow disk would delay our replies to heartbeats.
   accepted.writing = stable() < log().last().index || receiver_.IsStoring();
   Send(MakeAppendReply(call, accepted));
 }
@@ -69,8 +69,8 @@ void RaftCore::AppendFromLeader(AppendRequest& request) {
 
 void RaftCore::TruncateFrom(Index from, const NodeId& leader) {
   if (from <= commit_) {
-    // Committed entries can be truncated only in experiments that switch off one of Raft's safety rules. In normal
-    // operation, message_validation.cc has already rejected such a request.
+    // Only experiments that switch off a Raft safety rule get here. Normally, message_validation.cc rejects any request
+    // that would truncate committed entries.
     RAFTLY_CHECK(!all_protections_on_, "a committed entry would be truncated");
     commit_ = from - 1;
     applying_ = std::min(applying_, commit_);

@@ -14,7 +14,7 @@ namespace raftly {
 struct Candidacy {
   std::set<NodeId> pre_votes;  // the nodes that have granted our latest pre-vote request
   std::set<NodeId> votes;      // the nodes that have voted for us in the current term
-  bool on_suspicion = false;   // the pre-vote began early, because the leader seemed to be dead
+  bool on_suspicion = false;   // whether we began our pre-vote early, because the leader seemed to have crashed
   Time election_began;
   // The disk write that stores our vote for ourselves. 0 if that write is not in progress.
   WriteId own_vote_write;
@@ -25,8 +25,8 @@ struct Leadership {
   size_t uncommitted_bytes = 0;
   Time heartbeat_deadline = kNever;
   Time send_deadline = kNever;  // when to send the next message that flow control is holding back
-  // These two fields detect that the leader's disk is slower than its followers' disks. They record an entry that is
-  // committed but not yet on the leader's disk, and since when. The index is 0 if there is no such entry.
+  // A committed entry that is not yet on the leader's own disk (0 if there is none), and when it was noticed. Used to
+  // detect that the leader's disk is slower than its followers' disks.
   Index disk_lag_index;
   Time disk_lag_since;
   // If the leader's network stays slow for this long, the leader tries to transfer leadership to another node.
@@ -36,13 +36,13 @@ struct Leadership {
 // A leadership transfer in progress. The old leader keeps this after it has stepped down, until another node leads or
 // the transfer times out.
 struct LeadershipTransfer {
-  // The requests to answer when the leadership transfer ends. Empty if nobody asked for it.
+  // The requests that wait for this leadership transfer to end. May be empty if the leader started it on its own.
   std::vector<RequestId> ids;
   NodeId to;
   Term term;  // our term when the leadership transfer began
   Time deadline;
-  CallId timeout_now_call;  // 0 until the TimeoutNowRequest is sent
-  // If set, this node steps down for this reason even if the leadership transfer fails.
+  CallId timeout_now_call;  // identifies the TimeoutNowRequest to the transfer's target; 0 until it is sent
+  // Set if the leader must step down even if the leadership transfer fails.
   std::optional<RoleReason> step_down_reason;
 };
 

@@ -6,7 +6,7 @@ namespace raftly {
 
 namespace {
 
-// The highest rate at which NextSlot() allows further messages once Limits::appends_in_flight are unacknowledged.
+// On a high-latency link, messages are paced so that about this many are sent per round-trip time.
 constexpr int kMessagesPerRoundTrip = 32;
 constexpr Duration kMinSpacing = std::chrono::milliseconds(1);
 // Limits how fast the send window grows: by at most this many bytes per acknowledged byte. Early bandwidth estimates
@@ -24,10 +24,8 @@ SendWindow::SendWindow(Duration heartbeat, const Limits& limits)
       max_size_(limits.bytes_in_flight),
       size_(std::min(kInitialBytes, max_size_)) {}
 
-// Returns the earliest time for sending the next message, or kNever if a reply must arrive first.
-//
-// Once `unpaced_messages_` messages are unacknowledged, we hold back the next one so that new entries form a larger
-// batch. If the round trip is short, we wait for a reply. If it is long, we send at regular intervals instead.
+// Returns the earliest time for sending the next message, or kNever if a reply must arrive first. Sending is delayed
+// while many messages are unacknowledged, so that new entries form larger batches.
 Time SendWindow::NextSlot() const {
   if (in_flight_.size() < unpaced_messages_) return Time::min();
   const Duration spacing = std::max(round_trip() / kMessagesPerRoundTrip, kMinSpacing);
@@ -35,8 +33,8 @@ Time SendWindow::NextSlot() const {
   return in_flight_.size() < slots ? last_added_ + spacing : kNever;
 }
 
-// Normally returns as many bytes as the network transmits in a quarter of a heartbeat interval. That is small enough
-// for two messages to fit into the send window, so the network does not go idle between messages.
+// Returns the size limit for the next message. The aim is to fit at least two messages into the send window, so that
+// the network stays busy while we wait for a reply.
 size_t SendWindow::NextMessageBytes() const {
   const size_t room = size_ - std::min(size_, bytes_in_flight_);
   if (bandwidth_ == 0) return room;
@@ -62,16 +60,15 @@ void SendWindow::Acknowledge(CallId call, uint64_t end, Time answered_at) {
     const InFlight& message = in_flight_.front();
     bytes_in_flight_ -= message.bytes;
     if (message.call != call || message.sent_at == kNever) continue;
-    // To estimate the bandwidth, measure how long this message's bytes took to transmit. The time until `earliest` does
-    // not count: it was spent on network latency or on earlier messages.
+    // `earliest` is when the reply would have arrived if this message had been empty. Any further time was spent on
+    // transmitting its bytes, which tells us the bandwidth.
     const Time earliest = std::max(message.sent_at + round_trip(), last_answered_);
     if (measurable) RecordTransmission(message.bytes, answered_at - earliest);
     last_answered_ = std::max(last_answered_, answered_at);
   }
 }
 
-// Updates the bandwidth estimate and the window size. The estimate is a moving average over about one heartbeat
-// interval of transmission time.
+// Updates the estimated bandwidth, a moving average, and resizes the send window to match.
 void SendWindow::RecordTransmission(size_t bytes, Duration took) {
   recent_bytes_ += bytes;
   // `took` is an estimate and can even be negative, so assume that each byte took at least 1 ns.
@@ -85,12 +82,10 @@ void SendWindow::RecordTransmission(size_t bytes, Duration took) {
   size_ = std::min<uint64_t>({target, size_ + kMaxGrowth * bytes, max_size_});
 }
 
-// Updates the estimate of the network's round-trip time. A shorter sample always replaces the estimate.
+// Estimates the network's round-trip time from the time that a heartbeat took.
 //
-// A longer sample is usually ignored, because the heartbeat may have waited behind our own data. Counting that wait
-// would enlarge the send window, and with it the wait. The estimate rises only when we are sending little:
-// - Almost no data was in flight ahead of the heartbeat, or
-// - for kRoundTripSamples samples in a row, the window had its minimum size or held at most one message.
+// The estimate may always fall, but rises only while we send little data. Otherwise heartbeats queued behind our own
+// data would inflate it, and we would send even more.
 void SendWindow::RecordRoundTrip(Duration round_trip, size_t bytes_ahead) {
   if (!round_trip_ || round_trip < *round_trip_ || bytes_ahead <= kMinBytes) round_trip_ = round_trip;
   if (in_flight_.size() > 1 && size_ > kMinBytes) return throttled_round_trips_.clear();

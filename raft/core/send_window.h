@@ -23,9 +23,9 @@ inline constexpr Duration TransmissionTimeout(uint64_t bytes) { return 3 * TimeO
 
 class SendWindow {
  public:
-  // The size of the window until the bandwidth has been measured.
+  // How many bytes may be unacknowledged before the bandwidth is first measured.
   static constexpr size_t kInitialBytes = 64 << 10;
-  // The minimum window size. Less data would be transmitted too quickly to measure the bandwidth reliably.
+  // The minimum size of the send window. With less data in flight, the bandwidth could not be measured reliably.
   static constexpr size_t kMinBytes = 8 << 10;
 
   struct InFlight {
@@ -53,10 +53,9 @@ class SendWindow {
   // Removes the messages up to `end`, which the reply to `call` has acknowledged. `answered_at` is the time at which
   // the reply arrived, minus the time that the peer spent on the request.
   void Acknowledge(CallId call, uint64_t end, Time answered_at);
-  // Records the round-trip time of a heartbeat. `bytes_ahead` is how much unacknowledged data the leader had sent
-  // before the heartbeat. That data may have delayed it.
+  // Records a heartbeat's round-trip time. `bytes_ahead` is how many bytes were in flight when that heartbeat was sent.
   void RecordRoundTrip(Duration round_trip, size_t bytes_ahead);
-  // Forgets the messages in flight, but keeps the measurements.
+  // Forgets the messages in flight, but keeps the measured bandwidth and round-trip time.
   void Clear();
 
   // ---- State

@@ -77,11 +77,11 @@ void RaftCore::On(const ChunkStored& input) {
   const auto chunk = receiver_.Stored(input);
   if (!chunk) return;
   if (input.failed) {
-    for (const CallId call : chunk->calls) Send(Answer{call, std::nullopt});  // an error reply, so the leader retries
+    for (const CallId call : chunk->calls) Send(Answer{call, std::nullopt});  // reply with an error: the leader retries
     return;
   }
-  // We may have become leader while receiving the snapshot. A leader has all committed entries (§5.4.3), so our log
-  // must then contain the snapshot's last entry. If it does not, the snapshot is from another cluster: reject it.
+  // If we have become leader meanwhile, reject a snapshot that does not match our log. It cannot be from this cluster,
+  // because a leader's log has all committed entries (§5.4.3).
   const bool valid = role_ != Role::kLeader || log().Matches(input.last_included);
   const bool stale = input.last_included.index <= commit_ && config_.protections.reject_stale_snapshot;
   if (input.complete && !stale && valid) {

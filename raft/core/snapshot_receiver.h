@@ -1,5 +1,4 @@
-// A follower's record of the snapshot that it is receiving: how much of it has arrived, and which chunks the node is
-// still storing.
+// Tracks a snapshot that a follower is receiving: how many bytes are stored, and which chunks are still being written.
 #pragma once
 
 #include <algorithm>
@@ -17,8 +16,7 @@ class SnapshotReceiver {
   struct PendingChunk {
     NodeId leader;
     LogPosition last_included;
-    // The RPCs to answer once this snapshot chunk is stored: first the one that carried the chunk, then any in which
-    // the leader only asked for our progress.
+    // The RPCs to answer once this chunk is stored. The first carried the chunk; the others are progress queries.
     std::vector<CallId> calls;
   };
 
@@ -26,14 +24,13 @@ class SnapshotReceiver {
   bool IsStoring(LogPosition snapshot) const { return IsStoring() && chunks_.back().last_included == snapshot; }
   uint64_t StoredBytes(LogPosition snapshot) const { return snapshot == snapshot_ ? offset_ : 0; }
 
-  // Remembers `call`, so that it can be answered once the newest snapshot chunk is stored. A request without data only
-  // asks for our progress. Add such a request only while IsStoring() is true.
+  // Records an InstallSnapshot call, to be answered once the latest chunk is stored.
+  // Requires: the request contains data, or IsStoring().
   void Add(CallId call, const InstallSnapshotRequest& request) {
     if (!request.data.empty()) chunks_.push_back({request.leader, request.last_included});
     chunks_.back().calls.push_back(call);
   }
-  // Call this when writing a snapshot chunk has succeeded or failed. Removes and returns the chunk's record, or returns
-  // nullopt if there is no such record.
+  // Call this when writing a chunk has succeeded or failed. Removes and returns the matching PendingChunk, if any.
   std::optional<PendingChunk> Stored(const ChunkStored& stored) {
     const auto found = std::find_if(chunks_.begin(), chunks_.end(),
                                     [&](const PendingChunk& chunk) { return chunk.calls.front() == stored.call; });

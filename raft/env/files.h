@@ -30,8 +30,8 @@ inline absl::Status PermanentError(const absl::Status& status) {
 class File {
  public:
   virtual ~File() = default;
-  // Writes all of `data`, which is durable only after Sync(). A failed WriteAt() or Sync() must never be retried. For
-  // that reason, both report a full disk as Internal rather than as the retryable ResourceExhausted.
+  // Writes all of `data`, which is durable only after Sync(). A failed WriteAt() or Sync() must never be retried, so
+  // both return the permanent error Internal even for a full disk.
   virtual absl::Status WriteAt(uint64_t offset, std::string_view data) = 0;
   // Allocates disk space for the range [from, to), so that later writes there cannot fail because the disk is full. The
   // range then reads as zeros. If there is no space, returns ResourceExhausted and leaves the size of the file

@@ -174,14 +174,14 @@ class PosixFile : public File {
     zeroed_ = std::max(zeroed_, end);
     if (zeroed_ - end >= kZeroBlock || zeroed_ >= allocated_) return;
     const uint64_t to = std::min(zeroed_ + kZeroBlock, allocated_);
-    // The zeros are only an optimization. After an error, skip the rest of the allocated space.
+    // Writing zeros in advance only speeds up syncs. If it fails, do not try again for the space allocated so far.
     zeroed_ = ZeroFill(zeroed_, to).ok() ? to : allocated_;
   }
 
   const std::string path_;
   const Descriptor fd_;
   bool resized_ = false;  // whether Truncate was called since the last Sync
-  // The offset at which ZeroAhead() continues to write zeros. Bytes before it may hold data.
+  // ZeroAhead() writes its next zeros at this file offset. Earlier bytes may hold data.
   uint64_t zeroed_;
   uint64_t allocated_ = 0;  // end of the space that Reserve has allocated
 };
@@ -212,8 +212,8 @@ class PosixFileSystem : public FileSystem {
   absl::Status CreateDirectory(const std::string& path) override {
     const std::string parent = ParentOf(path);
     if (IsDirectory(path)) {
-      // An earlier process may have created `path` and crashed before making it durable, so sync the parent now. Ignore
-      // PermissionDenied: a directory inside a parent that we may not open was not created by this program.
+      // `path` may not be durable yet if its creator crashed, so sync its parent directory. Ignore PermissionDenied: it
+      // means that someone else set up the directory for us.
       absl::Status synced = SyncDirectory(parent);
       return absl::IsPermissionDenied(synced) ? absl::OkStatus() : synced;
     }

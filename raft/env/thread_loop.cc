@@ -51,8 +51,7 @@ class ThreadLoop::Impl {
         return;
       }
       if (SteadyNow() >= next_wakeup_) {
-        // A timer may be due, and only the loop's own thread runs timers. Let that thread run `task` too, so that
-        // callers of RunHere() cannot keep the loop busy and starve the timers.
+        // A timer may be due. Queue the task for the loop's thread, because running tasks here could starve timers.
         inbox_.tasks.push_back(std::move(task));
         wake_.NotifyOne();
         return;
@@ -173,8 +172,8 @@ class ThreadLoop::Impl {
   bool busy_ ABSL_GUARDED_BY(mutex_) = true;  // a task is running, or the loop's own thread is about to look for one
   // True while the loop's thread has work but is waiting for RunHere() to finish a task on another thread.
   bool due_ ABSL_GUARDED_BY(mutex_) = false;
-  // The time until which the loop's thread sleeps. PostAt() wakes the thread if a new timer is due earlier. The value
-  // is Time::min() while the thread already has work, because it then finds new timers without being woken.
+  // When the loop's sleeping thread will wake up; Time::min() if it already has work. PostAt() wakes the thread only
+  // for a timer that is due before this time.
   Time next_wakeup_ ABSL_GUARDED_BY(mutex_) = Time::min();
   uint64_t next_sequence_ ABSL_GUARDED_BY(mutex_) = 0;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;  // once set, new tasks are destroyed without running

@@ -38,8 +38,8 @@ std::string_view WithoutZeroFraction(std::string_view number) {
   return end != number.npos && number[end] == '.' ? number.substr(0, end) : number;
 }
 
-// Extracts the reason from an error message of the parser, such as "syntax error while parsing object - unexpected end
-// of input; last read: '...'". Omits the quoted part of the document, which may be secret or invalid.
+// Extracts the reason, such as "unexpected end of input", from a JSON parser's error message. Leaves out the input that
+// the message quotes, which may be secret or invalid.
 std::string ReasonIn(std::string_view message) {
   message = message.substr(0, message.find("; last read"));
   const size_t begin = message.rfind(" - ");
@@ -281,7 +281,7 @@ bool JsonDocument::Read(Value& value, T& out) {
   } else {
     if (!is(value.kind == Kind::kArray, " must be a list")) return false;
     for (Value* item = &value + 1; item < &value + value.size; item += item->size) {
-      // An invalid list item becomes an empty value, so that later items keep their indexes.
+      // Add an element even if the item is invalid, so that later items keep their indexes.
       Read(*item, out.emplace_back());
     }
   }

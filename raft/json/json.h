@@ -64,7 +64,7 @@ class JsonDocument {
   std::vector<JsonObject> objects();  // reads a document whose top level is an array of objects
 
   bool ok() const { return status_.ok(); }
-  // Returns the first error. Its code is InvalidArgument, unless a caller of JsonObject::Fail has passed another one.
+  // Returns the first error from parsing or reading the document. The code is InvalidArgument by default.
   const absl::Status& status() const { return status_; }
 
  private:
@@ -78,15 +78,15 @@ class JsonDocument {
     std::string_view name;  // the key of this value, if it is inside an object
     std::string_view text;  // contents of a string; numbers and booleans as written in the document
     size_t begin = 0;       // offset of the value in the document
-    // 1 plus the number of values nested in this one, at any depth. They directly follow this value in `values_`.
+    // How many elements of values_ this value occupies: one for itself, followed by all values nested in it.
     size_t size = 1;
   };
 
   JsonDocument() = default;
   template <class T>
   bool Read(Value& value, T& out);
-  // Records the error `what` with the path and position of `value`. To report a missing field, pass the enclosing
-  // object as `value` and the field's name as `field`. Always returns false.
+  // Records an error message, adding the path and position of `value`. For a missing field, pass the enclosing object
+  // and the field's name. Always returns false.
   bool Fail(const Value& value, std::string_view field, std::string_view what,
             absl::StatusCode code = absl::StatusCode::kInvalidArgument);
   std::string PositionOf(size_t offset) const;
@@ -136,14 +136,12 @@ class JsonObject {
 
   bool Has(std::string_view name) const { return FindValue(name) != nullptr; }
   bool HasList(std::string_view name) const;
-  // Returns the name and the value of each field as text, in document order. The value of a list or an object is an
-  // empty string.
+  // Returns each field's name and value as text, in document order. Values that are arrays or objects become "".
   std::vector<std::pair<std::string_view, std::string_view>> fields() const;
 
-  // Reports that the field `name` is invalid. `what` says why, for example "must be positive". Pass an empty `name` to
-  // report an error in the object as a whole.
+  // Reports an invalid field, for example Fail("size", "must be positive"). An empty name means the whole object.
   void Fail(std::string_view name, std::string_view what) const;
-  // Reports an error in the field `name`, with the message and the status code of `why`. Does nothing if `why` is OK.
+  // Reports the given status, with its code and message, as an error in the named field. Ignores an OK status.
   void Fail(std::string_view name, const absl::Status& why) const;
   // Reports an error if the object contains a field that the caller has not tried to read. So call this last.
   void RejectUnknownFields() const;

@@ -14,8 +14,8 @@ bool IsUtf8(std::string_view text);
 // A SIMD vector of 16 bytes. vector_size is a GCC and clang extension that works on every processor.
 using ByteBlock = uint8_t __attribute__((vector_size(16)));
 
-// Skips whole 16-byte blocks at the front of `text`, and returns the number of bytes skipped. Stops before the first
-// block for which `stops_at` returns a mask with a non-zero byte, or when fewer than 16 bytes remain.
+// Scans `text` in whole 16-byte blocks until `stops_at(block)` returns a non-zero mask. Returns the total size of the
+// blocks that passed.
 template <class Predicate>
 size_t SkipBlocks(std::string_view text, const Predicate& stops_at) {
   size_t skipped = 0;

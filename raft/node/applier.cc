@@ -54,7 +54,7 @@ void Applier::CompleteAfter(Index index, ReadCompletion done) {
     done(absl::OkStatus());
     return;
   }
-  // The apply executor runs tasks in order, so all entries up to `index` are applied before this task runs.
+  // The entries up to `index` are already queued on the apply thread. Queue `done` behind them.
   environment_.apply.Post([done = std::move(done)]() mutable { done(absl::OkStatus()); });
 }
 

@@ -31,8 +31,8 @@ class Applier : public std::enable_shared_from_this<Applier> {
   // Completes `done` with OK once the entry at `index` is applied. Requires: the entry was passed to Apply before, or
   // is part of a loaded snapshot.
   void CompleteAfter(Index index, ReadCompletion done);
-  // Posts `task` to the event loop when the state machine next finishes a batch of entries, or at once if it has none
-  // to apply. Only one task can wait: a second call replaces it.
+  // Posts `task` to the event loop after the next batch of entries is applied, or at once if no batch is pending.
+  // Replaces any task that is still waiting.
   void NotifyWhenBatchApplied(Task task);
 
   // Tells the applier that the state machine has loaded a snapshot which ends at `at`. Called on the apply executor.
@@ -51,7 +51,7 @@ class Applier : public std::enable_shared_from_this<Applier> {
   StateMachine& state_machine_;
   NodeObserver* const observer_;
 
-  LogPosition position_;  // used only on the apply executor
+  LogPosition position_;  // last applied entry; used only on the executor that applies entries
   // A copy of position_.index that any thread may read.
   std::atomic<uint64_t> applied_{0};
   std::atomic<size_t> queued_batches_{0};

@@ -25,8 +25,8 @@ absl::Status RaftNode::Impl::CheckCapacity(size_t command_bytes) const {
   return repairing_ ? RepairingError() : limiter_.CheckProposal(command_bytes);
 }
 
-// Adds a proposal to the count and total size of unanswered proposals, which are limited (NodeLimits). Returns a
-// wrapper around `done` that subtracts the proposal again.
+// Counts a proposal towards the limits on pending requests (NodeLimits). Returns a callback that undoes this and calls
+// `done`.
 ProposalCompletion::Callback RaftNode::Impl::TrackProposal(size_t bytes, ProposalCompletion::Callback done) {
   limiter_.AddProposal(bytes);
   return [self = shared_from_this(), bytes, begin = environment_.loop.Now(),

@@ -8,8 +8,7 @@
 namespace raftly {
 namespace {
 
-// Returns a request that only checks whether the right node answers. It is a pre-vote for term 0, which has no other
-// effect on the peer.
+// Returns a harmless request for checking a peer's identity: a pre-vote for term 0, which is never granted.
 Request IdentityProbe(const NodeId& self, MessageHeader header) {
   return VoteRequest{.term = {}, .candidate = self, .pre_vote = true, .header = std::move(header)};
 }
@@ -38,8 +37,8 @@ void RaftNode::Impl::OnIdentityLearned(const absl::StatusOr<bool>& learned) {
 }
 
 void RaftNode::Impl::ProposeClusterId() {
-  // Wait until an entry of this leader's term is committed. Only then does it know whether an earlier leader has
-  // already given the cluster an id.
+  // An earlier leader may already have given the cluster an id. We know for sure only after an entry of our own term is
+  // committed, so wait until then.
   if (core_->role() != Role::kLeader || delivered_term_ != core_->term()) return;
   // Proposing the cluster id can fail, for example on a full disk. Leave a pause between attempts.
   const Time now = environment_.loop.Now();
@@ -62,8 +61,8 @@ RaftNode::Impl::ProposeRequest RaftNode::Impl::ConfigurationProposal(std::string
   return item;
 }
 
-// Proposes a log entry that lists the optional features which all members support. A leader accepts a command only if
-// all members support the features it needs. The entry lets future leaders check this even while a member is down.
+// Records in the log which optional features all members support. Future leaders can then use these features even while
+// a member is down and cannot be asked.
 void RaftNode::Impl::ProposeClusterFeatures() {
   const uint32_t supported = config_.core.features;
   if ((supported & ~identity_.features()) == 0) return;
@@ -94,8 +93,8 @@ absl::Status RaftNode::Impl::CheckFeatures(uint32_t features) const {
   return absl::AbortedError("the cluster has not recorded yet that all nodes support this command; try again");
 }
 
-// Checks that the right node answers at the peer's address, and retries until it does. Followers do not otherwise call
-// each other, so a wrong address would go unnoticed until the next election.
+// Checks that the address of `peer` really leads to that node, and retries after any failure. Followers do not
+// otherwise call each other, so a wrong address would go unnoticed until the next election.
 void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
   const MessageHeader header = HeaderFor(peer);
   if (header.to.empty() || halted_) return;

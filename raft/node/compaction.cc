@@ -94,7 +94,7 @@ void RaftNode::Impl::MaybeTakeSnapshot() {
 void RaftNode::Impl::OnSnapshotTaken(const Snapshots::Info& info) {
   log_sizes_.OnSnapshot(info.last_included.index);
   SnapshotTaken taken{.last_included = info.last_included, .size = info.size};
-  // If automatic snapshots are disabled, the node keeps its whole log.
+  // Compact the log only if automatic snapshots are enabled.
   if (config_.snapshots.log_bytes > 0) {
     taken.log_through = log_sizes_.CompactionPoint(config_.snapshots.keep_bytes);
     taken.retention_limit = log_sizes_.CompactionPoint(MaxRetainedLogBytes(config_.snapshots, info.size));

@@ -50,8 +50,7 @@ void DiskWriter::Drain() {
     return;
   }
   if (!jobs.empty()) Done(jobs);
-  // Report the disk space after Done() has reported the finished writes. A leader must know which of its entries are
-  // durable before it reacts to a full disk.
+  // Keep this after Done(): a leader must know which entries are durable before it learns that the disk is full.
   ReportSpace(wal_->space());
   if (wal_->space() != DiskSpace::kAvailable) RetryLater();
 }
@@ -92,12 +91,12 @@ absl::Status DiskWriter::WriteAll(const std::deque<Job>& jobs) {
     if (job.write.reset_log_to) {
       if (absl::Status status = wal_->ResetTo(*job.write.reset_log_to); !status.ok()) return PermanentError(status);
     }
-    if (!job.write.hard_state && job.write.entries.empty()) continue;  // nothing to write, only messages to send
+    if (!job.write.hard_state && job.write.entries.empty()) continue;
     wrote = true;
     entries += job.write.entries.size();
     if (absl::Status status = wal_->Append(job.write.hard_state, job.write.entries); !status.ok()) return status;
   }
-  // Nothing was appended, so no sync is needed. The jobs only waited for earlier writes, which are already durable.
+  // No sync is needed: nothing was appended, and all earlier writes are already durable.
   if (!wrote) return absl::OkStatus();
   const Time begin = environment_.loop.Now();
   absl::Status status = wal_->Sync();
@@ -142,8 +141,8 @@ void DiskWriter::RetryLater() {
   });
 }
 
-// Seals the log if `last` is still the latest write. A seal is a record that says "everything before me is durable". It
-// lets the next start tell corruption of the last entries from a write that a crash interrupted.
+// If nothing was written since the write with id `last`, appends a "seal" record, which marks the whole log as durable.
+// This lets recovery distinguish corrupt entries from an interrupted write.
 void DiskWriter::SealIfIdle(WriteId last) {
   if (finished_ || space_ == DiskSpace::kNone) return;
   if (last != last_done_) return SealLater();
@@ -151,7 +150,7 @@ void DiskWriter::SealIfIdle(WriteId last) {
     MutexLock lock(mutex_);
     if (!queue_.empty()) return;
   }
-  // It is not an error if Seal() finds the disk full. The next start can still recover the log, as after a crash.
+  // Ignore a full disk: the log can be recovered without the record that Seal() appends.
   if (absl::Status status = wal_->Seal(); !status.ok() && !absl::IsResourceExhausted(status)) Fail(status);
 }
 

@@ -38,7 +38,7 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
 
   // Queues a write. Once it is durable, the tasks in `on_durable` run on the disk executor.
   void Push(Write write, std::vector<Task> on_durable);
-  // Permits the deletion of all log entries up to and including `through`. May be called from any thread.
+  // Allows log entries with index <= `through` to be deleted from disk. Thread-safe.
   void CompactTo(Index through);
   // Reads entries from the disk and passes them to Callbacks::read. Earlier writes are completed first.
   void Read(LogReadRequest request);

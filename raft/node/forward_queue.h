@@ -43,7 +43,7 @@ class ForwardQueue {
   // Removes the oldest commands, which the caller must send to the leader of `term`. Returns nullopt if the queue is
   // empty or too many batches are in flight.
   std::optional<Batch> TakeBatch(Term term);
-  // Records that a batch for the leader of `term` was answered, or that its call has failed.
+  // Records that a batch of commands from TakeBatch(term) is no longer in flight: the leader replied or the RPC failed.
   void OnBatchDone(Term term);
 
  private:

@@ -28,11 +28,11 @@ absl::StatusOr<Applied> AppliedBy(const NodeId& leader, ForwardReply::Result res
   return absl::Status(static_cast<absl::StatusCode>(result.code), absl::StrCat(leader, ": ", result.text));
 }
 
-// Returns the error for clients after forwarding their commands has failed with `why`. If the call was never sent or
-// the leader refused it, the commands were not applied. After any other failure, their outcome is unknown.
+// Converts the error of a failed forwarding RPC into an error for clients. Their commands may have been applied, unless
+// the RPC was never sent or the leader refused it.
 absl::Status OutcomeWithoutReply(const NodeId& leader, const absl::Status& why) {
   if (absl::IsAborted(why) || IsPeerRejected(why)) return why;
-  // NotFound means that the request was never sent. Aborted tells the client that a retry is safe.
+  // The request was never sent (NotFound). Return Aborted, which tells the client that a retry is safe.
   if (absl::IsNotFound(why)) return absl::AbortedError(why.message());
   return absl::UnavailableError(absl::StrCat("outcome unknown, forwarded to ", leader, ": ", why.message()));
 }

@@ -16,7 +16,7 @@ class Inbox {
  public:
   enum class PushResult {
     kQueued,
-    kMustWake,  // the item is queued, and the caller must make the loop call TakeAll
+    kMustWake,  // the item is queued; the caller must wake the event loop, which then calls TakeAll()
     kClosed,
   };
 

@@ -11,8 +11,7 @@ void LogSizes::Append(const Entries& entries) {
   while (!samples_.empty() && samples_.back().index >= entries.front().index) samples_.pop_back();
   for (const Entry& entry : entries) {
     total_ += Wal::MaxEncodedSize(std::nullopt, absl::MakeConstSpan(&entry, 1));
-    // To save memory, keep only about one sample per kResolution bytes. Drop the previous sample if the one before it
-    // is close enough to the new sample.
+    // To save memory, thin out the size samples to about one per kResolution bytes of log.
     if (samples_.size() > 1 && total_ - samples_[samples_.size() - 2].total < kResolution) samples_.pop_back();
     samples_.push_back({entry.index, total_});
   }

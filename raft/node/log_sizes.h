@@ -10,8 +10,7 @@ namespace raftly {
 
 class LogSizes {
  public:
-  // To save memory, this class does not store the size of every entry, but one running total for about this many bytes
-  // of log. The sizes that it computes can be off by about as much.
+  // To save memory, the log's size is sampled only about once per this many bytes. Results can be off by as much.
   static constexpr uint64_t kResolution = uint64_t{64} << 10;
 
   // Adds the size of newly written entries. Overwritten entries are not subtracted, because they remain on disk.
@@ -19,8 +18,8 @@ class LogSizes {
   void OnSnapshot(Index last_included);
   uint64_t bytes_since_snapshot() const { return total_ - snapshot_.total; }
 
-  // Returns the last index that may be deleted from the log, or 0 if no entry may be deleted. Only entries that the
-  // newest snapshot covers qualify, and about the last `keep_bytes` bytes of those are kept.
+  // Returns the last index that compaction may delete, or 0 if there is none. Leaves about `keep_bytes` bytes of log
+  // before the newest snapshot's last index.
   Index CompactionPoint(uint64_t keep_bytes) const;
   void ForgetBefore(Index index);
 

@@ -44,9 +44,8 @@ std::map<NodeId, std::string> RaftNode::Impl::AddressesOf(const std::map<NodeId,
   return addresses;
 }
 
-// Keeps this node from voting if its data directory was replaced, because it may have forgotten votes and entries. The
-// node detects this when the cluster configuration lists a different directory id (incarnation) for it. It may vote
-// again once a configuration with its current directory id is committed.
+// Forbids voting if the cluster configuration lists another data directory id for this node: the node has then lost its
+// data, including past votes. Allows voting again once a committed configuration lists the current id.
 void RaftNode::Impl::UpdateVotingRight() {
   if (!config_.core.protections.new_directory_cannot_vote) return;
   const auto self_member = members().nodes.find(config_.core.self);
@@ -102,8 +101,8 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   const auto reject = [&](absl::Status why) { item.done(std::move(why)); };
   if (!config_.members_may_change) return reject(MembershipChangesDisabledError());
   if (core_->role() != Role::kLeader) return reject(NotLeaderError(core_->leader()));
-  // A membership change can start only when the current configuration is committed. If possible, queue the request
-  // until then. Rejecting it would surprise clients, because the leader also changes the configuration by itself.
+  // A membership change must wait until the previous one is committed. Queue the request if possible: the previous
+  // change may be an automatic one, so the client would not expect a rejection.
   if (core_->configuration_index() > core_->commit() || core_->configuration_index() != member_table_.index()) {
     const bool may_wait = !members().configuration.joint() && environment_.loop.Now() < item.deadline &&
                           waiting_changes_.size() < kMaxWaitingChanges;
@@ -135,7 +134,7 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   Handle(proposal);
 }
 
-// Handles each waiting change again, in the order of arrival. The change then starts, fails, or goes on waiting.
+// Tries again to start the queued membership changes, oldest first.
 void RaftNode::Impl::ResumeWaitingChanges() {
   for (MembershipChangeRequest& change : std::exchange(waiting_changes_, {})) Handle(change);
 }
@@ -169,7 +168,7 @@ void RaftNode::Impl::AdvanceMembershipChange() {
   ProposeConfiguration(EncodeMembers(*next), deadline, ProposalCompletion(done), Effect::kShrinksState);
 }
 
-// Called when the proposal of a membership step has failed. Lets AdvanceMembershipChange repeat it after a heartbeat
+// Called when proposing the next configuration of a membership change has failed. Allows a retry after one heartbeat
 // interval.
 void RaftNode::Impl::RetryMembershipStep() {
   membership_step_pacer_.OnFailed(environment_.loop.Now() + core_->timings().heartbeat);

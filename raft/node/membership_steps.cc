@@ -64,9 +64,8 @@ std::optional<Members> PromoteCaughtUpLearners(const Members& current,
   return BuildMembers(EnterJoint(current.configuration, next.configuration), next.nodes);
 }
 
-// Returns `current` with the missing ids of the members' data directories (incarnations) filled in from `report_for`.
-// Returns nullopt if there is nothing to add yet. A new cluster waits until it can record the ids of all members at
-// once.
+// Fills in each member's incarnation (the id of its data directory) where it is missing. Returns nullopt if nothing
+// changes. In a new cluster, nothing is filled in until every member has reported its incarnation.
 std::optional<Members> RecordIncarnations(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for) {
   Members next = current;

@@ -28,7 +28,7 @@ absl::StatusOr<Members> AddMember(const Members& current, const NodeId& node, Me
 // - Otherwise `node` joins as a learner. Once it has caught up, one step makes it a voter and removes `old`.
 absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old, const NodeId& node, Member member);
 absl::StatusOr<Members> RemoveMember(const Members& current, const NodeId& node);
-// Makes a learner a voter as soon as it has caught up with the log.
+// Marks a learner for promotion. NextMembershipStep() makes it a voter later, once it has caught up with the log.
 absl::StatusOr<Members> PromoteMember(const Members& current, const NodeId& node);
 
 // The state of a member, as the leader knows it from the member's replies.

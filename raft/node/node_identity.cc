@@ -36,8 +36,8 @@ absl::Status NodeIdentity::CheckAgainstLog(const Wal::OpenResult& opened) {
     if (opened.log->stats().end == 0) return absl::ResourceExhaustedError(directory_ + ": no disk space for a new log");
     return WriteIdentity(files_, directory_, identity_);
   }
-  // Compare the cluster id in the identity file with the first cluster id in the log. This is possible only if the file
-  // has an id and the log still begins at index 1.
+  // The rest of this function checks that the log and the identity file have the same cluster id. Skip that if the log
+  // lacks its first entry or the file has no id yet.
   if (opened.entries.empty() || opened.entries.front().index != Index{1} || cluster_id().empty()) {
     return absl::OkStatus();
   }

@@ -36,8 +36,7 @@ class NodeIdentity {
   // `supported` is a bit mask of the optional features that this program version supports (CoreConfig::features).
   // Requires: `fresh.incarnation` is not empty.
   NodeIdentity(FileSystem& files, std::string directory, NodeId self, FreshIds fresh, uint32_t supported = UINT32_MAX);
-  // Turns off a safety check, for experiments in the failure lab. Normally, a node whose data directory was wiped
-  // rejects requests that still carry the id (incarnation) of the old directory.
+  // For failure experiments only: makes a wiped node accept requests that were meant for its old data directory.
   void IgnoreIncarnations() { checks_incarnation_ = false; }
 
   // Reads the identity file. Returns false if there is none. Returns DataLoss if the file is corrupt, or
@@ -56,28 +55,26 @@ class NodeIdentity {
 
   // Returns the cluster id, the features and the members in the format that snapshots contain.
   std::string SnapshotConfiguration() const;
-  // Reads the cluster id, the supported features and the members from a snapshot's `configuration`. The result means
-  // the same as that of OnCommitted().
+  // Reads the cluster id, the supported features and the members from a snapshot. Returns true if this node has just
+  // learned its cluster id; the caller must then make it durable. Fails in the same cases as OnCommitted().
   absl::StatusOr<bool> OnSnapshot(Index last_included, const std::string& configuration);
   // Must be called for every committed entry, in log order. Returns true if this node has just learned its cluster id;
   // the caller must then make it durable. Returns an error if the log belongs to another cluster, or needs features
   // that this program does not support.
   absl::StatusOr<bool> OnCommitted(const Entry& entry);
-  // Returns the command that a leader proposes to give a new cluster its id. Returns nullopt if the cluster already has
-  // a committed id, or if this node has none to propose (FreshIds::cluster_id is empty).
+  // Returns the command that gives a new cluster its id, or nullopt if an id is already committed or FreshIds has none.
   // Requires: this leader has committed an entry of its own term, so it has seen any id chosen by an earlier leader.
   std::optional<std::string> ClusterIdProposal() const;
   // Returns the command which records that all nodes support `features`.
   std::string FeaturesProposal(uint32_t features) const { return EncodeConfiguration({}, features_ | features); }
 
   MessageHeader HeaderFor(const NodeId& to) const;
-  // Returns nullopt if this node may accept a request with this header. Otherwise returns the reason for its rejection,
-  // which names both nodes.
+  // Returns why this node must reject a request with this header, or nullopt if the request is acceptable.
   std::optional<std::string> CheckHeader(const NodeId& from, const MessageHeader& header) const;
 
  private:
-  // Whether to accept a sender that has not learned the cluster id yet. `node` must be a member. If the configuration
-  // records an id for that member's data directory, `incarnation` must equal that id.
+  // Whether `node` is a member and `incarnation` is the id of its data directory. If no id is recorded for that member,
+  // any id matches.
   bool IsKnownDirectory(const NodeId& node, const std::string& incarnation) const;
   absl::Status ClusterMismatchError(Index index, const std::string& id) const;
   absl::Status IdentityError(const std::string& why) const;

@@ -48,7 +48,7 @@ struct NodeStatus {
   Index snapshot_index;  // index of the last entry in the newest snapshot; 0: no snapshot
   Timings timings;
   // Whether this node may vote and start elections. A node that joins with a new data directory may have forgotten
-  // earlier votes. So this is false until the cluster has committed a configuration with that directory's id.
+  // earlier votes, so it must wait until a committed configuration lists that directory's id.
   bool may_vote = true;
   bool removed = false;  // this node has learned that it was removed from the cluster
   // True while the node fetches data from its peers to repair a corrupt log or snapshot. Meanwhile it neither votes nor

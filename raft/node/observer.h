@@ -17,9 +17,9 @@ namespace raftly {
 // reports its progress.
 struct RepairEvent {
   enum class Phase {
-    kBegun,    // `text` says what is corrupt and what is missing
-    kWaits,    // no peer has supplied the missing data yet; `text` contains the peers' answers
-    kFetched,  // all missing log entries have arrived; `peer` has sent the last of them
+    kBegun,    // the repair has started; `text` describes the damage
+    kWaits,    // the repair waits, because no peer could help so far; `text` lists their answers
+    kFetched,  // all lost log entries have been fetched, the last ones from the node named in `peer`
     kDone,     // the repair is complete, and the node takes part in the cluster again
   };
   Phase what = Phase::kBegun;
@@ -37,13 +37,13 @@ class NodeObserver {
   // Reports that the log has been read from disk at startup. Called from RaftNode::Start(), or on the event loop if
   // corrupt data had to be repaired first.
   virtual void OnRecovered(const Wal::OpenResult&, Duration /*took*/) {}
-  // Called on the event loop for each event of the Raft protocol, such as an election. If a corrupt log is truncated at
-  // startup, that event may come from RaftNode::Start() instead.
+  // Reports a Raft event, such as an election. Called on the event loop, except that RaftNode::Start() may report the
+  // truncation of a corrupt log.
   virtual void OnEvent(Time, const NodeEvent&) {}
   // Lets the observer inspect the Raft state while it is consistent. Called on the event loop after each batch of
   // inputs, such as messages and proposals.
   virtual void OnStep(Time, const RaftCore&) {}
-  // Called on the loop when a call to a peer has failed.
+  // Called on the event loop when a request to a peer has failed.
   virtual void OnCallFailed(const NodeId& /*peer*/, const absl::Status&) {}
   // Called on the event loop when this node has rejected a request because of an identity mismatch. For example, the
   // request was addressed to another node or came from another cluster.
@@ -51,21 +51,20 @@ class NodeObserver {
   // Reports that the cluster's members or their addresses have changed. The first call runs on the same thread as
   // OnRecovered(). Later calls run on the event loop.
   virtual void OnMembersChanged(const Members&) {}
-  // Called on the loop when this node has learned the id of its cluster.
+  // Called on the event loop when this node has learned the id of its cluster.
   virtual void OnClusterKnown(const Identity&) {}
   // Called on the disk executor when log entries have become durable. If `entries` is 0, only the term or the vote was
   // written.
   virtual void OnSynced(size_t /*entries*/, Duration /*took*/) {}
-  // Reports the progress of repairing a corrupt log or snapshot. Called on the loop, on the disk executor, or from
-  // RaftNode::Start.
+  // Reports the progress of repairing a corrupt log or snapshot. Called on the event loop, on the disk executor, or
+  // from RaftNode::Start.
   virtual void OnRepair(const RepairEvent&) {}
   // Reports a corrupt snapshot. The node then tries an older one. Called from RaftNode::Start, or on the disk executor
   // during a repair.
   virtual void OnSnapshotDamaged(const absl::Status&) {}
-  // Called on the loop when a snapshot from the leader was rejected: a chunk could not be stored, or the complete
-  // snapshot is invalid.
+  // Called on the event loop when a snapshot from the leader is invalid or could not be stored.
   virtual void OnSnapshotRejected(const absl::Status&) {}
-  // Called on the loop when this node has taken a snapshot of its state, or has failed to.
+  // Called on the event loop after each attempt to take a snapshot, successful or not.
   virtual void OnSnapshotTaken(LogPosition /*last_included*/, uint64_t /*bytes*/, Duration /*took*/,
                                const absl::Status&) {}
   // Reports that the state machine has loaded a snapshot. At startup, this is called on the same thread as
@@ -81,8 +80,8 @@ class NodeObserver {
   virtual void OnBatchApplied(size_t /*entries*/, Duration /*took*/) {}
   // Called on any thread when a proposal has its result. `took` is the time since the client proposed it.
   virtual void OnProposalCompleted(const absl::Status&, Duration /*took*/) {}
-  // Called on the disk executor or the loop when the node has stopped because of an error that it cannot recover from,
-  // for example a failed disk.
+  // Reports that a fatal error, such as a failed disk, has stopped the node. Called on the disk executor or the event
+  // loop.
   virtual void OnFatal(const absl::Status&) {}
 };
 

@@ -1,7 +1,7 @@
 // Tracks the client requests that a node has not answered yet, and makes sure that each gets exactly one result.
 //
-// Used on the node's loop. Once the core has appended a proposal to the log, the index and the term of its entry
-// identify it. The index alone is not enough, because another leader may have replaced the entry.
+// Use it only on the node's event loop. Proposals are matched to log entries by both index and term, because another
+// leader may put a different entry at the same index.
 #pragma once
 
 #include <map>
@@ -74,16 +74,16 @@ class PendingRequests {
 
   // Records that the read may be served once the entry at `index` is applied. Does nothing if the read has expired.
   void SetReadIndex(RequestId id, Index index);
-  // Removes and returns a read whose read index is at most `through`. Returns nullopt if there is no such read.
+  // Removes and returns one read whose read index is at most the given index. Returns nullopt if there is none.
   std::optional<ConfirmedRead> TakeReadUpTo(Index through);
 
-  // Returns the committed entries, each with the callbacks of the clients that wait for it. If `match_term` is true, a
-  // proposal fails with Aborted when another leader's entry has replaced it in the log. Passing false is unsafe, and
-  // only meant for experiments.
+  // Pairs each committed entry with the callbacks of the clients that wait for it. A proposal whose entry was
+  // overwritten by another leader fails with Aborted. Experiments can disable this safety check with `match_term` =
+  // false.
   std::vector<CommittedEntry> Commit(Entries committed, bool match_term);
 
-  // Fails the proposals up to index `through` with DeadlineExceeded. Call this when a snapshot has replaced these
-  // entries: it is then unknown whether their commands were applied.
+  // Call this when a snapshot has replaced the log up to the given index. The proposals in that range fail with
+  // DeadlineExceeded, because it is unknown whether they were applied.
   void Skip(Index through);
   // Fails every expired request with DeadlineExceeded.
   void Expire(Time now);
@@ -93,7 +93,7 @@ class PendingRequests {
  private:
   struct Proposal {
     Time deadline;
-    LogPosition at;  // position of the proposal in the log; index 0: not appended yet
+    LogPosition at;  // the proposal's position in the log; its index is 0 until the proposal is appended
     ProposalCompletion done;
   };
   struct Read {

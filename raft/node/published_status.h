@@ -18,8 +18,8 @@ class PublishedStatus {
  public:
   static constexpr Duration kErrorShownFor = std::chrono::seconds(10);
 
-  // Calls `fill` to overwrite the status in place, which avoids allocations. `catch_up_target` is the log index that
-  // the node must have applied before Get() reports it as ready.
+  // Calls `fill` to overwrite the status in place, which avoids allocations. The node is not reported as ready before
+  // it has applied its log up to `catch_up_target`.
   template <class Fill>
   void Update(Time now, std::optional<Index> catch_up_target, Fill fill) {
     MutexLock lock(mutex_);

@@ -59,8 +59,7 @@ void RaftNode::Impl::Stop(absl::AnyInvocable<void()> stopped) {
       stopped();
       return;
     }
-    // Close the log, and then wait for the apply executor, so that no write or apply is in progress when `stopped`
-    // runs.
+    // Call stopped() only after the log is closed and the state machine has finished its queued work.
     self->disk_->Close([self, stopped = std::move(stopped)]() mutable {
       self->environment_.apply.Post([stopped = std::move(stopped)]() mutable { stopped(); });
     });
@@ -88,8 +87,8 @@ void RaftNode::Impl::Abandon() {
   published_.SetLog(nullptr);
 }
 
-// Fails a request that arrives after the node has stopped. Proposals and reads are not listed here, because they fail
-// automatically with StoppingError when `item` is destroyed.
+// Fails a request that arrives after the node has stopped. Proposals and reads need no code here: destroying them fails
+// them with StoppingError.
 void RaftNode::Impl::Reject(Item item) {
   if (auto* from_peer = std::get_if<PeerRequest>(&item)) from_peer->reply(StoppingError());
   if (auto* tail = std::get_if<LogTailRequest>(&item)) tail->done({});
@@ -115,8 +114,7 @@ void RaftNode::Impl::PostDrain() {
 
 // Handles all queued requests and replies, and then carries out what the Raft core has decided.
 //
-// Timers also call this function instead of only checking deadlines. Otherwise a request could time out although its
-// result is already in the queue.
+// Timers call this too, so that a request does not time out while its result is waiting in the queue.
 void RaftNode::Impl::Drain() {
   std::vector<Item> items = inbox_.TakeAll();
   for (Item& item : items) {
@@ -180,8 +178,8 @@ void RaftNode::Impl::Handle(LogTailRequest& item) {
 
 // ---- Output of the core --------------------------------------------------------------------------------------------
 
-// Prepares `message` for sending, now or later: calls `use` with a function that sends it. That function may run on any
-// thread, so a message that waits for a disk write can be sent directly by the thread that did the write.
+// Creates a function that sends `message`, and passes it to the callback use(). The created function may run later and
+// on any thread, for example on the disk thread right after a write.
 template <class Use>
 void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   if (auto* call = std::get_if<Call>(&message)) {
@@ -226,7 +224,7 @@ void RaftNode::Impl::ProcessOutput() {
     if (observer_ != nullptr) observer_->OnEvent(now, event);
     // Forget what the peers have reported about themselves. It may be outdated by the time this node leads again.
     if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
-    // A snapshot transfer to a peer may have been aborted because our snapshot file is unreadable, so take a new one.
+    // A snapshot transfer may have been aborted because our snapshot file is unreadable, so take a new snapshot soon.
     const auto* transfer = std::get_if<SnapshotTransferEvent>(&event);
     if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kAborted) snapshot_schedule_.Expedite();
   }

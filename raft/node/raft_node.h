@@ -40,7 +40,7 @@ struct NodeLimits {
   size_t command_bytes = size_t{3} << 20;
   // How many proposals may wait for a result. Propose rejects further ones with ResourceExhausted.
   size_t pending_proposals = 16384;
-  size_t pending_bytes = size_t{64} << 20;  // total size of the commands that wait for a result
+  size_t pending_bytes = size_t{64} << 20;  // limit on the total size of pending proposals
   size_t pending_reads = 16384;
 };
 
@@ -63,14 +63,14 @@ struct NodeConfig {
   // Time limit for an RPC to a peer. Choose it longer than any network delay, because a late reply is still useful. A
   // high value does not delay the resending of lost messages.
   Duration call_timeout = std::chrono::seconds(5);
-  // After this time without writes, the node appends a record (a seal) which states that the log before it is durable.
-  // If that part is damaged at the next start, the node knows that the cause is corruption, not an interrupted write.
+  // After this time without writes, the node marks its whole log as durable by appending a "seal" record. This lets
+  // recovery distinguish corrupt entries from an interrupted write.
   Duration seal_after = std::chrono::milliseconds(100);
   // If true, a follower forwards proposals to the leader, and serves linearizable reads after asking the leader for its
   // commit index. If false, Propose and Read fail with FailedPrecondition unless this node leads.
   bool forward = false;
-  // A node repairs a corrupt log or snapshot with data from its peers. If every peer keeps answering that it lacks this
-  // data, the repair fails after this time. The wait gives a lagging peer a chance to receive the data.
+  // How long a node keeps trying to repair a corrupt log or snapshot while all peers answer that they lack the data. A
+  // lagging peer may still receive the data in this time.
   Duration repair_timeout = std::chrono::minutes(1);
   // How often the node looks for free space while its disk is full.
   Duration space_retry = std::chrono::milliseconds(500);
@@ -80,8 +80,8 @@ struct NodeConfig {
 struct Applied {
   LogPosition at;
   std::string result;  // the return value of StateMachine::Apply
-  // The leader that applied the command, if this node forwarded it. This node itself may not have applied it yet. Empty
-  // if the command was not forwarded.
+  // If this node forwarded the command, the id of the leader that applied it; otherwise empty. A forwarded command may
+  // not be applied on this node yet.
   NodeId by = {};
 };
 
@@ -90,7 +90,8 @@ struct SnapshotInfo {
   uint64_t bytes = 0;
 };
 
-// Whether a request wakes the node immediately or may wait until EndBatch(). Batched requests share one disk sync.
+// kImmediate wakes the node's event loop for each request. With kBatched, requests may stay queued until EndBatch(), so
+// that they can share one disk sync.
 enum class Batching { kImmediate, kBatched };
 
 // Whether a command makes the state larger or smaller. While the disk is full, the node accepts only commands that make
@@ -142,10 +143,11 @@ class RaftNode {
   void Read(Time deadline, absl::AnyInvocable<void(absl::Status)> done, Batching batching = Batching::kImmediate);
   // Wakes the node for the requests made with Batching::kBatched. Call it after the last request of each batch.
   void EndBatch();
-  // A function that computes the desired members from the current ones; see raft/node/membership_steps.h for examples.
-  // It runs on the node's event loop. If it returns an error, ChangeMembers() fails with that error.
+  // Computes the desired members from the current ones (examples: raft/node/membership_steps.h). Runs on the node's
+  // event loop. If the function returns an error, ChangeMembers() fails with that error.
   //
-  // It must not create a joint configuration (§6). `now` may already be one if an earlier change is still in progress.
+  // The function must not create a joint configuration (§6), but may receive one while an earlier change is in
+  // progress.
   using MembersChange = absl::AnyInvocable<absl::StatusOr<Members>(const Members& now)>;
   // Changes the cluster members. Only the leader can do this. A change may take several steps, such as adding a learner
   // and later making it a voter. `done` receives OK once the first step is committed and applied. The leader completes

@@ -171,8 +171,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void DeleteCompactedFiles(LogCompacted compacted);
   void Apply(Entries committed, Time now);
   void UpdateIdentity(const Entries& committed);
-  // Called after looking for the cluster id in a committed entry or a snapshot. If `learned` is true, the id is new to
-  // this node and is saved. If `learned` is an error, the node stops.
+  // Saves the cluster id if this node has just learned it (`learned` is true). Stops the node if `learned` is an error.
   void OnIdentityLearned(const absl::StatusOr<bool>& learned);
   void ProposeClusterId();
   void ProposeClusterFeatures();
@@ -221,7 +220,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   const NodeConfig config_;
   const Environment environment_;
   NodeObserver* const observer_;
-  NodeIdentity identity_;  // used only on the loop once the node runs
+  NodeIdentity identity_;  // after startup, used only on the node's event loop
   const std::shared_ptr<Applier> applier_;
   const std::shared_ptr<Snapshots> snapshots_;
 
@@ -235,12 +234,12 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   struct StartReport {
     Time started_at;
     bool log_repaired = false;
-    // Set if repairing a corrupt log from a local snapshot discarded log entries that were still intact.
+    // Set if the repair of a corrupt log also discarded intact entries.
     std::optional<LogTruncated> truncation;
   };
   StartReport start_report_;
 
-  // The following fields are used only on the loop.
+  // The following fields are used only on the node's event loop.
   std::shared_ptr<Repair> repair_;
   std::optional<RaftCore> core_;
   std::shared_ptr<DiskWriter> disk_;
@@ -251,9 +250,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   bool halted_ = false;
   LogSizes log_sizes_;
   SnapshotSchedule snapshot_schedule_{config_.snapshots};
-  // The term of the last entry passed to the state machine. Once it equals the current term, a new leader has seen
-  // everything that earlier leaders committed. The leader waits for this before it proposes configuration entries on
-  // its own, such as the next step of a membership change.
+  // The term of the last entry passed to the state machine. Once it equals the current term, a new leader has seen all
+  // entries that earlier leaders committed.
   Term delivered_term_;
   ProposalPacer cluster_id_pacer_;
   ProposalPacer features_pacer_;

@@ -78,8 +78,8 @@ void Repair::FetchChunk(LogPosition snapshot, uint64_t offset) {
                             .header = HeaderForPeer()});
 }
 
-// Sends a request to the current peer. If no reply arrives within reply_timeout_, the repair asks the next peer. The
-// request is not cancelled, so that a late reply can still show that reply_timeout_ is too short.
+// Sends a request to the current peer, and waits up to reply_timeout_ for the reply. The RPC stays open for longer, so
+// that we can measure how long a slow peer needs.
 void Repair::Send(Request request) {
   const CallId call = ++awaited_call_;
   const Time sent_at = environment_.loop.Now();
@@ -95,8 +95,8 @@ void Repair::Send(Request request) {
   environment_.transport.Call(peer(), std::move(request), kMaxReplyTime, done);
 }
 
-// Handles a peer's reply or a timeout. The timeout timer is never cancelled, so this function runs twice for each
-// request. The second run can only raise reply_timeout_.
+// Runs twice for each request: when the RPC ends, and when our own timer expires. Whichever comes first decides the
+// result. A late reply is used only to raise reply_timeout_.
 void Repair::OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& reply) {
   if (reply.ok()) reply_timeout_ = std::max(reply_timeout_, 2 * (environment_.loop.Now() - sent_at));
   if (call != awaited_call_) return;

@@ -42,7 +42,7 @@ struct DirectoryDamage {
   // The log, if it is intact. It stays open during the repair, so that the directory stays locked.
   std::unique_ptr<Wal> intact_log;
   Index snapshot_from;               // the node needs a snapshot that includes the entry at this index
-  std::map<NodeId, Member> members;  // members according to the log or a snapshot; empty: unknown
+  std::map<NodeId, Member> members;  // the cluster members found in the log or a snapshot, if any
   Index members_index;               // index of the entry or snapshot that contains `members`
   std::string cluster_id;            // as found in the log or a snapshot; empty if none was found
 };
@@ -112,8 +112,8 @@ class Repair : public std::enable_shared_from_this<Repair> {
   std::map<NodeId, std::string> peer_answers_;
   // Whether every peer asked so far, in this pass over the peer list, has answered that it lacks the data we need.
   bool all_lack_data_ = true;
-  // Used to give up after Config::timeout: the time since which every peer has kept answering that it lacks the data we
-  // need. Reset to kNever after a pass over the peer list with any other result.
+  // Since when all peers have kept answering that they lack the data we need; kNever if that is not the case. The
+  // repair fails once this has lasted for Config::timeout.
   Time all_lack_data_since_ = kNever;
   // The earliest time for the next RepairEvent which reports that the repair is still waiting for data.
   Time next_report_at_ = Time::min();

@@ -9,7 +9,7 @@
 namespace raftly {
 namespace {
 
-// Limits for the log entries in one reply to a repair request. An entry larger than kMaxFetchBytes is sent alone.
+// Limits for one reply to a peer that fetches entries to repair its log. A single entry may exceed kMaxFetchBytes.
 constexpr size_t kMaxFetchBytes = size_t{1} << 20;
 constexpr size_t kMaxFetchEntries = 4096;
 
@@ -20,9 +20,8 @@ bool ContainsAll(const Log& log, const Entries& entries) {
 
 }  // namespace
 
-// Returns the reason for refusing a peer's repair request, or nullopt to serve it. A request is served in two cases:
-// - It carries our cluster id.
-// - It carries no cluster id, but its sender is a member of our cluster.
+// Returns why a peer may not fetch data to repair its log or snapshots, or nullopt if it may. The peer must send our
+// cluster id. A member of our cluster may also send an empty id.
 std::optional<std::string> RaftNode::Impl::CheckRepairRequest(const NodeId& from, const MessageHeader& header) const {
   if (header.cluster_id == identity_.cluster_id()) return std::nullopt;
   if (header.cluster_id.empty() && core_->configuration().OtherMembers(config_.core.self).contains(from))
@@ -32,8 +31,8 @@ std::optional<std::string> RaftNode::Impl::CheckRepairRequest(const NodeId& from
                       " rejects a repair request from ", from, " of cluster ", or_none(header.cluster_id));
 }
 
-// Answers a peer's request for the entries that it has lost. If they are not in memory, this function reads them from
-// disk and then calls itself with the entries in `read`.
+// Sends a peer the log entries that it has lost. Entries that are not in memory are first loaded from disk, and then
+// passed to a second call of this function as the last argument.
 void RaftNode::Impl::ServeEntries(const FetchEntriesRequest& request, ReplyFn reply, const Entries* read) {
   if (const auto error = CheckRepairRequest(request.from, request.header)) {
     return reply(PeerRejectedError(*error));

@@ -35,8 +35,8 @@ inline bool IsSnapshotUrgent(const SnapshotPolicy& policy, uint64_t bytes_since_
   return policy.log_bytes > 0 && bytes_since_snapshot >= 4 * policy.log_bytes;
 }
 
-// A leader delays log compaction for a follower that is catching up. Returns the most bytes that it keeps for this
-// purpose. If the follower lags further behind, sending it a snapshot is faster.
+// Returns how many bytes of log a leader keeps at most, so that a lagging follower can catch up. For a follower that is
+// further behind, sending a snapshot is faster.
 inline uint64_t MaxRetainedLogBytes(const SnapshotPolicy& policy, uint64_t snapshot_size) {
   return policy.keep_bytes + std::max(2 * snapshot_size, 4 * policy.log_bytes);
 }

@@ -21,7 +21,7 @@ class SnapshotSchedule {
   bool has_requests() const { return !requests_.empty(); }
   std::vector<Callback> TakeRequests() { return std::exchange(requests_, {}); }
 
-  // Makes the next automatic snapshot due even if the log is short.
+  // Requests an automatic snapshot without waiting for the log to reach its size threshold.
   void Expedite() { expedited_ = true; }
   void OnStarted() { expedited_ = false; }
   void OnFailed(Time now) { retry_at_ = now + policy_.retry; }

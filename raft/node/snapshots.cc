@@ -11,9 +11,9 @@ namespace raftly {
 // snapshots executor writes the previous one to disk.
 struct Snapshots::SnapshotJob {
   SnapshotHeader header;
-  // Reads the state machine's state, on the apply executor. Null once the whole state has been read.
+  // Serializes the state machine. Used only on the executor that applies entries. Null once everything is serialized.
   std::unique_ptr<StateExporter> reader;
-  // The following fields are used on the snapshots executor.
+  // The following fields are used on the executor that writes snapshot files.
   std::unique_ptr<SnapshotStore::Writer> writer;
   bool ended = false;
   // The applied index as of the last write to the snapshot file. Used to detect whether clients are writing.
@@ -90,7 +90,7 @@ void Snapshots::Take(std::string configuration, absl::AnyInvocable<void(absl::St
 void Snapshots::Begin(const std::shared_ptr<SnapshotJob>& job) {
   job->header.last_included = applier_->position();
   if (eager_snapshot_.index <= applier_->position().index)
-    eager_loader_.reset();  // drop a partly loaded snapshot from a peer: our state is at least as new
+    eager_loader_.reset();  // stop loading a peer's snapshot that is no newer than our own state
   job->header.machine = format_.name;
   job->header.machine_version = format_.version;
   job->applied = applier_->applied();
@@ -134,7 +134,7 @@ void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::s
   if (status.ok()) status = job->writer->Append(bytes);
   if (status.ok() && last) status = job->writer->Commit();
   if (status.ok() && !last) {
-    // If the applied index has advanced, clients are writing. Then pause the snapshot, so as not to slow them down.
+    // Newly applied entries mean that clients are writing. Throttle the snapshot then, so as not to slow them down.
     const bool busy = std::exchange(job->applied, applier_->applied()) != applier_->applied();
     const Duration took = read_time + (environment_.loop.Now() - begin);
     return NextSlice(job,
@@ -174,8 +174,8 @@ void Snapshots::Prune(std::set<Index> needed, absl::AnyInvocable<void(Index)> do
         // Ignore errors: files that cannot be deleted now are deleted after the next snapshot.
         self->store_.Prune(needed).IgnoreError();
         const std::vector<Index>& kept = self->store_.indexes();
-        // Allow log compaction (`done`) only if there is an older snapshot to fall back on. With a single snapshot, the
-        // log is needed to rebuild the state in case that snapshot becomes corrupt.
+        // Calling `done` allows log compaction. Do not allow it while there is only one snapshot: if that snapshot
+        // became corrupt, we would need the log to rebuild the state.
         if (kept.size() >= SnapshotStore::kRetainedSnapshots) done(kept.front());
       });
 }
@@ -195,7 +195,7 @@ void Snapshots::Store(InstallSnapshotRequest chunk, std::string cluster_id, Eage
   });
 }
 
-// Stores a chunk that another node has sent. A chunk of a different snapshot discards the partly received one.
+// Stores a snapshot chunk from another node. If a different snapshot was being received, discards that snapshot.
 absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest& chunk, const std::string& cluster_id,
                                                    EagerLoad eager_load, std::string& configuration) {
   ChunkStored stored{.last_included = chunk.last_included, .size = chunk.size};
@@ -246,9 +246,8 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
   return stored;
 }
 
-// Loads the first `end` bytes of an incoming snapshot into the state machine, while the rest is still arriving. Reads
-// them from the partly written snapshot file, so that received chunks need not stay in memory. Ignores errors, because
-// Load() reports them when the snapshot is complete. Runs on the apply executor.
+// Starts or continues loading a snapshot that is still being received, up to the file offset `end`. Errors are left for
+// Load() to report. Runs on the executor that applies entries.
 void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
   if (stopping_ || at.index <= applier_->position().index)
     return eager_loader_.reset();  // stop loading: the state machine does not need this snapshot any more

@@ -54,12 +54,11 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // Returns the header of the newest snapshot, even if the rest of it is corrupt. Call this only before the node runs.
   std::optional<SnapshotHeader> NewestHeader() const { return store_.NewestHeader(); }
 
-  // Takes a snapshot of the current state. `done` runs on the loop once the snapshot is durable, or after an error.
-  // Only one snapshot may be in progress.
+  // Takes a snapshot of the state machine. `done` runs on the node's event loop once the snapshot is durable, or after
+  // an error. Only one snapshot may be in progress.
   void Take(std::string configuration, absl::AnyInvocable<void(absl::StatusOr<Info>)> done);
   bool taking() const { return taking_; }
-  // A busy node pauses between the parts of a snapshot that it writes. This call turns the pauses off for the current
-  // snapshot. May be called from any thread.
+  // Writes the rest of the current snapshot at full speed, even if the node is busy. May be called from any thread.
   void StopThrottling() { unthrottled_ = true; }
   // Cancels the snapshot that is being taken, and the one that is being loaded. May be called from any thread.
   void Stop();
@@ -107,8 +106,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   const StateMachine::Format format_ = machine_.format();
   const std::shared_ptr<Applier> applier_;
   const SnapshotPolicy policy_;
-  // Normally true: a snapshot captures the state and the applied index in one step. False demonstrates a bug on
-  // purpose: the index is read later than the state, so the snapshot may claim to contain entries that it lacks.
+  // Normally true: a snapshot captures the state and the applied index together. Experiments set it to false to provoke
+  // a bug, in which a snapshot claims to contain entries that it lacks.
   const bool atomic_snapshot_index_;
   NodeObserver* const observer_;
 
@@ -116,8 +115,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   std::atomic<bool> unthrottled_ = false;
   bool taking_ = false;
 
-  // After startup, these fields are used only on environment_.snapshots. The exception is loading a snapshot, which
-  // reads from store_ on environment_.apply.
+  // After startup, only the executor environment_.snapshots uses these three fields. One exception: the executor
+  // environment_.apply reads store_ to load a snapshot.
   SnapshotStore store_;
   std::unique_ptr<SnapshotStore::Receiver> receiver_;
   LogPosition receiving_;

@@ -9,7 +9,7 @@
 namespace raftly {
 namespace {
 
-// If the disk is too full for the repaired log, the node tries again after this time.
+// How long to wait before retrying the repair of a corrupt log when the disk is full.
 constexpr Duration kFullDiskRetry = std::chrono::seconds(1);
 
 }  // namespace
@@ -110,8 +110,8 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::AssessDamage(c
   return ReadDirectory();
 }
 
-// Finds peers that a repair can fetch lost data from, by reading the member list in the newest snapshot. Only the
-// snapshot's header needs to be intact. The list may be outdated; this is safe because all fetched data is checked.
+// Adds the members listed in the newest snapshot's header to `damage`, so that lost data can be fetched from them. An
+// outdated list is safe, because all fetched data is checked.
 void RaftNode::Impl::CollectClusterInfoFromSnapshots(DirectoryDamage& damage) const {
   const std::optional<SnapshotHeader> header = snapshots_->NewestHeader();
   if (!header) return;
@@ -125,8 +125,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
   RecoveredState recovered{.hard_state = opened.hard_state, .base = opened.base, .entries = std::move(opened.entries)};
   if (found.snapshot) {
     const Snapshots::Info& snapshot = *found.snapshot;
-    // The node may have crashed after it had stored a snapshot from the leader, but before it had updated the log.
-    // Update the log now.
+    // Reset the log if it does not match the snapshot. This happens after a crash during a snapshot's installation.
     if (recovered.StartFromSnapshot(snapshot.last_included, snapshot.size)) {
       if (absl::Status status = opened.log->ResetTo(snapshot.last_included); !status.ok()) return status;
     }

@@ -19,7 +19,7 @@ absl::Status CheckLoadable(const SnapshotHeader& header, const StateMachine::For
 }
 
 absl::Status StateLoader::Feed(std::string_view bytes) {
-  // Callers use size() as the offset of their next read, so advance it even after an error.
+  // Count the bytes even after an error, because callers use size() as the file offset of their next read.
   size_ += bytes.size();
   if (!status_.ok()) return status_;
   status_ = decoder_.Feed(bytes, [this](std::string_view block) {

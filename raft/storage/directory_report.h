@@ -32,8 +32,7 @@ struct DirectoryReport {
   uint64_t log_bytes = 0;   // total size of the log's records
   // DataLoss if the log is corrupt. Then the other fields about the log are empty.
   absl::Status log_status;
-  // For a corrupt log, describes which entries must be fetched from peers. Holds an error if peers cannot repair the
-  // log.
+  // If the log is corrupt: a text that says which entries to fetch from peers, or an error if peers cannot help.
   absl::StatusOr<std::string> repair = std::string();
   HardState hard_state;
   LogPosition base;  // position before the first entry in `entries`

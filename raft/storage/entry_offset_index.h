@@ -19,11 +19,10 @@ class EntryOffsetIndex {
 
     bool operator==(const Location&) const = default;
   };
-  // The part of the log files that holds the entries with indexes in [begin.index, end->index). Without `end`, it
-  // extends to the end of the log.
+  // The part of the log files that holds the entries in [begin.index, end->index). If `end` is unset, the range extends
+  // to the end of the log.
   //
-  // Readers must ignore any entry in this part whose index is end->index or higher. Such an entry was truncated from
-  // the log, but its bytes are still in the file.
+  // The same bytes may also hold truncated entries with higher indexes. Readers must skip those.
   struct LocationRange {
     Location begin;
     std::optional<Location> end;

@@ -24,9 +24,9 @@ class EntryReader {
   bool full() const { return full_; }
   Entries TakeEntries() { return std::move(entries_); }
 
-  // Collects the next entries from `bytes`, up to but not including index `end`. `bytes` contains complete records,
-  // which were read from the file `path` at `offset`. The entries point into `bytes` and keep it in memory. Returns
-  // DataLoss if a record is corrupt.
+  // Decodes the log records in `bytes` and collects their entries, stopping before index `end`. The entries share
+  // ownership of `bytes`, which must hold whole records. `path` and `offset` say where they were read. Returns DataLoss
+  // if a record is corrupt.
   absl::Status ReadEntries(const std::shared_ptr<const std::string>& bytes, Index end, const std::string& path,
                            uint64_t offset);
 

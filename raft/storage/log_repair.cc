@@ -95,9 +95,9 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
   wal::WalContents& contents = found_.contents;
   if (complete_) return;
   const bool covers_anchor = snapshot.index >= anchor().index;
-  if (!covers_anchor && snapshot.index < first_) return;  // the snapshot covers no missing entry
-  // If the snapshot reaches beyond the corrupt part of the log, follow InstallSnapshot (Raft paper, Figure 13). If the
-  // log has the snapshot's last entry, keep the entries after it. Otherwise discard the whole log.
+  if (!covers_anchor && snapshot.index < first_) return;  // the snapshot ends before the gap in our log
+  // The anchor is the first intact entry after the gap in our log. A snapshot that covers it completes the repair. As
+  // in InstallSnapshot (Figure 13), keep the later entries only if our log contains the snapshot's last entry.
   if (covers_anchor) {
     Entries& entries_after = contents.entries;
     const uint64_t covered = snapshot.index - anchor().index + 1;
@@ -110,8 +110,8 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
                         follows ? entries_after.begin() + static_cast<std::ptrdiff_t>(covered) : entries_after.end());
     complete_ = contents.follows_base = true;
   }
-  // The snapshot replaces our entries before the corrupt part of the log. They can no longer be compared with a peer's
-  // log, so match_index_ must not claim that they match.
+  // Our entries before the gap in the log are discarded below without being compared with a peer's. So do not count
+  // them as matching.
   match_index_ = std::min(match_index_, base().index);
   contents.entries_before.clear();
   contents.base = snapshot;
@@ -132,8 +132,8 @@ absl::Status LogRepair::AddEntries(AnchorStatus anchor_status, LogPosition previ
   const uint64_t kept = previous.index - base().index;
   const Term ours = kept == 0 ? base().term : entries_before[kept - 1].term;
   if (previous.term != ours) {
-    // Our last entry before the gap differs from the peer's, so it is stale: the record that replaced it was in the
-    // corrupt part of our log. Fetch again from an earlier index, or fail if our log has no earlier entry.
+    // Our log and the peer's already differ before the fetched entries, so ours is stale there. Fetch again from an
+    // earlier index, if there is one.
     if (kept == 0) return absl::InvalidArgumentError("its log differs from ours at the beginning of our log");
     const Index back{std::min(step_.value, kept)};
     first_ = Index{first_.value - back.value};
@@ -161,8 +161,8 @@ absl::Status LogRepair::AddEntries(AnchorStatus anchor_status, LogPosition previ
 
 absl::Status LogRepair::Finish() {
   RAFTLY_CHECK(complete_, "an incomplete log must not be written");
-  // Write the repaired log as one new segment. Its header says that it replaces the whole log, so the next start
-  // deletes all older segments.
+  // Write the repaired log as one new segment file. A flag in its header makes the node delete all older segments when
+  // it next opens the log.
   const std::string path = wal::SegmentPath(directory_, base().index + 1);
   const wal::SegmentHeader segment{
       .sequence = found_.segments.back().sequence + 1, .previous = base(), .discarded_log = true};

@@ -9,8 +9,7 @@
 //
 // A snapshot that contains the corrupt part replaces all entries up to its last one (Figure 13, rules 6 and 7).
 //
-// The log must also contain the node's term and vote in a record after the corrupt part. Otherwise the last vote may be
-// lost.
+// Peers cannot restore this node's term and vote, so a repair needs an intact record of them after the corrupt part.
 //
 // All cases (tests/storage/log_repair_test.cc and tests/node/repair_test.cc test each of them):
 //
@@ -77,26 +76,25 @@ class LogRepair {
   const Entries& entries_before() const { return found_.contents.entries_before; }
   const Entries& entries_after() const { return found_.contents.entries; }
 
-  // Makes the repaired log start after `snapshot`, so that the missing entries which it covers need not be fetched.
-  // Does nothing if it covers none of them. Requires: the snapshot is durable on this node.
+  // Makes the repaired log start after `snapshot`, so that fewer entries must be fetched. Does nothing if the snapshot
+  // covers no missing entry. Requires: the snapshot is durable on this node.
   void StartFromSnapshot(LogPosition snapshot);
   // Fills the gap in our log with entries from a peer. They must start at first(), the first missing index. `previous`
   // is the peer's entry just before them. Returns InvalidArgument if they are not the requested entries.
   //
-  // `anchor` tells whether the peer has our first intact entry after the gap:
-  // - kHeld: it has. `entries` must end before that entry's index.
-  // - kReplaced: it has committed a different entry at that index. `entries` may include that index.
+  // The anchor is our first intact entry after the gap. Its status is one of:
+  // - kHeld: the peer has the same entry. `entries` must end before the anchor's index.
+  // - kReplaced: the peer has committed a different entry there. `entries` may include the anchor's index.
   //
   // Keep fetching from first() until complete() is true. first() decreases if `previous` conflicts with our log.
   absl::Status AddEntries(AnchorStatus anchor, LogPosition previous, const Entries& entries);
   uint64_t entries_fetched() const { return entries_fetched_; }
-  // A repair discards intact entries if a peer's log or a snapshot supersedes them. Returns the index from which it did
-  // so, or 0 if it did not.
+  // The index from which a peer's entries or a snapshot replaced our conflicting entries; 0 if that did not happen.
   Index replaced_from() const { return replaced_from_; }
-  // How many intact entries after the corrupt part of the log the repair has discarded in favor of committed data.
+  // How many intact entries after the corrupt part were discarded because they conflicted with committed data.
   uint64_t replaced() const { return replaced_; }
 
-  // Replaces the corrupt log by the repaired one atomically, and then unlocks the directory. If the disk is full,
+  // Atomically replaces the corrupt log by the repaired one, and unlocks the log's directory. If the disk is full,
   // returns ResourceExhausted, and the caller may try again. Requires: complete().
   absl::Status Finish();
 

@@ -13,8 +13,8 @@ namespace {
 // The write buffer is freed after use if it is larger than this.
 constexpr size_t kMaxRetainedBufferBytes = size_t{4} << 20;
 
-// Writes the hard state as two records: first whether this node is allowed to vote, then its term and vote. Keep this
-// order. If recovery finds the second record after a corrupt part of the log, it assumes that the first has survived.
+// Writes a may_vote record, then a record with the term and vote. The order matters: recovery trusts may_vote if it
+// finds a term-and-vote record after the corrupt part of a log.
 void AppendHardState(std::string& out, const HardState& hard_state) {
   AppendMayVote(out, hard_state.may_vote);
   AppendState(out, hard_state);
@@ -54,8 +54,8 @@ absl::Status SegmentWriter::Reserve(uint64_t bytes) {
 }
 
 absl::Status SegmentWriter::Begin(const SegmentHeader& segment, const HardState& hard_state) {
-  // A log file's first record is normally synced before any other is written. Here one sync for all records is enough,
-  // because the file has a temporary name until they are durable.
+  // The first record needs no sync of its own here, because the file has a temporary name until all these records are
+  // durable.
   AppendMarker(buffer_, {.offset = 0, .synced_to = 0});
   AppendSegmentHeader(buffer_, segment);
   AppendHardState(buffer_, hard_state);
@@ -104,8 +104,8 @@ absl::Status SegmentWriter::Sync() {
   if (buffer_.empty()) return absl::OkStatus();
   if (absl::Status status = WriteBuffer(); !status.ok()) return status;
   sealed_ = false;
-  // Syncing can be disabled to demonstrate data loss. The records then never count as durable. So if a crash loses
-  // them, the node restarts without them instead of reporting a corrupt log.
+  // Syncing can be disabled to demonstrate data loss. Unsynced records are never marked as durable, so recovery does
+  // not report their loss as corruption.
   return options_.sync ? SyncFile() : absl::OkStatus();
 }
 
@@ -113,7 +113,7 @@ absl::Status SegmentWriter::Seal(const HardState* repeat) {
   if (absl::Status status = Sync(); !status.ok()) return status;
   if (sealed_ || !options_.sync) return absl::OkStatus();
   absl::Status status = WriteMarker(repeat);
-  // If the disk is full, retry without writing `repeat`, which is only a backup copy of the term and vote.
+  // If the disk is full, retry without the optional backup copy of the term and vote (`repeat`).
   return repeat != nullptr && absl::IsResourceExhausted(status) ? WriteMarker() : status;
 }
 

@@ -22,8 +22,7 @@ namespace raftly::wal {
 // for end() and reserved().
 class SegmentWriter {
  public:
-  // Continues writing to `file`, which is `size` bytes long. `found` tells where its existing records end. Requires:
-  // those records are durable.
+  // Continues writing to a file of `size` bytes at offset `found.end`. The records before that offset must be durable.
   SegmentWriter(std::unique_ptr<File> file, const WalOptions& options, const SegmentEnd& found, uint64_t size)
       : options_(options),
         file_(std::move(file)),
@@ -32,8 +31,8 @@ class SegmentWriter {
         end_(found.end),
         reserved_(size) {}
 
-  // If the file is empty, writes its opening record and syncs it at once. Without that sync, a crash could lose this
-  // record but keep later ones, and recovery would report the file as corrupt.
+  // If the file is empty, writes and syncs its first record, a marker. Without the sync, a crash could lose the marker
+  // but keep later records, and the file would look corrupt.
   absl::Status WriteFirstMarker() { return end_ > 0 ? absl::OkStatus() : WriteMarker(); }
 
   absl::Status Reserve(uint64_t bytes);
@@ -45,8 +44,8 @@ class SegmentWriter {
   absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries,
                       EntryOffsetIndex& entry_offsets);
   absl::Status Sync();
-  // Appends a record which tells recovery that all earlier records were durable. Pass the current term and vote as
-  // `repeat` to also write a spare copy of them, in case the earlier copy gets corrupted.
+  // Appends a marker, from which crash recovery can tell that all earlier records were synced. If `repeat` is not null,
+  // also writes that term and vote again, as a backup against corruption.
   absl::Status Seal(const HardState* repeat = nullptr);
   // Frees the preallocated space. Requires: all appended records were written by Sync or Seal.
   absl::Status ReleasePreallocation();
@@ -68,7 +67,8 @@ class SegmentWriter {
   const std::unique_ptr<File> file_;
   absl::Status status_;  // the first error; all later calls return it
   std::string buffer_;   // records that are not written to the file yet
-  bool sealed_;          // true if the file has no new records for Seal() to mark as durable
+  // True if the file has no new records for Seal() to mark as durable. Also true for an empty file.
+  bool sealed_;
   DiskSpace space_ = DiskSpace::kAvailable;
   uint64_t durable_;  // everything before this offset is durable
   // The following two fields may be read from any thread.

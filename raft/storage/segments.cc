@@ -31,10 +31,10 @@ bool IsTemporary(std::string_view name) {
 
 struct SegmentFile {
   std::string path;
-  SegmentHeader header;  // the default values if the file is raft.wal, which has no header
+  SegmentHeader header;  // left at its defaults for the log's initial file (raft.wal), which has no header
 };
 
-// Total size of the two records that start a segment file: a marker and the segment header.
+// Size of the two records at the start of a segment file.
 constexpr uint64_t kHeaderBytes = kMarkerRecordBytes + kSegmentRecordBytes;
 
 absl::Status CorruptionError(const std::string& path, std::string_view what) {
@@ -72,8 +72,8 @@ absl::StatusOr<std::vector<SegmentFile>> ListSegments(FileSystem& files, const s
   return segments;
 }
 
-// When a snapshot replaces the whole log, a new log file is started with `discarded_log` set. A crash can leave the
-// older files on disk. This function moves them from `files` to `found.obsolete_files`.
+// Moves the files before the newest one with `discarded_log` set from `files` to `found.obsolete_files`. Such files
+// remain after a log repair, or if the node crashed while it was replacing its whole log with a snapshot.
 void SkipDiscardedSegments(std::vector<SegmentFile>& files, RecoveredLog& found) {
   const auto last_reset =
       std::find_if(files.rbegin(), files.rend(), [](const SegmentFile& file) { return file.header.discarded_log; });

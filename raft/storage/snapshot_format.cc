@@ -87,8 +87,7 @@ void SnapshotEncoder::End(std::string& out) const {
 
 absl::Status SnapshotDecoder::Feed(std::string_view bytes, OnBlock on_block) {
   if (!status_.ok()) return status_;
-  // If the previous call ended in the middle of a header, block or trailer, complete that one in the buffer first. The
-  // rest of `bytes` is decoded without copying.
+  // `partial_` holds any incomplete header, block or trailer from the previous call. Complete it first.
   while (!partial_.empty() && !bytes.empty() && status_.ok()) {
     const size_t more = std::min(needed_ - partial_.size(), bytes.size());
     partial_.append(bytes.substr(0, more));

@@ -75,7 +75,7 @@ class SnapshotDecoder {
   bool has_header() const { return has_header_; }
   // Requires: has_header().
   const SnapshotHeader& header() const { return header_; }
-  // Returns DataLoss if the snapshot does not end at `index`. Requires: has_header().
+  // Returns DataLoss unless `index` is the snapshot's last included log index. Requires: has_header().
   absl::Status CheckIndex(Index index) const;
   uint64_t offset() const { return offset_; }  // everything before this offset is verified
 

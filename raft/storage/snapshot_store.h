@@ -57,8 +57,8 @@ class SnapshotStore {
   // Reads a snapshot, and calls `on_block` for each block. If this returns an error, the snapshot is missing or
   // corrupt, and the caller must discard the blocks that it got. `size` receives the size of the file.
   absl::StatusOr<SnapshotHeader> Read(Index index, SnapshotDecoder::OnBlock on_block, uint64_t* size = nullptr) const;
-  // Returns the newest intact snapshot header, even if the rest of its file is corrupt, or nullopt if there is none. A
-  // node that repairs its data uses the header to find its peers.
+  // Returns the newest intact snapshot header, or nullopt. The rest of that snapshot may be corrupt. The header lists
+  // the cluster's members, which a node needs in order to repair its data.
   std::optional<SnapshotHeader> NewestHeader() const;
   // Passes the raw bytes of a snapshot file to `on_bytes` in chunks, from `offset` to the end.
   absl::Status ReadAllBytes(Index index, uint64_t offset,
@@ -135,7 +135,7 @@ class SnapshotStore::Receiver {
   SnapshotDecoder decoder_;
   absl::Status status_;
   uint64_t offset_ = 0;
-  // To shorten the final sync, the kernel was already asked to write the file to disk up to this offset.
+  // Background writeback has been started up to this file offset, so that the sync in Commit() has less to do.
   uint64_t sync_started_to_ = 0;
   bool committed_ = false;
 };

@@ -16,8 +16,8 @@
 namespace raftly {
 namespace {
 
-// Besides its data, a write adds at most three markers: small records that tell recovery how much of the file was
-// durable. One starts a new file, one precedes the data, and one follows it.
+// A marker is a small record that tells recovery how much of a log file was durable. Writing a batch of entries adds at
+// most three: at the start of a new file, before the entries, and after them.
 constexpr uint64_t kMarkersPerBatch = 3;
 
 // A log file to which nothing more is appended, because the log continues in the next file.
@@ -126,8 +126,8 @@ absl::Status SegmentedWal::Append(const std::optional<HardState>& hard_state, ab
 }
 
 absl::Status SegmentedWal::Close() {
-  // Seal() notes in the log that all records are durable. If the disk is too full for that, close anyway. The next
-  // startup then recovers the log as it would after a crash.
+  // Mark the whole log as durable. If the disk is too full for that, close anyway: the next startup recovers as after a
+  // crash.
   if (absl::Status status = Seal(); !status.ok() && !absl::IsResourceExhausted(status)) return status;
   if (!file_->status().ok()) return file_->status();
   if (file_->space() == DiskSpace::kAvailable) {
@@ -167,7 +167,7 @@ absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
   if (segment.discarded_log) {
     for (const ClosedSegment& closed : closed_segments_) discarded_log.push_back(closed.path);
     discarded_log.push_back(path_);
-    // An old file may have had the same path as the new one. Take that path off the list of files to delete.
+    // Do not delete the new log file, which may have the same path as a discarded one.
     std::erase(discarded_log, path);
     closed_segments_.clear();
     entry_offsets_.Clear();
@@ -192,8 +192,8 @@ absl::StatusOr<std::unique_ptr<wal::SegmentWriter>> SegmentedWal::Begin(const st
   auto writer = std::make_unique<wal::SegmentWriter>(*std::move(file), options_, wal::SegmentEnd{}, 0);
   if (absl::Status status = writer->Reserve(wal::kSegmentRecordBytes + MaxEncodedSize(hard_state_, {})); !status.ok())
     return status;
-  // On a nearly full disk, the new file may get less spare space than the current one still has. Keep using the current
-  // file in that case. A greater DiskSpace value means less space.
+  // Do not switch to a new log file that has less room than the current one. DiskSpace values grow as space runs out,
+  // so `>` means "fuller".
   if (writer->space() > file_->space())
     return absl::ResourceExhaustedError(absl::StrCat(path, ": not enough disk space for a new segment"));
   if (absl::Status status = writer->Begin(segment, hard_state_); !status.ok()) return status;
@@ -306,8 +306,8 @@ absl::StatusOr<Wal::OpenResult> Wal::Open(FileSystem& files, const std::string& 
   const uint64_t size = last.recovery.torn_tail ? last.recovery.end : last.size;
   auto segment = std::make_unique<wal::SegmentWriter>(*std::move(file), options, last.recovery, size);
   auto log = std::make_unique<SegmentedWal>(files, directory, options, *std::move(lock), std::move(segment), *found);
-  // If the log file is empty, write its opening record. A full disk must not keep the node from starting, so ignore
-  // that error. The first append tries again.
+  // A log file must begin with a marker record, so write one if the file is empty. If the disk is full, open the log
+  // anyway: the first append will write the marker.
   if (absl::Status status = log->WriteFirstMarker(); !status.ok() && !absl::IsResourceExhausted(status)) return status;
   return OpenResult{.log = std::move(log),
                     .hard_state = std::move(found->contents.hard_state),

@@ -25,10 +25,9 @@ namespace raftly {
 struct WalOptions {
   // How much space is preallocated at a time for the log file. Preallocation makes syncs about a third faster.
   uint64_t reserve_bytes = uint64_t{4} << 20;
-  // How much preallocated space the log tries to keep after its last record. When the disk fills up, requests in
-  // progress can still be written there.
+  // The log tries to keep this much preallocated space free, so that requests in progress can finish on a full disk.
   uint64_t low_water_bytes = uint64_t{4} << 20;
-  // Extra preallocated space for client requests that delete data, so that these still work when the disk is full.
+  // Extra preallocated log space that lets clients delete data even when the disk is full.
   uint64_t delete_reserve_bytes = 0;
   // When a log file has reached this size, the log continues in a new one. The old one can be deleted once a snapshot
   // contains its entries.
@@ -51,7 +50,7 @@ struct TornTail {
 };
 
 struct WalStats {
-  uint64_t end = 0;       // total size of the records
+  uint64_t end = 0;       // total size of the log's records, in bytes
   uint64_t reserved = 0;  // total size of the files, including preallocated space
   uint64_t segments = 1;
 };
@@ -82,15 +81,15 @@ class Wal {
   virtual absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries) = 0;
   // Makes all appended records durable.
   virtual absl::Status Sync() = 0;
-  // Appends a marker record, which tells recovery that all earlier records were durable. Without it, corruption of the
-  // last write would look like an interrupted write. Call this when the log is idle. If the disk is full, returns
-  // ResourceExhausted, but the log stays usable.
+  // Appends a record that marks all earlier records as durable. If they are corrupted later, recovery then reports an
+  // error instead of discarding them as an interrupted write. Call this when the log is idle. On a full disk, returns
+  // ResourceExhausted, and the log stays usable.
   virtual absl::Status Seal() = 0;
   // Discards the whole log durably, when a snapshot replaces it (Raft paper, Figure 13, rule 7). The next entry follows
   // `base`. Requires: there is a durable snapshot that ends at `base`.
   virtual absl::Status ResetTo(LogPosition base) = 0;
-  // Deletes the log files that contain only entries up to `through`. Requires: there is a durable snapshot that
-  // contains these entries.
+  // Deletes the log files that have no entries after the given index. Requires a durable snapshot that covers the
+  // index.
   virtual absl::Status CompactTo(Index through) = 0;
   // Reads entries from index `from` on, up to `max_entries` and `max_bytes`. The first entry is returned regardless of
   // its size. Returns NotFound if the log files do not contain `from`, or DataLoss if they are corrupt there.

@@ -100,7 +100,7 @@ struct Frame {
 std::optional<Frame> ReadFrame(std::string_view bytes, uint64_t offset);
 bool ChecksumMatches(const Frame& frame);
 
-// Parses the data of a record. Returns nullopt if the data is invalid. The result points into `data`.
+// Parses the data of a record, or returns nullopt if it is invalid. `data` must outlive the result.
 std::optional<Record> Parse(std::string_view data);
 
 }  // namespace raftly::wal

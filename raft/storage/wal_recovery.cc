@@ -130,8 +130,8 @@ class Reader {
   }
   const char* Apply(const EntryView& entry) {
     Entries& entries = contents_.entries;
-    // If recovery has skipped corrupt records, an unknown number of entries is missing. So accept any index for the
-    // first entry after those records, and for an entry that overwrites the log from an even lower index.
+    // A gap in the indexes is normally an error. But after skipping corrupt records, we cannot know at which index the
+    // readable entries begin.
     const bool any_index_allowed = !contents_.follows_base && (entries.empty() || entry.index < entries.front().index);
     if (!entry.index || entry.index > kMaxIndex || (!any_index_allowed && entry.index > contents_.last().index + 1)) {
       return "leaves a gap in the log's indexes";
@@ -139,8 +139,8 @@ class Reader {
     if (!entry.term) return "contains an entry without a term";
     if (entry.term > kMaxTerm) return kImpossibleTerm;
     if (entry.index <= contents_.base.index) {
-      // This entry overwrites an index that is already compacted into a snapshot. An overwrite truncates the log, so
-      // drop all entries read so far. The log now starts after this entry.
+      // An entry replaces all entries from its index on. This index lies in the compacted part of the log, so every
+      // entry read so far is replaced.
       entries.clear();
       contents_.entries_before.clear();
       contents_.follows_base = true;
@@ -211,8 +211,8 @@ class Reader {
     return std::nullopt;
   }
 
-  // Skips the corrupt bytes at `offset_` and adds them to `corrupt_ranges`. Returns false if no durable data is
-  // corrupt, or if there is no later point at which parsing can resume.
+  // Skips the corrupt bytes at `offset_` and adds them to `corrupt_ranges`. Returns false if the bytes are only unused
+  // space or an interrupted write. Also returns false if parsing cannot resume after them.
   bool SkipCorruptRange() {
     const size_t last = bytes_.find_last_not_of('\0');
     const bool has_data = last != std::string_view::npos && last >= offset_;

@@ -21,8 +21,7 @@ struct CorruptRange {
   std::string path;
   uint64_t offset = 0;
   uint64_t end = 0;
-  // Ordinal of the range's first record within the file, counting from 1. Records in earlier corrupt ranges are not
-  // counted.
+  // Which record of the file is corrupt, counting from 1. Records in earlier corrupt ranges are not counted.
   uint64_t record = 0;
 
   bool operator==(const CorruptRange&) const = default;
@@ -50,21 +49,20 @@ struct WalContents {
   bool has_hard_state = true;
 
   LogPosition last() const { return entries.empty() ? base : entries.back().position(); }
-  // Returns true if the log read so far ends at `previous`, or if corruption hides where it ends. Used to detect a
-  // missing log file: each file's header names the entry that precedes the file.
+  // Whether the log read so far could end at the given position. Always true if corruption hides the log's end. Used to
+  // detect a gap between two log files.
   bool MayEndAt(LogPosition previous) const { return (!follows_base && entries.empty()) || previous == last(); }
 };
 
 struct SegmentEnd {
   uint64_t end = 0;        // where the next record will be written
   uint64_t synced_to = 0;  // everything before this offset is known to have been synced
-  // Whether the file needs no Wal::Seal(), which appends a record saying that the earlier records are durable.
+  // False if the file's last records are not followed by a marker that confirms they are durable (see Wal::Seal).
   bool sealed = true;
   std::optional<TornTail> torn_tail;
 };
 
-// Returns the segment record at the beginning of a log file, or nullopt if there is none (as in raft.wal) or it is
-// corrupt.
+// Returns the header of a log file, or nullopt if it is corrupt or missing. The first log file, raft.wal, has none.
 std::optional<SegmentHeader> ReadSegmentHeader(std::string_view bytes);
 
 // Adds the records of one log file to `contents`. `last` tells whether this is the log's last file, the only one that

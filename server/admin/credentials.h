@@ -33,8 +33,8 @@ class Credentials {
 
   // TLS for the connections of clients; null: plain HTTP.
   TlsContext* http() const { return http_.get(); }
-  // TLS for HTTP requests to other nodes; null: plain HTTP. Assumes that either all nodes use HTTPS, or none. Callable
-  // from any thread.
+  // Returns the certificates and key for HTTPS requests to other nodes. Null if this node serves plain HTTP, in which
+  // case the others are assumed to do so too. Thread-safe.
   std::shared_ptr<const TlsMaterial> peer_http_tls() const;
 
   // Returns the access tokens and their roles, or null if authentication is off.
@@ -45,7 +45,7 @@ class Credentials {
   void Watch(std::function<void(std::shared_ptr<const TokenTable>)> on_tokens);
   // Reloads the certificate, key and token files now. Callable from any thread, once Watch() has been called.
   void Reload();
-  // Stops watching the files. Idempotent.
+  // Stops watching the certificate, key and token files. Idempotent.
   void Stop();
 
  private:
@@ -59,10 +59,10 @@ class Credentials {
   const Options& options_;
   const Logger& log_;
   absl::Status status_;
-  // The certificates and key loaded from the -tls-* files. After Watch(), only the file-watching thread uses them.
+  // TLS certificates and key for connections to peers. Once Watch() has started its thread, only that thread uses them.
   TlsMaterial peer_material_;
   std::shared_ptr<PeerCredentials> peers_;
-  // The certificates and key loaded from the -http-tls-* files. After Watch(), only the file-watching thread uses them.
+  // TLS certificates and key for serving HTTPS. Once Watch() has started its thread, only that thread uses them.
   TlsMaterial http_material_;
   std::unique_ptr<TlsContext> http_;
   mutable Mutex mutex_;

@@ -10,8 +10,8 @@ namespace raftly {
 namespace {
 
 constexpr const char* kLostLog = "there is an identity file but no log: its votes and entries are lost";
-// -inspect and -recover print this hint if the data is unusable. They cannot print the repair commands themselves,
-// because those contain the node's addresses, which only the server's flags provide.
+// A hint for operators whose data is unusable. It refers them to the server, because the commands to run contain
+// network addresses that these offline tools do not know.
 constexpr const char* kSeeServer = "start raftly-server with this directory to see the commands that replace the data";
 
 std::string TextOrNone(const std::string& text) { return text.empty() ? "none" : text; }
@@ -78,7 +78,7 @@ class Recovery {
     absl::StatusOr<std::unique_ptr<FileLock>> lock = dependencies_.files.Lock(directory_ + "/raft.lock");
     if (!lock.ok()) return lock.status();
     lock_ = *std::move(lock);
-    // Inspect the data directory again, because a server may have changed it before we took the lock.
+    // Now that the data directory is locked, inspect it again: a server may have changed it meanwhile.
     report = InspectDataDirectory(dependencies_.files, directory_);
     if (!report.ok()) return report.status();
     report_ = *std::move(report);
@@ -107,8 +107,8 @@ class Recovery {
     return std::nullopt;
   }
 
-  // Chooses the id ("incarnation") for the repaired data directory of `node`. If the member list in the log records
-  // such an id for `node`, reuses it, because peers would reject a different one. Otherwise generates a new id.
+  // Returns an id ("incarnation") for the data directory of `node`. Reuses the id recorded in the log, if there is one,
+  // because peers would reject any other.
   std::string IncarnationOf(const NodeId& node) const {
     if (report_.members_in_log) {
       const auto known = report_.members_in_log->nodes.find(node);

@@ -71,8 +71,8 @@ std::string RemedyFor(const absl::Status& why, FileSystem& files, const Options&
   const std::string restore = absl::StrCat("  ", start, " -restore BACKUP\n");
   std::string text = absl::StrCat("Move the damaged data away:\n  mv ", Quoted(options.data_dir), " ",
                                   Quoted(options.data_dir + ".damaged"), "\n");
-  // The right repair depends on whether the cluster has other members, so describe both cases. We cannot tell from the
-  // flags, because any member may be restarted without -peers and -join.
+  // Give advice both for a cluster with other members and for a single node. The command line does not reveal which
+  // applies, because a member can restart without -peers and -join.
   return absl::StrCat(
       text, "Then, if there are other members and a majority of the voters is running, replace this one:\n",
       ReplaceCommands(options, start),

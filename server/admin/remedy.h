@@ -10,8 +10,8 @@
 
 namespace raftly {
 
-// If `why` is DataLoss, returns repair instructions with shell commands. Otherwise returns an empty string. `arguments`
-// is this server's command line. The operator must fill in upper-case placeholders in the commands, such as BACKUP.
+// Returns repair instructions for a DataLoss error, and an empty string for any other. They contain shell commands with
+// upper-case placeholders, such as BACKUP. `arguments` is this server's command line.
 std::string RemedyFor(const absl::Status& why, FileSystem& files, const Options& options,
                       const std::vector<std::string>& arguments);
 

@@ -39,8 +39,7 @@ NodeConfig MakeNodeConfig(const Options& options) {
   config.snapshots.log_bytes = Mebibytes(options.snapshot_log_mib);
   config.snapshots.keep_bytes = Mebibytes(options.keep_log_mib);
   config.core.limits.snapshot_rate = Mebibytes(options.snapshot_rate_mib);
-  // Split the log into several files between two snapshots. Compaction deletes only whole files, so large files would
-  // delay freeing disk space.
+  // Keep log files small, so that compaction frees disk space promptly: it can delete only whole files.
   if (options.snapshot_log_mib > 0) {
     config.wal.segment_bytes = std::clamp(config.snapshots.log_bytes / 4, Mebibytes(1), config.wal.segment_bytes);
   }

@@ -33,8 +33,8 @@ absl::Status CheckEmpty(FileSystem& files, const std::string& directory) {
   if (absl::IsNotFound(names.status())) return absl::OkStatus();
   if (!names.ok()) return names.status();
   if (names->empty()) return absl::OkStatus();
-  // A restore ends by writing the identity file, which holds the node and cluster ids. If that file is missing, an
-  // earlier restore was probably interrupted. Advise restoring again, because the node could start with an empty store.
+  // A restore writes the identity file last. If that file is missing, an earlier restore was probably interrupted, and
+  // the data may be incomplete.
   if (const auto identity = ReadIdentity(files, directory); identity.ok() && !identity->has_value()) {
     return absl::AlreadyExistsError(absl::StrCat(directory, ": is not empty (", names->front(),
                                                  ") and has no identity file; if an earlier -restore failed, ",

@@ -146,8 +146,8 @@ class Server::Impl {
         absl::StrCat("flag -join-token-file: \"", options_.join_token.path, "\": the file is empty"));
   }
 
-  // Delays serving HTTP until a restarted node knows a leader, so that clients use other nodes meanwhile. The delay is
-  // at most kStartupLeaderTimeout, because operators need this node's status even if there is no leader.
+  // Waits until a restarted node knows a leader, so that it does not accept clients too early. Gives up after
+  // kStartupLeaderTimeout, because operators need the HTTP API even if there is no leader.
   void AwaitLeader() {
     const auto can_answer = [this] {
       const NodeStatus now = status();
@@ -171,8 +171,8 @@ class Server::Impl {
         log_);
   }
 
-  // Whether the member list contains this node with the id of its current data directory (`incarnation`). Returns false
-  // while no leader is known, because the node may have been removed without learning of it.
+  // Whether this node, with its current data directory, is a cluster member. Returns false while no leader is known,
+  // because our member list may then be outdated.
   bool IsMember() {
     const NodeStatus now = status();
     if (now.leader.empty()) return false;
@@ -192,9 +192,8 @@ class Server::Impl {
     return leader.ok();
   }
 
-  // After a leadership transfer, waits until this node has answered the commands that followers forwarded to it.
-  // Followers keep forwarding until they hear of the new leader, so the wait lasts at least kForwardedGracePeriod,
-  // unless `deadline` comes first.
+  // After a leadership transfer, followers briefly keep forwarding commands to this node. Waits kForwardedGracePeriod
+  // for them to arrive, and then until all are answered. Gives up at `deadline`.
   void AwaitForwarded(Time deadline) {
     const Time earliest = Now() + kForwardedGracePeriod;
     while (Now() < deadline && (Now() < earliest || status().open_proposals > 0)) Pause();

@@ -24,8 +24,7 @@ class Telemetry {
   void OnRequestCompleted(const CompletedRequest& served);
   // Logs a request that was rejected by the RequestFilter. OnRequestCompleted is called for it as well.
   void OnRejected(const HttpRequest& request, int status) const;
-  // Logs that a message names `node` as its sender, but the sender's certificate names another node. Call it on the
-  // node's event loop.
+  // Logs that a message's sender id does not match the sender's TLS certificate. Call it on the node's event loop.
   void OnPeerIdentityMismatch(const NodeId& node, const std::string& why, Time now);
 
  private:

@@ -54,8 +54,7 @@ struct ApiConfig {
 
 class Api {
  public:
-  // Arguments passed by reference must outlive this object. `rules` lists the faults, such as message loss, that
-  // `network` injects into the traffic between nodes.
+  // Arguments passed by reference must outlive this object. `rules` and `network` are used for fault injection.
   Api(ApiConfig config, KvReplica& replica, const Environment& environment, NetworkRules& rules,
       const NetworkProxy& network);
 

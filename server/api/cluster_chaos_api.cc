@@ -26,7 +26,8 @@ std::vector<Rule> BothDirections(const std::string& name, const NodeId& node, de
           {.id = id + "-in", .from_node = {}, .to_node = node, .action = action}};
 }
 
-// Returns a JSON object with the ids of the fault rules that `node` has installed, or with an error if that failed.
+// Returns a JSON object with the ids of the fault rules that `node` has installed. The object also has an "error" field
+// if the request to `node` failed or the response could not be parsed.
 std::string RowJson(const NodeId& node, const FanOut::Body& body) {
   std::vector<std::string> installed;
   absl::Status status = body.status();

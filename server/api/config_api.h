@@ -17,8 +17,8 @@ inline constexpr int kMaxLiveElectionTimeoutMs = 2000;
 
 class ConfigApi {
  public:
-  // `current` holds the node's election timeout and heartbeat interval at startup. `apply` sets new values on the node.
-  // This object keeps its own copy of the values, so no other code may change them. `fan_out` must outlive this object.
+  // `apply` changes the node's timings, which start as `current`. No other code may change them, because this object
+  // caches them. `fan_out` must outlive this object.
   ConfigApi(NodeId self, Timings current, std::function<void(Timings)> apply, FanOut& fan_out);
 
   // This object must outlive all requests to `router`.

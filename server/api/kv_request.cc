@@ -15,8 +15,7 @@
 namespace raftly {
 namespace {
 
-// Request bodies above this size are parsed on a worker thread, because parsing can take a millisecond or more. The
-// exception is a JSON object with only a few string or integer fields (JsonDocument::IsFlat), which parses much faster.
+// Larger request bodies can take a millisecond or more to parse, so they may need a worker thread. See IsSlowToParse().
 constexpr size_t kMaxInlineParseBytes = size_t{64} << 10;
 constexpr char kIdempotencyKey[] = "Idempotency-Key";
 constexpr size_t kMaxIdempotencyKeyBytes = 64;

@@ -71,7 +71,7 @@ class ProcessIo {
     if (rest_.empty()) in_.parent.Close();
   }
 
-  // Returns false if the deadline has passed or the output is too large.
+  // Exchanges data with the child process. Returns false if the deadline passes or the child writes too much.
   bool Run(SteadyClock::time_point deadline) {
     while (out_.parent.fd >= 0 || error_.parent.fd >= 0) {
       const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - SteadyClock::now());

@@ -2,7 +2,7 @@
 // does not take the real node down with it.
 //
 //   LabRunner lab(LabProgram());
-//   auto output = lab.Run({"run", "-"}, experiment);   // "-": read the input
+//   auto output = lab.Run({"run", "-"}, experiment);   // "-": read the experiment from standard input
 //
 // raftly-lab limits its own time and memory. As a fallback, LabRunner kills it if it runs too long.
 #pragma once

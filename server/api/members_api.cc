@@ -114,9 +114,8 @@ absl::StatusOr<MembershipRequest> ParseMembershipRequest(const HttpRequest& requ
   return change;
 }
 
-// Prepares a request for forwarding to the leader, by rebuilding its body from `change`. The original body may have an
-// address without a host, such as ":8001", which refers to the client's IP address. The leader cannot see that IP
-// address, but `change` already includes it.
+// Rewrites the request's body with the full addresses from `change`, for forwarding to the leader. A short address such
+// as ":8001" implies the client's IP address, which the leader would not know.
 HttpRequest WithAddresses(HttpRequest request, const MembershipRequest& change) {
   request.body = absl::StrCat("{\"id\":", JsonString(change.id), ",\"grpc\":", JsonString(change.member.peer_address),
                               ",\"http\":", JsonString(change.member.client_address),
@@ -225,8 +224,8 @@ HttpResponse MembersApi::ReplaceOrPromote(const HttpRequest& request) const {
   if (!change.ok()) return BadRequest(change.status());
   return Change(WithAddresses(request, *change), change->force, [this, id = id, change = *change](const Members& now) {
     Member member = change.member;
-    // An operator can change the leader's addresses by replacing the leader with a member of the same id. The leader's
-    // data directory stays the same, so keep `incarnation`, which is the id of that directory.
+    // The leader is being replaced by itself, which is how an operator changes its addresses. It keeps its data
+    // directory, so keep the directory's id (`incarnation`).
     if (const NodeStatus status = dependencies_.status(); id == change.id && id == status.id) {
       member.incarnation = status.incarnation;
     }

@@ -31,10 +31,11 @@ class NodeOperations {
   // Returns the last `n` log entries and the node's status. The status is at least as recent as the entries. Returns no
   // entries if the node is stopping or has not answered within a second.
   std::pair<Entries, NodeStatus> Tail(size_t n) const;
-  // Starts a membership change, and waits up to 5 s for the cluster to leave the joint configuration.
+  // Starts a membership change, and waits up to 5 s for the cluster to leave any joint configuration. Success means
+  // only that the first step is committed. Later steps, such as promoting a learner, may still be pending.
   absl::StatusOr<Applied> ChangeMembers(RaftNode::MembersChange change) const;
-  // Transfers leadership to `to` and returns the new leader. If `to` is empty, the leader chooses a reachable voter,
-  // preferably one with free disk space and a complete log.
+  // Transfers leadership and returns the new leader. If the target (`to`) is empty, the leader chooses a reachable
+  // voter, preferably one with free disk space and a complete log.
   absl::StatusOr<NodeId> TransferLeadership(const NodeId& to,
                                             std::chrono::milliseconds timeout = kTransferTimeout) const;
 

@@ -8,8 +8,8 @@
 
 namespace raftly {
 
-// Adds the status and health routes to `router`. `oldest_change` returns the oldest log index whose key changes are
-// still stored for watching clients. Both callbacks must be thread-safe.
+// Adds the status and health routes to `router`. `oldest_change` returns the oldest log index from which a client can
+// still watch keys. Both callbacks must be thread-safe.
 void RegisterStatusApi(Router& router, const std::function<NodeStatus()>& status,
                        const std::function<Index()>& oldest_change);
 

@@ -131,8 +131,7 @@ class ArgumentReader {
  public:
   ArgumentReader(const std::vector<std::string>& words, ClientCommand& command) : words_(words), command_(command) {}
 
-  // Reads flags up to the next word that is not a flag. Only global flags may come before the command name, so any
-  // other flag returns InvalidArgument.
+  // Parses the flags before the command name. Rejects flags that belong to a specific command.
   absl::Status TakeLeadingFlags() {
     while (at_ < words_.size() && words_[at_].rfind('-', 0) == 0) {
       const std::string& word = words_[at_];

@@ -243,8 +243,8 @@ class Runner {
     if (!endpoints.ok()) return endpoints.status();
     const auto answer = (*endpoints)->Send(MembersRequest(command_), client::Clock::now() + command_.deadline);
     if (!answer.ok()) return answer.status();
-    // HTTP 412 means that the cluster refused this `member` or `leader` command. Handle it here, because
-    // client::Rejected() would report it as a conditional write that found the wrong version.
+    // Here, HTTP 412 means that the cluster refused the command. client::Rejected() would misreport it as a version
+    // conflict on a key.
     if (answer->status == 412) return absl::FailedPreconditionError(client::Describe(*answer));
     if (answer->status != 200) return client::Rejected(*answer);
     const auto read = FormatMembersResponse(command_, answer->body);

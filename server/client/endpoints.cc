@@ -63,8 +63,7 @@ void SleepUntil(Clock::time_point time, const std::stop_token& stop) {
   never.wait_until(lock, stop, time, [] { return false; });
 }
 
-// If a retried write gets one of these HTTP statuses, an earlier attempt may still have succeeded. The server sends
-// them without checking whether it has already executed the write.
+// Whether this HTTP status says nothing about earlier attempts of the same write, which may have succeeded.
 bool RejectsOnlyThisAttempt(int status) { return status == 401 || status == 403 || status == 408 || status == 507; }
 
 absl::Status NotDone(const std::string& why) { return absl::UnavailableError(why); }
@@ -147,9 +146,8 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
         if (request.idempotency_key.empty()) return Unknown(why);
         break;
       case Verdict::kUnsupported:
-        // If an earlier attempt may have executed the write, keep retrying it unchanged to learn the outcome. Returning
-        // "unsupported" would wrongly promise that the write had no effect. Dropping the idempotency key could execute
-        // it twice.
+        // If an earlier attempt may have executed the write, retry it unchanged to learn the outcome. Without its
+        // idempotency key, the write could be executed twice.
         if (unknown) break;
         if (request.key_optional && !request.idempotency_key.empty()) {
           request.idempotency_key.clear();

@@ -74,8 +74,7 @@ class Endpoints {
   // earlier if a retry would be unsafe or useless. It then returns DeadlineExceeded for a write that may have been
   // executed, and Unavailable for any other request.
   absl::StatusOr<Response> Send(Request request, Clock::time_point deadline);
-  // Like Send, but lets the caller see whether the idempotency key was omitted (see Request::key_optional): in that
-  // case, `request.idempotency_key` is empty afterwards.
+  // Like Send, but clears `request.idempotency_key` if the request had to be resent without it (Request::key_optional).
   absl::StatusOr<Response> SendInPlace(Request& request, Clock::time_point deadline);
   // Sends the request to one endpoint after another, until one responds. Tries each endpoint only once.
   absl::StatusOr<Response> TryEachOnce(const Request& request, Clock::duration timeout);

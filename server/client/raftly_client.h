@@ -145,8 +145,8 @@ struct WatchOptions {
 };
 
 struct Change {
-  // Identifies the change, for WatchOptions::last_id. Changes of one transaction have the same version, but different
-  // ids.
+  // Pass this as WatchOptions::last_id to resume watching after this change. Unlike the version, it is unique even
+  // within a transaction.
   std::string id = {};
   bool deleted = false;
   std::string key = {};

@@ -17,8 +17,8 @@ struct Address {
   bool operator==(const Address&) const = default;
 };
 
-// Parses an address with a port from 1 to 65535. Returns InvalidArgument if it is malformed. The error message does not
-// quote `text`, so the caller can add it.
+// Parses "host:port", with a port from 1 to 65535. Returns InvalidArgument if `text` is malformed. The error message
+// does not include `text`.
 absl::StatusOr<Address> ParseAddress(std::string_view text);
 
 // Returns "host:port", with an IPv6 address in brackets.

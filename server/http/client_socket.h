@@ -15,9 +15,11 @@ namespace raftly {
 class ClientSocket {
  public:
   enum class IoStatus {
-    kReady,       // the caller can call Receive or Send again without waiting for a poller event
-    kWouldBlock,  // nothing more can be transferred until the poller reports an event
-    kClosed,      // the client has disconnected, or Receive has reached the end of the input
+    // Receive or Send may be called again immediately.
+    kReady,
+    // Wait for the socket's next epoll event before calling Receive or Send again.
+    kWouldBlock,
+    kClosed,  // the client has disconnected, or Receive has reached the end of the input
   };
   struct IoResult {
     size_t bytes = 0;

@@ -8,9 +8,8 @@
 
 namespace raftly {
 
-// Explains a failed connection to `server` by trying to connect once more. Returns a text such as "connection refused"
-// or "no answer within 3 s", or the generic "cannot connect" if this attempt succeeds. Blocks for the DNS lookup, and
-// then for at most `timeout` per address of the host.
+// Connects to `server` again to find out why a connection failed. Returns a text such as "connection refused". Blocks
+// for a DNS lookup, plus up to `timeout` per IP address.
 std::string DescribeConnectError(const Address& server, std::chrono::milliseconds timeout);
 
 }  // namespace raftly

@@ -141,8 +141,8 @@ void Connections::Clear() {
     all.swap(all_);
     busy_ = 0;
   }
-  // Release the streamed responses explicitly, because the objects that they read from may be destroyed soon. Leaving
-  // this to a connection's destructor could be too late: another thread may still hold a shared_ptr to the connection.
+  // Destroy the streamed responses now, while their data sources still exist. The connections themselves may live
+  // longer, because other threads can hold references to them.
   for (auto& [fd, state] : all) state.connection->DropStream();
 }
 

@@ -23,8 +23,8 @@ class Connections {
     kHandshake,
     // Waiting for the client to send a request or to disconnect. A timeout closes the connection.
     kRequest,
-    // Waiting for the application to produce a response, or the next chunk of a streamed one. A timeout does not close
-    // the connection; it only makes the connection ask the stream for data again.
+    // Waiting for the application to produce response data. On a timeout the connection stays open, and a streamed
+    // response is polled for more data.
     kResponse,
     // Waiting for the client to read more of the response. A timeout disconnects the client.
     kClientRead,
@@ -40,11 +40,11 @@ class Connections {
   void Set(int fd, WaitingFor waiting_for, Time since, Time until);
   // Whether the server closed the connection because it timed out or was evicted.
   bool WasClosedByServer(int fd) const;
-  // Closes the connection that has been in the state `waiting_for` the longest. Considers only connections whose wait
-  // began earlier than `before`. Returns whether one was closed.
+  // Closes the connection that has been in the given state the longest, provided that its wait began earlier than the
+  // given time. Returns whether one was closed.
   bool CloseLongestWaiting(WaitingFor waiting_for, Time before);
-  // Closes one idle connection, preferably one that has not finished its TLS handshake. Considers only connections that
-  // became idle earlier than `before`. Returns whether one was closed.
+  // Closes one connection that became idle earlier than the given time. Prefers those still in their TLS handshake.
+  // Returns whether one was closed.
   bool CloseIdle(Time before) {
     return CloseLongestWaiting(WaitingFor::kHandshake, before) || CloseLongestWaiting(WaitingFor::kRequest, before);
   }
@@ -75,8 +75,8 @@ class Connections {
     bool busy() const { return waiting_for != WaitingFor::kRequest && waiting_for != WaitingFor::kHandshake; }
   };
 
-  // Starts closing a connection by calling shutdown() on its socket. The connection's event loop does the rest. If the
-  // connection was waiting for a request and one has just arrived, that request is still answered.
+  // Shuts down a connection's socket, which makes its event loop close it. An idle connection is shut down only for
+  // reading, so that a request that has just arrived is still answered.
   static void End(int fd, State& state);
 
   mutable Mutex mutex_;

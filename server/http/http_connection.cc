@@ -139,7 +139,7 @@ bool HttpConnection::OnPartialRequest() {
   return false;
 }
 
-// Handles the end of the socket's input, whichever side shut it down. A partly received request gets an error response.
+// Called when the socket reaches end of file. A partly received request gets an error response.
 void HttpConnection::OnEnd() {
   if (phase_ == Phase::kLingering || !request_started_) return Remove();
   readable_ = false;
@@ -244,8 +244,8 @@ void HttpConnection::Write() {
   Wake();
 }
 
-// Pauses this connection's streamed response for up to about a second, because the server's response buffers are full.
-// To free buffer space, also disconnects one client that has read nothing for kStalledClientTimeout, if there is any.
+// Pauses a streamed response for up to about a second when the server's response buffers are full. Tries to free space
+// by disconnecting a client that has stopped reading.
 void HttpConnection::WaitForBufferSpace() {
   const Time now = SteadyNow();
   shared_.connections.CloseLongestWaiting(WaitingFor::kClientRead, now - kStalledClientTimeout);
@@ -274,8 +274,8 @@ bool HttpConnection::Flush() {
   return true;
 }
 
-// Called when the socket cannot take the rest of a response. `progress` is true if it took some bytes. Counts the rest
-// toward the server-wide limit max_unsent_bytes. Above that limit, may disconnect the slowest client to free memory.
+// Records that the socket is too full for the rest of a response. `progress` is true if some bytes were sent. If the
+// server holds too much unsent data, this may disconnect the slowest client.
 void HttpConnection::NoteUnsent(bool progress) {
   const size_t total = Charge(shared_.unsent_bytes, unsent_bytes_, out_.size() - sent_);
   const bool first = !std::exchange(blocked_, true);

@@ -55,8 +55,7 @@ class RequestReader {
   void OnLine(std::string_view line);
   void OnChunkSize(std::string_view line);
   void EndHead();
-  // Checks a line's length against the limit for the part of the request being parsed. If the line is too long, rejects
-  // the request and returns false.
+  // Rejects the request and returns false if the current line exceeds a size limit.
   bool CheckLength(size_t line_bytes);
   bool Check(const std::optional<HttpError>& rejection);
   void Fail(HttpError rejection);

@@ -30,11 +30,11 @@ class ResponseStream {
   virtual void Begin(std::weak_ptr<ResponseSink> sink) = 0;
   // Writes the next chunk of the body to `out`. The caller passes an empty string. Must not block.
   virtual ReadResult Next(std::string& out) = 0;
-  // When to call Next again after it returned kPending, even if nothing wakes the stream. The time is on the steady
-  // clock, and the call may be about a second late.
+  // The steady-clock time at which to call Next again after kPending, even if nothing wakes the stream. The call may
+  // come about a second late.
   virtual Time next_wakeup() const { return Time::max(); }
-  // Whether to end the stream when the client closes its sending side (TCP half-close). To the server, a disconnect
-  // looks the same. So an endless stream should return true, or it would keep running after its client has left.
+  // Whether to end the stream when the client closes its sending side (TCP half-close). Endless streams should return
+  // true, because the server cannot tell a half-close from a client that has left.
   virtual bool ends_on_half_close() const { return true; }
 };
 

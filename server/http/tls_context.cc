@@ -29,8 +29,8 @@ int SelectProtocol(SSL*, const unsigned char** out, unsigned char* out_size, con
 
 void Configure(SSL_CTX* context) {
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_IGNORE_UNEXPECTED_EOF);
-  // The socket is non-blocking, so let SSL_write() send part of the data and be retried from another buffer address.
-  // RELEASE_BUFFERS saves memory on idle connections, and read-ahead saves system calls.
+  // The socket is non-blocking, so allow partial writes, and allow the buffer to move before a write is retried.
+  // RELEASE_BUFFERS saves memory on idle connections. Read-ahead saves system calls.
   SSL_CTX_set_mode(context,
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_read_ahead(context, 1);

@@ -16,11 +16,10 @@ namespace raftly {
 
 class TlsContext {
  public:
-  // Creates a context. `material` is the content of `files`: the server's certificate and the CAs for verifying
-  // clients. Clients need no certificate, but an invalid one is rejected.
+  // `material` holds the server's certificate and the CAs for verifying clients, as read from `files`. Client
+  // certificates are optional, but an invalid one is rejected.
   //
-  // `peer_ca_certificates` (PEM, may be empty) holds the CAs for cluster members. A client with a certificate from one
-  // of them is recognized as another Raftly server.
+  // A client counts as another Raftly server if its certificate is from a CA in `peer_ca_certificates` (PEM, optional).
   static absl::StatusOr<std::unique_ptr<TlsContext>> Create(TlsFiles files, const TlsMaterial& material,
                                                             const std::string& peer_ca_certificates);
 

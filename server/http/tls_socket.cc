@@ -95,9 +95,8 @@ ClientSocket::IoResult TlsSocket::Receive(char* buffer, size_t size) {
   ERR_clear_error();
   const int max_bytes = static_cast<int>(std::min<size_t>(size, INT_MAX));
   int got = SSL_read(ssl_, buffer, max_bytes);
-  // After a short read, ReadWire() assumes that the socket is empty and stops reading. If OpenSSL needs more data, drop
-  // that assumption and read again. Otherwise we could wait forever for a client that has already hung up, because
-  // epoll does not report the hang-up a second time.
+  // ReadWire() may have assumed that the socket is empty without checking. If OpenSSL needs more data, really read the
+  // socket. Otherwise we could miss that the client has hung up, which epoll reports only once.
   while (got <= 0 && drain_assumed_ && SSL_get_error(ssl_, got) == SSL_ERROR_WANT_READ) {
     drained_ = drain_assumed_ = false;
     got = SSL_read(ssl_, buffer, max_bytes);
@@ -125,8 +124,8 @@ void TlsSocket::ShutdownWrite() {
   ClientSocket::ShutdownWrite();
 }
 
-// Finds out whether this client is another Raftly server. The TLS handshake cannot tell, because it also accepts
-// ordinary clients. So verify the certificate again, trusting only the CAs for Raftly servers.
+// Returns the node ids in the client's certificate if the client is another Raftly server. The TLS handshake accepts
+// ordinary clients too, so this verifies the certificate again, trusting only the CAs for servers.
 std::vector<std::string> TlsSocket::PeerNames() const {
   const std::unique_ptr<X509, decltype(&X509_free)> certificate(SSL_get1_peer_certificate(ssl_), X509_free);
   if (certificate == nullptr || peers_ == nullptr) return {};

@@ -61,8 +61,7 @@ void WorkerPool::Work(Threads::iterator self) {
     {
       MutexLock lock(mutex_);
       if (!WaitForTask(task)) {
-        // This thread is exiting, and another must join it. Put it in `ended_`, whose threads the next Submit() or
-        // Stop() joins. This is unnecessary if Stop() is already running, because it joins all threads.
+        // A thread cannot join itself, so move this exiting thread to `ended_` for Submit() or Stop() to join.
         if (!stopping_) ended_.splice(ended_.end(), threads_, self);
         return;
       }

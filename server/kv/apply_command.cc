@@ -48,8 +48,8 @@ class TransactionRunner {
   const std::string& results() const { return results_; }
 
  private:
-  // Completes the JSON result of one transaction step. Adds the key's version and, if `value` is true, the key's value.
-  // `current` holds both, and is null if the key does not exist.
+  // Appends a key's version, and optionally its value, to the JSON result of a transaction step. `current` is null if
+  // the key does not exist.
   WriteOutcome::Kind AppendResult(const VersionedValue* current, bool value = true) {
     absl::StrAppend(&results_, ",\"version\":", current == nullptr ? 0 : current->version.value);
     if (current != nullptr && value) {

@@ -30,8 +30,8 @@ struct Change {
   bool last = true;  // whether this is the last change made by the log entry at `index`
 };
 
-// A position in the history of key changes, valid on every node. At this position, the next change to read is number
-// `sub_index` (counted from 0) among the changes made by log entry `index`.
+// A position in the history of key changes, valid on every node. It identifies the next change to read: `index` is its
+// log entry, and `sub_index` is its number within that entry, counted from 0.
 struct ChangePosition {
   Index index;
   uint32_t sub_index = 0;

@@ -25,8 +25,8 @@ struct ClusterClock::State : std::enable_shared_from_this<State> {
     {
       MutexLock lock(mutex);
       if (stopped) return;
-      // Idempotency keys must expire at the same log index on all nodes, so the leader writes its current time to the
-      // Raft log. A failure is ignored, because the next Tick() tries again.
+      // The leader writes its time to the Raft log, so that all nodes expire idempotency keys at the same log index. If
+      // this proposal fails, the next Tick() tries again.
       if (store.idempotency_key_count() > 0 && consensus.status().role == Role::kLeader) {
         consensus.Propose(
             EncodeClock(wall_clock_ms(), limits), loop.Now() + interval, [](const auto&) {}, Batching::kImmediate,

@@ -14,8 +14,8 @@ namespace raftly {
 
 class ClusterClock {
  public:
-  // How often the leader writes the current time to the Raft log. The age of idempotency keys is measured only with
-  // these timestamps, so a key may expire up to two intervals late.
+  // How often the leader writes a timestamp to the Raft log. Idempotency keys expire by these timestamps, and so up to
+  // two intervals late.
   static constexpr Duration kDefaultInterval = std::chrono::seconds(30);
 
   // All references must outlive the clock. `wall_clock_ms` returns the milliseconds since 1970.

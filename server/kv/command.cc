@@ -90,9 +90,8 @@ std::string_view WithoutIdempotencyKey(std::string_view command, std::string_vie
   return command.substr(0, command.size() - field.size());
 }
 
-// All nodes must decode an entry in the same way, even if they run different versions of Raftly. So a change to which
-// commands are valid may take effect only once all nodes support it: guard it with a new feature bit (see
-// RaftNode::Propose). Changing the JSON parser's limits (raft/json/json.h) is such a change too.
+// All nodes must agree on which commands are valid, even if they run different versions of Raftly. Any change to that
+// needs a new feature bit (see RaftNode::Propose). This includes changes to the limits in raft/json/json.h.
 Command DecodeCommand(std::string_view data) {
   if (data.empty()) return {};  // a new leader appends an empty entry, which changes nothing
   JsonDocument document(data);

@@ -63,8 +63,8 @@ std::string EncodeDelete(std::string_view key, Condition condition = {});
 std::string EncodeClock(uint64_t now_ms, IdempotencyTable::Limits limits);
 // Adds an idempotency key to an encoded command.
 std::string WithIdempotencyKey(std::string command, std::string_view key);
-// Returns an encoded command without its trailing idempotency key field and closing brace. The result is used to check
-// that a retry carries the same command as the original request.
+// Returns the part of an encoded command before its idempotency key. Used to check that a retry carries the same
+// command as the original request.
 std::string_view WithoutIdempotencyKey(std::string_view command, std::string_view key);
 
 // Decodes a command. Returns kNoOp if the data is invalid, so that every node ignores such an entry.

@@ -10,7 +10,7 @@ namespace {
 
 size_t BytesOf(const IdempotencyTable::Record& record) { return record.key.size() + record.answer.size(); }
 
-// Format of the serialized table (all integers are big-endian):
+// Format of a serialized IdempotencyTable. Field sizes are in bytes, and integers are big-endian.
 //
 //   table  = head record*
 //   head   = clock:8  keys:8  ttl:8
@@ -22,7 +22,7 @@ void SerializeRecord(std::string& out, const IdempotencyTable::Record& record) {
   PutString(out, record.answer);
 }
 
-// Reads integers and strings from a serialized table, front to back. Take() returns false if too few bytes are left.
+// Reads integers and strings from a byte string, front to back. Take() returns false if too few bytes are left.
 class Parser {
  public:
   explicit Parser(std::string_view bytes) : bytes_(bytes) {}
@@ -86,8 +86,8 @@ void IdempotencyTable::SetClock(uint64_t now_ms, Limits limits) {
   Trim();
 }
 
-// Returns a writable reference to the chunk that holds the record with sequence number `number`. Copies the chunk first
-// if a snapshot reader shares it.
+// Records are stored in chunks, which a snapshot in progress may share. Returns the chunk with record `number` for
+// writing, after copying it if it is shared.
 std::vector<IdempotencyTable::Record>& IdempotencyTable::CopyIfShared(uint64_t number) {
   auto& chunk = chunks_[(number - base_) / kRecordsPerChunk];
   if (chunk.use_count() > 1) {

@@ -4,8 +4,7 @@
 // The oldest results are deleted when the table has too many keys or bytes, or when their time to live has passed.
 //
 // All nodes must expire the same results, so the table takes its time from timestamps that the leader writes to the log
-// (ClusterClock). The latest timestamp can be very old, because none are written while the table is empty. To keep a
-// new result from expiring early, its time to live starts only with the next timestamp.
+// (ClusterClock). A new result's time to live starts with the next timestamp, because the previous one may be very old.
 #pragma once
 
 #include <cstddef>
@@ -43,8 +42,8 @@ class IdempotencyTable {
   // Returns the stored result of the write with this key, or null if there is none. The pointer is valid until the next
   // change.
   const Record* Find(std::string_view key) const;
-  // Stores `answer` as the result for the idempotency key `key`, which must not be in the table yet. `request` is the
-  // hash of the write's command.
+  // Stores the result of a write under its idempotency key, which must not be in the table yet. The parameter `request`
+  // is a hash of the write's command.
   void Insert(std::string key, uint64_t request, std::string answer);
   // Advances the table's clock to `now_ms`, but never moves it back. Then deletes the oldest results while the table
   // exceeds `limits`, which give the maximum number and age of results.
@@ -86,13 +85,13 @@ class IdempotencyTable {
   void DropOldest();
   void Trim();
 
-  // The records in insertion order, split into chunks. A Reader shares the chunks, so a shared chunk must be copied
-  // before one of its records is modified. Appending needs no copy, because a Reader ignores records added later.
+  // The records in insertion order, split into chunks that Reader objects may share. Copy a shared chunk before
+  // modifying a record in it. Appending needs no copy.
   std::deque<std::shared_ptr<std::vector<Record>>> chunks_;
   uint64_t base_ = 0;   // sequence number of the first record in chunks_; records are numbered in insertion order
   uint64_t begin_ = 0;  // sequence number of the oldest record that has not been deleted
   uint64_t end_ = 0;
-  uint64_t first_untimed_ = 0;  // sequence number of the first record inserted since the last clock update
+  uint64_t first_untimed_ = 0;  // sequence number of the first record that has no timestamp yet
   absl::flat_hash_map<std::string, uint64_t> by_key_;
   size_t bytes_ = 0;
   uint64_t digest_ = 0;

@@ -14,8 +14,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Pause before retrying a rejected request. A change of leader ends the pause early. It is short because many
-// rejections are brief, for example while a new leader commits the first entry of its term.
+// How long to wait before retrying a rejected request, unless the leader changes first. The pause is short because many
+// causes of rejection pass quickly.
 constexpr Duration kRetryPause = milliseconds(20);
 // A node whose disk is full cannot become the leader. A write on such a node waits at most this long for another node
 // to be elected, and then fails.

@@ -81,9 +81,8 @@ class KvService {
     return store_.List(prefix, after, limit, bytes);
   }
 
-  // Callback for the three non-blocking functions below. Called exactly once, on any thread, possibly before the
-  // function returns. It receives nullopt if the request was certainly not applied and a retry may succeed. To retry,
-  // use Write(), Get() or ReadBarrier(), which wait for a leader.
+  // Receives the result of TryWrite, TryGet or TryReadBarrier. Called exactly once, on any thread, possibly before they
+  // return. nullopt means that the request was not applied: retry it with Write, Get or ReadBarrier.
   using TryDone = absl::AnyInvocable<void(std::optional<KvResult>)>;
   void TryWrite(KvWrite write, Time deadline, TryDone done);
   void TryGet(std::string key, Time deadline, TryDone done);
@@ -106,10 +105,8 @@ class KvService {
   // applied and should be retried.
   static std::optional<KvResult> Outcome(Kind kind, const absl::Status& status);
   static std::optional<KvResult> Outcome(const absl::StatusOr<Applied>& applied);
-  // Waits until the leader changes or the deadline passes. `seen` is the last LeaderTracker::View::version that the
-  // caller read. Normally returns true, even after a timeout.
-  // A write on a node with a full disk waits for at most kFullDiskTimeout. If no leader appears and the disk stays
-  // full, the result is false, and the write should fail.
+  // Waits until the leader changes or the deadline passes. `seen` is the LeaderTracker version that the caller last
+  // saw. On a full disk, a write waits at most kFullDiskTimeout. Returns false only if such a write should give up.
   bool AwaitLeader(uint64_t seen, Kind kind, Time deadline) const;
 
   Consensus& consensus_;

@@ -11,8 +11,7 @@ namespace {
 constexpr size_t kSize = sizeof(uint32_t);
 constexpr size_t kVersion = sizeof(uint64_t);
 
-// Returns the encoded size of the first key-value pair in `bytes`. If `bytes` is too short to tell, returns a lower
-// bound: the size that `bytes` needs for the next length field to be readable.
+// Returns the encoded size of the first key-value pair in `bytes`, or a lower bound if `bytes` is too short to tell.
 size_t PairSize(std::string_view bytes) {
   size_t size = 0;
   for (int strings = 0; strings < 2; ++strings) {

@@ -3,10 +3,10 @@
 //   state   = pair* [mark table]                         pairs in byte order of the keys
 //   pair    = key_size:4  key  value_size:4  value  version:8
 //   version = index of the entry that last changed the key
-//   mark    = FFFFFFFF
+//   mark    = FFFFFFFF                                   in place of a key_size; ends the pairs
 //   table   = output of IdempotencyTable::Reader
 //
-// All integers are big-endian.
+// Field sizes are in bytes. All integers are big-endian.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +39,7 @@ class KvPairReader {
   void Feed(std::string_view bytes) { rest_ = bytes; }
   // Returns the next complete pair, or nullopt if more bytes are needed.
   std::optional<KvPair> Next();
-  // Returns whether all bytes were parsed, so that no incomplete pair is left.
+  // Returns true if all bytes passed to Feed() so far were parsed and did not end in the middle of a key-value pair.
   bool done() const { return partial_.empty() && rest_.empty(); }
   // In a snapshot, the idempotency table follows the key-value pairs. Returns the table's bytes that were read so far,
   // or nullopt if the reader has not reached the table.

@@ -58,8 +58,7 @@ class KvStore::Reader : public StateExporter {
     return has_table_ && ReadTable(bytes, out);
   }
 
-  // Called before the store changes `key`. If the snapshot has not reached this key yet, saves the value `current`, so
-  // that the change does not affect the snapshot. `current` is nullopt if the key does not exist.
+  // Called before `key` changes. Saves its old value (nullopt for a new key) if the snapshot has yet to serialize it.
   void SaveOldValue(const std::string& key, const std::optional<Value>& current) {
     if (!begun_ || key > cursor_) old_values_.try_emplace(key, current);
   }
@@ -79,8 +78,7 @@ class KvStore::Reader : public StateExporter {
   }
 
   KvStore& store_;
-  // The store's keys and values, not a copy. Shared ownership keeps them alive if the store replaces its map by loading
-  // another snapshot.
+  // The store's live map of keys and values. This pointer keeps the map alive even if the store switches to a new one.
   const std::shared_ptr<const Values> values_;
   // The original values of keys that have changed since the snapshot began. Each is kept until it has been serialized.
   // nullopt means that the key did not exist.
@@ -89,7 +87,7 @@ class KvStore::Reader : public StateExporter {
   bool has_table_ = false;
   bool marked_ = false;
   bool begun_ = false;
-  std::string cursor_;  // the last key that was read or skipped
+  std::string cursor_;  // serialization continues after this key
 };
 
 // Loads a snapshot. Collects the new state separately and then replaces the old one in one step, so that clients see
@@ -133,8 +131,7 @@ std::unique_ptr<StateExporter> KvStore::Save() { return std::make_unique<Reader>
 std::unique_ptr<StateImporter> KvStore::Load(uint32_t, Index at) { return std::make_unique<Writer>(*this, at); }
 
 void KvStore::Replace(std::shared_ptr<Values> values, std::shared_ptr<IdempotencyTable> table, Index applied) {
-  // Stop reporting writes to snapshots that are still being serialized. They keep reading the old map of values, which
-  // never changes again.
+  // Unregister the readers that are serializing snapshots. They keep the old map, so later writes do not affect them.
   readers_.clear();
   {
     MutexLock lock(mutex_);
@@ -182,8 +179,8 @@ std::string KvStore::Apply(const Entry& entry) {
   }
   std::string idempotency_key = std::move(command.idempotency_key);
   std::string outcome = ApplyCommand(command, entry.index);
-  // A retry must return the same version as the original write, so store the version explicitly. An empty outcome would
-  // not do: it means "success, version = this entry's index", and a retry has a different index.
+  // An empty outcome is short for "success, with this entry's index as the version". Store the full form, because a
+  // retry has a different index but must return the same version.
   if (outcome.empty()) outcome = EncodeOutcome({.kind = WriteOutcome::Kind::kDone, .version = entry.index});
   idempotency_table_->Insert(std::move(idempotency_key), request, outcome);
   idempotency_table_size_ = idempotency_table_->size();

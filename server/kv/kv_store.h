@@ -36,13 +36,13 @@ class KvStore : public StateMachine {
 
   static constexpr size_t kDefaultChangeLogBytes = size_t{32} << 20;
 
-  // `protections` lets failure experiments switch off the deduplication of retried writes. `change_bytes` limits the
-  // memory for recent changes, which are kept for watchers.
+  // `protections` can disable the deduplication of retried writes, to demonstrate failures. The store keeps up to
+  // `change_bytes` of recent changes for clients that watch keys.
   explicit KvStore(const Protections& protections = {}, size_t change_bytes = kDefaultChangeLogBytes);
   ~KvStore() override;
 
-  // These functions implement StateMachine. The Raft node calls all except format() on the executor that applies
-  // committed entries. Apply() returns an encoded WriteOutcome.
+  // The StateMachine interface. Apply(), Save() and Load() all run on the same executor. Apply() returns an encoded
+  // WriteOutcome.
   std::string Apply(const Entry& entry) override;
   Format format() const override;
   std::unique_ptr<StateExporter> Save() override;
@@ -88,7 +88,8 @@ class KvStore : public StateMachine {
     void Put(std::string key, Value value);
 
     absl::node_hash_map<std::string, Value, Hash, std::equal_to<>> by_key;
-    absl::btree_map<std::string_view, const Value*> in_order;  // points into by_key, whose elements never move
+    // A sorted index of `by_key`. The views and pointers survive a rehash, because node_hash_map never moves elements.
+    absl::btree_map<std::string_view, const Value*> in_order;
   };
   class Reader;
   class Writer;
@@ -109,8 +110,8 @@ class KvStore : public StateMachine {
   Index applied_ ABSL_GUARDED_BY(mutex_);
   std::shared_ptr<IdempotencyTable> idempotency_table_;  // used only on the executor that runs Apply()
   std::atomic<size_t> idempotency_table_size_{0};
-  // The readers that are serializing values_ for a snapshot. They must be told before a key changes. Used only on the
-  // executor that runs Apply().
+  // The Readers that are serializing this store for snapshots. Before changing a key, call SaveOldValue() on each,
+  // because its snapshot may still need the old value. Used only on the executor that runs Apply().
   std::vector<Reader*> readers_;
 };
 

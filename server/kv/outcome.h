@@ -11,7 +11,7 @@ namespace raftly {
 
 struct WriteOutcome {
   enum class Kind {
-    kDone,                  // the command was executed, and the key now has `version`
+    kDone,                  // the command was executed; `version` is the key's new version
     kPreconditionFailed,    // the condition did not hold; `version` is the key's version, or 0 if there is no such key
     kNotNumber,             // an add failed: the value is not a 64-bit integer, or the sum would overflow
     kTooLong,               // the new value, or the results of a transaction, would be too long
@@ -20,8 +20,8 @@ struct WriteOutcome {
 
   Kind kind = Kind::kDone;
   Index version;
-  // The new value after an add or append, or the JSON results of a transaction. If a step of a transaction failed, this
-  // is the key of that step.
+  // For an add or append: the key's new value.
+  // For a transaction: its results as JSON or, if a step failed, that step's key.
   std::string value = {};
 
   bool operator==(const WriteOutcome&) const = default;
@@ -29,8 +29,8 @@ struct WriteOutcome {
 
 // Encodes the outcome as "<letter for its kind><version>:<value>", for example "d17:42".
 std::string EncodeOutcome(const WriteOutcome& outcome);
-// Decodes what KvStore::Apply returned for the log entry at index `at`. An empty string means success, with `at` as the
-// key's version. Returns DataLoss if `text` is malformed.
+// Decodes a result of KvStore::Apply. Returns DataLoss if it is malformed. An empty result means success; the key's
+// version is then the given index of the applied log entry.
 absl::StatusOr<WriteOutcome> DecodeOutcome(std::string_view text, Index at);
 
 }  // namespace raftly

@@ -14,8 +14,8 @@ namespace {
 constexpr size_t kMaxBatchChanges = 512;
 constexpr size_t kMaxBatchBytes = size_t{64} << 10;
 
-// After notifying watchers, the hub pauses, so that it normally uses at most about 1/16 of a CPU core:
-// pause = kPauseFactor * estimated CPU time of the notifications.
+// Limits CPU use. Each millisecond of estimated work for notifying watchers is followed by this many milliseconds of
+// rest.
 constexpr int kPauseFactor = 16;
 constexpr Duration kChangeCost = std::chrono::microseconds(1);
 constexpr Duration kWakeCost = std::chrono::microseconds(20);
@@ -50,7 +50,7 @@ struct WatchHub::Subscriber {
 struct WatchHub::Group {
   std::string prefix;
   std::vector<std::shared_ptr<Subscriber>> subscribers;
-  // The position at which the cache `frames` begins. A watcher that needs earlier changes reads the change log instead.
+  // `frames` caches this group's changes from this position on. Earlier changes must be read from the change log.
   ChangePosition complete_from;
   std::deque<Frame> frames;
   bool touched = false;  // whether `subscribers` still have to be woken for new changes
@@ -70,8 +70,8 @@ absl::StatusOr<std::unique_ptr<WatchHub::Watcher>> WatchHub::Watch(std::string p
   MutexLock lock(mutex_);
   if (stopped_) return absl::UnavailableError("the node is stopping");
   const bool first = groups_.empty();
-  // Increment watchers_ before calling bounds(). Changes trigger no notification while watchers_ is 0, so in the
-  // opposite order the new watcher might not be woken for a change between the two steps.
+  // Count the new watcher before reading the change log. OnAppended() does nothing while the count is 0, so the watcher
+  // could otherwise miss a wake-up.
   ++watchers_;
   const ChangeLog::Bounds bounds = changes_.bounds();
   if (from && *from < bounds.begin) {
@@ -130,8 +130,7 @@ void WatchHub::OnAppended(uint64_t appended) {
 
 void WatchHub::RoundWhenDue() {
   if (loop_.Now() >= next_round_) return Round();
-  // Publish the changes later, at next_round_. If Round() is called earlier because the change log is filling up,
-  // rounds_ changes and this timer does nothing.
+  // It is too early to publish again, so set a timer. The timer does nothing if Round() has run in the meantime.
   loop_.PostAt(next_round_, [this, after = rounds_] {
     if (rounds_ == after) Round();
   });
@@ -147,8 +146,8 @@ void WatchHub::Round() {
   {
     MutexLock lock(mutex_);
     if (stopped_) return;
-    // Free old cached events, and keep only those that the previous Round() published. Slow watchers can still read
-    // older changes from the change log.
+    // Drop all but the most recently published changes from the caches. Slow watchers can still read the older ones
+    // from the change log.
     for (const auto& group : groups_with_frames_) {
       while (!group->frames.empty() && group->frames.front().at < last_begin_) {
         group->complete_from = group->frames.front().after;
@@ -188,8 +187,7 @@ bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
   const ChangeLog::Batch batch = changes_.Read(from, until, "", kMaxBatchChanges, kMaxBatchBytes);
   const ChangePosition begin = changes_.bounds().begin;
   MutexLock lock(mutex_);
-  // `batch` was read without the lock. If another thread advanced `published_` meanwhile (in Watch()), `batch` is
-  // outdated. Return true, so that the caller tries again.
+  // If another thread has changed `published_` meanwhile, `batch` is outdated. Return true to make the caller retry.
   if (published_ != from) return true;
   if (batch.gone) {
     SkipTo(begin, touched);
@@ -214,8 +212,8 @@ void WatchHub::Dispatch(const Change& change, Groups& touched) {
   }
 }
 
-// Called when the change log has evicted changes that were not published yet. Publishing continues at `begin`, the
-// oldest position that is left. Watchers notice the missing changes on their next read.
+// Skips changes that were evicted from the change log before they could be published. `begin` is the oldest position
+// that is still stored. Watchers notice the gap on their next read.
 void WatchHub::SkipTo(ChangePosition begin, Groups& touched) {
   published_ = begin;
   for (const auto& [length, groups] : groups_) {

@@ -78,20 +78,16 @@ class WatchHub {
 
   std::atomic<size_t> watchers_{0};
   std::atomic<bool> scheduled_{false};
-  // Set when unpublished changes are close to being evicted from the change log, and a task has been queued to publish
-  // them at once. Prevents queuing that task twice.
+  // True while a task is queued to publish a large backlog of changes immediately. Prevents queuing a second one.
   std::atomic<bool> urgent_{false};
-  // Used to detect a large backlog of unpublished changes:
-  // backlog = all bytes ever appended to the change log - published_bytes_.
+  // How many bytes had been appended to the change log when the hub last published. Used to measure the backlog.
   std::atomic<uint64_t> published_bytes_{0};
   Time next_round_ = {};  // earliest time to publish changes again; used only on loop_
-  // How often the hub has published changes. A timer for publishing does nothing if this number has changed since the
-  // timer was set. Used only on loop_.
+  // Counts how often the hub has published changes, so that outdated timers can be ignored. Used only on loop_.
   uint64_t rounds_ = 0;
-  // Cached events before this position are freed the next time that the hub publishes changes. It is the position at
-  // which the hub last began to publish. Used only on loop_.
+  // The start of the most recently published batch of changes. Older changes need not stay cached. Used only on loop_.
   ChangePosition last_begin_;
-  // The groups of watchers that have cached events, listed here so that old events can be freed. Used only on loop_.
+  // The watcher groups that have encoded changes (frames) in their cache. Used only on loop_, to free old frames.
   Groups groups_with_frames_;
 
   mutable Mutex mutex_;

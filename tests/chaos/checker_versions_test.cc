@@ -44,8 +44,8 @@ Operation Unknown(Operation operation) { return As(Outcome::kUnknown, std::move(
 Operation Rejected(uint64_t version, Operation operation) {
   return As(Outcome::kRejected, At(version, std::move(operation)));
 }
-// Returns a transaction. If key k has version `if_version`, it writes `word` to keys a and b. Otherwise it reads key a
-// and deletes key k.
+// Returns the transaction "if key k has version `if_version`, set both keys a and b to `word`; else get a and delete
+// k".
 Operation Both(uint64_t if_version, const std::string& word, int from, int to) {
   auto transaction = std::make_shared<Transaction>();
   transaction->checks = {{"k", if_version}};
@@ -125,8 +125,6 @@ TEST(LinearizabilityOfVersions, ReadsThatShowHalfOfATransactionAreRejected) {
 
 TEST(LinearizabilityOfVersions, OnlyOneBranchOfATransactionIsExecuted) {
   const Operation first = At(3, Put("x", 0, 1));
-  // A transaction whose outcome the client never learns. If key k has version 3, it writes "w" to keys a and b.
-  // Otherwise it deletes k.
   const Operation lost = Unknown(Both(3, "w", 2, 3));
   ExpectHolds({first, lost, At(3, Get("x", 4, 5)), WithKey("a", Get("w", 6, 7))});
   ExpectHolds({first, At(4, Put("y", 2, 3)), lost, At(0, Get({}, 4, 5))});

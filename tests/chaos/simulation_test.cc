@@ -52,8 +52,7 @@ TEST(Simulation, ClientsThatOnlyReadCauseNoLivenessViolation) {
   }
 }
 
-// The simulator may corrupt only durable parts of a log. With this seed it once tried to corrupt a byte after the end
-// of the file.
+// Regression test: with this seed, the simulator tried to corrupt a byte beyond the end of a log file.
 TEST(Simulation, OnlyDurablePartsOfALogAreCorrupted) {
   const SimulationResult result = RunSimulation({.seed = 938232, .protections = {}});
   EXPECT_EQ(result.verdict, Verdict::kPassed) << result.violation;
@@ -106,8 +105,8 @@ TEST(LivenessChecker, ReportsNothingIfEveryMajorityHasAFault) {
       },
   };
   for (size_t i = 0; i < faults.size(); ++i) {
-    // The checker demands progress only if two of the three nodes are healthy and well connected. Leave no such pair:
-    // the fault rules out the pairs (0, 2) and (1, 2), and a lossy link rules out (0, 1).
+    // The liveness checker expects progress only if some pair of nodes is healthy and well connected. So disturb every
+    // pair: (0, 2) and (1, 2) with faults[i], and (0, 1) with message loss.
     const std::string reported = Idle().Verdict([&](SimCluster& cluster) {
       faults[i](cluster, 0);
       faults[i](cluster, 1);

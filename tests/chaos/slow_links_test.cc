@@ -62,7 +62,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
   }
   uint64_t NewTerms() const { return cluster_->status(leader_).term - first_term_; }
 
-  // Writes a value at `leader_`. Runs `then` if the write succeeds.
+  // Sends a write to the leader, and runs the callback if the write succeeds.
   void Put(
       uint64_t key, uint64_t bytes, Task then = [] {}) {
     cluster_->Propose(leader_, PutCommand(std::to_string(key), std::string(bytes, 'x')), 1min,
@@ -80,8 +80,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     scheduler_.At(scheduler_.now() + interval, kEnvironment, [this, interval, bytes] { PutEvery(interval, bytes); });
   }
 
-  // Starts the cluster and crashes a follower. Then performs writes that the follower misses. `values` is the number of
-  // writes, and `keys` is the number of different keys that they use.
+  // Starts the cluster, crashes a follower, and then writes the given number of values while the follower is down.
   void MissWrites(uint64_t values, uint64_t value_bytes, uint64_t keys) {
     Start();
     cluster_->Crash(follower_, SimDisk::Crash::kProcess);

@@ -43,7 +43,7 @@ class Adder {
   void Stop();
 
   const std::string& own() const { return own_; }
-  // Returns how often this client has incremented both its own counter and the shared counter.
+  // Returns the number of completed iterations. Each one increments this client's counter and the shared counter.
   int added() const { return added_; }
   // Returns how many requests had to be repeated because their outcome was unknown.
   int unknown() const { return unknown_; }
@@ -69,10 +69,10 @@ class Adder {
 using Adders = std::vector<std::unique_ptr<Adder>>;
 
 Adders StartAdders(const TestCluster& cluster, int count);
-// Waits until each client has incremented its counters another `more` times.
+// Waits until each client's added() count has grown by the given number.
 bool AllAddMore(const Adders& adders, int more);
-// Stops the clients in `adders`, and checks their results against each other and the counters in the cluster. Returns
-// the first problem, or "" if there is none. Lost, duplicate and non-linearizable increments are problems.
+// Stops the clients, and checks for lost, duplicate and non-linearizable increments. Returns the first problem found,
+// or "" if there is none.
 std::string StopAndCheck(const Adders& adders, client::Client& client);
 
 }  // namespace raftly::test

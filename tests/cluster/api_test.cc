@@ -103,7 +103,7 @@ TEST_F(Api, ValuesOverOneMebibyteAre413) {
 }
 
 TEST_F(Api, EscapedValueOverTwoMebibytesIs413) {
-  // The value has only 512 KiB, but JSON escapes each of its bytes as six characters. The resulting 3 MiB are too much.
+  // JSON escaping turns this 512 KiB value into 3 MiB, which exceeds the server's size limit.
   EXPECT_EQ(cluster().Put(1, "escaped", std::string(size_t{1} << 19, '\x01')).status, 413);
 }
 

@@ -85,8 +85,7 @@ TEST_F(Backups, InterruptedBackupIsResumed) {
   EXPECT_EQ(resumed.exit, 0) << resumed.err;
   EXPECT_THAT(resumed.out, HasSubstr("resumed at"));
   EXPECT_EQ(ReadFile(Path("again")), whole);
-  // Resume a half-finished download from node 1, but ask node 2 this time. Node 2 may have a different snapshot, and
-  // the resulting backup must be valid anyway.
+  // A download that began on node 1 is resumed on node 2. The backup must be valid even if their snapshots differ.
   WriteFile(Path("other.part"), whole.substr(0, whole.size() / 2));
   EXPECT_EQ(Backup(2, Path("other")).exit, 0);
   EXPECT_EQ(Client({"verify", Path("other")}).exit, 0);

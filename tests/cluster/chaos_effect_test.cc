@@ -46,7 +46,7 @@ class ChaosEffect : public ::testing::Test {
   void Remove(int node, const std::string& id) {
     ASSERT_EQ(Ask(cluster_.http_port(node), "DELETE", "/api/chaos/rules/" + id).status, 200);
   }
-  // Asks node `through` to apply the fault `action` to the whole cluster.
+  // Injects a fault into the whole cluster. `through` is the node that receives the HTTP request.
   void Everywhere(int through, const std::string& action, const Json& body) {
     const Answer answer = Ask(cluster_.http_port(through), "POST", "/api/cluster/chaos/" + action, body.dump());
     ASSERT_EQ(answer.status, 200) << answer.body;
@@ -169,7 +169,7 @@ TEST_F(ChaosEffect, FollowerWithLostRepliesReplicatesButDoesNotCountForQuorum) {
   EXPECT_TRUE(Has(other_, "together"));
 }
 
-// The delay of 6 s is longer than an election timeout, and longer than the 5 s timeout of a call between nodes.
+// Delays messages by 6 s, which exceeds both the election timeout and the 5 s timeout of a call between nodes.
 TEST_F(ChaosEffect, MessagesDelayedBeyondAllTimeoutsStillArrive) {
   Everywhere(leader_, "delay", {{"node", Name(follower_)}, {"delay_ms", 6000}});
   ExpectWritesPass();
@@ -191,8 +191,8 @@ TEST_F(ChaosEffect, DelayAboveElectionTimeoutCausesNoElection) {
   ExpectItHeals();
 }
 
-// The delay is shorter than an election timeout, so the followers never start an election. The leader itself must
-// notice that its network is slow.
+// Delays the leader's messages, but too little to trigger an election. The leader itself must notice that its network
+// is slow.
 TEST_F(ChaosEffect, LeaderWithSlowNetworkToAllPeersTransfersLeadership) {
   Everywhere(leader_, "delay", {{"node", Name(leader_)}, {"delay_ms", 250}});
   ASSERT_TRUE(Becomes(leader_, "Follower"));

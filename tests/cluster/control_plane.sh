@@ -21,10 +21,10 @@ fail() {
   exit 1
 }
 
-# get ADDRESS PATH and post ADDRESS PATH BODY print the response body. They fail if the server reports an error.
+# Usage: `get ADDRESS PATH`, `post ADDRESS PATH BODY`. Both print the response body, and fail on an HTTP error.
 get() { curl -sS --fail --max-time 10 "http://$1$2" 2>/dev/null; }
 post() { curl -sS --fail --max-time 10 -H 'Content-Type: application/json' -d "$3" "http://$1$2"; }
-# field NAME prints a string field of the flat JSON object on stdin.
+# Reads a flat JSON object from stdin, and prints the string field named $1.
 field() { sed -n "s/.*\"$1\":\"\([^\"]*\)\".*/\1/p" | head -n 1; }
 
 # wait_for WHAT COMMAND… repeats the command until it succeeds, then prints WHAT.

@@ -111,7 +111,7 @@ TEST(IdentityOfCluster, PeerAddressOfAnotherClusterDisturbsNeitherCluster) {
   EXPECT_TRUE(ours.process(3).running());
   EXPECT_EQ(ours.Get(3, "k").Field("value"), "ours");
   EXPECT_EQ(ours.Status(3).Field("term"), term);
-  // The cluster with the wrong address for node 3 must still accept writes, because its nodes 1 and 2 are a majority.
+  // The misconfigured cluster must still accept writes, because two of its three nodes can reach each other.
   EXPECT_TRUE(Eventually([&] { return theirs.Put(1, "k", "theirs").status == 200; }));
 }
 

@@ -40,7 +40,7 @@ TEST(LostDirectory, NodeVotesAgainAfterItIsReplaced) {
     return members.find("\"joint\":false") != std::string::npos && members.find("learner") == std::string::npos &&
            members.find(cluster.Name(wiped)) != std::string::npos;
   }));
-  // Kill one of the other nodes. Now a leader can be elected only if the replaced node votes.
+  // Once the nodes agree, kill the leader. Electing a new one then needs the vote of the node that lost its data.
   ASSERT_TRUE(cluster.WaitForAgreement());
   const int old_leader = cluster.Leader().value_or(leader);
   ASSERT_NE(old_leader, wiped);

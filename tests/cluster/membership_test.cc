@@ -148,7 +148,7 @@ TEST_F(Membership, RemovedLeaderIsReplacedAndDisturbsNobody) {
   EXPECT_EQ(cluster_.Status(*rest.begin()).Field("term"), term);
 }
 
-// The members must reject a node with a new data directory until an operator replaces the old member.
+// A node that lost its data directory must not rejoin until an operator sends a request to replace it.
 TEST_F(Membership, NodeWithLostDirectoryIsRejectedUntilReplaced) {
   Grow(3);
   ASSERT_EQ(cluster_.Put(1, "key", "value").status, 200);
@@ -165,8 +165,7 @@ TEST_F(Membership, NodeWithLostDirectoryIsRejectedUntilReplaced) {
   EXPECT_TRUE(cluster_.Replace(2, 3));
   WaitForVoters(3, {1, 2, 3});
   EXPECT_TRUE(Eventually([&] { return cluster_.Get(3, "key").Field("value") == "value"; }));
-  // Kill node 1. Nodes 2 and 3 are now both needed for a majority, so writes succeed only if the replaced node votes
-  // again.
+  // Check that node 3 counts as a voter again: without node 1, a write needs both node 2 and node 3.
   cluster_.Kill(1);
   EXPECT_TRUE(Eventually([&] { return cluster_.Put(3, "key", "after").status == 200; }));
 }
@@ -205,7 +204,7 @@ TEST_F(Membership, ChangeThatWouldLeaveNoMajorityIs412) {
   EXPECT_EQ(answer.status, 412) << answer.body;
   EXPECT_THAT(answer.Field("error"), HasSubstr("does not respond"));
   EXPECT_EQ(Roles(leader), Voters({1, 2, 3}));
-  // The dead node itself can be removed: the remaining two nodes are a majority.
+  // Removing the dead node is allowed, because the two live nodes form a majority.
   EXPECT_EQ(Change(leader, "DELETE", "/" + cluster_.Name(dead)).status, 200);
   WaitForVoters(leader, {leader, alive});
 }

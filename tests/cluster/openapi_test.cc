@@ -93,8 +93,7 @@ TEST_F(OpenApi, ResponsesMatchTheSpecWhileNodesAreDown) {
   alone.Start(1);
   ASSERT_TRUE(Eventually([&] { return alone.Status(1).status == 200; }));
   for (const Operation& operation : ServerApiSpec().operations()) {
-    // This cluster has no leader. Test the /api/cluster operations, but skip those that document status 503, because
-    // they need a leader.
+    // Test only the /api/cluster operations that work without a leader. The others list 503 as a possible response.
     if (operation.path.rfind("/api/cluster", 0) != 0 || operation.Describes(503)) continue;
     const Answer answer = Ask(alone.http_port(1), operation.method, operation.target, operation.body);
     EXPECT_EQ(answer.status, 200) << operation.name();

@@ -206,8 +206,8 @@ TEST_F(RolesTest, RequestsToOtherNodesUseTheCallersRole) {
   EXPECT_THAT(cluster.Ask(1, "POST", "/api/cluster/config", change).body, Not(HasSubstr("error")));
   as("write");
   for (int node = 1; node <= 3; ++node) EXPECT_EQ(cluster.Put(node, "k", "v").status, 200);
-  // Node 1 forwarded the POST to /api/cluster/config above to its peers. Every node must log that the request was made
-  // with the token named "operate".
+  // The request that changed heartbeat_ms used the token named "operate". Node 1 forwarded the request to the other
+  // nodes, so all three must log that name.
   for (int node = 1; node <= 3; ++node) {
     EXPECT_TRUE(Eventually([&] {
       return cluster.ErrorOutput(node).find("administrative request name=operate") != std::string::npos;

@@ -100,7 +100,7 @@ class TestCluster {
   // Starts a node without the flag -peers. With an empty data directory, the node forms a new cluster. Otherwise it
   // rejoins the cluster that is recorded in the directory.
   void StartAlone(int node);
-  // Starts `node` with the flag -join, so that it asks node `through` to be added to the cluster.
+  // Starts `node` with the flag -join. The second argument is the existing member that receives the join request.
   void StartToJoin(int node, int through);
   void Kill(int node);  // sends SIGKILL and waits for the exit
   std::optional<int> Terminate(int node, milliseconds limit = kTimeout);
@@ -125,8 +125,8 @@ class TestCluster {
   bool WaitForMembers() const;
   // Returns the node's id and addresses as a request body for /api/cluster/members.
   std::string MemberJson(int node) const;
-  // Sends a request to node `asked` to replace the member `node`, and retries until it is accepted. Call this after
-  // restarting `node` with a new data directory or address.
+  // Readmits `node` after it was restarted with a new data directory or address. The first argument is the member that
+  // receives the request. Retries until the request is accepted.
   bool Replace(int asked, int node) const;
   // Waits until all nodes have the same commit index and have applied everything up to it.
   bool WaitForAgreement() const;

@@ -79,8 +79,8 @@ TEST(Election, Figure2_ItsOwnVoteCountsOnlyOnceItIsOnDisk) {
   EXPECT_EQ(a.core().role(), Role::kLeader);
 }
 
-// A candidate's vote requests are sent as soon as its own vote is on disk. Peers may reply before the candidate is told
-// that the disk write has finished (WriteDone). Their votes must still count once it is told.
+// Votes from peers can arrive before the candidate learns that its own vote is on disk (WriteDone). They must not be
+// lost.
 TEST(Election, Figure2_VotesThatArriveBeforeWriteDoneCountOnceItArrives) {
   auto a = Candidate({.log = "1:1"});
   a.StoreWrite();

@@ -33,8 +33,7 @@ TEST(CheckQuorum, DeadlineDependsOnTheLastContactWithAQuorum) {
   a.AnswerFrom("b", Accept(1));
   a.AdvanceClock(10ms);
   a.AnswerFrom("c", Accept(1));
-  // With five nodes, the leader needs recent replies from both b and c. It must step down when b's reply is one
-  // election timeout (150 ms) old, which is 140 ms from now.
+  // The leader needs both b and c for a quorum. Node b replied 10 ms ago, so its 150 ms timeout expires in 140 ms.
   a.Wait(139ms);
   EXPECT_EQ(a.core().role(), Role::kLeader);
   EXPECT_EQ(a.until_deadline(), 1ms);

@@ -46,8 +46,7 @@ class CoreChecker {
   // Describes the first violation; empty if there was none.
   const std::string& violation() const { return violation_; }
   const std::vector<NodeId>& peers() const { return peers_; }
-  // Returns the latest requests that the node has sent to peers, so that a test can answer them and remove them from
-  // the list.
+  // The node's recent requests to its peers. A test may answer them and remove them from this queue.
   std::deque<Call>& open_calls() { return open_calls_; }
   const Tally& tally() const { return tally_; }
 

@@ -56,7 +56,7 @@ class DrivenNode {
   void TimeOut();                        // advances the clock to the core's next timer and fires it
   void AdvanceClock(Duration duration);  // advances the clock without firing timers
   RequestId Propose(std::string data = "x");
-  // Proposes a configuration. For example, "abd/abc+e" means new voters a, b, d, old voters a, b, c, and learner e.
+  // Proposes a configuration, written as "new voters/old voters+learners" with one letter per node: "abd/abc+e".
   RequestId ProposeMembers(std::string_view members);
   RequestId TransferLeadership(const NodeId& to = {});
   RequestId Read(bool ask_leader = false);

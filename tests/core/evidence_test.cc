@@ -73,8 +73,7 @@ TEST(Evidence, OnlyANodeWithEvidenceGrantsVotesDespiteARecentHeartbeat) {
   EXPECT_EQ(unsuspecting.Ask(RequestVote({.term = 2, .candidate = "c"})), Denied(1));
 }
 
-// Node a suspects that the leader is dead and asks for pre-votes. Node c refuses, because it still trusts the leader.
-// When c later asks for pre-votes itself, a must grant c's request.
+// A node suspects that the leader is dead, but its pre-vote is refused. It must still grant another node's pre-vote.
 TEST(Evidence, ANodeThatLostAPreVoteStillGrantsOneToAnother) {
   auto a = FollowerOfB();
   a.Step(PeerFailureSuspected{"b"});

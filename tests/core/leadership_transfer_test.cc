@@ -322,8 +322,8 @@ TEST(LeadershipTransfer, LeadershipMovesWithoutAnElectionTimeout) {
   for (const NodeId node : {"a", "b", "c"}) EXPECT_EQ(cluster[node].core().commit(), Index{4}) << node;
 }
 
-// A leader that is removed from the cluster transfers leadership. Its successor will never contact it, so it must treat
-// the transfer as complete when a reply from a peer carries a higher term.
+// The new leader never contacts an old leader that was removed from the cluster. So the old leader must end its
+// leadership transfer when it sees a higher term in a reply.
 TEST(LeadershipTransfer, Sec6_ARemovedLeaderTransfersLeadershipOnceItsWholeLogIsCommitted) {
   auto a = Leader({.log = "1:1=bc/abc"});
   a.FinishWrites();
@@ -379,7 +379,7 @@ TEST(LeadershipTransfer, ALeaderWhoseDiskLagsBehindTheCommitIndexTransfersLeader
   a.Propose();
   a.Propose();
   LeadFor(a, 900ms);
-  // Complete only one of the two writes, so that the leader's disk still lacks a committed entry.
+  // Two disk writes are pending. Complete only one, so that the leader's disk still lacks a committed entry.
   a.FinishWrite();
   LeadFor(a, 900ms);
   EXPECT_FALSE(a.core().transferring_leadership());

@@ -71,8 +71,8 @@ INSTANTIATE_TEST_SUITE_P(RuleOnAndOff, SingleServerChanges, testing::Bool(),
 
 // ---- RethinkDB, 2016: a node that lost its data directory -----------------------------------------------------------
 
-// Sends the start of the log to node d, which has lost its data directory. The last entry sent is an outdated
-// configuration in which d is the only voter.
+// Tempts node d, which has lost its data, to elect itself: sends it the log only up to an old configuration in which d
+// is the only voter.
 void SendTheBeginning(DrivenNode& d) {
   d.Ask(Append({.leader = "a", .entries = "1:1 1:2=d/a 1:3=d", .commit = 3, .leader_last = 9}));
   ASSERT_EQ(d.core().configuration(), MembersOf("d"));

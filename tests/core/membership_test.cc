@@ -297,8 +297,8 @@ TEST(Membership, ALearnerDoesNotCampaign) {
   EXPECT_EQ(a.core().role(), Role::kFollower);
 }
 
-// Node a must campaign although an uncommitted entry in its log removes it from the cluster. The only other node, b,
-// lacks that entry and cannot win: it still needs the vote of node a, whose log is longer.
+// Node a has an uncommitted entry that removes it from the cluster, but must still campaign. Otherwise there would be
+// no leader: node b lacks that entry, so it needs a's vote, and its log is too short to get it.
 TEST(Membership, Thesis4_2_2_ARemovedNodeCampaignsUntilItsRemovalIsCommittedButDoesNotCount) {
   auto a = Follower({.servers = 2, .log = "1:1 1:2=b/ab 1:3=b"});
   a.TimeOut();

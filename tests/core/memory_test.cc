@@ -57,8 +57,8 @@ TEST(LogInMemory, KeepsEntriesThatAreNotDurable) {
   EXPECT_FALSE(a.core().log().IsInMemory(Index{4}));
 }
 
-// While a peer lacks entries, the leader caches entries up to its memory limit, because it will probably have to send
-// them. Once all peers have caught up, it shrinks the cache to a quarter of that limit.
+// A leader fills its log cache only while a peer still needs entries. Once all peers have caught up, the cache shrinks
+// to a quarter of its maximum size.
 TEST(LogInMemory, ShrinksToAQuarterOfTheLimitOnceAllPeersHaveTheEntries) {
   Limits limits;
   limits.bytes_in_memory = 4 * Log::kPerEntry;

@@ -36,7 +36,7 @@ void ExpectRejected(DrivenNode& node, const Request& request, InvalidMessage why
   EXPECT_EQ(node.core().commit(), commit);
 }
 
-// Returns a follower whose leader is b. Its log is "1:1 1:2 1:3", and entries 1 and 2 are committed.
+// Returns a follower of node b. It has three entries of term 1, and the first two are committed.
 DrivenNode WithCommitted() {
   auto a = Follower();
   EXPECT_EQ(a.Ask(Append({.term = 1, .entries = "1:1 1:2 1:3", .commit = 2})), Accept(1));
@@ -179,8 +179,8 @@ TEST(InvalidMessages, ANodeInTheLastPossibleTermDoesNotCampaign) {
   EXPECT_EQ(a.Ask(Append({.term = kMaxTerm.value, .entries = "1:1"})), Accept(kMaxTerm.value));
 }
 
-// Repairing a corrupt log can add entries whose term is higher than the node's stored term. The node may already have
-// voted in that higher term, so it must not vote in it again.
+// After a repair, a node's log may contain a higher term than its stored term. The node must adopt the higher term but
+// not vote in it, because it may have done so already.
 TEST(InvalidMessages, ALogWithALaterTermRaisesTheTermAndUsesUpItsVote) {
   auto a = Follower({.log = "1:1 5:2", .term = 3});
   EXPECT_EQ(a.core().term(), Term{5});

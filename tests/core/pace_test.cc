@@ -233,8 +233,8 @@ struct Traffic {
   size_t with_entries = 0;
 };
 
-// Makes leader `a` replicate many proposals for five seconds, and returns its traffic to peer c. `answer_of_c` handles
-// each call to c.
+// Makes leader `a` propose an entry every 10 ms for five simulated seconds, and counts the appends that it sends to
+// peer c. Each of these appends is passed to `answer_of_c`, which decides how c responds.
 Traffic FiveSeconds(DrivenNode& a, const std::function<void(const Call&)>& answer_of_c) {
   Traffic to_c;
   for (int i = 0; i < 500; ++i) {
@@ -253,7 +253,7 @@ Traffic FiveSeconds(DrivenNode& a, const std::function<void(const Call&)>& answe
   return to_c;
 }
 
-// Tests a peer that rejects all appends. If the parameter is true, the peer has acknowledged entries before.
+// Tests a peer that rejects all appends. The bool parameter says whether the peer accepted some appends first.
 class Rejecting : public testing::TestWithParam<bool> {
  protected:
   DrivenNode Busy() { return GetParam() ? AgreedLeader({.log = "1:1 1:2"}) : Leader({.log = "1:1 1:2"}); }

@@ -70,8 +70,7 @@ class RandomWalk {
       if (queued > 0) cluster_.Repeat(Pick(queued));
     } else if (dice < 760) {
       DrivenNode& node = cluster_[AnyNode()];
-      // Sometimes delay the notification of a finished disk write. StoreWrite() makes the data durable and sends the
-      // messages that waited for it. Unlike FinishWrite(), it does not notify the Raft core.
+      // Sometimes make a disk write durable without telling the Raft core yet. A later FinishWrite() tells it.
       if (node.disk_is_busy() && Pick(4) == 0) {
         node.StoreWrite();
       } else if (node.disk_is_busy()) {

@@ -45,8 +45,8 @@ TEST(Read, Thesis6_4_WaitsUntilAnEntryOfTheLeadersTermIsCommitted) {
   auto a = Leader({.log = "1:1 1:2"});
   const RequestId read = a.Read();
   a.Wait(50ms);
-  // Acknowledge only the heartbeats, so that the leader's no-op entry (in calls[0]) stays uncommitted.
   const auto calls = a.TakeCallsTo("b");
+  // Acknowledge only the heartbeats, so that the leader's no-op entry stays uncommitted.
   for (const Call& call : calls) {
     if (AppendIn(call).entries.empty()) a.Answer(call, Accept(2));
   }

@@ -77,8 +77,7 @@ class TranscriptRunner {
     for (const NodeId& node : words.empty() ? cluster().names() : words) cluster().FinishWrites(node);
   }
 
-  // Delivers or drops the messages in flight, by calling `move` for each. An argument such as "a->b" in `words` limits
-  // this to the messages from a to b.
+  // Calls `move` to deliver or drop each message in flight. If words[0] is "a->b", only messages from a to b are moved.
   void Move(const Words& words, void (VirtualCluster::*move)(size_t)) {
     size_t position = 0;
     for (size_t left = cluster().network().size(); left > 0; --left) {

@@ -118,8 +118,8 @@ void FuzzCommand(std::string_view input) {
 
 std::vector<std::string> CommandSeeds() {
   const auto entries = [](const std::vector<std::string>& commands) {
-    // The first input byte controls the snapshot in FuzzCommand(). The value 9 means: take it after the second command,
-    // and copy it in chunks of 10 bytes.
+    // FuzzCommand() derives its snapshot settings from the first byte. With this value, it takes a snapshot after the
+    // second command, in chunks of 10 bytes.
     std::string input(1, '\x09');
     for (const std::string& command : commands) AppendChunk(input, command);
     return input;

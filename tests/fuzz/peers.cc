@@ -111,8 +111,7 @@ class CoreFuzzer {
   }
 
  private:
-  // Performs the fuzzing step that the byte `what` selects. A step that delivers a message reads the message's contents
-  // from `input`.
+  // Performs one fuzzing step. The first argument selects the kind of step, and `input` supplies any message contents.
   void Step(uint8_t what, Input& input) {
     if (what < 96) return Receive(what, input.Chunk());
     if (what < 160) return Answer(what, input.Chunk());

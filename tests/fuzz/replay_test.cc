@@ -17,8 +17,7 @@
 
 #include "tests/fuzz/targets.h"
 
-// Lets the test print its current input when AddressSanitizer aborts it. This is only needed with g++, which defines
-// __SANITIZE_ADDRESS__. Clang builds use libFuzzer to run the fuzz targets.
+// Lets the test print its current input when AddressSanitizer aborts it (in g++ builds).
 #ifdef __SANITIZE_ADDRESS__
 extern "C" void __sanitizer_set_death_callback(void (*callback)());
 #endif

@@ -30,8 +30,7 @@ constexpr int kMaxFiles = 4;
 //
 // If set, the checksums in the fuzzed log are corrected before recovery reads the log.
 constexpr uint8_t kRightChecksums = 1;
-// Besides entries, a log contains markers: records that say up to which file offset the log was synced. If this flag is
-// set, the offsets in the fuzzed markers are corrected, so that recovery accepts them.
+// If set, the file offsets in the fuzzed log's marker records are corrected, so that recovery accepts those records.
 constexpr uint8_t kRightMarkers = 2;
 // If set, the log is written as several segment files instead of one file.
 constexpr uint8_t kSegments = 4;

@@ -117,8 +117,8 @@ std::string Fields(const std::string& members) {
   return document.ok() ? out : "invalid";
 }
 
-// JsonDocument has a fast parser for flat objects, which must agree with its general parser. The test forces the
-// general parser by adding a null member.
+// JsonDocument has a fast parser for flat objects, which must agree with its general parser. To reach the general
+// parser, the test adds a null field, which the fast one does not handle.
 TEST(JsonDocument, FlatObjectsAreReadExactlyAsByTheGeneralParser) {
   static constexpr std::array<std::string_view, 34> kFragments{"\"a\"",   "\"value\"",
                                                                ":",       ",",

@@ -34,8 +34,8 @@ TEST(Catalogue, EveryFileContainsACompleteIncidentWithTheNameOfTheFile) {
   }
 }
 
-// The lab's catalogue must describe 21 real-world incidents, and have a runnable experiment for at least 18 of them.
-// `row` is an incident's number, from 1 to 21.
+// Each of the catalogue's rows 1 to 21 (Incident::row) must have an incident. At least 18 rows must have an incident
+// that the lab can run.
 TEST(Catalogue, CoversAllIncidentsOfTheList) {
   std::set<int> described, runnable;
   for (const Incident& incident : Incidents()) {

@@ -110,8 +110,8 @@ TEST(LoseDirectory, RestartsARunningNodeButNotAStoppedOne) {
       << "a node that was down must stay down";
 }
 
-// The cluster configuration records the id of each node's data directory. A node that loses its directory gets a new
-// id. It is then excluded from the cluster until a membership change records that id.
+// An incarnation is the id of a node's data directory. A node that loses its directory gets a new incarnation, and can
+// rejoin the cluster only through a membership change.
 TEST(LoseDirectory, ANewIncarnationJoinsThroughAMembershipChange) {
   const std::string lose = R"({"at_ms": 500, "do": "put", "node": "L", "key": "k", "value": "v"},
     {"at_ms": 800, "do": "lose_directory", "node": "F1"})";

@@ -39,8 +39,8 @@ TEST(Swarm, FindsTheSameViolationsAsTheSimulator) {
     Experiment experiment = SwarmOf(seed, settings.nodes, {"vote_persistence"});
     experiment.duration = settings.chaos_duration;
     const LabResult here = RunExperiment(experiment);
-    // Skip seeds without a safety violation during fault injection. Later violations cannot be compared, because the
-    // simulator and the lab heal their faults in different ways.
+    // Compare only safety violations that occur while faults are being injected. After that phase, the simulator and
+    // the lab behave differently.
     if (simulated.verdict != Verdict::kSafety || simulated.simulated >= settings.chaos_duration) continue;
     ++found;
     const auto promises = std::find_if(here.verdicts.begin(), here.verdicts.end(),

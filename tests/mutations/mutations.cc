@@ -41,13 +41,13 @@ const std::vector<Mutation>& AllMutations() {
       {"vote_persistence", Simulator{"durability", 10}},
       {"quorum_commit", NamedTest{"core_test", "Durability.ALeaderWaitsForAQuorumBeforeItCommits"}},
       {"quorum_commit", Simulator{"durable on a quorum", 10}},
-      // No simulator run for this rule: the case that it guards against (Raft paper, Figure 8) is too rare there.
+      // Checked only by a unit test, because the simulator rarely produces the situation of Figure 8 (Raft paper).
       {"current_term_commit",
        NamedTest{"core_test", "RuleOnAndOff/Figure8.Sec5_4_2_AnEntryOfAnEarlierTermIsNotCommittedByCounting/On"}},
       {"log_matching", NamedTest{"core_test", "Replication.Sec5_3_FollowerRejectsAppendIfTheTermAtPrevDiffers"}},
       {"log_matching", Simulator{"log matching", 40}},
-      // The commit index in an append is capped at the append's last entry twice: by the leader and by the follower.
-      // One cap is enough for safety. So each cap has its own unit test, and the simulator runs with both disabled.
+      // Both the leader and the follower limit an AppendEntries' commit index to the message's last entry. Either limit
+      // alone is safe, so the simulator finds a violation only if both are disabled.
       {"clamp_commit_on_send", NamedTest{"core_test", "Commit.LeaderNeverSendsACommitIndexThatTheAppendDoesNotProve"}},
       {"clamp_commit_on_receive", NamedTest{"core_test", "Commit.FollowerCommitsOnlyEntriesThatTheAppendProves"}},
       {"clamp_commit_on_send,clamp_commit_on_receive", Simulator{"state machine safety", 20}},
@@ -73,14 +73,14 @@ const std::vector<Mutation>& AllMutations() {
       {"network_watchdog", NamedTest{"core_test", "SlowNetwork.ALeaderFarFromAllPeersTransfersLeadership"}},
       {"disk_watchdog", NamedTest{"core_test", "DiskWatchdog.ALeaderWithAStalledDiskStepsDown"}},
       {"read_confirmation", NamedTest{"core_test", "Read.Thesis6_4_AQuorumConfirmsTheLeaderFirst"}},
-      // A stale read needs an isolated leader. check_quorum makes such a leader step down soon, so disable it, too.
+      // Also disable check_quorum. Otherwise an isolated leader would usually step down before serving a stale read.
       {"read_confirmation,check_quorum", Simulator{"linearizability", 60}},
       {"fresh_read_round",
        NamedTest{"core_test", "ReadAtAFollower.Thesis6_4_IsNotConfirmedByTheReplyToAnEarlierRequest"}},
       {"sync_before_send", NamedTest{"core_test", "Vote.Figure2_TermAndVoteAreOnDiskBeforeTheVoteIsSent"}},
       {"sync_before_send", NamedTest{"storage_test", "Wal.SyncedEntriesSurviveACrash"}},
       {"sync_before_send", Simulator{"durability", 10}},
-      // No simulator run for this rule: only about 1 run in 1000 installs a snapshot over a longer, conflicting log.
+      // Checked only by a unit test, because the simulator rarely installs a snapshot over a longer, conflicting log.
       {"discard_conflicting_log", NamedTest{"core_test", "LoadSnapshot.AConflictingLogIsDiscardedEntirely"}},
       {"reject_stale_snapshot", NamedTest{"core_test", "LoadSnapshot.AnOutdatedSnapshotChangesNothing"}},
       {"durable_snapshot_before_compaction",

@@ -74,7 +74,7 @@ TEST(RunMutation, ATestNameThatMatchesNotExactlyOneTestIsAnError) {
   EXPECT_FALSE(RunMutation({"one_vote_per_term", NamedTest{"no_such_test", "Vote.NoSuchTest"}}).caught);
 }
 
-// To make the test program abort, this test asks it to disable a rule that does not exist ("misspelt").
+// No protection is named "misspelt", so trying to switch it off aborts the child test program.
 TEST(RunMutation, AnAbortCountsOnlyIfTheMutationExpectsIt) {
   EXPECT_FALSE(RunMutation({"misspelt", kTestOfOneVote}).caught);
   EXPECT_TRUE(RunMutation({"misspelt", NamedTest{kTestOfOneVote.binary, kTestOfOneVote.test, /*aborts=*/true}}).caught);

@@ -64,8 +64,8 @@ test::RunResult Run(uint64_t seed, const std::string& off) {
   return test::RunToEnd(arguments, kLimit);
 }
 
-// Runs the simulator with the protections in `off` disabled, until a seed violates the expected property. Violations of
-// other properties do not count.
+// Disables the safety mechanisms named in `off`, and simulates one seed after another until a run violates
+// `detector.property`.
 MutationResult HuntWith(const Simulator& detector, const std::string& off) {
   MutationResult result{.by = detector.property};
   const double cpu_before = ChildCpuSeconds();

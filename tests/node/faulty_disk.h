@@ -16,8 +16,7 @@ class FaultyDisk : public FileSystem {
   std::atomic<bool> full{false};  // if true, files cannot reserve more disk space
   std::atomic<bool> syncs_fail{false};
   std::atomic<bool> snapshots_fail{false};  // if true, writes to snapshot files fail
-  // The error code of a failed sync. A file system must never return the retryable code kResourceExhausted from a sync.
-  // Tests set that code to check that the node stops anyway.
+  // The error code of a failed sync. Tests change it to check that the node stops even if the code suggests a retry.
   std::atomic<absl::StatusCode> sync_error{absl::StatusCode::kInternal};
 
   absl::Status CreateDirectory(const std::string& path) override { return real_->CreateDirectory(path); }

@@ -198,8 +198,7 @@ TEST_F(PeerIdentity, WithoutAClusterIdAPeerMustBeAMemberWithTheExpectedIncarnati
 
 class IdentifiedCluster : public ::testing::Test {
  protected:
-  // Restarts all nodes. As in production, each node gets two new ids, in case it has to create a data directory or a
-  // cluster.
+  // Restarts all nodes. Each gets an unused data directory id and cluster id, which it uses only if it has none yet.
   void Restart() {
     for (const NodeId& id : kIds) {
       if (cluster_.running(id)) cluster_.Stop(id);

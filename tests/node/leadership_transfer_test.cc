@@ -81,8 +81,8 @@ TEST_F(LeadershipTransfer, ASecondTransferToAnotherNodeAlreadyExists) {
     server.node.TransferLeadership(follower_, server.loop.Now() + kTimeout, report(first));
     server.node.TransferLeadership(other, server.loop.Now() + kTimeout, report(second));
   });
-  // The first transfer fails immediately if its target has not replied to the leader yet. In that case the two
-  // transfers do not overlap, so the second need not be rejected.
+  // Expect the second transfer to be rejected only if the first succeeded. A failed transfer may have ended before the
+  // second one began.
   const absl::Status result = second.get_future().get();
   if (first.get_future().get().ok()) {
     EXPECT_TRUE(absl::IsAlreadyExists(result)) << result;

@@ -7,8 +7,7 @@ namespace {
 
 class MemberTableTest : public ::testing::Test {
  protected:
-  // Adds an uncommitted configuration at `index` and makes it current. `node2` gives that member's address and other
-  // details.
+  // Switches to a new, uncommitted configuration at `index`, with the given details for node2.
   void Append(Index index, const Member& node2) {
     table_.Record(index, EncodeMembers(BuildMembers(both_, {{"node2", node2}})));
     EXPECT_TRUE(table_.SwitchTo(both_, index, /*commit=*/index - 1));

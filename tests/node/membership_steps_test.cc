@@ -106,8 +106,8 @@ TEST(ReplaceMember, ANewNodeReplacesTheOldOneInOneJointChange) {
               ::testing::ElementsAre("a,b,c, learners d", "a,b,d, outgoing a,b,c", "a,b,d"));
 }
 
-// A member that has a new data directory must first be removed from the configuration, and then added again. Otherwise
-// the same server could vote twice, once with each directory.
+// A member whose data directory was replaced has forgotten its votes. It must be removed from the cluster and then
+// added again, so that it cannot vote twice in one term.
 TEST(ReplaceMember, ANewDirectoryIsAddedOnlyAfterTheOldOneIsRemoved) {
   const auto members = ReplaceMember(Abc(), "c", "c", At("c"));
   ASSERT_EQ(Error(members), "none");
@@ -165,8 +165,8 @@ TEST(Changes, OfUnknownNodesAreRejected) {
   EXPECT_TRUE(absl::IsAlreadyExists(ReplaceMember(Abc(), "a", "b", At("b")).status()));
 }
 
-// A new cluster records the id of each member's data directory (`incarnation`) in its configuration. It must wait until
-// it knows all ids. If it recorded only some, the other members would be rejected.
+// A new cluster must record the ids of all members' data directories (incarnations) in a single step. Otherwise the
+// members whose id is still missing would be rejected.
 TEST(NextMembershipStep, TheFirstIncarnationsAreRecordedAllTogether) {
   Members first = Abc();
   for (auto& [node, member] : first.nodes) member.incarnation.clear();

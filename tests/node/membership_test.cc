@@ -136,7 +136,7 @@ TEST_F(MembershipTest, ALeaderCanRemoveItselfAndAnotherNodeTakesOver) {
   rest.erase(leader);
   cluster_.WaitForMembers(rest);
   Write(5, 10);
-  // Check for a superset, because a command may be applied twice: Write sends it again if its outcome is unknown.
+  // Allow extra commands: Write() retries after an unknown outcome, so a command may be applied twice.
   EXPECT_TRUE(Eventually([&] {
     const auto commands = cluster_.at(*rest.begin()).state.commands();
     return ::testing::Value(commands, IsSupersetOf(written_));

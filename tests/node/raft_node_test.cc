@@ -280,7 +280,7 @@ TEST(RaftNode, AFullDiskThatOnlyASyncDetectsStopsTheNodeAndIsReported) {
   InMemNetwork network;
   FaultyDisk disk;
   FatalWatcher watcher;
-  NodeCluster directory(1);  // this cluster only provides a data directory for the server below
+  NodeCluster directory(1);  // used only to get a node configuration with a data directory
   directory.Stop("node1");
   Server server(network, disk, directory.config("node1"), 1, &watcher);
   disk.sync_error = absl::StatusCode::kResourceExhausted;
@@ -326,12 +326,12 @@ TEST(RaftNode, FailedCallsAreReportedOneAtATimeWhereverTheyFail) {
   InMemNetwork network;
   FaultyDisk disk;
   TurnWatcher watcher;
-  NodeCluster directory(1);  // this cluster only provides a data directory for the server below
+  NodeCluster directory(1);  // used only to get a node configuration with a data directory
   NodeConfig config = directory.config("node1");
   directory.Stop("node1");
   config.core.peers = {"nobody"};
-  // The test needs a second thread that calls the observer. Without pre-vote, the disk thread does so: it sends the
-  // vote requests after syncing the node's own vote, and reports that the peer is unreachable.
+  // Switch off pre-vote, so that a second thread calls the observer: real vote requests are sent by the disk thread,
+  // which then reports that the peer is unreachable.
   config.core.protections.pre_vote = false;
   Server server(network, disk, config, 1, &watcher);
   ASSERT_TRUE(server.node.Start().ok());

@@ -310,8 +310,8 @@ class RepairFromPeers : public ::testing::Test {
   void Write(size_t count) {
     for (size_t i = 0; i < count; ++i) cluster_.ProposeUntilDone("command " + std::to_string(written_++) + ".");
   }
-  // Writes `count` commands, and syncs the last one separately. This lets a test corrupt an earlier command. Without a
-  // later sync, recovery could mistake that corruption for an interrupted write.
+  // Writes `count` commands, the last one in a separate sync. Recovery can then tell corruption of an earlier command
+  // from an interrupted write.
   void WriteInBatches(size_t count) {
     Write(count - 1);
     cluster_.WaitForAgreement(written_);

@@ -149,8 +149,8 @@ class SnapshotsTaken : public ::testing::Test {
 
 TEST_F(SnapshotsTaken, DoesNotPauseWithoutWrites) { EXPECT_EQ(Make({}, /*writes=*/false), 10ms); }
 
-// The snapshot is saved in ten parts. Each takes 1 ms and is followed by a 20 ms pause. Two parts are in progress at a
-// time, so the total is about 100 ms instead of 210 ms.
+// Saving the snapshot takes ten steps of 1 ms, each followed by a 20 ms pause. The pauses overlap in pairs, so expect
+// about 100 ms in total.
 TEST_F(SnapshotsTaken, PausesWhileClientsWrite) {
   const Duration took = Make({.pause_factor = 20}, /*writes=*/true);
   EXPECT_GE(took, 80ms);
@@ -266,7 +266,7 @@ TEST_F(SnapshotsReceived, ANewTransferKeepsNothingOfThePreviousOne) {
   const std::string first = FileOf("aaaaaaaa"), second = FileOf("bbbbbbbb");
   Receive(first, 0, first.size() - 40);
   EXPECT_THAT(machine_.arrived, ::testing::StartsWith("a"));
-  // Corrupt the next chunk, so that the node abandons the first transfer.
+  // Send a corrupt chunk, so that the node abandons the snapshot that it is receiving.
   std::string damaged = first;
   damaged[first.size() - 39] ^= 1;
   snapshots_->Store({.last_included = kReceivedAt,
@@ -282,8 +282,8 @@ TEST_F(SnapshotsReceived, ANewTransferKeepsNothingOfThePreviousOne) {
   EXPECT_EQ(machine_.state, "bbbbbbbb");
 }
 
-// A node uses StateLoader::size() as its read offset in a snapshot. So size() must count all bytes passed to Feed(),
-// even after an error. Here the error is that the snapshot's format version is too new.
+// StateLoader::size() must count even the bytes that Feed() rejects, because a node uses it as its read offset in the
+// snapshot. In this test, Feed() fails because the snapshot's format is too new.
 TEST_F(SnapshotsReceived, AFailedLoaderStillCountsTheBytes) {
   const std::string file = FileOf("abcdef");
   StateLoader loader(machine_, {"letters", 0}, kReceivedAt.index, "the snapshot received");

@@ -160,8 +160,8 @@ TYPED_TEST(InjectorTest, ATornTailIsRemovedAndEarlierEntriesAreKept) {
 
 TYPED_TEST(InjectorTest, ANodeWithACorruptSealedLogRepairsUntilTheByteIsRestored) {
   EXPECT_TRUE(this->Put() && this->FollowerHasAll());
-  // Wait until the idle follower marks its whole log as durable. After that, recovery cannot mistake a flipped byte for
-  // an interrupted write.
+  // Give the follower time to mark its log as fully written. Otherwise, on restart, it could mistake the byte that we
+  // corrupt below for an interrupted write.
   this->harness_.RunFor(500ms);
   // Isolate the follower, so that it cannot repair its log from its peers.
   auto isolation = this->inject_.Isolate(this->follower_);

@@ -101,8 +101,7 @@ TEST(Scenarios, ReportsShowTheRunsWithAndWithoutTheProtection) {
   EXPECT_THAT(text, HasSubstr("put k1=old-1 was acknowledged by n"));
 }
 
-// A scenario must show that its failure really occurs when the rule that prevents it is disabled. If nothing goes wrong
-// in that run, the scenario proves nothing and must be reported as failed.
+// If disabling a safety mechanism does no harm in a scenario, the scenario proves nothing and must fail.
 TEST(Scenarios, AScenarioFailsIfTheRunWithoutTheProtectionViolatesNothing) {
   Scenario harmless = *FindScenario("split-brain-2011");
   harmless.script = [](raftly::Run& run) { run.Assemble(); };

@@ -120,8 +120,8 @@ TEST_F(LogRepairTest, EntriesBetweenTwoCorruptRangesAreFetchedToo) {
   EXPECT_EQ(Open(files_).entries, six_);
 }
 
-// A new leader overwrote entries 2 to 4. The record of the new entry 2 is corrupt, so the old entries 2 to 4, which are
-// still in the file, look valid. The repair must replace them with the peer's entries.
+// The log file holds entries 2 to 4, followed by a new leader's record that overwrites them. That record is corrupt, so
+// the obsolete entries look valid. The repair must still replace them.
 TEST_F(LogRepairTest, EntriesReplacedWithinCorruptRangeAreReplacedAgain) {
   Entries now{E(1, 1), E(2, 2, "b2"), E(3, 2, "b3"), E(4, 2, "b4"), E(5, 2, "b5")};
   {

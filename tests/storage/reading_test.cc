@@ -43,8 +43,7 @@ TEST(EntryOffsetIndex, HasLocationWhereEntriesWereReplaced) {
 TEST(EntryOffsetIndex, HasOneLocationPer64KiBOfSmallEntries) {
   wal::EntryOffsetIndex entry_offsets;
   for (uint64_t index = 1; index <= 3000; ++index) entry_offsets.Add(Index{index}, index * 100);
-  // The index stores the location of only one entry per 64 KiB. These entries are 100 bytes apart, so the next stored
-  // location after entry 1 is that of entry 657.
+  // Only one file offset is stored per 64 KiB, which is 656 entries of 100 bytes. So entry 657 follows entry 1.
   EXPECT_EQ(entry_offsets.Find(Index{1})->end->index, Index{657});
 }
 

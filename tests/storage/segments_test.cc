@@ -165,8 +165,7 @@ TEST(Segments, CorruptByteInClosedSegmentIsDataLoss) {
       for (const auto& [name, contents] : healthy.Everything()) files.Put(name, contents);
       files.Put(path, bytes.substr(0, i));
       const auto opened = Wal::Open(files, kDirectory, Segmented());
-      // A segment ends with a bookkeeping record that holds no entry. If the truncation hit only that record, the log
-      // may still open, but then no entry may be missing.
+      // The log may still open if only the file's end marker was cut off. All entries must then be present.
       if (opened.ok()) {
         EXPECT_EQ(opened->entries, all) << path << " " << i;
       }

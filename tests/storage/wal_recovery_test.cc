@@ -91,7 +91,7 @@ TEST(EveryByte, FileTruncatedThereKeepsCompleteRecordsBefore) {
     SCOPED_TRACE(cut);
     const uint64_t end = EndOfRecordsBefore(by_end, cut);
     ExpectCutAt(bytes.substr(0, cut), end, by_end.at(end));
-    // The result must be the same if zero-filled, preallocated space follows the cut.
+    // Recovery must give the same result if the truncated log is followed by zeros (preallocated space).
     ExpectCutAt(bytes.substr(0, cut) + std::string(100, '\0'), end, by_end.at(end));
   }
 }
@@ -288,8 +288,7 @@ TEST(WalRecovery, EmptyOrZeroedFileIsAnEmptyLog) {
   }
 }
 
-// Returns a log whose last command has a flipped bit. The log is cut off after that command, so no later record shows
-// that it was synced. The damage therefore looks like an interrupted write.
+// Returns a log that ends in a command with a flipped bit. To recovery, this looks like an interrupted write.
 std::string WithDamagedCommand() {
   std::string log = Golden("raftly.wal.hex");
   log.resize(ProvenIn(log, ContentsByEnd(log)));

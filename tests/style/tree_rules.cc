@@ -86,11 +86,10 @@ void CheckTypeNames(const std::map<std::string, std::vector<TypeDefinition>>& ty
 // through other functions.
 class DrawFinder {
  public:
-  // `drawing` holds the names of functions that are known to generate random numbers. If `code` defines more such
-  // functions, Find() adds their names to the set.
+  // The set `drawing` names the functions known to generate random numbers. Find() adds those that `code` defines.
   DrawFinder(std::string_view code, std::set<std::string>& drawing) : code_(code), drawing_(drawing) {}
 
-  // Returns the offset of each random number call that may be evaluated either before or after another such call.
+  // Returns the offsets of the calls that generate random numbers in an unspecified order.
   std::vector<size_t> Find() {
     while (at_ < code_.size()) Scan('\0');
     return std::move(found_);
@@ -107,8 +106,7 @@ class DrawFinder {
     Part part;
     // Whether a random number was generated since the last token that fixes the order of evaluation, such as ; or &&.
     bool drawn = false;
-    // True right after a call that generates a random number. A call that is chained to it, as in Draw().Draw(), is not
-    // reported, because the order of the two is defined.
+    // Whether the previous call generated a random number. Used to allow chains like A().B(), whose order is defined.
     bool object = false;
     // The last name that was followed by "(...)". If "{...}" comes next, this is the function being defined.
     std::string function;
@@ -144,8 +142,8 @@ class DrawFinder {
           if (inside.draws) draw(begin);
           continue;
         }
-        // Skip the body of a lambda that is passed as an argument. It does not run while the arguments are evaluated,
-        // so its random numbers do not depend on their order.
+        // A block of code inside parentheses is the body of a lambda that is passed as an argument. Ignore the random
+        // numbers that it draws: the body runs later, so the order of argument evaluation cannot affect them.
         if (close == ')') continue;
         if (inside.draws && !function.empty()) drawing_.insert(function);
         part.draws |= inside.draws;
@@ -191,7 +189,7 @@ class DrawFinder {
   bool IsDraw(const std::string& word, size_t begin, bool has_arguments) const {
     const bool of_object = begin > 0 && (code_[begin - 1] == '.' || code_[begin - 1] == '>');
     if (of_object) return word == "Below" || word == "Between" || word == "Chance";
-    // `random()` counts as generating a number, unless a dot follows. In `random().Below(2)` it is only a getter.
+    // A plain `random()` generates a number. In `random().Below(2)`, it only returns the generator.
     if (word == "random" || word == "random_") return !has_arguments && Next() != '.';
     return drawing_.contains(word);
   }

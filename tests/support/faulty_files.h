@@ -35,7 +35,7 @@ class FaultyFiles : public FileSystem {
   int writes = 0;
   int syncs = 0;
 
-  // Creates or replaces a file whose contents and directory entry are already durable.
+  // Creates or replaces a file. The result is durable immediately, without a sync.
   void Put(const std::string& path, const std::string& contents) {
     nodes_[path] = listed_[path] = std::make_shared<Node>(NewNode(contents));
   }

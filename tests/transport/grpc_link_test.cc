@@ -26,8 +26,8 @@ constexpr auto kAborted = absl::StatusCode::kAborted;
 
 Request Heartbeat() { return Append("a"); }
 Request EntryOf(size_t bytes) {
-  // Use the size as the term. All these entries have index 1, and Raft requires that different entries at the same
-  // index have different terms.
+  // Entries with the same index and term must be identical in Raft. The index is always 1 here, so give each size its
+  // own term.
   const Term term{bytes};
   return AppendRequest{
       .term = term, .leader = "a", .entries = {{.index = {1}, .term = term, .data = Bytes(std::string(bytes, 'x'))}}};
@@ -66,7 +66,8 @@ class GrpcLinkTest : public testing::Test {
     config_.peers = {{"b", host + ":" + std::to_string(port_)}};
     ASSERT_TRUE(a_.emplace(config_).Start([](const Request&, ReplyFn) {}).ok());
   }
-  void TearDown() override { link_.reset(); }  // otherwise stalled writes would block the transports' Stop
+  // Close the link first. Otherwise, stopping the transports would block on writes that are stuck in the link.
+  void TearDown() override { link_.reset(); }
   // Sends a request whose result does not matter.
   void Send(const Request& request) {
     a_->Call("b", request, kLong, [](const absl::StatusOr<Reply>&) {});
@@ -119,8 +120,8 @@ TEST_F(GrpcLinkTest, HeartbeatsAloneSufficeToDetectADeadLeader) {
   Start();
   b_.SetPeers({{"a", ":" + std::to_string(a_->bound_port())}});
   ASSERT_EQ(RoundTrip(Heartbeat()), kOk);
-  // Node b reports node a as dead only if a's port is closed when b sees their stream break. Freeze the link, so that b
-  // cannot see the break until node a has shut down completely.
+  // Freeze the link, so that node b notices the disconnect only after node a has closed its port. With the port still
+  // open, b would not report a failure.
   link_->Freeze(SlowLink::kToTarget);
   a_.reset();
   link_.reset();
@@ -134,16 +135,15 @@ TEST_F(GrpcLinkTest, LargeAndEmptyChunksInFlightArriveInOrder) {
   for (uint64_t i = 0; i < 20; ++i) ASSERT_TRUE(arrived_.Take().value().request == chunk(i)) << i;
 }
 
-// Requests must be handled in order, even by different threads. To involve a second thread, the test leaves 256
-// requests unanswered, which makes the receiver stop reading. When the test then replies to one, reading resumes, and
-// the next request is handled on the test's thread.
+// Requests must be handled in order, even on different threads. A receiver pauses at 256 unanswered requests, and
+// resumes on the thread that next replies. The test uses this to run a handler on its own thread.
 TEST_F(GrpcLinkTest, RequestIsNotOvertakenWhileAnotherThreadHandlesIt) {
   constexpr uint64_t kLimit = 256;
   std::vector<Arrived> held;
   before_arrival_ = [&](const Request& request) {
     if (request != Chunk(kLimit, 0)) return;
-    // Answer one request and discard another, so that the receiver is below its limit of unanswered requests. It must
-    // still not deliver the next request while this handler runs.
+    // Finish two earlier requests, so that the receiver has room for more. Even so, the next request must wait until
+    // this handler returns.
     held[1].reply(InstallSnapshotReply{});
     held[2].reply = nullptr;
     EXPECT_FALSE(arrived_.Take(50ms));

@@ -166,8 +166,7 @@ TEST_F(PeerStreamTest, UnansweredRequestTimesOutAlone) {
   Send(AppendOf(1, {"x"}), 50ms);
   Send(AppendOf(2, {"y"}));
   EXPECT_EQ(NextCode(), std::make_pair(uint64_t{1}, kDeadlineExceeded));
-  // Reply to the requests that arrive, until request 2 is answered. Request 1 has already timed out, so its reply is
-  // ignored. On a busy machine, request 1 may never arrive.
+  // Answer requests until request 2 has arrived. Request 1 has timed out, so it may or may not arrive first.
   for (uint64_t term = 0; term != 2;) {
     auto arrived = arrived_.Take();
     ASSERT_TRUE(arrived);
@@ -265,8 +264,8 @@ struct LeaderAndFollower {
   std::optional<GrpcTransport> follower;
 };
 
-// A Replicate stream to the follower that pretends to come from the leader. A test can break it while the leader keeps
-// running.
+// Poses as the leader and opens a Replicate stream to the follower. A test can break this stream while the real leader
+// keeps running.
 struct Stream {
   explicit Stream(GrpcTransport& follower)
       : stub(pb::RaftService::NewStub(

@@ -18,8 +18,7 @@ class BlockingQueue {
     values_.push_back(std::move(value));
     arrived_.NotifyAll();
   }
-  // Waits for a value. Returns nullopt if there is none within `timeout`, which by default is far longer than a test
-  // needs.
+  // Waits for a value. Returns nullopt if none arrives within `timeout`.
   std::optional<T> Take(std::chrono::nanoseconds timeout = std::chrono::seconds(60)) {
     const auto limit = std::chrono::steady_clock::now() + timeout;
     MutexLock lock(mutex_);

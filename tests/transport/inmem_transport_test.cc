@@ -39,7 +39,7 @@ struct InMemTransportTest : testing::Test {
     ASSERT_TRUE(b.Start().ok());
   }
 
-  // Declared before the nodes, because their destructors still add results to it.
+  // Must outlive the nodes, whose destructors still add results to `answers`.
   Answers answers;
   ManualLoop loop;
   InMemNetwork network;
@@ -84,7 +84,7 @@ TEST_F(InMemTransportTest, StopCancelsOpenCallsAndNothingRunsAfterwards) {
   a.transport.Stop();
   EXPECT_EQ(answers.codes(), Codes{kCancelled});
   b.Answer(Granted());  // b replies to a call that was cancelled
-  a.Answer(Granted());  // a replies, although it has stopped
+  a.Answer(Granted());  // node `a` replies after its transport has stopped
   b.transport.Call("a", Vote("b"), 1ms, [](absl::StatusOr<Reply>) {});
   loop.Advance(1s);
   EXPECT_EQ(answers.codes(), Codes{kCancelled});
@@ -142,7 +142,7 @@ struct CarrierTest : testing::Test {
     ASSERT_TRUE(b.Start().ok());
   }
 
-  // Declared before the nodes, because their destructors still add results to it.
+  // Must outlive the nodes, whose destructors still add results to `answers`.
   Answers answers;
   ManualLoop loop;
   Mailbag bag;

@@ -106,8 +106,8 @@ TEST_F(NetworkRulesTest, RejectsMoreRulesThanTheLimit) {
   EXPECT_EQ(rules.List().size(), kMaxRules);
 }
 
-// Install() must reject an overlong list before it processes the rules. The node's messages are blocked during that
-// processing, which would take a second for ten thousand rules.
+// Install() must check the number of rules first. Processing ten thousand rules would block the node's messages for a
+// second.
 TEST_F(NetworkRulesTest, RejectsTooManyRulesBeforeProcessingThem) {
   EXPECT_EQ(rules.Install(std::vector<Rule>(kMaxRules + 1, LossRule(0.5))).status().code(),
             absl::StatusCode::kResourceExhausted);

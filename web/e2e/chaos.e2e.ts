@@ -1,4 +1,4 @@
-// Tests every kind of fault on the Chaos tab: it must appear in the topology and be installed on the servers.
+// Tests every kind of fault on the Chaos tab. Each must reach the servers and appear in the cluster diagram.
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { TestCluster } from "./support/cluster";
@@ -38,7 +38,7 @@ it("isolates a follower", async () => {
   await dashboard.waitForEdge(other, "partitioned");
   await expect.poll(() => dashboard.labelOf(target)).toBe("✕");
   await dashboard.waitForTimelineEvent("chaos", `${target} isolated`);
-  // The topology must show that messages are lost.
+  // The cluster diagram must show that messages are lost.
   await dashboard.page.locator('[data-pulse="lost"]').first().waitFor({ state: "attached" });
   await dashboard.page.getByRole("region", { name: "Active rules" }).getByText("drop").first().waitFor();
 });

@@ -73,7 +73,7 @@ it("our own page can write with its session", async () => {
   await expect.poll(valueNow).toBe("ours");
 });
 
-// Browsers send these requests at once, without asking the server for permission in a preflight request.
+// Browsers send simple cross-site POST requests without a CORS preflight, so the server itself must reject them.
 it.each([
   ["/keys/k", `{"append":"!"}`],
   ["/api/txn", `{"then":[{"op":"put","key":"k","value":"theirs"}]}`],

@@ -123,7 +123,7 @@ describe("Settings", () => {
 
   it("shows the server's error", async () => {
     await openSettings();
-    // To provoke a server error, intercept the request and put invalid values into it. The form would refuse them.
+    // The settings form refuses invalid values, so inject them into the request to get an error from the server.
     await dashboard.page.route("**/api/cluster/config", (route) =>
       route.request().method() === "POST"
         ? route.continue({ postData: '{"heartbeat_ms":499,"election_timeout_ms":50}' })

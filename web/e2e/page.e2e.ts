@@ -121,8 +121,7 @@ describe("windows", () => {
 it("shows no animations if the user prefers reduced motion", async () => {
   await open("", { reducedMotion: "reduce" });
   await dashboard.page.locator('[data-pulse="append"]').first().waitFor({ state: "attached" });
-  // Returns the CSS animations of all messages in the topology: ["none"] if they do not move, [] if there are no
-  // messages.
+  // Returns the distinct CSS animation names of the messages in the cluster drawing. "none" means not animated.
   const animations = () =>
     dashboard.page
       .locator("[data-pulse]")

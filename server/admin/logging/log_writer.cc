@@ -97,7 +97,8 @@ void LogWriter::Run(const std::shared_ptr<State>& state) {
       lines.swap(state->waiting);
       state->writing = true;
       const uint64_t unreported = state->dropped - std::exchange(state->reported, state->dropped);
-      // Append the notice about dropped lines last. This keeps the log in order, because the queued lines are older.
+      // If the queue overflowed, report how many lines were dropped. The report goes last, as the queued lines are
+      // older.
       if (unreported > 0) lines += state->notice(unreported);
     }
     state->WriteOut(lines);

@@ -88,8 +88,8 @@ void NodeLogger::OnStep(Time now, const RaftCore& core) {
   std::vector<NodeId> responded;
   for (const auto& [peer, progress] : core.progress()) {
     const auto failed = unreachable_.find(peer);
-    // Look for unreachable peers that have responded again. Trust last_contact() only if the peer has answered in this
-    // term (confirmed()), because a new leader initializes last_contact() before any reply arrives.
+    // Only consider peers that were unreachable and have replied in this term. Before the first reply, last_contact()
+    // is just an initial value.
     if (failed == unreachable_.end() || !progress.confirmed()) continue;
     if (progress.last_contact() > failed->second) responded.push_back(peer);
   }

@@ -22,8 +22,7 @@ class NodeLogger : public NodeObserver {
   void OnStep(Time now, const RaftCore& core) override;
   void OnCallFailed(const NodeId& peer, const absl::Status& why) override;
   void OnMisdirected(const NodeId& from, const std::string& why) override;
-  // Logs that a message names `claimed` as its sender, but the sender's certificate names another node. Call it on the
-  // node's event loop.
+  // Logs that a message's sender id does not match the sender's TLS certificate. Call it on the node's event loop.
   void OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now);
   void OnClusterKnown(const Identity& identity) override;
   void OnRepair(const RepairEvent& event) override;

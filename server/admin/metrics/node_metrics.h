@@ -13,7 +13,7 @@
 
 namespace raftly {
 
-// One counter for each value of a label. All counters exist from the start, with the value 0.
+// A Prometheus metric with one counter per label value. All counters exist from the start, with the value 0.
 class CounterVec {
  public:
   CounterVec(prometheus::Family<prometheus::Counter>& family, prometheus::Labels labels, const std::string& label,
@@ -80,8 +80,8 @@ class NodeMetrics : public NodeObserver {
   void StopLeading();
   void CountFailure(const NodeId& peer, size_t kind);
 
-  // Keep applied_index_ before committed_index_. Gauges are read in the order of their creation, and in the opposite
-  // order a scrape could show an applied index above the committed index.
+  // Declare this before committed_index_, so that a scrape reads it first. Otherwise a scrape could show more entries
+  // applied than committed.
   prometheus::Gauge& applied_index_;
   prometheus::Gauge& committed_index_;
   prometheus::Gauge& recovery_duration_;

@@ -134,9 +134,8 @@ std::shared_ptr<const TokenTable> AccessControl::Tokens() const {
   return tokens_;
 }
 
-// Authenticates a request from another node. Returns nullptr unless the sender's TLS certificate belongs to a node of
-// this cluster. If the node acts for a client, named in kCallerHeader, returns that client. Otherwise returns the node
-// itself, with read-only access.
+// Authenticates a request from another cluster node by its TLS certificate; returns nullptr on failure. The result is
+// the client named in kCallerHeader or, if there is none, the sending node with read-only access.
 std::shared_ptr<const Caller> AccessControl::AuthenticateNode(const HttpRequest& request) const {
   if (request.client == nullptr) return nullptr;
   const auto& presented = request.client->peer_names;
@@ -227,8 +226,8 @@ class AccessControl::AuthorizedStream : public ResponseStream {
   const AccessControl& access_;
   const HttpRequest request_;
   const std::shared_ptr<ResponseStream> stream_;
-  // Detects token changes and logouts: holds the value of AccessControl::revision_ at this stream's last authorization
-  // check. The initial value forces a first check.
+  // AccessControl::revision_ when this stream was last authorized. A logout or token change alters the revision, which
+  // triggers a new check. UINT64_MAX forces the first check.
   uint64_t checked_revision_ = UINT64_MAX;
   Time checked_at_ = {};
 };

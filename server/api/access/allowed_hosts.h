@@ -21,9 +21,8 @@ class AllowedHosts {
   // both the Host and the Origin header. An entry such as ".example.com" matches all subdomains.
   AllowedHosts(const std::vector<std::string>& own, const std::vector<std::string>& others);
 
-  // Whether to accept a request with this Host header, ignoring the port. A "*" in the constructor's `others` list
-  // allows every host. IP addresses and empty values are always allowed, because a DNS rebinding attack always sends a
-  // host name.
+  // Whether to accept a request with this Host header. Ignores the port. IP addresses and empty values always pass,
+  // because DNS rebinding needs a host name. Every host passes if the constructor's `others` list contains "*".
   bool AllowsHost(std::string_view host) const;
   // Whether web pages from `origin`, such as "https://host:port", may send cross-origin requests. The origin must match
   // an entry of the constructor's `others` list, including the entry's port if it has one. "*" is not a wildcard here.

@@ -32,8 +32,7 @@ std::string ToString(const AccessRoles& roles);
 struct RequiredAccess {
   std::optional<AccessRole> role = {};         // nullopt: no token is required
   std::optional<AccessRole> second_role = {};  // required in addition to `role`
-  // Whether requests to this route go to the audit log. True for routes that change settings, faults, members or the
-  // leader, and for taking or downloading a snapshot.
+  // Whether the route makes an administrative change or downloads a snapshot. Such requests go to the audit log.
   bool changes = false;
 };
 

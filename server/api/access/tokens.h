@@ -21,7 +21,7 @@ using Digest = std::array<unsigned char, 32>;  // SHA-256
 Digest Sha256(std::string_view text);
 std::string ToHex(const Digest& digest);
 
-// Finds the caller to whom a token belongs. Immutable.
+// Maps access tokens to their owners' names and roles. Immutable.
 class TokenTable {
  public:
   struct Entry {

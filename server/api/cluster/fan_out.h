@@ -39,7 +39,7 @@ class FanOut {
   // Returns the current nodes, including this one, sorted.
   using Nodes = std::function<std::vector<NodeId>()>;
 
-  // `own` handles requests to this node. `peers` must outlive this object.
+  // The handler serves requests to the local node, and `peers` sends all others. `peers` must outlive this object.
   FanOut(NodeId self, Nodes nodes, Handler own, PeerClientInterface& peers);
   ~FanOut();
 

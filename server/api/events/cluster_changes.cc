@@ -65,9 +65,8 @@ void LinkChanges::Add(const NodeId& node, const std::string& answer) {
     const Counts now{link.Get<uint64_t>("appends"), link.Get<uint64_t>("votes"), link.Get<uint64_t>("losses")};
     if (!document.ok()) return;
     const Counts before = std::exchange(seen->second[ends], now);
-    // Avoid counting a request twice: both its sender and its receiver report it in `appends` or `votes`. Use the
-    // sender's counts, which include lost requests. `losses` needs no such check, because only the node that drops a
-    // message counts it there.
+    // Both ends of a link count its appends and votes. Use only the sender's counts, so that nothing is counted twice.
+    // A lost message is counted by only one end anyway.
     const bool sender = ends.first == node;
     const Counts more{.appends = sender ? Since(before.appends, now.appends) : 0,
                       .votes = sender ? Since(before.votes, now.votes) : 0,

@@ -32,8 +32,7 @@ HttpRequest MembersRequest(const NodeId& self) {
   return {.method = "GET", .target = "/api/cluster/members", .headers = {{kForwardedHeader, self}}};
 }
 
-// Collects one field, such as &NodeResponses::log, from each node's poll results. `member` points to that field.
-// Returns nullopt unless the field is set for every node.
+// Collects the given field, such as &NodeResponses::log, of every node. Returns nullopt if it is unset for any node.
 template <class SeenT, class MemberT>
 std::optional<FanOut::Bodies> Gather(const std::map<NodeId, SeenT>& responses, MemberT member) {
   FanOut::Bodies bodies;
@@ -126,7 +125,7 @@ bool ClusterWatcher::WaitForSubscribers() {
     return subscriber_counts_[IndexOf(Topic::kStatus)] == 0 && steady_clock::now() >= last_left_ + kLinger;
   };
   if (idle()) {
-    // Nobody is subscribed, so polling pauses. Discard its results, which would be outdated when it resumes.
+    // Polling pauses while nobody is subscribed. Discard the cached responses, because they will become outdated.
     ForgetAll();
     for (auto& [node, responses] : responses_) responses = {.request_in_flight = responses.request_in_flight};
   }

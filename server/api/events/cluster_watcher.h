@@ -108,8 +108,7 @@ class ClusterWatcher {
 
   mutable Mutex mutex_;
   CondVar changed_;
-  // How many clients subscribe to each kind of state, indexed by Topic. The count for Topic::kStatus includes all
-  // clients.
+  // The number of clients subscribed to each Topic. Every client subscribes to Topic::kStatus.
   std::array<size_t, kTopics> subscriber_counts_ ABSL_GUARDED_BY(mutex_) = {};
   TimePoint last_left_ ABSL_GUARDED_BY(mutex_){};
   std::map<NodeId, NodeResponses> responses_ ABSL_GUARDED_BY(mutex_);

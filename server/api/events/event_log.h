@@ -64,23 +64,20 @@ class EventLog {
 
   void AddChange(const Event& change);
   void AddLinks(const Event& links);
-  // Stores the newest value of one kind of cluster state, replacing the previous value. For message counts
-  // (Topic::kLinks), use AddLinks() instead: they are increments, so replacing one would lose counts.
+  // Stores the newest value of one kind of cluster state, replacing the previous value. For Topic::kLinks, use
+  // AddLinks() instead, because its message counts must add up.
   void SetLatestState(Topic topic, const Event& state);
-  // Discards the state stored by SetLatestState. Call it when `topic` is no longer polled, so that a client that
-  // connects later does not get outdated data.
+  // Discards a value stored by SetLatestState. Call it when updates stop, so that new clients do not get stale data.
   void RemoveState(Topic topic);
 
-  // Records how far one client has read. Each field is the event id after which reading continues for that kind of
-  // event.
+  // Records how far one client has read, as one event id for each kind of event.
   struct Cursor {
     uint64_t changes = 0;
     uint64_t states = 0;
     uint64_t links = 0;
   };
-  // Returns the read position for a client that has just connected. The client's first Take() includes the current
-  // cluster state. `last_id` is the Last-Event-ID header of a reconnecting client. If that id is valid, the client also
-  // gets the stored events that it missed, such as leader changes.
+  // Returns a cursor for a new client, which will receive the current cluster state. For a reconnecting client, pass
+  // its Last-Event-ID header as `last_id`, so that it also gets the stored events that it missed.
   Cursor Connect(std::string_view last_id = {}) const;
 
   // Returns the events after the cursor, in order, and advances the cursor.

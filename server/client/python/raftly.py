@@ -51,8 +51,7 @@ _UNSUPPORTED_RETRY_TIMEOUT = 2.0
 # minute. If the server closed the connection just as we sent a request, we could not tell whether it was executed.
 _REUSE_WITHIN = 20.0
 _MAX_IDLE = 64
-# If a retried write gets one of these HTTP statuses, an earlier attempt may still have succeeded. The server sends them
-# without checking whether it has already executed the write.
+# HTTP statuses that reject only the current attempt of a write. An earlier attempt may still have succeeded.
 _REJECTS_ONLY_THIS_ATTEMPT = (401, 403, 408, 507)
 # A watch reconnects if nothing arrives for this many seconds. Servers send something at least every 15 seconds.
 _WATCH_READ_TIMEOUT = 30.0

@@ -86,7 +86,7 @@ TEST(Log, LoggingNeverBlocksAndReportsDroppedLines) {
   Pipe pipe;
   const Logger log("node1", LogLevel::kInfo, pipe.writer());
   const std::string long_value(1000, 'x');
-  // Log several times more than the pipe and the queue can hold. If Info blocked, this loop would never end.
+  // Log far more than the pipe and the logger can buffer. If Info() blocked, this loop would hang.
   for (int i = 0; i < 5000; ++i) log.Info("line", {{"value", long_value}});
   EXPECT_GT(log.dropped(), 0u);
   EXPECT_LT(log.dropped(), 5000u);

@@ -56,7 +56,7 @@ class MetricsTest : public ::testing::Test {
   Lines lines() const { return LinesOf(metrics_); }
   double value(const std::string& series) const { return ValueOf(lines(), series); }
 
-  // Reports the events and the state of `driven` to the metrics, as a node does after each batch of inputs.
+  // Passes a test node's events and state to the metrics, as a real node would.
   void Observe(DrivenNode& driven) {
     for (const NodeEvent& event : driven.events) node().OnEvent(driven.now(), event);
     driven.events.clear();

@@ -125,8 +125,8 @@ FuzzAnswer FuzzClient::ReadAnswer(bool has_body) {
   while (true) {
     FuzzAnswer answer = TakeAnswer(unread, has_body);
     if (answer.status != 0 || !answer.error_text.empty()) {
-      // Extra bytes after a response are an error, except with "Connection: close". The server may not recognize a
-      // malformed HEAD request as HEAD. It then sends a body that this client does not expect, and closes.
+      // Tolerate extra bytes after a response that closes the connection. They may be the body of an error response to
+      // a HEAD request that the server could not parse.
       const bool last = FindHeader(answer.headers, "Connection") == "close";
       if (!unread.empty() && !last && answer.error_text.empty()) {
         answer.error_text = "unexpected bytes after the response: " + Printable(unread);

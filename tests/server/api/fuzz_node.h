@@ -65,8 +65,7 @@ class FuzzNode {
     }
   };
 
-  // Returns `n` fake log entries. Their key is the URL of the last fuzzed request, so that the API has to display keys
-  // with arbitrary bytes.
+  // Returns `n` fake log entries. Each writes a key made of fuzzed bytes, to test how the API displays such keys.
   std::pair<Entries, NodeStatus> Tail(size_t n) {
     MutexLock lock(mutex_);
     Entries entries;

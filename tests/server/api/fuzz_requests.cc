@@ -248,7 +248,7 @@ void FuzzRequests::BreakBody(std::string& body) {
   }
 }
 
-// Makes the target of a request unusual or invalid. Inserts no spaces or line breaks, since these would end the target.
+// Makes a request's URL unusual or invalid. Inserts no spaces or line breaks, since these would end the URL.
 void FuzzRequests::BreakTarget(std::string& target) {
   switch (Below(5)) {
     case 0:

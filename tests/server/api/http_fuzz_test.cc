@@ -26,7 +26,7 @@ uint64_t FromEnvironment(const char* name, uint64_t otherwise) {
 
 class HttpFuzz : public ::testing::Test {
  protected:
-  // Sends kRequests requests, and more until RAFTLY_FUZZ_SECONDS have passed.
+  // Sends at least kRequests requests, and runs for at least RAFTLY_FUZZ_SECONDS seconds.
   template <class Send>
   void Fuzz(const Send& send) {
     const uint64_t seed = FromEnvironment("RAFTLY_FUZZ_SEED", 1);

@@ -121,7 +121,7 @@ class Script {
   std::string content_ ABSL_GUARDED_BY(mutex_);
   bool ended_ ABSL_GUARDED_BY(mutex_) = false;
   size_t clients_ ABSL_GUARDED_BY(mutex_) = 0;
-  // Total bytes that the server has read from this stream for the clients that are still connected.
+  // Bytes given to the server to send, summed over all connected clients.
   size_t given_ ABSL_GUARDED_BY(mutex_) = 0;
   size_t max_buffered_ ABSL_GUARDED_BY(mutex_) = 0;
   std::vector<std::weak_ptr<ResponseSink>> sinks_ ABSL_GUARDED_BY(mutex_);

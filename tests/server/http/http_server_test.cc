@@ -265,7 +265,7 @@ TEST_F(HttpServerTest, TotalSizeOfBufferedRequestsIsLimited) {
   }
   EXPECT_THAT(both, HasSubstr("HTTP/1.1 503"));
   EXPECT_THAT(both, HasSubstr("HTTP/1.1 400"));
-  // The server must have freed the buffers of both requests. So neither a small nor a large request gets 503 now.
+  // New requests must not get 503 now, because the server has freed the buffers of the earlier ones.
   const RawClient third(port());
   third.Send(kWait);
   EXPECT_THAT(third.Until("waited"), HasSubstr("200 OK"));
@@ -300,7 +300,7 @@ TEST_F(HttpServerTest, ConnectionsAboveLimitWait) {
   const RawClient second(port());
   first.Send(kAsk);
   second.Send(kAsk);
-  // Wait until both connections have a request in progress. The server would close an idle one to admit a third client.
+  // Wait until both connections are busy, so that the server cannot close one to make room for the third client.
   AwaitPrompt(2);
   const RawClient third(port());
   third.Send(kWait);

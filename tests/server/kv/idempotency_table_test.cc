@@ -46,8 +46,8 @@ TEST(IdempotencyTable, DropsKeysThatExpiredByTheReplicatedClock) {
   EXPECT_EQ(table.clock_ms(), 6000u) << "the clock of a new leader may be behind";
 }
 
-// The table's clock is not updated while the table is empty, so it can be years behind when a key is inserted. The key
-// must not expire when the clock catches up. So its time to live starts only at the next SetClock().
+// A key's time to live starts at the first SetClock() after its insertion. An empty table's clock is not updated, so
+// counting from that stale time could make the key expire at once.
 TEST(IdempotencyTable, TimeToLiveBeginsWhenTheClockAdvancesNext) {
   IdempotencyTable table;
   const IdempotencyTable::Limits limits{.keys = 1000, .ttl_ms = 3'600'000};

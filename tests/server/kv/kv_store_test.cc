@@ -28,7 +28,7 @@ class Store {
   uint64_t applied = 0;
 };
 
-// Reads the entire state in chunks of about `bytes`. Calls `between` after each chunk except the last.
+// Exports the whole store in chunks of about the given size. Runs the callback between chunks.
 template <class Between>
 std::string ReadAll(StateExporter& reader, size_t bytes, Between between) {
   std::string state;

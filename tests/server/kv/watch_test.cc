@@ -250,7 +250,7 @@ TEST_F(WatchTest, UrgentRoundReplacesTheScheduledOne) {
   Put("k");
   Pass(milliseconds(1));
   ASSERT_EQ(crowd[0]->woken, 1);
-  Put("k");  // with 1000 watchers, the delivery of this change is delayed by about a third of a second
+  Put("k");  // with this many watchers, the server waits about 1/3 s before it delivers a change
   Pass(milliseconds(200));
   for (int i = 0; i < 7; ++i) Put("k", std::string(100, 'v'));
   Pass(milliseconds(1));

@@ -8,7 +8,8 @@ export interface Action {
   from?: string;
   to?: string;
   nodes?: string[];
-  // Nodes to add as learners. This field and the next four are used only if `do` is "member" (a membership change).
+  // The next five fields describe a membership change.
+  // Nodes to add as learners.
   learn?: string[];
   // Whether the nodes in `learn` become voters once they have caught up with the leader.
   promote?: boolean;
@@ -37,7 +38,7 @@ export interface Experiment {
   non_members?: number;
   // Number of extra nodes outside the cluster, with no data. The experiment can start them and add them as members.
   spares?: number;
-  // Whether the experiment may change the cluster's membership. An experiment with spare nodes (`spares`) always may.
+  // Whether the experiment may change the cluster's membership. Implied if the experiment has spare nodes.
   members_change?: boolean;
   seed: number;
   duration_ms: number;
@@ -48,7 +49,7 @@ export interface Experiment {
   appends_in_flight?: number;
   // If set, the simulator adds random clients and faults to the run, and generates them from this seed.
   swarm?: number;
-  // If the simulator generates random faults for this run, it leaves out those with these sequence numbers.
+  // The simulator numbers the random faults that it generates. It skips the faults whose numbers are listed here.
   skipped_faults?: number[];
   members?: "always" | "never";
   off: string[];

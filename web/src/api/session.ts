@@ -1,5 +1,4 @@
-// The user's login at the node that serves this page. The page sends a token once, and gets a cookie that scripts
-// cannot read.
+// API calls for logging in and out. Logging in exchanges an access token for an HttpOnly session cookie.
 import { request } from "@/api/request";
 
 export interface Session {

@@ -26,7 +26,7 @@ it.each<[Write, string, Record<string, string>]>([
 
 it.each([503, 504])("repeats the request after %i, and the server applies it once", async (status) => {
   const server = new FakeKeys({ n: "1" });
-  // Make the first two attempts return an error. The fake server still applies the first one (`after: true`).
+  // Attempt 1 fails after the server has applied the write. Attempt 2 fails without any effect.
   server.instead.push({ what: /POST/, status, after: true }, { what: /POST/, status });
   const again = vi.fn();
   const answer = write({ op: "add", key: "n", amount: 5 }, "id", again);

@@ -20,8 +20,8 @@ export async function healWithRetries(): Promise<string[]> {
   }
 }
 
-// Calls healWithRetries() until it returns without throwing. The node that serves this page may be down for a while,
-// and giving up then would leave the faults active on the other nodes.
+// Removes the injected faults, and keeps retrying while the server is down. Giving up would leave the faults active on
+// the other nodes.
 export async function healUntilDone(): Promise<string[]> {
   for (;;) {
     try {

@@ -50,9 +50,8 @@ export const leaderCrash: Scenario = {
   },
 };
 
-// Verifies that the new leader can commit, by writing a key.
-// Writing is impossible if this page is connected to the isolated old leader (`cutOff`). In that case, it is enough
-// that the new leader's commit index passes the commit index recorded at the start of the scenario.
+// Verifies that the new leader can commit, by writing a key. If the dashboard is connected to the isolated old leader
+// (`cutOff`), it cannot write. It then waits until the new leader's commit index exceeds the scenario's initial one.
 async function commitUnder(
   context: ScenarioContext,
   leader: string,

@@ -50,7 +50,7 @@ class StubCluster {
     this.store.dispatch({ type: "frame", frame, at: Date.now() });
   }
 
-  // After `ms`, changes the state of nodes and commits `commits` more entries.
+  // After a delay, updates the given nodes and advances the commit index.
   later(ms: number, nodes: Record<string, Partial<ClusterNode>>, commits = 0) {
     setTimeout(() => {
       this.nodes = { ...this.nodes, ...nodes };

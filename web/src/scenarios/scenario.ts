@@ -14,7 +14,7 @@ export interface Scenario {
   summary: string;
   // Minimum number of voters that the scenario needs.
   minNodes: number;
-  // Whether the scenario injects a fault, which is healed after the delay set in Settings.
+  // Whether the scenario injects a fault into the cluster.
   destructive: boolean;
   steps: readonly string[];
   explainer: { text: string; section: string };
@@ -43,7 +43,7 @@ export interface ScenarioContext {
   // Waits until all nodes follow one leader and have its commit index. Returns the leader.
   waitUntilConverged(): Promise<ClusterNode>;
   // Waits until `condition` returns a truthy value, and returns that value. Rejects with ConditionNotMetError on
-  // timeout. If a fault from inject() is active, the wait times out when that fault is due to be removed.
+  // timeout. While an injected fault is active, the deadline is the fault's scheduled end.
   waitUntil<Result>(what: string, condition: (state: State) => Result | false | null | undefined): Promise<Result>;
   // Picks a follower to inject a fault into. Avoids the node that serves this page, if possible.
   chooseFollower(): string;

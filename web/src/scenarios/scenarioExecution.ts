@@ -150,8 +150,7 @@ export class ScenarioExecution implements ScenarioContext {
     this.#healedOnTime = new Promise((resolve, reject) => {
       this.#healTimer = setTimeout(() => this.heal().then(resolve, reject), delay_ms);
     });
-    // Prevent an unhandled rejection if healing fails. waitForAutoHeal() still throws the error, and healing is tried
-    // again when the scenario ends.
+    // Prevent an unhandled promise rejection. The error is not lost: waitForAutoHeal() throws it.
     this.#healedOnTime.catch(() => undefined);
     const failed = await injectFault(fault, this.#signal);
     const detail = failed.length > 0 ? `not installed on ${failed.join(", ")}` : this.#scenario.title;

@@ -21,7 +21,7 @@ export interface ClusterState {
 
 export const initialClusterState: ClusterState = { cluster: null, chaos: null, log: null, members: null, traffic: [] };
 
-// Maximum time from when the page learns of a message between nodes until the message's animation ends.
+// Messages between nodes are animated as pulses. A pulse ends at most this long after its message was reported.
 export const PULSE_LIFETIME_MS = 1_500;
 
 export function reduceClusterState(clusterState: ClusterState, action: Action): ClusterState {

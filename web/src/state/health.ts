@@ -4,8 +4,7 @@ import { votersOf } from "@/state/members";
 
 export type Health = "PARTITIONED" | "HEALTHY" | "DEGRADED" | "CRITICAL" | "UNKNOWN";
 
-// Rates the cluster's health. Any injected "drop" rule makes it "PARTITIONED". Otherwise, "HEALTHY" requires a leader
-// and every node up, including learners. "DEGRADED" requires only that a majority of the voters is up.
+// Rates the cluster's health, based on injected faults, on which nodes are reachable and on whether there is a leader.
 export function healthOf(cluster: Cluster | null, chaos: ChaosState | null, members: Members | null = null): Health {
   if (!cluster) return "UNKNOWN";
   if (installedRules(chaos).some((rule) => rule.action === "drop")) return "PARTITIONED";

@@ -93,8 +93,7 @@ export function edgeFaultOf(chaos: ChaosState | null, a: string, b: string, rule
   return { kind, label: labelOf(both), ...(direction && { direction }), forward, backward };
 }
 
-// Returns a filter that selects the fault rules for all messages from or to `node`. Rules for a single link do not
-// match. `owner` is the node on which a rule is installed.
+// Returns a filter for the fault rules that target `node` as a whole rather than one of its links.
 function rulesTargeting(node: string): RuleFilter {
   return (rule, owner) =>
     (rule.from_node === node && !rule.to_node) ||

@@ -66,7 +66,7 @@ function validTimeline(stored: Timeline | undefined): Timeline {
   return { events: stored.events.slice(0, TIMELINE_LIMIT), nextId: stored.nextId };
 }
 
-// A scenario cannot continue after the page was closed, so its run is marked as cancelled.
+// Marks a scenario run as cancelled if the page was closed before the run finished.
 function endInterruptedRun({ healAt: _, ...run }: Run): Run {
   if (run.verdict) return run;
   const step = run.steps.find(({ status }) => status === "running");

@@ -1,11 +1,11 @@
 import { createContext, useContext } from "react";
 import type { Session } from "@/api/session";
 
-// The session of this page; null if it is not known.
+// The user's login state and roles; null if they are not known.
 export const SessionContext = createContext<Session | null>(null);
 
-// Returns why the user may not perform actions that require `role`, or undefined if permitted. The page uses this only
-// to explain disabled buttons: the server checks every request itself.
+// Returns a message that explains a disabled button if the user lacks `role`, and otherwise undefined. This is only for
+// display: the server enforces permissions itself.
 export function usePermissionError(role: string): string | undefined {
   const session = useContext(SessionContext);
   if (!session?.required || session.roles.includes(role)) return undefined;

@@ -3,7 +3,7 @@ import "@testing-library/jest-dom/vitest";
 import { cleanup } from "@testing-library/react";
 import { afterEach } from "vitest";
 
-// jsdom has no layout. This class reports the same size for every element: the usual size of the topology drawing.
+// jsdom does not compute element sizes, so this stub reports a fixed size for every element.
 class FixedResizeObserver implements ResizeObserver {
   constructor(private readonly callback: ResizeObserverCallback) {}
   observe(target: Element): void {

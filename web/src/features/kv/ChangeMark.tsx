@@ -2,7 +2,7 @@ import { useEffect, useState } from "react";
 
 const HIGHLIGHT_MS = 1_600;
 
-// Highlights a changed row for a moment. It lies on top of the row, so it does not affect the layout.
+// Briefly highlights a changed key in the key list. The highlight is an overlay, so it does not affect the layout.
 export function ChangeMark() {
   const [visible, setVisible] = useState(true);
   useEffect(() => {

@@ -25,7 +25,7 @@ export function KeysPanel({ active }: { active: boolean }) {
   const [creating, setCreating] = useState(false);
   const [open, setOpen] = useState<string>();
   const [edited, setEdited] = useState<KeyEntry>();
-  // A key that the user just created but cannot see, because it lacks the filter prefix or lies beyond the loaded rows.
+  // A key that the user just created but that the list does not show, for example because it is filtered out.
   const [unlistedKey, setUnlistedKey] = useState<string>();
   const list = useRef<HTMLUListElement>(null);
   const reason = useId();

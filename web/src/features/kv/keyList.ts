@@ -3,7 +3,7 @@ import type { KeyEntry, KeyPage } from "@/api/keys";
 import type { KeyChange } from "@/api/watch";
 
 export interface Row extends KeyEntry {
-  // Whether the row has changed since it was first listed.
+  // Whether this key was created or changed after its part of the list was first loaded.
   changed: boolean;
 }
 
@@ -22,8 +22,8 @@ export function getNextCursor({ spans }: KeyList): string | null {
   return spans.at(-1)?.until ?? null;
 }
 
-// Keys are loaded in pages, each read at some log index. Returns the lowest such index, which is the first page's. A
-// watch that starts right after this index misses no change to any page.
+// Returns the log index at which the first page of keys was read. Later pages are at least as recent, so watching for
+// changes after this index misses nothing.
 export function oldestIndex({ spans }: KeyList): number {
   return spans[0]?.index ?? 0;
 }
@@ -47,7 +47,7 @@ export function markChangedRows(before: KeyList, now: KeyList): KeyList {
   };
 }
 
-// Returns the loaded key range into which `key` falls, or undefined if the list has not been loaded that far.
+// Keys are loaded in ranges. Returns the range that covers `key`, or undefined if that range is not loaded yet.
 export function findSpan({ spans }: KeyList, key: string) {
   return spans.find(({ until }) => until === null || compareKeys(key, until) <= 0);
 }
@@ -61,7 +61,7 @@ export function applyChanges(list: KeyList, changes: Iterable<KeyChange>): KeyLi
   let added = false;
   for (const { op, key, value = "", version } of relevant) {
     const before = rows.get(key);
-    // Skip a change that is outdated or already applied. Only a put with the row's version and value counts as applied.
+    // Skip a change that is outdated or already applied.
     if (before && (version < before.version || (version === before.version && value === before.value && op === "put")))
       continue;
     if (op === "delete") rows.delete(key);

@@ -41,8 +41,8 @@ export const INITIAL_WATCHED_KEYS: WatchedKeys = {
 export class KeyWatcher {
   #watchedKeys: WatchedKeys;
   #listed = false;
-  // Id of the last event that the watch reported. The next watch continues after it. Empty if there has been no event
-  // since the list was read.
+  // Id of the last change event from the server, for resuming after a reconnect. Empty if none has arrived since the
+  // keys were listed.
   #lastId = "";
   #retryMs = FIRST_RETRY_MS;
   // Changes not yet applied to the list, by key. Changes wait here while keys are being fetched, so that an older
@@ -96,7 +96,8 @@ export class KeyWatcher {
       const page = await this.#withFlushPaused(() =>
         listKeys({ prefix: this.prefix, after, limit: PAGE_SIZE }, signal),
       );
-      // Append the page only if it still continues the list, which may have been reloaded during the request.
+      // The list may have been reloaded during the request. Append the fetched keys only if it still ends at the same
+      // key.
       if (getNextCursor(this.#watchedKeys.list) === after)
         this.#set({ list: appendPage(this.#watchedKeys.list, page), error: "" });
     } catch (error) {

@@ -36,7 +36,7 @@ export function moved(view: View, by: number, end: number): View {
   return { begin: view.begin + shift, end: view.end + shift };
 }
 
-// Maximum distance at which a click selects a message's line. A pointer that moves farther than this starts a drag.
+// A click may miss a message's line by this much and still select it. Also the distance after which a drag begins.
 const CLICK_TOLERANCE_PX = 5;
 
 export function messageAt(
@@ -58,7 +58,7 @@ export function messageAt(
   return nearest;
 }
 
-// Adjusts the resolution of the canvas to its size on the screen, then calls `what` to draw on it.
+// Adjusts the resolution of the canvas to its size on the screen, then runs the drawing callback.
 function paint(
   canvas: HTMLCanvasElement | null,
   frame: Frame,

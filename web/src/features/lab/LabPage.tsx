@@ -1,5 +1,5 @@
-// The lab page. It simulates a real-world incident with and without the safety rule ("protection") that prevents the
-// incident. The user can inspect and edit both runs.
+// The lab page. It simulates a real-world incident twice: with the safety rule that prevents it, and without. The user
+// can inspect and edit both runs.
 import { useCallback, useState } from "react";
 import { isSaved, savePage } from "@/api/lab";
 import { Button } from "@/components/Button";

@@ -46,8 +46,8 @@ export const setupFromRuns = (on: Experiment, off: Experiment | undefined): Expe
   switches: off ? off.off.filter((name) => !on.off.includes(name)) : [],
 });
 
-// An experiment from a shared link may disable safety rules. This sets up a comparison of runs with and without those
-// rules. If the experiment reproduces one of `incidents`, rules unrelated to that incident stay disabled in both runs.
+// Sets up two runs of an experiment from a shared link: the original, and one with its disabled safety rules enabled
+// again. If the experiment names one of `incidents` (known failures), only that failure's rules are enabled again.
 export function setupFromLink(experiment: Experiment, incidents: Incident[] = []): ExperimentSetup {
   const incident = incidents.find(({ name }) => name === experiment.incident);
   const switches = experiment.off.filter((name) => !incident || incident.switches.includes(name));
@@ -56,8 +56,8 @@ export function setupFromLink(experiment: Experiment, incidents: Incident[] = []
 
 export const MAX_NODES = 7;
 
-// The server accepts a membership change only in an experiment that sets `members_change` or `spares`. This sets
-// `members_change` if `action` would otherwise be rejected.
+// If `action` changes the cluster's members, makes sure that the experiment allows such changes. Having spare nodes
+// already allows them.
 const allowMembershipChanges = (experiment: Experiment, action: Action): Experiment =>
   action.do !== "member" || experiment.spares || experiment.members_change
     ? experiment

@@ -26,8 +26,8 @@ export interface Frame {
   height: number;
   vertical?: boolean;
   view: View;
-  // Indexes of the trace events to highlight. When the user selects a correctness check of the run, these are the
-  // events that explain its result.
+  // Indexes of the events to highlight, because they explain the result of the correctness check that the user
+  // selected.
   evidence: ReadonlySet<number>;
   difference?: number | undefined;
   // Sequence number of the message that the user selected.
@@ -35,8 +35,7 @@ export interface Frame {
 }
 
 export const LEFT_MARGIN = 34;
-// Margin in pixels for labels such as "crash". If time runs downwards, this margin is at the side of the diagram, so it
-// must fit a label's width instead of its height.
+// Space in pixels for labels such as "crash". A vertical diagram needs more, because its labels are at the side.
 export const topMargin = (vertical = false): number => (vertical ? 100 : 20);
 // Space for the labels of the time axis.
 export const bottomMargin = (vertical = false): number => (vertical ? 52 : 18);

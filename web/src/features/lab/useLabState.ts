@@ -17,7 +17,7 @@ import { fromLink } from "@/features/lab/link";
 export interface LabState {
   incidents: Incident[];
   protections: Protection[];
-  // Name of the selected incident; undefined if the user has opened a shared experiment, or one without an incident.
+  // Name of the selected incident (a predefined failure experiment), or undefined if none is selected.
   chosen: string | undefined;
   editHistory: EditHistory;
   ready: boolean;

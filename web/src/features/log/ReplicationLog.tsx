@@ -20,7 +20,7 @@ export function ReplicationLog() {
     <Panel
       title="Replication log"
       aside={<Progress {...progressOf(log)} />}
-      // In a short window, this panel shrinks and scrolls, to leave enough room for the topology drawing.
+      // If the browser window is not tall enough, this panel shrinks to leave room for the cluster diagram.
       className="shrink-0 wide:min-h-36 wide:shrink"
     >
       {rows.length === 0 ? (

@@ -19,7 +19,7 @@ export interface Row {
 
 export const ROWS = 10;
 
-// Returns the latest rows, newest first.
+// Returns one table row for each recent log index, newest first.
 export function rowsOf(log: ClusterLog | null): Row[] {
   const nodes = log?.nodes ?? [];
   const last = Math.max(0, ...nodes.map((node) => node.last_index));

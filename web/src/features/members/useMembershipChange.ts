@@ -7,7 +7,7 @@ export interface MembershipChange {
   problem: string | undefined;
   // Repeats the change with `force`. Set only if the server rejected the change because a majority is not reachable.
   retryWithForce: (() => void) | undefined;
-  // Calls `ask`, which sends a membership change to the server. Resolves to true if the change succeeded.
+  // Runs a callback that sends a membership change to the server. Resolves to true if the change succeeded.
   run(ask: (force: boolean) => Promise<unknown>): Promise<boolean>;
 }
 

@@ -15,7 +15,7 @@ interface NodeMarkProps {
   // Whether a joint configuration is in effect. If so, voters get an outer ring, which is dashed if they are leaving.
   joint: boolean;
   position: NodePosition;
-  // Radius of the circle before scaling.
+  // Radius of the node's circle, before `scale` is applied.
   radius: number;
   scale: number;
 }

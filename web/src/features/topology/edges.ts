@@ -15,8 +15,7 @@ export interface EdgeView {
   title: string;
 }
 
-// Returns an edge for every pair of nodes. The nodes in `faulty` have their own fault label, so the labels of their
-// edges do not repeat that fault.
+// Returns an edge for every pair of nodes. Edge labels omit the faults in `faulty`, which are shown on the nodes.
 export function edgesOf(
   views: readonly NodeView[],
   chaos: ChaosState | null,

@@ -32,8 +32,8 @@ export interface NodeTexts {
   fault: string;
 }
 
-// Returns the fault labels and other texts of the edges, with their positions. Omits a label that does not fit. The
-// user can still see a fault from the edge's line style and tooltip.
+// Positions the labels of the edges in the cluster diagram. Omits a label that does not fit, because an edge's line
+// style and tooltip also show its faults.
 export function placeLabels(
   edges: readonly EdgeView[],
   ids: readonly string[],

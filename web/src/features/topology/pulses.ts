@@ -1,4 +1,4 @@
-// Converts the traffic that the nodes report into symbols that move along the edges.
+// Converts the nodes' message counts into symbols that move along the links of the cluster diagram.
 import type { TrafficFrame } from "@/state/clusterState";
 
 export interface Pulse {
