@@ -16,9 +16,8 @@ constexpr Duration kEvery = 50ms;
 // leader must first wait long enough to rule out a very slow link.
 Duration TimeToNoticeDataCut(const Settings& settings) {
   if (std::count(settings.faults.begin(), settings.faults.end(), Fault::kCutDataChannel) == 0) return {};
-  constexpr ByteRate kLowestSupported{32 << 10};
   const uint64_t in_flight = (64 << 10) + 2 * settings.large_value_bytes;
-  return std::max<Duration>(4 * settings.timings.election_timeout, 1s) + kLowestSupported.TimeFor(in_flight);
+  return std::max<Duration>(4 * settings.timings.election_timeout, 1s) + TransmissionTimeout(in_flight);
 }
 
 // Returns how long a healthy majority may go without progress. It allows many election timeouts, because votes may
