@@ -1,27 +1,37 @@
 cmake_minimum_required(VERSION 3.25)
 project(raftly VERSION 0.1.0 LANGUAGES CXX)
 
+include(CMakeDependentOption)
+include(GNUInstallDirs)
+option(RAFTLY_BUILD_PROGRAMS "Build the server, the command-line client and the lab" ${PROJECT_IS_TOP_LEVEL})
+cmake_dependent_option(RAFTLY_BUILD_TESTS "Build the tests and the benchmarks" OFF RAFTLY_BUILD_PROGRAMS OFF)
+
 include(cmake/options.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/embed.cmake)
+
+# A project that includes Raftly with add_subdirectory compiles only the libraries that it links.
+if(NOT PROJECT_IS_TOP_LEVEL)
+  set_directory_properties(PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()
 
 # The folders are listed from the lowest architectural layer to the highest (see raft/README.md).
 add_subdirectory(raft)
 add_subdirectory(transport)
 add_subdirectory(server)
-foreach(folder chaos scenarios lab bench)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
-    add_subdirectory(${folder})
-  endif()
-endforeach()
+include(cmake/library.cmake)
+
+if(RAFTLY_BUILD_PROGRAMS)
+  add_subdirectory(chaos)
+  add_subdirectory(scenarios)
+  add_subdirectory(lab)
+endif()
+
+if(RAFTLY_BUILD_TESTS)
+  enable_testing()
+  add_subdirectory(bench)
+  add_subdirectory(tests)
+endif()
 
 # Keep clang-tidy quiet about generated code, by giving the build directory a configuration with almost no checks.
-file(WRITE ${CMAKE_BINARY_DIR}/.clang-tidy "Checks: '-*,misc-definitions-in-headers'\n")
-
-# Skip the tests if another project includes this source tree, for example to use the client library.
-if(PROJECT_IS_TOP_LEVEL)
-  include(CTest)
-  if(BUILD_TESTING)
-    add_subdirectory(tests)
-  endif()
-endif()
+file(WRITE ${PROJECT_BINARY_DIR}/.clang-tidy "Checks: '-*,misc-definitions-in-headers'\n")

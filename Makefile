@@ -60,7 +60,7 @@ help:
 BUILD := cmake/build.sh release $(JOBS)
 
 deps:
-	@cmake/deps.sh build
+	@cmake/deps.sh build test
 
 build:
 	@$(BUILD)
@@ -176,7 +176,7 @@ screenshots:
 	@cmake/web.sh screenshots
 
 lint:
-	@cmake/deps.sh build lint
+	@cmake/deps.sh build test lint
 	@cmake/lint.sh $(JOBS)
 
 clean:

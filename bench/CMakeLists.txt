@@ -1,6 +1,4 @@
 # Benchmarks. They compare Raftly with the raw speed of the disk and of gRPC (see bench/README.md).
-find_package(benchmark CONFIG REQUIRED)
-
 add_executable(raftly-bench local_cluster.cc log_bench.cc propose_bench.cc raw_sync.cc transport_bench.cc)
 target_link_libraries(raftly-bench PRIVATE gRPC::grpc++ raftly_grpc raftly_node raftly_transport benchmark::benchmark_main
                                            absl::statusor)

@@ -2,4 +2,4 @@
 add_subdirectory(sim)
 
 add_library(raftly_chaos STATIC clients.cc crashable_files.cc guarantees.cc fault_injector.cc sim_harness.cc cluster_harness.cc thread_harness.cc)
-target_link_libraries(raftly_chaos PUBLIC raft raftly_transport raftly_sim PRIVATE absl::strings Threads::Threads)
+target_link_libraries(raftly_chaos PUBLIC raftly::raft raftly_sim PRIVATE absl::strings Threads::Threads)

@@ -1,16 +1,52 @@
-# Libraries from Debian 12. `make deps` installs them.
-find_package(Threads REQUIRED)
-find_package(ZLIB REQUIRED)
-# Find Protobuf before gRPC, with CMake's own FindProtobuf module.
-find_package(Protobuf REQUIRED)
-find_package(absl CONFIG REQUIRED)
-find_package(gRPC CONFIG REQUIRED)
-find_package(OpenSSL REQUIRED)
-find_package(mimalloc CONFIG REQUIRED)
-find_package(nlohmann_json CONFIG REQUIRED)
-find_package(prometheus-cpp CONFIG REQUIRED)
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(isal REQUIRED IMPORTED_TARGET libisal)
-# Find cpp-httplib through pkg-config, to get the preprocessor definitions that Debian built the library with. We must
-# use the same definitions, because they affect the layout of the library's classes.
-pkg_check_modules(httplib REQUIRED IMPORTED_TARGET cpp-httplib)
+# Finds the libraries that the build needs, and decides which components to build.
+#
+# The programs need all components, so a missing library is an error. Without the programs, the build leaves out each
+# component that lacks a library.
+include(${CMAKE_CURRENT_LIST_DIR}/components.cmake)
+
+# Each variable describes one library in the error message for missing libraries.
+set(about_Threads "POSIX threads")
+set(about_absl "Abseil 20220623 (libabsl-dev)")
+set(about_ZLIB "zlib (zlib1g-dev)")
+set(about_isal "ISA-L 2.30, with pkg-config (libisal-dev)")
+set(about_OpenSSL "OpenSSL 3.0 (libssl-dev)")
+set(about_Protobuf "Protocol Buffers 3.21 (libprotobuf-dev protobuf-compiler)")
+set(about_gRPC "gRPC 1.51 (libgrpc++-dev protobuf-compiler-grpc)")
+set(about_httplib "cpp-httplib 0.11, with pkg-config (libcpp-httplib-dev)")
+set(about_nlohmann_json "JSON for Modern C++ 3.11 (nlohmann-json3-dev)")
+set(about_mimalloc "mimalloc 2.0 (libmimalloc-dev)")
+set(about_prometheus-cpp "prometheus-cpp 1.0 (prometheus-cpp-dev)")
+set(about_GTest "GoogleTest 1.12 (libgtest-dev libgmock-dev)")
+set(about_benchmark "Google Benchmark 1.7 (libbenchmark-dev)")
+set(about_yaml-cpp "yaml-cpp 0.7 (libyaml-cpp-dev)")
+set(about_Python3 "Python 3.9 (python3)")
+
+if(RAFTLY_BUILD_PROGRAMS)
+  set(needed ${raftly_grpc_NEEDS} ${raftly_client_NEEDS} nlohmann_json mimalloc prometheus-cpp)
+  if(RAFTLY_BUILD_TESTS)
+    list(APPEND needed GTest benchmark yaml-cpp Python3)
+  endif()
+  list(REMOVE_DUPLICATES needed)
+  raftly_find(missing ${needed})
+  if(missing)
+    set(lines "")
+    foreach(library IN LISTS missing)
+      string(APPEND lines "  ${about_${library}}\n")
+    endforeach()
+    message(FATAL_ERROR "Raftly needs these libraries. Install them with their headers, and build again. The versions and "
+                        "package names are those of Debian 12.\n${lines}")
+  endif()
+  set(RAFTLY_COMPONENTS core raft grpc client)
+else()
+  set(RAFTLY_COMPONENTS core)
+  foreach(component raft grpc client)
+    # Only Raftly's own build needs nlohmann_json, which consists of headers.
+    raftly_find(missing ${raftly_${component}_NEEDS} nlohmann_json)
+    if(missing)
+      list(JOIN missing ", " missing)
+      message(STATUS "raftly::${component} is not available, because these libraries are missing: ${missing}")
+    else()
+      list(APPEND RAFTLY_COMPONENTS ${component})
+    endif()
+  endforeach()
+endif()

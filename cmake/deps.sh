@@ -1,33 +1,50 @@
 #!/bin/bash
-# Installs the Debian 12 packages for the given groups of targets: deps.sh ci|build|web|docs|format|lint|fuzz ...
+# Installs the Debian 12 packages for the given groups of targets: deps.sh build|test|ci|web|docs|format|lint|fuzz ...
 #
 # Uses apt only if a package is missing. Without root permissions and sudo, it prints the command to run and fails.
+# On other distributions, the script installs nothing: it names missing tools, and CMake names missing libraries.
 set -euo pipefail
 
-packages=()
+packages=() tools=()
 for group in "$@"; do
   case $group in
-    ci) packages+=(git make zsh) ;;
     build)
-      packages+=(g++ cmake ninja-build pkg-config zlib1g-dev libisal-dev libmimalloc-dev libabsl-dev libgrpc++-dev protobuf-compiler
-                 protobuf-compiler-grpc libprotobuf-dev nlohmann-json3-dev libcpp-httplib-dev prometheus-cpp-dev
-                 libgtest-dev libgmock-dev libbenchmark-dev libyaml-cpp-dev curl openssl procps python3) ;;
+      tools+=(g++ cmake ninja pkg-config)
+      packages+=(g++ cmake ninja-build pkg-config zlib1g-dev libisal-dev libmimalloc-dev libabsl-dev libgrpc++-dev
+                 protobuf-compiler protobuf-compiler-grpc libprotobuf-dev nlohmann-json3-dev libcpp-httplib-dev
+                 prometheus-cpp-dev curl openssl) ;;
+    test)
+      tools+=(curl openssl pgrep python3)
+      packages+=(libgtest-dev libgmock-dev libbenchmark-dev libyaml-cpp-dev procps python3) ;;
+    ci) tools+=(git make zsh) packages+=(git make zsh) ;;
     web)
-      packages+=(ca-certificates)
+      tools+=(node npm) packages+=(ca-certificates)
       # Install Node, Chromium and nginx only if they are missing. Debian's packages may conflict with other installations.
       command -v node >/dev/null && command -v npm >/dev/null || packages+=(nodejs npm)
       command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium)
       command -v nginx /usr/sbin/nginx >/dev/null || packages+=(nginx)
       ;;
-    docs) packages+=(ca-certificates python3 python3-venv) ;;
-    format) packages+=(clang-format-14) ;;
-    fuzz) packages+=(clang-14 libclang-rt-14-dev) ;;
-    lint) packages+=(clang-14 clang-tidy-14 clang-format-14) ;;
+    docs) tools+=(python3) packages+=(ca-certificates python3 python3-venv) ;;
+    format) tools+=(clang-format-14) packages+=(clang-format-14) ;;
+    fuzz) tools+=(clang++-14) packages+=(clang-14 libclang-rt-14-dev) ;;
+    lint) tools+=(clang++-14 clang-tidy-14 clang-format-14) packages+=(clang-14 clang-tidy-14 clang-format-14) ;;
     *) echo "deps.sh: unknown group '$group'" >&2; exit 1 ;;
   esac
 done
 
 missing=()
+if ! grep -qsx VERSION_CODENAME=bookworm "${OS_RELEASE:-/etc/os-release}"; then
+  for tool in "${tools[@]}"; do command -v "$tool" >/dev/null || missing+=("$tool"); done
+  ((${#missing[@]})) || exit 0
+  {
+    echo "These programs are missing: ${missing[*]}"
+    echo 'Raftly installs packages only on Debian 12. Please install what your'
+    echo 'distribution offers for these Debian packages, and try again:'
+    echo "${packages[*]}" | fold -s -w 76 | sed 's/^/  /'
+  } >&2
+  exit 1
+fi
+
 for package in "${packages[@]}"; do
   status=$(dpkg-query -W -f='${Status}' "$package" 2>/dev/null || true)
   [[ $status == 'install ok installed' ]] || missing+=("$package")

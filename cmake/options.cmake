@@ -1,12 +1,12 @@
-# Compiler options for all targets.
+# Compiler options for all of Raftly's targets. Other projects that link these targets get only C++20 and the include path.
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
-if(NOT CMAKE_BUILD_TYPE)
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 
@@ -25,17 +25,23 @@ add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
 set(RAFTLY_SANITIZE "" CACHE STRING "address,undefined or thread; empty for none")
 
 add_library(raftly_options INTERFACE)
-target_include_directories(raftly_options INTERFACE ${PROJECT_SOURCE_DIR})
-target_compile_options(raftly_options INTERFACE -Wall -Wextra -Werror -Wshadow -Wnon-virtual-dtor
-                       -Wno-missing-field-initializers)  # designated initializers may omit fields with defaults
+target_include_directories(raftly_options INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
+                                                    $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/raftly>)
+target_compile_features(raftly_options INTERFACE cxx_std_20)
+
+# Warnings are errors only in CI (RAFTLY_WERROR in CMakePresets.json), so that a newer compiler cannot break the build.
+if(PROJECT_IS_TOP_LEVEL)
+  add_compile_options(-Wall -Wextra -Wshadow -Wnon-virtual-dtor
+                      -Wno-missing-field-initializers)  # designated initializers may omit fields with defaults
+  if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
+    add_compile_options(-Wthread-safety)
+  endif()
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # After inlining, g++ 12 wrongly reports the contents of empty std::optionals as uninitialized.
-  target_compile_options(raftly_options INTERFACE -Wno-maybe-uninitialized)
-  # This warning is meant for headers, but in unity builds g++ also reports it for the included .cc files.
-  target_compile_options(raftly_options INTERFACE -Wno-subobject-linkage)
-endif()
-if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
-  target_compile_options(raftly_options INTERFACE -Wthread-safety)
+  add_compile_options(-Wno-maybe-uninitialized)
+  # -Wsubobject-linkage is meant for headers, but in unity builds g++ also reports it for the included .cc files.
+  add_compile_options(-Wno-subobject-linkage)
 endif()
 if(RAFTLY_SANITIZE)
   add_compile_options(-fsanitize=${RAFTLY_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
@@ -48,7 +54,7 @@ if(RAFTLY_SANITIZE MATCHES thread)
 endif()
 
 find_program(CCACHE ccache)
-if(CCACHE)
+if(CCACHE AND PROJECT_IS_TOP_LEVEL)
   # Use paths relative to the source tree, so that presets and checkouts share cached results.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_NOHASHDIR=1 CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} ${CCACHE})
 endif()

@@ -11,7 +11,7 @@ RUN cmake/deps.sh build && rm -rf /var/lib/apt/lists/*
 COPY . .
 ARG JOBS=
 # The dashboard comes from the committed folder web/dist, so the build needs no Node.js.
-RUN cmake --preset release -DBUILD_TESTING=OFF \
+RUN cmake --preset release \
  && cmake --build build/release --parallel ${JOBS} --target raftly-server raftly-client raftly-sim raftly-lab \
  && mkdir -p /out/bin && cd build/release/bin \
  && for binary in raftly-server raftly-client raftly-sim raftly-lab; do strip -o /out/bin/$binary $binary; done

@@ -1,7 +1,4 @@
 # The test folders mirror the source tree. Each folder builds its own test binary and lists its own files.
-find_package(GTest CONFIG REQUIRED)
-# Needed by the tests of the Python client.
-find_package(Python3 3.9 COMPONENTS Interpreter REQUIRED)
 
 # Compile the tests with -O1, because GoogleTest's macros take 50% longer with -O2. The code under test is unaffected.
 add_compile_options($<$<CONFIG:RelWithDebInfo,Release>:-O1>)

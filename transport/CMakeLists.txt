@@ -1,12 +1,19 @@
 # RPCs between nodes. The library raftly_transport needs neither gRPC nor protobuf, and the simulator links only that.
-include(${PROJECT_SOURCE_DIR}/cmake/proto.cmake)
-
-add_library(raftly_transport STATIC inmem_transport.cc network_proxy.cc network_rules.cc open_calls.cc)
-target_link_libraries(raftly_transport PUBLIC raftly_env PRIVATE absl::strings absl::str_format)
+if("raft" IN_LIST RAFTLY_COMPONENTS)
+  add_library(raftly_transport STATIC inmem_transport.cc network_proxy.cc network_rules.cc open_calls.cc)
+  target_link_libraries(raftly_transport PUBLIC raftly_env PRIVATE absl::strings absl::str_format)
+endif()
 
 # TLS certificates, for peer connections and for HTTPS.
-add_library(raftly_tls STATIC tls_files.cc)
-target_link_libraries(raftly_tls PUBLIC raftly_env absl::status absl::statusor OpenSSL::SSL PRIVATE absl::strings)
+if("grpc" IN_LIST RAFTLY_COMPONENTS OR "client" IN_LIST RAFTLY_COMPONENTS)
+  add_library(raftly_tls STATIC tls_files.cc)
+  target_link_libraries(raftly_tls PUBLIC raftly_options absl::status absl::statusor OpenSSL::SSL PRIVATE absl::strings)
+endif()
+
+if(NOT "grpc" IN_LIST RAFTLY_COMPONENTS)
+  return()
+endif()
+include(${PROJECT_SOURCE_DIR}/cmake/proto.cmake)
 
 # Listening sockets, for peer connections and for HTTP.
 add_library(raftly_listener STATIC listener.cc)

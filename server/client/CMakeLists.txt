@@ -1,13 +1,13 @@
 # The client library. It does not depend on the Raft code.
 add_library(raftly_client STATIC responses.cc endpoints.cc raftly_client.cc watch.cc sse_parser.cc)
-target_link_libraries(raftly_client PUBLIC absl::status absl::statusor
-                                        PRIVATE raftly_http raftly_json absl::cord absl::strings Threads::Threads)
-target_include_directories(raftly_client PUBLIC ${PROJECT_SOURCE_DIR})
-target_compile_features(raftly_client PUBLIC cxx_std_20)
-add_library(raftly::client ALIAS raftly_client)
+target_link_libraries(raftly_client PUBLIC raftly_options absl::status absl::statusor
+                                    PRIVATE raftly_http_client raftly_json absl::cord absl::strings Threads::Threads)
 
+if(NOT RAFTLY_BUILD_PROGRAMS)
+  return()
+endif()
 add_library(raftly_client_cli STATIC backup.cc command_line.cc commands.cc members.cc)
-target_link_libraries(raftly_client_cli PUBLIC raftly::client raftly_http raftly_storage PRIVATE raftly_json absl::strings)
+target_link_libraries(raftly_client_cli PUBLIC raftly::client raftly_http_client raftly_storage PRIVATE raftly_json absl::strings)
 
 # The command-line client.
 add_executable(raftly-client main.cc)

@@ -4,9 +4,6 @@ target_link_libraries(test_cluster PUBLIC raftly_options PRIVATE PkgConfig::http
                                                                  Threads::Threads)
 target_compile_definitions(test_cluster PRIVATE RAFTLY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 
-# The tests need yaml-cpp to parse the OpenAPI description of the HTTP API.
-find_package(yaml-cpp CONFIG REQUIRED)
-
 raftly_test(cluster_test SOURCES api_test.cc conditions_test.cc flags_test.cc leadership_transfer_test.cc isolation_test.cc resources_test.cc non_member_test.cc watch_test.cc event_stream.cc
             LIBS test_cluster nlohmann_json::nlohmann_json)
 raftly_test(cluster_recovery_test SOURCES backup_test.cc data_directory_test.cc identity_test.cc lost_directory_test.cc remedy_test.cc
