@@ -8,8 +8,10 @@ add_library(raftly_lab STATIC
 target_link_libraries(raftly_lab PUBLIC raftly_chaos nlohmann_json::nlohmann_json PRIVATE absl::strings absl::str_format)
 
 # Serves the lab's web page without a cluster, and exports the page as a standalone HTML file.
-add_library(raftly_lab_server STATIC page.cc serve.cc)
+raftly_embed(${CMAKE_CURRENT_BINARY_DIR}/page_template.cc HEADER lab/page.h FUNCTION PageTemplates
+             ROOT ${CMAKE_CURRENT_SOURCE_DIR} FILES ${CMAKE_CURRENT_SOURCE_DIR}/page.html)
+add_library(raftly_lab_server STATIC ${CMAKE_CURRENT_BINARY_DIR}/page_template.cc page.cc serve.cc)
 target_link_libraries(raftly_lab_server PUBLIC raftly_lab raftly_api PRIVATE absl::strings)
 
-add_executable(raftly-lab main.cc)
-target_link_libraries(raftly-lab PRIVATE raftly_lab raftly_lab_server)
+add_executable(raftly-lab main.cc commands.cc)
+target_link_libraries(raftly-lab PRIVATE raftly_lab raftly_lab_server absl::strings)

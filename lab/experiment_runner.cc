@@ -87,15 +87,24 @@ ExperimentRunner::ExperimentRunner(const Experiment& experiment, SimScheduler& s
   if (experiment.swarm) swarm_ = std::make_unique<Swarm>(*this);
 }
 
-LabResult ExperimentRunner::Run() {
+LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
+  // Progress is reported between slices of simulated time. A timer would be an event, and could change the run.
+  int percent = 0;
+  const auto run_until = [&](Duration until) {
+    for (; on_progress && percent < 100 && experiment_.duration * percent / 100 < until; ++percent) {
+      scheduler_.RunUntil(Time(experiment_.duration * percent / 100));
+      on_progress(percent);
+    }
+    scheduler_.RunUntil(Time(until));
+  };
   for (int i = 0; i < cluster_.members(); ++i) cluster_.Start(i);
   if (swarm_) swarm_->Begin();
   for (size_t i = 0; i < experiment_.actions.size(); ++i) {
-    scheduler_.RunUntil(Time(experiment_.actions[i].at));
+    run_until(experiment_.actions[i].at);
     if (scheduler_.stopped()) break;
     Perform(i);
   }
-  scheduler_.RunUntil(Time(experiment_.duration));
+  run_until(experiment_.duration);
   EndOfExperiment();
   result_.summary = summary();
   if (swarm_) result_.faults = swarm_->nemesis.faults();
@@ -247,9 +256,9 @@ bool LabResult::has_violation() const {
   return std::any_of(verdicts.begin(), verdicts.end(), [](const LabVerdict& verdict) { return !verdict.holds; });
 }
 
-LabResult RunExperiment(const Experiment& experiment) {
+LabResult RunExperiment(const Experiment& experiment, const OnProgress& on_progress) {
   SimScheduler scheduler(Mix64(experiment.swarm.value_or(experiment.seed)));
-  return ExperimentRunner(experiment, scheduler).Run();
+  return ExperimentRunner(experiment, scheduler).Run(on_progress);
 }
 
 }  // namespace raftly

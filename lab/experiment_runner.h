@@ -6,6 +6,7 @@
 // Equal experiments give equal traces, byte for byte, on every machine.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,9 @@ struct LabResult {
   bool has_violation() const;
 };
 
-LabResult RunExperiment(const Experiment& experiment);
+// Receives how much of a long task is done, in percent. The numbers never decrease.
+using OnProgress = std::function<void(int percent)>;
+
+LabResult RunExperiment(const Experiment& experiment, const OnProgress& on_progress = {});
 
 }  // namespace raftly

@@ -32,7 +32,7 @@ class ExperimentRunner : public Trace {
  public:
   ExperimentRunner(const Experiment& experiment, SimScheduler& scheduler);
 
-  LabResult Run();
+  LabResult Run(const OnProgress& on_progress);
 
   void OnCall(int node, const Operation& operation) override;
   void OnAnswer(const Operation& operation) override;

@@ -1,55 +1,44 @@
 #include "lab/page.h"
 
 #include <algorithm>
-#include <string_view>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "raft/core/check.h"
 #include "server/api/assets.h"
 
 namespace raftly {
 namespace {
 
-// Returns the contents of the embedded file whose name starts with `begin` and ends with `end`, or an empty string.
-std::string Embedded(std::string_view begin, std::string_view end) {
-  for (const Asset& asset : EmbeddedAssets()) {
-    if (asset.name.starts_with(begin) && asset.name.ends_with(end)) return std::string(asset.data);
-  }
-  return {};
+// Returns the contents of the file in web/dist whose name has the given prefix and suffix.
+std::string Embedded(std::string_view prefix, std::string_view suffix) {
+  const std::vector<Asset>& assets = EmbeddedAssets();
+  const auto found = std::find_if(assets.begin(), assets.end(), [&](const Asset& asset) {
+    return asset.name.starts_with(prefix) && asset.name.ends_with(suffix);
+  });
+  RAFTLY_CHECK(found != assets.end(), "web/dist lacks a file of the lab; run make web");
+  return std::string(found->data);
 }
 
-// These two functions escape text for an HTML <script> element, so that the text cannot end the element early.
-std::string JsonWithinScript(const std::string& json) { return absl::StrReplaceAll(json, {{"<", "\\u003c"}}); }
-std::string CodeWithinScript(const std::string& code) {
-  return absl::StrReplaceAll(code, {{"</script", "<\\/script"}});
+// Escapes the two character sequences that can change where an HTML parser ends a <script> element.
+std::string WithinScript(const std::string& code) {
+  return absl::StrReplaceAll(code, {{"</script", "\\x3c/script"}, {"<!--", "\\x3c!--"}});
 }
 
 }  // namespace
 
-std::string RenderPage(const Incident& incident) { return RenderPage(Unprotected(incident)); }
-
+// web/src/api/engine/savedPage.ts fills in the same template when a user saves a page in the browser.
 std::string RenderPage(const Experiment& experiment) {
-  const Incident* incident = FindIncident(experiment.incident);
-  Experiment with_protections = experiment;
-  std::erase_if(with_protections.off, [&](const std::string& name) {
-    return incident == nullptr ||
-           std::find(incident->switches.begin(), incident->switches.end(), name) != incident->switches.end();
-  });
-  std::string data =
-      absl::StrCat("{\"incidents\":[", incident == nullptr ? "" : ToJson(*incident).dump(),
-                   "],\"protections\":", ProtectionsAsJson().dump(), ",\"on\":", RunExperiment(with_protections).trace);
-  if (with_protections.off != experiment.off) absl::StrAppend(&data, ",\"off\":", RunExperiment(experiment).trace);
-  data += "}";
-  const std::string title =
-      absl::StrReplaceAll(incident == nullptr ? "Raftly lab" : incident->title, {{"&", "&amp;"}, {"<", "&lt;"}});
-  return absl::StrCat(
-      "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
-      "<meta name=\"color-scheme\" content=\"light dark\">\n<title>",
-      title, "</title>\n<style>\n", Embedded("assets/lab-", ".css"),
-      "</style>\n</head>\n<body>\n<div id=\"root\"></div>\n", "<script type=\"application/json\" id=\"raftly-saved\">",
-      JsonWithinScript(data), "</script>\n<script type=\"module\">\n", CodeWithinScript(Embedded("assets/lab-", ".js")),
-      "</script>\n</body>\n</html>\n");
+  const std::string title = "Raftly lab";
+  const std::string data = absl::StrCat("{\"document\":", ToJson(experiment).dump(), "}");
+  return absl::StrReplaceAll(std::string(PageTemplates().front().text),
+                             {{"{{title}}", absl::StrReplaceAll(title, {{"&", "&amp;"}, {"<", "&lt;"}})},
+                              {"{{data}}", absl::StrReplaceAll(data, {{"<", "\\u003c"}})},
+                              {"{{style}}", Embedded("assets/lab-", ".css")},
+                              {"{{script}}", WithinScript(Embedded("assets/lab-", ".js"))},
+                              {"{{worker}}", WithinScript(Embedded("assets/engine-", ".js"))},
+                              {"{{engine}}", absl::Base64Escape(Embedded("assets/engine-", ".wasm.gz"))}});
 }
 
 }  // namespace raftly

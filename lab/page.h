@@ -1,19 +1,22 @@
-// Runs an experiment and renders the result as a self-contained HTML file, which includes the lab's web interface. The
-// file can be viewed without a network or a server.
+// Writes saved pages: single HTML files that contain the lab's page, its engine and one experiment. A saved page can
+// change and run its experiment without a network.
 #pragma once
 
 #include <string>
+#include <string_view>
+#include <vector>
 
-#include "lab/catalogue.h"
+#include "lab/experiment.h"
 
 namespace raftly {
 
-// Renders an HTML page that simulates a known failure twice: with and without the safety mechanisms that prevent it.
-// Requires incident.runs().
-std::string RenderPage(const Incident& incident);
-// Runs the experiment and renders the result as an HTML page. If the experiment disables safety mechanisms, the page
-// compares it with a second run in which they are enabled. If the experiment reproduces a failure from the lab's
-// catalogue (`experiment.incident`), the second run re-enables only the mechanisms that prevent that failure.
 std::string RenderPage(const Experiment& experiment);
+
+struct PageTemplate {
+  std::string_view name;
+  std::string_view text;
+};
+// Returns one element, the file lab/page.html. The build embeds that file in the program (cmake/embed.cmake).
+const std::vector<PageTemplate>& PageTemplates();
 
 }  // namespace raftly

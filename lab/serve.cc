@@ -7,13 +7,11 @@
 
 namespace raftly {
 
-LabServer::LabServer(Address listen, std::string program)
-    : api_(std::move(program)),
-      // Accept only local host names, so that a foreign web page cannot reach this server through a DNS name that
-      // points to this machine.
+LabServer::LabServer(Address listen)
+    :  // Accept only local host names, so that a foreign web page cannot reach this server through a DNS name that
+       // points to this machine.
       request_filter_(router_, {}, {}, {.hosts = AllowedHosts({"localhost", listen.host}, {})}),
       http_({.listen = std::move(listen)}, request_filter_) {
-  api_.Register(router_);
   RegisterLabAssets(router_);
   router_.AddPriority("GET", "/healthz",
                       [](const HttpRequest&) { return HttpResponse{.body = "{\"status\":\"ok\"}"}; });

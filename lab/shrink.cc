@@ -1,6 +1,7 @@
 #include "lab/shrink.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -18,18 +19,22 @@ class Shrinker {
   Shrinker(Shrunk& shrunk, uint64_t faults, const ShrinkLimits& limits)
       : shrunk_(shrunk), faults_(faults), limits_(limits) {}
 
-  void Run() {
+  void Run(const OnProgress& on_progress) {
     // If the run has random faults, shorten it first. LeaveOutFaults() then has fewer faults to try.
     if (now().swarm) HalveTime();
-    LeaveOutFaults();
-    RemoveActions();
-    LeaveOutSwitches();
-    LeaveOutNodes();
-    now().swarm ? HalveTime() : Shorten();
-    // The steps above may have made more faults and actions unnecessary.
-    LeaveOutFaults();
-    RemoveActions();
-    TrySeed();
+    // Faults and actions are tried twice, because the passes in between can make more of them unnecessary.
+    const std::array passes = {&Shrinker::LeaveOutFaults,
+                               &Shrinker::RemoveActions,
+                               &Shrinker::LeaveOutSwitches,
+                               &Shrinker::LeaveOutNodes,
+                               now().swarm ? &Shrinker::HalveTime : &Shrinker::Shorten,
+                               &Shrinker::LeaveOutFaults,
+                               &Shrinker::RemoveActions,
+                               &Shrinker::TrySeed};
+    for (size_t i = 0; i < passes.size(); ++i) {
+      if (on_progress) on_progress(static_cast<int>(100 * (i + 1) / (passes.size() + 1)));
+      (this->*passes[i])();
+    }
   }
 
  private:
@@ -170,7 +175,7 @@ class Shrinker {
 
 }  // namespace
 
-absl::StatusOr<Shrunk> Shrink(const Experiment& experiment, const ShrinkLimits& limits) {
+absl::StatusOr<Shrunk> Shrink(const Experiment& experiment, const ShrinkLimits& limits, const OnProgress& on_progress) {
   const LabResult result = RunExperiment(experiment);
   // Choose the violation that the shrunk experiment must still show. Violations that clients can see take priority over
   // violations of Raft's internal invariants.
@@ -181,7 +186,7 @@ absl::StatusOr<Shrunk> Shrink(const Experiment& experiment, const ShrinkLimits& 
   if (broken == nullptr)
     return absl::FailedPreconditionError("the experiment violates no guarantee, so there is nothing to shrink");
   Shrunk shrunk{.experiment = experiment, .checker = broken->checker, .dropped = {}, .runs = 1};
-  Shrinker(shrunk, result.faults, limits).Run();
+  Shrinker(shrunk, result.faults, limits).Run(on_progress);
   return shrunk;
 }
 

@@ -13,6 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "lab/experiment.h"
+#include "lab/experiment_runner.h"
 
 namespace raftly {
 
@@ -30,6 +31,7 @@ struct ShrinkLimits {
 
 // Searches, within `limits`, for the smallest version of `experiment` that still violates the same guarantee. Returns
 // FailedPrecondition if `experiment` violates no guarantee.
-absl::StatusOr<Shrunk> Shrink(const Experiment& experiment, const ShrinkLimits& limits = {});
+absl::StatusOr<Shrunk> Shrink(const Experiment& experiment, const ShrinkLimits& limits = {},
+                              const OnProgress& on_progress = {});
 
 }  // namespace raftly

@@ -14,8 +14,8 @@ namespace {
 using namespace std::chrono_literals;
 using Type = Action::Type;
 
-constexpr Duration kTimeout = 20s;       // how long the nodes may take to agree after all faults are healed
-constexpr Duration kPollInterval = 5ms;  // how often Await evaluates its condition
+constexpr Duration kClosingTimeout = 20s;  // how long the nodes may take to agree after all faults are healed
+constexpr Duration kPollInterval = 5ms;    // how often Await evaluates its condition
 constexpr Duration kReadTimeout = 5s;
 
 constexpr Guarantee kAgreement{"agreement", "all members agree after all faults are healed"};
@@ -52,7 +52,7 @@ void ExperimentRunner::HealAndConverge() {
   cluster_.HealAll();
   operator_.Stop();
   if (!swarm_) ReconcileMembers();
-  converged_ = Await([this] { return HasConverged(); }, std::max(kTimeout, settings_.quiet_duration));
+  converged_ = Await([this] { return HasConverged(); }, std::max(kClosingTimeout, settings_.quiet_duration));
   if (converged_) ReadAll();
 }
 
@@ -106,7 +106,7 @@ NodeLogs ExperimentRunner::Logs() {
       --waiting;
     });
   }
-  Await([&waiting] { return waiting == 0; }, kTimeout);
+  Await([&waiting] { return waiting == 0; }, kClosingTimeout);
   return logs;
 }
 
@@ -143,7 +143,7 @@ void ExperimentRunner::CheckRaftSafety() {
   Check(kRaftSafety, finding_);
   Finding disagreement;
   if (!converged_ && !scheduler_.stopped()) {
-    disagreement = {absl::StrCat("the nodes did not agree within ", kTimeout / 1s, " s"), {size() - 1}};
+    disagreement = {absl::StrCat("the nodes did not agree within ", kClosingTimeout / 1s, " s"), {size() - 1}};
   }
   Check(kAgreement, disagreement);
   if (swarm_) Check(kProgress, liveness_violation_);

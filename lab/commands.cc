@@ -1,0 +1,111 @@
+#include "lab/commands.h"
+
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+#include <new>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "lab/catalogue.h"
+#include "lab/experiment_runner.h"
+
+namespace raftly {
+namespace {
+
+// Uses C's stdio, because iostreams would make the WebAssembly module much larger.
+std::optional<std::string> ReadWholeFile(const std::string& path) {
+  std::FILE* file = path == "-" ? stdin : std::fopen(path.c_str(), "rb");
+  if (file == nullptr) return std::nullopt;
+  std::string text;
+  std::array<char, 4096> buffer;
+  while (const size_t size = std::fread(buffer.data(), 1, buffer.size(), file)) text.append(buffer.data(), size);
+  const bool failed = std::ferror(file) != 0;
+  if (file != stdin) std::fclose(file);
+  if (failed) return std::nullopt;
+  return text;
+}
+
+void PrintPercent(int percent) { std::fprintf(stderr, "progress: %d%%\n", percent); }
+
+int PrintTrace(const Experiment& experiment, const OnProgress& on_progress) {
+  const LabResult result = RunExperiment(experiment, on_progress);
+  PrintOutput(result.trace);
+  return result.has_violation() ? kExitViolation : kExitOk;
+}
+
+int PrintShrunk(const Experiment& experiment, const OnProgress& on_progress) {
+  const auto shrunk = Shrink(experiment, {}, on_progress);
+  if (!shrunk.ok()) {
+    PrintError(std::string(shrunk.status().message()));
+    return kExitOk;
+  }
+  PrintRemoved(*shrunk, experiment);
+  PrintOutput(ToJson(shrunk->experiment).dump(1) + "\n");
+  return kExitViolation;
+}
+
+int PrintJson(const nlohmann::ordered_json& json) {
+  PrintOutput(json.dump() + "\n");
+  return kExitOk;
+}
+
+int PrintCatalogue(const std::string& name) {
+  if (!name.empty()) {
+    const Incident* incident = FindIncident(name);
+    return incident != nullptr ? PrintJson(ToJson(*incident)) : PrintError("there is no incident \"" + name + "\"");
+  }
+  nlohmann::ordered_json all = nlohmann::ordered_json::array();
+  for (const Incident& incident : Incidents()) all.push_back(ToJson(incident));
+  return PrintJson(all);
+}
+
+}  // namespace
+
+std::optional<int> RunPortableCommand(std::vector<std::string> arguments) {
+  const OnProgress on_progress = std::erase(arguments, "--progress") > 0 ? PrintPercent : OnProgress();
+  if (arguments.empty() || arguments.size() > 2) return std::nullopt;
+  const std::string& verb = arguments[0];
+  const std::string operand = arguments.size() == 2 ? arguments[1] : "";
+  if (operand.starts_with("--")) return std::nullopt;
+  if (verb == "catalogue") return PrintCatalogue(operand);
+  if (verb == "protections" && operand.empty()) return PrintJson(ProtectionsAsJson());
+  if (verb != "run" && verb != "shrink" && verb != "check") return std::nullopt;
+
+  const std::optional<Experiment> experiment = ReadExperimentFile(operand.empty() ? "-" : operand);
+  if (!experiment) return kExitBadDocument;
+  if (verb == "check") return PrintJson(ToJson(*experiment));
+  return verb == "run" ? PrintTrace(*experiment, on_progress) : PrintShrunk(*experiment, on_progress);
+}
+
+void ExitWhenMemoryRunsOut() {
+  std::set_new_handler([] {
+    std::fputs("raftly-lab: the experiment needs more memory than is available\n", stderr);
+    std::_Exit(kExitOutOfMemory);
+  });
+}
+
+std::optional<Experiment> ReadExperimentFile(const std::string& path) {
+  const std::optional<std::string> text = ReadWholeFile(path);
+  auto experiment = text ? ParseExperiment(*text) : absl::NotFoundError("cannot read the file");
+  if (experiment.ok()) return *std::move(experiment);
+  PrintError((path == "-" ? "" : path + ": ") + std::string(experiment.status().message()));
+  return std::nullopt;
+}
+
+void PrintOutput(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }
+
+int PrintError(const std::string& what) {
+  std::fprintf(stderr, "raftly-lab: %s\n", what.c_str());
+  return kExitBadDocument;
+}
+
+void PrintRemoved(const Shrunk& shrunk, const Experiment& before) {
+  std::string report;
+  for (const std::string& part : shrunk.dropped) absl::StrAppend(&report, "removed: ", part, "\n");
+  absl::StrAppend(&report, shrunk.experiment.actions.size(), " of ", before.actions.size(), " actions remain after ",
+                  shrunk.runs, " runs; ", shrunk.checker, " is still violated\n");
+  std::fputs(report.c_str(), stderr);
+}
+
+}  // namespace raftly

@@ -1,0 +1,34 @@
+// The commands of raftly-lab that also run in a browser, as part of the WebAssembly module in lab/engine. They need
+// only arguments, standard input and standard output.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "lab/experiment.h"
+#include "lab/shrink.h"
+
+namespace raftly {
+
+inline constexpr int kExitOk = 0, kExitViolation = 1, kExitBadDocument = 2, kExitOutOfMemory = 3;
+
+// Runs the command `run`, `shrink`, `check`, `catalogue` or `protections`, and returns its exit code. Returns nullopt
+// if `arguments` do not form one of these commands.
+std::optional<int> RunPortableCommand(std::vector<std::string> arguments);
+
+// Makes the process print an error and exit with kExitOutOfMemory when an allocation fails.
+void ExitWhenMemoryRunsOut();
+
+// Reads an experiment from a file, or from standard input if `path` is "-". Prints an error and returns nullopt if the
+// file cannot be read or is invalid.
+std::optional<Experiment> ReadExperimentFile(const std::string& path);
+
+void PrintOutput(std::string_view text);
+// Prints an error message to standard error, and returns kExitBadDocument.
+int PrintError(const std::string& what);
+// Prints to standard error which parts of the experiment `before` were removed by shrinking.
+void PrintRemoved(const Shrunk& shrunk, const Experiment& before);
+
+}  // namespace raftly
