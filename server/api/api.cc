@@ -52,7 +52,6 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
            .change = [this](RaftNode::MembersChange change) { return node_.ChangeMembers(std::move(change)); }}),
       config_api_(
           config.self, config.timings, [this](Timings timings) { replica_.node().SetTimings(timings); }, fan_out_),
-      lab_api_(LabProgram()),
       access_(
           [this](const NodeId& node, std::string_view cluster_id) {
             const std::string own_id = node_.status().cluster_id;
@@ -84,7 +83,6 @@ void Api::RegisterAll(const std::function<std::string()>& peer_port_error) {
   RegisterLeaderApi(router_, leader_proxy_, [this](const NodeId& to) { return node_.TransferLeadership(to); });
   members_api_.Register(router_);
   config_api_.Register(router_);
-  lab_api_.Register(router_);
   RegisterAssets(router_);
 }
 

@@ -25,7 +25,6 @@
 #include "server/api/events/cluster_watcher.h"
 #include "server/api/events/event_log.h"
 #include "server/api/kv_api.h"
-#include "server/api/lab_api.h"
 #include "server/api/members_api.h"
 #include "server/api/node_operations.h"
 #include "server/api/snapshot_api.h"
@@ -73,11 +72,8 @@ class Api {
   void Start() { watcher_.Start(); }
   // Ends the clients' /api/events streams. To shut the API down, call EndStreams(), then CancelCalls(), then Stop().
   void EndStreams() { events_.Stop(); }
-  // Cancels the HTTP requests to other nodes and the lab's experiments. Call it during shutdown, after EndStreams().
-  void CancelCalls() {
-    peers_.Stop();
-    lab_api_.Stop();
-  }
+  // Cancels the HTTP requests to other nodes. Call it during shutdown, after EndStreams().
+  void CancelCalls() { peers_.Stop(); }
   // Joins the API's threads. Call it after CancelCalls(), once the HTTP server has stopped.
   void Stop();
 
@@ -101,7 +97,6 @@ class Api {
   SnapshotApi snapshot_api_;
   MembersApi members_api_;
   ConfigApi config_api_;
-  LabApi lab_api_;
 
   AccessControl access_;
   RequestFilter request_filter_;

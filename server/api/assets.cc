@@ -25,10 +25,19 @@ std::string_view ContentType(std::string_view name) {
   return "application/octet-stream";
 }
 
-// The Content-Security-Policy: the dashboard may connect only to its own server and run only its own code.
-constexpr char kPolicy[] =
-    "default-src 'self'; img-src 'self' data:; object-src 'none'; "
-    "base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+// Returns the Content-Security-Policy for a file, or "" if the file is neither a page nor the script of a worker.
+std::string PolicyFor(std::string_view name) {
+  // The lab's worker gets its WebAssembly module from the page, so the worker needs no network.
+  if (name.starts_with("assets/engine-") && name.ends_with(".js")) {
+    return "default-src 'none'; script-src 'wasm-unsafe-eval'";
+  }
+  if (!name.ends_with(".html")) return {};
+  // A page may connect only to its own server, and may run only scripts from that server.
+  const std::string policy =
+      "default-src 'self'; img-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'self'";
+  // Other sites may embed the lab, because no click in the lab affects the cluster.
+  return name.starts_with("lab") ? policy : policy + "; frame-ancestors 'none'";
+}
 
 HttpResponse Serve(const Asset& asset, const HttpRequest& request) {
   const bool gzip = AcceptsGzip(request.headers);
@@ -41,8 +50,8 @@ HttpResponse Serve(const Asset& asset, const HttpRequest& request) {
                       {"Vary", "Accept-Encoding"},
                       {"X-Content-Type-Options", "nosniff"}};
   if (gzip) response.headers.emplace_back("Content-Encoding", "gzip");
-  if (asset.name.ends_with(".html")) {
-    response.headers.emplace_back("Content-Security-Policy", kPolicy);
+  if (std::string policy = PolicyFor(asset.name); !policy.empty()) {
+    response.headers.emplace_back("Content-Security-Policy", std::move(policy));
     response.headers.emplace_back("Referrer-Policy", "no-referrer");
   }
   return response;

@@ -13,8 +13,8 @@ info:
     * An unsupported method gets 405 with the header `Allow`, and an unknown path 404. HEAD works like GET, without the
       body.
     * The server rejects some requests early and closes the connection: malformed HTTP (400), a head that takes
-      more than 30 s or a body that pauses as long (408), a body that is too large (413; 8 MiB for writes of keys, 4 MiB
-      for the lab, 64 KiB for other POST requests, 4 KiB for logins and other methods), a request line over 64 KiB (414), a body with
+      more than 30 s or a body that pauses as long (408), a body that is too large (413; 8 MiB for writes of keys,
+      64 KiB for other POST requests, 4 KiB for logins and other methods), a request line over 64 KiB (414), a body with
       `Content-Encoding` (415), an unknown `Expect` header (417), headers over 64 KiB (431), another
       `Transfer-Encoding` before chunked (501), too many connections (503; some are reserved for health, status and
       metrics), and an HTTP version other than 1.x (505).
@@ -54,8 +54,6 @@ tags:
     description: State and settings of all nodes, available from every node
   - name: chaos
     description: Network faults
-  - name: lab
-    description: Experiments in the simulator, which do not affect the cluster
   - name: files
     description: Files embedded in the server
 
@@ -512,146 +510,6 @@ paths:
         '403': { $ref: '#/components/responses/Forbidden' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
         '413': { $ref: '#/components/responses/TooLarge' }
-        default: { $ref: '#/components/responses/Rejected' }
-
-  /api/lab/incidents:
-    get:
-      tags: [lab]
-      operationId: getIncidents
-      security: [{ token: [read] }, { session: [read] }]
-      summary: List the incidents that the lab can reproduce, with their experiments
-      responses:
-        '200':
-          description: The incidents in the order of the lab's list
-          content:
-            application/json:
-              schema: { type: array, items: { $ref: '#/components/schemas/Incident' } }
-        '401': { $ref: '#/components/responses/Unauthorized' }
-        '403': { $ref: '#/components/responses/Forbidden' }
-        '429': { $ref: '#/components/responses/LabBusy' }
-        '501': { $ref: '#/components/responses/LabNotInstalled' }
-        default: { $ref: '#/components/responses/Rejected' }
-
-  /api/lab/incidents/{name}:
-    get:
-      tags: [lab]
-      operationId: getIncident
-      security: [{ token: [read] }, { session: [read] }]
-      summary: Describe one incident
-      parameters:
-        - { name: name, in: path, required: true, schema: { type: string }, example: ack-before-quorum }
-      responses:
-        '200':
-          description: What happened, the rule that prevents it, and the experiment with this protection on and off
-          content:
-            application/json:
-              schema: { $ref: '#/components/schemas/Incident' }
-        '401': { $ref: '#/components/responses/Unauthorized' }
-        '403': { $ref: '#/components/responses/Forbidden' }
-        '404':
-          description: The incident does not exist
-          content:
-            application/json:
-              schema: { $ref: '#/components/schemas/Error' }
-        '429': { $ref: '#/components/responses/LabBusy' }
-        '501': { $ref: '#/components/responses/LabNotInstalled' }
-        default: { $ref: '#/components/responses/Rejected' }
-
-  /api/lab/protections:
-    get:
-      tags: [lab]
-      operationId: getProtections
-      security: [{ token: [read] }, { session: [read] }]
-      summary: List the protections that an experiment can switch off
-      responses:
-        '200':
-          description: The name of each protection, as used in `off`, and its description
-          content:
-            application/json:
-              schema:
-                type: array
-                items:
-                  type: object
-                  required: [name, words]
-                  properties:
-                    name: { type: string }
-                    words: { type: string }
-        '401': { $ref: '#/components/responses/Unauthorized' }
-        '403': { $ref: '#/components/responses/Forbidden' }
-        '429': { $ref: '#/components/responses/LabBusy' }
-        '501': { $ref: '#/components/responses/LabNotInstalled' }
-        default: { $ref: '#/components/responses/Rejected' }
-
-  /api/lab/page:
-    post:
-      tags: [lab]
-      operationId: saveExperiment
-      security: [{ token: [chaos] }, { session: [chaos] }]
-      summary: Run an experiment and return the result as an HTML file that works offline
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: { $ref: '#/components/schemas/Experiment' }
-            example: { format: 1, nodes: 3, seed: 1, duration_ms: 900, actions: [] }
-      responses:
-        '200':
-          description: A self-contained page
-          content:
-            text/html:
-              schema: { type: string }
-        '400': { $ref: '#/components/responses/BadRequest' }
-        '413': { $ref: '#/components/responses/TooLarge' }
-        '401': { $ref: '#/components/responses/Unauthorized' }
-        '403': { $ref: '#/components/responses/Forbidden' }
-        '422':
-          description: The experiment needs too much time or memory
-          content:
-            application/json:
-              schema: { $ref: '#/components/schemas/Error' }
-        '429': { $ref: '#/components/responses/LabBusy' }
-        '501': { $ref: '#/components/responses/LabNotInstalled' }
-        default: { $ref: '#/components/responses/Rejected' }
-
-  /api/lab/run:
-    post:
-      tags: [lab]
-      operationId: runExperiment
-      security: [{ token: [chaos] }, { session: [chaos] }]
-      summary: Run an experiment in the simulator
-      description: |
-        The experiment runs in a separate process with at most 10 s of CPU time and 512 MiB of memory. At most two run
-        at a time. The same experiment always returns the same trace, byte for byte. lab/README.md describes both
-        formats.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: { $ref: '#/components/schemas/Experiment' }
-            example:
-              format: 1
-              nodes: 3
-              seed: 1
-              duration_ms: 1500
-              actions:
-                - { at_ms: 500, do: isolate, node: L }
-      responses:
-        '200':
-          description: The trace
-          content:
-            application/json:
-              schema: { type: object }
-        '400': { $ref: '#/components/responses/BadRequest' }
-        '413': { $ref: '#/components/responses/TooLarge' }
-        '422':
-          description: The experiment needs too much time or memory
-          content:
-            application/json:
-              schema: { $ref: '#/components/schemas/Error' }
-        '401': { $ref: '#/components/responses/Unauthorized' }
-        '403': { $ref: '#/components/responses/Forbidden' }
-        '429': { $ref: '#/components/responses/LabBusy' }
-        '501': { $ref: '#/components/responses/LabNotInstalled' }
         default: { $ref: '#/components/responses/Rejected' }
 
   /api/links:
@@ -1475,7 +1333,7 @@ paths:
       tags: [files]
       operationId: getAsset
       security: []
-      summary: Scripts and styles of the dashboard
+      summary: Scripts and styles of the dashboard and the lab, and the lab's engine
       parameters:
         - name: file
           in: path
@@ -1770,16 +1628,6 @@ components:
       content:
         application/json:
           schema: { $ref: '#/components/schemas/Error' }
-    LabBusy:
-      description: Two experiments are already running, or too many requests were rejected
-      content:
-        application/json:
-          schema: { $ref: '#/components/schemas/Error' }
-    LabNotInstalled:
-      description: raftly-lab is not installed in the directory of the server
-      content:
-        application/json:
-          schema: { $ref: '#/components/schemas/Error' }
     TooLarge:
       description: The key, the value, the encoded command or the body is too long
       content:
@@ -1991,105 +1839,6 @@ components:
         nodes:
           type: array
           items: { $ref: '#/components/schemas/NodeLog' }
-    Incident:
-      type: object
-      required: [name, row, title, happened, sources, systems, rule, paper, in_short, switches, checker]
-      properties:
-        name: { type: string }
-        row: { type: integer, format: int64, description: Position in the list of incidents; 0 if it is not listed }
-        title: { type: string }
-        happened: { type: string }
-        sources: { type: array, items: { type: string } }
-        systems: { type: array, items: { type: string }, description: Systems in which it happened }
-        rule: { type: string }
-        paper: { type: array, items: { type: string }, description: Where the rule is defined, example: [Raft 5.4.2] }
-        in_short: { type: array, items: { type: string } }
-        switches:
-          type: array
-          items: { type: string }
-          description: The protections that must be off for the incident to occur
-        checker:
-          type: string
-          description: The checker that reports the violation; empty if `measure` shows the incident
-        measure: { type: string, description: The number in the summary that differs between the two runs }
-        waits_for:
-          type: string
-          description: The feature that the lab still lacks for this incident. Such an incident has no experiments
-        on: { $ref: '#/components/schemas/Experiment' }
-        off: { $ref: '#/components/schemas/Experiment' }
-    Experiment:
-      type: object
-      required: [format, nodes, seed, duration_ms, actions]
-      properties:
-        format: { type: integer, format: int64, const: 1 }
-        incident: { type: string }
-        nodes: { type: integer, format: int64, minimum: 1, maximum: 7 }
-        non_members:
-          type: integer
-          format: int64
-          minimum: 0
-          description: Number of additional nodes that are not members
-        spares:
-          type: integer
-          format: int64
-          minimum: 0
-          description: Number of additional nodes that may become members
-        members_change: { type: boolean, description: Allows actions to change the members. Implied by `spares` }
-        identities:
-          type: boolean
-          description: 'Members identify each other by their data directories, as real servers do'
-        members:
-          type: string
-          enum: [always, never]
-          description: 'Whether a swarm changes the members; by default, the seed decides'
-        seed: { type: integer, format: int64, minimum: 0 }
-        duration_ms: { type: number, minimum: 1, maximum: 60000 }
-        timings:
-          type: object
-          properties:
-            election_timeout_ms: { type: number, minimum: 10, maximum: 10000 }
-            heartbeat_ms: { type: number, minimum: 1, maximum: 10000 }
-        snapshot_bytes: { type: integer, format: int64, minimum: 0 }
-        keep_bytes: { type: integer, format: int64, minimum: 0 }
-        scrub_ms: { type: integer, format: int64, minimum: 0, maximum: 60000 }
-        entries_per_append: { type: integer, format: int64, minimum: 1, maximum: 1024 }
-        appends_in_flight: { type: integer, format: int64, minimum: 1, maximum: 1024 }
-        bandwidth:
-          type: string
-          enum: [limited, unlimited]
-          description: 'Whether the links of a swarm are limited; by default, the seed decides'
-        link_bytes_per_second:
-          type: integer
-          format: int64
-          minimum: 0
-          description: 'Bandwidth of each link; 0: unlimited'
-        disk_bytes_per_second:
-          type: integer
-          format: int64
-          minimum: 0
-          description: 'How fast each disk writes; 0: unlimited'
-        ordered_connections:
-          type: boolean
-          description: 'Messages arrive in order, and a random loss fails all calls on its connection'
-        swarm:
-          type: integer
-          format: int64
-          minimum: 0
-          description: "Also run the simulator's random clients and faults with this seed"
-        skipped_faults:
-          type: array
-          items: { type: integer, format: int64 }
-          description: "Numbers of random faults to skip"
-        off: { type: array, items: { type: string } }
-        actions:
-          type: array
-          items:
-            type: object
-            required: [at_ms, do]
-            additionalProperties: true
-            properties:
-              at_ms: { type: number }
-              do: { type: string }
     NewMember:
       type: object
       required: [id, grpc, http]

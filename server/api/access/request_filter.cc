@@ -9,7 +9,6 @@
 namespace raftly {
 namespace {
 
-constexpr size_t kMaxExperimentBodyBytes = size_t{4} << 20;
 constexpr size_t kMaxSettingsBodyBytes = size_t{64} << 10;
 // The body limit for logins, which anybody may send, and for requests whose body is ignored.
 constexpr size_t kMaxSmallBodyBytes = size_t{4} << 10;
@@ -77,7 +76,7 @@ size_t RequestFilter::MaxBodyBytes(const HttpRequest& request) const {
   if ((request.method != "PUT" && request.method != "POST") || path == "/api/session") return kMaxSmallBodyBytes;
   // Writes of keys may use all of HttpServerConfig::max_body_bytes.
   if (path.starts_with("/keys/") || path == "/api/txn") return SIZE_MAX;
-  return path.starts_with("/api/lab/") ? kMaxExperimentBodyBytes : kMaxSettingsBodyBytes;
+  return kMaxSettingsBodyBytes;
 }
 
 std::optional<HttpResponse> RequestFilter::CheckHead(HttpRequest& request) const {

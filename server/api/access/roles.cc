@@ -68,8 +68,6 @@ constexpr Route kRoutes[] = {
     {"*", "/api/chaos/", kChaos, true},
     {"GET", "/api/cluster/chaos/state", kRead},
     {"*", "/api/cluster/chaos/", kChaos, true},
-    {"GET", "/api/lab/", kRead},
-    {"POST", "/api/lab/", kChaos},
 };
 
 bool Matches(const Route& route, std::string_view method, std::string_view path) {

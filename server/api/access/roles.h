@@ -17,7 +17,7 @@ enum class AccessRole {
   kRead,     // may read keys, the status, the log, metrics and events
   kWrite,    // may change keys
   kOperate,  // may change settings, members and the leader, take snapshots, and download backups of all data
-  kChaos,    // may inject faults and run lab experiments (simulations that consume the server's CPU time)
+  kChaos,    // may inject faults
 };
 using AccessRoles = std::set<AccessRole>;
 

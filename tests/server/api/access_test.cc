@@ -293,6 +293,22 @@ TEST_F(AccessTest, StreamEndsWithItsTokenOrSession) {
   EXPECT_EQ(next(*other), ResponseStream::ReadResult::kData);
 }
 
+TEST(Pages, OnlyTheLabWorkerMayCompileWebAssembly) {
+  Router router;
+  RegisterAssets(router);
+  std::vector<std::string> targets = {"/", "/lab", "/lab/stale-read"};
+  for (const Asset& asset : EmbeddedAssets()) targets.push_back("/" + std::string(asset.name));
+  std::vector<std::string> allowed;
+  for (const std::string& target : targets) {
+    const HttpResponse response = router.HandleLocally({.method = "GET", .target = target});
+    const std::string_view policy = FindHeader(response.headers, "Content-Security-Policy");
+    if (policy.find("unsafe") == std::string_view::npos) continue;
+    EXPECT_EQ(policy, "default-src 'none'; script-src 'wasm-unsafe-eval'");
+    allowed.push_back(target);
+  }
+  EXPECT_THAT(allowed, ::testing::ElementsAre(::testing::MatchesRegex("/assets/engine-[0-9a-f]+\\.js")));
+}
+
 TEST(Pages, RunNoInlineScripts) {
   Router router;
   RegisterAssets(router);
@@ -300,7 +316,7 @@ TEST(Pages, RunNoInlineScripts) {
     const HttpResponse response = router.HandleLocally({.method = "GET", .target = page});
     const std::string policy(FindHeader(response.headers, "Content-Security-Policy"));
     EXPECT_THAT(policy, HasSubstr("default-src 'self'"));
-    EXPECT_THAT(policy, HasSubstr("frame-ancestors 'none'"));
+    EXPECT_EQ(policy.find("frame-ancestors 'none'") != std::string::npos, std::string_view(page) == "/") << page;
     EXPECT_THAT(policy, Not(HasSubstr("unsafe")));
     EXPECT_EQ(FindHeader(response.headers, "X-Content-Type-Options"), "nosniff");
     const std::string html(response.static_body);

@@ -61,7 +61,7 @@ TEST_F(RequestFilterTest, RequestsFromOtherOriginsAreRejected) {
 TEST_F(RequestFilterTest, OtherSitesMayLinkToPagesButNotToApi) {
   const RequestFilter front(router_);
   for (const char* site : {"cross-site", "same-site"}) {
-    for (const char* path : {"/keys/k", "/api/snapshot", "/api/session", "/api/lab/incidents", "/metrics"}) {
+    for (const char* path : {"/keys/k", "/api/snapshot", "/api/session", "/api/cluster", "/metrics"}) {
       EXPECT_EQ(HandleLocally(front, "GET", path, {{"Sec-Fetch-Site", site}}).status, 403) << site << path;
     }
     EXPECT_EQ(HandleLocally(front, "GET", "/", {{"Sec-Fetch-Site", site}}).status, 200) << site;
