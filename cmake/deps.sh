@@ -1,5 +1,7 @@
 #!/bin/bash
-# Installs the Debian 12 packages for the given groups of targets: deps.sh build|test|ci|web|docs|format|lint|fuzz ...
+# Installs the Debian 12 packages for the given groups of targets:
+#
+#   deps.sh build|test|ci|web|firefox|engine|docs|format|lint|fuzz ...
 #
 # Uses apt only if a package is missing. Without root permissions and sudo, it prints the command to run and fails.
 # On other distributions, the script installs nothing: it names missing tools, and CMake names missing libraries.
@@ -24,6 +26,11 @@ for group in "$@"; do
       command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium)
       command -v nginx /usr/sbin/nginx >/dev/null || packages+=(nginx)
       ;;
+    firefox) command -v firefox-esr firefox >/dev/null || packages+=(firefox-esr) ;;
+    engine)
+      tools+=(cmake ninja clang++-19 wasm-ld-19 apt-get dpkg-source)
+      packages+=(cmake ninja-build clang-19 lld-19 wasi-libc libc++-19-dev-wasm32 libc++abi-19-dev-wasm32
+                 libclang-rt-19-dev-wasm32 nlohmann-json3-dev dpkg-dev debian-archive-keyring) ;;
     docs) tools+=(python3) packages+=(ca-certificates python3 python3-venv) ;;
     format) tools+=(clang-format-14) packages+=(clang-format-14) ;;
     fuzz) tools+=(clang++-14) packages+=(clang-14 libclang-rt-14-dev) ;;

@@ -7,7 +7,7 @@ function(raftly_embed out)
   add_custom_command(
     OUTPUT ${out}
     COMMAND ${CMAKE_COMMAND} -DOUT=${out} -DHEADER=${ARG_HEADER} -DFUNCTION=${ARG_FUNCTION} -DROOT=${ARG_ROOT} "-DFILES=${ARG_FILES}"
-            -DGZIP=${ARG_GZIP} -P ${PROJECT_SOURCE_DIR}/cmake/embed_files.cmake
-    DEPENDS ${ARG_FILES} ${PROJECT_SOURCE_DIR}/cmake/embed_files.cmake
+            -DGZIP=${ARG_GZIP} -P ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/embed_files.cmake
+    DEPENDS ${ARG_FILES} ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/embed_files.cmake
     VERBATIM)
 endfunction()

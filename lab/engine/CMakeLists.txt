@@ -1,0 +1,53 @@
+# Builds the lab's engine, as a WebAssembly module or as a native program. This is a project of its own, because it uses
+# another compiler than the rest of Raftly. cmake/engine.sh configures it.
+cmake_minimum_required(VERSION 3.25)
+project(raftly_engine LANGUAGES CXX)
+
+get_filename_component(root ../.. ABSOLUTE)
+include(${root}/cmake/embed.cmake)
+set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_UNITY_BUILD ON)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+
+add_library(engine_options INTERFACE)
+target_include_directories(engine_options INTERFACE ${root})
+# Without absolute paths, the module is the same in every checkout.
+target_compile_options(engine_options INTERFACE -ffile-prefix-map=${root}/= -ffp-contract=off)
+
+file(GLOB incidents CONFIGURE_DEPENDS ${root}/lab/incidents/*.json)
+raftly_embed(${CMAKE_BINARY_DIR}/incident_files.cc HEADER lab/catalogue.h FUNCTION IncidentFiles
+             ROOT ${root}/lab/incidents FILES ${incidents})
+add_executable(engine main.cc ${CMAKE_BINARY_DIR}/incident_files.cc)
+target_link_libraries(engine PRIVATE engine_options)
+
+# engine_part(<name> <pattern>… [EXCEPT <file name>…]) compiles the matching files as one unit of the engine.
+function(engine_part name)
+  cmake_parse_arguments(ARG "" "" "EXCEPT" ${ARGN})
+  list(TRANSFORM ARG_UNPARSED_ARGUMENTS PREPEND ${root}/ REGEX "^[^/]" OUTPUT_VARIABLE patterns)
+  file(GLOB sources CONFIGURE_DEPENDS ${patterns})
+  foreach(file IN LISTS ARG_EXCEPT)
+    list(FILTER sources EXCLUDE REGEX "/${file}$")
+  endforeach()
+  add_library(${name} STATIC ${sources})
+  target_link_libraries(${name} PRIVATE engine_options)
+  target_link_libraries(engine PRIVATE ${name})
+endfunction()
+
+engine_part(lab lab/*.cc EXCEPT main.cc page.cc perfetto.cc serve.cc terminal.cc)
+engine_part(checkers chaos/clients.cc chaos/guarantees.cc)
+engine_part(simulator chaos/sim/*.cc EXCEPT main.cc sim_options.cc)
+engine_part(kv server/kv/*.cc EXCEPT fingerprint.cc kv_replica.cc kv_service.cc leader_tracker.cc watch_hub.cc)
+engine_part(transport transport/inmem_transport.cc transport/network_*.cc transport/open_calls.cc)
+engine_part(node raft/node/*.cc)
+engine_part(storage raft/storage/*.cc EXCEPT checksum.cc)
+engine_part(json raft/json/*.cc)
+engine_part(core raft/core/*.cc)
+
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL wasm32)
+  include(wasi/module.cmake)
+else()
+  engine_part(native raft/env/parallel.cc raft/storage/checksum.cc server/kv/fingerprint.cc)
+  find_package(absl CONFIG REQUIRED)
+  target_link_libraries(engine PRIVATE absl::flat_hash_map absl::statusor absl::str_format crypto isal z)
+endif()

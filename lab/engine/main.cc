@@ -1,0 +1,10 @@
+// The lab's engine: the commands of raftly-lab that the lab's page runs in a browser (see README.md in this folder).
+#include <optional>
+
+#include "lab/commands.h"
+
+int main(int argc, char** argv) {
+  raftly::ExitWhenMemoryRunsOut();
+  const std::optional<int> exit_code = raftly::RunPortableCommand({argv + 1, argv + argc});
+  return exit_code ? *exit_code : raftly::PrintError("the engine does not have this command");
+}
