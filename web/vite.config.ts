@@ -21,13 +21,17 @@ const nestedLabPage: Plugin = {
   },
 };
 
+const here = (path: string) => new URL(path, import.meta.url).pathname;
+
 // The dashboard and the lab are built separately (`--mode lab`), so that dashboard users do not download the lab's
 // code. Some dashboard tabs go into a further script, which is loaded lazily.
 export default defineConfig(({ mode }) => ({
   // Links are relative, so that a reverse proxy can serve the pages under a path prefix.
   base: "./",
   plugins: [react(), tailwindcss(), nestedLabPage],
-  resolve: { alias: { "@": new URL("./src", import.meta.url).pathname } },
+  resolve: { alias: { "@": here("src"), "@lab": here("../lab") } },
+  // server/api/assets.cc and lab/page.cc recognize the lab's worker and its module by the prefix "engine-".
+  worker: { rollupOptions: { output: { entryFileNames: "assets/engine-[hash].js", hashCharacters: "hex" } } },
   build: {
     // `npm run build` writes the dashboard and then the lab to one directory, so the lab's build must not empty it.
     emptyOutDir: mode !== "lab",
@@ -36,7 +40,10 @@ export default defineConfig(({ mode }) => ({
       output: {
         // File names contain a content hash, because the server lets browsers cache assets/ forever.
         entryFileNames: `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash].js`,
-        assetFileNames: `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash][extname]`,
+        assetFileNames: ({ names }) =>
+          names.includes("lab.wasm.gz")
+            ? "assets/engine-[hash].wasm.gz"
+            : `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash][extname]`,
         hashCharacters: "hex",
         chunkFileNames: "assets/dashboard-tabs-[hash].js",
       },
@@ -45,6 +52,7 @@ export default defineConfig(({ mode }) => ({
     target: "es2022",
   },
   server: {
+    fs: { allow: [here("."), here("../lab")] },
     proxy: Object.fromEntries(["/api", "/keys", "/status"].map((path) => [path, server])),
   },
   test: {

@@ -14,11 +14,13 @@ const PAGES = [
 ];
 
 // The "lazy script" holds the dashboard tabs that are loaded after the rest of the page (app/lazyTabs.ts).
-it("has one script and one style sheet per page, and one lazy script, all named by their content", () => {
+it("has one script and one style sheet per page, one lazy script and the lab's engine, all named by their content", () => {
   expect(assets.map((name) => name.replace(/[0-9a-f]{8}/, "#")).sort()).toEqual([
     "dashboard-#.css",
     "dashboard-#.js",
     "dashboard-tabs-#.js",
+    "engine-#.js",
+    "engine-#.wasm.gz",
     "lab-#.css",
     "lab-#.js",
   ]);

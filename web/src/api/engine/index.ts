@@ -1,0 +1,54 @@
+// The interface between the lab's page and the lab's engine, which is raftly-lab compiled to WebAssembly (see
+// lab/engine/README.md). The messages of all errors are written for the user.
+import { enqueue, type RunOptions } from "@/api/engine/queue";
+import { findSavedStory, savedDocument } from "@/api/engine/savedPage";
+import type { Experiment, Incident, LabDocument, Protection, Story } from "@/api/lab";
+import { PATH_PREFIX } from "@/api/pathPrefix";
+
+export type { RunOptions };
+export { savedDocument, savePage } from "@/api/engine/savedPage";
+
+const isSite = Boolean(globalThis.document?.querySelector('meta[name="raftly-site"]'));
+
+// Where the page comes from: raftly-server or raftly-lab, the static files of `make site`, or a saved page.
+export const host: "server" | "site" | "file" = savedDocument ? "file" : isSite ? "site" : "server";
+
+// The absolute address on which shared links are based. A saved page has no such address.
+export const labUrl =
+  host === "file" ? undefined : `${globalThis.location?.origin}${PATH_PREFIX}/${isSite ? "" : "lab"}`;
+
+// These exit codes are defined in lab/commands.h.
+const BAD_DOCUMENT = 2;
+const OUT_OF_MEMORY = 3;
+
+// Runs a command of raftly-lab. Returns the JSON that it prints, and the lines that it writes to standard error.
+async function call<Output>(args: string[], input = "", options?: RunOptions): Promise<[Output, string[]]> {
+  const { exitCode, output, errors } = await enqueue({ args, input }, options);
+  const message = errors.replace(/^raftly-lab: /, "").trim();
+  if (exitCode === OUT_OF_MEMORY) {
+    throw new Error("The experiment needs more memory than the page may use. Shorten it, or run it with raftly-lab.");
+  }
+  if (exitCode > OUT_OF_MEMORY) throw new Error(`The lab's engine has crashed. Please report this bug: ${message}`);
+  if (exitCode === BAD_DOCUMENT || output === "") throw new Error(message);
+  return [JSON.parse(output) as Output, message.split("\n")];
+}
+
+export const getIncidents = async () => (await call<Incident[]>(["catalogue"]))[0];
+
+export const getProtections = async () => (await call<Protection[]>(["protections"]))[0];
+
+// Validates a document or a bare experiment, and returns it as a document with all default values.
+export const parseDocument = async (text: string) => (await call<LabDocument>(["check"], text))[0];
+
+export async function runDocument(document: LabDocument, options?: RunOptions): Promise<Story> {
+  return findSavedStory(document) ?? (await call<Story>(["story", "--progress"], JSON.stringify(document), options))[0];
+}
+
+// Returns the smallest experiment that still violates the same guarantee, and a report that lists the removed parts.
+export async function shrinkExperiment(
+  experiment: Experiment,
+  options?: RunOptions,
+): Promise<{ experiment: Experiment; report: string[] }> {
+  const [smaller, report] = await call<Experiment>(["shrink", "--progress"], JSON.stringify(experiment), options);
+  return { experiment: smaller, report };
+}

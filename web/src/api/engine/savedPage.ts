@@ -1,0 +1,42 @@
+// Reads and writes saved pages: single HTML files that contain the lab, its engine and one experiment. lab/page.cc
+// fills in the same template for raftly-lab and raftly-sim.
+import template from "@lab/page.html?raw";
+import { getEngineFile, getSource, savedPart } from "@/api/engine/files";
+import type { LabDocument, Story } from "@/api/lab";
+
+// Pages that a native program writes contain the finished story. That program may be newer than the page's engine, for
+// example while a developer is debugging a change.
+const saved = JSON.parse(savedPart("data") ?? "{}") as { document?: LabDocument; story?: Story };
+
+export const savedDocument = saved.story?.document ?? saved.document;
+
+const sortFields = (_: string, value: unknown) =>
+  value?.constructor === Object
+    ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+    : value;
+
+// Returns the finished story that the current page contains, if that story belongs to `document`.
+export function findSavedStory(document: LabDocument): Story | undefined {
+  const same = JSON.stringify(saved.story?.document, sortFields) === JSON.stringify(document, sortFields);
+  return same ? saved.story : undefined;
+}
+
+// Escapes the two character sequences that can change where an HTML parser ends a <script> element.
+const withinScript = (code: string) => code.replace(/<(?=\/script|!--)/g, "\\x3c");
+
+async function toBase64(file: Blob): Promise<string> {
+  return btoa(Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""));
+}
+
+export async function savePage(document: LabDocument): Promise<Blob> {
+  const story = findSavedStory(document);
+  const parts: Record<string, string> = {
+    title: (document.title || "Raftly lab").replaceAll("&", "&amp;").replaceAll("<", "&lt;"),
+    data: JSON.stringify(story ? { story } : { document }).replaceAll("<", "\\u003c"),
+    style: await getSource("style"),
+    script: withinScript(await getSource("script")),
+    worker: withinScript(await getSource("worker")),
+    engine: await toBase64(await getEngineFile()),
+  };
+  return new Blob([template.replace(/\{\{(\w+)\}\}/g, (_, name: string) => parts[name]!)], { type: "text/html" });
+}

@@ -1,0 +1,21 @@
+// The web worker that runs the lab's engine, so that a long experiment does not freeze the page.
+import { compileEngine, runCommand, type Command, type CommandResult } from "@/api/engine/wasi";
+
+export interface WorkerRequest {
+  engine: Blob;
+  command: Command;
+}
+
+export type WorkerReply = { progress: number } | { result: CommandResult } | { failure: string };
+
+const reply = (message: WorkerReply) => postMessage(message);
+let module: WebAssembly.Module | undefined;
+
+onmessage = async ({ data: { engine, command } }: MessageEvent<WorkerRequest>) => {
+  try {
+    module ??= await compileEngine(engine);
+    reply({ result: await runCommand(module, command, (progress) => reply({ progress })) });
+  } catch (error) {
+    reply({ failure: String(error) });
+  }
+};
