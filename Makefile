@@ -19,13 +19,14 @@ FILTER := $(wordlist 2,$(words $(MAKECMDGOALS)),$(MAKECMDGOALS))
 $(eval $(FILTER):;@:)
 endif
 
-.PHONY: help deps build test test-short test-debug test-asan test-tsan test-web bench load failover context-switches follower-load slow-links startup soak damage years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web docs screenshots docker-build docker-up docker-down docker-logs fmt lint clean
+.PHONY: help deps build test test-short test-debug test-asan test-tsan test-web test-engine bench load failover context-switches follower-load slow-links startup soak damage years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web engine docs site screenshots docker-build docker-up docker-down docker-logs fmt lint clean
 
 help:
 	@echo 'make build             build everything; installs missing Debian packages first'
 	@echo 'make test              build and run all tests except those of the dashboard'
 	@echo 'make test-short        the same without slow tests'
 	@echo 'make test-web          run the dashboard tests, also in Chromium; installs Node and Chromium if missing'
+	@echo 'make test-engine       compare the traces of g++, clang and WebAssembly; test the site and saved pages'
 	@echo 'make test-asan         run the tests with AddressSanitizer and UBSan (SHORT=1: without slow tests)'
 	@echo 'make test-tsan         run the tests with ThreadSanitizer (SHORT=1)'
 	@echo 'make bench             run benchmarks, compared with the limits of the machine (make bench WAL; JSON=file)'
@@ -48,7 +49,9 @@ help:
 	@echo 'make hostile           send millions of invalid messages to the Raft core (MESSAGES=10000000)'
 	@echo 'make fuzz              fuzz all parsers with libFuzzer and sanitizers (MINUTES=1 TARGET=)'
 	@echo 'make web               build web/dist, which is committed and embedded in the server (needs Node)'
-	@echo 'make docs              build the documentation as a site with search in build/site, and check its links'
+	@echo 'make engine            build the WebAssembly module of the lab, which is committed, and then web/dist'
+	@echo 'make site              write the lab and the documentation to build/site, for any web host (SITE_URL=)'
+	@echo 'make docs              build the documentation as a site with search in build/docs, and check its links'
 	@echo 'make screenshots       create the screenshots of the dashboard for docs/ (needs Node and Chromium)'
 	@echo 'make docker-up         run three nodes, Prometheus and Grafana (docker-build, docker-down, docker-logs)'
 	@echo 'make fmt               format the C++ files'
@@ -78,6 +81,11 @@ test-web:
 	@cmake/deps.sh web
 	@$(BUILD) raftly-server raftly-lab
 	@cmake/web.sh test
+
+test-engine: site
+	@cmake/deps.sh firefox
+	@$(BUILD) raftly-lab raftly-sim
+	@cmake/engine.sh test $(JOBS)
 
 bench:
 	@$(BUILD) raftly-bench
@@ -168,8 +176,17 @@ fmt:
 web:
 	@cmake/web.sh build
 
+engine:
+	@cmake/deps.sh web
+	@cmake/engine.sh build $(JOBS)
+	@cmake/web.sh build
+
 docs:
 	@cmake/docs.sh
+
+site: docs
+	@cmake/deps.sh web
+	@cmake/web.sh site
 
 screenshots:
 	@$(BUILD) raftly-server raftly-lab

@@ -7,6 +7,8 @@
 #   web.sh test           used by `make test-web`: unit and e2e
 #   web.sh unit           component and reducer tests (Vitest)
 #   web.sh e2e            tests the page in Chromium with real clusters of build/release/bin/raftly-server
+#   web.sh engine         used by `make test-engine`: tests the lab's engine, the static site and saved pages
+#   web.sh site           used by `make site`: writes build/site from web/dist and build/docs
 #   web.sh screenshots    creates docs/*.png in the same way
 #
 # The tests write JUnit reports to web/reports/unit.xml and web/reports/e2e.xml, and finally print "N passed, N failed".
@@ -25,15 +27,19 @@ needs_node() {
   fi
 }
 
-# Looks for Chromium. If it is not installed, ends the script successfully, because the browser steps are optional.
-needs_browser() {
+find_chromium() {
   for name in chromium chromium-browser google-chrome; do
     if chromium=$(command -v "$name"); then
       export RAFTLY_CHROMIUM=$chromium
       break
     fi
   done
-  if [[ -z ${RAFTLY_CHROMIUM:-} ]]; then
+  [[ -n ${RAFTLY_CHROMIUM:-} ]]
+}
+
+# Ends the script successfully if Chromium is not installed, because the dashboard's browser tests are optional.
+needs_browser() {
+  if ! find_chromium; then
     echo "web.sh $1: skipped, Chromium is not installed (apt-get install -y --no-install-recommends chromium)"
     exit 0
   fi
@@ -99,13 +105,20 @@ case ${1:-} in
     e2e_tests
     node scripts/summary.mjs reports/e2e.xml && exit $failed
     ;;
+  engine | site)
+    find_chromium || { echo "web.sh $1: Chromium is required (apt-get install chromium)" >&2; exit 1; }
+    needs_node
+    [[ $1 == engine ]] || exec node site/build.mjs
+    run_vitest engine --config e2e/engine/vitest.config.ts
+    node scripts/summary.mjs reports/engine.xml && exit $failed
+    ;;
   screenshots)
     needs_browser screenshots
     needs_node
     npx --no-install vitest run --config e2e/screenshots.config.ts
     ;;
   *)
-    echo 'usage: web.sh build|check|format|test|unit|e2e|screenshots' >&2
+    echo 'usage: web.sh build|check|format|test|unit|e2e|engine|site|screenshots' >&2
     exit 2
     ;;
 esac

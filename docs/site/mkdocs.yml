@@ -1,7 +1,7 @@
 # Configures the site that `make docs` builds. Pages have the same paths as in the repository; hooks.py adds them.
 site_name: Raftly
 docs_dir: static
-site_dir: ../../build/site
+site_dir: ../../build/docs
 use_directory_urls: false
 hooks: [hooks.py]
 extra_css: [site.css]

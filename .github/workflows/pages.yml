@@ -1,0 +1,54 @@
+# Publishes the lab and the documentation of each release to GitHub Pages. lab/engine/README.md lists the repository
+# settings that this workflow needs.
+name: pages
+
+on:
+  push:
+    tags: ["v[0-9]*"]
+
+permissions:
+  contents: write
+  pages: write
+  id-token: write
+
+concurrency: pages
+
+jobs:
+  publish:
+    runs-on: ubuntu-latest
+    container: debian:12
+    environment:
+      name: github-pages
+      url: ${{ steps.deploy.outputs.page_url }}
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v4
+      - id: pages
+        uses: actions/configure-pages@v5
+      - run: make engine site SITE_URL="$BASE_URL/$GITHUB_REF_NAME/"
+        env:
+          BASE_URL: ${{ steps.pages.outputs.base_url }}
+      # A deployment replaces the whole site, so the branch gh-pages keeps the files of earlier releases.
+      - name: Add this release to the earlier ones
+        run: |
+          git config --global --add safe.directory '*'
+          git config --global user.name 'github-actions[bot]'
+          git config --global user.email 'github-actions[bot]@users.noreply.github.com'
+          earlier=$(git ls-remote origin refs/heads/gh-pages)
+          git worktree add --detach build/pages
+          cd build/pages
+          if [ -n "$earlier" ]; then
+            git fetch --depth 1 origin gh-pages
+            git switch --detach FETCH_HEAD
+          else
+            git switch --orphan gh-pages
+          fi
+          ../../cmake/pages.sh ../site "$GITHUB_REF_NAME" .
+          git add --all
+          git commit --quiet --allow-empty --message "Publish $GITHUB_REF_NAME"
+          git push origin HEAD:refs/heads/gh-pages
+      - uses: actions/upload-pages-artifact@v3
+        with:
+          path: build/pages
+      - id: deploy
+        uses: actions/deploy-pages@v4

@@ -1,0 +1,103 @@
+// Checks that every build of the lab prints exactly what raftly-lab prints, which is built with g++.
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { compileEngine, runCommand, type CommandResult } from "../../src/api/engine/wasi";
+import { INCIDENTS, inRepository, raftlyLab, raftlySim, runProgram } from "./programs";
+
+const load = (path: string) => compileEngine(new Blob([readFileSync(inRepository(path))]));
+const committed = await load("lab/engine/lab.wasm.gz");
+const fresh = await load("build/engine/lab.wasm.gz");
+
+const hashed = ({ output, ...rest }: CommandResult) => ({
+  ...rest,
+  output: createHash("sha256").update(output).digest("hex"),
+});
+
+// Runs a command with every build, and returns the result of g++.
+async function expectSameResults(args: string[], input = ""): Promise<CommandResult> {
+  const result = raftlyLab(args, input);
+  const expected = hashed(result);
+  expect(hashed(runProgram("build/engine/clang/engine", args, input)), "clang differs from g++").toEqual(expected);
+  expect(hashed(await runCommand(fresh, { args, input })), "WebAssembly differs from g++").toEqual(expected);
+  const outdated = "lab/engine/lab.wasm.gz is out of date: run `make engine` and commit the result";
+  expect(hashed(await runCommand(committed, { args, input })), outdated).toEqual(expected);
+  return result;
+}
+
+const experiment = (fields: object) =>
+  JSON.stringify({ format: 1, nodes: 3, seed: 1, duration_ms: 1000, actions: [], ...fields });
+
+describe("g++, clang and WebAssembly print the same", () => {
+  const runnable = INCIDENTS.filter(({ waits_for }) => !waits_for);
+
+  it("catalogue and protections", async () => {
+    expect(runnable.length).toBeGreaterThan(20);
+    await expectSameResults(["catalogue"]);
+    await expectSameResults(["protections"]);
+  });
+
+  it.each(runnable)("story and traces for $name, with and without its protection", async ({ document }) => {
+    const { output } = await expectSameResults(["story"], JSON.stringify(document));
+    expect(JSON.parse(output)).toMatchObject({ on: { trace: { format: 1 } }, off: { trace: { format: 1 } } });
+  });
+
+  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])("story and trace for seed %i of the simulator", async (seed) => {
+    const { exitCode } = await expectSameResults(["story"], raftlySim(["--seed", `${seed}`, "--experiment"]).output);
+    expect(exitCode).toBeLessThan(2);
+  });
+
+  it("smallest experiment", async () => {
+    const { experiment: full, compare } = runnable.find(({ name }) => name === "ack-before-quorum")!.document!;
+    const { errors } = await expectSameResults(["shrink"], JSON.stringify({ ...full, off: compare }));
+    expect(errors).toContain("is still violated");
+  });
+
+  it("trace for text outside of ASCII and numbers beyond 32 bits", async () => {
+    const actions = [
+      { at_ms: 600.001, do: "put", node: "leader", key: "größe", value: "🛶".repeat(40) },
+      { at_ms: 700, do: "add", node: "leader", key: "n", number: 2 ** 33, retries: 2 },
+    ];
+    const { output } = await expectSameResults(["story"], experiment({ seed: 2 ** 40 + 1, actions }));
+    expect(output).toContain("größe");
+  });
+
+  it.each([
+    ["an empty document", ""],
+    ["text that is not JSON", "raft"],
+    ["a truncated document", experiment({}).slice(0, -5)],
+    ["an unpaired surrogate", '{"title": "\\ud800"}'],
+    ["a repeated field", '{"format": 1, "format": 1}'],
+    ["deep nesting", "[".repeat(100_000)],
+    ["a number that is too large for a double", '{"format": 1e999}'],
+    ["a list instead of an object", "[]"],
+    ["an unknown format", experiment({ format: 9 })],
+    ["a field of the wrong type", experiment({ nodes: "three" })],
+    ["a count that is valid only modulo 2^32", experiment({ entries_per_append: 2 ** 32 + 1 })],
+    ["an unknown field", experiment({ colour: "red" })],
+    ["an unknown protection", experiment({ off: ["luck"] })],
+    ["an unknown action", experiment({ actions: [{ at_ms: 1, do: "dance" }] })],
+    ["an unknown node", experiment({ actions: [{ at_ms: 1, do: "crash", node: "n9" }] })],
+    ["a document of 5 MiB", experiment({}) + " ".repeat(5 << 20)],
+  ])("error for %s", async (_, input) => {
+    for (const command of ["run", "story"]) {
+      expect(await expectSameResults([command], input)).toMatchObject({ exitCode: 2, output: "" });
+    }
+  });
+});
+
+describe("the module", () => {
+  it("reports its progress, and prints the same story as without progress", async () => {
+    const input = JSON.stringify(INCIDENTS[0]!.document);
+    const progress: number[] = [];
+    const result = await runCommand(committed, { args: ["story", "--progress"], input }, (done) => progress.push(done));
+    expect(hashed(result)).toEqual(hashed(raftlyLab(["story"], input)));
+    expect(progress).toEqual([...progress].sort((a, b) => a - b));
+    expect([progress[0], progress.at(-1)]).toEqual([0, 0.99]);
+  });
+
+  it("exits with code 3 when it needs more than 512 MiB", async () => {
+    const result = await runCommand(committed, { args: ["run"], input: " ".repeat(300 << 20) });
+    expect(result).toMatchObject({ exitCode: 3, errors: expect.stringContaining("needs more memory") });
+  });
+});

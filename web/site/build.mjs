@@ -1,0 +1,64 @@
+// Used by `make site`: writes the lab (web/dist) and the documentation (build/docs) to build/site as static files.
+// SITE_URL is the site's future address. It is optional, but most chat programs show no preview pictures without it.
+import { createHash } from "node:crypto";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { chromium } from "playwright-core";
+import { preview, runnerImport } from "vite";
+import { describePages, PREVIEW, renderPage, renderSitemap } from "./pages.mjs";
+
+const inRepository = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const [dist, site] = [inRepository("web/dist"), inRepository("build/site")];
+const siteUrl = (process.env.SITE_URL ?? "").replace(/(?<=[^/])$/, "/");
+
+function write(path, content) {
+  mkdirSync(dirname(join(site, path)), { recursive: true });
+  writeFileSync(join(site, path), content);
+}
+
+async function readCatalogue(engine) {
+  const { module: wasi } = await runnerImport(inRepository("web/src/api/engine/wasi.ts"));
+  const module = await wasi.compileEngine(new Blob([readFileSync(join(dist, engine))]));
+  return JSON.parse((await wasi.runCommand(module, { args: ["catalogue"], input: "" })).output);
+}
+
+// The preview picture of an incident is a screenshot of its embedded view.
+async function takePreviews(incidents) {
+  const server = await preview({ configFile: false, build: { outDir: site }, preview: { host: "127.0.0.1", port: 0 } });
+  const browser = await chromium.launch({ executablePath: process.env.RAFTLY_CHROMIUM });
+  const page = await browser.newPage({ viewport: PREVIEW, serviceWorkers: "block" });
+  page.setDefaultTimeout(120_000);
+  for (const { name } of incidents) {
+    await page.goto(`${server.resolvedUrls.local[0]}lab/${name}/#incident=${name}&view=embed`);
+    await page.locator("[data-story]").waitFor();
+    await page.screenshot({ path: join(site, "lab", name, "preview.png") });
+  }
+  await Promise.all([browser.close(), server.close()]);
+}
+
+if (siteUrl && !/^https?:\/\//.test(siteUrl)) {
+  console.error(`SITE_URL must begin with https:// or http://, but it is ${process.env.SITE_URL}`);
+  process.exit(2);
+}
+
+const assets = readdirSync(join(dist, "assets")).filter((name) => /^(lab|engine)-/.test(name));
+const files = ["favicon.svg", ...assets.map((name) => `assets/${name}`)];
+const engine = files.find((name) => name.endsWith(".wasm.gz"));
+const labHtml = readFileSync(join(dist, "lab.html"), "utf8");
+const incidents = await readCatalogue(engine);
+const pages = describePages(incidents);
+
+rmSync(site, { recursive: true, force: true });
+cpSync(inRepository("build/docs"), join(site, "manual"), { recursive: true });
+for (const file of files) write(file, readFileSync(join(dist, file)));
+for (const page of pages) write(`${page.path}index.html`, renderPage(page, labHtml, engine, siteUrl));
+if (siteUrl) write("sitemap.xml", renderSitemap(pages, siteUrl));
+
+const version = createHash("sha256").update(files.join()).digest("hex").slice(0, 8);
+const constants = `const VERSION = "${version}";\nconst ASSETS = ${JSON.stringify(files)};\n\n`;
+write("offline.js", constants + readFileSync(inRepository("web/site/offline.js"), "utf8"));
+
+await takePreviews(incidents.filter(({ waits_for }) => !waits_for));
+console.log("The site is in build/site. To open it at http://localhost:8080/, run:");
+console.log("  python3 -m http.server --bind 127.0.0.1 --directory build/site 8080");

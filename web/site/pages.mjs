@@ -1,0 +1,69 @@
+// Writes the HTML of the static site. Every page is the lab's page plus plain text and Open Graph tags, for search
+// engines and chat programs, which run no scripts. The lab replaces the plain text when it starts.
+
+export const PREVIEW = { width: 1200, height: 630 };
+
+const SUMMARY =
+  "Replay real failures of consensus systems step by step, and change them. Real Raft nodes run in your browser.";
+
+const escape = (text) => text.replace(/[&<>"]/g, (letter) => `&#${letter.charCodeAt(0)};`);
+const list = (items) => `<ul>${items.map((item) => `<li>${item}</li>`).join("")}</ul>`;
+const source = (text) => (/^https?:\S+$/.test(text) ? `<a href="${escape(text)}">${escape(text)}</a>` : escape(text));
+
+function incidentPage(incident, defaultPreview) {
+  const sentences = incident.document?.screens?.map(({ text }) => text) ?? incident.in_short ?? [];
+  return {
+    path: `lab/${incident.name}/`,
+    title: `${incident.title} – Raftly lab`,
+    description: incident.happened,
+    preview: incident.waits_for ? defaultPreview : `lab/${incident.name}/preview.png`,
+    text: `<h1>${escape(incident.title)}</h1><p>${escape(incident.happened)}</p>${list(sentences.map(escape))}
+      <h2>The rule that prevents it</h2><p>${escape(incident.rule)}</p>
+      <h2>Sources</h2>${list(incident.sources.map(source))}<p><a href="../../">All incidents</a></p>`,
+  };
+}
+
+// Returns the path, title, description, preview picture and plain text of each page of the lab.
+export function describePages(incidents) {
+  const preview = `lab/${incidents.find(({ waits_for }) => !waits_for).name}/preview.png`;
+  const general = { title: "Raftly lab", description: SUMMARY, preview };
+  const heading = `<h1>Raftly lab</h1><p>${SUMMARY}</p>`;
+  const links = list(incidents.map(({ name, title }) => `<a href="lab/${name}/">${escape(title)}</a>`));
+  return [
+    { ...general, path: "", text: `${heading}${links}<p><a href="manual/">Documentation</a></p>` },
+    { ...general, path: "lab/", text: heading },
+    { ...general, path: "lab/free/", text: heading },
+    ...incidents.map((incident) => incidentPage(incident, preview)),
+  ];
+}
+
+// `labHtml` is web/dist/lab.html, and `engine` is the path of the WebAssembly module. `siteUrl` is the address of the
+// site, or "" if that address is unknown.
+export function renderPage(page, labHtml, engine, siteUrl) {
+  const root = "../".repeat(page.path.split("/").length - 1) || "./";
+  const head = [
+    `<title>${escape(page.title)}</title>`,
+    `<meta name="raftly-site" content="" />`,
+    `<meta property="og:type" content="website" />`,
+    `<meta property="og:title" content="${escape(page.title)}" />`,
+    `<meta property="og:description" content="${escape(page.description)}" />`,
+    `<meta property="og:image" content="${escape((siteUrl || root) + page.preview)}" />`,
+    `<meta name="twitter:card" content="summary_large_image" />`,
+    siteUrl && `<meta property="og:url" content="${escape(siteUrl + page.path)}" />`,
+    `<link rel="preload" as="fetch" crossorigin href="${root}${engine}" />`,
+    `<script>addEventListener("load", () => navigator.serviceWorker?.register("${root}offline.js"));</script>`,
+  ];
+  const text = `<article style="max-width: 42rem; margin: 2rem auto; padding: 0 1rem">${page.text}</article>`;
+  return labHtml
+    .replaceAll('="./', `="${root}`)
+    .replace(/(?<=<meta name="description" content=")[^"]*/, () => escape(page.description))
+    .replace(/<title>.*<\/title>/, () => head.filter(Boolean).join("\n    "))
+    .replace('<div id="root"></div>', () => `<div id="root">${text}</div>`);
+}
+
+export function renderSitemap(pages, siteUrl) {
+  const urls = [...pages.map(({ path }) => path), "manual/"].map(
+    (path) => `<url><loc>${escape(siteUrl + path)}</loc></url>`,
+  );
+  return `<urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9">\n${urls.join("\n")}\n</urlset>\n`;
+}
