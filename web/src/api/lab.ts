@@ -1,6 +1,4 @@
-// The requests and responses of the lab's API (see lab/README.md).
-import { PATH_PREFIX } from "@/api/pathPrefix";
-import { request } from "@/api/request";
+// The JSON that the lab's engine reads and writes: experiments, incidents and traces (see lab/README.md).
 
 export interface Action {
   at_ms: number;
@@ -28,6 +26,7 @@ export interface Action {
   ppm?: number;
   timeout_ms?: number;
   full?: boolean;
+  torn?: boolean;
   text?: string;
   retries?: number;
 }
@@ -58,6 +57,33 @@ export interface Experiment {
   actions: Action[];
 }
 
+// A sentence about one step of a run.
+export interface Screen {
+  run: RunName;
+  // The key or the kind of the step, such as "op:1" or "election".
+  step: string;
+  // Words that the text of the step must contain.
+  says?: string;
+  text: string;
+  question?: unknown;
+}
+
+// The run "on" has the protections that a document compares, and the run "off" lacks them.
+export type RunName = "on" | "off";
+
+// An experiment with its title and its explanation. Incidents, links and saved pages all contain such a document.
+export interface LabDocument {
+  title?: string;
+  // The protections that are off in a second run. If the list is empty, the experiment runs only once.
+  compare: string[];
+  // The checker whose verdict comes first.
+  checker?: string;
+  // The number of the client whose write the story highlights.
+  focus?: number;
+  screens?: Screen[];
+  experiment: Experiment;
+}
+
 export interface Incident {
   name: string;
   row: number;
@@ -67,19 +93,19 @@ export interface Incident {
   systems: string[];
   rule: string;
   paper: string[];
-  in_short: string[];
-  switches: string[];
-  checker: string;
-  measure?: string;
+  keywords: string[];
   // The feature that Raftly still lacks to reproduce this incident. Absent if the incident can be reproduced.
   waits_for?: string;
-  on?: Experiment;
-  off?: Experiment;
+  // The summary of an incident that cannot be reproduced.
+  in_short?: string[];
+  document?: LabDocument;
 }
 
 export interface Protection {
   name: string;
   words: string;
+  group: string;
+  explanation: string;
 }
 
 export type LogEntry = [index: number, term: number, command: string];
@@ -112,6 +138,7 @@ export interface TraceEvent {
   state?: Record<string, string>;
   bytes?: number;
   op?: number;
+  client?: number;
   do?: string;
   outcome?: string;
   text?: string;
@@ -129,68 +156,9 @@ export interface TraceEvent {
   replace?: string;
 }
 
-export interface Verdict {
-  checker: string;
-  rule: string;
-  holds: boolean;
-  finding?: string;
-  events?: number[];
-}
-
 export interface Trace {
   experiment: Experiment;
   nodes: string[];
   events: TraceEvent[];
-  verdicts: Verdict[];
-  summary: Record<string, number | boolean>;
-}
-
-// The data embedded in a lab page that was exported as an HTML file, so that the page works without a server.
-interface Saved {
-  incidents: Incident[];
-  protections: Protection[];
-  on: Trace;
-  off?: Trace;
-}
-
-export const saved = ((): Saved | undefined => {
-  const text = globalThis.document?.getElementById("raftly-saved")?.textContent;
-  return text ? (JSON.parse(text) as Saved) : undefined;
-})();
-
-export const isSaved = saved !== undefined;
-
-// Slightly more than the two minutes that the server allows for a lab request, which runs at the lowest CPU priority.
-const timeoutMs = 125_000;
-
-export const getIncidents = async (signal?: AbortSignal): Promise<Incident[]> =>
-  saved ? saved.incidents : (await request<Incident[]>("GET", "/api/lab/incidents", { signal, timeoutMs })).data;
-
-export const getProtections = async (signal?: AbortSignal): Promise<Protection[]> =>
-  saved ? saved.protections : (await request<Protection[]>("GET", "/api/lab/protections", { signal, timeoutMs })).data;
-
-// Whether two experiments are equal. The order of the disabled protections (`off`) does not matter.
-const sameExperiment = (a: Experiment, b: Experiment): boolean => {
-  const key = (of: Experiment) => JSON.stringify(Object.entries({ ...of, off: [...of.off].sort() }).sort());
-  return key(a) === key(b);
-};
-
-export async function runExperiment(experiment: Experiment): Promise<Trace> {
-  if (!saved) return (await request<Trace>("POST", "/api/lab/run", { body: experiment, timeoutMs })).data;
-  for (const trace of [saved.on, saved.off]) {
-    if (trace && sameExperiment(trace.experiment, experiment)) return trace;
-  }
-  throw new Error("This saved page contains only two runs. Start the lab with `make lab` to run others.");
-}
-
-// Exports the experiment's run as a standalone HTML file. If the experiment disables protections (safety rules), the
-// file also contains a run with them enabled, for comparison.
-export async function savePage(experiment: Experiment): Promise<Blob> {
-  const response = await fetch(`${PATH_PREFIX}/api/lab/page`, {
-    method: "POST",
-    headers: { "Content-Type": "application/json" },
-    body: JSON.stringify(experiment),
-  });
-  if (!response.ok) throw new Error(((await response.json()) as { error?: string }).error ?? response.statusText);
-  return response.blob();
+  summary: Record<string, number | boolean | null>;
 }

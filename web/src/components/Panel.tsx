@@ -6,17 +6,14 @@ interface PanelProps {
   // Content to the right of the title.
   aside?: ReactNode;
   className?: string;
-  // Id by which the lab's introductory tour finds this panel to highlight it.
-  tour?: string;
   children: ReactNode;
 }
 
-export function Panel({ title, aside, className, tour, children }: PanelProps) {
+export function Panel({ title, aside, className, children }: PanelProps) {
   const heading = useId();
   return (
     <section
       aria-labelledby={heading}
-      data-tour={tour}
       className={classNames("flex flex-col rounded-lg border border-line bg-panel", className)}
     >
       <div className="flex min-h-8 items-center justify-between gap-2 px-3 pt-1">

@@ -2,8 +2,8 @@
 // lab/engine/README.md). The messages of all errors are written for the user.
 import { enqueue, type RunOptions } from "@/api/engine/queue";
 import { findSavedStory, savedDocument } from "@/api/engine/savedPage";
-import type { Experiment, Incident, LabDocument, Protection, Story } from "@/api/lab";
-import { PATH_PREFIX } from "@/api/pathPrefix";
+import type { Experiment, Incident, LabDocument, Protection } from "@/api/lab";
+import type { Story } from "@/api/story";
 
 export type { RunOptions };
 export { savedDocument, savePage } from "@/api/engine/savedPage";
@@ -12,10 +12,6 @@ const isSite = Boolean(globalThis.document?.querySelector('meta[name="raftly-sit
 
 // Where the page comes from: raftly-server or raftly-lab, the static files of `make site`, or a saved page.
 export const host: "server" | "site" | "file" = savedDocument ? "file" : isSite ? "site" : "server";
-
-// The absolute address on which shared links are based. A saved page has no such address.
-export const labUrl =
-  host === "file" ? undefined : `${globalThis.location?.origin}${PATH_PREFIX}/${isSite ? "" : "lab"}`;
 
 // These exit codes are defined in lab/commands.h.
 const BAD_DOCUMENT = 2;

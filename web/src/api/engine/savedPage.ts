@@ -2,7 +2,8 @@
 // fills in the same template for raftly-lab and raftly-sim.
 import template from "@lab/page.html?raw";
 import { getEngineFile, getSource, savedPart } from "@/api/engine/files";
-import type { LabDocument, Story } from "@/api/lab";
+import type { LabDocument } from "@/api/lab";
+import type { Story } from "@/api/story";
 
 // Pages that a native program writes contain the finished story. That program may be newer than the page's engine, for
 // example while a developer is debugging a change.

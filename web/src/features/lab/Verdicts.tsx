@@ -1,88 +1,101 @@
-import type { Incident } from "@/api/lab";
-import { Panel } from "@/components/Panel";
-import type { Run, Runs } from "@/features/lab/useRuns";
+// Shows what the checkers have found in each run, with links to the evidence, and the numbers that measure the damage.
+import type { RunName } from "@/api/lab";
+import type { Story, Verdict } from "@/api/story";
+import { classNames } from "@/components/classNames";
+import { formatTime, runNamesOf, type RunTitles } from "@/features/lab/story/rows";
+import { StepLink } from "@/features/lab/story/StepLink";
 
 interface VerdictsProps {
-  runs: Runs;
-  incident: Incident | undefined;
-  onEvidence: (run: "on" | "off", events: number[]) => void;
+  story: Story;
+  titles: RunTitles;
+  onStep: (row: number, run: RunName) => void;
+  onEvidence: (events: number[], run: RunName) => void;
 }
 
-const NUMBERS: [string, string][] = [
-  ["acknowledged", "writes acknowledged"],
-  ["leader_changes", "leaders elected"],
-  ["without_leader_ms", "ms without a leader"],
-  ["aborted", "nodes that aborted"],
-  ["max_undurable_entries", "most entries not yet durable on a leader"],
-];
-const ALWAYS_SHOWN_COUNT = 3;
+type RunProps = Omit<VerdictsProps, "titles"> & { run: RunName };
 
-function Findings({
-  run,
-  which,
-  onEvidence,
-}: {
-  run: Run;
-  which: "on" | "off";
-  onEvidence: VerdictsProps["onEvidence"];
-}) {
-  const broken = run.trace.verdicts.filter((verdict) => !verdict.holds);
-  if (broken.length === 0) return <p className="text-leader">✓ The checkers found no violations.</p>;
+const NUMBERS: [field: string, words: string, format: (value: number) => string][] = [
+  ["acknowledged", "Writes acknowledged", String],
+  ["lost", "Acknowledged writes lost", String],
+  ["without_write_ms", "Time without a successful write", formatTime],
+];
+
+function Violation({ verdict, story, run, onStep, onEvidence }: RunProps & { verdict: Verdict }) {
+  const { rule, finding, steps = [], events = [] } = verdict;
+  const rows = steps.map((step) => story.rows.findIndex((row) => row[run] === step));
   return (
-    <ul className="flex flex-col gap-1.5">
-      {broken.map((verdict) => (
-        <li key={verdict.checker} className="rounded-md border border-down/40 bg-down/5 p-2">
-          <p className="font-medium text-down">✖ Violated: {verdict.rule}</p>
-          <p className="mt-1 font-mono text-2xs break-words whitespace-pre-wrap">{verdict.finding}</p>
-          {(verdict.events?.length ?? 0) > 0 && (
-            <button
-              type="button"
-              className="mt-1 text-xs text-accent underline"
-              onClick={() => onEvidence(which, verdict.events!)}
-            >
-              Show the evidence
-            </button>
-          )}
-        </li>
-      ))}
-    </ul>
+    <li className="border-l-2 border-down pl-3">
+      <p className="font-medium text-down">Violated: {rule}</p>
+      <p
+        className="mt-0.5 max-h-60 overflow-y-auto text-[0.8125rem] wrap-anywhere whitespace-pre-wrap text-muted"
+        tabIndex={(finding?.length ?? 0) > 300 ? 0 : undefined}
+      >
+        {finding}
+      </p>
+      {events.length > 0 && (
+        <p className="mt-1.5 flex flex-wrap items-center gap-1.5 text-xs text-muted">
+          Evidence:
+          {rows.map((row) => (
+            <StepLink key={row} row={row} onClick={() => onStep(row, run)} />
+          ))}
+          <button type="button" className="py-1 text-accent underline" onClick={() => onEvidence(events, run)}>
+            Show in the diagram
+          </button>
+        </p>
+      )}
+    </li>
   );
 }
 
-export function Verdicts({ runs, incident, onEvidence }: VerdictsProps) {
-  if (!runs.on) return null;
+function RunVerdicts(props: RunProps) {
+  const { verdicts, trace } = props.story[props.run]!;
+  const violated = verdicts.filter(({ holds }) => !holds);
+  const kept = verdicts.filter(({ holds }) => holds);
   return (
-    <Panel title="Verdicts" tour="verdicts">
-      <div className="flex flex-col gap-2 px-3 pb-3">
-        {runs.off && (
-          <>
-            <h3 className="font-semibold">Without the protection</h3>
-            <Findings run={runs.off} which="off" onEvidence={onEvidence} />
-          </>
-        )}
-        <h3 className="font-semibold">{runs.off ? "With the protection" : "This run"}</h3>
-        <Findings run={runs.on} which="on" onEvidence={onEvidence} />
-        <table className="mt-1 w-full text-left">
-          <thead className="text-xs text-muted">
-            <tr>
-              <th className="font-normal">Metric</th>
-              {runs.off && <th className="text-right font-normal">without</th>}
-              <th className="text-right font-normal">{runs.off ? "with" : ""}</th>
-            </tr>
-          </thead>
-          <tbody>
-            {NUMBERS.filter(([field], index) => index < ALWAYS_SHOWN_COUNT || field === incident?.measure).map(
-              ([field, words]) => (
-                <tr key={field} className={incident?.measure === field ? "font-semibold" : ""}>
-                  <td>{words}</td>
-                  {runs.off && <td className="text-right font-mono">{String(runs.off.trace.summary[field])}</td>}
-                  <td className="text-right font-mono">{String(runs.on!.trace.summary[field])}</td>
-                </tr>
-              ),
-            )}
-          </tbody>
-        </table>
+    <>
+      <dl className="text-[0.8125rem]">
+        {NUMBERS.map(([field, words, format]) => {
+          const value = trace.summary[field];
+          return (
+            <div key={field} className="flex justify-between gap-3 border-b border-line py-1">
+              <dt className="text-muted">{words}</dt>
+              <dd className="font-medium whitespace-nowrap tabular-nums">
+                {typeof value === "number" ? format(value) : "unknown"}
+              </dd>
+            </div>
+          );
+        })}
+      </dl>
+      {violated.length === 0 && <p className="font-medium text-leader">The checkers found no violations.</p>}
+      <ul className="flex flex-col gap-3 empty:hidden">
+        {violated.map((verdict) => (
+          <Violation key={verdict.checker} verdict={verdict} {...props} />
+        ))}
+      </ul>
+      <details className="text-[0.8125rem] text-muted">
+        <summary>{kept.length === 1 ? "1 check" : `${kept.length} checks`} passed</summary>
+        <ul className="mt-1 list-disc pl-5">
+          {kept.map(({ checker, rule }) => (
+            <li key={checker}>{rule}</li>
+          ))}
+        </ul>
+      </details>
+    </>
+  );
+}
+
+export function Verdicts({ titles, ...props }: VerdictsProps) {
+  return (
+    <section aria-label="Verdicts">
+      <h2 className="text-lg font-semibold">Verdicts</h2>
+      <div className={classNames("mt-2 grid gap-6", props.story.off && "@2xl:grid-cols-2")}>
+        {runNamesOf(props.story).map((run) => (
+          <div key={run} data-verdicts={run} className="flex min-w-0 flex-col gap-3">
+            {props.story.off && <h3 className="-mb-2 font-semibold">{titles[run]}</h3>}
+            <RunVerdicts run={run} {...props} />
+          </div>
+        ))}
       </div>
-    </Panel>
+    </section>
   );
 }

@@ -1,148 +1,151 @@
-// Tests each panel of the lab page on its own.
-import { fireEvent, render, screen } from "@testing-library/react";
+// Tests the lab's page with an engine that answers with a fixed story.
+import { act, configure, fireEvent, render, screen, waitFor, within } from "@testing-library/react";
 import { beforeEach, expect, it, vi } from "vitest";
-import type { Experiment, Incident, Trace } from "@/api/lab";
-import { Actions } from "@/features/lab/Actions";
-import { Catalogue } from "@/features/lab/Catalogue";
-import { DEFAULT_SETUP, createEditHistory, createSwarmSetup } from "@/features/lab/editHistory";
-import { MessagePanel } from "@/features/lab/MessagePanel";
-import { TraceReplay } from "@/features/lab/traceReplay";
-import { diagramOf } from "@/features/lab/diagramData";
-import { IncidentDetails } from "@/features/lab/IncidentDetails";
-import { Switches } from "@/features/lab/Switches";
-import { Tour, useTour } from "@/features/lab/Tour";
-import { Verdicts } from "@/features/lab/Verdicts";
+import * as engine from "@/api/engine";
+import type { Action } from "@/api/lab";
+import { ActionForm } from "@/features/lab/editor/ActionForm";
+import { LabPage } from "@/features/lab/LabPage";
+import { incident, labDocument, protections, story } from "@/test/labStory";
 
-const incident: Incident = {
-  name: "lost",
-  row: 2,
-  title: "A lost write",
-  happened: "Somewhere (2018): it was lost.",
-  sources: ["https://example.org/report", "a mailing list"],
-  systems: ["etcd"],
-  rule: "Keep it.",
-  paper: ["Raft 5.3"],
-  in_short: ["One.", "Two.", "Three."],
-  switches: ["quorum_commit"],
-  checker: "durability",
-};
-const waiting: Incident = { ...incident, name: "later", title: "Not yet", systems: [], waits_for: "members." };
+vi.mock("@/api/engine", () => ({
+  host: "server",
+  savedDocument: undefined,
+  getIncidents: vi.fn(),
+  getProtections: vi.fn(),
+  runDocument: vi.fn(),
+}));
+// jsdom cannot compress streams.
+vi.mock("@/features/lab/link", () => ({
+  compress: async (text: string) => text,
+  decompress: async (text: string) => text,
+}));
 
-const experiment: Experiment = { ...DEFAULT_SETUP.experiment, duration_ms: 100 };
-const trace: Trace = {
-  experiment,
-  nodes: ["n1", "n2"],
-  events: [
-    { t: 0, e: "recovered", node: "n1", term: 0, voted_for: "", base: [0, 0], entries: [] },
-    { t: 10, e: "sent", n: 7, from: "n1", to: "n2", kind: "vote", term: 3 },
-    { t: 12, e: "arrived", n: 7 },
-    { t: 20, e: "sent", n: 8, from: "n2", to: "n1", kind: "granted" },
-    { t: 20, e: "lost", n: 8, why: "cut" },
-  ],
-  verdicts: [
-    { checker: "durability", rule: "a write stays", holds: false, finding: "it is gone", events: [1, 2] },
-    { checker: "log-matching", rule: "logs agree", holds: true },
-  ],
-  summary: { acknowledged: 3, leader_changes: 1, without_leader_ms: 5, aborted: 2 },
-};
-const run = { trace, diagram: diagramOf(trace), replay: new TraceReplay(trace) };
+// Only a test that is stuck reaches these limits, even on an overloaded machine.
+configure({ asyncUtilTimeout: 30_000 });
+vi.setConfig({ testTimeout: 60_000 });
 
-beforeEach(() => localStorage.clear());
+const { document: _, ...description } = { ...incident, name: "later", title: "Not yet", waits_for: "members." };
+const runDocument = vi.mocked(engine.runDocument);
 
-it("the catalogue selects incidents, marks those that cannot be run, and groups them by system", () => {
-  const onChoose = vi.fn();
-  const onSurprise = vi.fn();
-  render(<Catalogue incidents={[incident, waiting]} chosen="lost" onChoose={onChoose} onSurprise={onSurprise} />);
-  expect(screen.getByRole("button", { name: /A lost write/ })).toHaveAttribute("aria-current", "true");
-  expect(screen.getByRole("button", { name: /Not yet/ })).toHaveTextContent("cannot be run yet");
-  fireEvent.click(screen.getByRole("button", { name: /Not yet/ }));
-  expect(onChoose).toHaveBeenCalledWith("later");
-  fireEvent.click(screen.getByRole("button", { name: "Surprise me" }));
-  expect(onSurprise).toHaveBeenCalledOnce();
-  fireEvent.change(screen.getByLabelText("Sort incidents"), { target: { value: "system" } });
-  expect(screen.getByRole("heading", { name: "etcd" })).toBeInTheDocument();
+beforeEach(() => {
+  vi.mocked(engine.getIncidents).mockResolvedValue([incident, description]);
+  vi.mocked(engine.getProtections).mockResolvedValue(protections);
+  runDocument.mockReset().mockResolvedValue(story);
+  Element.prototype.scrollIntoView = () => undefined;
 });
 
-it("an incident can be read without a run, and only its URLs are links", () => {
-  render(<IncidentDetails incident={waiting} setup={DEFAULT_SETUP} onEdit={() => undefined} />);
-  expect(screen.getByText(/It requires members\./)).toBeInTheDocument();
-  expect(screen.getByRole("link")).toHaveAttribute("href", "https://example.org/report");
-  expect(screen.getByText("a mailing list")).toBeInTheDocument();
+function open(address: string) {
+  history.replaceState(null, "", address);
+  render(<LabPage />);
+}
+const click = (name: string | RegExp, role = "button") => fireEvent.click(screen.getByRole(role, { name }));
+const type = (label: string, value: string) => fireEvent.change(screen.getByLabelText(label), { target: { value } });
+const region = async (name: string | RegExp) => within(await screen.findByRole("region", { name }));
+
+it("a screen reader gets the shared steps, then each run with its logs and its outcome", async () => {
+  open("/lab/lost");
+  expect((await region("Both runs")).getByRole("listitem")).toHaveTextContent("n1 is elected.");
+  const without = await region(/^Without the protection/);
+  const [confirmation, deletion] = without.getAllByRole("listitem");
+  expect(confirmation).toHaveTextContent("First differencen1 answers OK.");
+  expect(within(confirmation!).getByRole("img")).toHaveAccessibleName(
+    /^n1 \(leader, cut off\) has .*k=v of term 1\. n2 has/,
+  );
+  expect(within(deletion!).getByRole("img")).toHaveAccessibleName(/It no longer has k=v/);
+  expect(without.getByText("The confirmed write is gone.")).toBeInTheDocument();
+  expect((await region("With the protection")).getAllByRole("img")[0]).toHaveAccessibleName(
+    /k=v of term 1 \(not committed\)/,
+  );
 });
 
-it("the free lab has fields for nodes, seed and duration", () => {
-  const onEdit = vi.fn();
-  const { rerender } = render(<IncidentDetails incident={undefined} setup={DEFAULT_SETUP} onEdit={onEdit} />);
-  fireEvent.change(screen.getByLabelText("Nodes"), { target: { value: "5" } });
-  fireEvent.change(screen.getByLabelText("Seed"), { target: { value: "9" } });
-  fireEvent.change(screen.getByLabelText("Duration (s)"), { target: { value: "1000" } });
-  expect(onEdit.mock.calls.map(([edit]) => edit as unknown)).toEqual([
-    { type: "nodes", nodes: 5 },
-    { type: "seed", seed: 9 },
-    { type: "duration", duration_ms: 60_000 },
+it("a sentence leads to its step, and a sentence without a step says that it does not happen", async () => {
+  open("/lab/lost");
+  const summary = await region("Summary");
+  expect(summary.getByText("Is the write safe?")).toBeInTheDocument();
+  expect(summary.getByText("The network is repaired.").parentElement).toHaveTextContent("does not happen");
+  fireEvent.click(summary.getByRole("button", { name: "step 2" }));
+  await waitFor(() => expect(document.activeElement).toHaveAccessibleName("Step 2"));
+  await waitFor(() => expect(location.hash).toBe("#step=2"));
+});
+
+it("a verdict leads to the rows of its evidence, and an unchecked number is not shown as zero", async () => {
+  open("/lab/lost");
+  const verdicts = await region("Verdicts");
+  expect(verdicts.getAllByRole("button", { name: /^step/ }).map((link) => link.textContent)).toEqual([
+    "step 2",
+    "step 4",
   ]);
-  rerender(<IncidentDetails incident={undefined} setup={createSwarmSetup(42, 3)} onEdit={onEdit} />);
-  expect(screen.getByRole("heading", { name: "Simulator seed 42" })).toBeInTheDocument();
-  expect(screen.queryByLabelText("Seed")).toBeNull();
+  expect(verdicts.getAllByText("Acknowledged writes lost")[0]!.parentElement).toHaveTextContent("unknown");
 });
 
-it("there is a switch for each protection that the server reports", () => {
-  const onSwitch = vi.fn();
-  const protections = [
-    { name: "quorum_commit", words: "commit by majority" },
-    { name: "pre_vote", words: "pre-vote" },
-  ];
-  render(<Switches protections={protections} off={["quorum_commit"]} onSwitch={onSwitch} />);
-  expect(screen.getByLabelText("commit by majority")).toBeChecked();
+it("a running simulation shows its progress, can be stopped, and can run again", async () => {
+  runDocument.mockReturnValueOnce(new Promise(() => undefined));
+  open("/lab/lost");
+  const progress = await screen.findByRole("progressbar");
+  const { onProgress, signal } = runDocument.mock.lastCall![1]!;
+  act(() => onProgress!(0.4));
+  expect(progress).toHaveAttribute("value", "0.4");
+  click("Stop");
+  expect(signal!.aborted).toBe(true);
+  click("Run again");
+  await region("Verdicts");
+});
+
+it("a change that the engine rejects hides the old story, and Undo brings the story back", async () => {
+  open("/lab/lost");
+  await region("Verdicts");
+  runDocument.mockRejectedValueOnce(new Error("no such node"));
+  click("Experiment", "tab");
+  click(/^Remove: Isolate/);
+  expect(await screen.findByRole("alert")).toHaveTextContent("The experiment cannot run: no such node");
+  expect(screen.queryByRole("region", { name: "Verdicts" })).toBeNull();
+  click("Undo");
+  await region("Verdicts");
+  expect(runDocument.mock.lastCall![0]).toEqual(labDocument);
+});
+
+it("the protections are grouped and explained, and a switch runs the experiment again", async () => {
+  open("/lab/lost");
+  await region("Verdicts");
+  click("Protections", "tab");
+  expect(screen.getByText("Elections")).toHaveTextContent("1 off");
+  expect(screen.getByLabelText("commit by majority")).toHaveAccessibleDescription(
+    "A majority stores it. Off in one run.",
+  );
   fireEvent.click(screen.getByLabelText("pre-vote"));
-  expect(onSwitch).toHaveBeenCalledWith("pre_vote");
+  await waitFor(() => expect(runDocument.mock.lastCall![0].compare).toEqual(["quorum_commit", "pre_vote"]));
 });
 
-it("messages in flight can be dropped, and a selected message is shown at any time", () => {
-  const onLose = vi.fn();
-  const { rerender } = render(<MessagePanel run={run} cursor={11} chosen={undefined} onLose={onLose} />);
-  fireEvent.click(screen.getByRole("button", { name: "Drop message 7" }));
-  expect(onLose).toHaveBeenCalledWith(expect.objectContaining({ number: 7, sent: 10 }));
-  rerender(<MessagePanel run={run} cursor={50} chosen={undefined} onLose={onLose} />);
-  expect(screen.getByText("No messages at this time.")).toBeInTheDocument();
-  rerender(<MessagePanel run={run} cursor={50} chosen={8} onLose={onLose} />);
-  expect(screen.getByText(/lost \(cut\)/)).toBeInTheDocument();
-  expect(screen.queryByRole("button")).toBeNull();
+it("an incident without an experiment can be read, and only its URLs are links", async () => {
+  open("/lab/later");
+  expect(await screen.findByText(/It requires members\./)).toBeInTheDocument();
+  expect((await region("Background")).getByRole("link")).toHaveAttribute("href", "https://example.org/report");
+  expect(runDocument).not.toHaveBeenCalled();
 });
 
-it("a verdict links to its evidence, and the incident's own metric is highlighted", () => {
-  const onEvidence = vi.fn();
-  const measured = { ...incident, measure: "aborted" };
-  render(<Verdicts runs={{ on: run, off: run, busy: false }} incident={measured} onEvidence={onEvidence} />);
-  fireEvent.click(screen.getAllByRole("button", { name: "Show the evidence" })[0]!);
-  expect(onEvidence).toHaveBeenCalledWith("off", [1, 2]);
-  expect(screen.getByText("nodes that aborted").closest("tr")).toHaveClass("font-semibold");
+it("an unknown incident is an error", async () => {
+  open("/lab/misspelt");
+  expect(await screen.findByRole("alert")).toHaveTextContent("There is no incident named “misspelt”");
 });
 
-it("actions are added at the cursor, and can be removed", () => {
-  const onEdit = vi.fn();
-  const editHistory = createEditHistory({
-    ...DEFAULT_SETUP,
-    experiment: { ...experiment, actions: [{ at_ms: 5, do: "heal" }] },
-  });
-  render(<Actions editHistory={editHistory} cursor={42.4} onEdit={onEdit} />);
-  fireEvent.change(screen.getByLabelText("Action"), { target: { value: "snapshot" } });
-  fireEvent.change(screen.getByLabelText("Node"), { target: { value: "n2" } });
-  fireEvent.click(screen.getByRole("button", { name: "Add at 42 ms" }));
-  expect(onEdit).toHaveBeenCalledWith({ type: "action", action: { at_ms: 42.4, do: "snapshot", node: "n2" } });
-  fireEvent.click(screen.getByRole("button", { name: /^Remove: 5 ms heal/ }));
-  expect(onEdit).toHaveBeenLastCalledWith({ type: "remove", action: 0 });
-});
-
-it("the tour opens automatically only once", () => {
-  const Page = () => <Tour {...useTour(true)} />;
-  const { unmount } = render(<Page />);
-  expect(screen.getByRole("dialog")).toHaveTextContent("1 of 5");
-  fireEvent.click(screen.getByRole("button", { name: "Next" }));
-  expect(screen.getByRole("dialog")).toHaveTextContent("2 of 5");
-  fireEvent.click(screen.getByRole("button", { name: "Skip" }));
-  expect(screen.queryByRole("dialog")).toBeNull();
-  unmount();
-  render(<Page />);
-  expect(screen.queryByRole("dialog")).toBeNull();
+it.each<Action>([
+  { at_ms: 5.5, do: "put", node: "F1", key: "a", value: "b", timeout_ms: 200, retries: 3 },
+  { at_ms: 5, do: "member", node: "L", learn: ["n1", "n2"], promote: true, leave: ["F1"] },
+  { at_ms: 5, do: "full_disk", node: "n1", full: false },
+  { at_ms: 5, do: "loss", from: "n1", to: "n2", percent: 0 },
+  { at_ms: 0, do: "heal" },
+])("the form for $do keeps every field that the user does not change", (action) => {
+  const onSubmit = vi.fn();
+  render(
+    <ActionForm
+      action={action}
+      experiment={labDocument.experiment}
+      submitLabel="Apply"
+      onSubmit={onSubmit}
+      onCancel={vi.fn()}
+    />,
+  );
+  type("Time (ms)", "7");
+  click("Apply");
+  expect(onSubmit).toHaveBeenCalledWith({ ...action, at_ms: 7 });
 });

@@ -1,32 +1,28 @@
-// Encodes an experiment for the fragment of a shareable URL, as deflate-compressed JSON in URL-safe base64.
-import type { Experiment } from "@/api/lab";
+// Encodes text for a URL: compressed in the zlib format, then in URL-safe base64. The checksum of the zlib format
+// reveals links that were cut off or changed.
 
-const through = async (bytes: Uint8Array<ArrayBuffer>, stream: CompressionStream | DecompressionStream) =>
-  new Uint8Array(await new Response(new Blob([bytes]).stream().pipeThrough(stream)).arrayBuffer());
+// The engine rejects larger documents. The limit also stops a short link from filling the browser's memory.
+const MAX_BYTES = 4 << 20;
 
-export async function toLink(experiment: Experiment): Promise<string> {
-  const bytes = await through(
-    new TextEncoder().encode(JSON.stringify(experiment)),
-    new CompressionStream("deflate-raw"),
-  );
-  const text = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
-  return btoa(text).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+export async function compress(text: string): Promise<string> {
+  const stream = new Blob([text]).stream().pipeThrough(new CompressionStream("deflate"));
+  const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
+  const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+  return base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
-// Returns the experiment in a link, or undefined if it cannot be decoded. Only the server checks whether the experiment
-// is valid.
-export async function fromLink(link: string): Promise<Experiment | undefined> {
-  try {
-    const text = atob(link.replaceAll("-", "+").replaceAll("_", "/"));
-    const bytes = Uint8Array.from(text, (letter) => letter.charCodeAt(0));
-    const document: unknown = JSON.parse(
-      new TextDecoder().decode(await through(bytes, new DecompressionStream("deflate-raw"))),
-    );
-    const whole = document as Experiment;
-    return Array.isArray(whole.actions) && Array.isArray(whole.off ?? [])
-      ? { ...whole, off: whole.off ?? [] }
-      : undefined;
-  } catch {
-    return undefined;
-  }
+// Returns the text that compress() has encoded. Throws if the input is damaged or the text is too long.
+export async function decompress(encoded: string): Promise<string> {
+  const bytes = Uint8Array.from(atob(encoded.replaceAll("-", "+").replaceAll("_", "/")), (byte) => byte.charCodeAt(0));
+  let size = 0;
+  const limit = new TransformStream<Uint8Array, Uint8Array>({
+    transform(chunk, controller) {
+      size += chunk.length;
+      if (size > MAX_BYTES) throw new Error("the text is too long");
+      controller.enqueue(chunk);
+    },
+  });
+  return new Response(
+    new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate")).pipeThrough(limit),
+  ).text();
 }

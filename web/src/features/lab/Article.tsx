@@ -1,0 +1,56 @@
+// The main column of the lab's page: the title of the open experiment, its runs, and the background of its incident.
+import { Background } from "@/features/lab/Background";
+import { originOf } from "@/features/lab/catalogue/Catalogue";
+import { Runs } from "@/features/lab/Runs";
+import { RunStatus } from "@/features/lab/RunStatus";
+import type { Lab } from "@/features/lab/useLab";
+
+const HINTS = {
+  empty: "Real Raft nodes run here in simulated time. Add writes and faults under “Experiment”, and see what happens.",
+  random:
+    "The simulator chose the clients and the faults. With all protections on, no violation should occur. Try switching one off.",
+};
+
+export function Article({ lab }: { lab: Lab }) {
+  const { incident, document, story, place, title } = lab;
+  const changed = incident && place.document;
+  const random = document?.experiment.swarm !== undefined;
+  const hint =
+    document && !incident && (random ? HINTS.random : document.experiment.actions.length === 0 && HINTS.empty);
+  return (
+    <article className="@container mx-auto flex max-w-[72rem] flex-col gap-3 px-4 pt-5 pb-12 text-sm leading-normal wide:px-8">
+      <div>
+        {incident && (
+          <p className="mb-0.5 text-[0.8125rem] text-muted">
+            {originOf(incident)}
+            {changed && (
+              <>
+                {" · changed · "}
+                <button
+                  type="button"
+                  className="text-accent underline"
+                  onClick={() => lab.navigation.open(incident.name)}
+                >
+                  Show the original
+                </button>
+              </>
+            )}
+          </p>
+        )}
+        <h1 className="text-xl leading-tight font-bold tracking-tight wrap-anywhere wide:text-2xl">
+          {title || "Raftly lab"}
+        </h1>
+      </div>
+      {(hint || incident?.in_short) && (
+        <p className="max-w-[52rem] text-[0.9375rem]">{hint || incident?.in_short?.join(" ")}</p>
+      )}
+      <RunStatus lab={lab} />
+      {story && document && <Runs lab={lab} story={story} document={document} />}
+      {incident && (story || !document) && (
+        <div className="mt-5">
+          <Background incident={incident} />
+        </div>
+      )}
+    </article>
+  );
+}

@@ -1,0 +1,44 @@
+// Shows the story as slides without the rest of the page: for a lecture, or embedded in another page.
+import { useEffect, useState } from "react";
+import { formatAddress } from "@/features/lab/address";
+import { cursorOf, selectRow } from "@/features/lab/cursor";
+import { RunStatus } from "@/features/lab/RunStatus";
+import { Lecture } from "@/features/lab/story/Lecture";
+import { runTitlesOf } from "@/features/lab/story/rows";
+import { Slides } from "@/features/lab/story/Slides";
+import { LAB_PATH, type Place } from "@/features/lab/useAddress";
+import type { Lab } from "@/features/lab/useLab";
+
+function LinkToLab({ place }: { place: Place }) {
+  const [href, setHref] = useState<string>();
+  useEffect(() => void formatAddress({ ...place, view: "story" }, LAB_PATH).then(setHref), [place]);
+  return (
+    <a href={href} target="_blank" className="text-accent underline">
+      Open in the Raftly lab
+    </a>
+  );
+}
+
+export function Presentation({ lab }: { lab: Lab }) {
+  const { story, place, title, navigation } = lab;
+  if (!story) {
+    return (
+      <main className="flex h-dvh flex-col gap-3 bg-panel p-4">
+        <h1 className="text-base font-bold">{title || "Raftly lab"}</h1>
+        <RunStatus lab={lab} />
+        <LinkToLab place={place} />
+      </main>
+    );
+  }
+  // Unless the address names a step, a lecture begins at the first step, and an embedded story at the decisive step.
+  const isLecture = place.view === "lecture";
+  const row = isLecture && place.row === undefined ? 0 : (cursorOf(story, place).row ?? 0);
+  const onRow = (next: number) => navigation.look(selectRow(story, next));
+  const slides = { story, title, titles: runTitlesOf(story, lab.protections), row, onRow };
+  if (isLecture) return <Lecture {...slides} onLeave={() => navigation.look({ view: "story" })} />;
+  return (
+    <Slides {...slides}>
+      <LinkToLab place={place} />
+    </Slides>
+  );
+}

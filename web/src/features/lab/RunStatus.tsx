@@ -1,0 +1,29 @@
+// Explains why the page has no current story: the link is damaged, or the experiment is running, stopped or invalid.
+import { Button } from "@/components/Button";
+import { Problem, TaskStatus } from "@/features/lab/TaskStatus";
+import type { Lab } from "@/features/lab/useLab";
+
+export function RunStatus({ lab: { problem, incident, document, task, rerun } }: { lab: Lab }) {
+  if (problem) return <Problem>{problem}</Problem>;
+  if (incident && !document) {
+    return (
+      <p className="rounded-lg bg-raised px-3 py-2.5">
+        <b>This incident cannot be run yet.</b> It requires {incident.waits_for}
+      </p>
+    );
+  }
+  if (!document) return <p className="appears-late text-muted">Loading the lab…</p>;
+  if (task.state.status === "stopped") {
+    return (
+      <p role="status" className="flex items-center gap-3 rounded-lg bg-raised px-3 py-2">
+        You have stopped the simulation. <Button onClick={rerun}>Run again</Button>
+      </p>
+    );
+  }
+  const floating = task.state.status === "running";
+  return (
+    <div className={floating ? "fixed bottom-6 left-1/2 z-20 w-80 -translate-x-1/2" : "empty:hidden"}>
+      <TaskStatus task={task} failure="The experiment cannot run" />
+    </div>
+  );
+}

@@ -1,0 +1,74 @@
+// A menu with the ways to pass a run on: a link, a frame for another page, a file that works offline, and a picture.
+import type { ReactNode } from "react";
+import { savePage } from "@/api/engine";
+import type { LabDocument } from "@/api/lab";
+import { Button } from "@/components/Button";
+import { formatAddress, type ViewName } from "@/features/lab/address";
+import { CopyButton } from "@/features/lab/CopyButton";
+import { download } from "@/features/lab/download";
+import { exportSvg } from "@/features/lab/story/exportSvg";
+import { runTitlesOf } from "@/features/lab/story/rows";
+import { TaskStatus } from "@/features/lab/TaskStatus";
+import { LAB_PATH } from "@/features/lab/useAddress";
+import type { Lab } from "@/features/lab/useLab";
+import { useTask } from "@/features/lab/useTask";
+
+// React 18 does not know the attributes of popovers, and passes them on only in lower case.
+const MENU = { id: "share-menu", popover: "auto" };
+const OPENER = { popovertarget: MENU.id };
+
+const Item = ({ words, children }: { words: string; children: ReactNode }) => (
+  <li className="grid grid-cols-[8.5rem_1fr] items-center gap-3">
+    {children}
+    <span className="text-xs text-muted">{words}</span>
+  </li>
+);
+
+export function Share({ lab, document }: { lab: Lab; document: LabDocument }) {
+  const { place, story, title } = lab;
+  const saving = useTask();
+  const fileName = `raftly-${lab.incident?.name ?? "lab"}`;
+  const link = async (view: ViewName) => new URL(await formatAddress({ ...place, view }, LAB_PATH), location.href).href;
+  const frame = async () => {
+    const attributes = { src: await link("embed"), title, width: "100%", height: "440" };
+    return Object.assign(window.document.createElement("iframe"), attributes).outerHTML;
+  };
+  const save = () =>
+    saving.start(
+      "Saving",
+      () => savePage(document),
+      (page) => download(`${fileName}.html`, page),
+    );
+  const draw = () => story && download(`${fileName}.svg`, exportSvg(story, title, runTitlesOf(story, lab.protections)));
+  return (
+    <>
+      <Button {...OPENER}>Share</Button>
+      <div
+        {...MENU}
+        className="inset-auto top-12 right-2 w-[min(24rem,100vw-1rem)] rounded-lg border border-line bg-panel p-3 text-ink shadow-lg"
+      >
+        <ul className="flex flex-col gap-2.5 not-last:mb-2.5">
+          {LAB_PATH !== undefined && (
+            <Item words="Includes your changes and the selected step.">
+              <CopyButton text={() => link(place.view)}>Copy the link</CopyButton>
+            </Item>
+          )}
+          {LAB_PATH !== undefined && (
+            <Item words="HTML that shows the selected step in another page.">
+              <CopyButton text={frame}>Copy an iframe</CopyButton>
+            </Item>
+          )}
+          <Item words="One HTML file that runs experiments offline.">
+            <Button onClick={save}>Save the page</Button>
+          </Item>
+          <Item words="All steps as one picture, for slides and papers.">
+            <Button disabled={!story} onClick={draw}>
+              Export as SVG
+            </Button>
+          </Item>
+        </ul>
+        <TaskStatus task={saving} failure="The page cannot be saved" />
+      </div>
+    </>
+  );
+}

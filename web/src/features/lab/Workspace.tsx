@@ -1,0 +1,75 @@
+// The layout of the lab: a sidebar and the story side by side. A narrow window shows only one of them at a time.
+import { useState } from "react";
+import { classNames } from "@/components/classNames";
+import { Tabs } from "@/components/Tabs";
+import { Article } from "@/features/lab/Article";
+import { Header } from "@/features/lab/Header";
+import { PANES, Sidebar, type Pane } from "@/features/lab/Sidebar";
+import type { Lab } from "@/features/lab/useLab";
+
+const NARROW_PANES = [{ id: "run", title: "Run" }, ...PANES] as const;
+
+export function Workspace({ lab }: { lab: Lab }) {
+  const [pane, setPane] = useState<Pane>("incidents");
+  const [showsRun, setShowsRun] = useState(true);
+  const choose = (id: Pane | "run") => {
+    setShowsRun(id === "run");
+    if (id !== "run") setPane(id);
+  };
+  return (
+    <div className="flex h-dvh flex-col">
+      <Header lab={lab} />
+      <div className="flex min-h-0 flex-1">
+        <aside
+          aria-label="Sidebar"
+          className={classNames(
+            "flex min-w-0 flex-col border-line max-wide:flex-1 wide:w-76 wide:shrink-0 wide:border-r",
+            showsRun && "max-wide:hidden",
+          )}
+        >
+          <Tabs
+            label="Sidebar"
+            prefix="pane"
+            tabs={PANES}
+            selected={pane}
+            onSelect={setPane}
+            className="border-b border-line px-2 max-wide:hidden"
+          />
+          <div
+            id={`pane-${pane}`}
+            role="tabpanel"
+            aria-labelledby={`pane-${pane}-tab`}
+            className="relative min-h-0 flex-1 overflow-y-auto"
+          >
+            <Sidebar lab={lab} pane={pane} onOpened={() => setShowsRun(true)} />
+          </div>
+        </aside>
+        <main
+          key={lab.subject}
+          className={classNames("relative min-w-0 flex-1 overflow-y-auto bg-panel", !showsRun && "max-wide:hidden")}
+        >
+          <Article lab={lab} />
+        </main>
+      </div>
+      <nav aria-label="Parts of the lab" className="flex border-t border-line bg-panel wide:hidden">
+        {NARROW_PANES.map(({ id, title }) => {
+          const current = id === (showsRun ? "run" : pane);
+          return (
+            <button
+              key={id}
+              type="button"
+              aria-current={current}
+              onClick={() => choose(id)}
+              className={classNames(
+                "-mt-px flex-1 border-t-2 py-3 font-medium",
+                current ? "border-accent" : "border-transparent text-muted",
+              )}
+            >
+              {title}
+            </button>
+          );
+        })}
+      </nav>
+    </div>
+  );
+}

@@ -1,0 +1,28 @@
+// Sorts and groups the list of incidents (known failures of distributed systems) that the user can simulate.
+import type { Incident } from "@/api/lab";
+
+export type Order = "first" | "rule" | "system";
+
+export const ORDERS: [Order, string][] = [
+  ["first", "In order"],
+  ["rule", "By rule"],
+  ["system", "By system"],
+];
+
+const PAPER = "Raft paper and thesis only";
+
+// Compares numbers by value, so that "Raft 5.4.2" comes before "Raft 10".
+const collator = new Intl.Collator("en", { numeric: true });
+
+// Returns [heading, incidents] pairs, grouped by Raft rule or by affected system. An incident can be in several groups.
+// If `order` is "first" (the suggested reading order), there is one group, without a heading.
+export function grouped(incidents: Incident[], order: Order): [string, Incident[]][] {
+  if (order === "first") return [["", incidents]];
+  const groups = new Map<string, Incident[]>();
+  for (const incident of incidents) {
+    const headings = order === "rule" ? incident.paper : incident.systems.length > 0 ? incident.systems : [PAPER];
+    for (const heading of headings) groups.set(heading, [...(groups.get(heading) ?? []), incident]);
+  }
+  const last = (heading: string) => heading === PAPER || heading.startsWith("beyond");
+  return [...groups].sort(([a], [b]) => Number(last(a)) - Number(last(b)) || collator.compare(a, b));
+}

@@ -1,0 +1,19 @@
+import type { Incident } from "@/api/lab";
+
+const normalized = (text: string) => text.toLowerCase().replace(/[-_\s]+/g, " ");
+
+function textOf({ name, title, happened, rule, systems, paper, keywords, in_short = [], document }: Incident): string {
+  const sentences = document?.screens?.map(({ text }) => text) ?? in_short;
+  return normalized(
+    [name, title, happened, rule, systems, paper, keywords, sentences, document?.compare].flat().join(" "),
+  );
+}
+
+// Returns the incidents whose texts contain every word of the query. Case and hyphens do not matter.
+export function search(incidents: Incident[], query: string): Incident[] {
+  const words = normalized(query).split(" ");
+  return incidents.filter((incident) => {
+    const text = textOf(incident);
+    return words.every((word) => text.includes(word));
+  });
+}

@@ -1,0 +1,156 @@
+// Draws the diagram: a line for each node along the time axis, and messages as slanted lines between the nodes.
+import { drawCalls } from "@/features/lab/diagram/drawCalls";
+import { drawMessages } from "@/features/lab/diagram/drawMessages";
+import {
+  BOTTOM_MARGIN,
+  CALL_HEIGHT,
+  isVisible,
+  laneOf,
+  LEFT_MARGIN,
+  TOP_MARGIN,
+  xOf,
+  type Frame,
+} from "@/features/lab/diagram/geometry";
+import type { Palette } from "@/features/lab/diagram/palette";
+import type { Scene } from "@/features/lab/diagram/scene";
+
+// Minimum distance between two labels on the time axis, in pixels.
+const MIN_LABEL_SPACING = 76;
+const TICKS_MS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10000, 20000];
+const STEP_RADIUS = 8;
+
+const SIGNS: Record<string, string> = { cut: "✂", members: "◆", lost_directory: "∅" };
+const HARMLESS = new Set(["resumed", "started", "members"]);
+
+const isRunning = (role: string) => role !== "down" && role !== "paused";
+
+function roleColour(palette: Palette, role: string): string {
+  if (role === "Leader") return palette.leader;
+  if (role === "Candidate" || role === "PreCandidate") return palette.candidate;
+  return isRunning(role) ? palette.follower : palette.muted;
+}
+
+function drawLine(ctx: CanvasRenderingContext2D, from: [number, number], to: [number, number], dash: number[] = []) {
+  ctx.setLineDash(dash);
+  ctx.beginPath();
+  ctx.moveTo(...from);
+  ctx.lineTo(...to);
+  ctx.stroke();
+  ctx.setLineDash([]);
+}
+
+function drawTimeAxis(ctx: CanvasRenderingContext2D, scene: Scene): void {
+  const { view, width, height, palette } = scene;
+  const perPixel = (view.end - view.begin) / (width - LEFT_MARGIN);
+  const tick = TICKS_MS.find((ms) => ms / perPixel >= MIN_LABEL_SPACING) ?? 60000;
+  ctx.fillStyle = palette.muted;
+  for (let t = Math.ceil(view.begin / tick) * tick; t <= view.end; t += tick) {
+    const x = xOf(t, scene);
+    ctx.fillRect(x, height - 14, 1, 12);
+    if (x + MIN_LABEL_SPACING * 0.7 < width) ctx.fillText(`${t} ms`, x + 4, height - 4);
+  }
+}
+
+function drawLanes(ctx: CanvasRenderingContext2D, scene: Scene): void {
+  scene.diagram.roleIntervals.forEach((intervals, node) => {
+    const y = laneOf(node);
+    for (const { begin, end, role, term, nonVoterRole } of intervals) {
+      if (!isVisible(begin, end, scene)) continue;
+      const x1 = Math.max(xOf(begin, scene), LEFT_MARGIN);
+      const x2 = Math.min(xOf(end, scene), scene.width);
+      ctx.strokeStyle = ctx.fillStyle = roleColour(scene.palette, role);
+      ctx.lineWidth = role === "Leader" ? 5 : nonVoterRole || !isRunning(role) ? 1 : 2;
+      drawLine(ctx, [x1, y], [x2, y], isRunning(role) ? [] : [2, 4]);
+      const text = role === "Leader" ? `leader, term ${term}` : isRunning(role) ? nonVoterRole : role;
+      if (!text || ctx.measureText(text).width + 12 > x2 - x1) continue;
+      ctx.strokeStyle = scene.palette.panel;
+      ctx.lineWidth = 3;
+      ctx.strokeText(text, x1 + 8, y - 7);
+      ctx.fillText(text, x1 + 8, y - 7);
+    }
+  });
+}
+
+function drawNames(ctx: CanvasRenderingContext2D, { diagram, palette, height }: Scene): void {
+  ctx.clearRect(0, 0, LEFT_MARGIN - 2, height);
+  ctx.fillStyle = palette.ink;
+  diagram.nodes.forEach((id, node) => ctx.fillText(id, 0, laneOf(node) + 4));
+  ctx.fillStyle = palette.muted;
+  ctx.fillText("clients", 0, TOP_MARGIN + CALL_HEIGHT - 6);
+  ctx.fillText("steps", 0, height - BOTTOM_MARGIN + STEP_RADIUS + 4);
+}
+
+function drawMarks(ctx: CanvasRenderingContext2D, scene: Scene): void {
+  for (const { t, node, what } of scene.diagram.marks) {
+    if (!isVisible(t, t, scene)) continue;
+    const [x, y] = [xOf(t, scene), laneOf(node)];
+    const harmless = HARMLESS.has(what);
+    ctx.fillStyle = what === "synced" || harmless ? scene.palette.ink : scene.palette.down;
+    if (what === "synced") ctx.fillRect(x - 0.5, y + 4, 1.5, 4);
+    else ctx.fillText(SIGNS[what] ?? (harmless ? "●" : "✖"), x - 5, y + 4);
+  }
+}
+
+// Shades the line of a node for as long as a fault affects the node.
+function drawFaults(ctx: CanvasRenderingContext2D, scene: Scene): void {
+  ctx.fillStyle = scene.palette.delayed;
+  ctx.globalAlpha = 0.14;
+  for (const { begin, end, node } of scene.diagram.faultIntervals) {
+    if (!isVisible(begin, end, scene)) continue;
+    const x = Math.max(xOf(begin, scene), LEFT_MARGIN);
+    ctx.fillRect(x, laneOf(node) - 9, xOf(end, scene) - x, 18);
+  }
+  ctx.globalAlpha = 1;
+}
+
+// Marks each action of the experiment, such as a crash, with a labelled line. Omits labels that would overlap.
+function drawActions(ctx: CanvasRenderingContext2D, scene: Scene): void {
+  ctx.strokeStyle = ctx.fillStyle = scene.palette.delayed;
+  ctx.lineWidth = 1;
+  let free = 0;
+  for (const { t, label } of scene.diagram.actions) {
+    if (!isVisible(t, t, scene)) continue;
+    drawLine(ctx, [xOf(t, scene), 0], [xOf(t, scene), scene.height - BOTTOM_MARGIN], [2, 3]);
+    const width = ctx.measureText(label).width;
+    const x = Math.min(xOf(t, scene) + 4, scene.width - width - 2);
+    if (x < free) continue;
+    ctx.fillText(label, x, 10);
+    free = x + width + 6;
+  }
+}
+
+// Draws the numbers of the story's steps above the time axis. Where numbers would overlap, harmful steps have priority.
+function drawSteps(ctx: CanvasRenderingContext2D, scene: Scene): void {
+  const y = scene.height - BOTTOM_MARGIN + STEP_RADIUS;
+  const taken: number[] = [];
+  ctx.textAlign = "center";
+  for (const { t, number, bad } of scene.steps.toSorted((a, b) => Number(b.bad) - Number(a.bad))) {
+    const x = xOf(t, scene);
+    if (!isVisible(t, t, scene) || taken.some((other) => Math.abs(other - x) < 2 * STEP_RADIUS)) continue;
+    taken.push(x);
+    ctx.fillStyle = bad ? scene.palette.down : scene.palette.line;
+    ctx.beginPath();
+    ctx.arc(x, y, STEP_RADIUS, 0, 2 * Math.PI);
+    ctx.fill();
+    ctx.fillStyle = bad ? scene.palette.panel : scene.palette.ink;
+    ctx.fillText(String(number), x, y + 4, 2 * STEP_RADIUS - 3);
+  }
+  ctx.textAlign = "start";
+}
+
+// Draws the whole diagram except the cursor.
+export function draw(ctx: CanvasRenderingContext2D, scene: Scene): void {
+  ctx.font = "11px ui-sans-serif, system-ui, sans-serif";
+  const layers = [drawTimeAxis, drawFaults, drawMessages, drawLanes, drawActions, drawCalls, drawMarks, drawSteps];
+  for (const drawLayer of [...layers, drawNames]) drawLayer(ctx, scene);
+}
+
+// Adapts the resolution of a canvas to the screen, clears the canvas, and returns its context.
+export function prepareCanvas(canvas: HTMLCanvasElement, { width, height }: Frame): CanvasRenderingContext2D | null {
+  const scale = window.devicePixelRatio || 1;
+  canvas.width = Math.round(width * scale);
+  canvas.height = Math.round(height * scale);
+  const ctx = canvas.getContext("2d");
+  ctx?.scale(scale, scale);
+  return ctx;
+}

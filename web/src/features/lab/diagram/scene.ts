@@ -1,0 +1,21 @@
+import type { DiagramData } from "@/features/lab/diagram/diagramData";
+import type { Frame } from "@/features/lab/diagram/geometry";
+import type { Palette } from "@/features/lab/diagram/palette";
+
+// Everything that is needed to draw the diagram of one run.
+export interface Scene extends Frame {
+  diagram: DiagramData;
+  palette: Palette;
+  steps: StepMark[];
+  // The positions in the trace of the events that the diagram highlights.
+  highlighted: ReadonlySet<number>;
+  // The number of the message that the user has selected.
+  chosenMessage: number | undefined;
+}
+
+// A step of the story, which the diagram shows as a number on its time axis.
+export interface StepMark {
+  t: number;
+  number: number;
+  bad: boolean;
+}

@@ -1,0 +1,46 @@
+// Explains the boxes of the logs. The legend lists only the kinds of boxes that the story contains.
+import type { Story } from "@/api/story";
+import { EntryBox } from "@/features/lab/story/EntryBox";
+import { BOX_HEIGHT, boxesOf, boxWidth, type BoxLook } from "@/features/lab/story/layoutLogs";
+
+const ITEMS: { box: BoxLook; words: string; matches: (box: BoxLook) => boolean }[] = [
+  {
+    box: { text: "k=v", state: "committed", focus: true },
+    words: "the write to watch",
+    matches: (box) => box.focus === true,
+  },
+  {
+    box: { text: "", term: 1, state: "committed" },
+    words: "a new leader’s first, empty entry",
+    matches: (box) => box.text === "",
+  },
+  {
+    box: { text: "k=v", state: "uncommitted" },
+    words: "not yet committed (not final)",
+    matches: (box) => box.state === "uncommitted",
+  },
+  { box: { text: "k=v", state: "unsynced" }, words: "not yet on disk", matches: (box) => box.state === "unsynced" },
+  { box: { text: "k=v", state: "removed" }, words: "deleted", matches: (box) => box.state === "removed" },
+];
+
+export function Legend({ story }: { story: Story }) {
+  const boxes = [...story.on.steps, ...(story.off?.steps ?? [])].flatMap(({ nodes }) => nodes.flatMap(boxesOf));
+  return (
+    <div className="text-[0.8125rem] text-muted">
+      <p>
+        Each row of boxes is the log of one node: the writes that it has stored, oldest first. The small number in a box
+        is the term, which grows with every election.
+      </p>
+      <ul aria-hidden="true" className="mt-2 flex flex-wrap gap-x-5 gap-y-1.5">
+        {ITEMS.filter(({ matches }) => boxes.some(matches)).map(({ box, words }) => (
+          <li key={words} className="flex items-center gap-1.5">
+            <svg width={boxWidth(box)} height={BOX_HEIGHT}>
+              <EntryBox box={box} x={0} width={boxWidth(box)} />
+            </svg>
+            {words}
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}

@@ -1,0 +1,54 @@
+// One run on a slide: the text of the current step, and the logs after that step.
+import type { RunName } from "@/api/lab";
+import type { Story } from "@/api/story";
+import { classNames } from "@/components/classNames";
+import { useSize } from "@/components/useSize";
+import { HEADER_HEIGHT, ROW_HEIGHT } from "@/features/lab/story/layoutLogs";
+import { Logs } from "@/features/lab/story/Logs";
+import { Outcome } from "@/features/lab/story/Outcome";
+import { formatTime, stepsOf } from "@/features/lab/story/rows";
+import { StepText } from "@/features/lab/story/StepText";
+
+// A slide magnifies the logs as far as possible, but always leaves room for a picture of this width.
+const MIN_PICTURE_WIDTH = 380;
+
+export function SlideRun({ story, run, title, row }: { story: Story; run: RunName; title: string; row: number }) {
+  const [box, { width, height }] = useSize<HTMLDivElement>();
+  const { outcome, trace } = story[run]!;
+  const latest = stepsOf(story, run).findLast((item) => item.row <= row);
+  const pictureHeight = HEADER_HEIGHT + trace.nodes.length * ROW_HEIGHT;
+  const zoom = Math.min(Math.max(width / MIN_PICTURE_WIDTH, 0.85), height / pictureHeight);
+  return (
+    <section aria-label={title} className="flex min-w-0 flex-col gap-[0.5em]">
+      <h2
+        className={classNames(
+          "truncate border-b-2 pb-[0.3em] font-semibold",
+          outcome.bad ? "border-down" : "border-leader",
+        )}
+      >
+        {title}
+      </h2>
+      <p className="min-h-[4.2em]">
+        {row === story.first_difference && (
+          <b className="mr-[0.5em] rounded bg-ink px-[0.4em] py-[0.15em] text-[0.8em] text-panel">First difference</b>
+        )}
+        {latest?.row === row ? (
+          <>
+            <StepText step={latest.step} />{" "}
+            <span className="text-[0.8em] whitespace-nowrap text-muted">{formatTime(latest.step.t)}</span>
+          </>
+        ) : (
+          <span className="text-muted">This step happens only in the other run.</span>
+        )}
+      </p>
+      <div ref={box} className="relative flex-1" style={{ minHeight: pictureHeight * 0.7 }}>
+        <div className="absolute">
+          {latest && zoom > 0 && <Logs step={latest.step} width={width / zoom} zoom={zoom} />}
+        </div>
+      </div>
+      <div className={classNames("min-h-[2.75em]", row < story.rows.length - 1 && "invisible")}>
+        <Outcome outcome={outcome} />
+      </div>
+    </section>
+  );
+}

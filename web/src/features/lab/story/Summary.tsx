@@ -1,0 +1,49 @@
+// Sums up a story: the document's sentences, each with a link to the step that proves it, and the outcome of each run.
+import type { RunName } from "@/api/lab";
+import type { Story } from "@/api/story";
+import { classNames } from "@/components/classNames";
+import { Outcome } from "@/features/lab/story/Outcome";
+import { questionOf, runNamesOf, type RunTitles } from "@/features/lab/story/rows";
+import { StepLink } from "@/features/lab/story/StepLink";
+
+interface SummaryProps {
+  story: Story;
+  titles: RunTitles;
+  onStep: (row: number, run: RunName) => void;
+}
+
+export function Summary({ story, titles, onStep }: SummaryProps) {
+  return (
+    <section aria-label="Summary" className="flex flex-col gap-4">
+      {story.screens.length > 0 && (
+        <ul className="flex max-w-[52rem] flex-col gap-1 text-[0.9375rem] leading-normal wrap-anywhere">
+          {story.screens.map(({ text, row, run }, index) => (
+            <li key={index}>
+              {row === undefined ? (
+                <span className="text-muted">
+                  <s>{text}</s> This does not happen in the changed run.
+                </span>
+              ) : (
+                <>
+                  {text} <b>{questionOf(story, index)}</b> <StepLink row={row} onClick={() => onStep(row, run)} />
+                </>
+              )}
+            </li>
+          ))}
+        </ul>
+      )}
+      <div className={classNames("grid gap-x-6 gap-y-2", story.off && "@2xl:grid-cols-2")}>
+        {runNamesOf(story).map((run) => (
+          <div
+            key={run}
+            data-outcome={run}
+            className={classNames("rounded-lg px-3 py-2.5", story[run]!.outcome.bad ? "bg-down/8" : "bg-leader/8")}
+          >
+            <p className="mb-0.5 text-[0.8125rem]">{titles[run]}</p>
+            <Outcome outcome={story[run]!.outcome} />
+          </div>
+        ))}
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,103 @@
+// Arranges the logs of all nodes as rows of boxes. Entries with the same index stand in one column, as in the Raft paper.
+import type { Step, StepEntry, StepNode } from "@/api/story";
+import { notesOf, presentNodes } from "@/features/lab/story/describeNodes";
+
+export const ROW_HEIGHT = 26;
+export const BOX_HEIGHT = 20;
+// The height of the line of indexes above the logs.
+export const HEADER_HEIGHT = 13;
+const NAME_WIDTH = 42;
+const GAP = 3;
+const ELLIPSIS_WIDTH = 14;
+// The widths of one character in the monospaced font of the boxes and, at most, in the font of the notes.
+const BOX_CHARACTER = 6.65;
+const NOTE_CHARACTER = 6.3;
+const MAX_CHARACTERS = 18;
+
+export interface BoxLook {
+  text: string;
+  term?: number;
+  focus?: boolean;
+  state: "committed" | "uncommitted" | "unsynced" | "removed" | "snapshot";
+}
+
+export interface Box extends BoxLook {
+  index: number;
+  x: number;
+  width: number;
+}
+
+export interface LogsLayout {
+  width: number;
+  height: number;
+  columns: { index: number; x: number; width: number }[];
+  // `ellipses` holds the positions at which the picture leaves out entries of the node.
+  rows: { node: StepNode; notes: string; boxes: Box[]; ellipses: number[] }[];
+}
+
+export const shortened = (text: string): string =>
+  text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS - 1)}…` : text;
+
+export const termWidth = (term: number | undefined): number => (term === undefined ? 0 : String(term).length * 6 + 4);
+
+export const boxWidth = ({ text, term }: BoxLook): number =>
+  Math.ceil(Math.max(22, 10 + termWidth(term) + shortened(text).length * BOX_CHARACTER));
+
+export function boxesOf(node: StepNode): (BoxLook & { index: number })[] {
+  const stateOf = ({ index }: StepEntry) =>
+    index > node.durable ? "unsynced" : index > node.commit ? "uncommitted" : "committed";
+  return [
+    ...(node.base > 0 ? [{ index: node.base, text: "snapshot", state: "snapshot" as const }] : []),
+    ...node.log.map((entry) => ({ ...entry, state: stateOf(entry) }) as const),
+    ...(node.removed ?? []).map((entry) => ({ ...entry, state: "removed" as const })),
+  ];
+}
+
+function arrange(step: Step, indexes: number[]): LogsLayout {
+  const nodes = presentNodes(step);
+  const looks = nodes.map(boxesOf);
+  let x = NAME_WIDTH;
+  const columns = indexes.map((index, position) => {
+    if (index > (indexes[position - 1] ?? 0) + 1) x += ELLIPSIS_WIDTH;
+    const width = Math.max(
+      ...looks.map((row) => row.find((box) => box.index === index)).map((box) => (box ? boxWidth(box) : 0)),
+    );
+    x += width + GAP;
+    return { index, x: x - width - GAP, width };
+  });
+  let width = 0;
+  const rows = nodes.map((node, row) => {
+    const boxes: Box[] = [];
+    const ellipses: number[] = [];
+    let [end, previous] = [NAME_WIDTH, 0];
+    for (const look of looks[row]!) {
+      const column = columns.find(({ index }) => index === look.index);
+      if (!column) continue;
+      if (look.index > previous + 1 && look.state !== "snapshot") ellipses.push((end + column.x - GAP) / 2);
+      // A deleted entry whose place is taken by a new entry stands at the end of the row.
+      const place = column.x >= end ? column : { x: end + 2 * GAP, width: boxWidth(look) };
+      boxes.push({ ...look, x: place.x, width: place.width });
+      [end, previous] = [place.x + place.width + GAP, Math.max(previous, look.index)];
+    }
+    if (previous < node.last) ellipses.push((end += ELLIPSIS_WIDTH) - ELLIPSIS_WIDTH / 2);
+    const notes = notesOf(node, step);
+    width = Math.max(width, end + (notes ? notes.length * NOTE_CHARACTER + 10 : 0));
+    return { node, notes, boxes, ellipses };
+  });
+  return { width: Math.ceil(width), height: HEADER_HEIGHT + rows.length * ROW_HEIGHT, columns, rows };
+}
+
+// Leaves out the oldest columns until the picture fits into `width`. The highlighted entry, deleted entries and the
+// last column always stay, so the result may still be wider than `width`.
+export function layoutLogs(step: Step, width: number): LogsLayout {
+  const boxes = presentNodes(step).flatMap(boxesOf);
+  let indexes = [...new Set(boxes.map(({ index }) => index))].sort((a, b) => a - b);
+  const firstRemoved = presentNodes(step).map(({ removed }) => removed?.[0]?.index);
+  const needed = [indexes.at(-1), ...firstRemoved, ...boxes.filter(({ focus }) => focus).map(({ index }) => index)];
+  for (;;) {
+    const layout = arrange(step, indexes);
+    const spare = indexes.find((index) => !needed.includes(index));
+    if (layout.width <= width || spare === undefined) return { ...layout, width: Math.max(layout.width, width) };
+    indexes = indexes.filter((index) => index !== spare);
+  }
+}

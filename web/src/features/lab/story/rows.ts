@@ -1,0 +1,45 @@
+// Looks up steps in the rows of a story.
+import type { Protection, RunName } from "@/api/lab";
+import type { Step, Story } from "@/api/story";
+import { describeNodes } from "@/features/lab/story/describeNodes";
+
+// Returns the runs of a story in reading order: the failure comes before the remedy.
+export const runNamesOf = (story: Story): RunName[] => (story.off ? ["off", "on"] : ["on"]);
+
+export const stepOf = (story: Story, row: number, run: RunName): Step | undefined =>
+  story[run]?.steps[story.rows[row]?.[run] ?? -1];
+
+// Returns the steps of a run together with their rows.
+export const stepsOf = (story: Story, run: RunName): { row: number; step: Step }[] =>
+  story.rows.flatMap((_, row) => {
+    const step = stepOf(story, row, run);
+    return step ? [{ row, step }] : [];
+  });
+
+// Returns the row of the last step that a run has begun at the time `t`.
+export const rowAt = (story: Story, run: RunName, t: number): number | undefined =>
+  stepsOf(story, run).findLast(({ step }) => step.t <= t)?.row;
+
+// Returns the number of rows at the beginning in which both runs have the same text and the same logs.
+export function countSharedRows(story: Story): number {
+  if (!story.off) return story.rows.length;
+  const logs = (row: number, run: RunName) => describeNodes(stepOf(story, row, run)!);
+  const first = story.rows.findIndex(({ same }, row) => !same || logs(row, "on") !== logs(row, "off"));
+  return first < 0 ? story.rows.length : first;
+}
+
+export type RunTitles = Record<RunName, string>;
+
+export function runTitlesOf({ off, document: { compare } }: Story, protections: Protection[]): RunTitles {
+  const words = compare.length === 1 && protections.find(({ name }) => name === compare[0])?.words;
+  const what = words ? `the protection “${words}”` : `the ${compare.length} protections`;
+  return { off: `Without ${what}`, on: off ? `With the protection${compare.length === 1 ? "" : "s"}` : "This run" };
+}
+
+export const formatTime = (t: number): string => `${Math.round(t)} ms`;
+
+// Returns the question of a sentence if the question is plain text.
+export function questionOf(story: Story, screen: number): string | undefined {
+  const question = story.document.screens?.[screen]?.question;
+  return typeof question === "string" ? question : undefined;
+}

@@ -1,0 +1,76 @@
+// Keeps the state of the lab's page in the URL. Every edit is an entry of the browser's history, so edits survive a
+// reload, and Undo is the same as the Back button.
+import { useCallback, useEffect, useRef, useState } from "react";
+import { host } from "@/api/engine";
+import type { LabDocument, RunName } from "@/api/lab";
+import { PATH_PREFIX } from "@/api/pathPrefix";
+import { formatAddress, parseAddress, type Address } from "@/features/lab/address";
+
+export const LAB_PATH = host === "file" ? undefined : `${PATH_PREFIX}/lab`;
+
+export interface Place extends Address {
+  // The time and the run that the user has selected. The URL keeps only the row.
+  moment?: { t: number; run: RunName } | undefined;
+  // The number of edits that Undo can revert.
+  edits: number;
+}
+
+export interface Navigation {
+  open: (incident: string, document?: LabDocument) => void;
+  // Replaces the document. Passing undefined restores the incident's own document.
+  edit: (document: LabDocument | undefined) => void;
+  // Changes the view or the selection without adding an entry to the browser's history.
+  look: (change: Partial<Pick<Place, "view" | "row" | "moment">>) => void;
+  undo: () => void;
+  redo: () => void;
+}
+
+// Compressing and decompressing a document are asynchronous. This queue keeps changes of the history in order.
+let queue: Promise<unknown> = Promise.resolve();
+const enqueue = (task: () => unknown) => void (queue = queue.then(task).catch(console.error));
+
+// The place is undefined until the URL has been read.
+export function useAddress(): { place: Place | undefined; canRedo: boolean; navigation: Navigation } {
+  const [place, setPlace] = useState<Place>();
+  const [newestEdit, setNewestEdit] = useState(0);
+  const latest = useRef<Place>({ view: "story", edits: 0 });
+  const show = useCallback((next: Place) => setPlace((latest.current = next)), []);
+
+  useEffect(() => {
+    const read = () =>
+      enqueue(async () => {
+        const edits = (history.state as { edits?: number } | null)?.edits ?? 0;
+        const address = await parseAddress(new URL(location.href), LAB_PATH);
+        if (address.incident !== latest.current.incident) setNewestEdit(0);
+        show({ ...address, edits });
+      });
+    read();
+    addEventListener("popstate", read);
+    return () => removeEventListener("popstate", read);
+  }, [show]);
+
+  const [navigation] = useState((): Navigation => {
+    const write = (next: Place, how: "pushState" | "replaceState") =>
+      enqueue(async () => history[how]({ edits: next.edits }, "", await formatAddress(next, LAB_PATH)));
+    const push = (next: Place) => {
+      show(next);
+      setNewestEdit(next.edits);
+      write(next, "pushState");
+    };
+    return {
+      open: (incident, document) => push({ incident, document, view: "story", edits: 0 }),
+      edit: (document) => push({ ...latest.current, document, edits: latest.current.edits + 1 }),
+      look: (change) => {
+        const before = latest.current;
+        const next = { ...before, ...change };
+        show(next);
+        // An embedded page leaves its URL alone, because a sandboxed frame may not change its history.
+        if (next.view !== "embed" && (next.view !== before.view || next.row !== before.row))
+          write(next, "replaceState");
+      },
+      undo: () => enqueue(() => history.back()),
+      redo: () => enqueue(() => history.forward()),
+    };
+  });
+  return { place, canRedo: place !== undefined && place.edits < newestEdit, navigation };
+}

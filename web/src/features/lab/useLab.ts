@@ -1,0 +1,68 @@
+// The state of the lab's page: the catalogue, the open document, and the story of that document.
+import { useEffect, useState } from "react";
+import { getIncidents, getProtections, savedDocument } from "@/api/engine";
+import type { Incident, LabDocument, Protection } from "@/api/lab";
+import { FREE } from "@/features/lab/address";
+import { FREE_LAB, titleOf } from "@/features/lab/document";
+import { useAddress, type Navigation, type Place } from "@/features/lab/useAddress";
+import { useStory, type StoryState } from "@/features/lab/useStory";
+import { messageOf } from "@/features/lab/useTask";
+
+const FIRST_INCIDENT = "ack-before-quorum";
+const DAMAGED_LINK =
+  "This link is damaged. A mail or chat program may have cut it off. " +
+  "Ask the sender for the whole link, or for the experiment as JSON.";
+
+interface Catalogue {
+  incidents: Incident[];
+  protections: Protection[];
+}
+
+interface Opened {
+  incident?: Incident | undefined;
+  document?: LabDocument | undefined;
+  // The reason why the page has nothing to show.
+  problem?: string;
+}
+
+export interface Lab extends Catalogue, Opened, StoryState {
+  place: Place;
+  title: string;
+  // Identifies what the user has opened. Edits do not change the subject.
+  subject: string;
+  canRedo: boolean;
+  navigation: Navigation;
+}
+
+async function loadCatalogue(): Promise<Catalogue> {
+  const [incidents, protections] = await Promise.all([getIncidents(), getProtections()]);
+  return { incidents, protections };
+}
+
+function resolve(place: Place, { incidents }: Catalogue): Opened {
+  if (place.damaged) return { problem: DAMAGED_LINK };
+  const find = (wanted: string | undefined) => incidents.find(({ name }) => name === wanted);
+  const document = place.document ?? (place.incident === FREE ? FREE_LAB : place.incident ? undefined : savedDocument);
+  if (document) return { document, incident: find(document.experiment.incident) };
+  const incident = find(place.incident ?? FIRST_INCIDENT);
+  if (incident) return { incident, document: incident.document };
+  return { problem: `There is no incident named “${place.incident}”. Choose one from the list of incidents.` };
+}
+
+// Returns undefined until the page has read its URL.
+export function useLab(): Lab | undefined {
+  const { place, canRedo, navigation } = useAddress();
+  const [catalogue, setCatalogue] = useState<Catalogue>();
+  const [failure, setFailure] = useState<Opened>({});
+  useEffect(() => {
+    loadCatalogue().then(setCatalogue, (error) => setFailure({ problem: `The lab cannot start: ${messageOf(error)}` }));
+  }, []);
+
+  const opened = place && catalogue ? resolve(place, catalogue) : failure;
+  const { incident, document } = opened;
+  const subject = incident?.name ?? `${FREE} ${document?.experiment.swarm ?? ""}`;
+  const storyState = useStory(document, subject);
+  const title = document?.title || incident?.title || (document ? titleOf(document) : "");
+  const empty = { incidents: [], protections: [] };
+  return place && { ...(catalogue ?? empty), ...opened, ...storyState, place, title, subject, canRedo, navigation };
+}
