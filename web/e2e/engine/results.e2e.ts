@@ -19,9 +19,11 @@ async function expectSameResults(args: string[], input = ""): Promise<CommandRes
   const result = raftlyLab(args, input);
   const expected = hashed(result);
   expect(hashed(runProgram("build/engine/clang/engine", args, input)), "clang differs from g++").toEqual(expected);
-  expect(hashed(await runCommand(fresh, { args, input })), "WebAssembly differs from g++").toEqual(expected);
+  await expect(runCommand(fresh, { args, input }).then(hashed), "WebAssembly differs from g++").resolves.toEqual(
+    expected,
+  );
   const outdated = "lab/engine/lab.wasm.gz is out of date: run `make engine` and commit the result";
-  expect(hashed(await runCommand(committed, { args, input })), outdated).toEqual(expected);
+  await expect(runCommand(committed, { args, input }).then(hashed), outdated).resolves.toEqual(expected);
   return result;
 }
 
@@ -81,7 +83,7 @@ describe("g++, clang and WebAssembly print the same", () => {
     ["a document of 5 MiB", experiment({}) + " ".repeat(5 << 20)],
   ])("error for %s", async (_, input) => {
     for (const command of ["run", "story"]) {
-      expect(await expectSameResults([command], input)).toMatchObject({ exitCode: 2, output: "" });
+      await expect(expectSameResults([command], input)).resolves.toMatchObject({ exitCode: 2, output: "" });
     }
   });
 });

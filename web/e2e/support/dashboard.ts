@@ -25,8 +25,8 @@ const DIST = process.env["RAFTLY_DIST"];
 // A time limit so long that only a test that is stuck reaches it.
 export const TIMEOUT_MS = 60_000;
 
-export function launch(): Promise<Browser> {
-  return chromium.launch({ executablePath: CHROMIUM, args: ARGUMENTS });
+export function launch(moreArguments: string[] = []): Promise<Browser> {
+  return chromium.launch({ executablePath: CHROMIUM, args: [...ARGUMENTS, ...moreArguments] });
 }
 
 export class Dashboard {

@@ -1,0 +1,103 @@
+// Tests the static site of `make site`, served by Python's web server, which neither compresses nor rewrites anything.
+import { execFileSync } from "node:child_process";
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { launch } from "../support/dashboard";
+import { BROWSERS, changeExperiment, newPhone, serveFolder, temporaryFolder, waitForStory } from "./browsers";
+import { INCIDENTS, inRepository } from "./programs";
+
+const SITE = inRepository("build/site");
+const HEADER_BYTES = 300;
+
+const titleOf = (incident: string) => INCIDENTS.find(({ name }) => name === incident)!.title;
+
+async function waitForIncident(page: Page, incident: string) {
+  await waitForStory(page);
+  await page.getByRole("heading", { name: titleOf(incident) }).waitFor();
+}
+
+const waitUntilStoredOffline = (page: Page) =>
+  expect.poll(() => page.evaluate(() => navigator.serviceWorker.controller?.state)).toBe("activated");
+
+// Adds up the sizes of the responses in the log of Python's web server.
+function bytesSent(log: string): number {
+  const sizes = [...log.matchAll(/"GET (\S+) HTTP\/1.1" (\d+)/g)].map(([, path, status]) =>
+    status === "200" ? statSync(join(SITE, path!.replace(/\/$/, "/index.html"))).size : 0,
+  );
+  return sizes.reduce((sum, size) => sum + size + HEADER_BYTES, 0);
+}
+
+describe.each(BROWSERS)("in $name", ({ start }) => {
+  let browser: Browser;
+  beforeAll(async () => void (browser = await start()));
+  afterAll(() => browser?.close());
+
+  it("a first visit transfers at most 1 MB, and then every incident opens offline", async () => {
+    const server = await serveFolder(SITE);
+    const page = await newPhone(browser);
+    await page.goto(server.url);
+    await waitForIncident(page, "ack-before-quorum");
+    await waitUntilStoredOffline(page);
+    await server.stop();
+    expect(server.log()).toContain(".wasm.gz");
+    expect(server.log()).not.toContain('" 404');
+    expect(bytesSent(server.log())).toBeLessThanOrEqual(1_000_000);
+
+    for (const [path, incident] of [
+      ["lab/figure-8/", "figure-8"],
+      ["lab/stale-read", "stale-read"],
+      ["lab", "ack-before-quorum"],
+    ] as const) {
+      await page.goto(server.url + path);
+      await waitForIncident(page, incident);
+    }
+    await changeExperiment(page, "offline");
+  });
+
+  it("a link with a changed experiment opens under the path of its release", async () => {
+    const releases = temporaryFolder();
+    for (const tag of ["v0.10.0", "v0.9.0", "v0.11.0-rc1"]) {
+      execFileSync(inRepository("cmake/pages.sh"), [SITE, tag, releases]);
+    }
+    const server = await serveFolder(releases);
+    const author = await newPhone(browser);
+    await author.goto(server.url);
+    await waitForIncident(author, "ack-before-quorum");
+    await changeExperiment(author, "shared");
+    const link = author.url();
+    expect(link).toMatch(/\/v0\.10\.0\/.*doc=/);
+
+    const reader = await newPhone(browser);
+    await reader.goto(link);
+    await waitForStory(reader, "=shared");
+    expect(server.log()).not.toMatch(/"GET \/(?!v0\.10\.0\/| |favicon\.ico)/);
+  });
+});
+
+it("works over plain HTTP, where browsers offer no service workers", async () => {
+  const server = await serveFolder(SITE);
+  const browser = await launch(["--host-resolver-rules=MAP raftly.test 127.0.0.1", "--no-proxy-server"]);
+  onTestFinished(() => browser.close());
+  const page = await newPhone(browser);
+  await page.goto(`${server.url.replace("127.0.0.1", "raftly.test")}lab/stale-read`);
+  await waitForIncident(page, "stale-read");
+  await expect.poll(() => page.evaluate(() => isSecureContext)).toBe(false);
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.getByRole("link", { name: "Documentation" }).click();
+  await page.getByRole("heading", { name: "Quick start" }).waitFor();
+});
+
+it.each(INCIDENTS)("$name has a page with title, text and picture that needs no scripts", (incident) => {
+  const folder = join(SITE, "lab", incident.name);
+  const html = readFileSync(join(folder, "index.html"), "utf8");
+  const text = html.replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)));
+  expect(text).toContain(`<meta property="og:title" content="${incident.title}`);
+  expect(text).toContain(`<h1>${incident.title}</h1><p>${incident.happened}</p>`);
+  const picture = /"og:image" content="[^"]*?(lab\/[\w-]+\/preview\.png)"/.exec(html)![1]!;
+  if (!incident.waits_for) expect(picture).toContain(incident.name);
+  // A PNG file stores its width and height at the offsets 16 and 20.
+  const png = readFileSync(join(SITE, picture));
+  expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([1200, 630]);
+});
