@@ -74,8 +74,8 @@ std::vector<AcknowledgedWrite> Clients::acknowledged() const {
   for (size_t i = 0; i < invocations_->size(); ++i) {
     const Invocation& invocation = At(i);
     if (invocation.operation.kind != Operation::Kind::kPut || !succeeded(i)) continue;
-    writes.push_back(
-        {invocation.node, invocation.operation.key, invocation.operation.value.value_or(""), invocation.at, i});
+    const Operation& put = invocation.operation;
+    writes.push_back({invocation.node, PutCommand(put.key, put.value.value_or("")), invocation.at, i});
   }
   return writes;
 }

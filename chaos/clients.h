@@ -20,8 +20,7 @@ namespace raftly {
 // A write that a node acknowledged to a client as committed.
 struct AcknowledgedWrite {
   NodeId by;
-  std::string key;
-  std::string value;
+  std::string command;   // encoded as in the log entry
   LogPosition at;        // the write's log index and term, as reported to the client
   size_t operation = 0;  // position of the write in Clients::history()
 };

@@ -11,18 +11,26 @@
 namespace raftly {
 namespace {
 
-bool Holds(const Entries& log, const std::string& command) {
-  return std::any_of(log.begin(), log.end(), [&](const Entry& entry) { return entry.data.view() == command; });
+// Whether a snapshot has replaced the part of `log` that contains `index`.
+bool IsCompacted(const Entries& log, Index index) { return !log.empty() && index < log.front().index; }
+
+const Entry* EntryAt(const Entries& log, Index index) {
+  if (log.empty() || index < log.front().index || index > log.back().index) return nullptr;
+  return &log[index - log.front().index];
+}
+
+bool Lacks(const Entries& log, const AcknowledgedWrite& write) {
+  const Entry* entry = EntryAt(log, write.at.index);
+  return entry == nullptr ? !IsCompacted(log, write.at.index) : entry->data.view() != write.command;
 }
 
 // Describes what the logs contain at `index`, for example "index 7 now holds nothing on n1; put k1=b of term 3 on n2".
 std::string DescribeIndex(Index index, const NodeLogs& logs) {
   std::map<std::string, std::vector<NodeId>> by_content;
   for (const auto& [node, log] : logs) {
-    const bool there = index && index.value <= log.size();
-    const std::string content =
-        there ? absl::StrCat(CommandText(log[index.value - 1]), " of term ", log[index.value - 1].term.value)
-              : std::string("nothing");
+    const Entry* entry = EntryAt(log, index);
+    std::string content = IsCompacted(log, index) ? "a snapshot" : "nothing";
+    if (entry != nullptr) content = absl::StrCat(CommandText(*entry), " of term ", entry->term.value);
     by_content[content].push_back(node);
   }
   std::string text = absl::StrCat("index ", index.value, " now holds ");
@@ -35,8 +43,8 @@ std::string DescribeIndex(Index index, const NodeLogs& logs) {
 }
 
 std::string Describe(const AcknowledgedWrite& write) {
-  return absl::StrCat("put ", write.key, "=", Printable(write.value), " was acknowledged by ", write.by, " at index ",
-                      write.at.index.value, " (term ", write.at.term.value, ")");
+  return absl::StrCat(CommandText(write.command), " was acknowledged by ", write.by, " at index ", write.at.index.value,
+                      " (term ", write.at.term.value, ")");
 }
 
 }  // namespace
@@ -51,7 +59,7 @@ std::vector<Violation> FindLostWrites(const std::vector<AcknowledgedWrite>& writ
   for (const AcknowledgedWrite& write : writes) {
     std::vector<NodeId> without;
     for (const auto& [node, log] : logs) {
-      if (!Holds(log, PutCommand(write.key, write.value))) without.push_back(node);
+      if (Lacks(log, write)) without.push_back(node);
     }
     if (without.empty()) continue;
     const std::string where = without.size() == logs.size()
@@ -102,7 +110,10 @@ std::vector<Violation> FindLinearizabilityViolations(const History& history) {
 }
 
 std::string CommandText(const Entry& entry) {
-  const std::string_view data = entry.data.view();
+  return entry.type == EntryType::kConfig ? "a cluster configuration" : CommandText(entry.data.view());
+}
+
+std::string CommandText(std::string_view data) {
   const Command command = DecodeCommand(data);
   const std::string key = Printable(command.key);
   const auto text = [&]() -> std::string {
@@ -110,7 +121,7 @@ std::string CommandText(const Entry& entry) {
       case Command::Op::kPut:
         return absl::StrCat("put ", key, "=", Printable(command.value));
       case Command::Op::kDelete:
-        return absl::StrCat("del ", key);
+        return absl::StrCat("delete ", key);
       case Command::Op::kAppend:
         return absl::StrCat("append ", key, "=", Printable(command.value));
       case Command::Op::kAdd:
@@ -130,10 +141,8 @@ std::string CommandText(const Entry& entry) {
     }
     return data.empty() ? "a no-op" : Printable(data);
   };
-  return absl::StrCat(text(), command.if_version.one_of ? " if @" + absl::StrJoin(*command.if_version.one_of, ",") : "",
-                      command.idempotency_key.empty()
-                          ? ""
-                          : absl::StrCat(" (idempotency key ", Printable(command.idempotency_key), ")"));
+  return absl::StrCat(text(),
+                      command.if_version.one_of ? " if @" + absl::StrJoin(*command.if_version.one_of, ",") : "");
 }
 
 std::string Printable(std::string_view text) {

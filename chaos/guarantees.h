@@ -42,8 +42,9 @@ struct Anomaly {
   std::vector<Violation> evidence;
 };
 
-// Each Find function below checks one guarantee and returns its violations. `logs` must be the complete logs of all
-// members, collected after all faults have ended and all nodes have caught up.
+// Each Find function below checks one guarantee and returns its violations. `logs` must be the logs of all
+// members, collected after all faults have ended and all nodes have caught up. A write whose index precedes the first
+// entry of a log is assumed to be in that node's snapshot.
 std::vector<Violation> FindLostWrites(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs);
 std::vector<Violation> FindDuplicateIndexes(const std::vector<AcknowledgedWrite>& writes);
 std::vector<Violation> FindLogMismatches(const NodeLogs& logs);
@@ -51,6 +52,7 @@ std::vector<Violation> FindLinearizabilityViolations(const History& history);
 
 // Describes the entry's command, for example `put k=v`. Unprintable bytes are escaped.
 std::string CommandText(const Entry& entry);
+std::string CommandText(std::string_view data);
 std::string Printable(std::string_view text);
 
 }  // namespace raftly

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "lab/catalogue.h"
+#include "lab/comparison.h"
 #include "lab/experiment_runner.h"
 
 namespace raftly {
@@ -26,12 +27,27 @@ std::optional<std::string> ReadWholeFile(const std::string& path) {
   return text;
 }
 
+template <class T>
+std::optional<T> ParseFile(const std::string& path, absl::StatusOr<T> (*parse)(std::string_view)) {
+  const std::optional<std::string> text = ReadWholeFile(path);
+  absl::StatusOr<T> parsed = text ? parse(*text) : absl::NotFoundError("cannot read the file");
+  if (parsed.ok()) return *std::move(parsed);
+  PrintError((path == "-" ? "" : path + ": ") + std::string(parsed.status().message()));
+  return std::nullopt;
+}
+
 void PrintPercent(int percent) { std::fprintf(stderr, "progress: %d%%\n", percent); }
 
 int PrintTrace(const Experiment& experiment, const OnProgress& on_progress) {
   const LabResult result = RunExperiment(experiment, on_progress);
   PrintOutput(result.trace);
   return result.has_violation() ? kExitViolation : kExitOk;
+}
+
+int PrintStory(const LabDocument& document, const OnProgress& on_progress) {
+  const Comparison comparison = CompareRuns(document, on_progress);
+  PrintOutput(ToJsonText(comparison));
+  return comparison.has_violation() ? kExitViolation : kExitOk;
 }
 
 int PrintShrunk(const Experiment& experiment, const OnProgress& on_progress) {
@@ -70,11 +86,15 @@ std::optional<int> RunPortableCommand(std::vector<std::string> arguments) {
   if (operand.starts_with("--")) return std::nullopt;
   if (verb == "catalogue") return PrintCatalogue(operand);
   if (verb == "protections" && operand.empty()) return PrintJson(ProtectionsAsJson());
-  if (verb != "run" && verb != "shrink" && verb != "check") return std::nullopt;
-
-  const std::optional<Experiment> experiment = ReadExperimentFile(operand.empty() ? "-" : operand);
+  const std::string source = operand.empty() ? "-" : operand;
+  if (verb == "story" || verb == "check") {
+    const std::optional<LabDocument> document = FindDocument(source);
+    if (!document) return kExitBadDocument;
+    return verb == "check" ? PrintJson(ToJson(*document)) : PrintStory(*document, on_progress);
+  }
+  if (verb != "run" && verb != "shrink") return std::nullopt;
+  const std::optional<Experiment> experiment = ReadExperimentFile(source);
   if (!experiment) return kExitBadDocument;
-  if (verb == "check") return PrintJson(ToJson(*experiment));
   return verb == "run" ? PrintTrace(*experiment, on_progress) : PrintShrunk(*experiment, on_progress);
 }
 
@@ -85,12 +105,11 @@ void ExitWhenMemoryRunsOut() {
   });
 }
 
-std::optional<Experiment> ReadExperimentFile(const std::string& path) {
-  const std::optional<std::string> text = ReadWholeFile(path);
-  auto experiment = text ? ParseExperiment(*text) : absl::NotFoundError("cannot read the file");
-  if (experiment.ok()) return *std::move(experiment);
-  PrintError((path == "-" ? "" : path + ": ") + std::string(experiment.status().message()));
-  return std::nullopt;
+std::optional<Experiment> ReadExperimentFile(const std::string& path) { return ParseFile(path, ParseExperiment); }
+
+std::optional<LabDocument> FindDocument(const std::string& name_or_path) {
+  const Incident* incident = FindIncident(name_or_path);
+  return incident != nullptr ? incident->document : ParseFile(name_or_path, ParseLabDocument);
 }
 
 void PrintOutput(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }

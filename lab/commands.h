@@ -7,15 +7,15 @@
 #include <string_view>
 #include <vector>
 
-#include "lab/experiment.h"
+#include "lab/document.h"
 #include "lab/shrink.h"
 
 namespace raftly {
 
 inline constexpr int kExitOk = 0, kExitViolation = 1, kExitBadDocument = 2, kExitOutOfMemory = 3;
 
-// Runs the command `run`, `shrink`, `check`, `catalogue` or `protections`, and returns its exit code. Returns nullopt
-// if `arguments` do not form one of these commands.
+// Runs the command `story`, `run`, `shrink`, `check`, `catalogue` or `protections`, and returns its exit code. Returns
+// nullopt if `arguments` do not form one of these commands.
 std::optional<int> RunPortableCommand(std::vector<std::string> arguments);
 
 // Makes the process print an error and exit with kExitOutOfMemory when an allocation fails.
@@ -24,6 +24,8 @@ void ExitWhenMemoryRunsOut();
 // Reads an experiment from a file, or from standard input if `path` is "-". Prints an error and returns nullopt if the
 // file cannot be read or is invalid.
 std::optional<Experiment> ReadExperimentFile(const std::string& path);
+// Returns the document of the incident with this name, or else reads a document like ReadExperimentFile.
+std::optional<LabDocument> FindDocument(const std::string& name_or_path);
 
 void PrintOutput(std::string_view text);
 // Prints an error message to standard error, and returns kExitBadDocument.

@@ -303,6 +303,11 @@ Experiment ExperimentReader::Read(const JsonObject& object) {
 
 std::string_view NameOf(Type what) { return KindOf(what).name; }
 
+bool IsClientOperation(Type what) {
+  return what == Type::kPut || what == Type::kAppend || what == Type::kAdd || what == Type::kDelete ||
+         what == Type::kGet;
+}
+
 absl::StatusOr<Experiment> ParseExperiment(std::string_view text) {
   if (text.size() > kMaxExperimentBytes) {
     return absl::InvalidArgumentError(absl::StrCat("an experiment has at most ", kMaxExperimentBytes >> 20, " MiB"));

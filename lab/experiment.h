@@ -96,6 +96,8 @@ struct Action {
   bool operator==(const Action&) const = default;
 };
 std::string_view NameOf(Action::Type what);
+// Whether actions of this type are reads or writes of a client.
+bool IsClientOperation(Action::Type what);
 
 struct Experiment {
   std::string incident;  // name of the incident (see lab/incidents) that this experiment reproduces, if any

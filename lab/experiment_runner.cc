@@ -82,29 +82,26 @@ ExperimentRunner::ExperimentRunner(const Experiment& experiment, SimScheduler& s
                       static_cast<size_t>(experiment.nodes)),
       settings_(SettingsOf(experiment)),
       cluster_(scheduler, safety_checker_, settings_, ClusterSeedOf(experiment), nullptr),
-      operator_(scheduler, cluster_, settings_, ClusterSeedOf(experiment)) {
+      operator_(scheduler, cluster_, settings_, ClusterSeedOf(experiment)),
+      health_(scheduler, cluster_, settings_, nullptr) {
   cluster_.SetObserver(this);
   if (experiment.swarm) swarm_ = std::make_unique<Swarm>(*this);
 }
 
 LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
-  // Progress is reported between slices of simulated time. A timer would be an event, and could change the run.
-  int percent = 0;
-  const auto run_until = [&](Duration until) {
-    for (; on_progress && percent < 100 && experiment_.duration * percent / 100 < until; ++percent) {
-      scheduler_.RunUntil(Time(experiment_.duration * percent / 100));
-      on_progress(percent);
-    }
-    scheduler_.RunUntil(Time(until));
-  };
-  for (int i = 0; i < cluster_.members(); ++i) cluster_.Start(i);
+  for (int i = 0; i < cluster_.members(); ++i) {
+    BeginStep();
+    cluster_.Start(i);
+  }
   if (swarm_) swarm_->Begin();
   for (size_t i = 0; i < experiment_.actions.size(); ++i) {
-    run_until(experiment_.actions[i].at);
+    RunUntil(Time(experiment_.actions[i].at), on_progress);
     if (scheduler_.stopped()) break;
+    BeginStep();
     Perform(i);
+    NoteEnvironment();
   }
-  run_until(experiment_.duration);
+  RunUntil(Time(experiment_.duration), on_progress);
   EndOfExperiment();
   result_.summary = summary();
   if (swarm_) result_.faults = swarm_->nemesis.faults();
@@ -118,7 +115,44 @@ LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
   Close();
   over_ = true;
   result_.trace = Document();
+  result_.events = notable_events();
   return std::move(result_);
+}
+
+// The work between the slices needs no timer. A timer would be an event, and could change the run.
+void ExperimentRunner::RunUntil(Time time, const OnProgress& on_progress) {
+  constexpr Duration kSlice = 20ms;
+  const auto percent = [&](Duration done) { return static_cast<int>(done * 100 / experiment_.duration); };
+  for (Duration end = (scheduler_.now().time_since_epoch() / kSlice + 1) * kSlice; Time(end) <= time; end += kSlice) {
+    scheduler_.RunUntil(Time(end));
+    if (scheduler_.stopped()) return;
+    BeginStep();
+    NoteEnvironment();
+    if (on_progress && percent(end) > percent(end - kSlice)) on_progress(percent(end - kSlice));
+  }
+  scheduler_.RunUntil(time);
+}
+
+void ExperimentRunner::NoteEnvironment() {
+  Fields cut = Fields::array();
+  for (int from = 0; from < cluster_.size(); ++from) {
+    for (int to = 0; to < cluster_.size(); ++to) {
+      if (cluster_.link(from, to).cut) cut.push_back(Fields::array({cluster_.id(from), cluster_.id(to)}));
+    }
+  }
+  if (std::exchange(cut_links_, cut) != cut) Add("links", {{"cut", cut}});
+
+  std::set<NodeId> healthy;
+  for (const std::vector<int>& majority : health_.HealthyMajorities()) {
+    // No leader can stay in office if a round trip takes longer than an election timeout.
+    Duration latency{};
+    for (const int from : majority) {
+      for (const int to : majority) latency = std::max(latency, cluster_.link(from, to).latency_high);
+    }
+    if (2 * latency > settings_.timings.election_timeout) continue;
+    for (const int node : majority) healthy.insert(cluster_.id(node));
+  }
+  if (std::exchange(healthy_nodes_, healthy) != healthy) Add("health", {{"nodes", healthy}});
 }
 
 // ---- Actions -------------------------------------------------------------------------------------------------------
@@ -155,6 +189,10 @@ void ExperimentRunner::Perform(size_t number) {
   const auto nodes = Resolve(action.nodes, {action.node, action.from, action.to});
   const auto plan = PlanMembershipChange(action);
   Fields fields = {{"action", number}, {"do", std::string(NameOf(action.what))}};
+  if (!nodes && IsClientOperation(action.what)) {
+    Add("action", fields);
+    return StartOperation(action, -1);
+  }
   if (!nodes || !plan) {
     fields["why"] = "not done: there is no leader";
     Add("action", fields);
@@ -163,6 +201,10 @@ void ExperimentRunner::Perform(size_t number) {
   fields["nodes"] = Fields::array();
   for (const int node : *nodes) fields["nodes"].push_back(cluster_.id(node));
   if (action.what == Type::kMember) fields.update(FieldsOf(*plan));
+  const Fields given = ToJson(action);
+  for (const char* name : {"key", "number", "percent", "ppm", "ms", "full"}) {
+    if (given.contains(name)) fields[name] = given[name];
+  }
   Add("action", fields);
   action.what == Type::kMember ? RequestMembershipChange(number, nodes->front(), *plan) : Execute(action, *nodes);
 }
@@ -253,7 +295,7 @@ void ExperimentRunner::Heal(int node) {
 }
 
 bool LabResult::has_violation() const {
-  return std::any_of(verdicts.begin(), verdicts.end(), [](const LabVerdict& verdict) { return !verdict.holds; });
+  return std::any_of(verdicts.begin(), verdicts.end(), [](const LabVerdict& verdict) { return !verdict.holds(); });
 }
 
 LabResult RunExperiment(const Experiment& experiment, const OnProgress& on_progress) {

@@ -15,22 +15,33 @@
 
 namespace raftly {
 
+struct Finding {
+  std::string text;            // describes a violation; empty if there is none
+  std::vector<size_t> events;  // positions of the events in the trace that prove the violation
+  std::string headline = {};   // the damage in one plain sentence; may be empty
+};
+
 struct LabVerdict {
   std::string checker;  // name of the check, such as "linearizability"
   std::string rule;     // the guarantee, in one sentence
-  bool holds = true;
-  std::string finding;         // describes the violation; empty if there is none
-  std::vector<size_t> events;  // positions of the events in the trace that prove the violation
+  Finding finding;
+
+  bool holds() const { return finding.text.empty(); }
 };
+nlohmann::ordered_json ToJson(const LabVerdict& verdict);
 
 struct LabResult {
-  std::string trace;  // the complete trace document (lab/trace.h)
+  std::string trace;   // the complete trace document (lab/trace.h)
+  TraceEvents events;  // the events of the trace, except messages and applied entries
   std::vector<LabVerdict> verdicts;
   TraceSummary summary;
   uint64_t faults = 0;  // number of random faults, including skipped ones; 0 unless Experiment::swarm is set
 
   bool has_violation() const;
 };
+
+// Returns the ids of all nodes: first the initial members, then Experiment::non_members, then Experiment::spares.
+std::vector<NodeId> IdsOf(const Experiment& experiment);
 
 // Receives how much of a long task is done, in percent. The numbers never decrease.
 using OnProgress = std::function<void(int percent)>;

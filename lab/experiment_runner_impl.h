@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,9 +25,6 @@
 #include "lab/experiment_runner.h"
 
 namespace raftly {
-
-// Returns the ids of all nodes: first the initial members, then Experiment::non_members, then Experiment::spares.
-std::vector<NodeId> IdsOf(const Experiment& experiment);
 
 class ExperimentRunner : public Trace {
  public:
@@ -73,22 +71,22 @@ class ExperimentRunner : public Trace {
   struct Invocation {
     Action action;
     Operation operation;
-    int node = 0;
+    std::string command;     // for a write: the encoded command
+    int node = 0;            // -1 if the client found no leader
     int attempt = 1;         // number of the current attempt; responses to earlier ones are ignored
     bool uncertain = false;  // an earlier attempt of this operation may have taken effect
+    bool waiting = false;    // the current attempt has been sent, and has no response yet
     bool answered = false;
     LogPosition at;     // for a write: index and term from the response
     size_t call = 0;    // index of the request in the run's recorded events
     size_t answer = 0;  // index of the response in the run's recorded events
   };
 
-  // Describes a violated guarantee and lists the trace events that prove it. `text` is empty if the guarantee held.
-  struct Finding {
-    std::string text;
-    std::vector<size_t> events;
-  };
-
   // ---- Actions
+  // Runs the cluster until `time`, in short slices. After each slice, calls NoteEnvironment() and reports progress.
+  void RunUntil(Time time, const OnProgress& on_progress);
+  // Adds the events "links" and "health" to the trace if the cut links or the healthy majorities have changed.
+  void NoteEnvironment();
   void Perform(size_t number);
   // Converts node names to node indexes. Returns nullopt if an alias such as "leader" cannot be resolved because the
   // cluster has no leader.
@@ -114,8 +112,8 @@ class ExperimentRunner : public Trace {
   void Send(size_t number);
   bool Awaited(size_t number, int attempt) const;
   void OnReply(size_t number, int attempt, const absl::Status& status);
-  void Retry(size_t number, const absl::Status& why);
-  void CompleteOperation(size_t number, const absl::Status& status);
+  void RecordAnswer(size_t number, const absl::Status& status, bool retry);
+  void AbandonOpenOperations();
 
   // ---- After the experiment
   void Close();
@@ -131,6 +129,8 @@ class ExperimentRunner : public Trace {
   // Records the verdict on `guarantee`. An empty `finding` means that the guarantee held.
   void Check(const Guarantee& guarantee, Finding finding);
   Finding FindingOf(const std::vector<Violation>& found) const;
+  void CheckDurability(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs);
+  void CheckService();
   void CheckRaftSafety();
   void CheckLogs(const NodeLogs& logs);
   std::string Document() const;
@@ -146,6 +146,9 @@ class ExperimentRunner : public Trace {
   const Settings settings_;
   SimCluster cluster_;
   MembershipNemesis operator_;
+  LivenessChecker health_;  // only asked for healthy majorities; never started
+  Fields cut_links_ = Fields::array();
+  std::set<NodeId> healthy_nodes_;
   std::unique_ptr<Swarm> swarm_;  // random clients and faults; null unless Experiment::swarm is set
   std::map<std::string, int> node_aliases_;
   Finding finding_;             // the first violation of Raft's safety properties

@@ -15,6 +15,14 @@ using Type = Action::Type;
 constexpr Duration kRetryAfter = 50ms;
 constexpr Actor kClients = 6000;
 
+std::string EncodedCommand(const Action& action, int client) {
+  std::string command = action.what == Type::kPut      ? PutCommand(action.key, action.value)
+                        : action.what == Type::kAppend ? AppendCommand(action.key, action.value)
+                        : action.what == Type::kAdd    ? EncodeAdd(action.key, action.number)
+                                                       : EncodeDelete(action.key);
+  return action.retries == 0 ? command : WithIdempotencyKey(std::move(command), absl::StrCat("action", client));
+}
+
 }  // namespace
 
 void ExperimentRunner::StartOperation(const Action& action, int node) {
@@ -33,7 +41,7 @@ void ExperimentRunner::StartOperation(const Action& action, int node) {
                         .node = node};
   if (action.what == Type::kPut || action.what == Type::kAppend) invocation.operation.value = action.value;
   if (action.what == Type::kAdd) invocation.operation.value = std::to_string(action.number);
-  invocation.call = Add("call", CallOf(invocations_.size(), node, invocation.operation));
+  if (action.what != Type::kGet) invocation.command = EncodedCommand(action, invocation.operation.client);
   invocations_.push_back(std::move(invocation));
   Send(invocations_.size() - 1);
 }
@@ -43,12 +51,19 @@ bool ExperimentRunner::Awaited(size_t number, int attempt) const {
 }
 
 void ExperimentRunner::Send(size_t number) {
-  const Action& action = invocations_[number].action;
-  const int node = invocations_[number].node;
-  const int attempt = invocations_[number].attempt;
+  Invocation& invocation = invocations_[number];
+  const int node = invocation.node;
+  const int attempt = invocation.attempt;
+  invocation.waiting = true;
+  invocation.call = Add("call", CallOf(number + 1, attempt, node, invocation.operation));
+  if (node < 0) return OnReply(number, attempt, absl::FailedPreconditionError("there is no leader"));
   if (!cluster_.up(node)) return OnReply(number, attempt, absl::FailedPreconditionError("the node is down"));
-  const Time deadline = scheduler_.now() + action.time;
-  if (action.what == Type::kGet) {
+  const Time deadline = scheduler_.now() + invocation.action.time;
+  // A paused or dead node sends no response, so the client needs a timeout of its own.
+  scheduler_.At(deadline + kRetryAfter, kClients, [this, number, attempt] {
+    if (Awaited(number, attempt)) OnReply(number, attempt, absl::UnavailableError("no response"));
+  });
+  if (invocation.action.what == Type::kGet) {
     const KvMachine& machine = cluster_.machine(node);
     return cluster_.node(node).Read(deadline, [this, number, attempt, &machine](const absl::Status& status) {
       if (!Awaited(number, attempt)) return;
@@ -56,62 +71,55 @@ void ExperimentRunner::Send(size_t number) {
       OnReply(number, attempt, status);
     });
   }
-  std::string command = action.what == Type::kPut      ? PutCommand(action.key, action.value)
-                        : action.what == Type::kAppend ? AppendCommand(action.key, action.value)
-                        : action.what == Type::kAdd    ? EncodeAdd(action.key, action.number)
-                                                       : EncodeDelete(action.key);
-  if (action.retries > 0) {
-    command = WithIdempotencyKey(std::move(command), absl::StrCat("action", number + 1));
-    // A node that dies sends no response, so the client needs a timeout of its own.
-    scheduler_.At(deadline + kRetryAfter, kClients, [this, number, attempt] {
-      if (Awaited(number, attempt)) OnReply(number, attempt, absl::UnavailableError("no response"));
-    });
-  }
-  cluster_.node(node).Propose(command, deadline, [this, number, attempt, command](absl::StatusOr<Applied> applied) {
+  cluster_.node(node).Propose(invocation.command, deadline, [this, number, attempt](absl::StatusOr<Applied> applied) {
     if (!Awaited(number, attempt)) return;
     if (applied.ok()) {
       invocations_[number].at = applied->at;
-      safety_checker_.OnClientAcknowledged(applied->at, command);
+      safety_checker_.OnClientAcknowledged(applied->at, invocations_[number].command);
     }
     OnReply(number, attempt, applied.status());
   });
 }
 
 void ExperimentRunner::OnReply(size_t number, int attempt, const absl::Status& status) {
-  Invocation& invocation = invocations_[number];
-  if (status.ok() || attempt > invocation.action.retries) return CompleteOperation(number, status);
-  invocation.uncertain =
-      invocation.uncertain || OutcomeOf(invocation.operation.kind, status) == Operation::Outcome::kUnknown;
-  ++invocation.attempt;
-  scheduler_.At(scheduler_.now() + kRetryAfter, kClients, [this, number, attempt, status] {
-    if (Awaited(number, attempt + 1)) Retry(number, status);
+  const bool retry = !status.ok() && attempt <= invocations_[number].action.retries;
+  RecordAnswer(number, status, retry);
+  if (!retry) return;
+  ++invocations_[number].attempt;
+  scheduler_.At(scheduler_.now() + kRetryAfter, kClients, [this, number, attempt] {
+    if (!Awaited(number, attempt + 1)) return;
+    invocations_[number].node = cluster_.leader();
+    Send(number);
   });
 }
 
-void ExperimentRunner::Retry(size_t number, const absl::Status& why) {
-  Invocation& invocation = invocations_[number];
-  if (const int leader = cluster_.leader(); leader >= 0) invocation.node = leader;
-  Add("again", {{"op", number}, {"node", cluster_.id(invocation.node)}, {"why", std::string(why.message())}});
-  Send(number);
-}
-
-void ExperimentRunner::CompleteOperation(size_t number, const absl::Status& status) {
+void ExperimentRunner::RecordAnswer(size_t number, const absl::Status& status, bool retry) {
+  using Outcome = Operation::Outcome;
   Invocation& invocation = invocations_[number];
   Operation& operation = invocation.operation;
-  invocation.answered = true;
+  invocation.waiting = false;
+  invocation.answered = !retry;
   operation.returned = scheduler_.now();
-  operation.outcome = OutcomeOf(operation.kind, status);
-  if (operation.outcome == Operation::Outcome::kFailed && invocation.uncertain)
-    operation.outcome = Operation::Outcome::kUnknown;
-  Fields fields = AnswerOf(number, operation);
+  // Reads are classified like writes, so that the trace can tell a refusal from a missing answer.
+  operation.outcome = OutcomeOf(Operation::Kind::kPut, status);
+  Fields fields = AnswerOf(number + 1, operation);
   if (!status.ok()) {
     fields["why"] = std::string(status.message());
   } else if (operation.kind != Operation::Kind::kGet) {
     fields["index"] = invocation.at.index.value;
     fields["term"] = invocation.at.term.value;
   }
+  if (retry) fields["retry"] = true;
   invocation.answer = Add("answer", fields);
+  invocation.uncertain = invocation.uncertain || operation.outcome == Outcome::kUnknown;
+  if (retry || (operation.outcome == Outcome::kFailed && invocation.uncertain)) operation.outcome = Outcome::kUnknown;
   RecordSafetyViolation();
+}
+
+void ExperimentRunner::AbandonOpenOperations() {
+  for (size_t number = 0; number < invocations_.size(); ++number) {
+    if (invocations_[number].waiting) RecordAnswer(number, absl::UnavailableError("the run has ended"), false);
+  }
 }
 
 History ExperimentRunner::history() const {
@@ -128,7 +136,7 @@ History ExperimentRunner::history() const {
 constexpr uint64_t kFirstOfTheSwarm = 1'000'000;
 
 void ExperimentRunner::OnCall(int node, const Operation& operation) {
-  swarm_->events[operation.number].first = Add("call", CallOf(kFirstOfTheSwarm + operation.number, node, operation));
+  swarm_->events[operation.number].first = Add("call", CallOf(kFirstOfTheSwarm + operation.number, 1, node, operation));
 }
 
 void ExperimentRunner::OnAnswer(const Operation& operation) {

@@ -1,6 +1,7 @@
 // raftly-lab: runs, shows and minimizes experiments.
 #include <csignal>
 #include <cstdio>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,14 +23,16 @@ constexpr ShrinkLimits kForAPage = {.time = std::chrono::seconds(10)};
 constexpr const char* kUsage = R"(usage: raftly-lab COMMAND
 
   list                       list the incidents
-  show NAME                  run an incident with and without its protection
+  show NAME|FILE             tell what happens with and without the protection
   serve [ADDRESS]            serve the lab's page (default: localhost:8000)
   page [--shrink] NAME|FILE  print an HTML file that runs the lab offline
+  story [--progress] [NAME|FILE]
+                             print the steps and traces of both runs as JSON
   run [--progress] [FILE]    run an experiment and print its trace
   run --perfetto [FILE]      print the trace in the format of ui.perfetto.dev
   shrink [--progress] [FILE] print the smallest experiment that still violates
                              the same guarantee
-  check [FILE]               validate an experiment, and print it with defaults
+  check [FILE]               validate a document, and print it with defaults
   catalogue [NAME]           print all incidents, or one, as JSON
   protections                print the protections as JSON
 
@@ -49,26 +52,30 @@ int PrintPerfetto(const std::string& path) {
 }
 
 int ShowOne(const std::string& name) {
-  const Incident* incident = FindIncident(name);
-  if (incident == nullptr) return PrintError("there is no incident \"" + name + "\"; the incidents are:\n" + List());
-  std::printf("%s", Show(*incident).c_str());
+  if (const Incident* incident = FindIncident(name)) {
+    PrintOutput(Show(*incident));
+    return kExitOk;
+  }
+  if (std::error_code error; name != "-" && !std::filesystem::exists(name, error)) {
+    return PrintError("there is no incident or file \"" + name + "\"; the incidents are:\n" + List());
+  }
+  const std::optional<LabDocument> document = FindDocument(name);
+  if (!document) return kExitBadDocument;
+  PrintOutput(Show(CompareRuns(*document)));
   return kExitOk;
 }
 
 int PrintPage(const std::string& name, bool shrink) {
-  const Incident* incident = FindIncident(name);
-  if (incident != nullptr && !incident->runs()) {
-    return PrintError("\"" + name + "\" cannot be run yet: it requires " + incident->waits_for);
-  }
-  std::optional<Experiment> experiment = incident != nullptr ? Unprotected(*incident) : ReadExperimentFile(name);
-  if (!experiment) return kExitBadDocument;
+  std::optional<LabDocument> document = FindDocument(name);
+  if (!document) return kExitBadDocument;
   if (shrink) {
-    const auto shrunk = Shrink(*experiment, kForAPage);
-    if (shrunk.ok()) PrintRemoved(*shrunk, *experiment);
+    const Experiment experiment = Unprotected(*document);
+    const auto shrunk = Shrink(experiment, kForAPage);
+    if (shrunk.ok()) PrintRemoved(*shrunk, experiment);
     if (!shrunk.ok()) PrintError(std::string(shrunk.status().message()));
-    if (shrunk.ok()) experiment = shrunk->experiment;
+    if (shrunk.ok()) document = DocumentOf(shrunk->experiment);
   }
-  PrintOutput(RenderPage(*experiment));
+  PrintOutput(RenderPage(*document));
   return kExitOk;
 }
 

@@ -29,9 +29,9 @@ std::string WithinScript(const std::string& code) {
 }  // namespace
 
 // web/src/api/engine/savedPage.ts fills in the same template when a user saves a page in the browser.
-std::string RenderPage(const Experiment& experiment) {
-  const std::string title = "Raftly lab";
-  const std::string data = absl::StrCat("{\"document\":", ToJson(experiment).dump(), "}");
+std::string RenderPage(const LabDocument& document) {
+  const std::string title = document.title.empty() ? "Raftly lab" : document.title;
+  const std::string data = absl::StrCat("{\"document\":", ToJson(document).dump(), "}");
   return absl::StrReplaceAll(std::string(PageTemplates().front().text),
                              {{"{{title}}", absl::StrReplaceAll(title, {{"&", "&amp;"}, {"<", "&lt;"}})},
                               {"{{data}}", absl::StrReplaceAll(data, {{"<", "\\u003c"}})},

@@ -6,11 +6,11 @@
 #include <string_view>
 #include <vector>
 
-#include "lab/experiment.h"
+#include "lab/document.h"
 
 namespace raftly {
 
-std::string RenderPage(const Experiment& experiment);
+std::string RenderPage(const LabDocument& document);
 
 struct PageTemplate {
   std::string_view name;

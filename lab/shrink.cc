@@ -49,7 +49,7 @@ class Shrinker {
     ++shrunk_.runs;
     const LabResult result = RunExperiment(smaller);
     const bool shows = std::any_of(result.verdicts.begin(), result.verdicts.end(), [&](const LabVerdict& verdict) {
-      return !verdict.holds && verdict.checker == shrunk_.checker;
+      return !verdict.holds() && verdict.checker == shrunk_.checker;
     });
     if (shows) now() = std::move(smaller);
     if (shows) faults_ = result.faults;
@@ -181,7 +181,7 @@ absl::StatusOr<Shrunk> Shrink(const Experiment& experiment, const ShrinkLimits& 
   // violations of Raft's internal invariants.
   const LabVerdict* broken = nullptr;
   for (const LabVerdict& verdict : result.verdicts) {
-    if (!verdict.holds && (broken == nullptr || broken->checker == "raft-safety")) broken = &verdict;
+    if (!verdict.holds() && (broken == nullptr || broken->checker == "raft-safety")) broken = &verdict;
   }
   if (broken == nullptr)
     return absl::FailedPreconditionError("the experiment violates no guarantee, so there is nothing to shrink");

@@ -1,179 +1,119 @@
 #include "lab/terminal.h"
 
-#include <map>
+#include <algorithm>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "nlohmann/json.hpp"
+#include "chaos/sim/protection_names.h"
 
 namespace raftly {
 namespace {
 
-using nlohmann::json;
+constexpr size_t kWidth = 80;
+constexpr size_t kTextColumn = 12;
 
-constexpr size_t kWidth = 110;
-
-std::string Names(const json& event, const char* field) {
-  std::vector<std::string> names;
-  for (const json& one : event.value(field, json::array())) names.push_back(one.get<std::string>());
-  return absl::StrJoin(names, ", ");
-}
-
-// Returns the text to print after an action that changes members, such as ": n1 to leave" if it removes node n1.
-std::string DescribeMembershipChange(const json& action) {
-  std::string words;
-  for (const char* what : {"learn", "vote", "leave"}) {
-    if (action.contains(what)) absl::StrAppend(&words, ": ", Names(action, what), " to ", what);
-  }
-  if (action.contains("promote")) absl::StrAppend(&words, ": learners to vote once they have caught up");
-  if (action.contains("replace")) absl::StrAppend(&words, ": ", std::string(action["replace"]), " to be replaced");
-  return words;
-}
-
-std::string DecodeConfiguration(const json& event) {
-  std::string words = Names(event, "voters");
-  if (event.contains("outgoing")) absl::StrAppend(&words, " jointly with the old voters ", Names(event, "outgoing"));
-  if (event.contains("learners")) absl::StrAppend(&words, ", learners: ", Names(event, "learners"));
-  return words.empty() ? "no members" : words;
-}
-
-// Describes an event, or returns an empty string if it is not important enough for a line.
-std::string Words(const json& event, const std::map<uint64_t, std::string>& requests) {
-  const std::string kind = event.at("e");
-  const auto text = [&](const char* field) { return event.value(field, std::string()); };
-  const auto number = [&](const char* field) { return event.value(field, uint64_t{0}); };
-  const std::string node = text("node");
-  const std::string why = event.contains("why") ? absl::StrCat(" (", text("why"), ")") : std::string();
-  if (kind == "action") {
-    const std::string what = text("do");
-    if (what == "put" || what == "get" || what == "add" || what == "append" || what == "delete") return {};
-    std::vector<std::string> nodes;
-    for (const json& one : event.value("nodes", json::array())) nodes.push_back(one.get<std::string>());
-    return absl::StrCat("* ", what, nodes.empty() ? "" : " ", absl::StrJoin(nodes, " "),
-                        DescribeMembershipChange(event), why);
-  }
-  if (kind == "call") {
-    return absl::StrCat("  client ", number("op"), " sends to ", node, ": ", text("do"), " ", text("key"),
-                        event.contains("value") ? absl::StrCat(" = ", text("value")) : "");
-  }
-  if (kind == "again") {
-    return absl::StrCat("  client ", number("op"), " sends the request to ", node, " again", why);
-  }
-  if (kind == "answer") {
-    const auto what = requests.find(number("op"));
-    const std::string value = !event.contains("value")   ? ""
-                              : event["value"].is_null() ? " -> nothing"
-                                                         : absl::StrCat(" -> ", text("value"));
-    const std::string at = event.contains("index")
-                               ? absl::StrCat(" at index ", number("index"), " of term ", number("term"))
-                               : std::string();
-    return absl::StrCat("  client ", number("op"), " receives ", text("outcome"), " for ",
-                        what == requests.end() ? "" : what->second, value, at, why);
-  }
-  if (kind == "role" && (text("role") == "Leader" || text("role") == "Follower")) {
-    return absl::StrCat("  ", node, " is ", text("role") == "Leader" ? "LEADER" : "follower", " in term ",
-                        number("term"), why);
-  }
-  if (kind == "cut") {
-    return absl::StrCat("  ", node, " removes ", number("entries"), " entries from index ", number("from"),
-                        " on, which conflict with the log of ", text("leader"));
-  }
-  if (kind == "members") {
-    return absl::StrCat("  ", node, " uses the configuration ", DecodeConfiguration(event), " (entry ", number("at"),
-                        ")");
-  }
-  if (kind == "change") {
-    return text("outcome") == "ok"
-               ? absl::StrCat("  ", node, " has committed the first step of the membership change at index ",
-                              number("index"))
-               : absl::StrCat("  ", node, " did not complete the membership change: ", text("outcome"), why);
-  }
-  if (kind == "process" && text("what") != "started") return absl::StrCat("  ", node, " ", text("what"), why);
-  if (kind == "disk" && text("what") == "found_unsynced") {
-    return absl::StrCat("  ", node, " had written ", number("bytes"), " bytes that were not synced");
-  }
-  if (kind == "finding") return absl::StrCat("! ", text("text"));
-  if (kind == "closing") return "* the experiment ends: all faults are healed, all keys are read again";
-  return {};
-}
-
-std::string WrappedLine(std::string_view text, const std::string& indent) {
-  std::string wrapped = indent;
-  size_t column = indent.size();
-  for (const auto word : absl::StrSplit(std::string(text), ' ')) {
-    if (column > indent.size() && column + word.size() + 1 > kWidth) {
-      absl::StrAppend(&wrapped, "\n", indent);
-      column = indent.size();
+// Breaks `text` into lines. The first line starts with `prefix`, and the others are indented as far.
+std::string Wrapped(const std::string& prefix, const std::string& text) {
+  std::string wrapped = prefix;
+  size_t column = prefix.size();
+  for (const auto word : absl::StrSplit(text, absl::ByAnyChar(" \n"), absl::SkipEmpty())) {
+    if (column > prefix.size() && column + 1 + word.size() > kWidth) {
+      absl::StrAppend(&wrapped, "\n", std::string(prefix.size(), ' '));
+      column = prefix.size();
     }
-    if (column > indent.size()) {
-      wrapped.append(1, ' ');
-      ++column;
-    }
-    wrapped.append(word.data(), word.size());
-    column += word.size();
+    const char* space = column > prefix.size() ? " " : "";
+    absl::StrAppend(&wrapped, space, word);
+    column += std::string_view(space).size() + word.size();
   }
-  return wrapped.append(1, '\n');
+  return wrapped + "\n";
 }
 
-std::string Wrapped(const std::string& text, const std::string& indent) {
-  std::string wrapped;
-  for (const auto line : absl::StrSplit(text, '\n')) wrapped += WrappedLine({line.data(), line.size()}, indent);
-  return wrapped;
+// Draws the node's role and log, dropping the oldest entries if the line would be longer than `width`.
+std::string LogLine(const ShownNode& node, size_t width) {
+  const std::string name = absl::StrFormat("%s %-9s", node.id, node.role == "follower" ? "" : node.role);
+  std::vector<std::string> boxes;
+  uint64_t previous = 0;
+  for (const ShownEntry& entry : node.log) {
+    const char* mark = entry.focus ? "*" : "";
+    const bool committed = entry.index <= node.commit;
+    boxes.push_back(absl::StrCat(entry.index > previous + 1 ? ".." : "", committed ? "[" : "(", entry.term,
+                                 entry.text.empty() ? "" : " ", mark, entry.text, mark, committed ? "]" : ")"));
+    previous = entry.index;
+  }
+  if (boxes.empty()) boxes.emplace_back(node.base > 0 ? "snapshot" : "empty");
+  std::string line = absl::StrCat(name, " ", absl::StrJoin(boxes, ""));
+  for (auto first = boxes.begin() + 1; line.size() > width && first != boxes.end(); ++first) {
+    line = absl::StrCat(name, " ..", absl::StrJoin(first, boxes.end(), ""));
+  }
+  return line;
 }
 
-std::string RunText(const Incident& incident, bool with_protections) {
-  const LabResult result = RunExperiment(with_protections ? incident.experiment : Unprotected(incident));
-  std::string text = with_protections ? std::string("---- with the protection\n")
-                                      : absl::StrCat("---- without ", absl::StrJoin(incident.switches, ", "), "\n");
-  absl::StrAppend(&text, FormatTrace(result.trace));
-  if (const std::string missing = UnmetExpectation(incident, with_protections, result); !missing.empty()) {
-    absl::StrAppend(&text, "  this run does not show what it should: ", missing, "\n");
+std::string LogsText(const StoryStep& step) {
+  const std::string indent(kTextColumn + 2, ' ');
+  std::string text;
+  for (const ShownNode& node : step.nodes) {
+    if (node.role != "absent") absl::StrAppend(&text, indent, LogLine(node, kWidth - indent.size()), "\n");
   }
   return text;
+}
+
+// Returns the steps of `story` from `begin` up to `end`. Logs are drawn only if they have changed.
+std::string StepsText(const Story& story, size_t begin, size_t end) {
+  std::string text;
+  std::string logs;
+  for (size_t i = begin; i < end; ++i) {
+    const StoryStep& step = story.steps[i];
+    const std::string prefix =
+        absl::StrFormat("%6d ms %s ", step.time / std::chrono::milliseconds(1), step.bad ? "!" : " ");
+    text += Wrapped(prefix, absl::StrCat(step.label, " ", step.text));
+    if (std::string now = LogsText(step); now != logs) text += logs = now;
+  }
+  return text;
+}
+
+std::string RunText(const std::string& heading, const Story& story, size_t first_step) {
+  std::string text = absl::StrCat("\n", Wrapped("---- ", heading), StepsText(story, first_step, story.steps.size()),
+                                  "\n", Wrapped("  Outcome: ", story.outcome));
+  for (const auto& [verdict, steps] : story.verdicts) {
+    if (verdict.holds()) continue;
+    absl::StrAppend(&text, Wrapped("  Violated: ", verdict.rule));
+    if (verdict.finding.text != story.outcome) text += Wrapped("    ", verdict.finding.text);
+  }
+  return text;
+}
+
+std::string ProtectionWords(const std::vector<std::string>& names) {
+  std::vector<std::string> words;
+  for (const NamedProtection& protection : AllProtections()) {
+    if (std::count(names.begin(), names.end(), protection.name) > 0) words.emplace_back(protection.words);
+  }
+  return absl::StrJoin(words, ", ");
 }
 
 }  // namespace
 
-std::string FormatTrace(std::string_view trace) {
-  const json document = json::parse(trace);
-  std::map<uint64_t, std::string> requests;
-  std::string text;
-  for (const json& event : document.at("events")) {
-    if (event.at("e") == "call") {
-      requests[event.at("op")] = absl::StrCat(std::string(event.at("do")), " ", std::string(event.at("key")));
-    }
-    const std::string words = Words(event, requests);
-    if (!words.empty()) absl::StrAppend(&text, absl::StrFormat("%9.1f ms  %s\n", event.at("t").get<double>(), words));
-  }
-  const json& summary = document.at("summary");
-  absl::StrAppend(&text, "  acknowledged ", summary.at("acknowledged").get<uint64_t>(), ", leader changes ",
-                  summary.at("leader_changes").get<uint64_t>(), ", without a leader for ",
-                  summary.at("without_leader_ms").get<uint64_t>(), " ms\n");
-  bool violated = false;
-  for (const json& verdict : document.at("verdicts")) {
-    if (verdict.at("holds")) continue;
-    violated = true;
-    absl::StrAppend(&text, "  Violated: ", std::string(verdict.at("rule")), "\n",
-                    Wrapped(std::string(verdict.at("finding")), "    "));
-  }
-  if (!violated) absl::StrAppend(&text, "  no guarantee was violated\n");
-  return text;
+std::string Show(const Comparison& comparison) {
+  std::string text = Wrapped("",
+                             "Logs: [2 k=v] is a committed entry of term 2, (2 k=v) is not committed yet, and [2] is "
+                             "the empty entry of a new leader. *k=v* is the write to watch, and ! marks damage.");
+  if (!comparison.off) return text + RunText("The run", comparison.on.story, 0);
+  const size_t shared = comparison.first_difference.value_or(comparison.rows.size());
+  const std::string words = ProtectionWords(comparison.document.compare);
+  if (shared > 0) absl::StrAppend(&text, "\n---- In both runs\n", StepsText(comparison.off->story, 0, shared));
+  return absl::StrCat(text, RunText("Without the protection: " + words, comparison.off->story, shared),
+                      RunText("With the protection: " + words, comparison.on.story, shared));
 }
 
 std::string Show(const Incident& incident) {
-  std::string text = absl::StrCat("==== ", incident.name, ": ", incident.title, "\n\n", Wrapped(incident.happened, ""));
-  for (const std::string& source : incident.sources) absl::StrAppend(&text, "  ", source, "\n");
-  absl::StrAppend(&text, "\n");
-  for (const std::string& sentence : incident.in_short) absl::StrAppend(&text, Wrapped(sentence, "  "));
-  absl::StrAppend(&text, "\nThe rule: ", Wrapped(incident.rule, ""), "\n");
-  if (!incident.runs())
-    return absl::StrCat(
-        text, Wrapped(absl::StrCat("This incident cannot be reproduced yet. It requires ", incident.waits_for), ""));
-  absl::StrAppend(&text, RunText(incident, true), "\n", RunText(incident, false));
-  return text;
+  std::string text = absl::StrCat(Wrapped("==== ", incident.document.title), "\n", Wrapped("", incident.happened));
+  for (const std::string& source : incident.sources) text += Wrapped("  ", source);
+  text += "\n";
+  for (const Screen& screen : incident.document.screens)
+    text += Wrapped("- ", absl::StrCat(screen.label, " ", screen.text));
+  return absl::StrCat(text, "\n", Wrapped("The rule: ", incident.rule), "\n", Show(CompareRuns(incident.document)));
 }
 
 std::string List() {
@@ -181,8 +121,7 @@ std::string List() {
   for (const Incident& incident : Incidents()) longest = std::max(longest, incident.name.size());
   std::string text;
   for (const Incident& incident : Incidents()) {
-    absl::StrAppend(&text, absl::StrFormat("%-*s  %s%s\n", static_cast<int>(longest), incident.name, incident.title,
-                                           incident.runs() ? "" : " (description only)"));
+    text += Wrapped(absl::StrFormat("%-*s  ", static_cast<int>(longest), incident.name), incident.document.title);
   }
   return text;
 }

@@ -1,17 +1,16 @@
-// Renders traces as text for the terminal, one line per important event.
+// Renders incidents and their stories as text for a terminal of 80 columns.
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "lab/catalogue.h"
+#include "lab/comparison.h"
 
 namespace raftly {
 
-// Returns the actions, client operations, elections, overwritten entries and verdicts of a trace as text. Requires a
-// trace from RunExperiment.
-std::string FormatTrace(std::string_view trace);
-// Returns the incident's description and two traces: with and without the safety mechanisms that prevent the incident.
+// Returns the steps that both runs share, and then the rest of each run with its outcome and its violations.
+std::string Show(const Comparison& comparison);
+// Returns the incident's description and the story of its runs.
 std::string Show(const Incident& incident);
 // Returns a list of all incidents in lab/incidents, one per line.
 std::string List();

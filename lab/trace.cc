@@ -1,5 +1,6 @@
 #include "lab/trace.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -95,9 +96,9 @@ std::string_view NameOf(Operation::Outcome outcome) {
     case Operation::Outcome::kOk:
       return "ok";
     case Operation::Outcome::kFailed:
-      return "failed";
-    case Operation::Outcome::kRejected:
       return "refused";
+    case Operation::Outcome::kRejected:
+      return "rejected";
     case Operation::Outcome::kUnknown:
       break;
   }
@@ -207,8 +208,10 @@ std::set<std::string> KeysOf(const Entry& entry) {
 }  // namespace
 
 size_t Trace::Add(std::string_view what, const Fields& fields) {
-  const int64_t ns = scheduler_.now().time_since_epoch().count();
-  std::string line = absl::StrFormat("{\"t\":%d.%06d,\"e\":\"%s\"", ns / 1'000'000, ns % 1'000'000, std::string(what));
+  if (std::exchange(scheduler_events_, scheduler_.events()) != scheduler_.events()) ++step_;
+  const Duration now = scheduler_.now().time_since_epoch();
+  std::string line = absl::StrFormat("{\"t\":%d.%06d,\"s\":%d,\"e\":\"%s\"", now.count() / 1'000'000,
+                                     now.count() % 1'000'000, step_, std::string(what));
   if (!fields.empty()) {
     // Replace bytes that are not UTF-8: commands may contain binary data.
     line.append(1, ',').append(fields.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).substr(1));
@@ -219,12 +222,10 @@ size_t Trace::Add(std::string_view what, const Fields& fields) {
   if (full_) return size_;
   if (size_ > 0) events_.append(",\n");
   events_.append(line);
+  if (what != "sent" && what != "arrived" && what != "lost" && what != "apply") {
+    notable_events_.push_back({.position = size_, .time = now, .type = std::string(what), .fields = fields});
+  }
   return size_++;
-}
-
-void Trace::EndOfExperiment() {
-  if (leading_ == 0) summary_.without_leader += scheduler_.now() - no_leader_since_;
-  ended_ = true;
 }
 
 // ---- Messages ------------------------------------------------------------------------------------------------------
@@ -253,25 +254,19 @@ void Trace::OnLost(uint64_t number, Lost why) {
 
 // ---- Nodes ---------------------------------------------------------------------------------------------------------
 
-void Trace::NoteLeading(int node, bool leads) {
-  if (std::exchange(of(node).leads, leads) == leads) return;
-  if (leads && leading_ == 0 && !ended_) summary_.without_leader += scheduler_.now() - no_leader_since_;
-  leading_ += leads ? 1 : -1;
-  if (leading_ == 0) no_leader_since_ = scheduler_.now();
-}
-
 void Trace::OnProcess(int node, Process what, const std::string& why) {
   Fields fields = {{"node", id(node)}, {"what", std::string(NameOf(what))}};
   if (!why.empty()) fields["why"] = why;
   Add("process", fields);
-  const bool ended = what == Process::kKilled || what == Process::kPowerLost || what == Process::kStartFailed;
-  if (ended) NoteLeading(node, false);
   if (what == Process::kAborted && !ended_) ++summary_.aborted;
 }
 
 void Trace::OnRecovered(int node, const Wal::OpenResult& opened) {
-  of(node).base = opened.base.index;
-  of(node).last = of(node).durable = opened.entries.empty() ? opened.base.index : opened.entries.back().index;
+  Node& known = of(node);
+  known.base = opened.base;
+  known.last = known.durable = opened.entries.empty() ? opened.base.index : opened.entries.back().index;
+  known.term = known.durable_term = opened.hard_state.term;
+  known.durable_vote = opened.hard_state.voted_for;
   Add("recovered", {{"node", id(node)},
                     {"term", opened.hard_state.term.value},
                     {"voted_for", opened.hard_state.voted_for},
@@ -286,7 +281,6 @@ void Trace::OnNodeEvent(int node, const NodeEvent& event) {
                  {"role", std::string(ToString(e->to))},
                  {"term", e->term.value},
                  {"why", std::string(ToString(e->reason))}});
-    NoteLeading(node, e->to == Role::kLeader);
     if (e->to == Role::kLeader && !ended_) ++summary_.leader_changes;
   } else if (const auto* leader = std::get_if<LeaderChanged>(&event)) {
     Add("leader", {{"node", id(node)}, {"leader", leader->leader}, {"term", leader->term.value}});
@@ -309,6 +303,14 @@ void Trace::OnNodeEvent(int node, const NodeEvent& event) {
   } else if (const auto* commit = std::get_if<CommitAdvanced>(&event)) {
     Add("commit", {{"node", id(node)}, {"index", commit->commit.value}});
     if (!ended_) summary_.committed = std::max(summary_.committed, commit->commit.value);
+  } else if (const auto* installed = std::get_if<SnapshotInstalled>(&event)) {
+    const LogPosition at = installed->last_included;
+    Add("snapshot", {{"node", id(node)}, {"what", "installed"}, {"index", at.index.value}, {"term", at.term.value}});
+  } else if (const auto* transfer = std::get_if<LeadershipTransferEvent>(&event);
+             transfer != nullptr && transfer->what == LeadershipTransferEvent::Phase::kBegun) {
+    Add("transfer", {{"node", id(node)},
+                     {"to", transfer->to},
+                     {"why", std::string(ToString(transfer->why.value_or(RoleReason::kLeadershipTransfer)))}});
   } else if (!std::holds_alternative<ConfigurationChanged>(event)) {
     Add("note", {{"node", id(node)}, {"text", Describe(event)}});
     const auto* sending = std::get_if<SnapshotTransferEvent>(&event);
@@ -332,28 +334,61 @@ void Trace::NoteConfiguration(int node, const RaftCore& core) {
   Add("members", fields);
 }
 
-void Trace::OnStep(int node, const RaftCore& core) {
+void Trace::NoteLog(int node, const Log& log) {
   Node& known = of(node);
-  if (!ended_) summary_.highest_term = std::max(summary_.highest_term, core.term().value);
-  const Log& log = core.log();
-  if (log.base().index > known.base) {
-    known.base = log.base().index;
-    known.last = std::max(known.last, known.base);
-    Add("base", {{"node", id(node)}, {"index", known.base.value}, {"term", log.base().term.value}});
+  if (log.base().index > known.base.index) {
+    known.base = log.base();
+    known.last = std::max(known.last, known.base.index);
+    Add("base", {{"node", id(node)}, {"index", known.base.index.value}, {"term", known.base.term.value}});
   }
   if (log.last().index > known.last) {
-    const Index from = std::max(known.last + 1, log.first_in_memory());
-    Add("log", {{"node", id(node)}, {"entries", ListOf(log.From(from))}});
+    const Entries appended = log.From(std::max(known.last + 1, log.first_in_memory()));
+    for (const Entry& entry : appended) {
+      entries_.try_emplace(entry.position(), KnownEntry{entry, log.TermAt(Index{entry.index.value - 1})});
+    }
+    Add("log", {{"node", id(node)}, {"entries", ListOf(appended)}});
   }
-  NoteConfiguration(node, core);
   known.last = log.last().index;
-  if (core.stable() != known.durable) {
-    known.durable = core.stable();
-    Add("durable", {{"node", id(node)}, {"index", known.durable.value}});
+}
+
+void Trace::NoteDurable(int node, const RaftCore& core) {
+  Node& known = of(node);
+  const bool hard_state_synced =
+      !core.HasUnsyncedHardState() && (core.term() != known.durable_term || core.voted_for() != known.durable_vote);
+  if (!hard_state_synced && core.stable() == known.durable) return;
+  known.durable = core.stable();
+  if (hard_state_synced) {
+    known.durable_term = core.term();
+    known.durable_vote = core.voted_for();
   }
-  if (core.role() == Role::kLeader && !ended_) {
-    summary_.max_undurable_entries = std::max(summary_.max_undurable_entries, known.last - known.durable);
+  Add("durable", {{"node", id(node)},
+                  {"index", known.durable.value},
+                  {"term", known.durable_term.value},
+                  {"voted_for", known.durable_vote}});
+}
+
+void Trace::OnStep(int node, const RaftCore& core) {
+  if (!ended_) summary_.highest_term = std::max(summary_.highest_term, core.term().value);
+  if (std::exchange(of(node).term, core.term()) != core.term()) {
+    Add("term", {{"node", id(node)}, {"term", core.term().value}});
   }
+  NoteLog(node, core.log());
+  NoteConfiguration(node, core);
+  NoteDurable(node, core);
+}
+
+Entries Trace::CompleteLog(int node, Entries tail) const {
+  // By Log Matching (§5.3), the index and term of one entry determine all entries before it.
+  Entries log;
+  auto known = entries_.find(tail.empty() ? nodes_[static_cast<size_t>(node)].base : tail.front().position());
+  while (known != entries_.end()) {
+    const Entry& entry = known->second.entry;
+    if (tail.empty() || entry.index < tail.front().index) log.push_back(entry);
+    known = entries_.find({known->second.previous, Index{entry.index.value - 1}});
+  }
+  std::reverse(log.begin(), log.end());
+  log.insert(log.end(), tail.begin(), tail.end());
+  return log;
 }
 
 void Trace::OnApplied(int node, const Entry& entry, const KvMachine& machine) {
@@ -375,6 +410,24 @@ void Trace::OnStateLoaded(int node, LogPosition at, const KvMachine& machine) {
   Add("loaded", {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", state}});
 }
 
+void Trace::OnSnapshotTaken(int node, LogPosition at) {
+  Add("snapshot", {{"node", id(node)}, {"what", "taken"}, {"index", at.index.value}, {"term", at.term.value}});
+}
+
+void Trace::OnCorruption(int node, const Corruption& corruption) {
+  Add("repair", {{"node", id(node)},
+                 {"what", "found"},
+                 {"place", corruption.place == Corruption::Place::kState ? "memory" : "disk"},
+                 {"text", std::string(corruption.why.message())}});
+}
+
+void Trace::OnRepair(int node, const RepairEvent& event) {
+  using Phase = RepairEvent::Phase;
+  if (event.what == Phase::kFetched) return;
+  const char* what = event.what == Phase::kBegun ? "found" : event.what == Phase::kWaits ? "waits" : "done";
+  Add("repair", {{"node", id(node)}, {"what", what}, {"place", "disk"}, {"text", event.text}});
+}
+
 void Trace::OnFault(uint64_t number, const std::string& what) {
   Fields fields = {{"what", what}};
   if (number > 0) fields["number"] = number;
@@ -383,17 +436,34 @@ void Trace::OnFault(uint64_t number, const std::string& what) {
 
 // ---- Clients -------------------------------------------------------------------------------------------------------
 
-Trace::Fields Trace::CallOf(uint64_t op, int node, const Operation& operation) const {
-  Fields fields = {{"op", op}, {"node", id(node)}, {"do", std::string(NameOf(operation.kind))}, {"key", operation.key}};
-  if (operation.kind != Operation::Kind::kGet && operation.value) fields["value"] = *operation.value;
-  if (operation.transaction) fields["value"] = ToString(*operation.transaction);
+Trace::Fields Trace::CallOf(uint64_t op, int attempt, int node, const Operation& operation) const {
+  Fields fields = {{"op", op}, {"client", operation.client}, {"attempt", attempt}};
+  if (node >= 0) fields["node"] = id(node);
+  const std::string verb(NameOf(operation.kind));
+  fields["do"] = verb;
+  fields["key"] = operation.key;
+  std::string text = absl::StrCat(verb, " ", operation.key);
+  if (operation.transaction) {
+    fields["value"] = text = ToString(*operation.transaction);
+  } else if (operation.kind != Operation::Kind::kGet && operation.value) {
+    fields["value"] = *operation.value;
+    absl::StrAppend(&text, "=", *operation.value);
+  }
+  fields["text"] = Abbreviated(text);
   return fields;
 }
 
 Trace::Fields Trace::AnswerOf(uint64_t op, const Operation& operation) const {
-  Fields fields = {{"op", op}, {"outcome", std::string(NameOf(operation.outcome))}};
-  const bool read = operation.kind == Operation::Kind::kGet && operation.outcome == Operation::Outcome::kOk;
-  if (read) fields["value"] = operation.value ? Fields(*operation.value) : Fields(nullptr);
+  const std::string outcome(NameOf(operation.outcome));
+  Fields fields = {{"op", op}, {"outcome", outcome}};
+  if (operation.outcome != Operation::Outcome::kOk) {
+    fields["text"] = operation.outcome == Operation::Outcome::kUnknown ? "no answer" : outcome;
+  } else if (operation.kind == Operation::Kind::kGet) {
+    fields["text"] = Abbreviated(operation.value.value_or("nothing"));
+    fields["value"] = operation.value ? Fields(*operation.value) : Fields(nullptr);
+  } else {
+    fields["text"] = "OK";
+  }
   return fields;
 }
 

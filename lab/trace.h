@@ -1,18 +1,23 @@
-// The events of one run of an experiment, as a JSON document. It is the input for the lab's text output, its web page
-// and its Perfetto export.
+// The events of one run of an experiment, as a JSON document. The story, the diagram and the Perfetto export are
+// derived from these events.
 //
-// A trace is an object with the fields `format`, `experiment`, `nodes`, `events`, `verdicts` and `summary`. Each event
-// is on a line of its own. It has `t`, the simulated time in milliseconds, and `e`, its type. The types and their other
-// fields:
+// A trace is an object with the fields `format`, `experiment`, `nodes`, `cast` (the nodes that L, F1, ... stand for),
+// `events`, `verdicts` and `summary`. Each event is on a line of its own. It has `t`, the simulated time in
+// milliseconds, `s`, the number of the simulator's step, and `e`, its type. Events with the same `s` happen together,
+// and their order has no meaning for the protocol. The types and their other fields:
 //
 //   TYPE       FIELDS (a colon after a field introduces its meaning or its possible values)
-//   action     action: its position in the experiment, do, nodes, membership changes; why: if it could not be done
+//   action     action: its position in the experiment, do, nodes, its other fields; why: if it could not be done
+//   links      cut: all links that are cut now, each as [from, to]
+//   health     nodes: all nodes that now belong to a majority of healthy, connected nodes
 //   process    node, what: started, killed, power_lost, paused, resumed, refused_to_start, aborted, lost_directory; why
 //   recovered  node, term, voted_for, base, entries, torn_bytes: what a node found on its disk when it started
 //   sent       n: the message's number, from, to, kind, fields of the message; answers: the number of the request
 //   arrived    n
 //   lost       n, why: cut, chance, dropped, down
 //   role       node, role, term, why
+//   term       node, term: the node has adopted this term
+//   transfer   node, to, why: the leader starts a leadership transfer
 //   leader     node, leader, term: the node follows this leader
 //   campaign   node, role, term
 //   vote       node, for, term
@@ -20,17 +25,20 @@
 //   log        node, entries: appended entries, each as [index, term, command]
 //   cut        node, from, entries, leader: the node truncated its log
 //   base       node, index, term: the log now starts after this entry: it was compacted or replaced by a snapshot
-//   durable    node, index
+//   durable    node, index, term, voted_for: how much of its log, and which term and vote, the node has synced
 //   commit     node, index
 //   apply      node, index, term, key, value: one event for each key of a transaction
 //   loaded     node, index, term, state: the node loaded a snapshot
+//   snapshot   node, what: taken, installed; index, term
+//   repair     node, what: found (corrupt data), waits, done; place: memory, disk; text
 //   disk       node, what: synced, sync_failed, found_unsynced; bytes
 //   members    node, at: index of the configuration entry, or 0 if none; voters, outgoing (if joint), learners
 //   change     action, node, outcome, index, term, why: the response to a requested membership change
 //   note       node, text: any other event of a node
-//   call       op: the operation's number, node, do, key, value
-//   again      op, node, why: the client retries, because its request failed or got no response
-//   answer     op, outcome: ok, refused, failed, unknown; value, index, term, why
+//   call       op: the operation's number, client, attempt, node (absent if the client found no leader), do, key,
+//              value, text
+//   answer     op, outcome: ok, refused (no effect), rejected (a condition failed), unknown; text, value, index, term,
+//              why; retry: another attempt follows. An answer belongs to the latest call of its operation.
 //   fault      number, what: a random fault; without number: details or the end of a fault
 //   finding    checker, text: a checker reported a violation
 //   closing    the experiment's time is over: all faults are healed, and all keys are read again
@@ -39,6 +47,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,28 +56,29 @@
 #include "chaos/sim/sim_observer.h"
 #include "chaos/sim/sim_scheduler.h"
 #include "lab/experiment.h"
-#include "nlohmann/json.hpp"
+#include "lab/trace_event.h"
 #include "raft/node/raft_node.h"
 
 namespace raftly {
 
 inline constexpr size_t kMaxTraceBytes = size_t{64} << 20;
 
-// Statistics of a whole run. They reveal failures that no checker reports, such as a stalled cluster.
+// Statistics of a whole run.
 struct TraceSummary {
   uint64_t committed = 0;  // highest committed index
   uint64_t acknowledged = 0;
   uint64_t failed = 0;
   uint64_t unknown = 0;
-  uint64_t elections = 0;  // number of elections started, not counting pre-votes
+  // The number of acknowledged writes that are in no log at the end. Nullopt if the logs could not be checked.
+  std::optional<uint64_t> lost;
+  Duration without_write{};  // the longest time during which clients tried to write and none succeeded
+  uint64_t elections = 0;    // number of elections started, not counting pre-votes
   uint64_t leader_changes = 0;
   uint64_t highest_term = 0;
-  Duration without_leader{};
   uint64_t messages = 0;
   uint64_t messages_lost = 0;
   uint64_t snapshots_sent = 0;
-  uint64_t aborted = 0;                // nodes that stopped because of a fatal error
-  uint64_t max_undurable_entries = 0;  // highest number of entries that a leader had not yet synced to its own disk
+  uint64_t aborted = 0;  // nodes that stopped because of a fatal error
 };
 
 class Trace : public SimObserver {
@@ -85,10 +95,12 @@ class Trace : public SimObserver {
   size_t size() const { return size_; }
   bool full() const { return full_; }
   const std::string& events() const { return events_; }
+  // Returns all events except messages and applied entries, which are by far the most frequent.
+  const TraceEvents& notable_events() const { return notable_events_; }
 
   // Stops updating summary(). The statistics must not include the final phase of a run, in which all faults are healed
   // and all keys are read back.
-  void EndOfExperiment();
+  void EndOfExperiment() { ended_ = true; }
   const TraceSummary& summary() const { return summary_; }
 
   void OnSent(const Message& message) override;
@@ -100,11 +112,19 @@ class Trace : public SimObserver {
   void OnStep(int node, const RaftCore& core) override;
   void OnApplied(int node, const Entry& entry, const KvMachine& machine) override;
   void OnStateLoaded(int node, LogPosition at, const KvMachine& machine) override;
+  void OnSnapshotTaken(int node, LogPosition at) override;
+  void OnCorruption(int node, const Corruption& corruption) override;
+  void OnRepair(int node, const RepairEvent& event) override;
   void OnDisk(int node, SimDisk::Seen what, uint64_t bytes) override;
   void OnFault(uint64_t number, const std::string& what) override;
 
  protected:
-  Fields CallOf(uint64_t op, int node, const Operation& operation) const;
+  // Gives the following events a new step number. Needed for actions, which happen between the scheduler's events.
+  void BeginStep() { scheduler_events_.reset(); }
+  // Returns the node's log from index 1. Entries before `tail`, which the node may have compacted, come from the trace.
+  Entries CompleteLog(int node, Entries tail) const;
+  // `node` is -1 if the client found no leader.
+  Fields CallOf(uint64_t op, int attempt, int node, const Operation& operation) const;
   Fields AnswerOf(uint64_t op, const Operation& operation) const;
   Fields ChangeOf(size_t action, int node, const absl::StatusOr<Applied>& began) const;
 
@@ -112,27 +132,37 @@ class Trace : public SimObserver {
   // The state of a node according to the latest events.
   struct Node {
     Index last;
-    Index base;
+    LogPosition base;
+    Term term;
     Index durable;
-    bool leads = false;
+    Term durable_term;
+    NodeId durable_vote;
     std::optional<Configuration> members;  // the node's cluster configuration; nullopt until the node first starts
+  };
+
+  struct KnownEntry {
+    Entry entry;
+    Term previous;  // the term of the preceding entry
   };
 
   const NodeId& id(int node) const { return ids_[static_cast<size_t>(node)]; }
   Node& of(int node) { return nodes_[static_cast<size_t>(node)]; }
-  void NoteLeading(int node, bool leads);
+  void NoteLog(int node, const Log& log);
+  void NoteDurable(int node, const RaftCore& core);
   void NoteConfiguration(int node, const RaftCore& core);
 
   const SimScheduler& scheduler_;
   const std::vector<NodeId> ids_;
   std::vector<Node> nodes_;
   std::string events_;
+  TraceEvents notable_events_;
+  std::map<LogPosition, KnownEntry> entries_;  // every entry that was ever in a log
   size_t size_ = 0;
+  uint64_t step_ = 0;
+  std::optional<uint64_t> scheduler_events_;  // SimScheduler::events() when the current step began
   bool full_ = false;
   bool ended_ = false;
   TraceSummary summary_;
-  Time no_leader_since_{};
-  int leading_ = 0;  // number of nodes that consider themselves leader
 };
 
 }  // namespace raftly

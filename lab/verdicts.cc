@@ -1,12 +1,16 @@
 // Ends the run of an experiment: heals all faults, reads all keys again, checks the guarantees and builds the trace
 // document.
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "lab/cluster_view.h"
 #include "lab/experiment_runner_impl.h"
+#include "lab/service_checks.h"
+#include "lab/wording.h"
 
 namespace raftly {
 namespace {
@@ -17,9 +21,29 @@ using Type = Action::Type;
 constexpr Duration kClosingTimeout = 20s;  // how long the nodes may take to agree after all faults are healed
 constexpr Duration kPollInterval = 5ms;    // how often Await evaluates its condition
 constexpr Duration kReadTimeout = 5s;
+constexpr size_t kMaxReportedViolations = 3;  // per guarantee
 
 constexpr Guarantee kAgreement{"agreement", "all members agree after all faults are healed"};
 constexpr Guarantee kProgress{"progress", "a majority of healthy, connected nodes keeps committing"};
+
+// Returns the events that removed the last copy of the write `command` at `index`: a truncation, a snapshot, the loss
+// of a data directory, or a crash and the restart that reveals the loss. If copies remain, returns the latest removal.
+std::vector<size_t> RemovalOf(const Experiment& experiment, const TraceEvents& events, Index index,
+                              const std::string& command) {
+  ClusterView view(experiment);
+  std::map<NodeId, size_t> crashes;
+  std::vector<size_t> removal;
+  for (const TraceEvent& event : events) {
+    const NodeId node = event.Text("node");
+    if (event.type == "process" && event.Text("what") != "started") crashes[node] = event.position;
+    for (const ViewEntry& entry : view.Apply(event)) {
+      if (entry.index != index.value || entry.command != command) continue;
+      removal = {event.position};
+      if (event.type == "recovered") removal.insert(removal.begin(), crashes[node]);
+    }
+  }
+  return removal;
+}
 
 }  // namespace
 
@@ -37,12 +61,15 @@ void ExperimentRunner::Close() {
   if (!scheduler_.stopped()) HealAndConverge();
   NodeLogs logs;
   if (converged_) logs = Logs();
+  AbandonOpenOperations();
   CheckRaftSafety();
   if (converged_) CheckLogs(logs);
   Check(kLinearizability, FindingOf(FindLinearizabilityViolations(history())));
+  CheckService();
 }
 
 void ExperimentRunner::HealAndConverge() {
+  BeginStep();
   Add("closing", {});
   if (swarm_) swarm_->End();
   for (int i = 0; i < cluster_.size(); ++i) {
@@ -50,6 +77,7 @@ void ExperimentRunner::HealAndConverge() {
     if (cluster_.up(i)) cluster_.node(i).SetTimings(settings_.timings);
   }
   cluster_.HealAll();
+  NoteEnvironment();
   operator_.Stop();
   if (!swarm_) ReconcileMembers();
   converged_ = Await([this] { return HasConverged(); }, std::max(kClosingTimeout, settings_.quiet_duration));
@@ -100,9 +128,9 @@ NodeLogs ExperimentRunner::Logs() {
     ++waiting;
     logs.emplace_back(cluster_.id(i), Entries());
     // If the node dies, this callback may never run, and the Await call below times out.
-    cluster_.node(i).Tail(SIZE_MAX, [this, &logs, &waiting, which = logs.size() - 1](Entries entries) {
+    cluster_.node(i).Tail(SIZE_MAX, [this, i, &logs, &waiting, which = logs.size() - 1](Entries entries) {
       if (over_) return;
-      logs[which].second = std::move(entries);
+      logs[which].second = CompleteLog(i, std::move(entries));
       --waiting;
     });
   }
@@ -113,29 +141,27 @@ NodeLogs ExperimentRunner::Logs() {
 // ---- Verdicts ------------------------------------------------------------------------------------------------------
 
 void ExperimentRunner::Check(const Guarantee& guarantee, Finding finding) {
-  result_.verdicts.push_back({.checker = guarantee.name,
-                              .rule = guarantee.rule,
-                              .holds = finding.text.empty(),
-                              .finding = std::move(finding.text),
-                              .events = std::move(finding.events)});
+  result_.verdicts.push_back({.checker = guarantee.name, .rule = guarantee.rule, .finding = std::move(finding)});
 }
 
-// Merges the violations in `found` into one report. As evidence, the report lists the request and response events of
-// the client operations involved.
-ExperimentRunner::Finding ExperimentRunner::FindingOf(const std::vector<Violation>& found) const {
+// Merges the first violations in `found` into one report. As evidence, the report lists the request and response events
+// of the client operations involved, in the order in which the checker names the operations.
+Finding ExperimentRunner::FindingOf(const std::vector<Violation>& found) const {
   const History operations = found.empty() ? History() : history();
-  std::vector<std::string> texts;
-  std::set<size_t> events;
-  for (const Violation& evidence : found) {
-    texts.push_back(evidence.text);
-    for (const size_t i : evidence.operations) {
+  Finding finding;
+  for (size_t shown = 0; shown < std::min(found.size(), kMaxReportedViolations); ++shown) {
+    absl::StrAppend(&finding.text, shown == 0 ? "" : "; ", found[shown].text);
+    for (const size_t i : found[shown].operations) {
       const auto [call, answer] = i < invocations_.size() ? std::pair(invocations_[i].call, invocations_[i].answer)
                                                           : swarm_->events.at(operations[i].number);
-      events.insert(call);
-      if (answer > 0) events.insert(answer);
+      finding.events.push_back(call);
+      if (answer > 0) finding.events.push_back(answer);
     }
   }
-  return {absl::StrJoin(texts, "; "), {events.begin(), events.end()}};
+  if (found.size() > kMaxReportedViolations) {
+    absl::StrAppend(&finding.text, "; and ", found.size() - kMaxReportedViolations, " more");
+  }
+  return finding;
 }
 
 void ExperimentRunner::CheckRaftSafety() {
@@ -143,7 +169,9 @@ void ExperimentRunner::CheckRaftSafety() {
   Check(kRaftSafety, finding_);
   Finding disagreement;
   if (!converged_ && !scheduler_.stopped()) {
-    disagreement = {absl::StrCat("the nodes did not agree within ", kClosingTimeout / 1s, " s"), {size() - 1}};
+    disagreement.text = absl::StrCat("the nodes did not agree within ", kClosingTimeout / 1s, " s");
+    disagreement.events = {Add("finding", {{"checker", kAgreement.name}, {"text", disagreement.text}})};
+    disagreement.headline = "The cluster does not recover, even after all faults have ended.";
   }
   Check(kAgreement, disagreement);
   if (swarm_) Check(kProgress, liveness_violation_);
@@ -153,29 +181,69 @@ void ExperimentRunner::CheckLogs(const NodeLogs& logs) {
   std::vector<AcknowledgedWrite> writes;
   for (size_t i = 0; i < invocations_.size(); ++i) {
     const Invocation& invocation = invocations_[i];
-    if (invocation.operation.kind != Operation::Kind::kPut || invocation.operation.outcome != Operation::Outcome::kOk)
-      continue;
-    writes.push_back({.by = cluster_.id(invocation.node),
-                      .key = invocation.operation.key,
-                      .value = invocation.operation.value.value_or(""),
-                      .at = invocation.at,
-                      .operation = i});
+    if (invocation.command.empty() || invocation.operation.outcome != Operation::Outcome::kOk) continue;
+    writes.push_back(
+        {.by = cluster_.id(invocation.node), .command = invocation.command, .at = invocation.at, .operation = i});
   }
-  // Skip the search for lost writes if snapshots are enabled, because compacted entries would look lost. The
-  // linearizability check still finds writes that really are lost.
-  Check(kDurability, experiment_.snapshot_bytes > 0 ? Finding() : FindingOf(FindLostWrites(writes, logs)));
+  CheckDurability(writes, logs);
   Check(kOneWritePerIndex, FindingOf(FindDuplicateIndexes(writes)));
-  Check(kLogMatching, FindingOf(FindLogMismatches(logs)));
+  Finding mismatch = FindingOf(FindLogMismatches(logs));
+  if (!mismatch.text.empty()) {
+    mismatch.events = finding_.events;
+    mismatch.headline = "The nodes keep different data at the same place in their logs, and none of them notices.";
+  }
+  Check(kLogMatching, std::move(mismatch));
+}
+
+void ExperimentRunner::CheckDurability(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs) {
+  const std::vector<Violation> found = FindLostWrites(writes, logs);
+  std::map<size_t, size_t> logs_without;  // for each operation, the number of logs that lack its write
+  for (size_t i = 0; i < logs.size() && !found.empty(); ++i) {
+    for (const Violation& lost : FindLostWrites(writes, {logs[i]})) ++logs_without[lost.operations.front()];
+  }
+  std::vector<std::string> gone;
+  for (const auto& [operation, count] : logs_without) {
+    if (count == logs.size()) gone.push_back(EntryLabel(CommandText(invocations_[operation].command)));
+  }
+  // The responses to random clients do not say at which index a write is, so their writes are not checked here.
+  if (!swarm_) result_.summary.lost = gone.size();
+  Finding finding = FindingOf(found);
+  if (!found.empty()) {
+    const Invocation& first = invocations_[found.front().operations.front()];
+    const std::string command = CommandText(first.command);
+    finding.events = RemovalOf(experiment_, notable_events(), first.at.index, command);
+    finding.events.insert(finding.events.begin(), {first.call, first.answer});
+    finding.headline = gone.empty() ? absl::StrCat("A node has lost the confirmed write ", EntryLabel(command), ".")
+                       : gone.size() == 1 ? absl::StrCat("The confirmed write ", gone.front(), " is gone.")
+                                          : absl::StrCat(gone.size(), " confirmed writes are gone.");
+  }
+  Check(kDurability, std::move(finding));
+}
+
+void ExperimentRunner::CheckService() {
+  const TraceEvents& events = notable_events();
+  result_.summary.without_write = LongestTimeWithoutWrite(experiment_, events);
+  // Random faults follow each other too quickly for these checks. LivenessChecker covers such runs.
+  if (swarm_) return;
+  Check(kAvailability, FindOutage(experiment_, events));
+  Check(kStableLeader, FindDisruptedLeaders(experiment_, events));
+  Check(kStalledLeader, FindStalledLeader(experiment_, events));
+  Check(kFullDisk, FindFullDiskAborts(experiment_, events));
+}
+
+nlohmann::ordered_json ToJson(const LabVerdict& verdict) {
+  nlohmann::ordered_json json = {{"checker", verdict.checker}, {"rule", verdict.rule}, {"holds", verdict.holds()}};
+  if (verdict.holds()) return json;
+  json["finding"] = verdict.finding.text;
+  json["events"] = verdict.finding.events;
+  return json;
 }
 
 std::string ExperimentRunner::Document() const {
   Fields verdicts = Fields::array();
-  for (const LabVerdict& verdict : result_.verdicts) {
-    Fields one = {{"checker", verdict.checker}, {"rule", verdict.rule}, {"holds", verdict.holds}};
-    if (!verdict.holds) one["finding"] = verdict.finding;
-    if (!verdict.holds) one["events"] = verdict.events;
-    verdicts.push_back(std::move(one));
-  }
+  for (const LabVerdict& verdict : result_.verdicts) verdicts.push_back(ToJson(verdict));
+  Fields cast = Fields::object();
+  for (const auto& [alias, node] : node_aliases_) cast[alias] = cluster_.id(node);
   const TraceSummary& s = result_.summary;
   const auto milliseconds = [](Duration d) { return d / 1ms; };
   const int64_t duration = std::max<int64_t>(experiment_.duration / 1ms, 1);
@@ -188,21 +256,22 @@ std::string ExperimentRunner::Document() const {
                           {"acknowledged", s.acknowledged},
                           {"failed", s.failed},
                           {"unknown", s.unknown},
+                          {"lost", s.lost ? Fields(*s.lost) : Fields(nullptr)},
                           {"acknowledged_per_second", tenths(s.acknowledged, 1000)},
                           {"elections", s.elections},
                           {"leader_changes", s.leader_changes},
                           {"leader_changes_per_minute", tenths(s.leader_changes, 60'000)},
                           {"highest_term", s.highest_term},
-                          {"without_leader_ms", milliseconds(s.without_leader)},
+                          {"without_write_ms", milliseconds(s.without_write)},
                           {"messages", s.messages},
                           {"messages_lost", s.messages_lost},
                           {"snapshots_sent", s.snapshots_sent},
                           {"aborted", s.aborted},
-                          {"max_undurable_entries", s.max_undurable_entries},
                           {"full", full()}};
   return absl::StrCat("{\"format\":1,\n\"experiment\":", ToJson(experiment_).dump(),
-                      ",\n\"nodes\":", Fields(IdsOf(experiment_)).dump(), ",\n\"events\":[\n", events(),
-                      "\n],\n\"verdicts\":", verdicts.dump(), ",\n\"summary\":", summary.dump(), "}\n");
+                      ",\n\"nodes\":", Fields(IdsOf(experiment_)).dump(), ",\n\"cast\":", cast.dump(),
+                      ",\n\"events\":[\n", events(), "\n],\n\"verdicts\":", verdicts.dump(),
+                      ",\n\"summary\":", summary.dump(), "}\n");
 }
 
 }  // namespace raftly

@@ -47,7 +47,7 @@ std::optional<std::string> Parse(const std::vector<std::string>& arguments, Opti
 int ListKnown(const std::string& error, std::ostream& err) {
   err << error << "\nKnown scenarios:\n";
   for (const Scenario& scenario : Scenarios()) {
-    err << absl::StrFormat("  %-29s %s\n", scenario.name, FindIncident(scenario.incidents.front())->title);
+    err << absl::StrFormat("  %-29s %s\n", scenario.name, FindIncident(scenario.incidents.front())->document.title);
   }
   return 1;
 }
@@ -55,7 +55,7 @@ int ListKnown(const std::string& error, std::ostream& err) {
 std::string TableRow(const Scenario& scenario, const Report& report) {
   std::vector<std::string> shown;
   for (size_t i = 0; i < report.violation_found.size(); ++i) {
-    const std::string off = absl::StrJoin(FindIncident(scenario.incidents[i])->switches, ", ");
+    const std::string off = absl::StrJoin(FindIncident(scenario.incidents[i])->document.compare, ", ");
     shown.push_back(absl::StrCat(off, report.violation_found[i] ? ": violation found" : ": NO VIOLATION"));
   }
   return absl::StrFormat("%-29s %-8s %-8s %s\n", scenario.name, report.passed ? "PASS" : "FAIL",

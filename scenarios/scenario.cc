@@ -84,7 +84,7 @@ bool NothingLost(const ScenarioResult& result) {
 bool Shows(const ScenarioResult& result, const Incident& incident) {
   return result.unmet.empty() &&
          std::any_of(result.anomalies.begin(), result.anomalies.end(),
-                     [&](const Anomaly& anomaly) { return anomaly.guarantee.name == incident.checker; });
+                     [&](const Anomaly& anomaly) { return anomaly.guarantee.name == incident.document.checker; });
 }
 
 std::string SummaryText(const ScenarioResult& result) {
@@ -128,12 +128,13 @@ std::string ProtectedRunText(const Scenario& scenario, const ScenarioResult& res
 
 std::string UnprotectedRunText(const Scenario& scenario, const Incident& incident, const ScenarioResult& result,
                                bool passed, bool trace) {
-  return absl::StrCat("\n=== ", scenario.test, " without ", absl::StrJoin(incident.switches, ", "), " ===\n",
-                      passed ? "PASS: the expected violation was found\n"
-                             : absl::StrCat("FAIL: no violation found by the checker of ", incident.checker, "\n"),
-                      "Rule: ", incident.rule, "\n", UnmetText(result), AnomaliesText(result.anomalies),
-                      SummaryText(result), TraceText(result.timeline, trace), "Incident: ", incident.title, ". ",
-                      incident.happened, " (make lab: /lab/", incident.name, ")\n");
+  return absl::StrCat(
+      "\n=== ", scenario.test, " without ", absl::StrJoin(incident.document.compare, ", "), " ===\n",
+      passed ? "PASS: the expected violation was found\n"
+             : absl::StrCat("FAIL: no violation found by the checker of ", incident.document.checker, "\n"),
+      "Rule: ", incident.rule, "\n", UnmetText(result), AnomaliesText(result.anomalies), SummaryText(result),
+      TraceText(result.timeline, trace), "Incident: ", incident.document.title, ". ", incident.happened,
+      " (make lab: /lab/", incident.name, ")\n");
 }
 
 }  // namespace
@@ -146,7 +147,7 @@ Report Perform(const Scenario& scenario, const PerformOptions& options) {
   for (const std::string& name : scenario.incidents) {
     const Incident* incident = FindIncident(name);
     RAFTLY_CHECK(incident != nullptr, "a scenario names an incident that is not in lab/incidents");
-    const ScenarioResult result = RunWithRetries(scenario, incident->switches, options);
+    const ScenarioResult result = RunWithRetries(scenario, incident->document.compare, options);
     const bool shown = Shows(result, *incident);
     report.violation_found.push_back(shown);
     report.passed = report.passed && shown;

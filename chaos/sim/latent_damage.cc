@@ -59,6 +59,7 @@ void SimCluster::Observer::OnCorruption(const Corruption& corruption) {
   if (!run_.alive) return;
   const std::string what = absl::StrCat(cluster_.id(run_.index), " finds corrupt data: ", corruption.why.message());
   cluster_.LogTrace(what);
+  if (cluster_.observer_ != nullptr) cluster_.observer_->OnCorruption(run_.index, corruption);
   const bool in_memory = corruption.place == Corruption::Place::kState;
   if (in_memory ? run_.memory_was_flipped : cluster_.machines_[run_.index]->damaged) return;
   cluster_.ReportViolation(absl::StrCat("recovery: although no fault corrupted it, ", what));

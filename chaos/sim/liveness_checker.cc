@@ -44,6 +44,16 @@ void LivenessChecker::Check() {
   scheduler_.At(scheduler_.now() + kEvery, kEnvironment, [this] { Check(); });
 }
 
+std::vector<std::vector<int>> LivenessChecker::HealthyMajorities() {
+  FindMajorities();
+  SampleNodes();
+  std::vector<std::vector<int>> healthy;
+  for (const Majority& majority : majorities_) {
+    if (IsComplete(majority)) healthy.push_back(majority.nodes);
+  }
+  return healthy;
+}
+
 // Recomputes majorities_, the list of all minimal quorums, if the membership has changed. This also restarts the time
 // limit within which each quorum must make progress, because new members need time to catch up.
 void LivenessChecker::FindMajorities() {

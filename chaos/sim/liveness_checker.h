@@ -27,6 +27,9 @@ class LivenessChecker {
   void Begin() { Check(); }
   void End() { ended_ = true; }
 
+  // Returns every smallest majority whose nodes are healthy and connected right now. Works without Begin().
+  std::vector<std::vector<int>> HealthyMajorities();
+
  private:
   // A set of nodes that is just large enough to commit entries. During a membership change, it must be a quorum in both
   // the old and the new configurations.

@@ -228,6 +228,7 @@ void SimCluster::OnRepair(NodeRun& run, const RepairEvent& event) {
   if (!run.alive) return;
   Machine& machine = *machines_[run.index];
   const NodeId& id = ids_[run.index];
+  if (observer_ != nullptr) observer_->OnRepair(run.index, event);
   switch (event.what) {
     case RepairEvent::Phase::kBegun:
       LogTrace(absl::StrCat(id, " repairs its log: ", event.text));

@@ -128,6 +128,10 @@ void SimCluster::Observer::OnStateLoaded(LogPosition at) {
   cluster_.safety_checker_.OnStateLoaded(run_.index, at, run_.machine.hash());
 }
 
+void SimCluster::Observer::OnSnapshotTaken(LogPosition at, uint64_t, Duration, const absl::Status& status) {
+  if (run_.alive && status.ok() && cluster_.observer_ != nullptr) cluster_.observer_->OnSnapshotTaken(run_.index, at);
+}
+
 void SimCluster::Observer::OnSnapshotDamaged(const absl::Status& why) {
   if (cluster_.machines_[run_.index]->damaged) return;
   cluster_.safety_checker_.ReportViolation(

@@ -26,6 +26,7 @@ class SimCluster::Observer : public NodeObserver {
   void OnStep(Time, const RaftCore& core) override;
   void OnApplied(const Entry& entry) override;
   void OnStateLoaded(LogPosition at) override;
+  void OnSnapshotTaken(LogPosition at, uint64_t bytes, Duration took, const absl::Status& status) override;
   void OnSnapshotDamaged(const absl::Status& why) override;
   void OnCorruption(const Corruption& corruption) override;
   void OnClusterKnown(const Identity& identity) override;

@@ -14,6 +14,7 @@
 #include "chaos/sim/sim_disk.h"
 #include "raft/core/node_event.h"
 #include "raft/core/raft_core.h"
+#include "raft/node/observer.h"
 #include "raft/storage/wal.h"
 
 namespace raftly {
@@ -50,6 +51,9 @@ class SimObserver {
   virtual void OnStep(int /*node*/, const RaftCore&) {}
   virtual void OnApplied(int /*node*/, const Entry&, const KvMachine&) {}
   virtual void OnStateLoaded(int /*node*/, LogPosition, const KvMachine&) {}
+  virtual void OnSnapshotTaken(int /*node*/, LogPosition) {}
+  virtual void OnCorruption(int /*node*/, const Corruption&) {}
+  virtual void OnRepair(int /*node*/, const RepairEvent&) {}
 
   virtual void OnDisk(int /*node*/, SimDisk::Seen, uint64_t /*bytes*/) {}
 

@@ -1,0 +1,190 @@
+#include "lab/cluster_view.h"
+
+#include <algorithm>
+
+#include "lab/experiment_runner.h"
+#include "raft/core/check.h"
+
+namespace raftly {
+namespace {
+
+constexpr const char* kSlowDiskFault = "slow disk";
+constexpr const char* kCorruptDiskFault = "corrupt disk";
+constexpr const char* kCorruptMemoryFault = "corrupt memory";
+
+// Removes the entries from `index` on, and returns them.
+std::vector<ViewEntry> TakeFrom(NodeView& node, uint64_t index) {
+  const auto first =
+      std::partition_point(node.log.begin(), node.log.end(), [&](const ViewEntry& one) { return one.index < index; });
+  std::vector<ViewEntry> taken(first, node.log.end());
+  node.log.erase(first, node.log.end());
+  node.commit = std::min(node.commit, node.last());
+  node.durable = std::min(node.durable, node.last());
+  node.synced = std::min(node.synced, node.last());
+  return taken;
+}
+
+void SetTerm(NodeView& node, uint64_t term) {
+  if (std::exchange(node.term, term) != term) node.vote.clear();
+}
+
+std::vector<ViewEntry> ApplyRecovery(NodeView& node, const TraceEvent& event) {
+  std::vector<ViewEntry> lost = std::exchange(node.log, EntriesOf(event));
+  node.has_started = node.up = true;
+  node.term = event.Number("term");
+  node.vote = event.Text("voted_for");
+  node.base = node.commit = event.Get<std::vector<uint64_t>>("base").front();
+  node.durable = node.synced = node.last();
+  std::erase_if(lost, [&](const ViewEntry& entry) {
+    const ViewEntry* now = node.At(entry.index);
+    return entry.index <= node.base || (now != nullptr && *now == entry);
+  });
+  return lost;
+}
+
+std::vector<ViewEntry> ApplyProcess(NodeView& node, const std::string& what) {
+  node.paused = what == "paused";
+  if (what == "paused" || what == "resumed") return {};
+  node.up = what == "started";
+  node.has_started = true;
+  if (node.up) return {};
+  node.role = Role::kFollower;
+  node.faults.erase(kCorruptMemoryFault);
+  if (what != "lost_directory") return {};
+  node.base = 0;
+  node.faults.erase(kCorruptDiskFault);
+  SetTerm(node, 0);
+  return TakeFrom(node, 0);
+}
+
+std::vector<ViewEntry> ApplyCompaction(NodeView& node, uint64_t index, uint64_t term) {
+  const ViewEntry* last = node.At(index);
+  const bool conflicts = last != nullptr && last->term != term;
+  std::vector<ViewEntry> lost;
+  for (const ViewEntry& entry : node.log) {
+    if (conflicts && entry.index > node.commit && entry.index <= index) lost.push_back(entry);
+  }
+  std::erase_if(node.log, [&](const ViewEntry& entry) { return entry.index <= index; });
+  node.base = index;
+  node.commit = std::max(node.commit, index);
+  return lost;
+}
+
+std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event) {
+  const std::string& type = event.type;
+  if (type == "recovered") return ApplyRecovery(node, event);
+  if (type == "process") return ApplyProcess(node, event.Text("what"));
+  if (type == "cut") return TakeFrom(node, event.Number("from"));
+  if (type == "base") return ApplyCompaction(node, event.Number("index"), event.Number("term"));
+  if (type == "log") {
+    const std::vector<ViewEntry> entries = EntriesOf(event);
+    node.log.insert(node.log.end(), entries.begin(), entries.end());
+  } else if (type == "commit") {
+    node.commit = event.Number("index");
+  } else if (type == "durable") {
+    node.durable = event.Number("index");
+  } else if (type == "disk" && event.Text("what") == "synced") {
+    node.synced = node.last();
+  } else if (type == "term" || type == "vote") {
+    SetTerm(node, event.Number("term"));
+    if (type == "vote") node.vote = event.Text("for");
+  } else if (type == "role") {
+    SetTerm(node, event.Number("term"));
+    for (const Role role : {Role::kFollower, Role::kPreCandidate, Role::kCandidate, Role::kLeader}) {
+      if (event.Text("role") == ToString(role)) node.role = role;
+    }
+  } else if (type == "members") {
+    node.voters = event.Names("voters");
+    node.learners = event.Names("learners");
+  } else if (type == "loaded") {
+    node.faults.erase(kCorruptMemoryFault);
+  } else if (type == "repair" && event.Text("what") != "waits" && event.Text("place") == "disk") {
+    node.faults.erase(kCorruptDiskFault);
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<ViewEntry> EntriesOf(const TraceEvent& event) {
+  std::vector<ViewEntry> entries;
+  for (const auto& entry : event.fields["entries"]) {
+    entries.push_back({entry[0].get<uint64_t>(), entry[1].get<uint64_t>(), entry[2].get<std::string>()});
+  }
+  return entries;
+}
+
+const ViewEntry* NodeView::At(uint64_t index) const {
+  const auto found =
+      std::partition_point(log.begin(), log.end(), [&](const ViewEntry& entry) { return entry.index < index; });
+  return found != log.end() && found->index == index ? &*found : nullptr;
+}
+
+ClusterView::ClusterView(const Experiment& experiment) {
+  const std::vector<NodeId> ids = IdsOf(experiment);
+  for (const NodeId& id : ids) {
+    NodeView& node = nodes_.emplace_back();
+    node.id = id;
+    node.voters.assign(ids.begin(), ids.begin() + experiment.nodes);
+  }
+}
+
+size_t ClusterView::IndexOf(const NodeId& id) const {
+  const auto found = std::find_if(nodes_.begin(), nodes_.end(), [&](const NodeView& node) { return node.id == id; });
+  RAFTLY_CHECK(found != nodes_.end(), "an event of a trace must name a node of its cluster");
+  return static_cast<size_t>(found - nodes_.begin());
+}
+
+std::vector<ViewEntry> ClusterView::Apply(const TraceEvent& event) {
+  if (event.fields.contains("node")) return ApplyToNode(nodes_[IndexOf(event.Text("node"))], event);
+  if (event.type == "action") {
+    ApplyAction(event);
+  } else if (event.type == "links") {
+    cut_ = event.Get<std::set<std::pair<NodeId, NodeId>>>("cut");
+  } else if (event.type == "health") {
+    healthy_ = event.Get<std::set<NodeId>>("nodes");
+  } else if (event.type == "closing") {
+    for (NodeView& node : nodes_) {
+      node.faults.erase(kDiskFullFault);
+      node.faults.erase(kSlowDiskFault);
+    }
+  }
+  return {};
+}
+
+void ClusterView::ApplyAction(const TraceEvent& event) {
+  const std::vector<NodeId> targets = event.Names("nodes");
+  if (targets.empty()) return;
+  std::set<std::string>& faults = nodes_[IndexOf(targets.front())].faults;
+  const auto set = [&](const char* fault, bool active) {
+    faults.erase(fault);
+    if (active) faults.insert(fault);
+  };
+  const std::string what = event.Text("do");
+  if (what == "full_disk") set(kDiskFullFault, event.Get<bool>("full"));
+  if (what == "slow_disk") set(kSlowDiskFault, event.Get<double>("ms") > 0);
+  if (what == "flip_bit" || what == "bad_sector") set(kCorruptDiskFault, true);
+  if (what == "flip_memory") set(kCorruptMemoryFault, true);
+  if (what == "clock_skew") {
+    set("slow clock", event.Get<int64_t>("ppm") < 0);
+    set("fast clock", event.Get<int64_t>("ppm") > 0);
+  }
+}
+
+const NodeView* ClusterView::leader() const {
+  const NodeView* leader = nullptr;
+  for (const NodeView& node : nodes_) {
+    if (node.leads() && (leader == nullptr || node.term >= leader->term)) leader = &node;
+  }
+  return leader;
+}
+
+std::vector<NodeId> ClusterView::Holders(const ViewEntry& entry) const {
+  std::vector<NodeId> holders;
+  for (const NodeView& node : nodes_) {
+    if (const ViewEntry* own = node.At(entry.index); own != nullptr && *own == entry) holders.push_back(node.id);
+  }
+  return holders;
+}
+
+}  // namespace raftly

@@ -1,0 +1,192 @@
+// Tells what clients send and which answers they get. A call and its answer are one step, unless another step comes
+// between them.
+#include <algorithm>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "lab/narration.h"
+
+namespace raftly {
+namespace {
+
+bool IsRead(const TraceEvent& call) { return call.Text("do") == "get"; }
+std::string ClientOf(const TraceEvent& call) { return absl::StrCat("Client ", call.Number("client")); }
+
+// Returns the request in a few words, such as "the write k=v".
+std::string RequestOf(const TraceEvent& call) {
+  if (IsRead(call)) return absl::StrCat("the read of ", call.Text("key"));
+  return call.Text("do") == "delete" ? absl::StrCat("the deletion of ", call.Text("key"))
+                                     : absl::StrCat("the write ", EntryLabel(call.Text("text")));
+}
+
+std::string CallSentence(const TraceEvent& call) {
+  const std::string node = call.Text("node");
+  if (node.empty()) return absl::StrCat(ClientOf(call), " finds no leader for ", RequestOf(call), ".");
+  if (IsRead(call)) return absl::StrCat(ClientOf(call), " asks ", node, " for ", call.Text("key"), ".");
+  return absl::StrCat(ClientOf(call), " sends ", RequestOf(call), call.Number("attempt") > 1 ? " again, to " : " to ",
+                      node, ".");
+}
+
+// Returns the reason to distrust the OK for `entry`, or an empty string if a majority has stored the entry.
+std::string DoubtAbout(const ClusterView& view, const NodeView& node, const ViewEntry& entry) {
+  if (entry.index <= node.base) return {};
+  const std::vector<NodeId> holders = view.Holders(entry);
+  if (holders.empty()) return "no node has this write";
+  const auto holds = [&](const NodeId& id) {
+    return view.node(id).base >= entry.index || std::count(holders.begin(), holders.end(), id) > 0;
+  };
+  if (holders.size() == 1 && node.voters.size() > 1 &&
+      std::count_if(node.voters.begin(), node.voters.end(), holds) < 2) {
+    return absl::StrCat("only ", holders.front(), " has this write: 1 of ", node.voters.size(), " nodes");
+  }
+  const auto synced = [&](const NodeId& id) { return view.node(id).synced >= entry.index; };
+  return std::any_of(holders.begin(), holders.end(), synced) ? "" : "no disk has stored this write";
+}
+
+class ClientNarrator {
+ public:
+  void operator()(Narration& narration, const TraceEvent& event) {
+    if (event.type == "call") OnCall(narration, event);
+    if (event.type == "answer") OnAnswer(narration, event);
+  }
+
+ private:
+  struct OpenCall {
+    const TraceEvent* call = nullptr;
+    size_t step = 0;
+  };
+  // The value that a key must have according to the confirmed writes.
+  struct Expected {
+    std::optional<std::string> value;
+    int open_writes = 0;  // writes to this key that may still take effect
+    size_t changed = 0;   // position of the latest call or answer of a write to this key
+  };
+
+  static std::string KeyOf(const char* prefix, const TraceEvent& call) {
+    const uint64_t attempt = call.Number("attempt");
+    return absl::StrCat(prefix, call.Number("op"), attempt > 1 ? absl::StrCat(".", attempt) : "");
+  }
+
+  void OnCall(Narration& narration, const TraceEvent& call) {
+    calls_[call.Number("op")] = {&call, narration.steps.size()};
+    DraftStep& step = narration.Begin("client", call);
+    step.key = KeyOf("op:", call);
+    step.variant = IsRead(call) ? "open read" : "open write";
+    step.tally =
+        IsRead(call) ? Tally{"a read is sent", "$ reads are sent"} : Tally{"a write is sent", "$ writes are sent"};
+    step.pinned = call.Number("op") == narration.focus.op() && call.Number("attempt") == 1;
+    step.text.Add(CallSentence(call));
+    step.text.Add(absl::StrCat(call.Text("node"), " does not answer yet."));
+    if (IsRead(call)) return;
+    Expected& expected = expected_[call.Text("key")];
+    expected.changed = call.position;
+    if (call.Number("attempt") == 1) ++expected.open_writes;
+  }
+
+  void OnAnswer(Narration& narration, const TraceEvent& answer) {
+    const auto open = calls_.extract(answer.Number("op"));
+    if (open.empty()) return;
+    const TraceEvent& call = *open.mapped().call;
+    const bool at_once = open.mapped().step + 1 == narration.steps.size();
+    DraftStep& step = at_once ? narration.steps.back() : narration.Begin("client", answer);
+    step.text = {};
+    if (at_once) {
+      step.Include(answer);
+      step.text.Add(CallSentence(call));
+    } else {
+      step.key = KeyOf("answer:", call);
+    }
+    const std::string outcome = answer.Text("outcome");
+    step.variant = absl::StrCat(IsRead(call) ? "read " : "write ", outcome);
+    // If other steps lie between call and answer, the sentence must say which request it is about.
+    const std::string about =
+        at_once ? "" : absl::StrCat(" to ", RequestOf(call), " of client ", call.Number("client"));
+    if (outcome != "ok") {
+      TellFailure(step, call, answer, about);
+    } else if (IsRead(call)) {
+      TellValue(narration, step, call, answer, about);
+    } else {
+      TellConfirmation(narration, step, call, answer, about);
+    }
+  }
+
+  static void TellFailure(DraftStep& step, const TraceEvent& call, const TraceEvent& answer, const std::string& about) {
+    const std::string node = call.Text("node");
+    if (answer.Text("outcome") == "unknown") {
+      step.tally = {"a request gets no answer", "$ requests get no answer"};
+      step.text.Add(about.empty() ? absl::StrCat(node, " does not ", IsRead(call) ? "answer." : "confirm it.")
+                                  : absl::StrCat(ClientOf(call), " stops waiting: ", node, " has not ",
+                                                 IsRead(call) ? "answered " : "confirmed ", RequestOf(call), "."));
+      return;
+    }
+    step.tally = {"a request is refused", "$ requests are refused"};
+    const std::string why = answer.Text("why");
+    step.text.Add(node.empty() ? "The request is refused."
+                               : absl::StrCat(node, " refuses ", about.empty() ? "it" : RequestOf(call),
+                                              why.empty() ? "" : ": ", why, "."));
+  }
+
+  void TellValue(const Narration& narration, DraftStep& step, const TraceEvent& call, const TraceEvent& answer,
+                 const std::string& about) {
+    step.tally = {"a read is answered", "$ reads are answered"};
+    const auto words = [](const std::optional<std::string>& value) {
+      return value ? absl::StrCat("\"", Shortened(*value), "\"") : "\"not found\"";
+    };
+    std::optional<std::string> value;
+    if (!answer.fields["value"].is_null()) value = answer.Text("value");
+    const std::string sentence = absl::StrCat(call.Text("node"), " answers ", words(value), about);
+    // The expected value is certain only if no write overlaps the read. Random clients also use transactions.
+    const Expected& expected = expected_[call.Text("key")];
+    const bool certain = expected.open_writes == 0 && expected.changed < call.position && !narration.experiment.swarm;
+    if (!certain || value == expected.value) return step.text.Add(sentence + ".");
+    const std::string although = absl::StrCat(", although the confirmed value is ", words(expected.value), ".");
+    step.text.Add(sentence + although);
+    step.damage = absl::StrCat(ClientOf(call), " reads ", words(value), " for ", call.Text("key"), although);
+  }
+
+  void TellConfirmation(Narration& narration, DraftStep& step, const TraceEvent& call, const TraceEvent& answer,
+                        const std::string& about) {
+    step.tally = {"a write is confirmed", "$ writes are confirmed"};
+    step.pinned = step.pinned || call.Number("op") == narration.focus.op();
+    Expect(call, answer);
+    const NodeView& node = narration.view.node(call.Text("node"));
+    const ViewEntry entry{answer.Number("index"), answer.Number("term"), call.Text("text")};
+    const std::string doubt = entry.index == 0 ? "" : DoubtAbout(narration.view, node, entry);
+    const size_t copies = narration.view.Holders(entry).size();
+    if (copies > 0) narration.committed[entry] = true;
+    const std::string sentence = absl::StrCat(node.id, " answers OK", about);
+    if (doubt.empty()) {
+      const bool explain = step.pinned && node.voters.size() > 1;
+      return step.text.Add(sentence + (explain ? " once a majority has stored it." : "."));
+    }
+    step.text.Add(absl::StrCat(sentence, ", although ", doubt, "."));
+    step.damage = absl::StrCat(ClientOf(call), " gets an OK, although ", doubt, ".");
+  }
+
+  // Applies a confirmed write to the expected value of its key.
+  void Expect(const TraceEvent& call, const TraceEvent& answer) {
+    Expected& expected = expected_[call.Text("key")];
+    // The order of overlapping writes is unknown, so the value stays uncertain after them.
+    if (expected.changed == call.position) --expected.open_writes;
+    expected.changed = answer.position;
+    const std::string verb = call.Text("do");
+    if (verb == "put") expected.value = call.Text("value");
+    if (verb == "append") expected.value = expected.value.value_or("") + call.Text("value");
+    if (verb == "delete") expected.value.reset();
+    int64_t sum = 0;
+    int64_t operand = 0;
+    if (verb == "add" && absl::SimpleAtoi(expected.value.value_or("0"), &sum) &&
+        absl::SimpleAtoi(call.Text("value"), &operand) && !__builtin_add_overflow(sum, operand, &sum)) {
+      expected.value = absl::StrCat(sum);
+    }
+  }
+
+  std::map<uint64_t, OpenCall> calls_;
+  std::map<std::string, Expected> expected_;
+};
+
+}  // namespace
+
+Narrator NewClientNarrator() { return ClientNarrator(); }
+
+}  // namespace raftly

@@ -1,0 +1,158 @@
+// Tells what happens to log entries: copies, commits, truncations, snapshots, and losses in a crash.
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "lab/narration.h"
+
+namespace raftly {
+namespace {
+
+// Names the clients' writes among `entries`. Returns an empty string if there are none.
+std::string NamesOfWrites(const std::vector<ViewEntry>& entries) {
+  constexpr size_t kMaxNamed = 3;
+  std::vector<std::string> labels;
+  for (const ViewEntry& entry : entries) {
+    if (IsClientCommand(entry.command)) labels.push_back(EntryLabel(entry.command));
+  }
+  return labels.size() > kMaxNamed ? absl::StrCat(labels.size(), " writes") : JoinWithAnd(labels);
+}
+
+// Records in `step` that the node has lost entries, and says so if the last copy of a committed write is among them.
+void TellConsequence(Narration& narration, DraftStep& step, const NodeId& node) {
+  std::vector<ViewEntry>& removed = step.removed[node];
+  removed.insert(removed.end(), narration.change.lost.begin(), narration.change.lost.end());
+  bool told = false;
+  for (const ViewEntry& entry : narration.change.lost) {
+    step.pinned = step.pinned || narration.focus.Covers(entry);
+    const auto in_snapshot = [&](const NodeView& other) { return other.id != node && other.base >= entry.index; };
+    const std::vector<NodeView>& nodes = narration.view.nodes();
+    if (!narration.committed.contains(entry) || !narration.view.Holders(entry).empty()) continue;
+    if (narration.view.node(node).At(entry.index) == nullptr && step.kind != "truncate" && step.kind != "snapshot" &&
+        std::any_of(nodes.begin(), nodes.end(), in_snapshot)) {
+      continue;
+    }
+    if (!std::exchange(told, true)) {
+      step.damage = absl::StrCat(narration.NameOfCommitted(entry), " is gone.");
+      step.damage[0] = absl::ascii_toupper(static_cast<unsigned char>(step.damage[0]));
+      step.text.Add(step.damage);
+    }
+    narration.committed.erase(entry);
+  }
+}
+
+void NarrateTruncation(Narration& narration, const TraceEvent& event) {
+  const std::vector<ViewEntry>& lost = narration.change.lost;
+  const std::string writes = NamesOfWrites(lost);
+  if (writes.empty()) return;
+  const NodeId node = event.Text("node");
+  const NodeId leader = event.Text("leader");
+  DraftStep& step = narration.Continue("truncate", event);
+  step.tally = {"a node deletes entries", "nodes delete entries $ times"};
+  const std::string why = leader.empty() ? "the leader's snapshot" : absl::StrCat("the log of the leader ", leader);
+  step.text.Add(node, absl::StrCat("$ deletes ", writes, ", because its log must match ", why, "."),
+                absl::StrCat("$ delete ", writes, ", because their logs must match ", why, "."));
+  const auto is_committed = [&](const ViewEntry& entry) { return narration.committed.contains(entry); };
+  if (std::none_of(lost.begin(), lost.end(), is_committed)) {
+    step.text.Add("That is harmless: no client got an OK for what is deleted.");
+  }
+  TellConsequence(narration, step, node);
+}
+
+void NarrateRecovery(Narration& narration, const TraceEvent& event) {
+  const NodeView& node = narration.view.node(event.Text("node"));
+  const NodeChange& change = narration.change;
+  const bool forgot_vote = !change.old_vote.empty() && node.term <= change.old_term && node.vote != change.old_vote;
+  const bool torn = event.Number("torn_bytes") > 0;
+  if (!forgot_vote && !torn && NamesOfWrites(change.lost).empty()) return;
+  DraftStep& step = narration.Continue("restart", event);
+  if (torn) step.text.Add(node.id, "$ finds half a record in its log.", "$ find half a record in their logs.");
+  std::vector<ViewEntry> missing;
+  for (const ViewEntry& entry : change.lost) {
+    const ViewEntry* now = node.At(entry.index);
+    if (now == nullptr || now->term != entry.term) {
+      missing.push_back(entry);
+      continue;
+    }
+    step.damage = absl::StrCat(node.id, " reads ", EntryLabel(now->command), " from its disk instead of ",
+                               EntryLabel(entry.command), ", and notices nothing.");
+    step.text.Add(step.damage);
+  }
+  if (const std::string writes = NamesOfWrites(missing); !writes.empty()) {
+    step.text.Add(node.id, absl::StrCat("$ no longer has ", writes, "."),
+                  absl::StrCat("$ no longer have ", writes, "."));
+  } else if (forgot_vote) {
+    const std::string rest = absl::StrCat(" vote for ", change.old_vote, " in term ", change.old_term, ".");
+    step.text.Add(node.id, "$ has forgotten its" + rest, "$ have forgotten their" + rest);
+  }
+  narration.change.lost = missing;
+  TellConsequence(narration, step, node.id);
+}
+
+// Most commits need no step, because the answer to the client shows them. A write from an earlier term has no client.
+void NarrateCommit(Narration& narration, const TraceEvent& event) {
+  const NodeView& node = narration.view.node(event.Text("node"));
+  if (!node.leads()) return;
+  std::vector<ViewEntry> inherited;
+  for (auto entry = node.log.rbegin(); entry != node.log.rend(); ++entry) {
+    if (entry->index > node.commit || !IsClientCommand(entry->command)) continue;
+    if (!narration.committed.try_emplace(*entry, false).second) break;
+    if (entry->term < node.term) inherited.insert(inherited.begin(), *entry);
+  }
+  if (inherited.empty()) return;
+  DraftStep& step = narration.Continue("commit", event);
+  step.tally = {"a leader commits older writes", "leaders commit older writes $ times"};
+  step.pinned = step.pinned || std::any_of(inherited.begin(), inherited.end(),
+                                           [&](const ViewEntry& entry) { return narration.focus.Covers(entry); });
+  const std::string sentence =
+      absl::StrCat(node.id, " commits ", NamesOfWrites(inherited), " from term ", inherited.back().term);
+  const ViewEntry* last = node.At(node.commit);
+  if (last == nullptr || last->term == node.term) return step.text.Add(sentence + ".");
+  step.damage = absl::StrCat(sentence, ", although no majority has an entry of its own term ", node.term, ".");
+  step.text.Add(step.damage);
+}
+
+// Tells when a follower receives the story's write long after the client sent it.
+void NarrateCopy(Narration& narration, const TraceEvent& event) {
+  const NodeView* leader = narration.view.leader();
+  if (leader == nullptr || leader->id == event.Text("node")) return;
+  for (const ViewEntry& entry : EntriesOf(event)) {
+    if (!narration.focus.Covers(entry) || entry.term == leader->term || narration.committed.contains(entry)) continue;
+    DraftStep& step = narration.Continue("copy", event);
+    step.pinned = true;
+    step.text.Add(absl::StrCat(leader->id, " copies ", EntryLabel(entry.command), " to ", event.Text("node"), ". Now ",
+                               narration.view.Holders(entry).size(), " of ", leader->voters.size(), " nodes have it."));
+  }
+}
+
+void NarrateSnapshot(Narration& narration, const TraceEvent& event) {
+  DraftStep& step = narration.Continue("snapshot", event);
+  step.variant = event.Text("what");
+  if (step.variant == "taken") {
+    step.tally = {"a snapshot is taken", "snapshots are taken $ times"};
+    step.text.Add(event.Text("node"), "$ saves its state in a snapshot.", "$ save their state in a snapshot.");
+  } else {
+    step.tally = {"a snapshot is received", "$ snapshots are received"};
+    step.text.Add(event.Text("node"), "$ receives the leader's snapshot.", "$ receive the leader's snapshot.");
+  }
+}
+
+}  // namespace
+
+void NarrateLogs(Narration& narration, const TraceEvent& event) {
+  if (event.type == "cut" || event.type == "base") {
+    NarrateTruncation(narration, event);
+  } else if (event.type == "recovered") {
+    NarrateRecovery(narration, event);
+  } else if (event.type == "process" && !narration.change.lost.empty()) {
+    TellConsequence(narration, narration.steps.back(), event.Text("node"));
+  } else if (event.type == "commit") {
+    NarrateCommit(narration, event);
+  } else if (event.type == "log") {
+    NarrateCopy(narration, event);
+  } else if (event.type == "snapshot") {
+    NarrateSnapshot(narration, event);
+  }
+}
+
+}  // namespace raftly

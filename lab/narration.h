@@ -1,0 +1,99 @@
+// Turns the events of a run into draft steps. TellStory (lab/story.h) then shortens the drafts and adds the state of
+// the nodes. There is one narrator for each topic: narrate_clients.cc, narrate_elections.cc, narrate_faults.cc and
+// narrate_logs.cc.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "lab/cluster_view.h"
+#include "lab/wording.h"
+
+namespace raftly {
+
+// What a step counts as when it is folded into a summary, for example "a leader is elected" and "$ leaders are
+// elected".
+struct Tally {
+  const char* one = nullptr;
+  const char* many = nullptr;
+};
+
+struct DraftStep {
+  std::string kind;
+  std::string key;  // if empty, the key will be the kind and an ordinal number
+  Duration time{};
+  Duration until{};
+  std::vector<size_t> events;
+  Paragraph text;
+  std::string damage;   // the harm that this step does, in one sentence; empty if the step is harmless
+  bool action = false;  // the step is caused by a fault or repair in the experiment's list of actions
+  bool pinned = false;  // the step is never folded
+  std::string variant;  // steps of the same kind and variant are repetitions of each other
+  Tally tally;
+  std::map<NodeId, std::vector<ViewEntry>> removed;
+
+  void Include(const TraceEvent& event) {
+    until = event.time;
+    events.push_back(event.position);
+  }
+};
+
+// The write that a story is about.
+class Focus {
+ public:
+  // `op` is the number of the client operation, or 0 if the story has no focus.
+  Focus(const TraceEvents& events, uint64_t op);
+
+  uint64_t op() const { return op_; }
+  // Whether `entry` holds the write, or is a corrupted copy of such an entry.
+  bool Covers(const ViewEntry& entry) const { return positions_.contains({entry.index, entry.term}); }
+
+ private:
+  uint64_t op_;
+  std::set<std::pair<uint64_t, uint64_t>> positions_;  // index and term
+};
+
+// The effect of the current event on its node.
+struct NodeChange {
+  bool was_up = false;
+  bool was_leader = false;
+  uint64_t old_term = 0;
+  NodeId old_vote;
+  std::vector<NodeId> old_voters;
+  std::vector<ViewEntry> lost;
+};
+
+// The state that all narrators share.
+struct Narration {
+  const Experiment& experiment;
+  const TraceEvents& events;
+  const Focus& focus;
+  ClusterView view;  // includes the current event
+  NodeChange change = {};
+  std::deque<DraftStep> steps = {};
+  // The writes that must never be lost: those that a leader has committed. The value says whether a client got an OK.
+  std::map<ViewEntry, bool> committed = {};
+  size_t actions = 0;  // the number of action steps so far
+
+  DraftStep& Begin(const std::string& kind, const TraceEvent& event);
+  // Returns the latest step if `event` is its immediate consequence or another event of the same kind. Otherwise begins
+  // a new step.
+  DraftStep& Continue(const std::string& kind, const TraceEvent& event);
+  // Returns "the confirmed write k=v" or "the committed write k=v". Requires: `entry` is in `committed`.
+  std::string NameOfCommitted(const ViewEntry& entry) const;
+};
+
+// A narrator is called for each event of a run, in order. It may add steps or extend them.
+using Narrator = std::function<void(Narration&, const TraceEvent&)>;
+Narrator NewClientNarrator();
+Narrator NewElectionNarrator();
+void NarrateFaults(Narration& narration, const TraceEvent& event);
+void NarrateLogs(Narration& narration, const TraceEvent& event);
+
+std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& events, const Focus& focus);
+
+}  // namespace raftly

@@ -1,0 +1,307 @@
+#include "lab/story.h"
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "chaos/guarantees.h"
+#include "lab/narration.h"
+
+namespace raftly {
+namespace {
+
+using Drafts = std::vector<DraftStep>;
+
+constexpr size_t kMinFoldedSteps = 3;
+
+// ---- Shortening ----------------------------------------------------------------------------------------------------
+
+// Returns the step that contains the event at `position`, or else the last step that begins before that event.
+size_t StepOfEvent(const Drafts& steps, size_t position) {
+  size_t found = 0;
+  for (size_t i = 0; i < steps.size() && steps[i].events.front() <= position; ++i) found = i;
+  for (size_t i = 0; i < found; ++i) {
+    if (std::count(steps[i].events.begin(), steps[i].events.end(), position) > 0) return i;
+  }
+  return found;
+}
+
+DraftStep SummaryOf(Drafts::const_iterator begin, Drafts::const_iterator end, const char* introduction) {
+  std::vector<std::pair<Tally, int>> counts;
+  for (auto step = begin; step != end; ++step) {
+    if (step->tally.one == nullptr) continue;
+    const auto same = [&](const auto& count) { return std::string_view(count.first.one) == step->tally.one; };
+    const auto count = std::find_if(counts.begin(), counts.end(), same);
+    ++(count == counts.end() ? counts.emplace_back(step->tally, 0) : *count).second;
+  }
+  std::vector<std::string> parts;
+  for (const auto& [tally, count] : counts) {
+    parts.push_back(count == 1 ? tally.one : absl::StrReplaceAll(tally.many, {{"$", absl::StrCat(count)}}));
+  }
+  DraftStep summary;
+  summary.kind = "summary";
+  summary.time = begin->time;
+  summary.until = (end - 1)->until;
+  summary.events = {begin->events.front(), (end - 1)->events.back()};
+  summary.text.Add(absl::StrCat(introduction, parts.empty() ? "" : ": ", JoinWithAnd(parts), "."));
+  return summary;
+}
+
+// Replaces each sequence of at least kMinFoldedSteps steps that are marked in `foldable` with one summary.
+Drafts Fold(const Drafts& steps, const std::vector<bool>& foldable, const char* introduction) {
+  Drafts folded;
+  for (size_t begin = 0, end = 0; begin < steps.size(); begin = end) {
+    for (end = begin + 1; end < steps.size() && foldable[begin] && foldable[end];) ++end;
+    const auto first = steps.begin() + static_cast<std::ptrdiff_t>(begin);
+    const auto last = steps.begin() + static_cast<std::ptrdiff_t>(end);
+    if (end - begin >= kMinFoldedSteps) {
+      folded.push_back(SummaryOf(first, last, introduction));
+    } else {
+      folded.insert(folded.end(), first, last);
+    }
+  }
+  return folded;
+}
+
+// Folds the steps that repeat another step since the latest action.
+Drafts FoldRepetitions(const Drafts& steps) {
+  std::set<std::tuple<std::string, std::string, bool>> seen;
+  std::vector<bool> repeats;
+  for (const DraftStep& step : steps) {
+    if (step.action) seen.clear();
+    repeats.push_back(!seen.emplace(step.kind, step.variant, step.damage.empty()).second && !step.pinned);
+  }
+  return Fold(steps, repeats, "This goes on");
+}
+
+// Folds the oldest steps of a long story, except the evidence.
+Drafts LimitLength(const Drafts& steps, const std::set<size_t>& evidence) {
+  if (steps.size() <= kMaxStorySteps) return steps;
+  std::vector<bool> foldable(steps.size() - kMaxStorySteps / 2, true);
+  foldable.resize(steps.size(), false);
+  size_t kept = 0;
+  for (auto event = evidence.rbegin(); event != evidence.rend(); ++event) {
+    // Each kept step can bring a few unfolded neighbors.
+    const size_t step = StepOfEvent(steps, *event);
+    if (foldable[step] && ++kept < kMaxStorySteps / 2 / kMinFoldedSteps) foldable[step] = false;
+  }
+  return Fold(steps, foldable, "Many steps are left out");
+}
+
+// After the experiment, the lab heals all faults and reads all keys. Keeps only those of these steps that are evidence.
+void DropRoutineEnding(Drafts& steps, const std::set<size_t>& evidence) {
+  const auto closing =
+      std::find_if(steps.begin(), steps.end(), [](const DraftStep& step) { return step.kind == "closing"; });
+  if (closing == steps.end()) return;
+  const auto is_routine = [&](const DraftStep& step) {
+    const auto is_evidence = [&](size_t event) { return evidence.contains(event); };
+    return step.damage.empty() && std::none_of(step.events.begin(), step.events.end(), is_evidence);
+  };
+  steps.erase(std::remove_if(closing + 1, steps.end(), is_routine), steps.end());
+  if (steps.back().kind == "closing" && steps.back().damage.empty()) steps.pop_back();
+}
+
+Drafts Shorten(Drafts steps, const std::vector<LabVerdict>& verdicts) {
+  std::set<size_t> evidence;
+  for (const LabVerdict& verdict : verdicts)
+    evidence.insert(verdict.finding.events.begin(), verdict.finding.events.end());
+  DropRoutineEnding(steps, evidence);
+  for (DraftStep& step : steps) {
+    for (const size_t event : step.events) step.pinned = step.pinned || evidence.contains(event);
+  }
+  return LimitLength(FoldRepetitions(steps), evidence);
+}
+
+// ---- The state of the nodes ----------------------------------------------------------------------------------------
+
+std::vector<ShownEntry> ShownEntries(const std::vector<ViewEntry>& entries, const Focus& focus) {
+  std::vector<ShownEntry> shown;
+  const auto show = [&](const ViewEntry& entry) {
+    return ShownEntry{entry.index, entry.term, EntryLabel(entry.command), focus.Covers(entry)};
+  };
+  const auto first = entries.end() - static_cast<std::ptrdiff_t>(std::min(entries.size(), kMaxShownEntries));
+  std::transform(first, entries.end(), std::back_inserter(shown), show);
+  const auto focused = std::find_if(entries.begin(), first, [&](const ViewEntry& one) { return focus.Covers(one); });
+  if (focused != first && !shown.front().focus) shown.front() = show(*focused);
+  return shown;
+}
+
+std::string ShownRole(const NodeView& node) {
+  if (!node.up) return node.has_started ? "down" : "absent";
+  if (node.paused) return "paused";
+  return node.role == Role::kLeader ? "leader" : node.role == Role::kCandidate ? "candidate" : "follower";
+}
+
+ShownNode ShownNodeOf(const ClusterView& view, const NodeView& node, const Focus& focus) {
+  const auto among = [&](const std::vector<NodeId>& ids) { return std::count(ids.begin(), ids.end(), node.id) > 0; };
+  ShownNode shown;
+  shown.id = node.id;
+  shown.role = ShownRole(node);
+  shown.term = node.term;
+  shown.vote = node.vote;
+  shown.member = among(node.voters) ? "voter" : among(node.learners) ? "learner" : "none";
+  for (const NodeView& peer : view.nodes()) {
+    if (peer.id != node.id && view.IsCut(node.id, peer.id)) shown.cut.push_back(peer.id);
+    if (peer.id != node.id && view.IsCut(peer.id, node.id)) shown.deaf.push_back(peer.id);
+  }
+  const size_t peers = view.nodes().size() - 1;
+  if (peers > 0 && shown.cut.size() == peers && shown.deaf.size() == peers) shown.faults.emplace_back("cut off");
+  shown.faults.insert(shown.faults.end(), node.faults.begin(), node.faults.end());
+  shown.base = node.base;
+  shown.commit = node.commit;
+  shown.durable = node.durable;
+  shown.last = node.last();
+  shown.log = ShownEntries(node.log, focus);
+  return shown;
+}
+
+// Each step shows the state once the followers have heard of its effects, but at the latest just before the next step.
+std::vector<StoryStep> FinishSteps(const Experiment& experiment, const TraceEvents& events, const Drafts& drafts,
+                                   const Focus& focus) {
+  std::vector<StoryStep> steps;
+  std::map<std::string, int> ordinals;
+  ClusterView view(experiment);
+  auto event = events.begin();
+  for (size_t i = 0; i < drafts.size(); ++i) {
+    const DraftStep& draft = drafts[i];
+    const size_t next = i + 1 < drafts.size() ? drafts[i + 1].events.front() : SIZE_MAX;
+    const Duration settled = draft.until + experiment.timings.heartbeat * 3 / 2;
+    for (; event != events.end() && event->position < next && event->time <= settled; ++event) {
+      if (event->type == "closing" && event->position > draft.events.back()) break;
+      view.Apply(*event);
+    }
+    StoryStep& step = steps.emplace_back();
+    step.key = draft.key.empty() ? absl::StrCat(draft.kind, ":", ++ordinals[draft.kind]) : draft.key;
+    step.kind = draft.kind;
+    step.time = draft.time;
+    step.until = draft.until;
+    step.text = draft.text.text();
+    step.bad = !draft.damage.empty();
+    step.events = draft.events;
+    for (const NodeView& node : view.nodes()) {
+      step.nodes.push_back(ShownNodeOf(view, node, focus));
+      if (draft.removed.contains(node.id)) step.nodes.back().removed = ShownEntries(draft.removed.at(node.id), focus);
+    }
+  }
+  return steps;
+}
+
+// ---- The outcome ---------------------------------------------------------------------------------------------------
+
+std::string BadOutcome(const LabResult& result, const Story& story, const Drafts& drafts) {
+  const auto violated = [](const StoryVerdict& one) { return !one.verdict.holds(); };
+  const StoryVerdict& first = *std::find_if(story.verdicts.begin(), story.verdicts.end(), violated);
+  for (const LabVerdict& verdict : result.verdicts) {
+    if (verdict.checker == kDurability.name && result.summary.lost > 0u) return verdict.finding.headline;
+  }
+  if (!first.verdict.finding.headline.empty()) return first.verdict.finding.headline;
+  for (auto step = drafts.rbegin(); step != drafts.rend(); ++step) {
+    if (!step->damage.empty()) return step->damage;
+  }
+  return absl::StrCat("This guarantee is violated: ", first.verdict.rule, ".");
+}
+
+std::string GoodOutcome(const LabResult& result, uint64_t focus) {
+  const TraceEvent* call = nullptr;
+  bool confirmed = false;
+  for (const TraceEvent& event : result.events) {
+    if (focus == 0 || event.Number("op") != focus) continue;
+    if (event.type == "call") call = &event;
+    confirmed = event.Text("outcome") == "ok";
+  }
+  if (call != nullptr && call->Text("do") != "get") {
+    const std::string write = absl::StrCat("write ", EntryLabel(call->Text("text")));
+    if (!confirmed) return absl::StrCat("The ", write, " was never confirmed, so no client was misled.");
+    if (call->Number("attempt") > 1) {
+      return absl::StrCat("The ", write, " was not confirmed at first; the client retried and succeeded.");
+    }
+    return absl::StrCat("The confirmed ", write, " is safe, and no client gets a wrong answer.");
+  }
+  const TraceSummary& summary = result.summary;
+  const uint64_t writes = summary.acknowledged + summary.failed + summary.unknown;
+  if (writes == 0) return "No guarantee is violated.";
+  return absl::StrCat("No guarantee is violated, and ", summary.acknowledged, " of ", writes,
+                      writes == 1 ? " write is" : " writes are", " confirmed.");
+}
+
+nlohmann::ordered_json EntriesAsJson(const std::vector<ShownEntry>& entries) {
+  auto list = nlohmann::ordered_json::array();
+  for (const ShownEntry& entry : entries) {
+    list.push_back({{"index", entry.index}, {"term", entry.term}, {"text", entry.text}});
+    if (entry.focus) list.back()["focus"] = true;
+  }
+  return list;
+}
+
+}  // namespace
+
+Story TellStory(const Experiment& experiment, const LabResult& result, const StoryOptions& options) {
+  const Focus focus(result.events, options.focus);
+  const Drafts drafts = Shorten(Narrate(experiment, result.events, focus), result.verdicts);
+  Story story;
+  story.steps = FinishSteps(experiment, result.events, drafts, focus);
+  for (const LabVerdict& verdict : result.verdicts) {
+    std::vector<size_t> steps;
+    for (size_t i = 0; i < verdict.finding.events.size() && !drafts.empty(); ++i) {
+      const size_t step = StepOfEvent(drafts, verdict.finding.events[i]);
+      if (std::count(steps.begin(), steps.end(), step) == 0) steps.push_back(step);
+    }
+    if (!steps.empty()) story.steps[steps.back()].bad = true;
+    story.verdicts.push_back({verdict, std::move(steps)});
+  }
+  const auto rank = [&](const StoryVerdict& one) {
+    return std::pair(one.verdict.holds(), one.verdict.checker != options.checker);
+  };
+  std::stable_sort(story.verdicts.begin(), story.verdicts.end(),
+                   [&](const StoryVerdict& a, const StoryVerdict& b) { return rank(a) < rank(b); });
+  story.bad = result.has_violation();
+  story.outcome = story.bad ? BadOutcome(result, story, drafts) : GoodOutcome(result, options.focus);
+  return story;
+}
+
+uint64_t FocusOf(const LabResult& result) {
+  for (const LabVerdict& verdict : result.verdicts) {
+    if (verdict.checker != kDurability.name && verdict.checker != kLinearizability.name) continue;
+    uint64_t focus = 0;
+    for (const TraceEvent& event : result.events) {
+      const std::vector<size_t>& evidence = verdict.finding.events;
+      const bool is_write = event.type == "call" && event.Text("do") != "get";
+      if (is_write && std::count(evidence.begin(), evidence.end(), event.position) > 0) focus = event.Number("op");
+    }
+    if (focus > 0) return focus;
+  }
+  return 0;
+}
+
+double InMilliseconds(Duration time) { return static_cast<double>(time.count()) / 1e6; }
+
+nlohmann::ordered_json ToJson(const StoryStep& step) {
+  nlohmann::ordered_json json = {{"key", step.key},
+                                 {"kind", step.kind},
+                                 {"t", InMilliseconds(step.time)},
+                                 {"until", InMilliseconds(step.until)},
+                                 {"text", step.text}};
+  if (step.bad) json["bad"] = true;
+  if (!step.label.empty()) json["label"] = step.label;
+  json["events"] = step.events;
+  for (const ShownNode& node : step.nodes) {
+    json["nodes"].push_back({{"id", node.id},
+                             {"role", node.role},
+                             {"term", node.term},
+                             {"vote", node.vote},
+                             {"member", node.member},
+                             {"cut", node.cut},
+                             {"deaf", node.deaf},
+                             {"faults", node.faults},
+                             {"base", node.base},
+                             {"commit", node.commit},
+                             {"durable", node.durable},
+                             {"last", node.last},
+                             {"log", EntriesAsJson(node.log)}});
+    if (!node.removed.empty()) json["nodes"].back()["removed"] = EntriesAsJson(node.removed);
+  }
+  return json;
+}
+
+}  // namespace raftly

@@ -1,0 +1,32 @@
+// One event of a trace, for code that reads a run. lab/trace.h lists the types of events and their fields.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "nlohmann/json.hpp"
+#include "raft/core/time.h"
+
+namespace raftly {
+
+struct TraceEvent {
+  size_t position = 0;  // index in the trace's list of events
+  Duration time{};
+  std::string type;
+  nlohmann::ordered_json fields;
+
+  // Each of these functions returns an empty value or 0 if the event lacks the field.
+  std::string Text(const char* name) const { return Get<std::string>(name); }
+  uint64_t Number(const char* name) const { return Get<uint64_t>(name); }
+  std::vector<std::string> Names(const char* name) const { return Get<std::vector<std::string>>(name); }
+  template <class T>
+  T Get(const char* name) const {
+    const auto field = fields.find(name);
+    return field == fields.end() || field->is_null() ? T() : field->template get<T>();
+  }
+};
+
+using TraceEvents = std::vector<TraceEvent>;
+
+}  // namespace raftly

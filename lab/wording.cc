@@ -1,0 +1,74 @@
+#include "lab/wording.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+
+namespace raftly {
+
+std::string JoinWithAnd(const std::vector<std::string>& words) {
+  if (words.size() < 2) return absl::StrJoin(words, "");
+  return absl::StrCat(absl::StrJoin(words.begin(), words.end() - 1, ", "), " and ", words.back());
+}
+
+std::string Shortened(const std::string& text) {
+  constexpr size_t kMaxBytes = 28;
+  return text.size() <= kMaxBytes ? text : text.substr(0, kMaxBytes - 3) + "...";
+}
+
+bool IsClientCommand(const std::string& command) {
+  return command != "a no-op" && command != "the configuration" && !command.starts_with("members ");
+}
+
+std::string EntryLabel(const std::string& command) {
+  if (command == "a no-op") return "";
+  if (!IsClientCommand(command)) return "members";
+  for (const std::string verb : {"put ", "append ", "add "}) {
+    if (!command.starts_with(verb)) continue;
+    std::string label = command.substr(verb.size());
+    if (const size_t sign = label.find('='); verb != "put " && sign != std::string::npos) label.insert(sign, "+");
+    return Shortened(label);
+  }
+  return Shortened(command);
+}
+
+Paragraph::Sentence& Paragraph::FindOrAdd(const std::string& singular, const std::string& plural) {
+  for (Sentence& sentence : sentences_) {
+    if (sentence.singular == singular) return sentence;
+  }
+  return sentences_.emplace_back(Sentence{.singular = singular, .plural = plural, .subjects = {}});
+}
+
+void Paragraph::Add(const std::string& sentence) { FindOrAdd(sentence, sentence); }
+
+void Paragraph::Add(const std::string& subject, const std::string& singular, const std::string& plural) {
+  std::vector<std::string>& subjects = FindOrAdd(singular, plural).subjects;
+  const auto place = std::lower_bound(subjects.begin(), subjects.end(), subject);
+  if (place == subjects.end() || *place != subject) subjects.insert(place, subject);
+}
+
+void Paragraph::AddLink(const std::string& from, const std::string& to, const std::string& sentence) {
+  Sentence& links = FindOrAdd(sentence, sentence);
+  links.about_links = true;
+  const bool both_ways = std::erase(links.subjects, absl::StrCat("from ", to, " to ", from)) > 0;
+  Add(both_ways ? absl::StrCat("between ", std::min(from, to), " and ", std::max(from, to))
+                : absl::StrCat("from ", from, " to ", to),
+      sentence, sentence);
+}
+
+std::string Paragraph::text() const {
+  constexpr size_t kMaxNamedLinks = 3;
+  std::vector<std::string> texts;
+  for (const Sentence& sentence : sentences_) {
+    const size_t count = sentence.subjects.size();
+    const std::string subjects = sentence.about_links && count > kMaxNamedLinks ? absl::StrCat("on ", count, " links")
+                                                                                : JoinWithAnd(sentence.subjects);
+    const std::string& pattern = count > 1 ? sentence.plural : sentence.singular;
+    texts.push_back(count == 0 ? pattern : absl::StrReplaceAll(pattern, {{"$", subjects}}));
+  }
+  return absl::StrJoin(texts, " ");
+}
+
+}  // namespace raftly
