@@ -1,295 +1,220 @@
-// Tests the lab in a real browser with a real server: all incidents, edited runs, shared links and all window sizes.
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
-import type { Incident, Trace } from "../src/api/lab";
-import { TestCluster } from "./support/cluster";
+// Tests how the lab shows runs in a real browser: the story, the diagram, the lecture, and all window sizes.
+import { readFileSync } from "node:fs";
+import type { Browser, BrowserContextOptions, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import type { Story } from "../src/api/story";
+import { INCIDENTS, raftlyLab } from "./engine/programs";
+import { violations } from "./support/axe";
 import { launch } from "./support/dashboard";
 import { eventually } from "./support/eventually";
+import { LabPage, serveLab, type LabServer } from "./support/lab";
 
-let cluster: TestCluster;
+const storyOf = (name: string) => JSON.parse(raftlyLab(["story", name]).output) as Story;
+const PATH = "/lab/ack-before-quorum";
+const STORY = storyOf("ack-before-quorum");
+const PHONE = { viewport: { width: 390, height: 844 } };
+
+let server: LabServer;
 let browser: Browser;
+let lab: LabPage;
 let page: Page;
-const pageErrors: string[] = [];
 
 beforeAll(async () => {
-  [cluster, browser] = await Promise.all([TestCluster.start(["node1"]), launch()]);
+  [server, browser] = await Promise.all([serveLab(), launch()]);
 });
-afterAll(() => Promise.all([cluster?.stop(), browser?.close()]));
-
-// Opens the lab page. If `tourSeen` is false, the introductory tour appears, as on a first visit.
-const open = async (path: string, width = 1280, height = 720, tourSeen = true) => {
-  page = await browser.newPage({ viewport: { width, height } });
-  if (tourSeen) await page.addInitScript(() => localStorage.setItem("raftly-lab-tour-seen", "yes"));
-  page.setDefaultTimeout(60_000);
-  page.on("pageerror", (error) => pageErrors.push(error.message));
-  page.on("console", (message) => {
-    if (message.type() === "error") pageErrors.push(message.text());
-  });
-  await page.goto(cluster.url() + path);
-  await page.getByRole("heading", { name: "Verdicts" }).waitFor();
-};
-const diagrams = () => page.getByRole("slider");
-const verdicts = () => page.locator("section", { has: page.getByRole("heading", { name: "Verdicts" }) });
-const state = () => page.locator("section", { has: page.getByRole("heading", { name: /^At / }) });
-const cursor = async () => Number(await diagrams().first().getAttribute("aria-valuenow"));
-
-beforeEach(() => {
-  pageErrors.length = 0;
-});
+afterAll(() => Promise.all([server?.stop(), browser?.close()]));
 afterEach(async () => {
-  expect(pageErrors).toEqual([]);
-  await page?.close();
+  await lab.close();
+  expect(lab.pageErrors).toEqual([]);
 });
 
-it("shows every incident: violated without its protection, and correct with it", async () => {
-  const incidents = await cluster.get<Incident[]>("/api/lab/incidents");
-  expect(incidents.length).toBeGreaterThan(5);
-  await open("/lab");
-  for (const incident of incidents) {
-    await page.getByRole("button", { name: incident.title }).click();
-    await page.getByRole("heading", { name: incident.title }).waitFor();
-    expect(new URL(page.url()).pathname).toBe(`/lab/${incident.name}`);
-    if (incident.waits_for) {
-      await page.getByText("This incident cannot be run yet").waitFor();
-      await expect.poll(() => diagrams().count()).toBe(0);
-      continue;
+async function open(path: string, options?: BrowserContextOptions): Promise<void> {
+  lab = await LabPage.open(browser, server.url + path, options);
+  page = lab.page;
+  await lab.waitForStory();
+}
+
+const diagrams = () => page.getByRole("slider");
+const cursors = () => diagrams().evaluateAll((all) => all.map((one) => Number(one.getAttribute("aria-valuenow"))));
+const selectedStep = () => page.locator('[aria-current="step"]').first();
+const scrollsSideways = () =>
+  page.evaluate(() => [...document.querySelectorAll("html, main")].some((box) => box.scrollWidth > box.clientWidth));
+
+describe("the story", () => {
+  it("of every incident has the steps and outcomes that raftly-lab derives", { timeout: 600_000 }, async () => {
+    expect(INCIDENTS.length).toBeGreaterThan(20);
+    await open("/lab");
+    for (const { name, title, document } of INCIDENTS) {
+      await page.locator("aside").getByText(title, { exact: true }).click();
+      await page.getByRole("heading", { name: title, level: 1 }).waitFor();
+      await page.waitForURL(`**/lab/${name}`);
+      if (!document) {
+        await page.getByText("This incident cannot be run yet").waitFor();
+        continue;
+      }
+      const { on, off } = storyOf(name);
+      await lab.outcome("off").getByText(off!.outcome.text).waitFor();
+      await lab.outcome("on").getByText(on.outcome.text).waitFor();
+      const missingSteps = async () => {
+        const shown = await page.getByRole("tabpanel", { name: "Story" }).textContent();
+        return [...on.steps, ...off!.steps].filter(({ text }) => !shown!.includes(text));
+      };
+      await expect.poll(missingSteps).toEqual([]);
+      await expect.poll(() => lab.region("Summary").getByRole("button").count()).toBe(document.screens!.length);
+      await page.locator('[data-verdicts="off"]').getByText("Violated:").first().waitFor();
+      await page.locator('[data-verdicts="on"]').getByText("The checkers found no violations").waitFor();
+      await expect.poll(scrollsSideways).toBe(false);
     }
-    await expect.poll(() => diagrams().count()).toBe(2);
-    await expect.poll(() => verdicts().getByText("The checkers found no violations").count()).toBeGreaterThanOrEqual(1);
-    if (incident.measure) {
-      const fewer = incident.measure === "acknowledged";
-      await expect
-        .poll(async () => {
-          const row = verdicts().locator("tr.font-semibold").getByRole("cell");
-          const [without, with_] = (await row.allTextContents()).slice(1).map(Number);
-          return fewer ? without! < with_! : without! > with_!;
-        })
-        .toBe(true);
-    } else {
-      await expect.poll(() => verdicts().getByText("Violated:").count()).toBeGreaterThan(0);
+  });
+
+  it("aligns the runs, marks the first difference, and follows the write until it is deleted", async () => {
+    await open(PATH);
+    const tops = (row: number) =>
+      page.locator(`[data-row="${row}"]`).evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
+    for (const [row, { on, off }] of STORY.rows.entries()) {
+      if (on !== undefined && off !== undefined) await expect.poll(async () => new Set(await tops(row)).size).toBe(1);
     }
-  }
-});
-
-it("groups the catalogue by rule and by system", async () => {
-  await open("/lab");
-  const catalogue = page.locator("section", { has: page.getByRole("heading", { name: "Incidents" }) });
-  await page.getByLabel("Sort incidents").selectOption("system");
-  await catalogue.getByRole("heading", { name: "Consul", exact: true }).waitFor();
-  await page.getByLabel("Sort incidents").selectOption("rule");
-  await catalogue.getByRole("heading", { name: "Raft 5.4.2" }).waitFor();
-});
-
-it("runs a random seed of the simulator, whose faults are in the trace", async () => {
-  await open("/lab/free");
-  // Stub Math.random, so that the "Surprise me" button always picks seed 4.
-  await page.addInitScript(() => {
-    Math.random = () => 3.5e-6;
+    const without = lab.region(/^Without/);
+    await without.locator(`[data-row="${STORY.first_difference}"]`).getByText("First difference").waitFor();
+    await expect.poll(() => without.locator(`[data-row="${STORY.first_difference}"] [data-focus]`).count()).toBe(1);
+    await expect.poll(() => without.locator('[data-entry="removed"][data-focus]').count()).toBe(1);
   });
-  await page.reload();
-  await expect.poll(() => diagrams().count()).toBe(1);
-  const [run] = await Promise.all([
-    page.waitForResponse((response) => response.url().endsWith("/api/lab/run")),
-    page.getByRole("button", { name: "Surprise me" }).click(),
-  ]);
-  const trace = await eventually("the trace", () => run.json() as Promise<Trace>);
-  expect(trace.experiment.swarm).toBe(4);
-  expect(trace.events.filter(({ e }) => e === "fault").length).toBeGreaterThan(0);
-  await page.getByRole("heading", { name: "Simulator seed 4" }).waitFor();
-  await verdicts().getByText("The checkers found no violations").waitFor();
-  await expect
-    .poll(async () =>
-      Number(await verdicts().getByRole("row", { name: "writes acknowledged" }).getByRole("cell").last().textContent()),
-    )
-    .toBeGreaterThan(0);
-});
 
-it("drops a message in flight, and keeps everything before it", async () => {
-  await open("/lab/free");
-  await expect.poll(() => diagrams().count()).toBe(1);
-  const diagram = diagrams().first();
-  await diagram.focus();
-  const lose = page.getByRole("button", { name: /^Drop message/ });
-  // Move to a time when there is a leader, zoom in, and step forward until a message appears. The steps must be small,
-  // because a message is in flight for only about a millisecond.
-  for (let i = 0; i < 20; i++) await diagram.press("ArrowRight");
-  for (let i = 0; i < 22; i++) await diagram.press("+");
-  const message = await eventually("a message in flight", async () => {
-    for (let i = 0; i < 5 && (await lose.count()) === 0; i++) await diagram.press("ArrowRight");
-    return (await lose.first().getAttribute("aria-label", { timeout: 100 }))?.split(" ").at(-1);
+  it("tells one run after the other on a phone", async () => {
+    await open(PATH, PHONE);
+    const gap = async () => {
+      const [first, second] = [await lab.region(/^Without/).boundingBox(), await lab.region(/^With /).boundingBox()];
+      return second!.y - first!.y - first!.height;
+    };
+    await expect.poll(gap).toBeGreaterThanOrEqual(0);
+    await lab.press("Incidents");
+    await lab.press(new RegExp(`^${INCIDENTS[0]!.title}`));
+    await page.getByRole("heading", { name: INCIDENTS[0]!.title }).waitFor();
   });
-  const at = await eventually("the cursor", cursor);
-  const past = await eventually("the state at the cursor", () => state().textContent());
-  await page.getByRole("button", { name: `Drop message ${message}`, exact: true }).click();
-  await page.getByText(new RegExp(`drop_message ${message}$`)).waitFor();
-  await page.getByText("lost (dropped)").waitFor();
-  await expect.poll(cursor).toBe(at);
-  await expect.poll(() => state().textContent()).toBe(past);
+
+  it("is exported as an SVG picture that needs no style sheet", async () => {
+    await open(PATH, { colorScheme: "dark" });
+    await lab.press("Share");
+    const [download] = await Promise.all([page.waitForEvent("download"), lab.press("Export as SVG")]);
+    expect(download.suggestedFilename()).toBe("raftly-ack-before-quorum.svg");
+    const svg = readFileSync(await download.path(), "utf8");
+    expect(svg).not.toContain("var(");
+    expect(svg).toMatch(/<rect [^>]*fill="rgb\(255, 255, 255\)"/);
+    await page.goto(`data:image/svg+xml,${encodeURIComponent(svg)}`);
+    for (const { text } of STORY.off!.steps) await expect.poll(() => page.locator(":root").textContent()).toContain(text);
+  });
 });
 
-it("opens the tour of five steps only at the first visit", async () => {
-  await open("/lab/ack-before-quorum", 1280, 720, false);
-  const tour = page.getByRole("dialog");
-  await tour.waitFor();
-  for (let step = 1; step <= 5; step++) {
-    await page.getByText(`${step} of 5`).waitFor();
-    await page.locator(".tour-target").waitFor();
-    await tour.getByRole("button", { name: step < 5 ? "Next" : "Close" }).click();
-  }
-  await expect.poll(() => tour.count()).toBe(0);
-  await page.reload();
-  await expect.poll(() => diagrams().count()).toBe(2);
-  await expect.poll(() => tour.count()).toBe(0);
-  await page.getByRole("button", { name: "Tour" }).click();
-  await tour.waitFor();
-  await page.keyboard.press("Escape");
-  await expect.poll(() => tour.count()).toBe(0);
+describe("the diagram", () => {
+  it("opens at the decisive moment, and shares its cursor with the story", async () => {
+    await open(PATH);
+    await lab.openTab("Diagram");
+    const decisive = Math.round(STORY.decisive!.t);
+    await expect.poll(cursors).toEqual([decisive, decisive]);
+    await page.locator("[data-cursor]").first().waitFor();
+    await lab.press("Previous step");
+    await lab.openTab("Story");
+    await expect.poll(() => selectedStep().getAttribute("aria-label")).toBe(`Step ${STORY.decisive!.row}`);
+    await page.locator('[data-row="0"]').getByRole("button", { name: "show in the diagram" }).click();
+    const first = Math.round(STORY.off!.steps[0]!.until);
+    await expect.poll(cursors).toEqual([first, first]);
+    await diagrams().first().press("End");
+    await lab.openTab("Story");
+    const lastRow = STORY.rows.findLastIndex(({ off }) => off !== undefined);
+    await expect.poll(() => selectedStep().getAttribute("aria-label")).toBe(`Step ${lastRow + 1}`);
+  });
+
+  it("shows the evidence of a verdict up to the event that removed the write", async () => {
+    await open(`${PATH}#step=1`);
+    await lab.press("Show in the diagram");
+    const removal = STORY.off!.trace.events[STORY.off!.verdicts[0]!.events!.at(-1)!]!;
+    expect(removal.e).toBe("cut");
+    await expect.poll(cursors).toContain(Math.round(removal.t));
+    await page.locator("[data-cursor]").first().waitFor();
+  });
+
+  it("drops a message in flight, and keeps everything before it", async () => {
+    await open("/lab/free#view=diagram&step=1");
+    const diagram = diagrams().first();
+    const drop = page.getByRole("button", { name: /^Drop message/ });
+    // The cursor must move in small steps, because a message is in flight for only about a millisecond.
+    for (let i = 0; i < 15; i++) await diagram.press("+");
+    const button = await eventually("a message in flight", async () => {
+      for (let i = 0; i < 5 && (await drop.count()) === 0; i++) await diagram.press("ArrowRight");
+      return drop.first().getAttribute("aria-label", { timeout: 100 });
+    });
+    const past = await eventually("the nodes at the cursor", () => lab.region(/^Nodes at/).textContent());
+    await lab.press(button);
+    await page.getByText("lost (dropped)").waitFor();
+    await expect.poll(() => lab.region(/^Nodes at/).textContent()).toBe(past);
+  });
 });
 
-it("saves the current runs as a file that opens without a network", async () => {
-  await open("/lab/ack-before-quorum");
-  await expect.poll(() => diagrams().count()).toBe(2);
-  const [download] = await Promise.all([
-    page.waitForEvent("download"),
-    page.getByRole("button", { name: "Save", exact: true }).click(),
-  ]);
-  expect(download.suggestedFilename()).toBe("raftly-ack-before-quorum.html");
-  const directory = mkdtempSync(join(tmpdir(), "raftly-saved-"));
-  const file = join(directory, "incident.html");
-  await download.saveAs(file);
-  await page.context().setOffline(true);
-  await page.goto(`file://${file}`);
-  await expect.poll(() => diagrams().count()).toBe(2);
-  await verdicts().getByText("put k=lost was acknowledged").waitFor();
-  rmSync(directory, { recursive: true });
-});
+describe("slides", () => {
+  const slide = (row: number) => page.getByText(`Step ${row + 1} of ${STORY.rows.length}`).waitFor();
 
-it("leads from a verdict to its evidence", async () => {
-  await open("/lab/stale-read");
-  await expect.poll(cursor).toBe(0);
-  await page.getByRole("button", { name: "Show the evidence" }).click();
-  await expect.poll(cursor).toBeGreaterThan(1000);
-});
+  it("fill the screen in a lecture, and follow the arrow keys", async () => {
+    await open(PATH);
+    await lab.press("Lecture");
+    await expect.poll(() => page.evaluate(() => document.fullscreenElement !== null)).toBe(true);
+    await slide(0);
+    await page.keyboard.press("ArrowRight");
+    await slide(1);
+    await page.keyboard.press("End");
+    await page.getByText(STORY.off!.outcome.text, { exact: true }).waitFor();
+    await lab.press("End the lecture");
+    await expect.poll(() => selectedStep().getAttribute("aria-label")).toBe(`Step ${STORY.rows.length}`);
+    await expect.poll(() => page.evaluate(() => document.fullscreenElement)).toBe(null);
+  });
 
-it("adds an action at the cursor, keeps everything before it, and can undo it", async () => {
-  await open("/lab/free");
-  await expect.poll(() => diagrams().count()).toBe(1);
-  const diagram = diagrams().first();
-  await diagram.focus();
-  await diagram.press("End");
-  for (let i = 0; i < 12; i++) await diagram.press("Shift+ArrowLeft");
-  await expect.poll(cursor).toBeGreaterThan(500);
-  await state().getByText("Leader").waitFor();
-  const past = await eventually("the state at the cursor", () => state().textContent());
-  await page.getByLabel("Action", { exact: true }).selectOption("crash");
-  await page.getByRole("button", { name: /^Add at/ }).click();
-  await page.getByText(/crash leader/).waitFor();
-  await state().getByText("down").waitFor();
-  await diagram.press("ArrowLeft");
-  await state().getByText("Leader").waitFor();
-  await expect.poll(() => state().getByText("down").count()).toBe(0);
-  await diagram.press("ArrowRight");
-  await state().getByText("down").waitFor();
-  await page.getByRole("button", { name: "Undo" }).click();
-  await expect.poll(() => state().textContent()).toBe(past);
-});
+  it("show both runs without scrolling at a zoom of 200 %", async () => {
+    await open(`${PATH}#view=lecture`, { viewport: { width: 640, height: 360 }, deviceScaleFactor: 2 });
+    for (const row of STORY.rows.keys()) {
+      await slide(row);
+      await expect.poll(() => page.getByRole("img").count()).toBe(2);
+      await expect.poll(() => page.locator("main").evaluate((main) => main.scrollHeight - innerHeight)).toBe(0);
+      await page.keyboard.press("ArrowRight");
+    }
+  });
 
-it("runs without a protection that is switched off, and shows the first difference", async () => {
-  await open("/lab/free");
-  await expect.poll(() => diagrams().count()).toBe(1);
-  await page.getByText("Switch off a protection").click();
-  await page.getByText("commit by majority").click();
-  await expect.poll(() => diagrams().count()).toBe(2);
-  await page.getByRole("button", { name: /^First difference/ }).click();
-  await expect.poll(cursor).toBeGreaterThan(0);
-});
-
-it("shares the whole experiment as a link", async () => {
-  await open("/lab/ack-before-quorum");
-  await expect.poll(() => diagrams().count()).toBe(2);
-  await page.getByRole("button", { name: "Share" }).click();
-  await page.waitForURL(/#.{20,}/);
-  const finding = await eventually("a finding", () =>
-    verdicts().getByText("put k=lost was acknowledged").textContent(),
-  );
-  const link = new URL(page.url());
-  await page.close();
-  await open(link.pathname + link.hash);
-  await expect.poll(() => verdicts().getByText("put k=lost was acknowledged").first().textContent()).toBe(finding);
+  it("can be embedded in another site at a chosen step", async () => {
+    await open(`${PATH}#step=3`);
+    await lab.press("Share");
+    await lab.copy("Copy an iframe");
+    const html = await eventually("the iframe's HTML", () => lab.clipboard());
+    await page.goto(`${server.url.replace("127.0.0.1", "localhost")}/healthz`);
+    await page.setContent(html);
+    const frame = page.frameLocator("iframe");
+    await frame.getByText(`Step 3 of ${STORY.rows.length}`).waitFor();
+    await expect.poll(() => frame.locator("header, aside").count()).toBe(0);
+    await frame.getByRole("button", { name: "Next step" }).click();
+    await expect.poll(() => frame.getByRole("link").getAttribute("href")).toBe(`${PATH}#step=4`);
+  });
 });
 
 it.each([
-  [1280, 720],
-  [390, 844],
-  [900, 700],
-])("fits into %i by %i without scrolling sideways", async (width, height) => {
-  await open("/lab/ack-before-quorum", width, height);
-  await expect.poll(() => diagrams().count()).toBe(2);
-  await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
-  for (const diagramIndex of [0, 1]) {
-    await expect
-      .poll(async () => {
-        const box = (await diagrams().nth(diagramIndex).boundingBox())!;
-        return box.x >= 0 && box.x + box.width <= width && box.height > 120;
-      })
-      .toBe(true);
-  }
-});
-
-it("shows time vertically, with mouse and keyboard, in wide and narrow windows", async () => {
-  for (const [width, height] of [
-    [1280, 720],
-    [390, 844],
-  ] as const) {
-    await page?.close();
-    await open("/lab/ack-before-quorum", width, height);
-    await expect.poll(() => diagrams().count()).toBe(2);
-    await page.getByRole("button", { name: "Vertical timeline" }).click();
-    const diagram = diagrams().first();
-    await expect.poll(() => diagram.getAttribute("aria-orientation")).toBe("vertical");
-    await diagram.focus();
-    await diagram.press("ArrowDown");
-    await expect.poll(cursor).toBeGreaterThan(0);
-    await diagram.click({ position: { x: 60, y: 300 } });
-    await expect.poll(cursor).toBeGreaterThan(500);
-    await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
-  }
-});
-
-it("shows the server's error", async () => {
-  await open("/lab/free");
-  pageErrors.length = 0;
-  const { toLink } = await import("../src/features/lab/link");
-  const link = await toLink({ format: 9, nodes: 3, seed: 1, duration_ms: 100, off: [], actions: [] });
-  await page.goto(`${cluster.url()}/lab#${link}`);
-  await page.reload();
-  await page.getByRole("alert").waitFor();
-  await expect.poll(() => page.getByRole("alert").textContent()).toContain('field "format" must be 1');
-  // The browser logs the expected HTTP 400 response as an error. Check that it logged no other errors.
-  expect(pageErrors.every((line) => line.includes("400"))).toBe(true);
-  pageErrors.length = 0;
-});
-
-it("opens a file that raftly-lab has saved, without a network", async () => {
-  const lab = new URL("../../build/release/bin/raftly-lab", import.meta.url).pathname;
-  const directory = mkdtempSync(join(tmpdir(), "raftly-page-"));
-  const file = join(directory, "incident.html");
-  writeFileSync(file, execFileSync(lab, ["page", "ack-before-quorum"], { maxBuffer: 1 << 28 }));
-  page = await browser.newPage({ viewport: { width: 1280, height: 720 } });
-  await page.context().setOffline(true);
-  page.on("pageerror", (error) => pageErrors.push(error.message));
-  page.on("request", (request) => {
-    if (!/^(file|data|blob):/.test(request.url())) pageErrors.push(request.url());
-  });
-  await page.goto(`file://${file}`);
-  await expect.poll(() => diagrams().count()).toBe(2);
-  await verdicts().getByText("put k=lost was acknowledged").waitFor();
-  await page.getByText("Switch off another").click();
-  await page.getByText("pre-vote", { exact: true }).click();
-  await page.getByRole("alert").waitFor();
-  rmSync(directory, { recursive: true });
+  [1280, 720, "light"],
+  [900, 700, "dark"],
+  [390, 844, "light"],
+  [390, 844, "dark"],
+] as const)("every view fits into %i by %i and passes axe in the %s theme", async (width, height, colorScheme) => {
+  await open(`${PATH}#step=3`, { viewport: { width, height }, colorScheme, reducedMotion: "reduce" });
+  const check = async () => {
+    await expect.poll(scrollsSideways).toBe(false);
+    await expect.poll(() => violations(page)).toEqual([]);
+  };
+  const openPane = (name: string) => (width < 900 ? lab.press(name) : lab.openTab(name));
+  await check();
+  await lab.openTab("Diagram");
+  await check();
+  await openPane("Protections");
+  await check();
+  await openPane("Experiment");
+  await lab.press("Add an action");
+  for (const title of ["Cluster", "Title and text", "JSON"]) await lab.unfold(title);
+  await lab.press("Share");
+  await check();
+  await lab.press("Lecture");
+  await page.getByRole("navigation", { name: "Steps" }).waitFor();
+  await check();
 });
