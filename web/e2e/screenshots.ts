@@ -1,4 +1,4 @@
-// Takes the screenshots in docs/ of the dashboard and the lab, with real clusters.
+// Takes the screenshots in docs/ of the dashboard, with real clusters.
 import type { Browser, BrowserContextOptions } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, it } from "vitest";
 import { TestCluster } from "./support/cluster";
@@ -97,45 +97,6 @@ it("members: a running replica, and a learner that has not started yet", async (
   } finally {
     await grown.stop();
   }
-});
-
-describe("the lab", () => {
-  const enter = async (path: string, options: BrowserContextOptions = {}) => {
-    await open("#/cluster", { viewport: { width: 1440, height: 900 }, ...options });
-    const { page } = dashboard;
-    await page.addInitScript(() => localStorage.setItem("raftly-lab-tour-seen", "yes"));
-    await page.goto(cluster.url() + path);
-    await page.getByRole("slider").first().waitFor();
-    return page;
-  };
-
-  it("an acknowledged write that is in no log, with its evidence", async () => {
-    const page = await enter("/lab/ack-before-quorum");
-    await page.getByRole("button", { name: "Show the evidence" }).last().click();
-    await page.waitForTimeout(350);
-    await page.screenshot({ path: `${DOCS}lab.png` });
-  });
-
-  it("the catalogue, by rule", async () => {
-    const page = await enter("/lab/figure-8", DARK);
-    await page.getByLabel("Sort incidents").selectOption("rule");
-    await page.getByText("What happened, and which rule prevents it").click();
-    await page.waitForTimeout(350);
-    await page.screenshot({ path: `${DOCS}lab-catalogue.png` });
-  });
-
-  it("an added action", async () => {
-    const page = await enter("/lab/free");
-    const clusterState = page.getByRole("slider").first();
-    await clusterState.focus();
-    for (let i = 0; i < 8; i++) await clusterState.press("Shift+ArrowRight");
-    await page.getByLabel("Action", { exact: true }).selectOption("power_loss");
-    await page.getByRole("button", { name: /^Add at/ }).click();
-    await page.getByText(/power_loss leader/).waitFor();
-    for (let i = 0; i < 5; i++) await clusterState.press("ArrowRight");
-    await page.waitForTimeout(500);
-    await page.screenshot({ path: `${DOCS}lab-fork.png` });
-  });
 });
 
 describe("seven nodes with all kinds of faults", () => {

@@ -18,6 +18,8 @@ export interface StepNode {
   term: number;
   vote: string;
   member: "voter" | "learner" | "none";
+  // The peers that the node's messages do not reach.
+  cut: string[];
   faults: string[];
   // The last index that the node's snapshot covers.
   base: number;

@@ -54,7 +54,7 @@ export const traceOf = (events: TraceEvent[]): Trace => ({
 export function nodeOf(id: string, log: StepEntry[], fields: Partial<StepNode> = {}): StepNode {
   const last = log.at(-1)?.index ?? 0;
   const indexes = { base: 0, commit: last, durable: last, last };
-  return { id, role: "follower", term: 1, vote: "", member: "voter", faults: [], ...indexes, log, ...fields };
+  return { id, role: "follower", term: 1, vote: "", member: "voter", cut: [], faults: [], ...indexes, log, ...fields };
 }
 
 export function stepWith(t: number, text: string, nodes: StepNode[], key = `step:${t}`): Step {

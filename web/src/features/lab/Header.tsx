@@ -5,23 +5,24 @@ import { Share } from "@/features/lab/Share";
 import { enterFullScreen } from "@/features/lab/story/Lecture";
 import type { Lab } from "@/features/lab/useLab";
 
-const NEIGHBOURS = { server: ["Dashboard", "/"], site: ["Documentation", "/manual/"], file: undefined };
-
 export function Header({ lab }: { lab: Lab }) {
-  const [neighbour, path] = NEIGHBOURS[host] ?? [];
   const present = () => {
     enterFullScreen();
     lab.navigation.look({ view: "lecture" });
   };
   return (
     <header className="flex h-12 shrink-0 items-center gap-2 border-b border-line bg-panel px-3">
-      {host !== "file" && <img src={`${PATH_PREFIX}/favicon.svg`} alt="" className="size-6" />}
+      {host !== "file" && (
+        <a href={`${PATH_PREFIX}/`} title="Home" className="shrink-0">
+          <img src={`${PATH_PREFIX}/favicon.svg`} alt="Home" className="size-6" />
+        </a>
+      )}
       <p className="mr-auto text-base font-bold whitespace-nowrap">
         Raftly <span className="font-normal text-muted">lab</span>
       </p>
-      {neighbour && (
-        <a href={PATH_PREFIX + path} className="px-2 text-muted hover:text-ink hover:underline max-sm:hidden">
-          {neighbour}
+      {host === "site" && (
+        <a href={`${PATH_PREFIX}/manual/`} className="px-2 text-muted hover:text-ink hover:underline max-sm:hidden">
+          Documentation
         </a>
       )}
       <Button disabled={!lab.story} onClick={present}>

@@ -59,7 +59,7 @@ export function Runs({ lab, story, document }: { lab: Lab; story: Story; documen
 
   return (
     <div data-story className="flex flex-col gap-4">
-      <Summary story={story} titles={titles} onStep={goTo("story")} />
+      <Summary story={story} titles={titles} protections={lab.protections} onStep={goTo("story")} />
       <div className="border-b border-line">
         <Tabs
           label="View"

@@ -79,6 +79,7 @@ export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAct
           key={name}
           story={story}
           run={name}
+          selectedRow={cursor.row}
           evidence={evidence?.run === name ? evidence.events : undefined}
           diagram={diagram}
           name={titles[name]}
@@ -96,7 +97,7 @@ export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAct
         Drag or use the arrow keys to move the cursor, scroll with Ctrl to zoom, and drag with Shift to pan. Click a
         message to inspect or drop it.
       </p>
-      <div className="grid gap-4 text-[0.8125rem] @2xl:grid-cols-2">
+      <div className="grid items-start gap-4 text-[0.8125rem] @2xl:grid-cols-2">
         <StatePanel nodes={current.replay.at(cursor.t)} cursor={cursor.t} which={titles[cursor.run]} />
         <MessagePanel
           run={current}

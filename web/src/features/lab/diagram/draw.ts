@@ -114,7 +114,7 @@ function drawActions(ctx: CanvasRenderingContext2D, scene: Scene): void {
     const width = ctx.measureText(label).width;
     const x = Math.min(xOf(t, scene) + 4, scene.width - width - 2);
     if (x < free) continue;
-    ctx.fillText(label, x, 10);
+    ctx.fillText(label, x, 13);
     free = x + width + 6;
   }
 }

@@ -14,7 +14,7 @@ export interface Frame {
 
 export const LEFT_MARGIN = 46;
 // The labels of faults, such as "crash n1", stand in the top margin of a diagram.
-export const TOP_MARGIN = 18;
+export const TOP_MARGIN = 20;
 // The numbers of the story's steps and the time axis stand in the bottom margin of a diagram.
 export const BOTTOM_MARGIN = 36;
 export const CALL_ROWS = 3;

@@ -8,7 +8,7 @@ interface FieldInputProps {
   nodeNames: string[];
 }
 
-const NODE_HINTS: Record<string, string> = { leader: "current leader", L: "L (first leader)" };
+const NODE_HINTS: Record<string, string> = { leader: "leader now", L: "L: first leader" };
 
 export function FieldInput({ field, value, nodeNames }: FieldInputProps) {
   const { name, label, optional } = field;

@@ -1,6 +1,6 @@
 import { cloneElement, useId, type ReactElement } from "react";
 
-export const INPUT = "h-8 w-full min-w-0 rounded-md border border-line bg-panel px-2 placeholder:text-muted";
+export const INPUT = "h-8 w-full min-w-0 rounded-md border border-line bg-panel px-1.5 placeholder:text-muted";
 
 // Puts a small label above an input.
 export function Labelled({ label, wide, children }: { label: string; wide?: boolean; children: ReactElement }) {

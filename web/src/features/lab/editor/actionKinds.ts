@@ -135,8 +135,26 @@ export function createAction(kind: string, like: Pick<Action, "at_ms"> & Partial
   return { at_ms: like.at_ms, do: kind, ...Object.fromEntries(values.filter(([, value]) => value !== undefined)) };
 }
 
-// Lists the fields of an action in one line, for example "node L, key x, value 1".
-export const describeFields = ({ at_ms: _, do: _kind, ...fields }: Action): string =>
-  Object.entries(fields)
-    .map(([name, value]) => (value === true ? name : `${name} ${[value].flat().join("+")}`))
+// The words around the value of a field, where "_" stands for the value. Other fields appear with their own names.
+const PHRASES: Record<string, string> = {
+  node: "on _",
+  nodes: "one side: _",
+  ms: "_ ms",
+  percent: "_ %",
+  ppm: "_ ppm",
+  timeout_ms: "waits\u00a0_\u00a0ms",
+  retries: "retries:\u00a0_",
+};
+
+// Lists the fields of an action in one line, for example "on L, k=v, waits 1000 ms".
+export function describeFields({ at_ms: _, do: _kind, ...fields }: Action): string {
+  const phrase = ([name, value]: [string, unknown]) => {
+    if (name === "key") return fields.value === undefined ? `key ${value}` : `${value}=${fields.value}`;
+    if (typeof value === "boolean") return value ? name : `not ${name}`;
+    return (PHRASES[name] ?? `${name} _`).split("_").join([value].flat().join(" and "));
+  };
+  return Object.entries(fields)
+    .filter(([name]) => name !== "value")
+    .map(phrase)
     .join(", ");
+}

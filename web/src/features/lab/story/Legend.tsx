@@ -11,15 +11,15 @@ const ITEMS: { box: BoxLook; words: string; matches: (box: BoxLook) => boolean }
   },
   {
     box: { text: "", term: 1, state: "committed" },
-    words: "a new leader’s first, empty entry",
+    words: "a new leader’s empty entry",
     matches: (box) => box.text === "",
   },
   {
     box: { text: "k=v", state: "uncommitted" },
-    words: "not yet committed (not final)",
+    words: "not committed (not final)",
     matches: (box) => box.state === "uncommitted",
   },
-  { box: { text: "k=v", state: "unsynced" }, words: "not yet on disk", matches: (box) => box.state === "unsynced" },
+  { box: { text: "k=v", state: "unsynced" }, words: "not on disk", matches: (box) => box.state === "unsynced" },
   { box: { text: "k=v", state: "removed" }, words: "deleted", matches: (box) => box.state === "removed" },
 ];
 
@@ -28,8 +28,8 @@ export function Legend({ story }: { story: Story }) {
   return (
     <div className="text-[0.8125rem] text-muted">
       <p>
-        Each row of boxes is the log of one node: the writes that it has stored, oldest first. The small number in a box
-        is the term, which grows with every election.
+        The boxes show each node’s log: the entries that the node has stored, oldest first. Every election begins a new
+        term, and “t1” marks an entry from term 1.
       </p>
       <ul aria-hidden="true" className="mt-2 flex flex-wrap gap-x-5 gap-y-1.5">
         {ITEMS.filter(({ matches }) => boxes.some(matches)).map(({ box, words }) => (

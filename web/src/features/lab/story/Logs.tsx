@@ -53,7 +53,7 @@ export const Logs = memo(function Logs({ step, width, zoom = 1 }: LogsProps) {
     >
       {layout.columns.map(({ index, x, width }) => (
         <text key={index} x={x + width / 2} y={8} fontSize={9} textAnchor="middle" fill="var(--muted)">
-          {index}
+          #{index}
         </text>
       ))}
       {layout.rows.map((row, position) => (

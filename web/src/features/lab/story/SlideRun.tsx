@@ -10,7 +10,7 @@ import { formatTime, stepsOf } from "@/features/lab/story/rows";
 import { StepText } from "@/features/lab/story/StepText";
 
 // A slide magnifies the logs as far as possible, but always leaves room for a picture of this width.
-const MIN_PICTURE_WIDTH = 380;
+const MIN_PICTURE_WIDTH = 370;
 
 export function SlideRun({ story, run, title, row }: { story: Story; run: RunName; title: string; row: number }) {
   const [box, { width, height }] = useSize<HTMLDivElement>();
@@ -19,16 +19,11 @@ export function SlideRun({ story, run, title, row }: { story: Story; run: RunNam
   const pictureHeight = HEADER_HEIGHT + trace.nodes.length * ROW_HEIGHT;
   const zoom = Math.min(Math.max(width / MIN_PICTURE_WIDTH, 0.85), height / pictureHeight);
   return (
-    <section aria-label={title} className="flex min-w-0 flex-col gap-[0.5em]">
-      <h2
-        className={classNames(
-          "truncate border-b-2 pb-[0.3em] font-semibold",
-          outcome.bad ? "border-down" : "border-leader",
-        )}
-      >
+    <section aria-label={title} className="row-span-4 grid min-w-0 grid-cols-1 grid-rows-subgrid">
+      <h2 className={classNames("border-b-2 pb-[0.3em] font-semibold", outcome.bad ? "border-down" : "border-leader")}>
         {title}
       </h2>
-      <p className="min-h-[4.2em]">
+      <p className={classNames("min-h-[4.2em]", latest?.row === row && latest.step.bad && "text-down")}>
         {row === story.first_difference && (
           <b className="mr-[0.5em] rounded bg-ink px-[0.4em] py-[0.15em] text-[0.8em] text-panel">First difference</b>
         )}
@@ -41,7 +36,7 @@ export function SlideRun({ story, run, title, row }: { story: Story; run: RunNam
           <span className="text-muted">This step happens only in the other run.</span>
         )}
       </p>
-      <div ref={box} className="relative flex-1" style={{ minHeight: pictureHeight * 0.7 }}>
+      <div ref={box} className="relative flex items-center" style={{ minHeight: pictureHeight * 0.7 }}>
         <div className="absolute">
           {latest && zoom > 0 && <Logs step={latest.step} width={width / zoom} zoom={zoom} />}
         </div>

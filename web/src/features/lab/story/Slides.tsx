@@ -48,7 +48,12 @@ export function Slides({ story, title, titles, row, onRow, children }: SlidesPro
     >
       <h1 className="text-[1.25em] font-bold">{title}</h1>
       <div aria-live="polite" className="flex flex-1 flex-col gap-[0.7em]">
-        <div className={classNames("grid flex-1 gap-x-[1.6em] gap-y-[0.5em]", story.off && "min-[520px]:grid-cols-2")}>
+        <div
+          className={classNames(
+            "grid flex-1 auto-rows-[auto_auto_1fr_auto] gap-x-[1.6em] gap-y-[0.5em]",
+            story.off && "min-[520px]:grid-cols-2",
+          )}
+        >
           {runNamesOf(story).map((run) => (
             <SlideRun key={run} story={story} run={run} title={titles[run]} row={row} />
           ))}

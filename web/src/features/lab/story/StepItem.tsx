@@ -11,13 +11,15 @@ interface StepItemProps {
   row: number;
   // The row of the surrounding grid, which aligns the steps of two runs. A step without one spans the whole page.
   gridRow?: number;
+  withPicture: boolean;
   selected: boolean;
   isFirstDifference: boolean;
   onSelect: () => void;
   onShowDiagram: () => void;
 }
 
-export function StepItem({ step, row, gridRow, selected, isFirstDifference, onSelect, onShowDiagram }: StepItemProps) {
+export function StepItem(props: StepItemProps) {
+  const { step, row, gridRow, withPicture, selected, isFirstDifference, onSelect, onShowDiagram } = props;
   const [box, { width }] = useSize<HTMLDivElement>();
   return (
     <li
@@ -65,7 +67,7 @@ export function StepItem({ step, row, gridRow, selected, isFirstDifference, onSe
         </button>
       </div>
       <div ref={box} className="min-w-0 overflow-hidden @max-2xl:pl-2">
-        {width > 0 && <Logs step={step} width={width} />}
+        {withPicture && width > 0 && <Logs step={step} width={width} />}
       </div>
     </li>
   );

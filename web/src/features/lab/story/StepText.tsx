@@ -1,12 +1,11 @@
 import type { Step } from "@/api/story";
-import { classNames } from "@/components/classNames";
 
 // Matches the words that a reader looks for in a step: a write such as "k=v", and the answer "OK".
 const KEY_WORDS = /([\w.-]+=[\w.-]*\w|\bOK\b)/;
 
 export function StepText({ step }: { step: Step }) {
   return (
-    <span className={classNames("wrap-anywhere", step.bad && "text-down")}>
+    <span className="wrap-anywhere">
       {step.label && <b>{step.label} </b>}
       {step.text.split(KEY_WORDS).map((part, index) =>
         index % 2 === 0 ? (

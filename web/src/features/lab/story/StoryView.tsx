@@ -5,7 +5,7 @@ import type { Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
 import { Legend } from "@/features/lab/story/Legend";
 import { Outcome } from "@/features/lab/story/Outcome";
-import { countSharedRows, runNamesOf, stepsOf, type RunTitles } from "@/features/lab/story/rows";
+import { countSharedRows, needsPicture, runNamesOf, stepsOf, type RunTitles } from "@/features/lab/story/rows";
 import { StepItem } from "@/features/lab/story/StepItem";
 
 interface StoryViewProps {
@@ -30,6 +30,7 @@ export function StoryView({ story, titles, selectedRow, onSelect, onShowDiagram 
           step={step}
           row={row}
           {...(!isShared && { gridRow: row - shared + 1 })}
+          withPicture={needsPicture(story, row)}
           selected={row === selectedRow}
           isFirstDifference={row === story.first_difference}
           onSelect={() => onSelect(row, run)}

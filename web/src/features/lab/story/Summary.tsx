@@ -1,5 +1,5 @@
 // Sums up a story: the document's sentences, each with a link to the step that proves it, and the outcome of each run.
-import type { RunName } from "@/api/lab";
+import type { Protection, RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
 import { Outcome } from "@/features/lab/story/Outcome";
@@ -9,10 +9,13 @@ import { StepLink } from "@/features/lab/story/StepLink";
 interface SummaryProps {
   story: Story;
   titles: RunTitles;
+  protections: Protection[];
   onStep: (row: number, run: RunName) => void;
 }
 
-export function Summary({ story, titles, onStep }: SummaryProps) {
+export function Summary({ story, titles, protections, onStep }: SummaryProps) {
+  const { compare } = story.document;
+  const only = compare.length === 1 ? protections.find(({ name }) => name === compare[0]) : undefined;
   return (
     <section aria-label="Summary" className="flex flex-col gap-4">
       {story.screens.length > 0 && (
@@ -44,6 +47,11 @@ export function Summary({ story, titles, onStep }: SummaryProps) {
           </div>
         ))}
       </div>
+      {only && (
+        <p className="-mt-1.5 text-[0.8125rem] text-muted">
+          <b className="font-semibold text-ink">The protection:</b> {only.explanation}
+        </p>
+      )}
     </section>
   );
 }

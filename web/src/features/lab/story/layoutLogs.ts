@@ -38,10 +38,10 @@ export interface LogsLayout {
 export const shortened = (text: string): string =>
   text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS - 1)}…` : text;
 
-export const termWidth = (term: number | undefined): number => (term === undefined ? 0 : String(term).length * 6 + 4);
+export const termWidth = (term: number | undefined): number => (term === undefined ? 0 : `t${term}`.length * 5.5 + 4);
 
 export const boxWidth = ({ text, term }: BoxLook): number =>
-  Math.ceil(Math.max(22, 10 + termWidth(term) + shortened(text).length * BOX_CHARACTER));
+  Math.ceil(termWidth(term) + (text ? 10 + shortened(text).length * BOX_CHARACTER : 6));
 
 export function boxesOf(node: StepNode): (BoxLook & { index: number })[] {
   const stateOf = ({ index }: StepEntry) =>
@@ -87,17 +87,22 @@ function arrange(step: Step, indexes: number[]): LogsLayout {
   return { width: Math.ceil(width), height: HEADER_HEIGHT + rows.length * ROW_HEIGHT, columns, rows };
 }
 
-// Leaves out the oldest columns until the picture fits into `width`. The highlighted entry, deleted entries and the
-// last column always stay, so the result may still be wider than `width`.
+// Leaves out columns until the picture fits into `width`: first the oldest ones, then those in which shorter logs end.
+// The highlighted entry, the first deleted entry and the last column always stay, so the result may still be too wide.
 export function layoutLogs(step: Step, width: number): LogsLayout {
-  const boxes = presentNodes(step).flatMap(boxesOf);
+  const nodes = presentNodes(step);
+  const boxes = nodes.flatMap(boxesOf);
   let indexes = [...new Set(boxes.map(({ index }) => index))].sort((a, b) => a - b);
-  const firstRemoved = presentNodes(step).map(({ removed }) => removed?.[0]?.index);
-  const needed = [indexes.at(-1), ...firstRemoved, ...boxes.filter(({ focus }) => focus).map(({ index }) => index)];
+  const needed = [
+    indexes.at(-1),
+    ...nodes.map(({ removed }) => removed?.[0]?.index),
+    ...boxes.filter(({ focus }) => focus).map(({ index }) => index),
+  ];
   for (;;) {
     const layout = arrange(step, indexes);
-    const spare = indexes.find((index) => !needed.includes(index));
-    if (layout.width <= width || spare === undefined) return { ...layout, width: Math.max(layout.width, width) };
-    indexes = indexes.filter((index) => index !== spare);
+    const optional = indexes.filter((index) => !needed.includes(index));
+    const omitted = optional.find((index) => nodes.every(({ last }) => last !== index)) ?? optional[0];
+    if (layout.width <= width || omitted === undefined) return { ...layout, width: Math.max(layout.width, width) };
+    indexes = indexes.filter((index) => index !== omitted);
   }
 }

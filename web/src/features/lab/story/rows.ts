@@ -28,6 +28,16 @@ export function countSharedRows(story: Story): number {
   return first < 0 ? story.rows.length : first;
 }
 
+// Whether a row needs a picture of the logs. A harmless row that changes no node in any run needs none.
+export function needsPicture(story: Story, row: number): boolean {
+  return runNamesOf(story).some((run) => {
+    const position = story.rows[row]![run];
+    if (position === undefined) return false;
+    const [previous, step] = [story[run]!.steps[position - 1], story[run]!.steps[position]!];
+    return step.bad || !previous || describeNodes(previous) !== describeNodes(step);
+  });
+}
+
 export type RunTitles = Record<RunName, string>;
 
 export function runTitlesOf({ off, document: { compare } }: Story, protections: Protection[]): RunTitles {

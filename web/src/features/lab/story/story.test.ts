@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { cursorOf, selectRow, selectTime } from "@/features/lab/cursor";
+import { notesOf } from "@/features/lab/story/describeNodes";
 import { layoutLogs } from "@/features/lab/story/layoutLogs";
-import { countSharedRows } from "@/features/lab/story/rows";
+import { countSharedRows, needsPicture } from "@/features/lab/story/rows";
 import { nodeOf, stepWith, story } from "@/test/labStory";
 
 const entry = (index: number, focus = false) => ({ index, term: 1, text: `key=value${index}`, focus });
@@ -22,6 +23,16 @@ describe("the picture of the logs", () => {
     expect(rows[0]!.ellipses).toHaveLength(2);
     expect(width).toBe(300);
   });
+  it("keeps the end of a short log in a narrow window", () => {
+    const step = stepWith(0, "", [
+      nodeOf("n1", [entry(1)]),
+      nodeOf(
+        "n2",
+        [1, 2, 3, 4].map((index) => entry(index)),
+      ),
+    ]);
+    expect(layoutLogs(step, 300).columns.map(({ index }) => index)).toEqual([1, 4]);
+  });
   it("shows a deleted entry after the entry that has replaced it", () => {
     const step = stepWith(0, "", [nodeOf("n1", [entry(1)], { removed: [entry(1)] })]);
     const [kept, deleted] = layoutLogs(step, 500).rows[0]!.boxes;
@@ -38,6 +49,16 @@ describe("the picture of the logs", () => {
 it("the runs share their beginning only while their logs are equal as well", () => {
   expect(countSharedRows(story)).toBe(1);
   expect(countSharedRows({ ...story, rows: story.rows.map((row) => ({ ...row, same: true })) })).toBe(1);
+});
+
+it("a row that changes no node has no picture", () => {
+  expect(story.rows.map((_, row) => needsPicture(story, row))).toEqual([true, true, false, true]);
+});
+
+it("a leader's note names its broken links, except those to nodes that are cut off anyway", () => {
+  const leader = nodeOf("n1", [], { role: "leader", cut: ["n2", "n3"] });
+  const step = stepWith(0, "", [leader, nodeOf("n2", []), nodeOf("n3", [], { faults: ["cut off"] })]);
+  expect(notesOf(leader, step)).toBe("leader, no link to n2");
 });
 
 describe("the cursor", () => {

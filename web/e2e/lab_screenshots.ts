@@ -1,0 +1,46 @@
+// Takes the screenshots of the lab in docs/.
+import type { Browser, BrowserContextOptions } from "playwright-core";
+import { afterAll, beforeAll, it } from "vitest";
+import { inRepository } from "./engine/programs";
+import { launch } from "./support/dashboard";
+import { LabPage, serveLab, type LabServer } from "./support/lab";
+
+let server: LabServer;
+let browser: Browser;
+beforeAll(async () => {
+  [server, browser] = await Promise.all([serveLab(), launch()]);
+});
+afterAll(() => Promise.all([server?.stop(), browser?.close()]));
+
+async function shoot(
+  name: string,
+  path: string,
+  options: BrowserContextOptions,
+  prepare?: (lab: LabPage) => Promise<void>,
+) {
+  const lab = await LabPage.open(browser, server.url + path, options);
+  await lab.waitForStory();
+  await prepare?.(lab);
+  await lab.page.getByRole("img").or(lab.page.getByRole("slider")).first().waitFor();
+  await lab.page.screenshot({ path: inRepository(`docs/${name}.png`) });
+  await lab.close();
+}
+
+it("the story", () => shoot("lab", "/lab/ack-before-quorum", { viewport: { width: 1440, height: 1100 } }));
+
+it("the diagram and the editor", () =>
+  shoot(
+    "lab-diagram",
+    "/lab/ack-before-quorum#view=diagram",
+    { viewport: { width: 1440, height: 1100 } },
+    async (lab) => {
+      await lab.openTab("Experiment");
+      await lab.press(/Write a key/);
+    },
+  ));
+
+it("a lecture", () =>
+  shoot("lab-lecture", "/lab/figure-8#view=lecture&step=9", {
+    viewport: { width: 1280, height: 720 },
+    colorScheme: "dark",
+  }));
