@@ -48,10 +48,6 @@ describe("the story", () => {
       await page.locator("aside").getByText(title, { exact: true }).click();
       await page.getByRole("heading", { name: title, level: 1 }).waitFor();
       await page.waitForURL(`**/lab/${name}`);
-      if (!document) {
-        await page.getByText("This incident cannot be run yet").waitFor();
-        continue;
-      }
       const { on, off } = storyOf(name);
       await lab.outcome("off").getByText(off!.outcome.text).waitFor();
       await lab.outcome("on").getByText(on.outcome.text).waitFor();
@@ -60,7 +56,9 @@ describe("the story", () => {
         return [...on.steps, ...off!.steps].filter(({ text }) => !shown!.includes(text));
       };
       await expect.poll(missingSteps).toEqual([]);
-      await expect.poll(() => lab.region("Summary").getByRole("button").count()).toBe(document.screens!.length);
+      await expect
+        .poll(() => lab.region("Summary").getByRole("button", { name: /^step/ }).count())
+        .toBe(document.screens!.length);
       await page.locator('[data-verdicts="off"]').getByText("Violated:").first().waitFor();
       await page.locator('[data-verdicts="on"]').getByText("The checkers found no violations").waitFor();
       await expect.poll(scrollsSideways).toBe(false);

@@ -11,7 +11,7 @@ import { LabPage, serveLab, type LabServer } from "./support/lab";
 
 const PATH = "/lab/ack-before-quorum";
 const INCIDENT = INCIDENTS.find(({ name }) => name === "ack-before-quorum")!;
-const ACTIONS = INCIDENT.document!.experiment.actions;
+const ACTIONS = INCIDENT.document.experiment.actions;
 
 let server: LabServer;
 let browser: Browser;
@@ -152,6 +152,7 @@ describe("a link", () => {
     await page.getByLabel("Title", { exact: true }).fill("Lecture 7");
     await page.getByLabel("Sentence about step 1").fill("All is well so far.");
     await page.getByLabel("Question about step 1").fill("Who leads?");
+    await page.getByLabel("Choices").fill("nobody\n* one node");
     await page.getByRole("form", { name: "Title and text" }).getByRole("button").click();
     await lab.press("Share");
     await lab.copy("Copy the link");
@@ -159,8 +160,10 @@ describe("a link", () => {
     await lab.close();
     await open(link.slice(server.url.length));
     await page.getByRole("heading", { name: "Lecture 7" }).waitFor();
-    await lab.region("Summary").getByText("All is well so far. Who leads? step 1").waitFor();
-    await lab.region("Summary").getByText(INCIDENT.document!.screens![0]!.text).waitFor();
+    await lab.region("Summary").getByText("All is well so far. step 1").waitFor();
+    await page.getByRole("group", { name: "Who leads?" }).getByRole("button", { name: "one node" }).click();
+    await page.getByText("Right.").waitFor();
+    await lab.region("Summary").getByText(INCIDENT.document.screens![0]!.text).waitFor();
     await page.locator('[aria-current="step"][aria-label="Step 1"]').waitFor();
   });
 

@@ -36,7 +36,6 @@ const busy = (duration_ms, every_ms) => ({
     const drawn = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
     const times = [];
     for (const entry of document.querySelectorAll('aside button[aria-current="false"]')) {
-      if (entry.textContent.endsWith("Description only")) continue;
       const begin = performance.now();
       entry.click();
       do await drawn();

@@ -57,6 +57,13 @@ export interface Experiment {
   actions: Action[];
 }
 
+export interface Question {
+  text: string;
+  choices: string[];
+  // The position of the right choice.
+  answer: number;
+}
+
 // A sentence about one step of a run.
 export interface Screen {
   run: RunName;
@@ -65,7 +72,7 @@ export interface Screen {
   // Words that the text of the step must contain.
   says?: string;
   text: string;
-  question?: unknown;
+  question?: Question;
 }
 
 // The run "on" has the protections that a document compares, and the run "off" lacks them.
@@ -94,11 +101,7 @@ export interface Incident {
   rule: string;
   paper: string[];
   keywords: string[];
-  // The feature that Raftly still lacks to reproduce this incident. Absent if the incident can be reproduced.
-  waits_for?: string;
-  // The summary of an incident that cannot be reproduced.
-  in_short?: string[];
-  document?: LabDocument;
+  document: LabDocument;
 }
 
 export interface Protection {

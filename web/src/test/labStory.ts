@@ -7,7 +7,12 @@ export const labDocument: LabDocument = {
   compare: ["quorum_commit"],
   focus: 1,
   screens: [
-    { run: "off", step: "op:1", text: "The isolated leader confirms the write.", question: "Is the write safe?" },
+    {
+      run: "off",
+      step: "op:1",
+      text: "The isolated leader confirms the write.",
+      question: { text: "Is the write safe?", choices: ["Yes", "No"], answer: 1 },
+    },
     { run: "off", step: "action:2", text: "The network is repaired." },
   ],
   experiment: {

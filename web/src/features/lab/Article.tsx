@@ -41,12 +41,10 @@ export function Article({ lab }: { lab: Lab }) {
           {title || "Raftly lab"}
         </h1>
       </div>
-      {(hint || incident?.in_short) && (
-        <p className="max-w-[52rem] text-[0.9375rem]">{hint || incident?.in_short?.join(" ")}</p>
-      )}
+      {hint && <p className="max-w-[52rem] text-[0.9375rem]">{hint}</p>}
       <RunStatus lab={lab} />
       {story && document && <Runs lab={lab} story={story} document={document} />}
-      {incident && (story || !document) && (
+      {incident && story && (
         <div className="mt-5">
           <Background incident={incident} />
         </div>

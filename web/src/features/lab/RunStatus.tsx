@@ -3,15 +3,8 @@ import { Button } from "@/components/Button";
 import { Problem, TaskStatus } from "@/features/lab/TaskStatus";
 import type { Lab } from "@/features/lab/useLab";
 
-export function RunStatus({ lab: { problem, incident, document, task, rerun } }: { lab: Lab }) {
+export function RunStatus({ lab: { problem, document, task, rerun } }: { lab: Lab }) {
   if (problem) return <Problem>{problem}</Problem>;
-  if (incident && !document) {
-    return (
-      <p className="rounded-lg bg-raised px-3 py-2.5">
-        <b>This incident cannot be run yet.</b> It requires {incident.waits_for}
-      </p>
-    );
-  }
   if (!document) return <p className="appears-late text-muted">Loading the lab…</p>;
   if (task.state.status === "stopped") {
     return (

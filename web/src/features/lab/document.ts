@@ -16,13 +16,19 @@ const isObject = (value: unknown): value is Record<string, unknown> => typeof va
 const isText = (value: unknown) => typeof value === "string";
 const isListOf = (value: unknown, isItem: (item: unknown) => boolean) => Array.isArray(value) && value.every(isItem);
 
+const isQuestion = (value: unknown) => isObject(value) && isText(value["text"]) && isListOf(value["choices"], isText);
+const isScreen = (value: unknown) =>
+  isObject(value) &&
+  isText(value["text"]) &&
+  isText(value["step"]) &&
+  (!("question" in value) || isQuestion(value["question"]));
+
 // Returns `value` with default values filled in, or throws if the page could not display `value` as a document. Only
 // the engine checks whether the experiment is valid.
 export function asDocument(value: unknown): LabDocument {
   if (!isObject(value) || !isObject(value["experiment"])) throw new Error("the document has no experiment");
   const experiment: Record<string, unknown> = { off: [], ...value["experiment"] };
   const document: Record<string, unknown> = { compare: [], ...value, experiment };
-  const isScreen = (screen: unknown) => isObject(screen) && isText(screen["text"]) && isText(screen["step"]);
   const wellFormed =
     isText(document["title"] ?? "") &&
     isListOf(document["compare"], isText) &&

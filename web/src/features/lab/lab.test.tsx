@@ -24,11 +24,10 @@ vi.mock("@/features/lab/link", () => ({
 configure({ asyncUtilTimeout: 30_000 });
 vi.setConfig({ testTimeout: 60_000 });
 
-const { document: _, ...description } = { ...incident, name: "later", title: "Not yet", waits_for: "members." };
 const runDocument = vi.mocked(engine.runDocument);
 
 beforeEach(() => {
-  vi.mocked(engine.getIncidents).mockResolvedValue([incident, description]);
+  vi.mocked(engine.getIncidents).mockResolvedValue([incident]);
   vi.mocked(engine.getProtections).mockResolvedValue(protections);
   runDocument.mockReset().mockResolvedValue(story);
   Element.prototype.scrollIntoView = () => undefined;
@@ -61,7 +60,6 @@ it("a screen reader gets the shared steps, then each run with its logs and its o
 it("a sentence leads to its step, and a sentence without a step says that it does not happen", async () => {
   open("/lab/lost");
   const summary = await region("Summary");
-  expect(summary.getByText("Is the write safe?")).toBeInTheDocument();
   expect(summary.getByText("The network is repaired.").parentElement).toHaveTextContent("does not happen");
   fireEvent.click(summary.getByRole("button", { name: "step 2" }));
   await waitFor(() => expect(document.activeElement).toHaveAccessibleName("Step 2"));
@@ -116,11 +114,18 @@ it("the protections are grouped and explained, and a switch runs the experiment 
   await waitFor(() => expect(runDocument.mock.lastCall![0].compare).toEqual(["quorum_commit", "pre_vote"]));
 });
 
-it("an incident without an experiment can be read, and only its URLs are links", async () => {
-  open("/lab/later");
-  expect(await screen.findByText(/It requires members\./)).toBeInTheDocument();
+it("only those sources of an incident that are URLs become links", async () => {
+  open("/lab/lost");
   expect((await region("Background")).getByRole("link")).toHaveAttribute("href", "https://example.org/report");
-  expect(runDocument).not.toHaveBeenCalled();
+});
+
+it("a question says whether the chosen answer is right", async () => {
+  open("/lab/lost");
+  const question = within(await screen.findByRole("group", { name: "Is the write safe?" }));
+  click("Yes");
+  expect(question.getByRole("status")).toHaveTextContent("Not quite.");
+  click("No");
+  expect(question.getByRole("status")).toHaveTextContent("Right.");
 });
 
 it("an unknown incident is an error", async () => {

@@ -38,9 +38,7 @@ export function Catalogue({ incidents, chosen, onChoose, onEmpty, onRandom }: Ca
         )}
       >
         <span className={classNames("block", chosen === incident.name && "font-semibold")}>{incident.title}</span>
-        <span className="block truncate text-xs text-muted">
-          {incident.document ? originOf(incident) : "Description only"}
-        </span>
+        <span className="block truncate text-xs text-muted">{originOf(incident)}</span>
       </button>
     </li>
   );

@@ -4,7 +4,8 @@ import { useEffect, type ReactNode } from "react";
 import type { Story } from "@/api/story";
 import { Button } from "@/components/Button";
 import { classNames } from "@/components/classNames";
-import { questionOf, runNamesOf, type RunTitles } from "@/features/lab/story/rows";
+import { runNamesOf, type RunTitles } from "@/features/lab/story/rows";
+import { Sentence } from "@/features/lab/story/Sentence";
 import { SlideRun } from "@/features/lab/story/SlideRun";
 
 interface SlidesProps {
@@ -58,16 +59,11 @@ export function Slides({ story, title, titles, row, onRow, children }: SlidesPro
             <SlideRun key={run} story={story} run={run} title={titles[run]} row={row} />
           ))}
         </div>
-        <p className="min-h-[2.75em]">
-          {story.screens.map(
-            (screen, index) =>
-              screen.row === row && (
-                <span key={index}>
-                  {screen.text} <b>{questionOf(story, index)}</b>{" "}
-                </span>
-              ),
+        <div className="min-h-[2.75em]">
+          {story.document.screens?.map(
+            (screen, index) => story.screens[index]!.row === row && <Sentence key={index} screen={screen} />,
           )}
-        </p>
+        </div>
       </div>
       <nav aria-label="Steps" className="flex flex-wrap items-center gap-2 text-[0.8125rem]">
         <Button aria-label="Previous step" aria-disabled={row === 0} onClick={() => onRow(Math.max(row - 1, 0))}>

@@ -3,7 +3,8 @@ import type { Protection, RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
 import { Outcome } from "@/features/lab/story/Outcome";
-import { questionOf, runNamesOf, type RunTitles } from "@/features/lab/story/rows";
+import { runNamesOf, type RunTitles } from "@/features/lab/story/rows";
+import { Sentence } from "@/features/lab/story/Sentence";
 import { StepLink } from "@/features/lab/story/StepLink";
 
 interface SummaryProps {
@@ -27,9 +28,9 @@ export function Summary({ story, titles, protections, onStep }: SummaryProps) {
                   <s>{text}</s> This does not happen in the changed run.
                 </span>
               ) : (
-                <>
-                  {text} <b>{questionOf(story, index)}</b> <StepLink row={row} onClick={() => onStep(row, run)} />
-                </>
+                <Sentence screen={story.document.screens![index]!}>
+                  <StepLink row={row} onClick={() => onStep(row, run)} />
+                </Sentence>
               )}
             </li>
           ))}

@@ -47,9 +47,3 @@ export function runTitlesOf({ off, document: { compare } }: Story, protections: 
 }
 
 export const formatTime = (t: number): string => `${Math.round(t)} ms`;
-
-// Returns the question of a sentence if the question is plain text.
-export function questionOf(story: Story, screen: number): string | undefined {
-  const question = story.document.screens?.[screen]?.question;
-  return typeof question === "string" ? question : undefined;
-}
