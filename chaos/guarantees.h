@@ -29,6 +29,7 @@ inline constexpr Guarantee kOneWritePerIndex{"unique-index", "no two writes are 
 inline constexpr Guarantee kLogMatching{"log-matching", "entries with the same index and term hold the same command"};
 inline constexpr Guarantee kLinearizability{"linearizability",
                                             "one order of the clients' operations explains every response"};
+inline constexpr Guarantee kAgreement{"agreement", "all members agree after all faults are healed"};
 inline constexpr Guarantee kRaftSafety{"raft-safety",
                                        "the safety properties of Raft hold at every step (Raft, Figure 3)"};
 

@@ -28,17 +28,15 @@ void SetTerm(NodeView& node, uint64_t term) {
   if (std::exchange(node.term, term) != term) node.vote.clear();
 }
 
+// Replaces the node's log with the one from its disk. Returns the entries that are missing or changed.
 std::vector<ViewEntry> ApplyRecovery(NodeView& node, const TraceEvent& event) {
   std::vector<ViewEntry> lost = std::exchange(node.log, EntriesOf(event));
   node.has_started = node.up = true;
   node.term = event.Number("term");
   node.vote = event.Text("voted_for");
-  node.base = node.commit = event.Get<std::vector<uint64_t>>("base").front();
+  node.commit = node.base;
   node.durable = node.synced = node.last();
-  std::erase_if(lost, [&](const ViewEntry& entry) {
-    const ViewEntry* now = node.At(entry.index);
-    return entry.index <= node.base || (now != nullptr && *now == entry);
-  });
+  std::erase_if(lost, [&](const ViewEntry& entry) { return node.Holds(entry); });
   return lost;
 }
 
@@ -52,30 +50,26 @@ std::vector<ViewEntry> ApplyProcess(NodeView& node, const std::string& what) {
   node.faults.erase(kCorruptMemoryFault);
   if (what != "lost_directory") return {};
   node.base = 0;
+  node.compacted.clear();
   node.faults.erase(kCorruptDiskFault);
   SetTerm(node, 0);
   return TakeFrom(node, 0);
 }
 
-std::vector<ViewEntry> ApplyCompaction(NodeView& node, uint64_t index, uint64_t term) {
-  const ViewEntry* last = node.At(index);
-  const bool conflicts = last != nullptr && last->term != term;
-  std::vector<ViewEntry> lost;
+// Returns the entries of `node` up to the entry with this index and term. Returns nothing if the node lacks that entry.
+std::set<ViewEntry> EntriesThrough(const NodeView& node, uint64_t index, uint64_t term) {
+  std::set<ViewEntry> entries(node.compacted.begin(), node.compacted.lower_bound({index + 1, 0, ""}));
   for (const ViewEntry& entry : node.log) {
-    if (conflicts && entry.index > node.commit && entry.index <= index) lost.push_back(entry);
+    if (entry.index <= index) entries.insert(entry);
   }
-  std::erase_if(node.log, [&](const ViewEntry& entry) { return entry.index <= index; });
-  node.base = index;
-  node.commit = std::max(node.commit, index);
-  return lost;
+  if (!entries.empty() && (entries.rbegin()->index != index || entries.rbegin()->term != term)) entries.clear();
+  return entries;
 }
 
 std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event) {
   const std::string& type = event.type;
-  if (type == "recovered") return ApplyRecovery(node, event);
   if (type == "process") return ApplyProcess(node, event.Text("what"));
   if (type == "cut") return TakeFrom(node, event.Number("from"));
-  if (type == "base") return ApplyCompaction(node, event.Number("index"), event.Number("term"));
   if (type == "log") {
     const std::vector<ViewEntry> entries = EntriesOf(event);
     node.log.insert(node.log.end(), entries.begin(), entries.end());
@@ -120,6 +114,11 @@ const ViewEntry* NodeView::At(uint64_t index) const {
   return found != log.end() && found->index == index ? &*found : nullptr;
 }
 
+bool NodeView::Holds(const ViewEntry& entry) const {
+  const ViewEntry* own = At(entry.index);
+  return own != nullptr ? *own == entry : compacted.contains(entry);
+}
+
 ClusterView::ClusterView(const Experiment& experiment) {
   const std::vector<NodeId> ids = IdsOf(experiment);
   for (const NodeId& id : ids) {
@@ -136,7 +135,15 @@ size_t ClusterView::IndexOf(const NodeId& id) const {
 }
 
 std::vector<ViewEntry> ClusterView::Apply(const TraceEvent& event) {
-  if (event.fields.contains("node")) return ApplyToNode(nodes_[IndexOf(event.Text("node"))], event);
+  if (event.fields.contains("node")) {
+    NodeView& node = nodes_[IndexOf(event.Text("node"))];
+    if (event.type == "base") return MoveBase(node, event.Number("index"), event.Number("term"));
+    if (event.type != "recovered") return ApplyToNode(node, event);
+    const auto base = event.Get<std::pair<uint64_t, uint64_t>>("base");
+    std::vector<ViewEntry> lost = MoveBase(node, base.first, base.second);
+    for (ViewEntry& entry : ApplyRecovery(node, event)) lost.push_back(std::move(entry));
+    return lost;
+  }
   if (event.type == "action") {
     ApplyAction(event);
   } else if (event.type == "links") {
@@ -150,6 +157,23 @@ std::vector<ViewEntry> ClusterView::Apply(const TraceEvent& event) {
     }
   }
   return {};
+}
+
+// Lets the node's log start after the entry with this index and term. Returns the entries that conflict with that
+// entry.
+std::vector<ViewEntry> ClusterView::MoveBase(NodeView& node, uint64_t index, uint64_t term) {
+  std::set<ViewEntry> compacted = EntriesThrough(node, index, term);
+  const bool own = index == 0 || !compacted.empty();
+  for (const NodeView& other : nodes_) {
+    if (compacted.empty()) compacted = EntriesThrough(other, index, term);
+  }
+  node.compacted = std::move(compacted);
+  node.base = index;
+  node.commit = std::max(node.commit, index);
+  std::vector<ViewEntry> lost = own ? std::vector<ViewEntry>() : std::exchange(node.log, {});
+  std::erase_if(lost, [&](const ViewEntry& entry) { return node.compacted.contains(entry); });
+  std::erase_if(node.log, [&](const ViewEntry& entry) { return entry.index <= index; });
+  return lost;
 }
 
 void ClusterView::ApplyAction(const TraceEvent& event) {
@@ -182,7 +206,7 @@ const NodeView* ClusterView::leader() const {
 std::vector<NodeId> ClusterView::Holders(const ViewEntry& entry) const {
   std::vector<NodeId> holders;
   for (const NodeView& node : nodes_) {
-    if (const ViewEntry* own = node.At(entry.index); own != nullptr && *own == entry) holders.push_back(node.id);
+    if (node.Holds(entry)) holders.push_back(node.id);
   }
   return holders;
 }

@@ -39,6 +39,7 @@ struct NodeView {
   uint64_t base = 0;             // the last index that the node's snapshot has replaced
   // The entries after `base`. A crashed node keeps its entries here until its restart shows which of them survived.
   std::vector<ViewEntry> log;
+  std::set<ViewEntry> compacted;  // the entries up to `base`
   uint64_t commit = 0;
   uint64_t durable = 0;  // the last index that the node considers durable
   uint64_t synced = 0;   // no entry after this index has been synced, whatever the node believes
@@ -47,6 +48,8 @@ struct NodeView {
   uint64_t last() const { return log.empty() ? base : log.back().index; }
   // Returns nullptr if the log has no entry at `index`.
   const ViewEntry* At(uint64_t index) const;
+  // Whether `entry` is in the log or in the snapshot.
+  bool Holds(const ViewEntry& entry) const;
 };
 
 inline constexpr const char* kDiskFullFault = "disk full";
@@ -64,7 +67,7 @@ class ClusterView {
   const NodeView& node(const NodeId& id) const { return nodes_[IndexOf(id)]; }
   // Returns the leader with the highest term, or nullptr if there is no leader.
   const NodeView* leader() const;
-  // Returns the nodes that have `entry` in their log.
+  // Returns the nodes that have `entry` in their log or in their snapshot.
   std::vector<NodeId> Holders(const ViewEntry& entry) const;
   bool IsCut(const NodeId& from, const NodeId& to) const { return cut_.contains({from, to}); }
   // The nodes that belong to a majority of healthy, connected nodes. Empty if there is no such majority.
@@ -72,6 +75,7 @@ class ClusterView {
 
  private:
   size_t IndexOf(const NodeId& id) const;
+  std::vector<ViewEntry> MoveBase(NodeView& node, uint64_t index, uint64_t term);
   void ApplyAction(const TraceEvent& event);
 
   std::vector<NodeView> nodes_;

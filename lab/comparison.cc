@@ -80,8 +80,9 @@ DecisiveMoment FindDecisiveMoment(const Comparison& comparison) {
   const Steps& steps = run.story.steps;
   for (const StoryVerdict& verdict : run.story.verdicts) {
     if (verdict.steps.empty()) continue;
-    const auto [first, last] = std::minmax_element(verdict.steps.begin(), verdict.steps.end());
-    return around(RowOfStep(comparison, run, *last), steps[*last], steps[*first].time, steps[*last].until);
+    const StoryStep& first = steps[*std::min_element(verdict.steps.begin(), verdict.steps.end())];
+    const StoryStep& decisive = steps[verdict.steps.back()];
+    return around(RowOfStep(comparison, run, verdict.steps.back()), decisive, first.time, decisive.until);
   }
   const size_t index = comparison.first_difference.value_or(comparison.rows.size() - 1);
   const ComparisonRow& row = comparison.rows[index];

@@ -25,7 +25,7 @@ struct ComparisonRow {
   bool same = false;  // both runs have this step with the same text, or there is only one run
 };
 
-// The row in which the damage happens, and a period that contains all evidence of it.
+// The row in which the damage happens, and the period from the first evidence to that row.
 struct DecisiveMoment {
   size_t row = 0;
   Duration time{};

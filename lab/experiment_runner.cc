@@ -97,6 +97,7 @@ LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
   for (size_t i = 0; i < experiment_.actions.size(); ++i) {
     RunUntil(Time(experiment_.actions[i].at), on_progress);
     if (scheduler_.stopped()) break;
+    if (i == 0 && !swarm_) SetStartupViolationAside();
     BeginStep();
     Perform(i);
     NoteEnvironment();

@@ -32,7 +32,7 @@ nlohmann::ordered_json ToJson(const LabVerdict& verdict);
 
 struct LabResult {
   std::string trace;   // the complete trace document (lab/trace.h)
-  TraceEvents events;  // the events of the trace, except messages and applied entries
+  TraceEvents events;  // see Trace::notable_events()
   std::vector<LabVerdict> verdicts;
   TraceSummary summary;
   uint64_t faults = 0;  // number of random faults, including skipped ones; 0 unless Experiment::swarm is set

@@ -123,6 +123,7 @@ class ExperimentRunner : public Trace {
   void ReadAll();
   NodeLogs Logs();
   void RecordSafetyViolation();
+  void SetStartupViolationAside();
   void RecordLivenessViolation(const std::string& finding);
   History history() const;
 
@@ -152,6 +153,7 @@ class ExperimentRunner : public Trace {
   std::unique_ptr<Swarm> swarm_;  // random clients and faults; null unless Experiment::swarm is set
   std::map<std::string, int> node_aliases_;
   Finding finding_;             // the first violation of Raft's safety properties
+  Finding startup_violation_;   // a violation before the first action; reported only if `finding_` stays empty
   Finding liveness_violation_;  // set if the cluster stopped committing although a majority was healthy
   bool converged_ = false;
   LabResult result_;

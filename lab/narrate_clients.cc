@@ -29,17 +29,14 @@ std::string CallSentence(const TraceEvent& call) {
 
 // Returns the reason to distrust the OK for `entry`, or an empty string if a majority has stored the entry.
 std::string DoubtAbout(const ClusterView& view, const NodeView& node, const ViewEntry& entry) {
-  if (entry.index <= node.base) return {};
   const std::vector<NodeId> holders = view.Holders(entry);
   if (holders.empty()) return "no node has this write";
-  const auto holds = [&](const NodeId& id) {
-    return view.node(id).base >= entry.index || std::count(holders.begin(), holders.end(), id) > 0;
-  };
-  if (holders.size() == 1 && node.voters.size() > 1 &&
-      std::count_if(node.voters.begin(), node.voters.end(), holds) < 2) {
+  if (holders.size() == 1 && node.voters.size() > 1) {
     return absl::StrCat("only ", holders.front(), " has this write: 1 of ", node.voters.size(), " nodes");
   }
-  const auto synced = [&](const NodeId& id) { return view.node(id).synced >= entry.index; };
+  const auto synced = [&](const NodeId& id) {
+    return std::max(view.node(id).synced, view.node(id).base) >= entry.index;
+  };
   return std::any_of(holders.begin(), holders.end(), synced) ? "" : "no disk has stored this write";
 }
 
@@ -59,7 +56,8 @@ class ClientNarrator {
   struct Expected {
     std::optional<std::string> value;
     int open_writes = 0;  // writes to this key that may still take effect
-    size_t changed = 0;   // position of the latest call or answer of a write to this key
+    bool only_additions = true;
+    size_t changed = 0;  // position of the latest call or answer of a write to this key
   };
 
   static std::string KeyOf(const char* prefix, const TraceEvent& call) {
@@ -71,12 +69,16 @@ class ClientNarrator {
     calls_[call.Number("op")] = {&call, narration.steps.size()};
     DraftStep& step = narration.Begin("client", call);
     step.key = KeyOf("op:", call);
-    step.variant = IsRead(call) ? "open read" : "open write";
-    step.tally =
-        IsRead(call) ? Tally{"a read is sent", "$ reads are sent"} : Tally{"a write is sent", "$ writes are sent"};
+    step.variant = kOpenCall;
+    step.tally = {"a request is sent", "$ requests are sent"};
     step.pinned = call.Number("op") == narration.focus.op() && call.Number("attempt") == 1;
     step.text.Add(CallSentence(call));
-    step.text.Add(absl::StrCat(call.Text("node"), " does not answer yet."));
+    const NodeId node = call.Text("node");
+    const bool needs_majority = step.pinned && !node.empty() && narration.view.node(node).leads() &&
+                                narration.view.node(node).voters.size() > 1 &&
+                                ProtectionsOf(narration.experiment).quorum_commit;
+    step.text.Add(absl::StrCat(
+        node, needs_majority ? " does not answer yet: it waits for a majority." : " does not answer yet."));
     if (IsRead(call)) return;
     Expected& expected = expected_[call.Text("key")];
     expected.changed = call.position;
@@ -166,10 +168,11 @@ class ClientNarrator {
   // Applies a confirmed write to the expected value of its key.
   void Expect(const TraceEvent& call, const TraceEvent& answer) {
     Expected& expected = expected_[call.Text("key")];
-    // The order of overlapping writes is unknown, so the value stays uncertain after them.
-    if (expected.changed == call.position) --expected.open_writes;
-    expected.changed = answer.position;
     const std::string verb = call.Text("do");
+    expected.only_additions = expected.only_additions && verb == "add";
+    // The order of overlapping writes is unknown. The value stays uncertain after them, unless the order is irrelevant.
+    if (expected.changed == call.position || expected.only_additions) --expected.open_writes;
+    expected.changed = answer.position;
     if (verb == "put") expected.value = call.Text("value");
     if (verb == "append") expected.value = expected.value.value_or("") + call.Text("value");
     if (verb == "delete") expected.value.reset();

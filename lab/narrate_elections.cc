@@ -1,6 +1,7 @@
 // Tells who is elected, who tries without success, and why leaders step down.
 #include <algorithm>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "lab/narration.h"
 #include "raft/core/node_event.h"
@@ -49,23 +50,33 @@ std::string PlainReason(const std::string& why) {
 
 struct CampaignResult {
   bool failed = true;
-  std::vector<const TraceEvent*> rejections;
+  std::vector<std::pair<NodeId, std::string>> rejections;  // who rejected the candidate, and why
 };
 
 // Looks ahead to the end of a campaign. A campaign does not count as failed if its candidate soon follows a leader,
 // because that happens in many ordinary elections.
-CampaignResult ResultOf(const TraceEvents& events, const TraceEvent& campaign) {
+CampaignResult ResultOf(const Narration& narration, const TraceEvent& campaign) {
   const NodeId candidate = campaign.Text("node");
   CampaignResult result;
-  for (auto event = events.begin() + (&campaign - events.data()) + 1; event != events.end(); ++event) {
-    if (event->type == "closing") break;
-    if (event->type == "no_vote" && event->Text("for") == candidate) result.rejections.push_back(&*event);
-    if (event->Text("node") != candidate) continue;
-    const bool found_leader = event->type == "leader" && !event->Text("leader").empty();
-    const bool won = event->type == "role" && event->Text("role") == ToString(Role::kLeader);
-    if (!found_leader && !won && event->type != "campaign" && event->type != "process") continue;
-    result.failed = event->type == "campaign" && (IsPreVote(*event) || !IsPreVote(campaign));
-    break;
+  for (const TraceEvent& event : narration.After(campaign)) {
+    if (event.type == "closing") break;
+    if (event.type == "no_vote" && event.Text("for") == candidate) {
+      result.rejections.emplace_back(event.Text("node"), event.Text("why"));
+    } else if (event.type == "sent" && event.Text("to") == candidate &&
+               absl::StrContains(event.Text("why"), "has a new data directory")) {
+      result.rejections.emplace_back(event.Text("from"), ToString(VoteRejection::kNoVotingRight));
+    }
+    if (event.Text("node") != candidate) continue;
+    if (event.type == "role" && event.Text("role") == ToString(Role::kLeader))
+      return {.failed = false, .rejections = {}};
+    if (event.type == "campaign") {
+      result.failed = IsPreVote(event) || !IsPreVote(campaign);
+      break;
+    }
+    if (event.type == "process" || (event.type == "leader" && !event.Text("leader").empty())) {
+      result.failed = event.time - campaign.time > 2 * narration.experiment.timings.election_timeout;
+      break;
+    }
   }
   return result;
 }
@@ -104,10 +115,13 @@ class ElectionNarrator {
   void OnCampaign(Narration& narration, const TraceEvent& campaign) {
     const bool pre_vote = IsPreVote(campaign);
     if (!pre_vote) first_candidates_.try_emplace(campaign.Number("term"), campaign.Text("node"));
-    const CampaignResult result = ResultOf(narration.events, campaign);
+    const CampaignResult result = ResultOf(narration, campaign);
     // A pre-vote that nobody hears changes nothing.
     if (!result.failed || (pre_vote && result.rejections.empty())) return;
-    if (!failures_.contains(pre_vote) || failures_[pre_vote].actions != narration.actions) {
+    const auto known = failures_.find(pre_vote);
+    const bool still_unheard = known != failures_.end() && known->second.why.empty() && result.rejections.empty() &&
+                               known->second.campaigns.contains(campaign.Text("node"));
+    if (known == failures_.end() || (known->second.actions != narration.actions && !still_unheard)) {
       failures_[pre_vote] = {};
       failures_[pre_vote].step = narration.steps.size();
       failures_[pre_vote].actions = narration.actions;
@@ -117,9 +131,9 @@ class ElectionNarrator {
     DraftStep& step = narration.steps[failures.step];
     ++failures.campaigns[campaign.Text("node")];
     if (!pre_vote && campaign.time - step.time < kSameMoment) failures.simultaneous.insert(campaign.Text("node"));
-    for (const TraceEvent* rejection : result.rejections) {
-      if (failures.why.empty()) failures.why = rejection->Text("why");
-      if (failures.why == rejection->Text("why")) failures.rejecting.insert(rejection->Text("node"));
+    for (const auto& [node, why] : result.rejections) {
+      if (failures.why.empty()) failures.why = why;
+      if (failures.why == why) failures.rejecting.insert(node);
     }
     step.text = Describe(failures, pre_vote);
   }
@@ -138,6 +152,8 @@ class ElectionNarrator {
       if (pre_vote) {
         text.Add(node, "$ hears no leader, and asks whether it could win an election.",
                  "$ hear no leader, and ask whether they could win an election.");
+      } else if (failures.campaigns.size() > 1) {
+        text.Add(node, "$", "$ start elections, but none of them gets a majority.");
       } else if (count == 1) {
         text.Add(node, "$ starts an election, but does not win.", "$ start elections, but do not win.");
       } else {
@@ -145,6 +161,8 @@ class ElectionNarrator {
                  "$ start one election after another, without success.");
       }
     }
+    // If several candidates compete, the reason is obvious.
+    if (failures.campaigns.size() > 1 && failures.why == ToString(VoteRejection::kVotedForOther)) return text;
     const std::string why = PlainRejection(failures.why);
     for (const NodeId& node : failures.rejecting) {
       text.Add(node, absl::StrCat("$ says no: ", why, "."), absl::StrCat("$ say no: ", why, "."));
@@ -173,7 +191,7 @@ class ElectionNarrator {
     std::string problem;
     for (const auto& [entry, confirmed] : narration.committed) {
       const ViewEntry* own = winner.At(entry.index);
-      if (entry.index <= winner.base || (own != nullptr && own->term == entry.term)) continue;
+      if (winner.Holds(entry) || (own != nullptr && own->term == entry.term)) continue;
       problem = absl::StrCat(winner.id, " does not have ", narration.NameOfCommitted(entry), ".");
       step.damage = absl::StrCat(winner.id, " becomes leader without ", narration.NameOfCommitted(entry), ".");
       if (narration.focus.Covers(entry)) break;
@@ -187,7 +205,10 @@ class ElectionNarrator {
       if (voter != winner.id && !problem.empty()) voters.push_back(voter);
     }
     step.text.Add(absl::StrCat(winner.id, " is elected leader of term ", winner.term,
-                               voters.empty() ? "" : " by itself and ", JoinWithAnd(voters), "."));
+                               voters.empty()       ? ""
+                               : voters.size() == 1 ? ", with the vote of "
+                                                    : ", with the votes of ",
+                               JoinWithAnd(voters), "."));
     if (!problem.empty()) step.text.Add(problem);
     for (const NodeView& other : narration.view.nodes()) {
       if (!other.leads() || other.term >= winner.term) continue;

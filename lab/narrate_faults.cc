@@ -1,4 +1,6 @@
 // Tells the faults and repairs of an experiment, what happens to processes and disks, and membership changes.
+#include <algorithm>
+
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "lab/narration.h"
@@ -42,12 +44,13 @@ std::string MembershipRequest(const TraceEvent& event) {
   return absl::StrCat("An operator asks ", event.Names("nodes").front(), " ", JoinWithAnd(parts), ".");
 }
 
-void DescribeNetworkAction(Paragraph& text, const Action& action, const std::vector<NodeId>& nodes) {
+void DescribeNetworkAction(Paragraph& text, const Action& action, std::vector<NodeId> nodes) {
   const int64_t ms = action.time / std::chrono::milliseconds(1);
   switch (action.what) {
     case Type::kIsolate:
     case Type::kPartition:
       if (nodes.empty()) return;
+      std::sort(nodes.begin(), nodes.end());
       return text.Add(absl::StrCat("The network cuts ", JoinWithAnd(nodes), " off from the other nodes."));
     case Type::kCut:
       return text.AddLink(nodes[0], nodes[1], "The network now loses all messages $.");
@@ -145,7 +148,11 @@ void NarrateProcess(Narration& narration, const TraceEvent& event) {
     tell("crash", "$ loses power", "$ lose power", why.empty() ? "." : absl::StrCat(" ", why, "."));
   }
   if (what == "aborted") tell("crash", "$ stops", "$ stop", absl::StrCat(": ", PlainAbortReason(why), "."));
-  if (what == "refused_to_start") tell("crash", "$ cannot", "$ cannot", absl::StrCat(" start: ", why, "."));
+  if (what == "refused_to_start" && absl::StrContains(why, "corrupt")) {
+    tell("restart", "$ cannot read its log, and has", "$ cannot read their logs, and have", " to begin without data.");
+  } else if (what == "refused_to_start") {
+    tell("restart", "$ cannot", "$ cannot", absl::StrCat(" start: ", why, "."));
+  }
   if (what == "lost_directory") tell("crash", "$ loses all its data", "$ lose all their data", ".");
   if (what == "paused") tell("fault", "$ freezes", "$ freeze", ".");
   if (what == "resumed") tell("repair", "$ continues", "$ continue", ".");

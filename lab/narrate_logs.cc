@@ -25,13 +25,7 @@ void TellConsequence(Narration& narration, DraftStep& step, const NodeId& node) 
   bool told = false;
   for (const ViewEntry& entry : narration.change.lost) {
     step.pinned = step.pinned || narration.focus.Covers(entry);
-    const auto in_snapshot = [&](const NodeView& other) { return other.id != node && other.base >= entry.index; };
-    const std::vector<NodeView>& nodes = narration.view.nodes();
     if (!narration.committed.contains(entry) || !narration.view.Holders(entry).empty()) continue;
-    if (narration.view.node(node).At(entry.index) == nullptr && step.kind != "truncate" && step.kind != "snapshot" &&
-        std::any_of(nodes.begin(), nodes.end(), in_snapshot)) {
-      continue;
-    }
     if (!std::exchange(told, true)) {
       step.damage = absl::StrCat(narration.NameOfCommitted(entry), " is gone.");
       step.damage[0] = absl::ascii_toupper(static_cast<unsigned char>(step.damage[0]));
@@ -39,6 +33,17 @@ void TellConsequence(Narration& narration, DraftStep& step, const NodeId& node) 
     }
     narration.committed.erase(entry);
   }
+}
+
+// Whether a client is about to get an OK for an entry that `truncation` has removed.
+bool IsConfirmedSoon(const Narration& narration, const TraceEvent& truncation) {
+  const std::vector<ViewEntry>& lost = narration.change.lost;
+  for (const TraceEvent& event : narration.After(truncation)) {
+    if (event.time - truncation.time > narration.experiment.timings.heartbeat) break;
+    const uint64_t index = event.type == "answer" ? event.Number("index") : 0;
+    if (index >= lost.front().index && index <= lost.back().index) return true;
+  }
+  return false;
 }
 
 void NarrateTruncation(Narration& narration, const TraceEvent& event) {
@@ -53,8 +58,8 @@ void NarrateTruncation(Narration& narration, const TraceEvent& event) {
   step.text.Add(node, absl::StrCat("$ deletes ", writes, ", because its log must match ", why, "."),
                 absl::StrCat("$ delete ", writes, ", because their logs must match ", why, "."));
   const auto is_committed = [&](const ViewEntry& entry) { return narration.committed.contains(entry); };
-  if (std::none_of(lost.begin(), lost.end(), is_committed)) {
-    step.text.Add("That is harmless: no client got an OK for what is deleted.");
+  if (std::none_of(lost.begin(), lost.end(), is_committed) && !IsConfirmedSoon(narration, event)) {
+    step.text.Add("That is harmless, because the deleted data was never confirmed.");
   }
   TellConsequence(narration, step, node);
 }
@@ -66,7 +71,9 @@ void NarrateRecovery(Narration& narration, const TraceEvent& event) {
   const bool torn = event.Number("torn_bytes") > 0;
   if (!forgot_vote && !torn && NamesOfWrites(change.lost).empty()) return;
   DraftStep& step = narration.Continue("restart", event);
-  if (torn) step.text.Add(node.id, "$ finds half a record in its log.", "$ find half a record in their logs.");
+  if (torn)
+    step.text.Add(node.id, "$ removes half a record from the end of its log.",
+                  "$ remove half a record from the end of their logs.");
   std::vector<ViewEntry> missing;
   for (const ViewEntry& entry : change.lost) {
     const ViewEntry* now = node.At(entry.index);
@@ -125,16 +132,35 @@ void NarrateCopy(Narration& narration, const TraceEvent& event) {
   }
 }
 
-void NarrateSnapshot(Narration& narration, const TraceEvent& event) {
-  DraftStep& step = narration.Continue("snapshot", event);
-  step.variant = event.Text("what");
-  if (step.variant == "taken") {
-    step.tally = {"a snapshot is taken", "snapshots are taken $ times"};
-    step.text.Add(event.Text("node"), "$ saves its state in a snapshot.", "$ save their state in a snapshot.");
-  } else {
-    step.tally = {"a snapshot is received", "$ snapshots are received"};
-    step.text.Add(event.Text("node"), "$ receives the leader's snapshot.", "$ receive the leader's snapshot.");
+// Nodes take snapshots all the time. Only the first snapshot after each action is told.
+void NarrateTakenSnapshot(Narration& narration, const TraceEvent& event) {
+  for (auto step = narration.steps.rbegin(); step != narration.steps.rend() && !step->action; ++step) {
+    if (step->variant == "snapshot taken") return;
   }
+  DraftStep& step = narration.Continue(
+      narration.steps.empty() || narration.steps.back().kind != "repair" ? "snapshot" : "repair", event);
+  step.variant = "snapshot taken";
+  step.text.Add(event.Text("node"), "$ saves its data in a snapshot.", "$ save their data in a snapshot.");
+}
+
+void NarrateInstalledSnapshot(Narration& narration, const TraceEvent& event) {
+  const NodeId node = event.Text("node");
+  DraftStep& step = narration.Begin("snapshot", event);
+  step.tally = {"a snapshot is received", "$ snapshots are received"};
+  step.text.Add(absl::StrCat(node, " receives the leader's snapshot."));
+  bool keeps_conflict = false;
+  int repetitions = 0;
+  for (const TraceEvent& later : narration.After(event)) {
+    if (later.type == "closing" || (later.time > event.time && !keeps_conflict)) break;
+    if (later.type == "base" && later.time == event.time && later.Text("node") == node) {
+      keeps_conflict = later.Number("term") != event.Number("term");
+    }
+    if (later.type == "snapshot" && later.Text("to") == node) ++repetitions;
+  }
+  if (!keeps_conflict) return;
+  step.damage = absl::StrCat(node, " keeps its own log, although that log conflicts with the snapshot.");
+  step.text.Add(step.damage);
+  if (repetitions > 1) step.text.Add("The leader sends the snapshot again and again.");
 }
 
 }  // namespace
@@ -150,8 +176,10 @@ void NarrateLogs(Narration& narration, const TraceEvent& event) {
     NarrateCommit(narration, event);
   } else if (event.type == "log") {
     NarrateCopy(narration, event);
-  } else if (event.type == "snapshot") {
-    NarrateSnapshot(narration, event);
+  } else if (event.type == "snapshot" && event.Text("what") == "taken") {
+    NarrateTakenSnapshot(narration, event);
+  } else if (event.type == "snapshot" && event.Text("what") == "installed") {
+    NarrateInstalledSnapshot(narration, event);
   }
 }
 

@@ -7,19 +7,37 @@
 namespace raftly {
 namespace {
 
-// Adds the report of a checker, unless the latest step already shows the violation in plainer words.
+// Plain words for the violations that no other step can show. The keys are the beginnings of the checkers' reports.
+constexpr std::pair<std::string_view, const char*> kPlainViolations[] = {
+    {"disjoint quorums", "Two groups with no node in common can now each form a majority."},
+    {"exactly once", "The write is applied a second time."},
+    {"equal states", "The data of a node now differs from what the committed entries produce."},
+    {"the nodes did not agree", "Even much later, the nodes do not agree."},
+};
+
 void NarrateFinding(Narration& narration, const TraceEvent& event) {
-  if (!narration.steps.empty()) {
-    DraftStep& last = narration.steps.back();
-    const bool explained = !last.damage.empty() && last.until == event.time;
-    const bool answer_follows =
-        last.kind == "client" && event.time - last.until < narration.experiment.timings.heartbeat;
-    if (explained) return last.Include(event);
-    if (answer_follows && event.Text("text").starts_with("durable on a quorum")) return;
-  }
-  DraftStep& step = narration.Begin("violation", event);
-  step.damage = absl::StrCat("A checker reports a violation: ", event.Text("text"), ".");
+  const std::string report = event.Text("text");
+  const auto* plain = std::find_if(std::begin(kPlainViolations), std::end(kPlainViolations),
+                                   [&](const auto& known) { return report.starts_with(known.first); });
+  if (plain == std::end(kPlainViolations)) return;
+  DraftStep& step = narration.Continue("violation", event);
+  step.damage = plain->second;
   step.text.Add(step.damage);
+}
+
+// Quotes the reports of the checkers if no step shows any damage.
+void QuoteFindings(std::vector<DraftStep>& steps, const TraceEvents& events) {
+  if (std::any_of(steps.begin(), steps.end(), [](const DraftStep& step) { return !step.damage.empty(); })) return;
+  for (const TraceEvent& event : events) {
+    if (event.type != "finding") continue;
+    const auto is_earlier = [&](const DraftStep& step) { return step.events.front() < event.position; };
+    DraftStep& step = *steps.emplace(std::partition_point(steps.begin(), steps.end(), is_earlier));
+    step.kind = "violation";
+    step.time = event.time;
+    step.Include(event);
+    step.damage = absl::StrCat("A checker reports a violation: ", event.Text("text"), ".");
+    step.text.Add(step.damage);
+  }
 }
 
 NodeChange ApplyToView(ClusterView& view, const TraceEvent& event) {
@@ -35,12 +53,16 @@ NodeChange ApplyToView(ClusterView& view, const TraceEvent& event) {
 }  // namespace
 
 Focus::Focus(const TraceEvents& events, uint64_t op) : op_(op) {
-  std::string command;
+  // Other clients may send the same command. So each attempt claims only the first new entry with that command.
+  std::string awaited;
+  std::set<ViewEntry> seen;
   for (const TraceEvent& event : events) {
-    if (event.type == "call" && event.Number("op") == op) command = event.Text("text");
-    if (event.type != "log" || command.empty()) continue;
+    if (event.Number("op") == op) awaited = event.type == "call" ? event.Text("text") : "";
+    if (event.type != "log") continue;
     for (const ViewEntry& entry : EntriesOf(event)) {
-      if (entry.command == command) positions_.emplace(entry.index, entry.term);
+      if (!seen.insert(entry).second || entry.command != awaited) continue;
+      positions_.emplace(entry.index, entry.term);
+      awaited.clear();
     }
   }
 }
@@ -63,6 +85,10 @@ DraftStep& Narration::Continue(const std::string& kind, const TraceEvent& event)
   return last;
 }
 
+std::span<const TraceEvent> Narration::After(const TraceEvent& event) const {
+  return std::span(events).subspan(static_cast<size_t>(&event - events.data()) + 1);
+}
+
 std::string Narration::NameOfCommitted(const ViewEntry& entry) const {
   return absl::StrCat(committed.at(entry) ? "the confirmed write " : "the committed write ", EntryLabel(entry.command));
 }
@@ -75,8 +101,12 @@ std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& 
     if (event.type == "finding") NarrateFinding(narration, event);
     for (const Narrator& narrator : narrators) narrator(narration, event);
   }
-  std::erase_if(narration.steps, [](const DraftStep& step) { return step.text.empty(); });
-  return {std::make_move_iterator(narration.steps.begin()), std::make_move_iterator(narration.steps.end())};
+  std::vector<DraftStep> steps;
+  for (DraftStep& step : narration.steps) {
+    if (!step.text.empty()) steps.push_back(std::move(step));
+  }
+  QuoteFindings(steps, events);
+  return steps;
 }
 
 }  // namespace raftly

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,9 @@ struct Tally {
   const char* one = nullptr;
   const char* many = nullptr;
 };
+
+// The variant of a step that tells a call whose answer comes in a later step.
+inline constexpr const char* kOpenCall = "open call";
 
 struct DraftStep {
   std::string kind;
@@ -83,6 +87,8 @@ struct Narration {
   // Returns the latest step if `event` is its immediate consequence or another event of the same kind. Otherwise begins
   // a new step.
   DraftStep& Continue(const std::string& kind, const TraceEvent& event);
+  // Returns the events that follow `event`, which must be an element of `events`.
+  std::span<const TraceEvent> After(const TraceEvent& event) const;
   // Returns "the confirmed write k=v" or "the committed write k=v". Requires: `entry` is in `committed`.
   std::string NameOfCommitted(const ViewEntry& entry) const;
 };

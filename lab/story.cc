@@ -28,9 +28,12 @@ size_t StepOfEvent(const Drafts& steps, size_t position) {
 }
 
 DraftStep SummaryOf(Drafts::const_iterator begin, Drafts::const_iterator end, const char* introduction) {
+  const bool has_answers =
+      std::any_of(begin, end, [](const DraftStep& step) { return step.key.starts_with("answer:"); });
   std::vector<std::pair<Tally, int>> counts;
   for (auto step = begin; step != end; ++step) {
-    if (step->tally.one == nullptr) continue;
+    // A request that is sent and answered within the summary must not be counted twice.
+    if (step->tally.one == nullptr || (step->variant == kOpenCall && has_answers)) continue;
     const auto same = [&](const auto& count) { return std::string_view(count.first.one) == step->tally.one; };
     const auto count = std::find_if(counts.begin(), counts.end(), same);
     ++(count == counts.end() ? counts.emplace_back(step->tally, 0) : *count).second;
@@ -89,27 +92,30 @@ Drafts LimitLength(const Drafts& steps, const std::set<size_t>& evidence) {
   return Fold(steps, foldable, "Many steps are left out");
 }
 
-// After the experiment, the lab heals all faults and reads all keys. Keeps only those of these steps that are evidence.
+bool IsDamaging(const DraftStep& step) { return !step.damage.empty(); }
+
+bool ContainsAny(const DraftStep& step, const std::set<size_t>& events) {
+  return std::any_of(step.events.begin(), step.events.end(), [&](size_t event) { return events.contains(event); });
+}
+
+// After the experiment, the lab heals all faults and reads all keys. Keeps only those of these steps that prove the
+// first verdict, or that show damage for the first time.
 void DropRoutineEnding(Drafts& steps, const std::set<size_t>& evidence) {
   const auto closing =
       std::find_if(steps.begin(), steps.end(), [](const DraftStep& step) { return step.kind == "closing"; });
   if (closing == steps.end()) return;
+  const bool damage_shown = std::any_of(steps.begin(), closing, IsDamaging);
   const auto is_routine = [&](const DraftStep& step) {
-    const auto is_evidence = [&](size_t event) { return evidence.contains(event); };
-    return step.damage.empty() && std::none_of(step.events.begin(), step.events.end(), is_evidence);
+    return !ContainsAny(step, evidence) && (damage_shown || !IsDamaging(step));
   };
   steps.erase(std::remove_if(closing + 1, steps.end(), is_routine), steps.end());
-  if (steps.back().kind == "closing" && steps.back().damage.empty()) steps.pop_back();
+  if (steps.back().kind == "closing" && !IsDamaging(steps.back())) steps.pop_back();
 }
 
-Drafts Shorten(Drafts steps, const std::vector<LabVerdict>& verdicts) {
-  std::set<size_t> evidence;
-  for (const LabVerdict& verdict : verdicts)
-    evidence.insert(verdict.finding.events.begin(), verdict.finding.events.end());
+// `evidence` lists the events that prove the first verdict.
+Drafts Shorten(Drafts steps, const std::set<size_t>& evidence) {
   DropRoutineEnding(steps, evidence);
-  for (DraftStep& step : steps) {
-    for (const size_t event : step.events) step.pinned = step.pinned || evidence.contains(event);
-  }
+  for (DraftStep& step : steps) step.pinned = step.pinned || ContainsAny(step, evidence);
   return LimitLength(FoldRepetitions(steps), evidence);
 }
 
@@ -189,17 +195,41 @@ std::vector<StoryStep> FinishSteps(const Experiment& experiment, const TraceEven
 
 // ---- The outcome ---------------------------------------------------------------------------------------------------
 
-std::string BadOutcome(const LabResult& result, const Story& story, const Drafts& drafts) {
-  const auto violated = [](const StoryVerdict& one) { return !one.verdict.holds(); };
-  const StoryVerdict& first = *std::find_if(story.verdicts.begin(), story.verdicts.end(), violated);
+// Returns the steps that show the events in `evidence`. Leaves out events after the end of the story.
+std::vector<size_t> StepsOfEvidence(const Drafts& drafts, const TraceEvents& events,
+                                    const std::vector<size_t>& evidence) {
+  const auto closing =
+      std::find_if(events.begin(), events.end(), [](const TraceEvent& event) { return event.type == "closing"; });
+  std::vector<size_t> steps;
+  for (size_t i = 0; i < evidence.size() && !drafts.empty(); ++i) {
+    const size_t step = StepOfEvent(drafts, evidence[i]);
+    const bool dropped =
+        closing != events.end() && evidence[i] > closing->position && !ContainsAny(drafts[step], {evidence[i]});
+    if (!dropped && std::count(steps.begin(), steps.end(), step) == 0) steps.push_back(step);
+  }
+  return steps;
+}
+
+// Sets the outcome of a story whose first verdict is a violation, and marks the last step of that verdict's evidence.
+void ConcludeWithDamage(Story& story, const LabResult& result, const Drafts& drafts) {
+  StoryVerdict& first = story.verdicts.front();
+  // These checkers report the first broken invariant, or the end of the run. The last damaging step tells more.
+  if (first.verdict.checker == kRaftSafety.name || first.verdict.checker == kAgreement.name) {
+    const auto is_closing = [](const DraftStep& step) { return step.kind == "closing"; };
+    const auto closing = std::make_reverse_iterator(std::find_if(drafts.begin(), drafts.end(), is_closing));
+    if (const auto last = std::find_if(closing, drafts.rend(), IsDamaging); last != drafts.rend()) {
+      const auto step = static_cast<size_t>(drafts.rend() - last - 1);
+      std::erase(first.steps, step);
+      first.steps.push_back(step);
+    }
+  }
+  story.outcome = first.verdict.finding.headline;
+  if (story.outcome.empty() && !first.steps.empty()) story.outcome = drafts[first.steps.back()].damage;
+  if (story.outcome.empty()) story.outcome = absl::StrCat("This guarantee is violated: ", first.verdict.rule, ".");
+  if (!first.steps.empty()) story.steps[first.steps.back()].bad = true;
   for (const LabVerdict& verdict : result.verdicts) {
-    if (verdict.checker == kDurability.name && result.summary.lost > 0u) return verdict.finding.headline;
+    if (verdict.checker == kDurability.name && result.summary.lost > 0u) story.outcome = verdict.finding.headline;
   }
-  if (!first.verdict.finding.headline.empty()) return first.verdict.finding.headline;
-  for (auto step = drafts.rbegin(); step != drafts.rend(); ++step) {
-    if (!step->damage.empty()) return step->damage;
-  }
-  return absl::StrCat("This guarantee is violated: ", first.verdict.rule, ".");
 }
 
 std::string GoodOutcome(const LabResult& result, uint64_t focus) {
@@ -221,8 +251,8 @@ std::string GoodOutcome(const LabResult& result, uint64_t focus) {
   const TraceSummary& summary = result.summary;
   const uint64_t writes = summary.acknowledged + summary.failed + summary.unknown;
   if (writes == 0) return "No guarantee is violated.";
-  return absl::StrCat("No guarantee is violated, and ", summary.acknowledged, " of ", writes,
-                      writes == 1 ? " write is" : " writes are", " confirmed.");
+  return absl::StrCat("No guarantee is violated, and clients get an OK for ", summary.acknowledged, " of ", writes,
+                      writes == 1 ? " write." : " writes.");
 }
 
 nlohmann::ordered_json EntriesAsJson(const std::vector<ShownEntry>& entries) {
@@ -237,26 +267,28 @@ nlohmann::ordered_json EntriesAsJson(const std::vector<ShownEntry>& entries) {
 }  // namespace
 
 Story TellStory(const Experiment& experiment, const LabResult& result, const StoryOptions& options) {
-  const Focus focus(result.events, options.focus);
-  const Drafts drafts = Shorten(Narrate(experiment, result.events, focus), result.verdicts);
   Story story;
-  story.steps = FinishSteps(experiment, result.events, drafts, focus);
-  for (const LabVerdict& verdict : result.verdicts) {
-    std::vector<size_t> steps;
-    for (size_t i = 0; i < verdict.finding.events.size() && !drafts.empty(); ++i) {
-      const size_t step = StepOfEvent(drafts, verdict.finding.events[i]);
-      if (std::count(steps.begin(), steps.end(), step) == 0) steps.push_back(step);
-    }
-    if (!steps.empty()) story.steps[steps.back()].bad = true;
-    story.verdicts.push_back({verdict, std::move(steps)});
-  }
+  story.bad = result.has_violation();
+  for (const LabVerdict& verdict : result.verdicts) story.verdicts.push_back({verdict, {}});
+  // Damage that clients see comes before a broken invariant, unless the options say otherwise.
   const auto rank = [&](const StoryVerdict& one) {
-    return std::pair(one.verdict.holds(), one.verdict.checker != options.checker);
+    const std::string& checker = one.verdict.checker;
+    return std::tuple(one.verdict.holds(), checker != options.checker, checker == kRaftSafety.name);
   };
   std::stable_sort(story.verdicts.begin(), story.verdicts.end(),
                    [&](const StoryVerdict& a, const StoryVerdict& b) { return rank(a) < rank(b); });
-  story.bad = result.has_violation();
-  story.outcome = story.bad ? BadOutcome(result, story, drafts) : GoodOutcome(result, options.focus);
+
+  const Focus focus(result.events, options.focus);
+  const std::vector<size_t>& evidence = story.verdicts.front().verdict.finding.events;
+  const Drafts drafts = Shorten(Narrate(experiment, result.events, focus), {evidence.begin(), evidence.end()});
+  story.steps = FinishSteps(experiment, result.events, drafts, focus);
+  for (StoryVerdict& one : story.verdicts)
+    one.steps = StepsOfEvidence(drafts, result.events, one.verdict.finding.events);
+  if (story.bad) {
+    ConcludeWithDamage(story, result, drafts);
+  } else {
+    story.outcome = GoodOutcome(result, options.focus);
+  }
   return story;
 }
 

@@ -59,7 +59,7 @@ struct StoryStep {
 
 struct StoryVerdict {
   LabVerdict verdict;
-  std::vector<size_t> steps;  // the steps that contain the evidence
+  std::vector<size_t> steps;  // the steps that contain the evidence; the last one is the most important
 };
 
 struct Story {

@@ -222,7 +222,8 @@ size_t Trace::Add(std::string_view what, const Fields& fields) {
   if (full_) return size_;
   if (size_ > 0) events_.append(",\n");
   events_.append(line);
-  if (what != "sent" && what != "arrived" && what != "lost" && what != "apply") {
+  const bool routine_message = what == "arrived" || what == "lost" || (what == "sent" && !fields.contains("why"));
+  if (!routine_message && what != "apply") {
     notable_events_.push_back({.position = size_, .time = now, .type = std::string(what), .fields = fields});
   }
   return size_++;
@@ -311,11 +312,17 @@ void Trace::OnNodeEvent(int node, const NodeEvent& event) {
     Add("transfer", {{"node", id(node)},
                      {"to", transfer->to},
                      {"why", std::string(ToString(transfer->why.value_or(RoleReason::kLeadershipTransfer)))}});
+  } else if (const auto* sending = std::get_if<SnapshotTransferEvent>(&event);
+             sending != nullptr && sending->what == SnapshotTransferEvent::Phase::kBegun) {
+    const LogPosition at = sending->last_included;
+    Add("snapshot", {{"node", id(node)},
+                     {"what", "sends"},
+                     {"index", at.index.value},
+                     {"term", at.term.value},
+                     {"to", sending->peer}});
+    if (!ended_) ++summary_.snapshots_sent;
   } else if (!std::holds_alternative<ConfigurationChanged>(event)) {
     Add("note", {{"node", id(node)}, {"text", Describe(event)}});
-    const auto* sending = std::get_if<SnapshotTransferEvent>(&event);
-    if (sending != nullptr && sending->what == SnapshotTransferEvent::Phase::kBegun && !ended_)
-      ++summary_.snapshots_sent;
   }
 }
 
@@ -340,6 +347,11 @@ void Trace::NoteLog(int node, const Log& log) {
     known.base = log.base();
     known.last = std::max(known.last, known.base.index);
     Add("base", {{"node", id(node)}, {"index", known.base.index.value}, {"term", known.base.term.value}});
+  }
+  // The core reports no truncation if it discards a log that conflicts with a snapshot.
+  if (log.last().index < known.last) {
+    const Index last = log.last().index;
+    Add("cut", {{"node", id(node)}, {"from", last.value + 1}, {"entries", known.last - last}, {"leader", ""}});
   }
   if (log.last().index > known.last) {
     const Entries appended = log.From(std::max(known.last + 1, log.first_in_memory()));

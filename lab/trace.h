@@ -29,7 +29,7 @@
 //   commit     node, index
 //   apply      node, index, term, key, value: one event for each key of a transaction
 //   loaded     node, index, term, state: the node loaded a snapshot
-//   snapshot   node, what: taken, installed; index, term
+//   snapshot   node, what: taken, sends, installed; index, term, to
 //   repair     node, what: found (corrupt data), waits, done; place: memory, disk; text
 //   disk       node, what: synced, sync_failed, found_unsynced; bytes
 //   members    node, at: index of the configuration entry, or 0 if none; voters, outgoing (if joint), learners
@@ -95,7 +95,7 @@ class Trace : public SimObserver {
   size_t size() const { return size_; }
   bool full() const { return full_; }
   const std::string& events() const { return events_; }
-  // Returns all events except messages and applied entries, which are by far the most frequent.
+  // Returns all events except the most frequent ones: applied entries, and messages other than error replies.
   const TraceEvents& notable_events() const { return notable_events_; }
 
   // Stops updating summary(). The statistics must not include the final phase of a run, in which all faults are healed

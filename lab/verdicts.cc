@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -23,7 +24,6 @@ constexpr Duration kPollInterval = 5ms;    // how often Await evaluates its cond
 constexpr Duration kReadTimeout = 5s;
 constexpr size_t kMaxReportedViolations = 3;  // per guarantee
 
-constexpr Guarantee kAgreement{"agreement", "all members agree after all faults are healed"};
 constexpr Guarantee kProgress{"progress", "a majority of healthy, connected nodes keeps committing"};
 
 // Returns the events that removed the last copy of the write `command` at `index`: a truncation, a snapshot, the loss
@@ -51,6 +51,13 @@ void ExperimentRunner::RecordSafetyViolation() {
   if (!finding_.text.empty() || safety_checker_.violation().empty()) return;
   finding_.text = Printable(safety_checker_.violation());
   finding_.events = {Add("finding", {{"checker", kRaftSafety.name}, {"text", finding_.text}})};
+}
+
+// A missing protection may already affect the first leader's no-op. A later violation, which involves the experiment's
+// own writes and faults, tells the reader more.
+void ExperimentRunner::SetStartupViolationAside() {
+  startup_violation_ = std::exchange(finding_, {});
+  safety_checker_.ForgetViolation();
 }
 
 void ExperimentRunner::RecordLivenessViolation(const std::string& finding) {
@@ -144,14 +151,15 @@ void ExperimentRunner::Check(const Guarantee& guarantee, Finding finding) {
   result_.verdicts.push_back({.checker = guarantee.name, .rule = guarantee.rule, .finding = std::move(finding)});
 }
 
-// Merges the first violations in `found` into one report. As evidence, the report lists the request and response events
-// of the client operations involved, in the order in which the checker names the operations.
+// Merges the first violations in `found` into one report. The evidence for each violation consists of the calls and
+// answers of the last two client operations that its checker names. Those two contradict each other.
 Finding ExperimentRunner::FindingOf(const std::vector<Violation>& found) const {
   const History operations = found.empty() ? History() : history();
   Finding finding;
   for (size_t shown = 0; shown < std::min(found.size(), kMaxReportedViolations); ++shown) {
     absl::StrAppend(&finding.text, shown == 0 ? "" : "; ", found[shown].text);
-    for (const size_t i : found[shown].operations) {
+    const std::vector<size_t>& involved = found[shown].operations;
+    for (const size_t i : std::span(involved).last(std::min<size_t>(involved.size(), 2))) {
       const auto [call, answer] = i < invocations_.size() ? std::pair(invocations_[i].call, invocations_[i].answer)
                                                           : swarm_->events.at(operations[i].number);
       finding.events.push_back(call);
@@ -166,6 +174,7 @@ Finding ExperimentRunner::FindingOf(const std::vector<Violation>& found) const {
 
 void ExperimentRunner::CheckRaftSafety() {
   RecordSafetyViolation();
+  if (finding_.text.empty()) finding_ = startup_violation_;
   Check(kRaftSafety, finding_);
   Finding disagreement;
   if (!converged_ && !scheduler_.stopped()) {

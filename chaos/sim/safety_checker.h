@@ -62,6 +62,8 @@ class SafetyChecker {
 
   // The first violation, or an empty string.
   const std::string& violation() const { return violation_; }
+  // Discards the recorded violation, so that the next one is kept.
+  void ForgetViolation() { violation_.clear(); }
   Index highest_commit() const { return Index{committed_.size()}; }
   const MembershipChecker& members() const { return members_; }
   std::vector<const MembershipChecker::Known*> ActiveConfigurations() const;
