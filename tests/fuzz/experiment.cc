@@ -76,8 +76,8 @@ std::vector<std::string> ExperimentSeeds() {
     seeds.push_back(begin + R"({"at_ms":1,"do":)" + action + "}]}");
   }
   for (const Incident& incident : Incidents()) {
-    std::string text = ToJson(incident.experiment).dump();
-    if (incident.runs() && text.size() < kSmall) seeds.push_back(std::move(text));
+    std::string text = ToJson(incident.document.experiment).dump();
+    if (text.size() < kSmall) seeds.push_back(std::move(text));
   }
   return seeds;
 }

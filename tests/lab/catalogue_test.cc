@@ -1,12 +1,15 @@
 // Tests the lab's catalogue of known failures. For each of 20 seeds, a failure must occur if the rules that protect
-// against it are disabled, and must not occur if they are enabled.
+// against it are disabled, and must not occur if they are enabled. Each sentence about the failure must have a step
+// that proves it.
 #include "lab/catalogue.h"
 
 #include <gmock/gmock.h>
 
 #include <set>
 
+#include "absl/strings/str_replace.h"
 #include "chaos/sim/protection_names.h"
+#include "lab/comparison.h"
 
 namespace raftly {
 namespace {
@@ -22,64 +25,73 @@ TEST(Catalogue, EveryFileContainsACompleteIncidentWithTheNameOfTheFile) {
     const auto incident = ParseIncident(file.text);
     ASSERT_TRUE(incident.ok()) << file.name << ": " << incident.status();
     EXPECT_EQ(incident->name + ".json", file.name);
-    EXPECT_FALSE(incident->title.empty() || incident->happened.empty() || incident->rule.empty());
-    EXPECT_FALSE(incident->sources.empty());
-    EXPECT_EQ(incident->in_short.size(), 3u) << file.name;
-    EXPECT_FALSE(incident->paper.empty()) << file.name;
-    if (!incident->runs()) continue;
-    Protections protections;
-    ASSERT_FALSE(incident->switches.empty()) << file.name;
-    for (const std::string& name : incident->switches)
-      EXPECT_TRUE(DisableProtection(name, protections)) << file.name << name;
+    const LabDocument& document = incident->document;
+    EXPECT_FALSE(document.title.empty() || incident->happened.empty() || incident->rule.empty()) << file.name;
+    EXPECT_FALSE(incident->sources.empty() || incident->paper.empty() || incident->keywords.empty()) << file.name;
+    EXPECT_FALSE(document.compare.empty() || document.checker.empty()) << file.name;
+    std::set<bool> explained_runs;
+    for (const Screen& screen : document.screens) {
+      explained_runs.insert(screen.with_protections);
+      EXPECT_FALSE(screen.says.empty()) << file.name << ": a key alone proves nothing";
+    }
+    EXPECT_EQ(explained_runs.size(), 2u) << file.name;
   }
 }
 
 // The lab's catalogue numbers its real-world incidents (Incident::row), and several may share a number. Every number
-// from 1 to 21 must be in use. The incidents that the lab can simulate must cover at least 18 numbers.
+// from 1 to 21 must be in use.
 TEST(Catalogue, CoversAllIncidentsOfTheList) {
-  std::set<int> described, runnable;
-  for (const Incident& incident : Incidents()) {
-    described.insert(incident.row);
-    if (incident.runs()) runnable.insert(incident.row);
-  }
-  for (int row = 1; row <= 21; ++row) EXPECT_TRUE(described.contains(row)) << row;
-  runnable.erase(0);
-  EXPECT_GE(runnable.size(), 18u);
+  std::set<int> rows;
+  for (const Incident& incident : Incidents()) rows.insert(incident.row);
+  for (int row = 1; row <= 21; ++row) EXPECT_TRUE(rows.contains(row)) << row;
 }
 
-TEST(Catalogue, NoIncidentFailsWithItsProtectionsOn) {
-  for (const Incident& incident : Incidents()) {
-    if (!incident.runs()) continue;
-    for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
-      Experiment experiment = incident.experiment;
-      experiment.seed = seed;
-      EXPECT_THAT(UnmetExpectation(incident, true, RunExperiment(experiment)), IsEmpty())
-          << incident.name << ", seed " << seed;
+class EveryIncident : public testing::TestWithParam<size_t> {};
+
+TEST_P(EveryIncident, ShowsWhatItsSentencesSayInAllSeeds) {
+  constexpr size_t kMaxSteps = 20;
+  const Incident& incident = Incidents()[GetParam()];
+  LabDocument document = incident.document;
+  for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    document.experiment.seed = seed;
+    const Comparison runs = CompareRuns(document);
+    EXPECT_THAT(UnmetExpectation(incident, true, runs.on.result), IsEmpty());
+    EXPECT_THAT(UnmetExpectation(incident, false, runs.off->result), IsEmpty());
+    for (size_t i = 0; i < document.screens.size(); ++i) {
+      EXPECT_TRUE(runs.screen_rows[i]) << "no step proves: " << document.screens[i].text;
     }
+    for (const StoryStep& step : runs.on.story.steps) EXPECT_FALSE(step.bad) << step.text;
+    const StoryVerdict& first = runs.off->story.verdicts.front();
+    EXPECT_EQ(first.verdict.checker, document.checker);
+    EXPECT_FALSE(first.steps.empty());
+    EXPECT_LE(std::max(runs.on.story.steps.size(), runs.off->story.steps.size()), kMaxSteps);
   }
 }
 
-TEST(Catalogue, EveryIncidentShowsItsFailureWithItsProtectionsOff) {
-  for (const Incident& incident : Incidents()) {
-    if (!incident.runs()) continue;
-    for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
-      Experiment experiment = Unprotected(incident);
-      experiment.seed = seed;
-      EXPECT_THAT(UnmetExpectation(incident, false, RunExperiment(experiment)), IsEmpty())
-          << incident.name << ", seed " << seed;
-    }
-  }
-}
+INSTANTIATE_TEST_SUITE_P(Catalogue, EveryIncident, testing::Range(size_t{0}, Incidents().size()),
+                         [](const testing::TestParamInfo<size_t>& index) {
+                           return absl::StrReplaceAll(Incidents()[index.param].name, {{"-", "_"}});
+                         });
 
 TEST(Catalogue, UnmetExpectationNamesWhatIsMissing) {
   const Incident& incident = *FindIncident("ack-before-quorum");
-  const LabResult with_protections = RunExperiment(incident.experiment);
-  const LabResult unprotected = RunExperiment(Unprotected(incident));
-  EXPECT_THAT(UnmetExpectation(incident, false, with_protections),
+  const Comparison runs = CompareRuns(incident.document);
+  EXPECT_THAT(UnmetExpectation(incident, false, runs.on.result),
               HasSubstr("the checker of durability found no violation"));
-  EXPECT_THAT(UnmetExpectation(incident, true, unprotected), HasSubstr("durability: put k=lost was acknowledged by"));
-  const Incident& measured = *FindIncident("deaf-leader");
-  EXPECT_THAT(UnmetExpectation(measured, false, RunExperiment(measured.experiment)), HasSubstr("acknowledged is "));
+  EXPECT_THAT(UnmetExpectation(incident, true, runs.off->result),
+              HasSubstr("durability: put order-17=paid was acknowledged by"));
+}
+
+TEST(Catalogue, EveryProtectionHasAGroupAndAnExplanation) {
+  std::multiset<std::string> explained;
+  for (const auto& protection : ProtectionsAsJson()) {
+    explained.insert(protection.at("name").get<std::string>());
+    EXPECT_NE(protection.at("group"), "");
+    EXPECT_TRUE(protection.at("explanation").get<std::string>().ends_with("."));
+  }
+  for (const NamedProtection& protection : AllProtections())
+    EXPECT_EQ(explained.count(protection.name), 1u) << protection.name;
 }
 
 TEST(Catalogue, ParseErrorsNameTheFieldAndItsLine) {

@@ -57,7 +57,7 @@ TEST(Lab, ManyFaultsViolateNoGuaranteeWithAllProtectionsOn) {
     experiment.seed = seed;
     const LabResult result = RunExperiment(experiment);
     for (const LabVerdict& verdict : result.verdicts) {
-      EXPECT_TRUE(verdict.holds) << "seed " << seed << ": " << verdict.checker << ": " << verdict.finding;
+      EXPECT_TRUE(verdict.holds()) << "seed " << seed << ": " << verdict.checker << ": " << verdict.finding.text;
     }
   }
 }
@@ -143,21 +143,30 @@ TEST(Lab, AnActionOnTheLeaderIsSkippedIfThereIsNone) {
   EXPECT_FALSE(result.has_violation());
 }
 
-TEST(Lab, AVerdictRefersToTheEventsThatProveIt) {
-  const Incident& incident = *FindIncident("ack-before-quorum");
-  const LabResult result = RunExperiment(Unprotected(incident));
+TEST(Lab, ATraceNumbersItsStepsAndRecordsEveryTermAndSync) {
+  const LabResult result = RunExperiment(Parsed(kBusy));
   const json document = json::parse(result.trace);
-  bool seen = false;
-  for (const json& verdict : document.at("verdicts")) {
-    if (verdict.at("checker") != "durability") continue;
-    seen = true;
-    ASSERT_EQ(verdict.at("events").size(), 2u);
-    EXPECT_EQ(document.at("events").at(verdict.at("events")[0].get<size_t>()).at("e"), "call");
-    const json& answer = document.at("events").at(verdict.at("events")[1].get<size_t>());
-    EXPECT_EQ(answer.at("e"), "answer");
-    EXPECT_EQ(answer.at("outcome"), "ok");
+  std::map<uint64_t, double> time_of_step;
+  std::map<std::string, uint64_t> terms;
+  std::map<std::string, std::pair<uint64_t, std::string>> durable_votes;
+  std::vector<json> grants;
+  for (const json& event : document.at("events")) {
+    const uint64_t step = event.at("s");
+    if (!time_of_step.empty() && step > time_of_step.rbegin()->first) {
+      for (const json& grant : std::exchange(grants, {})) EXPECT_EQ(terms[grant.at("from")], grant.at("term")) << grant;
+    }
+    EXPECT_EQ(time_of_step.try_emplace(step, event.at("t")).first->second, event.at("t"));
+    EXPECT_EQ(time_of_step.rbegin()->first, step);
+    if (event.at("e") == "term" || event.at("e") == "recovered") terms[event.at("node")] = event.at("term");
+    if (event.at("e") == "durable") durable_votes[event.at("node")] = {event.at("term"), event.at("voted_for")};
+    if (event.at("e") == "sent" && event.at("kind") == "appended") grants.push_back(event);
+    if (event.at("e") == "role" && event.at("role") == "Leader") {
+      const std::pair<uint64_t, std::string> vote = {event.at("term"), event.at("node")};
+      EXPECT_GE(
+          std::count_if(durable_votes.begin(), durable_votes.end(), [&](auto& one) { return one.second == vote; }), 2);
+    }
   }
-  EXPECT_TRUE(seen);
+  EXPECT_EQ(document.at("cast").size(), 5u);
 }
 
 TEST(Lab, ASnapshotActionTakesASnapshotThatTheNodeLoadsAtItsNextStart) {

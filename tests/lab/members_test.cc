@@ -6,7 +6,6 @@
 #include "chaos/sim/protection_names.h"
 #include "lab/catalogue.h"
 #include "lab/shrink.h"
-#include "lab/terminal.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {
@@ -92,7 +91,7 @@ TEST(MembershipActions, AChangeThatNamesTheLeaderIsSkippedIfThereIsNone) {
 TEST(MembershipActions, AddingNodesThatAreNotRunningViolatesNoGuarantee) {
   const LabResult result = RunExperiment(
       Parsed(R"("nodes": 3, "spares": 2)", R"({"at_ms": 500, "do": "member", "node": "L", "learn": ["n4", "n5"]})"));
-  for (const LabVerdict& verdict : result.verdicts) EXPECT_TRUE(verdict.holds) << verdict.finding;
+  for (const LabVerdict& verdict : result.verdicts) EXPECT_TRUE(verdict.holds()) << verdict.finding.text;
 }
 
 TEST(LoseDirectory, RestartsARunningNodeButNotAStoppedOne) {
@@ -158,7 +157,7 @@ TEST(MembershipActions, AreRepeatableAndDoNotChangeEarlierEvents) {
 // Runs the failure scenario named `incident`. Returns "" if the cluster withstands it, or else a description of the
 // problem. All Raft safety rules are on, except those that a mutation test has turned off.
 std::string AnomalyOfIncident(const char* incident) {
-  Experiment experiment = FindIncident(incident)->experiment;
+  Experiment experiment = FindIncident(incident)->document.experiment;
   const Protections protections = ProtectionsUnderTest();
   for (const NamedProtection& protection : AllProtections()) {
     if (!(protections.*(protection.is_on))) experiment.off.emplace_back(protection.name);
@@ -178,29 +177,14 @@ TEST(MemberIncidents, ARemovedNodeDoesNotDeposeTheLeader) {
 
 TEST(MemberIncidents, ShrinkToFewerActionsWithTheSameViolation) {
   for (const char* name : {"single-server-change", "amnesiac-voter"}) {
-    const Experiment experiment = Unprotected(*FindIncident(name));
+    const Experiment experiment = Unprotected(FindIncident(name)->document);
     const auto shrunk = Shrink(experiment, {.time = std::chrono::minutes(1)});
     ASSERT_TRUE(shrunk.ok()) << shrunk.status();
     EXPECT_EQ(shrunk->checker, "durability") << name;
     EXPECT_LT(shrunk->experiment.actions.size(), experiment.actions.size()) << name;
     EXPECT_TRUE(RunExperiment(shrunk->experiment).has_violation());
-    EXPECT_FALSE(RunExperiment(FindIncident(name)->experiment).has_violation());
+    EXPECT_FALSE(RunExperiment(FindIncident(name)->document.experiment).has_violation());
   }
-}
-
-TEST(MemberIncidents, TerminalOutputShowsTheClusterConfigurations) {
-  const std::string change = Show(*FindIncident("single-server-change"));
-  EXPECT_THAT(change, HasSubstr(": n5 to vote"));
-  EXPECT_THAT(change, HasSubstr("uses the configuration n1, n2, n3, n4, learners: n5 (entry "));
-  EXPECT_THAT(
-      change,
-      HasSubstr(
-          "did not complete the membership change: failed (the leader has not committed an entry of its term yet"));
-  EXPECT_THAT(change, HasSubstr("disjoint quorums"));
-  const std::string wiped = Show(*FindIncident("amnesiac-voter"));
-  EXPECT_THAT(wiped, HasSubstr("lost_directory"));
-  EXPECT_THAT(wiped, HasSubstr(" jointly with the old voters n1, n2, n3, n4, n5"));
-  EXPECT_THAT(wiped, Not(HasSubstr("does not show")));
 }
 
 }  // namespace

@@ -16,8 +16,7 @@ using nlohmann::json;
 
 TEST(Perfetto, EveryEventIsValidInTheTraceEventFormat) {
   for (const Incident& incident : Incidents()) {
-    if (!incident.runs()) continue;
-    const json document = json::parse(ToPerfetto(RunExperiment(Unprotected(incident)).trace));
+    const json document = json::parse(ToPerfetto(RunExperiment(Unprotected(incident.document)).trace));
     std::set<uint64_t> begun;
     size_t slices = 0, tracks = 0;
     for (const json& event : document.at("traceEvents")) {
@@ -34,15 +33,16 @@ TEST(Perfetto, EveryEventIsValidInTheTraceEventFormat) {
       EXPECT_TRUE(phase != "f" || begun.contains(event.at("id").get<uint64_t>())) << incident.name;
       EXPECT_TRUE(std::set<std::string>({"X", "i", "s", "f"}).contains(phase)) << phase;
     }
-    EXPECT_EQ(tracks, static_cast<size_t>(incident.experiment.nodes + incident.experiment.non_members +
-                                          incident.experiment.spares) +
-                          3);
+    EXPECT_EQ(tracks,
+              static_cast<size_t>(incident.document.experiment.nodes + incident.document.experiment.non_members +
+                                  incident.document.experiment.spares) +
+                  3);
     EXPECT_GT(slices, 10u);
   }
 }
 
 TEST(Perfetto, ShowsTheRolesOfNodesAndTheCallsOfClients) {
-  const std::string text = ToPerfetto(RunExperiment(FindIncident("stale-read")->experiment).trace);
+  const std::string text = ToPerfetto(RunExperiment(FindIncident("stale-read")->document.experiment).trace);
   EXPECT_THAT(text, ::testing::HasSubstr("\"name\":\"Leader, term 1\""));
   EXPECT_THAT(text, ::testing::HasSubstr("\"name\":\"put account\""));
 }

@@ -17,7 +17,7 @@ using ::testing::UnorderedElementsAre;
 // Returns a failing experiment with padding for Shrink() to remove: extra reads, extra nodes, extra time, and a safety
 // rule that is disabled needlessly.
 Experiment Inflated() {
-  Experiment experiment = Unprotected(*FindIncident("ack-before-quorum"));
+  Experiment experiment = Unprotected(FindIncident("ack-before-quorum")->document);
   experiment.nodes = 5;
   experiment.seed = 7;
   experiment.duration = 9s;
@@ -40,7 +40,7 @@ TEST(Shrink, RemovesEverythingThatTheViolationDoesNotNeed) {
   EXPECT_THAT(shrunk->dropped, Contains(HasSubstr("switch truncate_torn_tail")));
   const LabResult result = RunExperiment(shrunk->experiment);
   EXPECT_TRUE(std::any_of(result.verdicts.begin(), result.verdicts.end(), [](const LabVerdict& verdict) {
-    return !verdict.holds && verdict.checker == "linearizability";
+    return !verdict.holds() && verdict.checker == "linearizability";
   }));
 }
 
@@ -55,7 +55,7 @@ TEST(Shrink, StopsAtTheMaximumNumberOfRuns) {
 }
 
 TEST(Shrink, FailsIfTheExperimentViolatesNoGuarantee) {
-  EXPECT_TRUE(absl::IsFailedPrecondition(Shrink(FindIncident("ack-before-quorum")->experiment).status()));
+  EXPECT_TRUE(absl::IsFailedPrecondition(Shrink(FindIncident("ack-before-quorum")->document.experiment).status()));
 }
 
 // The "swarm" field makes the experiment generate random clients and faults instead of following a script. Its value

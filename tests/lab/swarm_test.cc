@@ -45,7 +45,7 @@ TEST(Swarm, FindsTheSameViolationsAsTheSimulator) {
     ++found;
     const auto promises = std::find_if(here.verdicts.begin(), here.verdicts.end(),
                                        [](const LabVerdict& verdict) { return verdict.checker == "raft-safety"; });
-    EXPECT_EQ(promises->finding, simulated.violation) << "seed " << seed;
+    EXPECT_EQ(promises->finding.text, simulated.violation) << "seed " << seed;
   }
   EXPECT_GT(found, 3);
 }
@@ -113,7 +113,7 @@ TEST(Swarm, WithMembershipChangesFindsTheSameViolationsAsTheSimulator) {
     here.members = MembershipChangeMode::kAlways;
     here.duration = settings.chaos_duration;
     const LabResult result = RunExperiment(here);
-    EXPECT_EQ(result.verdicts.front().finding, simulated.violation) << "seed " << seed;
+    EXPECT_EQ(result.verdicts.front().finding.text, simulated.violation) << "seed " << seed;
     ++found;
   }
   EXPECT_GT(found, 1);

@@ -8,6 +8,7 @@
 namespace raftly {
 namespace {
 
+using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
@@ -15,19 +16,31 @@ TEST(Terminal, ListContainsEveryIncident) {
   const std::string list = List();
   for (const Incident& incident : Incidents()) {
     EXPECT_THAT(list, HasSubstr(incident.name));
-    EXPECT_THAT(list, HasSubstr(incident.title));
   }
+  EXPECT_THAT(list, HasSubstr("A node forgets its vote"));
 }
 
-TEST(Terminal, ShowsAnIncidentWithAndWithoutItsProtections) {
+TEST(Terminal, ShowsTheSharedStepsOnceAndThenEachRunWithItsOutcome) {
   const std::string text = Show(*FindIncident("ack-before-quorum"));
-  const size_t without = text.find("---- without quorum_commit");
-  ASSERT_NE(without, std::string::npos);
-  EXPECT_THAT(text.substr(0, without), HasSubstr("no guarantee was violated"));
-  EXPECT_THAT(text.substr(without), HasSubstr("Violated: an acknowledged write"));
-  EXPECT_THAT(text, HasSubstr("GitHub, 21 October 2018"));
-  EXPECT_THAT(text, Not(HasSubstr("does not show")));
-  for (const auto line : absl::StrSplit(text, '\n')) EXPECT_LE(line.size(), 150u) << std::string(line);
+  const size_t without = text.find("---- Without the protection: commit by majority");
+  const size_t with = text.find("---- With the protection");
+  ASSERT_LT(without, with);
+  EXPECT_THAT(text.substr(0, without), AllOf(HasSubstr("GitHub, 21 October 2018"), HasSubstr("The network cuts")));
+  EXPECT_THAT(text.substr(without), Not(HasSubstr("The network cuts")));
+  EXPECT_THAT(text.substr(without, with - without),
+              AllOf(HasSubstr("leader    [1][1 *order-17=paid*]"), HasSubstr("Violated: an acknowledged write"),
+                    HasSubstr("Outcome: The confirmed write order-17=paid is gone.")));
+  EXPECT_THAT(text.substr(with), AllOf(HasSubstr("leader    [1](1 *order-17=paid*)"), Not(HasSubstr("Violated"))));
+}
+
+TEST(Terminal, OnlyAddressesAreLongerThan80Columns) {
+  std::string text = List();
+  for (const Incident& incident : Incidents()) text += Show(incident);
+  for (const std::string& line : std::vector<std::string>(absl::StrSplit(text, '\n'))) {
+    if (!line.starts_with("  http")) {
+      EXPECT_LE(line.size(), 80u) << line;
+    }
+  }
 }
 
 }  // namespace

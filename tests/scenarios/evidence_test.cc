@@ -23,7 +23,7 @@ std::vector<std::string> Texts(const std::vector<Violation>& found) {
   return texts;
 }
 
-const AcknowledgedWrite kWrite{.by = "n1", .key = "x", .value = "1", .at = {Term{1}, Index{1}}};
+const AcknowledgedWrite kWrite{.by = "n1", .command = PutCommand("x", "1"), .at = {Term{1}, Index{1}}};
 
 TEST(Violation, AWriteInEveryLogIsNotLost) {
   const NodeLogs logs = {{"n1", {Put(1, 1, "x", "1")}}, {"n2", {Put(1, 1, "x", "1")}}};
@@ -44,8 +44,29 @@ TEST(Violation, AWriteThatOneLogLacksIsLost) {
                           "holds put x=1 of term 1 on n1; put x=\\x00 of term 1 on n2"));
 }
 
+TEST(Violation, AWriteWithAnIdempotencyKeyIsFoundInTheLog) {
+  AcknowledgedWrite retried = kWrite;
+  retried.command = WithIdempotencyKey(kWrite.command, "first");
+  Entry entry = Put(1, 1, "x", "1");
+  entry.data = Bytes(retried.command);
+  EXPECT_THAT(FindLostWrites({retried}, {{"n1", {entry}}}), IsEmpty());
+}
+
+TEST(Violation, AnEqualWriteAtAnotherIndexDoesNotHideALoss) {
+  EXPECT_EQ(FindLostWrites({kWrite}, {{"n1", {Put(1, 2, "y", "2"), Put(2, 2, "x", "1")}}}).size(), 1u);
+}
+
+TEST(Violation, ACompactedLogIsCheckedFromItsFirstEntry) {
+  const NodeLogs logs = {{"n1", {Put(5, 2, "y", "2"), Put(6, 2, "z", "3")}}};
+  EXPECT_THAT(FindLostWrites({kWrite}, logs), IsEmpty());
+  const AcknowledgedWrite later{.by = "n1", .command = PutCommand("x", "1"), .at = {Term{1}, Index{6}}};
+  EXPECT_THAT(Texts(FindLostWrites({later}, logs)),
+              ElementsAre("put x=1 was acknowledged by n1 at index 6 (term 1) and is in no log: index 6 now holds "
+                          "put z=3 of term 2 on n1"));
+}
+
 TEST(Violation, TwoWritesAcknowledgedAtTheSameIndexAreReported) {
-  const AcknowledgedWrite other{.by = "n2", .key = "x", .value = "2", .at = {Term{2}, Index{1}}};
+  const AcknowledgedWrite other{.by = "n2", .command = PutCommand("x", "2"), .at = {Term{2}, Index{1}}};
   EXPECT_THAT(Texts(FindDuplicateIndexes({kWrite, other})),
               ElementsAre("put x=1 was acknowledged by n1 at index 1 (term 1), and put x=2 was acknowledged by n2 at "
                           "index 1 (term 2)"));

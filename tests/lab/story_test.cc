@@ -1,0 +1,173 @@
+// Tests the stories that the lab derives from runs, the comparison of two runs, and the documents that describe them.
+#include "lab/story.h"
+
+#include <gmock/gmock.h>
+
+#include "absl/strings/str_cat.h"
+#include "lab/catalogue.h"
+#include "lab/comparison.h"
+#include "lab/wording.h"
+
+namespace raftly {
+namespace {
+
+using nlohmann::json;
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+Comparison Compared(const char* incident) { return CompareRuns(FindIncident(incident)->document); }
+
+Comparison ComparedText(std::string_view text) {
+  const auto document = ParseLabDocument(text);
+  EXPECT_TRUE(document.ok()) << document.status();
+  return CompareRuns(*document);
+}
+
+std::vector<std::string> StepTexts(const Story& story) {
+  std::vector<std::string> texts;
+  for (const StoryStep& step : story.steps) texts.push_back(step.text);
+  return texts;
+}
+
+TEST(Story, TellsWhyTheWriteVanished) {
+  const Story story = Compared("ack-before-quorum").off->story;
+  EXPECT_THAT(
+      StepTexts(story),
+      ElementsAre("n3 is elected leader of term 1.", "The network cuts n3 off from the other nodes.",
+                  "Client 1 sends the write order-17=paid to n3. n3 answers OK, although only n3 has this write: 1 of 3 nodes.",
+                  "n2 is elected leader of term 2, with the vote of n1. n2 does not have the confirmed write "
+                  "order-17=paid. n3 still believes that it leads.",
+                  "Client 2 asks n2 for order-17. n2 answers \"not found\", although the confirmed value is \"paid\".",
+                  "The network is repaired.", "n3 steps down as leader, because it learns that n2 was elected in term 2.",
+                  "n3 deletes order-17=paid, because its log must match the log of the leader n2. The confirmed write "
+                  "order-17=paid is gone."));
+  EXPECT_EQ(story.outcome, "The confirmed write order-17=paid is gone.");
+}
+
+TEST(Story, HighlightsTheWriteFromItsCreationToItsEnd) {
+  const Story story = Compared("ack-before-quorum").off->story;
+  const auto has_focus = [](const std::vector<ShownEntry>& entries) {
+    return std::any_of(entries.begin(), entries.end(), [](const ShownEntry& entry) { return entry.focus; });
+  };
+  std::string on_old_leader;
+  for (const StoryStep& step : story.steps) {
+    on_old_leader += has_focus(step.nodes[2].log) ? '*' : has_focus(step.nodes[2].removed) ? 'x' : '-';
+    EXPECT_FALSE(has_focus(step.nodes[0].log) || has_focus(step.nodes[1].log)) << step.text;
+  }
+  EXPECT_EQ(on_old_leader, "--*****x");
+  EXPECT_THAT(story.steps[2].nodes[2].faults, ElementsAre("cut off"));
+}
+
+TEST(Story, FoldsRepetitionsAndKeepsTheHighlightedEntryInSight) {
+  std::string actions;
+  for (int i = 0; i < 20; ++i) {
+    absl::StrAppend(&actions, i == 0 ? "" : ",", R"({"at_ms": )", 500 + 20 * i,
+                    R"(, "do": "put", "node": "L", "key": "k", "value": "same"})");
+  }
+  const Story story = ComparedText(absl::StrCat(R"({"focus": 1, "experiment": {"format": 1, "nodes": 3, "seed": 1,
+      "duration_ms": 1000, "actions": [)", actions, "]}}")).on.story;
+  ASSERT_EQ(story.steps.size(), 3u);
+  EXPECT_EQ(story.steps.back().text, "This goes on: 19 writes are confirmed.");
+  std::string log;
+  for (const ShownEntry& entry : story.steps.back().nodes[0].log) absl::StrAppend(&log, entry.index, entry.focus ? "* " : " ");
+  EXPECT_EQ(log, "2* 17 18 19 20 21 ");
+}
+
+TEST(Story, QuotesACheckerIfNoStepShowsTheDamage) {
+  const Comparison runs = ComparedText(
+      R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 500, "off": ["quorum_commit"], "actions": []})");
+  EXPECT_THAT(runs.off->story.outcome, HasSubstr("A checker reports a violation: durable on a quorum"));
+  EXPECT_THAT(StepTexts(runs.off->story), Contains(runs.off->story.outcome));
+}
+
+TEST(Story, OfARandomRunIsLimitedAndHasUniqueKeys) {
+  for (const int swarm : {1, 2, 6}) {
+    const Comparison runs = ComparedText(absl::StrCat(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 6000,
+        "off": ["vote_persistence"], "actions": [], "swarm": )", swarm, "}"));
+    EXPECT_THAT(runs.on.story.outcome, HasSubstr("No guarantee is violated"));
+    for (const Story* story : {&runs.on.story, &runs.off->story}) {
+      std::set<std::string> keys;
+      for (const StoryStep& step : story->steps) EXPECT_TRUE(keys.insert(step.key).second) << step.key;
+      EXPECT_GT(keys.size(), 5u);
+      EXPECT_LE(keys.size(), kMaxStorySteps);
+    }
+    for (const StoryStep& step : runs.on.story.steps) EXPECT_FALSE(step.bad) << step.text;
+  }
+}
+
+TEST(Comparison, AlignsTheRunsAndMarksTheFirstDifferenceAndTheDecisiveMoment) {
+  const Comparison runs = Compared("ack-before-quorum");
+  std::vector<std::string> rows;
+  for (const ComparisonRow& row : runs.rows) {
+    rows.push_back(absl::StrCat(row.off ? runs.off->story.steps[*row.off].key : "-", row.same ? " = " : " | ",
+                                row.on ? runs.on.story.steps[*row.on].key : "-"));
+  }
+  EXPECT_THAT(rows, ElementsAre("election:1 = election:1", "action:0 = action:0", "op:1 | op:1", "election:2 | election:2",
+                                "- | answer:1", "- | op:1.2", "op:2 | op:2", "action:3 = action:3",
+                                "step_down:1 = step_down:1", "truncate:1 | truncate:1"));
+  EXPECT_EQ(runs.first_difference, 2u);
+  EXPECT_EQ(runs.decisive->row, 9u);
+  EXPECT_LT(runs.decisive->from, runs.off->story.steps[2].time);
+  EXPECT_GT(runs.decisive->to, runs.off->story.steps.back().until);
+  EXPECT_THAT(runs.on.story.outcome, HasSubstr("the client retried and succeeded"));
+}
+
+TEST(Comparison, MarksTheStepsOfFigure8) {
+  std::string labels;
+  for (const StoryStep& step : Compared("figure-8").on.story.steps) labels += step.label;
+  EXPECT_EQ(labels, "(a)(b)(c)(d)(e)");
+}
+
+TEST(Comparison, ASentenceHasNoRowIfAnEditRemovesItsStep) {
+  LabDocument document = FindIncident("ack-before-quorum")->document;
+  document.experiment.actions.erase(document.experiment.actions.begin());
+  EXPECT_EQ(CompareRuns(document).screen_rows.front(), std::nullopt);
+}
+
+TEST(Comparison, OfARunWithoutStepsIsValidJson) {
+  const json story = json::parse(
+      ToJsonText(ComparedText(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 1, "actions": []})")));
+  EXPECT_EQ(story.at("rows"), json::array());
+  EXPECT_FALSE(story.contains("off") || story.contains("decisive"));
+  EXPECT_EQ(story.at("on").at("outcome").at("text"), "No guarantee is violated.");
+}
+
+TEST(LabDocument, SurvivesARoundTrip) {
+  LabDocument document = FindIncident("figure-8")->document;
+  document.screens.front().question = {"Who has the write?", {"n1", "n1 and n2"}, 1};
+  const std::string text = ToJson(document).dump();
+  const auto parsed = ParseLabDocument(text);
+  ASSERT_TRUE(parsed.ok()) << parsed.status();
+  EXPECT_EQ(ToJson(*parsed).dump(), text);
+  EXPECT_EQ(parsed->screens.front().question->answer, 1u);
+}
+
+TEST(LabDocument, OfAnIncidentsExperimentComparesOnlyThatIncidentsProtections) {
+  const LabDocument& original = FindIncident("ack-before-quorum")->document;
+  EXPECT_EQ(ToJson(DocumentOf(Unprotected(original))), ToJson(original));
+}
+
+TEST(LabDocument, ErrorsNameTheField) {
+  const auto error = [](const char* fields) {
+    return ParseLabDocument(absl::StrCat("{", fields, R"(, "experiment": {"format": 1, "nodes": 3, "seed": 1,
+        "duration_ms": 1, "actions": []}})")).status().ToString();
+  };
+  EXPECT_THAT(error(R"("compare": ["luck"])"), HasSubstr("\"compare\" names no protection: \"luck\""));
+  EXPECT_THAT(error(R"("screens": [{"run": "both", "step": "op:1", "text": "?"}])"), HasSubstr("must be \"on\" or \"off\""));
+  EXPECT_THAT(error(R"("titel": "typo")"), HasSubstr("titel"));
+  EXPECT_THAT(error(R"("title": "fine")"), Not(HasSubstr("field")));
+}
+
+TEST(Paragraph, MergesSubjectsAndOppositeLinks) {
+  Paragraph paragraph;
+  for (const char* node : {"n3", "n1", "n2", "n1"}) paragraph.Add(node, "$ crashes.", "$ crash.");
+  paragraph.AddLink("n2", "n1", "Messages $ are lost.");
+  paragraph.AddLink("n1", "n2", "Messages $ are lost.");
+  paragraph.AddLink("n1", "n3", "Messages $ are lost.");
+  EXPECT_EQ(paragraph.text(), "n1, n2 and n3 crash. Messages between n1 and n2 and from n1 to n3 are lost.");
+}
+
+}  // namespace
+}  // namespace raftly
