@@ -53,7 +53,7 @@ std::string MakePage(const std::string& directory, uint64_t seed, const SimOptio
   std::filesystem::create_directories(directory, error);
   const std::string path = absl::StrCat(directory, "/seed-", seed, ".html");
   std::ofstream page(path);
-  page << RenderPage(experiment);
+  page << RenderPage(DocumentOf(experiment));
   page.close();
   return page.fail() ? std::string() : path;
 }

@@ -35,14 +35,15 @@ TEST(Story, TellsWhyTheWriteVanished) {
   const Story story = Compared("ack-before-quorum").off->story;
   EXPECT_THAT(
       StepTexts(story),
-      ElementsAre("n3 is elected leader of term 1.", "The network cuts n3 off from the other nodes.",
-                  "Client 1 sends the write order-17=paid to n3. n3 answers OK, although only n3 has this write: 1 of 3 nodes.",
-                  "n2 is elected leader of term 2, with the vote of n1. n2 does not have the confirmed write "
-                  "order-17=paid. n3 still believes that it leads.",
-                  "Client 2 asks n2 for order-17. n2 answers \"not found\", although the confirmed value is \"paid\".",
-                  "The network is repaired.", "n3 steps down as leader, because it learns that n2 was elected in term 2.",
-                  "n3 deletes order-17=paid, because its log must match the log of the leader n2. The confirmed write "
-                  "order-17=paid is gone."));
+      ElementsAre(
+          "n3 is elected leader of term 1.", "The network cuts n3 off from the other nodes.",
+          "Client 1 sends the write order-17=paid to n3. n3 answers OK, although only n3 has this write: 1 of 3 nodes.",
+          "n2 is elected leader of term 2, with the vote of n1. n2 does not have the confirmed write "
+          "order-17=paid. n3 still believes that it leads.",
+          "Client 2 asks n2 for order-17. n2 answers \"not found\", although the confirmed value is \"paid\".",
+          "The network is repaired.", "n3 steps down as leader, because it learns that n2 was elected in term 2.",
+          "n3 deletes order-17=paid, because its log must match the log of the leader n2. The confirmed write "
+          "order-17=paid is gone."));
   EXPECT_EQ(story.outcome, "The confirmed write order-17=paid is gone.");
 }
 
@@ -67,11 +68,14 @@ TEST(Story, FoldsRepetitionsAndKeepsTheHighlightedEntryInSight) {
                     R"(, "do": "put", "node": "L", "key": "k", "value": "same"})");
   }
   const Story story = ComparedText(absl::StrCat(R"({"focus": 1, "experiment": {"format": 1, "nodes": 3, "seed": 1,
-      "duration_ms": 1000, "actions": [)", actions, "]}}")).on.story;
+      "duration_ms": 1000, "actions": [)",
+                                                actions, "]}}"))
+                          .on.story;
   ASSERT_EQ(story.steps.size(), 3u);
   EXPECT_EQ(story.steps.back().text, "This goes on: 19 writes are confirmed.");
   std::string log;
-  for (const ShownEntry& entry : story.steps.back().nodes[0].log) absl::StrAppend(&log, entry.index, entry.focus ? "* " : " ");
+  for (const ShownEntry& entry : story.steps.back().nodes[0].log)
+    absl::StrAppend(&log, entry.index, entry.focus ? "* " : " ");
   EXPECT_EQ(log, "2* 17 18 19 20 21 ");
 }
 
@@ -85,7 +89,8 @@ TEST(Story, QuotesACheckerIfNoStepShowsTheDamage) {
 TEST(Story, OfARandomRunIsLimitedAndHasUniqueKeys) {
   for (const int swarm : {1, 2, 6}) {
     const Comparison runs = ComparedText(absl::StrCat(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 6000,
-        "off": ["vote_persistence"], "actions": [], "swarm": )", swarm, "}"));
+        "off": ["vote_persistence"], "actions": [], "swarm": )",
+                                                      swarm, "}"));
     EXPECT_THAT(runs.on.story.outcome, HasSubstr("No guarantee is violated"));
     for (const Story* story : {&runs.on.story, &runs.off->story}) {
       std::set<std::string> keys;
@@ -104,9 +109,9 @@ TEST(Comparison, AlignsTheRunsAndMarksTheFirstDifferenceAndTheDecisiveMoment) {
     rows.push_back(absl::StrCat(row.off ? runs.off->story.steps[*row.off].key : "-", row.same ? " = " : " | ",
                                 row.on ? runs.on.story.steps[*row.on].key : "-"));
   }
-  EXPECT_THAT(rows, ElementsAre("election:1 = election:1", "action:0 = action:0", "op:1 | op:1", "election:2 | election:2",
-                                "- | answer:1", "- | op:1.2", "op:2 | op:2", "action:3 = action:3",
-                                "step_down:1 = step_down:1", "truncate:1 | truncate:1"));
+  EXPECT_THAT(rows, ElementsAre("election:1 = election:1", "action:0 = action:0", "op:1 | op:1",
+                                "election:2 | election:2", "- | answer:1", "- | op:1.2", "op:2 | op:2",
+                                "action:3 = action:3", "step_down:1 = step_down:1", "truncate:1 | truncate:1"));
   EXPECT_EQ(runs.first_difference, 2u);
   EXPECT_EQ(runs.decisive->row, 9u);
   EXPECT_LT(runs.decisive->from, runs.off->story.steps[2].time);
@@ -123,12 +128,12 @@ TEST(Comparison, MarksTheStepsOfFigure8) {
 TEST(Comparison, ASentenceHasNoRowIfAnEditRemovesItsStep) {
   LabDocument document = FindIncident("ack-before-quorum")->document;
   document.experiment.actions.erase(document.experiment.actions.begin());
-  EXPECT_EQ(CompareRuns(document).screen_rows.front(), std::nullopt);
+  EXPECT_EQ(CompareRuns(document).screen_rows[2], std::nullopt);
 }
 
 TEST(Comparison, OfARunWithoutStepsIsValidJson) {
-  const json story = json::parse(
-      ToJsonText(ComparedText(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 1, "actions": []})")));
+  const json story =
+      json::parse(ToJsonText(ComparedText(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 1, "actions": []})")));
   EXPECT_EQ(story.at("rows"), json::array());
   EXPECT_FALSE(story.contains("off") || story.contains("decisive"));
   EXPECT_EQ(story.at("on").at("outcome").at("text"), "No guarantee is violated.");
@@ -152,10 +157,13 @@ TEST(LabDocument, OfAnIncidentsExperimentComparesOnlyThatIncidentsProtections) {
 TEST(LabDocument, ErrorsNameTheField) {
   const auto error = [](const char* fields) {
     return ParseLabDocument(absl::StrCat("{", fields, R"(, "experiment": {"format": 1, "nodes": 3, "seed": 1,
-        "duration_ms": 1, "actions": []}})")).status().ToString();
+        "duration_ms": 1, "actions": []}})"))
+        .status()
+        .ToString();
   };
   EXPECT_THAT(error(R"("compare": ["luck"])"), HasSubstr("\"compare\" names no protection: \"luck\""));
-  EXPECT_THAT(error(R"("screens": [{"run": "both", "step": "op:1", "text": "?"}])"), HasSubstr("must be \"on\" or \"off\""));
+  EXPECT_THAT(error(R"("screens": [{"run": "both", "step": "op:1", "text": "?"}])"),
+              HasSubstr("must be \"on\" or \"off\""));
   EXPECT_THAT(error(R"("titel": "typo")"), HasSubstr("titel"));
   EXPECT_THAT(error(R"("title": "fine")"), Not(HasSubstr("field")));
 }

@@ -82,10 +82,10 @@ TEST(Verdicts, ClientsThatInsistOnTheWrongNodeCauseNoViolation) {
 }
 
 TEST(Verdicts, TwoFailuresWithALongPauseBetweenThemAreNoOutage) {
-  const LabResult result = RunExperiment(
-      ThreeNodes("", {R"({"at_ms": 10, "do": "put", "node": "leader", "key": "k", "value": "early"})",
-                      R"({"at_ms": 3000, "do": "power_loss", "node": "leader"})",
-                      R"({"at_ms": 3001, "do": "put", "node": "leader", "key": "k", "value": "late"})"}));
+  const LabResult result =
+      RunExperiment(ThreeNodes("", {R"({"at_ms": 10, "do": "put", "node": "leader", "key": "k", "value": "early"})",
+                                    R"({"at_ms": 3000, "do": "power_loss", "node": "leader"})",
+                                    R"({"at_ms": 3001, "do": "put", "node": "leader", "key": "k", "value": "late"})"}));
   EXPECT_EQ(result.summary.failed, 2u);
   EXPECT_EQ(result.summary.without_write, 0ms);
   EXPECT_FALSE(result.has_violation());
@@ -93,12 +93,14 @@ TEST(Verdicts, TwoFailuresWithALongPauseBetweenThemAreNoOutage) {
 
 TEST(Verdicts, EveryAttemptHasACallAndAnAnswer) {
   const LabResult result = RunExperiment(ThreeNodes(
-      "", {R"({"at_ms": 120, "do": "put", "node": "leader", "key": "k", "value": "v", "retries": 5})",
-           R"({"at_ms": 600, "do": "pause", "node": "L"})", R"({"at_ms": 610, "do": "get", "node": "L", "key": "k"})"}));
+      "",
+      {R"({"at_ms": 120, "do": "put", "node": "leader", "key": "k", "value": "v", "retries": 5})",
+       R"({"at_ms": 600, "do": "pause", "node": "L"})", R"({"at_ms": 610, "do": "get", "node": "L", "key": "k"})"}));
   std::vector<std::string> told;
   for (const TraceEvent& event : result.events) {
     if (event.type == "closing") break;
-    if (event.type == "call") told.push_back(absl::StrCat("client ", event.Number("client"), " to ", event.Text("node")));
+    if (event.type == "call")
+      told.push_back(absl::StrCat("client ", event.Number("client"), " to ", event.Text("node")));
     if (event.type == "answer") told.push_back(event.Text("text"));
   }
   EXPECT_THAT(told, ElementsAre("client 1 to ", "refused", "client 1 to ", "refused", "client 1 to n3", "OK",
@@ -107,7 +109,8 @@ TEST(Verdicts, EveryAttemptHasACallAndAnAnswer) {
 }
 
 TEST(Verdicts, TheEvidenceOfALossEndsWithTheRemovalOfTheLastCopy) {
-  EXPECT_THAT(EvidenceOfLoss(RunExperiment(WithoutProtection("ack-before-quorum"))), ElementsAre("call", "answer", "cut"));
+  EXPECT_THAT(EvidenceOfLoss(RunExperiment(WithoutProtection("ack-before-quorum"))),
+              ElementsAre("call", "answer", "cut"));
   EXPECT_THAT(EvidenceOfLoss(RunExperiment(WithoutProtection("ack-before-fsync"))),
               ElementsAre("call", "answer", "power_lost", "recovered"));
   const std::string isolate = R"({"at_ms": 600, "do": "isolate", "node": "L"})";
