@@ -11,6 +11,10 @@ describe("the highlight and the sentences", () => {
     expect(changed.experiment.actions.map(({ at_ms }) => at_ms)).toEqual([5, 20, 30, 60]);
     expect(references(changed)).toEqual([2, "op:2", "action:3"]);
   });
+  it("follow a client's retry", () => {
+    const retry: LabDocument = { ...labDocument, screens: [{ run: "on", step: "op:1.2", text: "" }] };
+    expect(references(withAction(retry, { at_ms: 5, do: "get", node: "L", key: "k" }))).toEqual([2, "op:2.2"]);
+  });
   it("follow an action that is moved", () => {
     expect(references(withAction(labDocument, { at_ms: 25, do: "heal" }, 2))).toEqual([1, "op:1", "action:1"]);
   });

@@ -25,10 +25,10 @@ function withActions({ focus, ...document }: LabDocument, before: Action[], afte
   const renumberClient = (client: number) =>
     clientsOf(actions).indexOf(before[oldActions.indexOf(clientsOf(oldActions)[client - 1]!)]!) + 1;
   const renumber = (screen: Screen): Screen => {
-    const [, kind, old] = /^(op|answer|action):(\d+)$/.exec(screen.step) ?? [];
+    const [, kind, old, attempt = ""] = /^(op|answer|action):(\d+)(\.\d+)?$/.exec(screen.step) ?? [];
     if (!kind) return screen;
     const number = kind === "action" ? actions.indexOf(before[Number(old)]!) : renumberClient(Number(old)) || -1;
-    return { ...screen, step: number < 0 ? "none" : `${kind}:${number}` };
+    return { ...screen, step: number < 0 ? "none" : `${kind}:${number}${attempt}` };
   };
   const newFocus = focus && renumberClient(focus);
   return {
