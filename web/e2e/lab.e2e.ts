@@ -181,8 +181,9 @@ describe("slides", () => {
     await lab.press("Share");
     await lab.copy("Copy an iframe");
     const html = await eventually("the iframe's HTML", () => lab.clipboard());
-    await page.goto(`${server.url.replace("127.0.0.1", "localhost")}/healthz`);
-    await page.setContent(html);
+    const blog = server.url.replace("127.0.0.1", "localhost");
+    await page.route(`${blog}/**`, (route) => route.fulfill({ contentType: "text/html", body: html }));
+    await page.goto(blog);
     const frame = page.frameLocator("iframe");
     await frame.getByText(`Step 3 of ${STORY.rows.length}`).waitFor();
     await expect.poll(() => frame.locator("header, aside").count()).toBe(0);

@@ -20,10 +20,19 @@ export function Workspace({ lab }: { lab: Lab }) {
     <div className="flex h-dvh flex-col">
       <Header lab={lab} />
       <div className="flex min-h-0 flex-1">
+        <main
+          key={lab.subject}
+          className={classNames("relative min-w-0 overflow-y-auto bg-panel wide:flex-1", showsRun && "flex-1")}
+        >
+          {!showsRun && <h1 className="sr-only wide:hidden">{lab.title}</h1>}
+          <div className={showsRun ? "" : "max-wide:hidden"}>
+            <Article lab={lab} />
+          </div>
+        </main>
         <aside
           aria-label="Sidebar"
           className={classNames(
-            "flex min-w-0 flex-col border-line max-wide:flex-1 wide:w-76 wide:shrink-0 wide:border-r",
+            "order-first flex min-w-0 flex-col border-line max-wide:flex-1 wide:w-76 wide:shrink-0 wide:border-r",
             showsRun && "max-wide:hidden",
           )}
         >
@@ -44,12 +53,6 @@ export function Workspace({ lab }: { lab: Lab }) {
             <Sidebar lab={lab} pane={pane} onOpened={() => setShowsRun(true)} />
           </div>
         </aside>
-        <main
-          key={lab.subject}
-          className={classNames("relative min-w-0 flex-1 overflow-y-auto bg-panel", !showsRun && "max-wide:hidden")}
-        >
-          <Article lab={lab} />
-        </main>
       </div>
       <nav aria-label="Parts of the lab" className="flex border-t border-line bg-panel wide:hidden">
         {NARROW_PANES.map(({ id, title }) => {

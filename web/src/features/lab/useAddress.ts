@@ -41,7 +41,8 @@ export function useAddress(): { place: Place | undefined; canRedo: boolean; navi
       enqueue(async () => {
         const edits = (history.state as { edits?: number } | null)?.edits ?? 0;
         const address = await parseAddress(new URL(location.href), LAB_PATH);
-        if (address.incident !== latest.current.incident) setNewestEdit(0);
+        const sameIncident = address.incident === latest.current.incident;
+        setNewestEdit((newest) => (sameIncident ? Math.max(newest, edits) : edits));
         show({ ...address, edits });
       });
     read();
