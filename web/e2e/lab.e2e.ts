@@ -1,8 +1,10 @@
 // Tests how the lab shows runs in a real browser: the story, the diagram, the lecture, and all window sizes.
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { Story } from "../src/api/story";
+import { temporaryFolder } from "./engine/browsers";
 import { INCIDENTS, raftlyLab } from "./engine/programs";
 import { violations } from "./support/axe";
 import { launch } from "./support/dashboard";
@@ -114,7 +116,7 @@ describe("the diagram", () => {
     await lab.press("Previous step");
     await lab.openTab("Story");
     await expect.poll(() => selectedStep().getAttribute("aria-label")).toBe(`Step ${STORY.decisive!.row}`);
-    await page.locator('[data-row="0"]').getByRole("button", { name: "show in the diagram" }).click();
+    await page.locator('[data-row="0"]').getByRole("button", { name: "show in the diagram" }).first().click();
     const first = Math.round(STORY.off!.steps[0]!.until);
     await expect.poll(cursors).toEqual([first, first]);
     await diagrams().first().press("End");
@@ -136,6 +138,7 @@ describe("the diagram", () => {
     await open("/lab/free#view=diagram&step=1");
     const diagram = diagrams().first();
     const drop = page.getByRole("button", { name: /^Drop message/ });
+    for (let i = 0; i < 4; i++) await diagram.press("Shift+ArrowRight");
     // The cursor must move in small steps, because a message is in flight for only about a millisecond.
     for (let i = 0; i < 15; i++) await diagram.press("+");
     const button = await eventually("a message in flight", async () => {
@@ -151,6 +154,12 @@ describe("the diagram", () => {
 
 describe("slides", () => {
   const slide = (row: number) => page.getByText(`Step ${row + 1} of ${STORY.rows.length}`).waitFor();
+
+  // Opens a page of another origin that contains `html`. The page lies in `folder`.
+  async function openBlog(html: string, folder = temporaryFolder()): Promise<void> {
+    writeFileSync(join(folder, "blog.html"), html);
+    await page.goto(`file://${folder}/blog.html`);
+  }
 
   it("fill the screen in a lecture, and follow the arrow keys", async () => {
     await open(PATH);
@@ -181,14 +190,21 @@ describe("slides", () => {
     await lab.press("Share");
     await lab.copy("Copy an iframe");
     const html = await eventually("the iframe's HTML", () => lab.clipboard());
-    const blog = server.url.replace("127.0.0.1", "localhost");
-    await page.route(`${blog}/**`, (route) => route.fulfill({ contentType: "text/html", body: html }));
-    await page.goto(blog);
+    await openBlog(html);
     const frame = page.frameLocator("iframe");
     await frame.getByText(`Step 3 of ${STORY.rows.length}`).waitFor();
     await expect.poll(() => frame.locator("header, aside").count()).toBe(0);
     await frame.getByRole("button", { name: "Next step" }).click();
     await expect.poll(() => frame.getByRole("link").getAttribute("href")).toBe(`${PATH}#step=4`);
+  });
+
+  it("can be embedded from a single file, without a network", async () => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, "run.html"), raftlyLab(["page", "ack-before-quorum"]).output);
+    lab = await LabPage.open(browser, "about:blank", { offline: true });
+    page = lab.page;
+    await openBlog('<iframe src="run.html#view=embed&step=2" width="800" height="440"></iframe>', folder);
+    await page.frameLocator("iframe").getByText(`Step 2 of ${STORY.rows.length}`).waitFor();
   });
 });
 

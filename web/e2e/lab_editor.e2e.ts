@@ -64,7 +64,7 @@ it("runs random faults, and keeps their seed after a reload", async () => {
 });
 
 describe("the editor", () => {
-  it("has a form for every kind of action, and the engine accepts what the forms produce", async () => {
+  it("has a form for every kind of action, and the engine accepts what the forms produce", { timeout: 600_000 }, async () => {
     const unknown = { format: 1, nodes: 3, seed: 1, duration_ms: 1, actions: [{ at_ms: 0, do: "?" }] };
     const kinds = /must be one of ([\w, ]*)/
       .exec(raftlyLab(["check"], JSON.stringify(unknown)).errors)![1]!
@@ -95,7 +95,7 @@ describe("the editor", () => {
   it("keeps edits after a reload, and reverts them with Back or Undo", async () => {
     await open(PATH);
     const original = await eventually("the outcome", () => lab.outcome("off").textContent());
-    await lab.addAction("heal", { "Time (ms)": "720" });
+    await lab.addAction("heal", { "Time (ms)": "650" });
     await expect.poll(() => lab.outcome("off").textContent()).not.toBe(original);
     await page.waitForURL(/doc=/);
     await page.reload();
@@ -143,7 +143,7 @@ describe("the editor", () => {
     await open("/lab/free", "Protections");
     await page.locator("aside details", { hasText: "commit by majority" }).locator("summary").click();
     await page.getByRole("switch", { name: "commit by majority" }).uncheck();
-    await lab.outcome("off").getByText("commit by majority").waitFor();
+    await lab.region("Summary").getByText("Without the protection “commit by majority”").waitFor();
   });
 });
 

@@ -26,13 +26,13 @@ async function shoot(
   await lab.close();
 }
 
-it("the story", () => shoot("lab", "/lab/ack-before-quorum", { viewport: { width: 1440, height: 1100 } }));
+it("the story", () => shoot("lab", "/lab/ack-before-quorum", { viewport: { width: 1440, height: 1200 } }));
 
 it("the diagram and the editor", () =>
   shoot(
     "lab-diagram",
     "/lab/ack-before-quorum#view=diagram",
-    { viewport: { width: 1440, height: 1100 } },
+    { viewport: { width: 1440, height: 1200 } },
     async (lab) => {
       await lab.openTab("Experiment");
       await lab.press(/Write a key/);

@@ -6,7 +6,8 @@ import { useSize } from "@/components/useSize";
 import { HEADER_HEIGHT, ROW_HEIGHT } from "@/features/lab/story/layoutLogs";
 import { Logs } from "@/features/lab/story/Logs";
 import { Outcome } from "@/features/lab/story/Outcome";
-import { formatTime, stepsOf } from "@/features/lab/story/rows";
+import { formatTime, sentencesOf, stepsOf } from "@/features/lab/story/rows";
+import { Sentence } from "@/features/lab/story/Sentence";
 import { StepText } from "@/features/lab/story/StepText";
 
 // A slide magnifies the logs as far as possible, but always leaves room for a picture of this width.
@@ -41,9 +42,9 @@ export function SlideRun({ story, run, title, row }: { story: Story; run: RunNam
           {latest && zoom > 0 && <Logs step={latest.step} width={width / zoom} zoom={zoom} />}
         </div>
       </div>
-      <div className={classNames("min-h-[2.75em]", row < story.rows.length - 1 && "invisible")}>
-        <Outcome outcome={outcome} />
-      </div>
+      <div className="flex min-h-[4.2em] flex-col gap-[0.3em]">
+{sentencesOf(story, run).map((sentence, index) => sentence.row === row && <Sentence key={index} screen={sentence.screen} />)}
+{row === story.rows.length - 1 && <Outcome outcome={outcome} />}</div>
     </section>
   );
 }

@@ -5,7 +5,6 @@ import type { Story } from "@/api/story";
 import { Button } from "@/components/Button";
 import { classNames } from "@/components/classNames";
 import { runNamesOf, type RunTitles } from "@/features/lab/story/rows";
-import { Sentence } from "@/features/lab/story/Sentence";
 import { SlideRun } from "@/features/lab/story/SlideRun";
 
 interface SlidesProps {
@@ -45,11 +44,10 @@ export function Slides({ story, title, titles, row, onRow, children }: SlidesPro
   return (
     <main
       data-story
-      className="flex h-dvh flex-col gap-[0.7em] overflow-y-auto bg-panel p-[1.2em] pb-[0.7em] text-[length:max(12px,min(1.7vw,3.1vh))] leading-snug"
+      className="flex h-dvh flex-col gap-[0.7em] overflow-y-auto bg-panel px-[1.2em] py-[0.7em] text-[length:max(11px,min(1.7vw,3.1vh))] leading-snug"
     >
       <h1 className="text-[1.25em] font-bold">{title}</h1>
-      <div aria-live="polite" className="flex flex-1 flex-col gap-[0.7em]">
-        <div
+<div aria-live="polite"
           className={classNames(
             "grid flex-1 auto-rows-[auto_auto_1fr_auto] gap-x-[1.6em] gap-y-[0.5em]",
             story.off && "min-[520px]:grid-cols-2",
@@ -59,17 +57,11 @@ export function Slides({ story, title, titles, row, onRow, children }: SlidesPro
             <SlideRun key={run} story={story} run={run} title={titles[run]} row={row} />
           ))}
         </div>
-        <div className="min-h-[2.75em]">
-          {story.document.screens?.map(
-            (screen, index) => story.screens[index]!.row === row && <Sentence key={index} screen={screen} />,
-          )}
-        </div>
-      </div>
       <nav aria-label="Steps" className="flex flex-wrap items-center gap-2 text-[0.8125rem]">
-        <Button aria-label="Previous step" aria-disabled={row === 0} onClick={() => onRow(Math.max(row - 1, 0))}>
+        <Button className="py-1!" aria-label="Previous step" aria-disabled={row === 0} onClick={() => onRow(Math.max(row - 1, 0))}>
           ←
         </Button>
-        <Button aria-label="Next step" aria-disabled={row === last} onClick={() => onRow(Math.min(row + 1, last))}>
+        <Button className="py-1!" aria-label="Next step" aria-disabled={row === last} onClick={() => onRow(Math.min(row + 1, last))}>
           →
         </Button>
         <span className="mr-auto text-muted tabular-nums">

@@ -71,7 +71,7 @@ export function StoryView({ story, titles, selectedRow, onSelect, onShowDiagram 
               <div
                 className={classNames(
                   "mt-1 rounded-lg px-3 py-2.5",
-                  story[run]!.outcome.bad ? "bg-down/8" : "bg-leader/8",
+                  story[run]!.outcome.bad ? "bg-down/6" : "bg-leader/6",
                 )}
               >
                 <Outcome outcome={story[run]!.outcome} />

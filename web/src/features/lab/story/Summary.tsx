@@ -1,9 +1,9 @@
-// Sums up a story: the document's sentences, each with a link to the step that proves it, and the outcome of each run.
+// Sums up each run of a story: the document's sentences, each with a link to the step that proves it, and the outcome.
 import type { Protection, RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
 import { Outcome } from "@/features/lab/story/Outcome";
-import { runNamesOf, type RunTitles } from "@/features/lab/story/rows";
+import { runNamesOf, sentencesOf, type RunTitles } from "@/features/lab/story/rows";
 import { Sentence } from "@/features/lab/story/Sentence";
 import { StepLink } from "@/features/lab/story/StepLink";
 
@@ -14,45 +14,48 @@ interface SummaryProps {
   onStep: (row: number, run: RunName) => void;
 }
 
-export function Summary({ story, titles, protections, onStep }: SummaryProps) {
-  const { compare } = story.document;
-  const only = compare.length === 1 ? protections.find(({ name }) => name === compare[0]) : undefined;
+function RunSummary({ story, titles, onStep, run }: Omit<SummaryProps, "protections"> & { run: RunName }) {
+  const { outcome } = story[run]!;
   return (
-    <section aria-label="Summary" className="flex flex-col gap-4">
-      {story.screens.length > 0 && (
-        <ul className="flex max-w-[52rem] flex-col gap-1 text-[0.9375rem] leading-normal wrap-anywhere">
-          {story.screens.map(({ text, row, run }, index) => (
-            <li key={index}>
-              {row === undefined ? (
-                <span className="text-muted">
-                  <s>{text}</s> This does not happen in the changed run.
-                </span>
-              ) : (
-                <Sentence screen={story.document.screens![index]!}>
-                  <StepLink row={row} onClick={() => onStep(row, run)} />
-                </Sentence>
-              )}
-            </li>
-          ))}
-        </ul>
-      )}
-      <div className={classNames("grid gap-x-6 gap-y-2", story.off && "@2xl:grid-cols-2")}>
-        {runNamesOf(story).map((run) => (
-          <div
-            key={run}
-            data-outcome={run}
-            className={classNames("rounded-lg px-3 py-2.5", story[run]!.outcome.bad ? "bg-down/8" : "bg-leader/8")}
-          >
-            <p className="mb-0.5 text-[0.8125rem]">{titles[run]}</p>
-            <Outcome outcome={story[run]!.outcome} />
-          </div>
+    <div className={classNames("flex min-w-0 flex-col gap-2 rounded-lg px-4 py-3", outcome.bad ? "bg-down/6" : "bg-leader/6")}>
+      <h2 className="font-semibold">{titles[run]}</h2>
+      <ul className="flex flex-col gap-1.5 wrap-anywhere empty:hidden">
+        {sentencesOf(story, run).map(({ screen, row }, index) => (
+          <li key={index}>
+            {row === undefined ? (
+              <span className="text-muted">
+                <s>{screen.text}</s> This does not happen in the changed run.
+              </span>
+            ) : (
+              <Sentence screen={screen}>
+                <StepLink row={row} onClick={() => onStep(row, run)} />
+              </Sentence>
+            )}
+          </li>
         ))}
+      </ul>
+      <div data-outcome={run} className="mt-auto">
+        <Outcome outcome={outcome} />
       </div>
+    </div>
+  );
+}
+
+export function Summary({ protections, ...props }: SummaryProps) {
+  const { off, document } = props.story;
+  const only = document.compare.length === 1 && protections.find(({ name }) => name === document.compare[0]);
+  return (
+    <section aria-label="Summary" className="flex flex-col gap-3">
       {only && (
-        <p className="-mt-1.5 text-[0.8125rem] text-muted">
-          <b className="font-semibold text-ink">The protection:</b> {only.explanation}
+        <p className="text-muted">
+          The same faults happen twice, without and with this protection: <span className="text-ink">{only.explanation}</span>
         </p>
       )}
+      <div className={classNames("grid gap-x-6 gap-y-2", off && "@2xl:grid-cols-2")}>
+        {runNamesOf(props.story).map((run) => (
+          <RunSummary key={run} run={run} {...props} />
+        ))}
+      </div>
     </section>
   );
 }

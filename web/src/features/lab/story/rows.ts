@@ -1,5 +1,5 @@
 // Looks up steps in the rows of a story.
-import type { Protection, RunName } from "@/api/lab";
+import type { Protection, RunName, Screen } from "@/api/lab";
 import type { Step, Story } from "@/api/story";
 import { describeNodes } from "@/features/lab/story/describeNodes";
 
@@ -15,6 +15,12 @@ export const stepsOf = (story: Story, run: RunName): { row: number; step: Step }
     const step = stepOf(story, row, run);
     return step ? [{ row, step }] : [];
   });
+
+// Returns the document's sentences about a run. If a story has only one run, all sentences belong to that run.
+export const sentencesOf = (story: Story, run: RunName): { screen: Screen; row: number | undefined }[] =>
+  story.screens.flatMap(({ run: about, row }, index) =>
+    about === run || !story.off ? [{ screen: story.document.screens![index]!, row }] : [],
+  );
 
 // Returns the row of the last step that a run has begun at the time `t`.
 export const rowAt = (story: Story, run: RunName, t: number): number | undefined =>
