@@ -64,21 +64,25 @@ it("runs random faults, and keeps their seed after a reload", async () => {
 });
 
 describe("the editor", () => {
-  it("has a form for every kind of action, and the engine accepts what the forms produce", { timeout: 600_000 }, async () => {
-    const unknown = { format: 1, nodes: 3, seed: 1, duration_ms: 1, actions: [{ at_ms: 0, do: "?" }] };
-    const kinds = /must be one of ([\w, ]*)/
-      .exec(raftlyLab(["check"], JSON.stringify(unknown)).errors)![1]!
-      .match(/\w+/g)!;
-    expect([...ACTION_KINDS.keys()].sort()).toEqual(kinds.sort());
-    await open("/lab/free");
-    for (const kind of kinds.filter((kind) => kind !== "member")) await lab.addAction(kind, { "Time (ms)": "2900" });
-    await lab.press("Add an action");
-    await page.getByLabel("What happens").selectOption("member");
-    await page.getByRole("group", { name: "Remove" }).getByLabel("n2").check();
-    await lab.press("Add");
-    await expect.poll(actionCount).toBe(kinds.length);
-    await lab.waitForStory();
-  });
+  it(
+    "has a form for every kind of action, and the engine accepts what the forms produce",
+    { timeout: 600_000 },
+    async () => {
+      const unknown = { format: 1, nodes: 3, seed: 1, duration_ms: 1, actions: [{ at_ms: 0, do: "?" }] };
+      const kinds = /must be one of ([\w, ]*)/
+        .exec(raftlyLab(["check"], JSON.stringify(unknown)).errors)![1]!
+        .match(/\w+/g)!;
+      expect([...ACTION_KINDS.keys()].sort()).toEqual(kinds.sort());
+      await open("/lab/free");
+      for (const kind of kinds.filter((kind) => kind !== "member")) await lab.addAction(kind, { "Time (ms)": "2900" });
+      await lab.press("Add an action");
+      await page.getByLabel("What happens").selectOption("member");
+      await page.getByRole("group", { name: "Remove" }).getByLabel("n2").check();
+      await lab.press("Add");
+      await expect.poll(actionCount).toBe(kinds.length);
+      await lab.waitForStory();
+    },
+  );
 
   it("has an input for every field that the engine reads from an action", async () => {
     const source = readFileSync(inRepository("lab/experiment.cc"), "utf8");

@@ -40,7 +40,7 @@ it("the diagram and the editor", () =>
   ));
 
 it("a lecture", () =>
-  shoot("lab-lecture", "/lab/figure-8#view=lecture&step=9", {
+  shoot("lab-lecture", "/lab/figure-8#view=lecture&step=10", {
     viewport: { width: 1280, height: 720 },
     colorScheme: "dark",
   }));

@@ -27,7 +27,9 @@ export function Lecture({ onLeave, ...slides }: LectureProps) {
   };
   return (
     <Slides {...slides}>
-      <Button className="py-1!" onClick={end}>End the lecture</Button>
+      <Button className="py-1!" onClick={end}>
+        End the lecture
+      </Button>
     </Slides>
   );
 }

@@ -43,8 +43,11 @@ export function SlideRun({ story, run, title, row }: { story: Story; run: RunNam
         </div>
       </div>
       <div className="flex min-h-[4.2em] flex-col gap-[0.3em]">
-{sentencesOf(story, run).map((sentence, index) => sentence.row === row && <Sentence key={index} screen={sentence.screen} />)}
-{row === story.rows.length - 1 && <Outcome outcome={outcome} />}</div>
+        {sentencesOf(story, run).map(
+          (sentence, index) => sentence.row === row && <Sentence key={index} screen={sentence.screen} />,
+        )}
+        {row === story.rows.length - 1 && <Outcome outcome={outcome} />}
+      </div>
     </section>
   );
 }

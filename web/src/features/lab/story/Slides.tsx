@@ -47,21 +47,32 @@ export function Slides({ story, title, titles, row, onRow, children }: SlidesPro
       className="flex h-dvh flex-col gap-[0.7em] overflow-y-auto bg-panel px-[1.2em] py-[0.7em] text-[length:max(11px,min(1.7vw,3.1vh))] leading-snug"
     >
       <h1 className="text-[1.25em] font-bold">{title}</h1>
-<div aria-live="polite"
-          className={classNames(
-            "grid flex-1 auto-rows-[auto_auto_1fr_auto] gap-x-[1.6em] gap-y-[0.5em]",
-            story.off && "min-[520px]:grid-cols-2",
-          )}
-        >
-          {runNamesOf(story).map((run) => (
-            <SlideRun key={run} story={story} run={run} title={titles[run]} row={row} />
-          ))}
-        </div>
+      <div
+        aria-live="polite"
+        className={classNames(
+          "grid flex-1 auto-rows-[auto_auto_1fr_auto] gap-x-[1.6em] gap-y-[0.5em]",
+          story.off && "min-[520px]:grid-cols-2",
+        )}
+      >
+        {runNamesOf(story).map((run) => (
+          <SlideRun key={run} story={story} run={run} title={titles[run]} row={row} />
+        ))}
+      </div>
       <nav aria-label="Steps" className="flex flex-wrap items-center gap-2 text-[0.8125rem]">
-        <Button className="py-1!" aria-label="Previous step" aria-disabled={row === 0} onClick={() => onRow(Math.max(row - 1, 0))}>
+        <Button
+          className="py-1!"
+          aria-label="Previous step"
+          aria-disabled={row === 0}
+          onClick={() => onRow(Math.max(row - 1, 0))}
+        >
           ←
         </Button>
-        <Button className="py-1!" aria-label="Next step" aria-disabled={row === last} onClick={() => onRow(Math.min(row + 1, last))}>
+        <Button
+          className="py-1!"
+          aria-label="Next step"
+          aria-disabled={row === last}
+          onClick={() => onRow(Math.min(row + 1, last))}
+        >
           →
         </Button>
         <span className="mr-auto text-muted tabular-nums">

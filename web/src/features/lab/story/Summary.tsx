@@ -17,7 +17,12 @@ interface SummaryProps {
 function RunSummary({ story, titles, onStep, run }: Omit<SummaryProps, "protections"> & { run: RunName }) {
   const { outcome } = story[run]!;
   return (
-    <div className={classNames("flex min-w-0 flex-col gap-2 rounded-lg px-4 py-3", outcome.bad ? "bg-down/6" : "bg-leader/6")}>
+    <div
+      className={classNames(
+        "flex min-w-0 flex-col gap-2 rounded-lg px-4 py-3",
+        outcome.bad ? "bg-down/6" : "bg-leader/6",
+      )}
+    >
       <h2 className="font-semibold">{titles[run]}</h2>
       <ul className="flex flex-col gap-1.5 wrap-anywhere empty:hidden">
         {sentencesOf(story, run).map(({ screen, row }, index) => (
@@ -48,7 +53,8 @@ export function Summary({ protections, ...props }: SummaryProps) {
     <section aria-label="Summary" className="flex flex-col gap-3">
       {only && (
         <p className="text-muted">
-          The same faults happen twice, without and with this protection: <span className="text-ink">{only.explanation}</span>
+          The same faults happen twice, without and with this protection:{" "}
+          <span className="text-ink">{only.explanation}</span>
         </p>
       )}
       <div className={classNames("grid gap-x-6 gap-y-2", off && "@2xl:grid-cols-2")}>
