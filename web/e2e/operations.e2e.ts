@@ -109,15 +109,15 @@ describe("Settings", () => {
     expect(dashboard.pageErrors).toEqual([]);
   });
 
-  it("rejects a heartbeat that is not below the timeout, and warns about one above a fifth of it", async () => {
+  it("rejects a heartbeat that is not below the timeout, and warns about one above half of it", async () => {
     const before = await cluster.timings();
     await openSettings();
     await dashboard.field("Election timeout").fill("300");
     await dashboard.field("Heartbeat").fill("300");
     await dashboard.page.getByText("The heartbeat must be below the election timeout").waitFor();
     await expect.poll(() => dashboard.page.getByRole("button", { name: "Apply to all nodes" }).isDisabled()).toBe(true);
-    await dashboard.field("Heartbeat").fill("100");
-    await dashboard.page.getByText("more than a fifth").waitFor();
+    await dashboard.field("Heartbeat").fill("200");
+    await dashboard.page.getByText("more than half").waitFor();
     await expect.poll(() => cluster.timings()).toEqual(before);
   });
 

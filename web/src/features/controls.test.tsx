@@ -198,14 +198,14 @@ describe("SettingsTab", () => {
     expect(bodies("/api/cluster/config")).toEqual([{ election_timeout_ms: 300, heartbeat_ms: 40 }]);
   });
 
-  it("rejects a heartbeat that is not below the timeout, and warns about one above a fifth of it", async () => {
+  it("rejects a heartbeat that is not below the timeout, and warns about one above half of it", async () => {
     show();
     await screen.findByText("node2");
     type("Heartbeat", "300");
     expect(screen.getByText("The heartbeat must be below the election timeout")).toBeInTheDocument();
     expect(screen.getByRole("button", { name: "Apply to all nodes" })).toBeDisabled();
-    type("Heartbeat", "61");
-    expect(screen.getByText(/more than a fifth/)).toBeInTheDocument();
+    type("Heartbeat", "151");
+    expect(screen.getByText(/more than half/)).toBeInTheDocument();
     expect(screen.getByRole("button", { name: "Apply to all nodes" })).toBeEnabled();
   });
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hintOf, parseTimings } from "@/features/settings/settings";
+import { DEFAULT_TIMINGS, hintOf, parseTimings } from "@/features/settings/settings";
 
 const timings = (electionTimeout: string, heartbeat: string) => parseTimings({ electionTimeout, heartbeat });
 
@@ -18,7 +18,8 @@ it.each([
   expect(timings(timeout, heartbeat)).toBe(why);
 });
 
-it("warns about a heartbeat above a fifth of the timeout", () => {
-  expect(hintOf({ election_timeout_ms: 250, heartbeat_ms: 50 })).toBeUndefined();
-  expect(hintOf({ election_timeout_ms: 249, heartbeat_ms: 50 })).toContain("fifth");
+it("warns about a heartbeat above half of the timeout, but not about the defaults", () => {
+  expect(hintOf(DEFAULT_TIMINGS)).toBeUndefined();
+  expect(hintOf({ election_timeout_ms: 100, heartbeat_ms: 50 })).toBeUndefined();
+  expect(hintOf({ election_timeout_ms: 99, heartbeat_ms: 50 })).toContain("half");
 });

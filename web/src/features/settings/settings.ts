@@ -21,9 +21,9 @@ export function parseTimings({ electionTimeout, heartbeat }: TimingsDraft): Timi
     : "The heartbeat must be below the election timeout";
 }
 
-// Returns a warning if heartbeats are so rare that losing a few can cause an election.
+// Returns a warning if heartbeats are so rare that losing a single one can cause an election.
 export function hintOf({ election_timeout_ms, heartbeat_ms }: Timings): string | undefined {
-  return heartbeat_ms > election_timeout_ms / 5
-    ? "The heartbeat is more than a fifth of the election timeout. A few lost heartbeats can cause an election."
+  return heartbeat_ms > election_timeout_ms / 2
+    ? "The heartbeat is more than half of the election timeout. One lost heartbeat can cause an election."
     : undefined;
 }
