@@ -16,8 +16,8 @@ endif()
 include(${PROJECT_SOURCE_DIR}/cmake/proto.cmake)
 
 # Listening sockets, for peer connections and for HTTP.
-add_library(raftly_listener STATIC listener.cc)
-target_link_libraries(raftly_listener PUBLIC raftly_options absl::status absl::statusor PRIVATE absl::strings)
+add_library(raftly_listener STATIC listener.cc port_owner.cc)
+target_link_libraries(raftly_listener PUBLIC raftly_options absl::status absl::statusor PRIVATE absl::strings absl::str_format)
 
 add_library(raftly_grpc STATIC append_encoder.cc grpc_acceptor.cc grpc_credentials.cc grpc_peer_stream.cc grpc_client.cc grpc_server.cc grpc_resolver.cc grpc_transport.cc peer_probe.cc wire.cc)
 if(RAFTLY_SANITIZE MATCHES thread)

@@ -13,15 +13,22 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "transport/port_owner.h"
 
 namespace raftly {
 namespace {
 
 constexpr int kBacklog = 1024;
 
-absl::Status Failure(const std::string& host, int port, const char* why) {
+absl::Status Failure(const std::string& host, int port, const std::string& why) {
   const std::string shown = host.find(':') == std::string::npos ? host : absl::StrCat("[", host, "]");
   return absl::UnavailableError(absl::StrCat("cannot listen on ", shown, ":", port, ": ", why));
+}
+
+// Explains why binding or listening failed. If `address` is in use, the explanation names the process that uses it.
+std::string ExplainError(int error, const sockaddr& address) {
+  const std::string owner = error == EADDRINUSE ? DescribePortOwner(address) : "";
+  return owner.empty() ? std::strerror(error) : "the port is in use by " + owner;
 }
 
 void SetOption(int fd, int level, int name, int value) { setsockopt(fd, level, name, &value, sizeof value); }
@@ -53,21 +60,28 @@ absl::StatusOr<int> BindTo(const std::string& host, int port) {
   if (failed != 0) return Failure(host, port, gai_strerror(failed));
   const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner(found, freeaddrinfo);
   int error = EADDRNOTAVAIL;
+  const addrinfo* rejected = found;
   // Try IPv6 first, because an IPv6 socket for all interfaces accepts IPv4 connections as well.
   for (const int family : {AF_INET6, AF_INET}) {
     for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
       if (one->ai_family != family) continue;
       const int fd = TryBind(*one);
       if (fd >= 0) return fd;
-      if (error != EADDRINUSE) error = errno;  // "address in use" is the most helpful error, so keep it
+      if (error == EADDRINUSE) continue;  // "address in use" is the most helpful error, so keep it
+      error = errno;
+      rejected = one;
     }
   }
-  return Failure(host, port, std::strerror(error));
+  return Failure(host, port, ExplainError(error, *rejected->ai_addr));
 }
 
 absl::Status Listen(int fd, const std::string& host) {
-  const int port = LocalPort(fd);
-  return listen(fd, kBacklog) == 0 ? absl::OkStatus() : Failure(host, port, std::strerror(errno));
+  if (listen(fd, kBacklog) == 0) return absl::OkStatus();
+  const int error = errno;
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size);
+  return Failure(host, LocalPort(fd), ExplainError(error, reinterpret_cast<const sockaddr&>(address)));
 }
 
 int LocalPort(int fd) {
