@@ -5,8 +5,10 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "raft/json/json.h"
 #include "raft/json/utf8.h"
 #include "server/api/access/roles.h"
@@ -47,6 +49,8 @@ std::string SuccessBody(const KvRequest& kv_request, const KvResult& result) {
   if (kv_request.is_read()) return PairJson(kv_request.key, result.value.view(), result.lease);
   if (result.value_dropped) return DroppedValueJson(kv_request, result);
   switch (kv_request.response_body) {
+    case KvRequest::ResponseBody::kVersion:
+      return absl::StrCat("{\"version\":", result.version.value, "}");
     case KvRequest::ResponseBody::kValue:
       return absl::StrCat("{\"value\":", JsonString(result.value.view()), ",\"version\":", result.version.value, "}");
     case KvRequest::ResponseBody::kJson:
@@ -143,6 +147,29 @@ int ToHttpStatus(KvResult::Code code) {
   return 503;
 }
 
+// Whether the Accept header lists application/json by name. The wildcard that curl sends by default does not count.
+bool AcceptsJson(const HttpRequest& request) {
+  for (const auto& [name, value] : request.headers) {
+    if (!absl::EqualsIgnoreCase(name, "Accept")) continue;
+    for (const absl::string_view item : absl::StrSplit(value, ',')) {
+      const absl::string_view type = absl::StripAsciiWhitespace(item.substr(0, item.find(';')));
+      if (absl::EqualsIgnoreCase(type, "application/json")) return true;
+    }
+  }
+  return false;
+}
+
+// Returns what the response to a successful PUT, POST or DELETE of a key contains.
+absl::StatusOr<KvRequest::ResponseBody> ResponseBodyOf(const HttpRequest& request) {
+  const auto wanted = QueryParameter(request.query(), "return");
+  if (!wanted.ok()) return wanted.status();
+  if (wanted->value_or("version") != "version")
+    return absl::InvalidArgumentError("return: want \"version\" or nothing");
+  if (request.method == "POST") return KvRequest::ResponseBody::kValue;
+  return wanted->has_value() || AcceptsJson(request) ? KvRequest::ResponseBody::kVersion
+                                                     : KvRequest::ResponseBody::kEmpty;
+}
+
 absl::StatusOr<KvRequest> ParseWithoutIdempotencyKey(const HttpRequest& request) {
   auto preconditions = ParsePreconditions(request.headers);
   if (!preconditions.ok()) return preconditions.status();
@@ -172,9 +199,10 @@ absl::StatusOr<KvRequest> ParseWithoutIdempotencyKey(const HttpRequest& request)
     return kv_request;
   }
   kv_request.kind = KvRequest::Kind::kWrite;
-  const bool changes = request.method == "POST";
-  if (changes) kv_request.response_body = KvRequest::ResponseBody::kValue;
-  auto write = changes                      ? ParseUpdate(request, kv_request.key, condition)
+  const auto response_body = ResponseBodyOf(request);
+  if (!response_body.ok()) return response_body.status();
+  kv_request.response_body = *response_body;
+  auto write = request.method == "POST"     ? ParseUpdate(request, kv_request.key, condition)
                : request.method == "DELETE" ? MakeDelete(kv_request.key, condition)
                                             : ParsePut(request, kv_request.key, condition);
   if (!write.ok()) return write.status();

@@ -169,6 +169,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IfNoneMatch'
+        - $ref: '#/components/parameters/Return'
       requestBody:
         required: true
         content:
@@ -181,7 +182,7 @@ paths:
                 lease: { type: integer, format: int64, description: the key's new lease; none by default }
             example: { value: world }
       responses:
-        '200': { $ref: '#/components/responses/Done' }
+        '200': { $ref: '#/components/responses/Written' }
         '404': { $ref: '#/components/responses/NoSuchLease' }
         '409': { $ref: '#/components/responses/LeaseLimit' }
         '400': { $ref: '#/components/responses/BadRequest' }
@@ -254,8 +255,9 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IfNoneMatch'
+        - $ref: '#/components/parameters/Return'
       responses:
-        '200': { $ref: '#/components/responses/Done' }
+        '200': { $ref: '#/components/responses/Written' }
         '400': { $ref: '#/components/responses/BadRequest' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1598,6 +1600,12 @@ components:
         again, even after a leader change or a restart. The outcome is kept for at least 60 seconds, and by default for
         60 minutes while it is among the last 100,000. At most 64 bytes.
       schema: { type: string }
+    Return:
+      name: return
+      in: query
+      description: '`version`: the response contains the version of the write. `Accept: application/json` does the same'
+      schema: { type: string, enum: [version] }
+      example: version
     IfMatch:
       name: If-Match
       in: header
@@ -1650,6 +1658,19 @@ components:
           example: { election_timeout_ms: 410, heartbeat_ms: 70 }
 
   responses:
+    Written:
+      description: >-
+        The write is committed and applied. The response has a body only if the request has `return=version` or
+        `Accept: application/json`
+      headers:
+        ETag: { $ref: '#/components/headers/ETag' }
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [version]
+            properties:
+              version: { type: integer, format: int64, description: the index of the write in the log }
     Done:
       description: The write is committed and applied. The response has no body
       headers:
