@@ -1,6 +1,7 @@
 // raftly-lab: runs, shows and minimizes experiments.
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <charconv>
 #include <csignal>
 #include <cstdio>
@@ -12,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_split.h"
+#include "cli/unknown_name.h"
 #include "lab/catalogue.h"
 #include "lab/experiment_runner.h"
 #include "lab/page.h"
@@ -177,15 +180,35 @@ void YieldToOtherProcesses() {
   std::ofstream("/proc/self/oom_score_adj") << 1000;
 }
 
+// The flags and commands of raftly-lab, as its help text lists them.
+struct Vocabulary {
+  Vocabulary() {
+    absl::string_view previous;
+    for (const absl::string_view word : absl::StrSplit(kUsage, absl::ByAnyChar(" \n[](),;:|"), absl::SkipEmpty())) {
+      const bool is_flag = word.substr(0, 2) == "--";
+      if (is_flag || previous == "raftly-lab") (is_flag ? flags : commands).emplace_back(word);
+      previous = word;
+    }
+  }
+
+  std::vector<std::string> flags = {"--help", "-h"};
+  std::vector<std::string> commands;
+};
+
 int Main(std::vector<std::string> arguments) {
+  const Vocabulary known;
+  for (const std::string& word : arguments) {
+    const bool is_unknown = word.size() > 1 && word[0] == '-' && std::ranges::count(known.flags, word) == 0;
+    if (is_unknown) return PrintError(cli::UnknownName("flag", word, known.flags));
+  }
   if (!arguments.empty() && arguments[0] == "--background") {
     YieldToOtherProcesses();
     arguments.erase(arguments.begin());
   }
   const bool bounded =
       TakeLimit(arguments, "--seconds", RLIMIT_CPU, 1) && TakeLimit(arguments, "--mib", RLIMIT_AS, rlim_t{1} << 20);
-  if (!bounded) arguments.clear();
-  if (!arguments.empty() && (arguments[0] == "--help" || arguments[0] == "-h")) {
+  if (!bounded) return PrintError("--seconds and --mib need a positive whole number");
+  if (std::ranges::count(arguments, "--help") + std::ranges::count(arguments, "-h") > 0) {
     std::printf("%s", kUsage);
     return kExitOk;
   }
@@ -209,6 +232,9 @@ int Main(std::vector<std::string> arguments) {
     std::printf("%s", List().c_str());
     return kExitOk;
   }
+  if (std::ranges::count(known.commands, verb) > 0)
+    return PrintError("wrong arguments for \"" + verb + "\"; see --help");
+  if (!verb.empty()) return PrintError(cli::UnknownName("command", verb, known.commands));
   std::fprintf(stderr, "%s", kUsage);
   return kExitBadDocument;
 }

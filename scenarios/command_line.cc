@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "cli/unknown_name.h"
 #include "lab/catalogue.h"
 #include "scenarios/scenario.h"
 
@@ -15,6 +16,7 @@ namespace {
 struct Options {
   std::string name;
   bool all = false;
+  bool help = false;
   PerformOptions perform;
 };
 
@@ -35,8 +37,12 @@ std::optional<std::string> Parse(const std::vector<std::string>& arguments, Opti
     } else if (argument == "--seed") {
       const std::string value = ++i < arguments.size() ? arguments[i] : "";
       if (!absl::SimpleAtoi(value, &options.perform.seed)) return absl::StrCat("--seed: not a number: \"", value, "\"");
-    } else if (argument.starts_with('-') || !options.name.empty()) {
-      return absl::StrCat("unknown argument: ", argument);
+    } else if (argument == "--help" || argument == "-h") {
+      options.help = true;
+    } else if (argument.starts_with('-')) {
+      return cli::UnknownName("flag", argument, {"--all", "--real", "--trace", "--seed", "--help"});
+    } else if (!options.name.empty()) {
+      return absl::StrCat("unexpected argument \"", argument, "\": name one scenario, or use --all");
     } else {
       options.name = argument;
     }
@@ -80,8 +86,12 @@ int PerformAll(const PerformOptions& options, std::ostream& out) {
 int ScenariosMain(const std::vector<std::string>& arguments, std::ostream& out, std::ostream& err) {
   Options options;
   if (const auto error = Parse(arguments, options)) {
-    err << *error << "\n" << kUsage;
+    err << "raftly-scenarios: " << *error << "\n";
     return 1;
+  }
+  if (options.help) {
+    out << kUsage;
+    return 0;
   }
   if (options.all) return PerformAll(options.perform, out);
   if (options.name.empty()) return ListKnown("NAME is missing", err);

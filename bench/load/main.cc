@@ -101,14 +101,14 @@ std::string Json(const Options& options, const Result& result, const Watchers::W
                       ",\"seen\":", Json(watch_stats.latency, result), ",\"watchers_lost\":", watch_stats.lost, "}\n");
 }
 
-int Fail(const absl::Status& status, const std::string& usage = {}) {
-  std::fprintf(stderr, "raftly-load: %s\n%s", std::string(status.message()).c_str(), usage.c_str());
+int Fail(const absl::Status& status) {
+  std::fprintf(stderr, "raftly-load: %s\n", std::string(status.message()).c_str());
   return 1;
 }
 
 int Main(const std::vector<std::string>& arguments) {
   auto options = ParseOptions(arguments);
-  if (!options.ok()) return Fail(options.status(), Usage());
+  if (!options.ok()) return Fail(options.status());
   if (options->help) {
     std::cout << Usage();
     return 0;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "cli/unknown_name.h"
 
 namespace raftly::load {
 namespace {
@@ -131,7 +132,11 @@ absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments) 
     const size_t equals = name.find('=');
     const std::string flag = name.substr(0, equals);
     const auto known = Flags().find(flag);
-    if (known == Flags().end()) return absl::InvalidArgumentError(absl::StrCat("unknown flag \"", arguments[i], "\""));
+    if (known == Flags().end()) {
+      std::vector<std::string> flags = cli::NamesIn(Flags(), "--");
+      flags.insert(flags.end(), {"--leader", "--help"});
+      return absl::InvalidArgumentError(cli::UnknownName("flag", arguments[i], flags));
+    }
     if (equals != std::string::npos) {
       value = name.substr(equals + 1);
     } else if (++i < arguments.size()) {

@@ -198,7 +198,7 @@ class SeedRunner {
 int Main(const std::vector<std::string>& arguments) {
   const auto options = ParseSimOptions(arguments);
   if (!options.ok()) {
-    std::fprintf(stderr, "raftly-sim: %s\n%s", std::string(options.status().message()).c_str(), kSimUsage);
+    std::fprintf(stderr, "raftly-sim: %s\n", std::string(options.status().message()).c_str());
     return kUsage;
   }
   if (options->help) {

@@ -1,5 +1,6 @@
 #include "chaos/sim/sim_options.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -7,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "chaos/sim/protection_names.h"
+#include "cli/unknown_name.h"
 
 namespace raftly {
 
@@ -82,7 +84,6 @@ absl::Status Set(const std::string& flag, const std::string& value, SimOptions& 
   }
   if (flag == "threads") return ParseNumber(flag, value, &options.threads);
   if (flag == "verify-every") return ParseNumber(flag, value, &options.verify_every);
-  if (flag != "seed") return absl::InvalidArgumentError(absl::StrCat("--", flag, ": no such flag"));
   absl::Status status = ParseNumber(flag, value, &options.first_seed);
   options.last_seed = options.first_seed;
   return status;
@@ -91,6 +92,9 @@ absl::Status Set(const std::string& flag, const std::string& value, SimOptions& 
 }  // namespace
 
 absl::StatusOr<SimOptions> ParseSimOptions(const std::vector<std::string>& arguments) {
+  const std::vector<std::string> flags = {"--seed",       "--seeds",        "--trace",   "--hashes",  "--minutes",
+                                          "--threads",    "--verify-every", "--without", "--members", "--bandwidth",
+                                          "--experiment", "--pages",        "--help"};
   SimOptions options;
   for (size_t i = 0; i < arguments.size(); ++i) {
     const std::string& argument = arguments[i];
@@ -106,6 +110,9 @@ absl::StatusOr<SimOptions> ParseSimOptions(const std::vector<std::string>& argum
                                                                      : nullptr) {
       *on = true;
       continue;
+    }
+    if (std::ranges::count(flags, "--" + flag.first) == 0) {
+      return absl::InvalidArgumentError(cli::UnknownName("flag", argument, flags));
     }
     if (argument.find('=') == argument.npos) {
       if (i + 1 == arguments.size()) return absl::InvalidArgumentError(absl::StrCat(argument, ": missing value"));

@@ -8,10 +8,12 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "cli/unknown_name.h"
 #include "raft/storage/node_id.h"
 #include "server/client/endpoints.h"
 
@@ -56,6 +58,15 @@ const std::map<std::string, VerbSpec>& LeaseVerbs() {
   return verbs;
 }
 
+// Returns the commands to suggest for the unknown command `word`, such as "lst" or "member lst".
+std::vector<std::string> CommandsLike(const std::string& word) {
+  std::vector<std::string> names = cli::NamesIn(Verbs());
+  for (const auto& [name, spec] : MemberVerbs()) names.push_back("member " + name);
+  for (const auto& [name, spec] : LeaseVerbs()) names.push_back("lease " + name);
+  if (word.find(' ') == std::string::npos) names.insert(names.end(), {"member", "lease"});
+  return names;
+}
+
 // Stores the value of a flag in `command`. If the value is invalid, returns an error that lists the valid ones.
 using FlagSetter = std::function<absl::Status(ClientCommand& command, const std::string& value)>;
 struct Flag {
@@ -98,6 +109,7 @@ absl::Status StoreDeadline(ClientCommand& command, const std::string& value) {
   if (!absl::SimpleAtod(value, &seconds) || !(seconds >= 0.001 && seconds <= 3600))
     return ExpectedError("0.001 to 3600 seconds");
   command.deadline = std::chrono::milliseconds(std::llround(seconds * 1000));
+  command.first_contact_timeout.reset();
   return absl::OkStatus();
 }
 
@@ -157,17 +169,21 @@ class ArgumentReader {
     while (at_ < words_.size() && words_[at_].rfind('-', 0) == 0) {
       const std::string& word = words_[at_];
       const Flag* flag = FlagOf(word);
-      if (flag == nullptr || !flag->verbs.empty())
-        return absl::InvalidArgumentError(absl::StrCat("unknown flag \"", word, "\""));
+      if (flag == nullptr) return UnknownFlag(word);
+      if (!flag->verbs.empty())
+        return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(word), " must follow the command"));
       if (absl::Status status = TakeFlag(*flag); !status.ok()) return status;
     }
     return absl::OkStatus();
   }
 
   // Parses the rest of the command line. Stores the flags that `verb` accepts, and returns all other words as operands.
-  // Negative numbers such as -5, and all words after "--", are operands.
-  absl::StatusOr<std::vector<std::string>> TakeOperands(Verb verb) {
+  // Negative numbers such as -5, and all words after "--", are operands. Any other word that looks like a flag is an
+  // operand only if the command would otherwise have too few operands.
+  absl::StatusOr<std::vector<std::string>> TakeOperands(const VerbSpec& spec) {
+    const Verb verb = spec.verb;
     std::vector<std::string> operands;
+    std::string suspect;  // the last operand that looks like a flag
     while (at_ < words_.size()) {
       if (words_[at_] == "--") {
         operands.insert(operands.end(), words_.begin() + static_cast<std::ptrdiff_t>(at_) + 1, words_.end());
@@ -177,12 +193,15 @@ class ArgumentReader {
       const bool accepted =
           flag != nullptr && (flag->verbs.empty() || std::count(flag->verbs.begin(), flag->verbs.end(), verb) > 0);
       if (!accepted) {
+        if (LooksLikeFlag(words_[at_])) suspect = words_[at_];
         operands.push_back(words_[at_++]);
       } else if (absl::Status status = TakeFlag(*flag); !status.ok()) {
         return status;
       }
     }
-    return operands;
+    if (suspect.empty() || operands.size() <= spec.min_operands) return operands;
+    if (FlagOf(suspect) == nullptr) return UnknownFlag(suspect);
+    return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(suspect), " does not apply to this command"));
   }
 
   size_t left() const { return words_.size() - at_; }
@@ -192,6 +211,12 @@ class ArgumentReader {
   static std::string NameIn(const std::string& word) {
     const size_t dashes = word.rfind("--", 0) == 0 ? 2 : 1;
     return word.substr(dashes, word.find('=') - dashes);
+  }
+  static bool LooksLikeFlag(const std::string& word) {
+    return word.starts_with('-') && absl::ascii_isalpha(static_cast<unsigned char>(NameIn(word)[0]));
+  }
+  static absl::Status UnknownFlag(const std::string& word) {
+    return absl::InvalidArgumentError(cli::UnknownName("flag", word, cli::NamesIn(Flags(), "-")));
   }
   static const Flag* FlagOf(const std::string& word) {
     if (word.size() < 2 || word.front() != '-') return nullptr;
@@ -331,7 +356,7 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
     command.file = arguments.back();
     return command;
   }
-  if (words.left() < 2) return absl::InvalidArgumentError("expected ADDR and a command");
+  if (words.left() < 2) return absl::InvalidArgumentError("expected ADDR and a command, as in: localhost:8001 status");
   command.endpoints = absl::StrSplit(words.Take(), ',');
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
   if (absl::Status status = words.TakeLeadingFlags(); !status.ok()) return status;
@@ -350,9 +375,9 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
     absl::StrAppend(&word, " ", name);
   }
   const auto verb = verbs.find(name);
-  if (verb == verbs.end()) return absl::InvalidArgumentError(absl::StrCat("unknown command \"", word, "\""));
+  if (verb == verbs.end()) return absl::InvalidArgumentError(cli::UnknownName("command", word, CommandsLike(word)));
   command.verb = verb->second.verb;
-  const auto operands = words.TakeOperands(command.verb);
+  const auto operands = words.TakeOperands(verb->second);
   if (!operands.ok()) return operands.status();
   // Check the server addresses again now that all flags are parsed, because the -ca flag requires https://.
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
@@ -405,7 +430,7 @@ client tries the next one if a node does not respond.
 Put the flags in brackets above and -idempotency-key after the command. The other flags may also stand before
 it. Words after -- are never flags.
   -json               print each result as one line of JSON, and errors as JSON on standard error
-  -deadline SECONDS   how long to retry a request (default 10)
+  -deadline SECONDS   how long to retry a request (default 10, but only 1 if no server is reachable)
   -idempotency-key K  key of a write (default: random); repeating a write with the same key executes it only once
   -ca FILE            for https://: certificate authorities to trust in addition to those of this machine
   -token-file FILE    file with the token, if the server requires one

@@ -47,6 +47,8 @@ struct ClientCommand {
   std::string token_file = {};
   bool allow_plaintext_token = false;
   std::chrono::milliseconds deadline{10'000};
+  // The client gives up after this time if no server is reachable. The flag -deadline removes this limit.
+  std::optional<std::chrono::milliseconds> first_contact_timeout = std::chrono::seconds(1);
   bool json = false;
 
   // Write only if the key currently has this version. Version 0 means that the key must not exist.

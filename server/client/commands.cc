@@ -138,7 +138,8 @@ class Runner {
                                         .token = *std::move(token),
                                         .allow_plaintext_token = command_.allow_plaintext_token,
                                         .ca_certificates = command_.ca_certificates,
-                                        .deadline = command_.deadline});
+                                        .deadline = command_.deadline,
+                                        .first_contact_timeout = command_.first_contact_timeout});
     if (!client.ok()) return client.status();
     return Execute(**client);
   }
@@ -282,7 +283,8 @@ class Runner {
     if (!trust.ok()) return trust.status();
     std::vector<client::Endpoint> parsed;
     for (const std::string& text : command_.endpoints) parsed.push_back(*client::ParseEndpoint(text));
-    return std::make_unique<client::Endpoints>(std::move(parsed), *std::move(trust), token);
+    return std::make_unique<client::Endpoints>(std::move(parsed), *std::move(trust), token,
+                                               command_.first_contact_timeout);
   }
 
   absl::Status Members(const std::string& token) {

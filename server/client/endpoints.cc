@@ -111,8 +111,12 @@ struct Endpoints::EndpointState {
   std::vector<Connection> idle = {};
 };
 
-Endpoints::Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token)
-    : trust_(std::move(trust)), token_(std::move(token)), random_(std::random_device{}()) {
+Endpoints::Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token,
+                     std::optional<Clock::duration> first_contact_timeout)
+    : trust_(std::move(trust)),
+      token_(std::move(token)),
+      first_contact_deadline_(first_contact_timeout ? Clock::now() + *first_contact_timeout : Clock::time_point::max()),
+      random_(std::random_device{}()) {
   for (Endpoint& endpoint : endpoints) endpoints_.push_back({.endpoint = std::move(endpoint)});
 }
 
@@ -182,23 +186,31 @@ absl::StatusOr<Response> Endpoints::TryEachOnce(const Request& request, Clock::d
 }
 
 std::optional<size_t> Endpoints::Next(Clock::time_point deadline, const std::stop_token& stop) {
-  while (true) {
+  for (bool waited = false;; waited = true) {
     const Clock::time_point now = Clock::now();
     if (now >= deadline || stop.stop_requested()) return std::nullopt;
     Clock::time_point ready;
     {
       MutexLock lock(mutex_);
+      const bool all_failed = std::ranges::all_of(endpoints_, [](const auto& state) { return state.failures > 0; });
+      // Make one last attempt when the first-contact timeout ends, because a server may have started meanwhile.
+      if (all_failed && now >= first_contact_deadline_) return waited ? std::optional(preferred_) : std::nullopt;
       size_t best = preferred_;
       for (size_t i = 0; i < size(); ++i) {
         const size_t index = (preferred_ + i) % size();
         if (endpoints_[index].ready <= now) return index;
         if (endpoints_[index].ready < endpoints_[best].ready) best = index;
       }
-      ready = endpoints_[best].ready;
+      ready = std::min(endpoints_[best].ready, first_contact_deadline_);
     }
     if (ready >= deadline) return std::nullopt;
     SleepUntil(ready, stop);
   }
+}
+
+void Endpoints::ReportContact() {
+  MutexLock lock(mutex_);
+  first_contact_deadline_ = Clock::time_point::max();
 }
 
 void Endpoints::ReportSuccess(size_t index) {
@@ -233,6 +245,7 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
   client->set_read_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
   client->set_write_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
   auto result = client->send(ToHttplib(request, Clock::now() + timeout));
+  if (result || !CertainlyNotSent(result.error())) ReportContact();
   if (!result) {
     const bool distrust =
         result.error() == httplib::Error::SSLServerVerification || result.error() == httplib::Error::SSLLoadingCerts;

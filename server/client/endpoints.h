@@ -70,7 +70,9 @@ std::string Describe(const Response& answer);
 class Endpoints {
  public:
   // `trust` holds certificate authorities for https endpoints, in addition to those of the operating system.
-  Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token);
+  // ClientOptions describes `first_contact_timeout`.
+  Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token,
+            std::optional<Clock::duration> first_contact_timeout);
   ~Endpoints();
 
   // Retries the request until a server responds with success or a permanent HTTP error. Gives up at `deadline`, or
@@ -88,10 +90,14 @@ class Endpoints {
   size_t size() const;
   const Endpoint& at(size_t index) const;
   // Returns the index of the endpoint to try next, waiting if all are backing off after failures. Returns nullopt if
-  // none becomes available before `deadline`, or if `stop` is requested.
+  // none becomes available before `deadline`, if `stop` is requested, or if the first-contact timeout has passed.
   std::optional<size_t> Next(Clock::time_point deadline, const std::stop_token& stop = {});
   // Creates a dedicated HTTP client for the endpoint at `index`, outside the connection pool.
   std::unique_ptr<httplib::Client> Connect(size_t index) const;
+  // Returns a text like "no answer from localhost:8001: connection refused".
+  std::string Explain(size_t index, httplib::Error error) const;
+  // Records that some server has accepted a connection, which cancels the first-contact timeout.
+  void ReportContact();
   void ReportSuccess(size_t index);
   void ReportFailure(size_t index, Clock::duration backoff = {});
 
@@ -109,11 +115,12 @@ class Endpoints {
   Attempt TryEndpoint(size_t index, const Request& request, Clock::duration timeout);
   std::unique_ptr<httplib::Client> Acquire(size_t index);
   void Release(size_t index, std::unique_ptr<httplib::Client> client);
-  std::string Explain(size_t index, httplib::Error error) const;
 
   const TlsMaterial trust_;
   const std::string token_;
   Mutex mutex_;
+  // The client stops retrying at this time, unless it has reached a server before.
+  Clock::time_point first_contact_deadline_ ABSL_GUARDED_BY(mutex_);
   size_t preferred_ ABSL_GUARDED_BY(mutex_) = 0;
   std::mt19937_64 random_ ABSL_GUARDED_BY(mutex_);
   // The size of this vector and the addresses in it never change. `mutex_` guards each element's backoff state and idle

@@ -1,4 +1,5 @@
 // raftly-client, the command-line client. Run it with -help for all commands.
+#include <algorithm>
 #include <cstdio>
 #include <string>
 #include <vector>
@@ -8,14 +9,18 @@
 
 int main(int argc, char** argv) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
-  if (arguments.size() == 1 && (arguments[0] == "-h" || arguments[0] == "--help" || arguments[0] == "-help")) {
+  const auto is_help = [](const std::string& word) { return word == "-h" || word == "-help" || word == "--help"; };
+  if (std::any_of(arguments.begin(), std::find(arguments.begin(), arguments.end(), "--"), is_help)) {
     std::fputs(raftly::ClientUsage().c_str(), stdout);
     return 0;
   }
+  if (arguments.empty()) {
+    std::fputs(raftly::ClientUsage().c_str(), stderr);
+    return static_cast<int>(raftly::ExitCode::kError);
+  }
   const auto command = raftly::ParseClientCommand(arguments);
   if (!command.ok()) {
-    std::fprintf(stderr, "raftly-client: %s\n%s", std::string(command.status().message()).c_str(),
-                 raftly::ClientUsage().c_str());
+    std::fprintf(stderr, "raftly-client: %s\n", std::string(command.status().message()).c_str());
     return static_cast<int>(raftly::ExitCode::kError);
   }
   return static_cast<int>(raftly::RunClientCommand(*command, stdout, stderr));

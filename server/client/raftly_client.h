@@ -66,6 +66,8 @@ struct ClientOptions {
   std::string ca_certificates = {};
   // Time limit for a call, including retries. A single attempt can take about five seconds.
   std::chrono::milliseconds deadline{10'000};
+  // If set, calls fail before their deadline if the client has not reached any server within this time after Open.
+  std::optional<std::chrono::milliseconds> first_contact_timeout = {};
 };
 
 struct WriteOptions {

@@ -43,10 +43,13 @@ class Stream {
     if (!end_.ok() || finished_) return end_;
     if (answer_.status == 429 || answer_.status >= 500) return absl::UnavailableError(Describe(answer_));
     if (answer_.status != 0 && answer_.status != 200) return Rejected(answer_);
-    return absl::UnavailableError(answer_.status == 200 ? "the stream ended" : httplib::to_string(result.error()));
+    error_ = result.error();
+    return absl::UnavailableError("the stream ended");
   }
 
   bool opened() const { return answer_.status == 200; }
+  httplib::Error error() const { return error_; }
+  bool responded() const { return answer_.status != 0; }
   bool received_changes() const { return received_changes_; }
 
  private:
@@ -81,6 +84,7 @@ class Stream {
   SseParser parser_;
   Response answer_;
   absl::Status end_;
+  httplib::Error error_ = httplib::Error::Success;
   bool received_changes_ = false;
   bool finished_ = false;
 };
@@ -103,7 +107,8 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
     const absl::Status end = stream.Run(*connection, target, stop);
     gone = absl::IsOutOfRange(end) ? gone + 1 : 0;
     if (!absl::IsUnavailable(end) && (gone == 0 || gone == endpoints_->size())) return end;
-    why = std::string(end.message());
+    why = stream.responded() ? std::string(end.message()) : endpoints_->Explain(*index, stream.error());
+    if (stream.responded()) endpoints_->ReportContact();
     if (stream.opened()) give_up = Clock::now() + deadline_;
     if (stream.received_changes()) endpoints_->ReportSuccess(*index);
     endpoints_->ReportFailure(*index);

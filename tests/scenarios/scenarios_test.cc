@@ -151,7 +151,7 @@ TEST(ScenariosCommand, AnUnknownOrMissingNameListsAllScenarios) {
 
 TEST(ScenariosCommand, ErrorsNameTheInvalidArgument) {
   EXPECT_THAT(RunCommand({"--seed", "many", "--all"}).err, HasSubstr("--seed: not a number: \"many\""));
-  EXPECT_THAT(RunCommand({"--al"}).err, HasSubstr("unknown argument: --al"));
+  EXPECT_THAT(RunCommand({"--al"}).err, HasSubstr("did you mean --all?"));
   EXPECT_EQ(RunCommand({"--seed"}).exit, 1);
 }
 

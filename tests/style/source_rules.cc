@@ -16,27 +16,17 @@ struct Layer {
 
 // Assigns each path prefix to an architectural layer. The longest matching prefix wins, so a program's main file can be
 // in a higher layer than its folder.
-constexpr std::array kLayers = {Layer{"raft/core/", 0},
-                                Layer{"raft/env/", 1},
-                                Layer{"raft/json/", 1},
-                                Layer{"raft/storage/", 1},
-                                Layer{"raft/node/", 2},
-                                Layer{"transport/", 3},
-                                Layer{"server/http/", 4},
-                                Layer{"server/kv/", 4},
-                                Layer{"server/api/", 5},
-                                Layer{"server/client/", 5},
-                                Layer{"server/admin/", 6},
-                                Layer{"chaos/", 4},
-                                Layer{"chaos/sim/main.cc", 6},
-                                Layer{"scenarios/", 5},
-                                Layer{"scenarios/main.cc", 6},
-                                Layer{"lab/", 5},
-                                Layer{"lab/main.cc", 6},
-                                Layer{"lab/page", 6},
-                                Layer{"lab/serve", 6},
-                                Layer{"bench/", 6},
-                                Layer{"tests/", 6}};
+constexpr std::array kLayers = {Layer{"raft/core/", 0},     Layer{"cli/", 1},
+                                Layer{"raft/env/", 1},      Layer{"raft/json/", 1},
+                                Layer{"raft/storage/", 1},  Layer{"raft/node/", 2},
+                                Layer{"transport/", 3},     Layer{"server/http/", 4},
+                                Layer{"server/kv/", 4},     Layer{"server/api/", 5},
+                                Layer{"server/client/", 5}, Layer{"server/admin/", 6},
+                                Layer{"chaos/", 4},         Layer{"chaos/sim/main.cc", 6},
+                                Layer{"scenarios/", 5},     Layer{"scenarios/main.cc", 6},
+                                Layer{"lab/", 5},           Layer{"lab/main.cc", 6},
+                                Layer{"lab/page", 6},       Layer{"lab/serve", 6},
+                                Layer{"bench/", 6},         Layer{"tests/", 6}};
 
 // For each folder of the server: the folders and files of this project that it may include. See server/README.md.
 const std::map<std::string_view, std::vector<std::string_view>>& ServerParts() {
@@ -45,9 +35,9 @@ const std::map<std::string_view, std::vector<std::string_view>>& ServerParts() {
        {"server/http/", "raft/core/time.h", "raft/env/", "raft/json/", "transport/listener.h",
         "transport/tls_files.h"}},
       {"server/kv/", {"server/kv/", "raft/"}},
-      {"server/client/", {"server/client/", "server/http/", "raft/", "transport/tls_files.h"}},
+      {"server/client/", {"server/client/", "server/http/", "cli/", "raft/", "transport/tls_files.h"}},
       {"server/api/", {"server/api/", "server/kv/", "server/http/", "raft/", "transport/"}},
-      {"server/admin/", {"server/admin/", "server/api/", "server/kv/", "server/http/", "raft/", "transport/"}},
+      {"server/admin/", {"server/admin/", "server/api/", "server/kv/", "server/http/", "cli/", "raft/", "transport/"}},
   };
   return parts;
 }

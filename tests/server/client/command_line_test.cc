@@ -61,11 +61,26 @@ TEST(CommandLine, ParsesBasicCommands) {
   }
   EXPECT_FALSE(ParseClientCommand({":8001", "get", ""}).ok());
   EXPECT_EQ(Error(":8001 put k"), "\"put\" takes 2 arguments, not 1");
-  EXPECT_EQ(Error("-x :8001 status"), "unknown flag \"-x\"");
   EXPECT_EQ(Error("-ca"), "flag -ca needs a file");
 }
 
+TEST(CommandLine, MistypedFlagOrCommandGetsSuggestion) {
+  EXPECT_EQ(Error("-jsno :1 status"), "unknown flag \"-jsno\"; did you mean -json?");
+  EXPECT_EQ(Error(":1 get k -stal"), "unknown flag \"-stal\"; did you mean -stale?");
+  EXPECT_EQ(Error(":1 put k v --if-verison 7"), "unknown flag \"--if-verison\"; did you mean -if-version?");
+  EXPECT_EQ(Error(":1 list -al"), "unknown flag \"-al\"; did you mean -all?");
+  EXPECT_EQ(Error("-stale :1 get k"), "flag -stale must follow the command");
+  EXPECT_EQ(Error(":1 del k"), "unknown command \"del\"; did you mean delete?");
+  EXPECT_EQ(Error(":1 members list"), "unknown command \"members\"; did you mean member?");
+}
+
+TEST(CommandLine, DeadlineFlagRemovesFirstContactTimeout) {
+  EXPECT_EQ(Parsed(":1 get k").first_contact_timeout, std::chrono::seconds(1));
+  EXPECT_EQ(Parsed(":1 get k -deadline 10").first_contact_timeout, std::nullopt);
+}
+
 TEST(CommandLine, ArgumentsMayLookLikeFlags) {
+  EXPECT_EQ(Parsed(":8001 list -- -al"), At8001(Verb::kList, "-al"));
   EXPECT_EQ(Parsed(":8001 put k -5"), At8001(Verb::kPut, "k", "-5"));
   EXPECT_EQ(Parsed(":8001 put -k -limit"), At8001(Verb::kPut, "-k", "-limit")) << "\"put\" has no flag -limit";
   EXPECT_EQ(Parsed(":8001 put -- -json -if-absent"), At8001(Verb::kPut, "-json", "-if-absent"));
@@ -114,15 +129,14 @@ TEST(CommandLine, ParsesMemberCommands) {
 
 TEST(CommandLine, MemberCommandErrorsNameArgument) {
   EXPECT_EQ(Error(":1 member"), "\"member\" must be followed by list, add, replace, remove or promote");
-  EXPECT_EQ(Error(":1 member drop n4"), "unknown command \"member drop\"");
+  EXPECT_EQ(Error(":1 member drop n4"), "unknown command \"member drop\"; the nearest is member add, see --help");
   EXPECT_EQ(Error(":1 member add n4 :7004"), "\"member add\" takes 3 arguments, not 2");
   EXPECT_THAT(Error(":1 member add n/4 :7004 :8004"), HasSubstr("ID \"n/4\": "));
   EXPECT_THAT(Error(":1 member add n4 host :8004"), HasSubstr("GRPC \"host\": "));
   EXPECT_THAT(Error(":1 member add n4 :7004 :0"), HasSubstr("HTTP \":0\": "));
   EXPECT_THAT(Error(":1 member replace n,2 n4 :7004 :8004"), HasSubstr("OLD \"n,2\": "));
   EXPECT_THAT(Error(":1 leader n=4"), HasSubstr("ID \"n=4\": "));
-  EXPECT_EQ(Error(":1 member promote n4 -learner"), "\"member promote\" takes 1 arguments, not 2")
-      << "\"member promote\" has no flag -learner";
+  EXPECT_EQ(Error(":1 member promote n4 -learner"), "flag -learner does not apply to this command");
   EXPECT_FALSE(ParseClientCommand({":1", "member", "remove", ""}).ok());
 }
 

@@ -40,6 +40,24 @@ TEST(Retry, WriteIsRetriedOnNextNodeWithSameKey) {
   EXPECT_EQ(KeyOf(first, 0), KeyOf(second, 0));
 }
 
+TEST(Retry, FirstContactTimeoutEndsCallsAndWatchesLongBeforeTheDeadline) {
+  const ClientOptions options{.endpoints = {UnusedAddress(), UnusedAddress()},
+                              .deadline = std::chrono::hours(24),
+                              .first_contact_timeout = kShort};
+  for (const absl::Status& status : {(*Client::Open(options))->Put("k", "v").status(),
+                                     (*Client::Open(options))->Watch({}, [](const Change&) { return true; })}) {
+    EXPECT_TRUE(absl::IsUnavailable(status)) << status;
+    EXPECT_THAT(std::string(status.message()), HasSubstr("connection refused"));
+  }
+}
+
+TEST(Retry, FirstContactTimeoutTriesEveryNodeAndEndsWithTheFirstResponse) {
+  const ScriptedServer server({RawResponse(503), RawResponse(503), RawResponse(200, kSum)});
+  const auto client = Client::Open(
+      {.endpoints = {UnusedAddress(), server.address()}, .deadline = kLong, .first_contact_timeout = milliseconds(0)});
+  EXPECT_EQ((*client)->Add("k", 7).status(), absl::OkStatus());
+}
+
 TEST(Retry, UnknownOutcomeIsRetriedWithSameKeyUntilKnown) {
   for (const std::string& unknown :
        {RawResponse(504, R"({"error":"outcome unknown"})"), kReset, std::string("HTTP/1.1 2")}) {
