@@ -46,7 +46,8 @@ absl::StatusOr<std::string> Read(const TlsFile& file) {
   std::ifstream in(file.path, std::ios::binary);
   std::ostringstream text;
   if (in) text << in.rdbuf();
-  if (!in) return FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(errno == 0 ? EIO : errno)));
+  if (!in || errno == EISDIR)
+    return FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(errno == 0 ? EIO : errno)));
   return text.str();
 }
 

@@ -42,6 +42,11 @@ void DescribeLog(const DirectoryReport& report, std::string& text) {
   if (report.cluster_id_in_log || !report.base.index) {
     AppendLine(text, "log cluster", TextOrNone(report.cluster_id_in_log.value_or("")));
   }
+  if (report.members_in_log) {
+    for (const auto& [node, member] : report.members_in_log->nodes) {
+      AppendLine(text, "member", absl::StrCat(node, ", gRPC ", member.peer_address, ", HTTP ", member.client_address));
+    }
+  }
   if (report.torn_tail) {
     AppendLine(text, "torn tail",
                absl::StrCat(report.torn_tail->bytes, " bytes at offset ", report.torn_tail->offset,

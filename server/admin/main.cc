@@ -1,5 +1,7 @@
 // raftly-server: one node of a cluster (docs/configuration.md).
+#include <fcntl.h>
 #include <poll.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <chrono>
@@ -39,8 +41,8 @@ constexpr std::chrono::nanoseconds kStopTimeout = std::chrono::seconds(5);
 // Before the process exits, it waits at most this long for its last log lines to be written.
 constexpr std::chrono::nanoseconds kLogFlushTimeout = std::chrono::seconds(1);
 
-int Fail(const absl::Status& status, const std::string& usage = {}) {
-  std::fprintf(stderr, "raftly-server: %s\n%s", std::string(status.message()).c_str(), usage.c_str());
+int Fail(const absl::Status& status) {
+  std::fprintf(stderr, "raftly-server: %s\n", std::string(status.message()).c_str());
   return 1;
 }
 
@@ -89,6 +91,17 @@ sigset_t BlockSignals() {
   return stop;
 }
 
+// Whether SIGHUP should stop the server, which is the case if the server runs in a terminal and not under nohup.
+// Otherwise SIGHUP reloads the credentials.
+bool StopsOnHangUp() {
+  struct sigaction inherited {};
+  sigaction(SIGHUP, nullptr, &inherited);
+  const int terminal = open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  if (terminal < 0) return false;
+  close(terminal);
+  return inherited.sa_handler != SIG_IGN;
+}
+
 // During a graceful shutdown, forces an exit if another stop signal arrives or kStopTimeout passes, for example because
 // the disk hangs. This is safe, because every acknowledged write is already on disk.
 void ExitOnSecondSignal(sigset_t stop) {
@@ -129,15 +142,14 @@ absl::Status PrepareDataDirectory(FileSystem& files, const Options& options, con
   return absl::OkStatus();
 }
 
-int Serve(const Options& options, const std::vector<std::string>& arguments) {
+int Serve(const Options& options) {
+  const bool stops_on_hang_up = StopsOnHangUp();
   const sigset_t signals = BlockSignals();
   const Logger log(options.id, options.log_level);
   for (const std::string& warning : options.warnings) log.Warn(warning);
   const auto flush_log = [&log] { log.Flush(kLogFlushTimeout); };
   const auto files = NewPosixFileSystem();
-  const auto print_remedy = [&](const absl::Status& why) {
-    std::fputs(RemedyFor(why, options, arguments).c_str(), stderr);
-  };
+  const auto print_remedy = [&](const absl::Status& why) { std::fputs(RemedyFor(why, options).c_str(), stderr); };
   if (auto status = PrepareDataDirectory(*files, options, log); !status.ok()) {
     flush_log();
     return Fail(status);
@@ -162,8 +174,8 @@ int Serve(const Options& options, const std::vector<std::string>& arguments) {
                        {"peers", std::to_string(options.peers.size())},
                        {"connections", std::to_string(server.max_connections())}});
   int signal = 0;
-  while (sigwait(&signals, &signal) == 0 && signal == SIGHUP) server.ReloadCredentials();
-  log.Info("stopping", {{"signal", signal == SIGINT ? "SIGINT" : "SIGTERM"}});
+  while (sigwait(&signals, &signal) == 0 && signal == SIGHUP && !stops_on_hang_up) server.ReloadCredentials();
+  log.Info("stopping", {{"signal", signal == SIGINT ? "SIGINT" : signal == SIGHUP ? "SIGHUP" : "SIGTERM"}});
   sigset_t stop = signals;
   sigdelset(&stop, SIGHUP);
   ExitOnSecondSignal(stop);
@@ -211,8 +223,9 @@ int PrintNewToken(const Options& options) {
 }
 
 int Main(const std::vector<std::string>& arguments) {
-  const auto options = ParseOptions(arguments, DefaultOptionsFor(UsableMemory()));
-  if (!options.ok()) return Fail(options.status(), Usage());
+  const auto options =
+      ParseOptions(arguments, DefaultOptionsFor(UsableMemory()), {.variables = EnvironmentVariables()});
+  if (!options.ok()) return Fail(options.status());
   switch (options->action) {
     case Options::Action::kHelp:
       std::fputs(Usage().c_str(), stdout);
@@ -232,7 +245,7 @@ int Main(const std::vector<std::string>& arguments) {
       break;
   }
   RaiseDescriptorLimit();
-  return Serve(*options, arguments);
+  return Serve(*options);
 }
 
 }  // namespace

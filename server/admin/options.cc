@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "raft/storage/node_id.h"
@@ -195,6 +196,7 @@ absl::Status SetClusterState(Options& options, const std::string& value) {
 const std::map<std::string, Flag>& Flags() {
   using V = const std::string&;
   static const std::map<std::string, Flag> kFlags = {
+      {"config", {false, [](Options&, V) { return absl::OkStatus(); }}},  // CollectFlags() reads the file.
       {"id", {false, SetId}},
       {"grpc-addr", {false, [](Options& o, V v) { return SetAddress("grpc-addr", v, o.grpc); }}},
       {"http-addr", {false, [](Options& o, V v) { return SetAddress("http-addr", v, o.http); }}},
@@ -248,11 +250,26 @@ const std::map<std::string, Flag>& Flags() {
   return kFlags;
 }
 
-absl::Status CheckRequired(const Options& options) {
+KnownFlags SyntaxOfFlags() {
+  KnownFlags known;
+  for (const auto& [name, flag] : Flags()) known[name].boolean = flag.boolean;
+  for (const char* name : {"health-check", "inspect", "recover", "new-cluster"}) known[name].command = true;
+  for (const char* name : {"h", "help", "version", "new-token"}) known[name] = {.boolean = true, .command = true};
+  return known;
+}
+
+// Gives a single node a default id and default addresses. A node that has peers must set all three.
+absl::Status CompleteIdAndAddresses(Options& options) {
   const auto missing = [](std::string_view flag) {
     return absl::InvalidArgumentError(
-        absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()), " is missing"));
+        absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()), " is missing: a node with peers needs it"));
   };
+  if (options.peers.empty() && options.http_peers.empty() && !options.join) {
+    // The default id differs from those of `make cluster`, so that the default data directories differ as well.
+    if (options.id.empty()) options.id = "solo";
+    if (options.grpc.port == 0) options.grpc = {"127.0.0.1", 7001};
+    if (options.http.port == 0) options.http = {"127.0.0.1", 8001};
+  }
   if (options.id.empty()) return missing("id");
   if (options.grpc.port == 0) return missing("grpc-addr");
   if (options.http.port == 0) return missing("http-addr");
@@ -308,7 +325,7 @@ absl::Status CheckJoin(const Options& options) {
 
 // Checks whether the flags fit together, and fills in the defaults that depend on other flags.
 absl::Status ValidateOptions(Options& options) {
-  if (auto status = CheckRequired(options); !status.ok()) return status;
+  if (auto status = CompleteIdAndAddresses(options); !status.ok()) return status;
   if (options.new_cluster) return FlagError("new-cluster", "true", "needs -recover as well");
   if (options.peers.contains(options.id)) {
     return FlagError("peers", options.id, "this is the id of this node; -peers must only contain the other nodes");
@@ -355,40 +372,41 @@ absl::Status ValidateOptions(Options& options) {
   return absl::OkStatus();
 }
 
+// If `error` is about a flag from the environment or from a file, adds where that flag was set.
+absl::Status LocateFlagError(const absl::Status& error, const std::vector<FlagValue>& flags) {
+  const auto flag = std::find_if(flags.rbegin(), flags.rend(), [&](const FlagValue& one) {
+    return absl::StartsWith(error.message(), absl::StrCat("flag -", one.name, ":"));
+  });
+  return flag == flags.rend() ? error : WithOrigin(flag->origin, error);
+}
+
 }  // namespace
 
-absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, Options options) {
+absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, Options options,
+                                     const FlagSources& sources) {
+  const KnownFlags known = SyntaxOfFlags();
+  std::vector<FlagValue> command_line;
   for (size_t i = 0; i < arguments.size(); ++i) {
-    const std::string& argument = arguments[i];
-    if (argument.size() < 2 || argument[0] != '-' || argument == "--") {
-      return absl::InvalidArgumentError(
-          absl::StrCat("unexpected argument \"", argument, "\" (boolean flags need '=', as in -pre-vote=false)"));
-    }
-    std::string name = argument.substr(argument[1] == '-' ? 2 : 1);
-    std::optional<std::string> value;
-    if (const size_t equals = name.find('='); equals != std::string::npos) {
-      value = name.substr(equals + 1);
-      name.resize(equals);
-    }
-    if (name == "h" || name == "help" || name == "version") {
-      options.action = name == "version" ? Options::Action::kVersion : Options::Action::kHelp;
+    auto flag = ReadFlag(arguments, i, known);
+    if (!flag.ok()) return flag.status();
+    if (flag->name == "h" || flag->name == "help" || flag->name == "version") {
+      options.action = flag->name == "version" ? Options::Action::kVersion : Options::Action::kHelp;
       return options;
     }
-    if (name == "new-token" && !value) {
+    if (flag->name == "new-token") {
       if (auto status = SetNewToken(arguments, i, options); !status.ok()) return status;
       return options;
     }
-    const auto flag = Flags().find(name);
-    if (flag == Flags().end()) return absl::InvalidArgumentError(absl::StrCat("unknown flag \"", argument, "\""));
-    if (!value && flag->second.boolean) value = "true";
-    if (!value && i + 1 == arguments.size()) {
-      return absl::InvalidArgumentError(absl::StrCat("flag -", name, " needs a value"));
-    }
-    if (!value) value = arguments[++i];
-    if (auto status = flag->second.set(options, *value); !status.ok()) return status;
+    command_line.push_back(*std::move(flag));
+  }
+  auto flags = CollectFlags(command_line, sources, known);
+  if (!flags.ok()) return flags.status();
+  options.flags = *std::move(flags);
+  for (const auto& [name, value, origin] : options.flags) {
+    if (auto status = Flags().at(name).set(options, value); !status.ok()) return WithOrigin(origin, status);
   }
   if (options.action != Options::Action::kServe) return options;
-  if (auto status = ValidateOptions(options); !status.ok()) return status;
+  if (auto status = ValidateOptions(options); !status.ok()) return LocateFlagError(status, options.flags);
   return options;
 }
 
@@ -403,72 +421,6 @@ std::vector<std::string> DefaultAllowedHosts(const Options& options) {
   names.push_back(name.substr(0, name.find('.')));
   names.push_back(names.back() + ".local");  // the machine's name in multicast DNS
   return names;
-}
-
-std::string Version() { return "raftly " RAFTLY_VERSION; }
-
-std::string Usage() {
-  return R"(usage: raftly-server -id ID -grpc-addr ADDR -http-addr ADDR [flags]
-
-  -id ID                    node id (required)
-  -grpc-addr ADDR           listen address for Raft peers, host:port or :port (required)
-  -http-addr ADDR           listen address for clients (required)
-  -data-dir DIR             directory of the write-ahead log (default data/ID)
-  -peers ID=ADDR,...        the other nodes' gRPC addresses; ignored once the log contains a cluster configuration
-                            (default none: a one-node cluster)
-  -http-peers ID=ADDR,...   HTTP addresses of all nodes, including this one (default this one only)
-  -election-timeout MS      election timeout in milliseconds (default 150)
-  -heartbeat MS             heartbeat interval in milliseconds, below the election timeout (default 50)
-  -pre-vote[=false]         hold a pre-vote before an election (default true)
-  -join URL                 join an existing cluster; URL is the HTTP address of one of its nodes. Replaces -peers
-  -join-token-file FILE     file with the token for -join; it needs the role operate
-  -restore FILE             start a new cluster of one node from a backup; does nothing if it was restored already
-  -initial-cluster-state S  new: a node without data may create a cluster; existing: it refuses to start, unless it has
-                            -join. Use existing after the first start (default new)
-  -chaos[=false]            allow fault injection over HTTP; otherwise such requests get status 403 (default true)
-  -http-idle-timeout MS     time after which an idle HTTP connection is closed (default 120000)
-  -allowed-hosts NAME,...   additional host names that requests may use, for example behind a proxy: name, name:port,
-                            .domain or * (always allowed: IP addresses, localhost, this machine's name, and the hosts of
-                            -http-addr and -http-peers)
-  -tls-cert FILE            enables mutual TLS between nodes: this node's certificate, which names it by the URI
-                            raftly:ID (PEM; reloaded when it changes, and on SIGHUP)
-  -tls-key FILE             private key of -tls-cert
-  -tls-ca FILE              certificate authorities of the nodes
-  -http-tls-cert FILE       enables HTTPS for clients: this server's certificate, reloaded like -tls-cert (default HTTP)
-  -http-tls-key FILE        private key of -http-tls-cert
-  -http-client-ca FILE      certificate authorities of clients; client certificates remain optional
-  -tokens FILE              tokens of clients and their roles: a JSON list of {"name", "sha256", "role", "prefixes"},
-                            reloaded like -tls-cert (default: every client may do everything)
-  -reserve-mib MIB          disk space reserved for deletes, so that they still work when the disk is full (default 16)
-  -snapshot-log-mib MIB     log size since the last snapshot that triggers the next one; 0 disables automatic snapshots
-                            (default 64)
-  -keep-log-mib MIB         log kept before a snapshot for followers that lag slightly (default 16)
-  -memory-limit-mib MIB     memory for stored data; beyond it, writes get status 507 but deletes work; 0: no limit
-                            (default an eighth of the memory; below 1 GiB, the default logs and caches shrink too)
-  -log-cache-mib MIB        size of the in-memory log cache; older entries are read from disk when a lagging follower
-                            needs them (default 64)
-  -watch-cache-mib MIB      size of the in-memory cache of recent changes, for watchers that reconnect (default 32)
-  -scrub-seconds N          pause between two checks of the state, log and snapshots for corruption (default 600)
-  -snapshot-rate-mib MIB    limit for sending a snapshot, per second and peer;
-                            0: 24 while clients write, otherwise unlimited (default 0)
-  -idempotency-keys N       number of responses kept for writes with an Idempotency-Key; those of the last 60 s are
-                            always kept; the leader's value applies (default 100000)
-  -idempotency-minutes N    how long these responses are kept; the leader's value applies (default 60)
-  -log-level LEVEL          debug (with an access log), info, warn or error (default info)
-  -health-check URL         check a running server: exit 0 if URL returns status 200, otherwise 1 (for https, -tls-ca
-                            FILE names additional authorities to trust)
-  -new-token NAME ROLE      print a new token and the line to add to the file of -tokens; ROLE is read, write, operate
-                            or chaos, or several of them separated by commas
-  -inspect DIR              print what a data directory contains and what is wrong with it; changes nothing
-  -recover DIR              rebuild the identity file of a data directory from its log, after a confirmation
-  -recover DIR -peers ...   give a stopped node the new addresses in -peers and -http-peers, after the cluster has moved
-  -recover DIR -new-cluster make a stopped node the only member of a new cluster, after the majority was lost for good
-  -h                        print this help
-  -version                  print the version
-
-Flags take one dash or two, "-name value" or "-name=value"; booleans take '=' only.
-An empty host means all interfaces in a listen address, and localhost in the address of a peer.
-)";
 }
 
 }  // namespace raftly

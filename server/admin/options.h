@@ -1,4 +1,4 @@
-// The command line of raftly-server (docs/configuration.md).
+// The flags of raftly-server (docs/configuration.md).
 #pragma once
 
 #include <chrono>
@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "raft/core/config.h"
 #include "raft/core/types.h"
+#include "server/admin/flag_sources.h"
 #include "server/admin/logging/log.h"
 #include "server/api/access/roles.h"
 #include "server/http/address.h"
@@ -68,12 +69,15 @@ struct Options {
 
   TlsFile tokens = {"tokens"};
 
+  std::vector<FlagValue> flags;       // the flags of all sources, in the order in which they were applied
   std::vector<std::string> warnings;  // warnings about the flags, which the server logs at startup
 };
 
-// Parses the command line. `arguments` excludes the program's name, and `options` supplies the defaults.
+// Parses the command line, the environment and the configuration file. `arguments` excludes the program's name, and
+// `options` supplies the defaults.
 // If a flag is invalid, returns InvalidArgument with a one-line message that names the flag and its value.
-absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, Options options = {});
+absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, Options options = {},
+                                     const FlagSources& sources = {});
 
 constexpr uint64_t Mebibytes(int n) { return static_cast<uint64_t>(n) << 20; }
 

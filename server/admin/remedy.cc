@@ -18,23 +18,21 @@ std::string Quoted(const std::string& argument) {
   return quoted + "'";
 }
 
-// Returns this server's command line without the flags that name its cluster, such as -peers and -join.
-std::string StartWithoutCluster(const std::vector<std::string>& arguments) {
-  const std::set<std::string> cluster_flags = {"peers",           "http-peers", "join",
-                                               "join-token-file", "restore",    "initial-cluster-state"};
+// Returns a shell command that starts this server without the flags that name its cluster, such as -peers and -join.
+// The command contains all other flags, including those from the environment and the configuration file.
+std::string StartWithoutCluster(const std::vector<FlagValue>& flags) {
+  const std::set<std::string> omitted = {"config",          "peers",   "http-peers",           "join",
+                                         "join-token-file", "restore", "initial-cluster-state"};
+  std::string unset;
   std::string command = "raftly-server";
-  for (size_t i = 0; i < arguments.size(); ++i) {
-    // The flag without its leading dashes. Stays empty if this argument is a value, such as "peers" in "-id peers".
-    std::string name;
-    if (arguments[i].starts_with('-')) name = arguments[i].substr(arguments[i].starts_with("--") ? 2 : 1);
-    const size_t equals = name.find('=');
-    if (!cluster_flags.contains(name.substr(0, equals))) {
-      absl::StrAppend(&command, " ", Quoted(arguments[i]));
-    } else if (equals == std::string::npos) {
-      ++i;  // skips the flag's value as well
+  for (const auto& [name, value, origin] : flags) {
+    if (!omitted.contains(name)) {
+      absl::StrAppend(&command, " -", name, "=", Quoted(value));
+    } else if (origin == VariableOf(name)) {
+      absl::StrAppend(&unset, "-u ", origin, " ");
     }
   }
-  return command;
+  return unset.empty() ? command : absl::StrCat("env ", unset, command);
 }
 
 // Returns the HTTP address of another member, or a placeholder if none is known.
@@ -60,9 +58,9 @@ std::string ReplaceCommands(const Options& options, const std::string& start) {
 
 }  // namespace
 
-std::string RemedyFor(const absl::Status& why, const Options& options, const std::vector<std::string>& arguments) {
+std::string RemedyFor(const absl::Status& why, const Options& options) {
   if (!absl::IsDataLoss(why)) return {};
-  const std::string start = StartWithoutCluster(arguments);
+  const std::string start = StartWithoutCluster(options.flags);
   const std::string restore = absl::StrCat("  ", start, " -restore BACKUP\n");
   std::string text = absl::StrCat("Move the damaged data away:\n  mv ", Quoted(options.data_dir), " ",
                                   Quoted(options.data_dir + ".damaged"), "\n");

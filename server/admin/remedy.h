@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "server/admin/options.h"
@@ -11,7 +10,6 @@ namespace raftly {
 
 // Returns instructions that tell the operator how to recover from the error `why`, or "" if `why` is not DataLoss.
 // The instructions include shell commands, in which the operator must fill in placeholders such as BACKUP.
-// `arguments` is this server's command line.
-std::string RemedyFor(const absl::Status& why, const Options& options, const std::vector<std::string>& arguments);
+std::string RemedyFor(const absl::Status& why, const Options& options);
 
 }  // namespace raftly

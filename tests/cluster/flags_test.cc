@@ -30,10 +30,12 @@ std::vector<std::string> GoodAnd(std::vector<std::string> more) {
 
 std::vector<BadFlags> AllBadFlags() {
   return {
-      {"NoId", {"-grpc-addr", ":7999", "-http-addr", ":8999"}, {"-id"}},
-      {"NoGrpcAddr", {"-id", "node1", "-http-addr", ":8999"}, {"-grpc-addr"}},
-      {"NoHttpAddr", {"-id", "node1", "-grpc-addr", ":7999"}, {"-http-addr"}},
+      {"NoId", {"-grpc-addr", ":7999", "-http-addr", ":8999", "-peers", "node2=:7002"}, {"-id"}},
+      {"NoGrpcAddr", {"-id", "node1", "-http-addr", ":8999", "-peers", "node2=:7002"}, {"-grpc-addr"}},
+      {"NoHttpAddr", {"-id", "node1", "-grpc-addr", ":7999", "-peers", "node2=:7002"}, {"-http-addr"}},
       {"UnknownFlag", GoodAnd({"-frobnicate", "5"}), {"frobnicate"}},
+      {"ConfigIsMissing", {"-config", "/no/such.conf"}, {"/no/such.conf", "No such file"}},
+      {"ConfigIsDirectory", GoodAnd({"-config", "/"}), {"-config", "Is a directory"}},
       {"NoValue", GoodAnd({"-peers"}), {"-peers"}},
       {"StrayWord", GoodAnd({"stray"}), {"stray"}},
       {"GrpcAddrWithoutPort",
@@ -65,15 +67,14 @@ std::string FirstLine(const std::string& text) { return text.substr(0, text.find
 
 class FlagsTest : public ::testing::TestWithParam<BadFlags> {};
 
-TEST_P(FlagsTest, BadFlagIsNamedWithUsageAndExitStatusOne) {
+TEST_P(FlagsTest, BadFlagIsNamedInOneLineWithExitStatusOne) {
   std::vector<std::string> arguments = GetParam().arguments;
   arguments.insert(arguments.begin(), ServerBinary());
   const RunResult result = RunToEnd(arguments);
   EXPECT_EQ(result.exit, 1) << result.err;
   EXPECT_EQ(result.out, "");
   for (const std::string& word : GetParam().named) EXPECT_THAT(FirstLine(result.err), HasSubstr(word));
-  EXPECT_THAT(result.err.substr(result.err.find('\n') + 1), HasSubstr("-election-timeout"))
-      << "the usage text must follow";
+  EXPECT_EQ(result.err, FirstLine(result.err) + "\n");
 }
 
 INSTANTIATE_TEST_SUITE_P(Bad, FlagsTest, ::testing::ValuesIn(AllBadFlags()),
@@ -134,15 +135,18 @@ std::string LastLine(std::string text) {
   return text.substr(text.rfind('\n') + 1);
 }
 
-TEST(Startup, PortInUseIsReportedWithItsAddress) {
+TEST(Startup, PortInUseIsReportedWithItsAddressAndProcess) {
   const TakenPort taken;
   ASSERT_NE(taken.port(), 0);
   const std::string address = "127.0.0.1:" + std::to_string(taken.port());
+  const std::string owner = "cluster_test (pid " + std::to_string(getpid()) + ")";
   const TestCluster cluster(1);
   for (const char* flag : {"-http-addr", "-grpc-addr"}) {
     const RunResult result = StartWith(cluster, flag, address);
     EXPECT_EQ(result.exit, 1) << flag;
-    EXPECT_THAT(LastLine(result.err), HasSubstr(address)) << flag << "\n" << result.err;
+    EXPECT_THAT(LastLine(result.err), HasSubstr(address + ": the port is in use by " + owner)) << flag;
+    const std::string all_interfaces = ":" + std::to_string(taken.port());
+    EXPECT_THAT(LastLine(StartWith(cluster, flag, all_interfaces).err), HasSubstr(owner)) << flag;
   }
 }
 

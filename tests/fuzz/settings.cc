@@ -17,14 +17,19 @@ namespace {
 
 const char kDigest[] = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08";
 
+// Parses `text` as a command line with one argument per line. The text after the first empty line is the content of
+// every configuration file.
 void CheckFlags(std::string_view text) {
+  const size_t gap = std::min(text.find("\n\n"), text.size());
+  const std::string file(text.substr(gap));
+  text = text.substr(0, gap);
   std::vector<std::string> arguments;
   while (!text.empty()) {
     const size_t end = std::min(text.find('\n'), text.size());
     arguments.emplace_back(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
   }
-  const auto options = ParseOptions(arguments);
+  const auto options = ParseOptions(arguments, {}, {.read_file = [&](const std::string&) { return file; }});
   if (!options.ok()) {
     RAFTLY_CHECK(absl::IsInvalidArgument(options.status()) && !options.status().message().empty(),
                  "an invalid flag is rejected without a reason");
@@ -98,6 +103,7 @@ std::vector<std::string> SettingsSeeds() {
       std::string(1, '\0') +
           "-id\nnode1\n-grpc-addr\n:7001\n-http-addr\n:8001\n-data-dir\ndata/"
           "node1\n-peers\nnode2=localhost:7002,node3=[::1]:7003",
+      std::string(1, '\0') + "-config\nnode.conf\n\n# A comment\nid = node1\nchaos=false",
       "\1" + std::string(R"([{"name":"ci","sha256":")") + digest + R"(","role":"read"},{"name":"a","sha256":")" +
           digest + R"(","role":["write","chaos"],"prefixes":["app/"]}])",
       "\1" + std::string(R"({"tokens":[{"name":"ci","sha256":")") + digest + R"(","role":["operate"]}]})",

@@ -21,7 +21,8 @@ constexpr const char* kFilesOfStartErrors[] = {
     "raft/node/state_loader.cc",       "raft/storage/entry_reader.cc", "raft/storage/identity.cc",
     "raft/storage/log_repair.cc",      "raft/storage/node_id.cc",      "raft/storage/segments.cc",
     "raft/storage/snapshot_format.cc", "raft/storage/wal_recovery.cc", "server/admin/credentials.cc",
-    "server/admin/options.cc",         "server/admin/restore.cc",      "transport/tls_files.cc"};
+    "server/admin/options.cc",         "server/admin/restore.cc",      "transport/tls_files.cc",
+    "server/admin/flag_sources.cc"};
 
 fs::path Root() { return fs::canonical(fs::path(RAFTLY_TEST_SOURCE_DIR) / "../.."); }
 

@@ -26,6 +26,7 @@ namespace {
 // exec.
 [[noreturn]] void Become(char* const* arguments, const char* out, const char* err) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
+  setsid();  // Detach from the terminal, because a server with a terminal stops on SIGHUP.
   const int in_fd = open("/dev/null", O_RDONLY);
   const int out_fd = open(out, O_WRONLY | O_CREAT | O_APPEND, 0644);
   const int err_fd = open(err, O_WRONLY | O_CREAT | O_APPEND, 0644);

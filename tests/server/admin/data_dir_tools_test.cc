@@ -23,9 +23,19 @@ TEST(RemedyCommand, KeepsEmptyValuesAndValuesNamedLikeFlags) {
   options.id = "join";
   options.data_dir = kDirectory;
   options.http_peers[options.id] = options.http;
-  EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), options,
-                        {"-id", "join", "-peers", "", "--http-peers=join=:8001", "-allowed-hosts", ""}),
-              HasSubstr("raftly-server -id join -allowed-hosts '' -restore BACKUP"));
+  options.flags = {{"id", "join"}, {"peers", ""}, {"http-peers", "join=:8001"}, {"allowed-hosts", ""}};
+  EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), options),
+              HasSubstr("  raftly-server -id=join -allowed-hosts='' -restore BACKUP"));
+}
+
+TEST(RemedyCommand, OmitsClusterFlagsOfFileAndEnvironment) {
+  const FlagSources sources{.variables = {{"RAFTLY_CONFIG", "a.conf"}, {"RAFTLY_HTTP_PEERS", "b=:4"}},
+                            .read_file = [](const std::string&) { return "id = a\npeers = b=:3"; }};
+  const auto options = ParseOptions({"-grpc-addr=:1", "-http-addr=:2"}, {}, sources);
+  ASSERT_TRUE(options.ok()) << options.status();
+  EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), *options),
+              HasSubstr("  env -u RAFTLY_CONFIG -u RAFTLY_HTTP_PEERS raftly-server -id=a -grpc-addr=:1 -http-addr=:2 "
+                        "-restore BACKUP"));
 }
 
 class DataDirToolsTest : public ::testing::Test {

@@ -35,6 +35,16 @@ TEST(Options, Defaults) {
   EXPECT_EQ(options->warnings.size(), 1u);
 }
 
+TEST(Options, NoFlagsGiveSingleNodeOnLoopbackWithItsOwnDirectory) {
+  const auto options = Parse("");
+  ASSERT_TRUE(options.ok()) << options.status();
+  EXPECT_EQ(options->action, Options::Action::kServe);
+  EXPECT_EQ(options->data_dir, "data/solo");
+  EXPECT_EQ(options->grpc, (Address{"127.0.0.1", 7001}));
+  EXPECT_EQ(options->http, (Address{"127.0.0.1", 8001}));
+  EXPECT_TRUE(options->warnings.empty());
+}
+
 TEST(Options, FlagsTakeOneOrTwoDashesAndOptionalEqualsSign) {
   const auto options = Parse(
       "--id=node1 -grpc-addr=0.0.0.0:7001 --http-addr [::1]:8001 -data-dir /tmp/x -peers=node2=:7002,node3=host:7003 "
@@ -84,9 +94,9 @@ struct BadLine {
 TEST(Options, EveryErrorNamesTheFlagAndTheValue) {
   const std::string good = kGood;
   const std::vector<BadLine> lines = {
-      {"-grpc-addr :7001 -http-addr :8001", {"-id", "missing"}},
-      {"-id node1 -http-addr :8001", {"-grpc-addr", "missing"}},
-      {"-id node1 -grpc-addr :7001", {"-http-addr", "missing"}},
+      {"-grpc-addr :7001 -http-addr :8001 -peers node2=:7002", {"-id", "missing"}},
+      {"-id node1 -http-addr :8001 -join http://localhost:8002", {"-grpc-addr", "missing"}},
+      {"-id node1 -grpc-addr :7001 -http-peers node1=:8001", {"-http-addr", "missing"}},
       {"-id= -grpc-addr :7001 -http-addr :8001", {"-id", "empty"}},
       {good + "-id a,b", {"-id", "a,b"}},
       {good + "-id ..", {"-id", "\"..\""}},
