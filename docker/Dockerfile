@@ -38,13 +38,13 @@ LABEL org.opencontainers.image.title="raftly" \
       org.opencontainers.image.revision="${REVISION}"
 # With a numeric user id Kubernetes can verify that the container does not run as root.
 USER 10001:10001
-# A new volume inherits the owner of /data, so the server can write to it. /data is also the working directory, because
-# the server's default data directory is the relative path data/<id>.
+# A new volume inherits the owner of /data, so the server can write to it.
 VOLUME /data
 WORKDIR /data
+# Listen on all interfaces of the container, so that published ports work.
+ENV RAFTLY_GRPC_ADDR=:7001 RAFTLY_HTTP_ADDR=:8001 RAFTLY_DATA_DIR=/data
 EXPOSE 7001 8001
 # Checks only that the server responds, not that it has a leader: restarting an isolated node would not help.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=30s --retries=3 \
   CMD ["raftly-server", "-health-check", "http://127.0.0.1:8001/healthz"]
 ENTRYPOINT ["raftly-server"]
-CMD ["-h"]

@@ -2,8 +2,8 @@
 #
 #   docker compose -f docker/docker-compose.yml -f docker/docker-compose.more.yml up -d
 #
-# The new nodes ask the node at RAFTLY_JOIN to add them to the cluster; any member will do. -grpc-addr contains the host
-# name, because the other nodes use this address to reach the new node.
+# The new nodes ask the node at RAFTLY_JOIN to add them to the cluster; any member will do. RAFTLY_GRPC_ADDR contains the
+# host name, because the other nodes use this address to reach the new node.
 x-node: &node
   image: raftly:${RAFTLY_VERSION:-latest}
   restart: unless-stopped
@@ -12,30 +12,28 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 
+x-settings: &settings
+  RAFTLY_JOIN: ${RAFTLY_JOIN:-http://node1:8001}
+  RAFTLY_ALLOWED_HOSTS: ${RAFTLY_ALLOWED_HOSTS:-}
+
 services:
   node4:
     <<: *node
-    command:
-      - -id=node4
-      - -grpc-addr=node4:7001
-      - -http-addr=:8001
-      - -data-dir=/data
-      - -allowed-hosts=${RAFTLY_ALLOWED_HOSTS:-}
-      - -http-peers=node4=node4:8001
-      - -join=${RAFTLY_JOIN:-http://node1:8001}
+    environment:
+      <<: *settings
+      RAFTLY_ID: node4
+      RAFTLY_GRPC_ADDR: node4:7001
+      RAFTLY_HTTP_PEERS: node4=node4:8001
     ports: ["${RAFTLY_BIND:-127.0.0.1}:8004:8001"]
     volumes: ["node4-data:/data"]
 
   node5:
     <<: *node
-    command:
-      - -id=node5
-      - -grpc-addr=node5:7001
-      - -http-addr=:8001
-      - -data-dir=/data
-      - -allowed-hosts=${RAFTLY_ALLOWED_HOSTS:-}
-      - -http-peers=node5=node5:8001
-      - -join=${RAFTLY_JOIN:-http://node1:8001}
+    environment:
+      <<: *settings
+      RAFTLY_ID: node5
+      RAFTLY_GRPC_ADDR: node5:7001
+      RAFTLY_HTTP_PEERS: node5=node5:8001
     ports: ["${RAFTLY_BIND:-127.0.0.1}:8005:8001"]
     volumes: ["node5-data:/data"]
 

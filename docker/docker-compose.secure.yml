@@ -15,62 +15,39 @@ x-secure: &secure
     start_period: 30s
     retries: 3
 
+x-settings: &settings
+  RAFTLY_TLS_CA: /tls/ca.crt
+  RAFTLY_TOKENS: /tls/tokens.json
+
 services:
   node1:
     <<: *secure
-    command:
-      - -id=node1
-      - -grpc-addr=:7001
-      - -http-addr=:8001
-      - -data-dir=/data
-      - -initial-cluster-state=${RAFTLY_CLUSTER_STATE:-new}
-      - -allowed-hosts=${RAFTLY_ALLOWED_HOSTS:-}
-      - -peers=node2=node2:7001,node3=node3:7001
-      - -http-peers=node1=node1:8001,node2=node2:8001,node3=node3:8001
-      - -tls-cert=/tls/node1.crt
-      - -tls-key=/tls/node1.key
-      - -tls-ca=/tls/ca.crt
-      - -http-tls-cert=/tls/node1.crt
-      - -http-tls-key=/tls/node1.key
-      - -tokens=/tls/tokens.json
+    environment:
+      <<: *settings
+      RAFTLY_TLS_CERT: /tls/node1.crt
+      RAFTLY_TLS_KEY: /tls/node1.key
+      RAFTLY_HTTP_TLS_CERT: /tls/node1.crt
+      RAFTLY_HTTP_TLS_KEY: /tls/node1.key
     volumes: ["node1-data:/data", "${RAFTLY_TLS:-./tls}:/tls:ro"]
 
   node2:
     <<: *secure
-    command:
-      - -id=node2
-      - -grpc-addr=:7001
-      - -http-addr=:8001
-      - -data-dir=/data
-      - -initial-cluster-state=${RAFTLY_CLUSTER_STATE:-new}
-      - -allowed-hosts=${RAFTLY_ALLOWED_HOSTS:-}
-      - -peers=node1=node1:7001,node3=node3:7001
-      - -http-peers=node1=node1:8001,node2=node2:8001,node3=node3:8001
-      - -tls-cert=/tls/node2.crt
-      - -tls-key=/tls/node2.key
-      - -tls-ca=/tls/ca.crt
-      - -http-tls-cert=/tls/node2.crt
-      - -http-tls-key=/tls/node2.key
-      - -tokens=/tls/tokens.json
+    environment:
+      <<: *settings
+      RAFTLY_TLS_CERT: /tls/node2.crt
+      RAFTLY_TLS_KEY: /tls/node2.key
+      RAFTLY_HTTP_TLS_CERT: /tls/node2.crt
+      RAFTLY_HTTP_TLS_KEY: /tls/node2.key
     volumes: ["node2-data:/data", "${RAFTLY_TLS:-./tls}:/tls:ro"]
 
   node3:
     <<: *secure
-    command:
-      - -id=node3
-      - -grpc-addr=:7001
-      - -http-addr=:8001
-      - -data-dir=/data
-      - -initial-cluster-state=${RAFTLY_CLUSTER_STATE:-new}
-      - -allowed-hosts=${RAFTLY_ALLOWED_HOSTS:-}
-      - -peers=node1=node1:7001,node2=node2:7001
-      - -http-peers=node1=node1:8001,node2=node2:8001,node3=node3:8001
-      - -tls-cert=/tls/node3.crt
-      - -tls-key=/tls/node3.key
-      - -tls-ca=/tls/ca.crt
-      - -http-tls-cert=/tls/node3.crt
-      - -http-tls-key=/tls/node3.key
-      - -tokens=/tls/tokens.json
+    environment:
+      <<: *settings
+      RAFTLY_TLS_CERT: /tls/node3.crt
+      RAFTLY_TLS_KEY: /tls/node3.key
+      RAFTLY_HTTP_TLS_CERT: /tls/node3.crt
+      RAFTLY_HTTP_TLS_KEY: /tls/node3.key
     volumes: ["node3-data:/data", "${RAFTLY_TLS:-./tls}:/tls:ro"]
 
   prometheus:

@@ -21,46 +21,36 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 
+x-settings: &settings
+  RAFTLY_HTTP_PEERS: node1=node1:8001,node2=node2:8001,node3=node3:8001
+  RAFTLY_INITIAL_CLUSTER_STATE: ${RAFTLY_CLUSTER_STATE:-new}
+  RAFTLY_ALLOWED_HOSTS: ${RAFTLY_ALLOWED_HOSTS:-}
+
 services:
   node1:
     <<: *node
-    command:
-      - -id=node1
-      - -grpc-addr=:7001
-      - -http-addr=:8001
-      - -data-dir=/data
-      - -initial-cluster-state=${RAFTLY_CLUSTER_STATE:-new}
-      - -allowed-hosts=${RAFTLY_ALLOWED_HOSTS:-}
-      - -peers=node2=node2:7001,node3=node3:7001
-      - -http-peers=node1=node1:8001,node2=node2:8001,node3=node3:8001
+    environment:
+      <<: *settings
+      RAFTLY_ID: node1
+      RAFTLY_PEERS: node2=node2:7001,node3=node3:7001
     ports: ["${RAFTLY_BIND:-127.0.0.1}:7001:7001", "${RAFTLY_BIND:-127.0.0.1}:8001:8001"]
     volumes: ["node1-data:/data"]
 
   node2:
     <<: *node
-    command:
-      - -id=node2
-      - -grpc-addr=:7001
-      - -http-addr=:8001
-      - -data-dir=/data
-      - -initial-cluster-state=${RAFTLY_CLUSTER_STATE:-new}
-      - -allowed-hosts=${RAFTLY_ALLOWED_HOSTS:-}
-      - -peers=node1=node1:7001,node3=node3:7001
-      - -http-peers=node1=node1:8001,node2=node2:8001,node3=node3:8001
+    environment:
+      <<: *settings
+      RAFTLY_ID: node2
+      RAFTLY_PEERS: node1=node1:7001,node3=node3:7001
     ports: ["${RAFTLY_BIND:-127.0.0.1}:7002:7001", "${RAFTLY_BIND:-127.0.0.1}:8002:8001"]
     volumes: ["node2-data:/data"]
 
   node3:
     <<: *node
-    command:
-      - -id=node3
-      - -grpc-addr=:7001
-      - -http-addr=:8001
-      - -data-dir=/data
-      - -initial-cluster-state=${RAFTLY_CLUSTER_STATE:-new}
-      - -allowed-hosts=${RAFTLY_ALLOWED_HOSTS:-}
-      - -peers=node1=node1:7001,node2=node2:7001
-      - -http-peers=node1=node1:8001,node2=node2:8001,node3=node3:8001
+    environment:
+      <<: *settings
+      RAFTLY_ID: node3
+      RAFTLY_PEERS: node1=node1:7001,node2=node2:7001
     ports: ["${RAFTLY_BIND:-127.0.0.1}:7003:7001", "${RAFTLY_BIND:-127.0.0.1}:8003:8001"]
     volumes: ["node3-data:/data"]
 
