@@ -28,7 +28,7 @@ help:
 	@echo 'make test-web          run the dashboard tests, also in Chromium; installs Node and Chromium if missing'
 	@echo 'make test-asan         run the tests with AddressSanitizer and UBSan (SHORT=1: without slow tests)'
 	@echo 'make test-tsan         run the tests with ThreadSanitizer (SHORT=1)'
-	@echo 'make bench             run benchmarks, compared with the limits of the machine (make bench WAL; JSON=file)'
+	@echo 'make bench             print a table of latencies and the limits of the machine (make bench WAL; BENCH_ARGS=)'
 	@echo 'make load              measure throughput and latency of a cluster, and of etcd if installed (LOAD_NODES=3)'
 	@echo 'make failover          measure the time from kill -9 of the leader to the next accepted write (TIMES=30)'
 	@echo 'make startup           measure recovery time and memory for different log lengths (ENTRIES="10000 1000000")'
@@ -79,11 +79,13 @@ test-web:
 	@$(BUILD) raftly-server raftly-lab
 	@cmake/web.sh test
 
+# The table omits LatencyPercentiles, which repeats ThreeNodePropose, and CopyOverGrpc, which measures only the machine.
+BENCH_ARGS ?= --table $(if $(FILTER),,--benchmark_filter='-LatencyPercentiles|CopyOverGrpc')
 bench:
 	@$(BUILD) raftly-bench
 	@bin/raftly-bench $(if $(FILTER),--benchmark_filter='$(firstword $(FILTER))') \
 	  --benchmark_repetitions=$(REPETITIONS) --benchmark_report_aggregates_only=$(if $(filter 1,$(REPETITIONS)),false,true) \
-	  $(if $(JSON),--benchmark_out='$(JSON)' --benchmark_out_format=json)
+	  $(if $(JSON),--benchmark_out='$(JSON)' --benchmark_out_format=json) $(BENCH_ARGS)
 
 load:
 	@$(BUILD) raftly-server raftly-load raftly-trivial-http

@@ -55,7 +55,7 @@ void WriteAndSync(benchmark::State& state, size_t entries) {
     limit.Add(raw.WriteAndSync(written));
   }
   state.SetBytesProcessed(static_cast<int64_t>(bytes));
-  ReportAgainst(state, samples, limit);
+  ReportAgainst(state, "WAL: write and sync " + Counted(entries, "entry", "entries"), samples, limit);
 }
 
 void WALWriteSync(benchmark::State& state) { WriteAndSync(state, 1); }
@@ -63,27 +63,34 @@ void WALBatchWrite(benchmark::State& state) { WriteAndSync(state, 10); }
 BENCHMARK(WALWriteSync)->UseManualTime()->Unit(benchmark::kMicrosecond)->MinTime(1);
 BENCHMARK(WALBatchWrite)->UseManualTime()->Unit(benchmark::kMicrosecond)->MinTime(1);
 
-// Measures how long it takes to append a 64-byte entry to the in-memory log.
+// Measures how long it takes to append a 64-byte entry to the in-memory log. One append is too fast for the clock, so
+// each sample covers 1000 appends.
 void LogAppend(benchmark::State& state) {
   const Bytes data(std::string(kEntryBytes, 'x'));
   std::optional<Log> log(std::in_place);
   Index next{1};
+  Samples samples;
+  Time begin = SteadyNow();
   for ([[maybe_unused]] auto _ : state) {
     log->Append({next, Term{1}, EntryType::kNormal, data});
     ++next;
-    if (next.value % 1'000'000 == 0) {
+    if (next.value % 1000 != 1) continue;
+    samples.Add(SteadyNow() - begin);
+    if (next.value > 1'000'000) {
       state.PauseTiming();
       log.emplace();
       next = Index{1};
       state.ResumeTiming();
     }
+    begin = SteadyNow();
   }
+  ReportPercentiles(state, "log in memory: append 1000 entries", samples);
   state.SetBytesProcessed(static_cast<int64_t>(state.iterations() * kEntryBytes));
 }
 BENCHMARK(LogAppend);
 
 // Measures how long it takes to open a log with the given number and size of entries. As a baseline, also reads the
-// same file without parsing it. The reported "ratio" is the baseline's time divided by the time to open the log.
+// same file without parsing it.
 void Recovery(benchmark::State& state) {
   const auto count = static_cast<size_t>(state.range(0));
   const auto entry_bytes = static_cast<size_t>(state.range(1));
@@ -119,9 +126,8 @@ void Recovery(benchmark::State& state) {
     read.Add(SteadyNow() - begin);
   }
   state.SetBytesProcessed(state.iterations() * size);
-  state.counters["open_ms"] = open.Quantile(0.5) / 1000;
-  state.counters["read_ms"] = read.Quantile(0.5) / 1000;
-  state.counters["ratio"] = read.Quantile(0.5) / open.Quantile(0.5);
+  ReportAgainst(state, "WAL: open " + std::to_string(count) + " entries of " + std::to_string(entry_bytes) + " bytes",
+                open, read);
 }
 BENCHMARK(Recovery)
     ->ArgNames({"entries", "bytes"})

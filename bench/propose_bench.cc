@@ -43,7 +43,7 @@ void ProposeOneByOne(benchmark::State& state, size_t nodes) {
   }
   if (limit.empty()) limit.Add(raw.Run(kRecordBytes, kBlock));
   state.SetBytesProcessed(static_cast<int64_t>(state.iterations() * kCommandBytes));
-  ReportAgainst(state, samples, limit);
+  ReportAgainst(state, "commit: " + Counted(nodes, "node", "nodes"), samples, limit);
 }
 
 void SingleNodePropose(benchmark::State& state) { ProposeOneByOne(state, 1); }
@@ -102,11 +102,16 @@ class Callers {
 
 double one_caller = 0;  // proposals per second with a single caller
 
+// Measures proposals of concurrent callers. As a baseline, each node writes and syncs the commands of all callers at
+// once.
 void ConcurrentPropose(benchmark::State& state) {
   const auto callers = static_cast<size_t>(state.range(0));
   LocalCluster cluster(3);
   const size_t leader = cluster.AwaitLeader();
+  const ScratchDirectory directory;
+  RawSyncGroup raw(directory, 3);
   Samples samples;
+  Samples limit;
   Duration total{};
   int64_t operations = 0;
   for ([[maybe_unused]] auto _ : state) {
@@ -117,9 +122,10 @@ void ConcurrentPropose(benchmark::State& state) {
     state.SetIterationTime(Seconds(took));
     total += took;
     operations += static_cast<int64_t>(count);
+    limit.Add(raw.Run(callers * kRecordBytes, kBlock));
   }
   state.SetItemsProcessed(operations);
-  ReportPercentiles(state, samples);
+  ReportAgainst(state, "commit: 3 nodes, " + Counted(callers, "caller", "callers") + " in parallel", samples, limit);
   const double rate = static_cast<double>(operations) / Seconds(total);
   if (callers == 1) one_caller = rate;
   if (one_caller > 0) state.counters["vs_c1"] = rate / one_caller;
@@ -152,7 +158,7 @@ void LeaderElectionTime(benchmark::State& state) {
     samples.Add(took);
     cluster.Restart(leader);
   }
-  ReportPercentiles(state, samples);
+  ReportPercentiles(state, "new leader after a crash", samples);
   state.counters["mean/timeout"] = samples.Mean() / Us(timings.election_timeout);
 }
 BENCHMARK(LeaderElectionTime)->UseManualTime()->Unit(benchmark::kMillisecond)->Iterations(30);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <string>
 #include <vector>
 
 #include "raft/core/time.h"
@@ -15,10 +16,16 @@ namespace raftly::bench {
 inline double Us(Duration duration) { return std::chrono::duration<double, std::micro>(duration).count(); }
 inline double Seconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
 
+// Returns a text like "1 node" or "3 nodes".
+inline std::string Counted(size_t count, const char* singular, const char* plural) {
+  return std::to_string(count) + " " + (count == 1 ? singular : plural);
+}
+
 class Samples {
  public:
   void Add(Duration sample) { all_.push_back(sample); }
   void Add(const Samples& more) { all_.insert(all_.end(), more.all_.begin(), more.all_.end()); }
+  size_t size() const { return all_.size(); }
   bool empty() const { return all_.empty(); }
 
   // Returns the q-quantile in microseconds, for example the median for q = 0.5. Returns 0 if there are no samples.
@@ -38,8 +45,10 @@ class Samples {
   std::vector<Duration> all_;
 };
 
-// Reports the 50th, 95th and 99th percentile in microseconds.
-inline void ReportPercentiles(benchmark::State& state, Samples& samples) {
+// Reports the 50th, 95th and 99th percentile in microseconds. `operation` names the row in the table of `make bench`.
+inline void ReportPercentiles(benchmark::State& state, const std::string& operation, Samples& samples) {
+  state.SetLabel(operation);
+  state.counters["samples"] = static_cast<double>(samples.size());
   state.counters["p50_us"] = samples.Quantile(0.50);
   state.counters["p95_us"] = samples.Quantile(0.95);
   state.counters["p99_us"] = samples.Quantile(0.99);
@@ -47,8 +56,8 @@ inline void ReportPercentiles(benchmark::State& state, Samples& samples) {
 
 // Reports the percentiles of `samples`, and compares their median with that of `baseline`: the latencies of a reference
 // operation, such as a plain write and sync.
-inline void ReportAgainst(benchmark::State& state, Samples& samples, Samples& baseline) {
-  ReportPercentiles(state, samples);
+inline void ReportAgainst(benchmark::State& state, const std::string& operation, Samples& samples, Samples& baseline) {
+  ReportPercentiles(state, operation, samples);
   state.counters["limit_us"] = baseline.Quantile(0.50);
   state.counters["ratio"] = samples.Quantile(0.50) / baseline.Quantile(0.50);
 }

@@ -179,7 +179,7 @@ void TransportRoundTrip(benchmark::State& state) {
     samples.Add(took);
     limit.Add(raw.RoundTrip(encoded));
   }
-  ReportAgainst(state, samples, limit);
+  ReportAgainst(state, "gRPC: round trip with " + Counted(append.entries.size(), "entry", "entries"), samples, limit);
 }
 BENCHMARK(TransportRoundTrip)
     ->ArgName("entries")
@@ -206,7 +206,9 @@ void CopyOverGrpc(benchmark::State& state) {
     }
     RAFTLY_CHECK((*source)->Sync().ok(), "the source cannot be synced");
   }
+  Samples samples;
   for ([[maybe_unused]] auto _ : state) {
+    const Time begin = SteadyNow();
     const auto copy = files->Open(directory.Path("copy"));
     RAFTLY_CHECK(copy.ok(), "cannot create the copy");
     uint64_t written = 0;
@@ -226,7 +228,9 @@ void CopyOverGrpc(benchmark::State& state) {
       raw.RoundTrip(grpc::ByteBuffer(&slice, 1));
     }
     RAFTLY_CHECK(written == chunks * kChunkBytes && (*copy)->Sync().ok(), "the copy is incomplete");
+    samples.Add(SteadyNow() - begin);
   }
+  ReportPercentiles(state, "gRPC alone: copy " + std::to_string(chunks) + " MiB", samples);
   state.SetBytesProcessed(static_cast<int64_t>(state.iterations() * chunks * kChunkBytes));
 }
 BENCHMARK(CopyOverGrpc)->ArgName("MiB")->Arg(1024)->UseRealTime()->Unit(benchmark::kMillisecond)->Iterations(1);
