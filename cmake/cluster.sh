@@ -1,118 +1,249 @@
 #!/bin/bash
-# Runs a local cluster in the foreground until Ctrl-C or SIGTERM.
+# Runs a local cluster in the foreground until Ctrl-C or SIGTERM, or until the terminal is closed.
 #
 # Usage: cluster.sh NODES DATA-DIRECTORY HOST [1]. A final 1 enables TLS and access tokens.
 #
-# node1 listens on ports 7001 (gRPC) and 8001 (HTTP), node2 on 7002 and 8002, and so on. Each log line names its node.
+# node1 listens on ports 7001 (gRPC) and 8001 (HTTP), node2 on 7002 and 8002, and so on. The data directory contains
+# node1/, node1.conf, node1.log and node1.pid for node1, and the same for the other nodes. If the directory already holds
+# a smaller cluster, the additional nodes join that cluster. RAFTLY_BIN names the folder of the programs.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-nodes=$1 data=$2 host=$3 tls=${4:-}
-server=build/release/bin/raftly-server
-[[ $nodes =~ ^[1-9]$ ]] || { echo "NODES=$nodes: expected a number from 1 to 9" >&2; exit 1; }
-[[ -x $server ]] || { echo "$server is missing: run make build" >&2; exit 1; }
+nodes=$1 data=${2%/} host=${3:-127.0.0.1} tls=${4:-}
+bin=${RAFTLY_BIN:-bin}
+server=$bin/raftly-server client=$bin/raftly-client
+secrets=$data/tls scheme=http${tls:+s} trust=()
+[[ -z $tls ]] || trust=(-tls-ca "$secrets/ca.crt")
 
-taken=0
-for ((i = 1; i <= nodes; i++)); do
-  for port in $((7000 + i)) $((8000 + i)); do
-    if (exec 3<>"/dev/tcp/${host:-127.0.0.1}/$port") 2>/dev/null; then
-      echo "port $port is in use by another program, perhaps another cluster; stop it first" >&2
-      taken=1
-    fi
-  done
-done
-((taken == 0)) || exit 1
+fail() { printf '%s\n' "$@" >&2; exit 1; }
+quoted() { printf %q "$1"; }
 
-http_peers=()
-for ((i = 1; i <= nodes; i++)); do http_peers+=("node$i=$host:$((8000 + i))"); done
-join() { local IFS=,; echo "$*"; }
+# ---- Checks before the start -----------------------------------------------------------------------------------------
 
-secrets=$data/tls
-if [[ -n $tls ]]; then
-  names=()
-  for ((i = 1; i <= nodes; i++)); do names+=("node$i"); done
-  cmake/certificates.sh "$secrets" "$PWD/$server" "${names[@]}" || exit 1
-fi
-
-declare -A name_of=()      # node name for each process id
-declare -A command_of=()   # command line for each node name
-stopping=0
-stop() {
-  ((stopping == 0)) || return 0
-  stopping=1
-  echo
-  echo 'stopping ...'
-  ((${#name_of[@]} == 0)) || kill -TERM "${!name_of[@]}" 2>/dev/null
+# listen_error PORT prints why a server cannot listen on PORT. The server that runs here never starts, because both of
+# its listeners get the same port.
+listen_error() {
+  local scratch
+  scratch=$(mktemp -d)
+  env -i "$server" -grpc-addr "$host:$1" -http-addr "$host:$1" -data-dir "$scratch" 2>&1 | tail -n 1
+  rm -rf "$scratch"
 }
-trap stop INT TERM HUP
 
-for ((i = 1; i <= nodes; i++)); do
-  peers=()
-  for ((j = 1; j <= nodes; j++)); do ((j == i)) || peers+=("node$j=$host:$((7000 + j))"); done
-  flags=(-id "node$i" -grpc-addr "$host:$((7000 + i))" -http-addr "$host:$((8000 + i))" -data-dir "$data/node$i"
-         -http-peers "$(join "${http_peers[@]}")")
-  ((nodes == 1)) || flags+=(-peers "$(join "${peers[@]}")")
-  if [[ -n $tls ]]; then
-    own=("$secrets/node$i.crt" "$secrets/node$i.key")
-    flags+=(-tls-cert "${own[0]}" -tls-key "${own[1]}" -tls-ca "$secrets/ca.crt" -http-tls-cert "${own[0]}"
-            -http-tls-key "${own[1]}" -tokens "$secrets/tokens.json")
+check_addresses() {
+  local i port error
+  if [[ $host != 127.* ]]; then
+    error=$(listen_error 7001)
+    [[ $error == *'in use'* ]] || fail "$error" 'HOST must be an address of this machine, such as 127.0.0.1.'
   fi
-  # HOST may have changed since the last run, so use -recover to update the addresses stored in the data directory.
-  # Errors are ignored here, because the server reports the problem when it starts.
-  [[ ! -d $data/node$i ]] || "$server" "${flags[@]}" -recover "$data/node$i" <<<yes >/dev/null 2>&1
-  command_of[node$i]="$server ${flags[*]}"
+  for ((i = 1; i <= nodes; i++)); do
+    for port in $((7000 + i)) $((8000 + i)); do
+      (exec 3<>"/dev/tcp/$host/$port") 2>/dev/null || continue
+      fail "$(listen_error $port)" 'Stop that process, or choose another address, such as HOST=127.0.0.2.'
+    done
+  done
+}
+
+# Reads the logs of an earlier run. Sets `report` to the output of -inspect for each node number, `members` to the
+# numbers of the members in the most recent log, and `contact` to the number of a member that has data.
+inspect_data() {
+  local i position newest=0
+  report=() members=() contact=
+  for i in {1..9}; do
+    [[ -d $data/node$i ]] || continue
+    report[i]=$("$server" -inspect "$data/node$i" 2>/dev/null)
+    position=$(sed -n 's/^\(last entry\|starts after\) *index \([0-9]*\).*/\2/p' <<<"${report[i]}" | sort -n | tail -n 1)
+    ((${position:-0} > newest)) || continue
+    newest=$position
+    mapfile -t members < <(members_in "${report[i]}")
+  done
+  for i in "${members[@]}"; do [[ -z $(members_in "${report[i]:-}") ]] || contact=${contact:-$i}; done
+}
+members_in() { sed -n 's/^member *node\([1-9]\),.*/\1/p' <<<"$1"; }
+is_member() { [[ " ${members[*]} " == *" $1 "* ]]; }
+
+check_no_member_is_left_out() {
+  ((${#members[@]} > 0 && members[-1] > nodes)) || return 0
+  fail "The cluster in $data/ includes node${members[-1]}, which NODES=$nodes would not start. You can" \
+    "  start all of its nodes:  make cluster NODES=${members[-1]} DATA=$(quoted "$data")" \
+    "  start another cluster:   make cluster NODES=$nodes DATA=$(quoted "$data-$nodes")" \
+    "  delete all of its data:  rm -r $(quoted "$data")/node[1-9]"
+}
+
+# ---- Configuration ---------------------------------------------------------------------------------------------------
+
+# addresses BASE NUMBER... prints a list such as node1=127.0.0.1:7001,node2=127.0.0.1:7002 for the base port 7000.
+addresses() {
+  local base=$1 i list=
+  shift
+  for i in "$@"; do list+=,node$i=$host:$((base + i)); done
+  echo "${list#,}"
+}
+
+# Writes the new addresses into the data directories if HOST differs from the host of the previous run.
+move_to_host() {
+  local i known old
+  [[ -n $contact ]] || return 0
+  for i in "${!report[@]}"; do
+    mapfile -t known < <(members_in "${report[i]}")
+    ((${#known[@]})) || continue
+    # Errors are ignored here, because the server reports a damaged data directory when it starts.
+    "$server" -recover "$data/node$i" -peers "$(addresses 7000 "${known[@]}")" \
+      -http-peers "$(addresses 8000 "${known[@]}")" <<<yes >/dev/null 2>&1
+  done
+  old=$(sed -n "s/^member *node$contact, gRPC \(.*\):[0-9]*, HTTP.*/\1/p" <<<"${report[contact]}")
+  [[ $old == "$host" ]] || echo "Moving the cluster from $old to $host."
+}
+
+# configuration NUMBER prints the configuration file of a node.
+configuration() {
+  local i=$1
+  echo '# make cluster rewrites this file at every start.'
+  echo "id = node$i"
+  echo "grpc-addr = $host:$((7000 + i))"
+  echo "http-addr = $host:$((8000 + i))"
+  echo "data-dir = $data/node$i"
+  if [[ -z $contact ]]; then
+    echo "peers = $(addresses 7000 $(seq "$nodes" | grep -vx "$i"))"
+    echo "http-peers = $(addresses 8000 $(seq "$nodes"))"
+  elif ((i == contact)); then
+    echo 'initial-cluster-state = existing'
+  else
+    # Nodes that are already members ignore -join.
+    echo "join = $scheme://$host:$((8000 + contact))"
+    [[ -z $tls ]] || echo "join-token-file = $secrets/operate.token"
+  fi
+  [[ -z $tls ]] || cat <<END
+tls-cert = $secrets/node$i.crt
+tls-key = $secrets/node$i.key
+tls-ca = $secrets/ca.crt
+http-tls-cert = $secrets/node$i.crt
+http-tls-key = $secrets/node$i.key
+tokens = $secrets/tokens.json
+END
+}
+
+# ---- Running nodes ---------------------------------------------------------------------------------------------------
+
+pids=()        # process id for each number of a running node
+log_start=()   # for each node number, the position in the log file at which this run begins
+stopping=
+
+start_node() {
+  local i=$1 files=$data/node$1
+  configuration "$i" >"$files.conf"
+  touch "$files.log"
+  log_start[i]=$(($(wc -c <"$files.log") + 1))
   # Start each server in its own session, so that Ctrl-C reaches only this script, which then sends SIGTERM. A server
   # that received both signals would abort its clean shutdown.
-  setsid "$server" "${flags[@]}" 2>&1 &
-  name_of[$!]=node$i
-done
+  setsid "$server" -config "$files.conf" >>"$files.log" 2>&1 &
+  pids[i]=$!
+  echo $! >"$files.pid"
+}
 
-if [[ -n $tls ]]; then
+# Prints the last warnings and errors that a node has logged in this run.
+show_problems() { tail -c "+${log_start[$1]}" "$data/node$1.log" | grep -v '^[^ ]* INFO ' | tail -n "$2" | sed 's/^/  /'; }
+
+# Reports the nodes that have exited, and removes them from `pids`.
+report_exits() {
+  local i status
+  for i in "${!pids[@]}"; do
+    ! kill -0 "${pids[i]}" 2>/dev/null || continue
+    wait "${pids[i]}" 2>/dev/null
+    status=$?
+    unset "pids[i]"
+    rm -f "$data/node$i.pid"
+    echo "node$i has exited with status $status."
+    ((status != 1)) || show_problems "$i" 12
+    echo "To start it again: $(quoted "$server") -config $(quoted "$data/node$i.conf")"
+  done
+}
+
+# Stops all nodes and exits with status $1, or with 1 if a node does not stop cleanly.
+stop_and_exit() {
+  local i result=$1
+  trap '' INT TERM HUP PIPE
+  ((${#pids[@]} == 0)) || kill -TERM "${pids[@]}" 2>/dev/null
+  for i in "${!pids[@]}"; do
+    wait "${pids[i]}" 2>/dev/null || { echo "node$i has stopped with status $?; see $data/node$i.log."; result=1; }
+    rm -f "$data/node$i.pid"
+  done
+  printf '\nThe cluster has stopped.\n'
+  exit "$result"
+}
+
+# A node that joins an existing cluster is ready only once it is a voter.
+is_ready() {
+  local url=$scheme://$host:$((8000 + $1)) access=()
+  "$server" -health-check "$url/readyz" "${trust[@]}" 2>/dev/null || return 1
+  [[ -n $contact ]] && ! is_member "$1" || return 0
+  [[ -z $tls ]] || access=(-ca "$secrets/ca.crt" -token-file "$secrets/read.token")
+  [[ $("$client" "${access[@]}" "$url" member list 2>/dev/null) =~ node$1\ +voter ]]
+}
+
+await_ready() {
+  local i next_report=$((SECONDS + 10))
+  for ((i = 1; i <= nodes; )); do
+    report_exits
+    [[ -z $stopping ]] || stop_and_exit 0
+    ((${#pids[@]} > nodes / 2)) || stop_and_exit 1
+    if [[ -z ${pids[i]:-} ]] || is_ready $i; then
+      i=$((i + 1))
+    elif ((SECONDS >= next_report)); then
+      echo "node$i is not ready yet. Its log is $data/node$i.log. Ctrl-C stops the cluster."
+      show_problems $i 2
+      next_report=$((SECONDS + 60))
+    else
+      sleep 0.1
+    fi
+  done
+}
+
+print_banner() {
+  local i numbers=("${!pids[@]}") name=$host curl=curl
+  [[ $host != 127.0.0.1 && $host != 0.0.0.0 ]] || name=localhost
+  local first=$scheme://$name:$((8000 + numbers[0])) last=$scheme://$name:$((8000 + numbers[-1]))
+  [[ -z $tls ]] || curl="curl --cacert $(quoted "$secrets/ca.crt") --oauth2-bearer \"\$(cat $(quoted "$secrets/all.token"))\" \\"$'\n   '
+  printf '\nThe cluster is ready.\n\n'
+  for i in "${numbers[@]}"; do echo "  node$i  $name:$((8000 + i))  log: $data/node$i.log  pid: ${pids[i]}"; done
+  printf '\nOpen the dashboard:\n  %s\n' "$first"
+  [[ -z $tls ]] || echo "  The browser must trust $secrets/ca.crt. Log in with $secrets/all.token."
   cat <<END
+Write a key:
+  $curl -X PUT '${first#http://}/keys/hello?return=version' -d '{"value":"world"}'
+Read it:
+  $curl ${last#http://}/keys/hello
 
-$nodes node(s) with TLS and tokens: gRPC 7001-$((7000 + nodes)), HTTPS 8001-$((8000 + nodes)), data in $data/,
-certificates and tokens in $secrets/. Ctrl-C stops all of them.
-
-  curl --cacert $secrets/ca.crt -H "Authorization: Bearer \$(cat $secrets/write.token)" \\
-       -X PUT https://localhost:8001/keys/hello -d '{"value":"world"}'
-  curl --cacert $secrets/ca.crt -H "Authorization: Bearer \$(cat $secrets/read.token)" https://localhost:8001/keys/hello
-  bin/raftly-client -ca $secrets/ca.crt -token-file $secrets/read.token https://localhost:8001 get hello
-
-  open https://localhost:8001   the dashboard; it asks for a token ($secrets/all.token), and the browser must trust $secrets/ca.crt
+Press Ctrl-C to stop the cluster.
 END
-else
-  cat <<END
+}
 
-$nodes node(s): gRPC 7001-$((7000 + nodes)), HTTP 8001-$((8000 + nodes)), data in $data/. Ctrl-C stops all of them.
+# ---- Main ------------------------------------------------------------------------------------------------------------
 
-  open http://localhost:8001   the dashboard, the same on every node
+[[ $nodes =~ ^[1-9]$ ]] || fail "NODES=$nodes: expected a number from 1 to 9"
+[[ -n $data ]] || fail 'DATA must name a directory, such as data'
+[[ -x $server && -x $client ]] || fail "$server or $client is missing: run make build"
+[[ -z $tls || $host == 127.0.0.1 || $host == localhost ]] ||
+  fail 'TLS=1 creates certificates only for HOST=127.0.0.1. For other hosts, see docs/security.md.'
+check_addresses
+mkdir -p "$data" || exit 1
+# Lock the data directory. The servers inherit the lock, so it lasts as long as any of them runs.
+exec 9<"$data"
+flock -n 9 || fail "A cluster is already running in $data/. Stop it, or choose another DATA."
+inspect_data
+check_no_member_is_left_out
+move_to_host
+[[ -z $tls ]] || cmake/certificates.sh "$secrets" "$server" $(seq -f node%g "$nodes") || exit 1
 
-  curl -X PUT localhost:8001/keys/hello -d '{"value":"world"}'
-  curl localhost:$((8000 + nodes))/keys/hello
-  curl localhost:8001/status
-  bin/raftly-client localhost:8001 get hello
-
-To kill the leader, find its id with /status, then run: kill -9 PID
-END
-fi
-for pid in "${!name_of[@]}"; do echo "  ${name_of[$pid]}: pid $pid"; done | sort
-echo
-
-result=0
-while ((${#name_of[@]})); do
-  { wait -n -p gone "${!name_of[@]}"; status=$?; } 2>/dev/null
-  # `wait` also returns when this script receives a signal. No server has exited in that case, so wait again.
-  [[ -n ${gone:-} && -n ${name_of[$gone]:-} ]] || continue
-  name=${name_of[$gone]}
-  unset "name_of[$gone]"
-  if ((stopping == 0)); then
-    ((${#name_of[@]})) || result=1
-    echo "$name (pid $gone) has exited with status $status; ${#name_of[@]} node(s) are still running. To start it again:"
-    echo "  ${command_of[$name]}"
-  elif ((status != 0)); then
-    result=1
-    echo "$name stopped with status $status"
-  fi
+trap 'stopping=1' INT TERM HUP PIPE
+for ((i = 1; i <= nodes; i++)); do
+  [[ -z $contact ]] || is_member $i || echo "Adding node$i to the cluster."
+  start_node $i
 done
-((stopping == 0)) || { ((result != 0)) || echo 'all stopped'; }
-exit $result
+await_ready
+print_banner
+while [[ -z $stopping ]]; do
+  ((${#pids[@]})) || stop_and_exit 1
+  # Discard stderr, on which bash would print a message of its own about a killed node.
+  { sleep 0.5 9<&-; report_exits; } 2>/dev/null
+done
+stop_and_exit 0

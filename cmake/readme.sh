@@ -6,6 +6,11 @@
 #   <!-- own terminal -->     starts the block in the background, and continues once the cluster is ready
 #   <!-- not run: WHY -->     lists the block without running it
 #
+# A comment directly above a text block makes it the expected output of the previous shell block:
+#   <!-- output -->                     the output must be the same; for "own terminal", the end of the output
+#   <!-- output, except REGEX -->       the same, but matches of this extended regular expression may differ
+# On a page with such a comment, all other shell blocks must print nothing.
+#
 # Run `make build` before this script. An HTTP status of 400 or above is a failure. If the README's ports are in use or
 # a tool is missing, the script says so and skips all blocks.
 set -uo pipefail
@@ -30,18 +35,25 @@ trap 'rm -rf "$home"' EXIT
 mkdir "$home/blocks" "$home/raftly"
 ln -s "$PWD/bin" "$PWD/build" "$home/raftly/"
 cp -r Makefile cmake "$home/raftly/"
-printf '%s\n' silent show-error fail-with-body 'max-time = 30' 'write-out = "\n"' >"$home/.curlrc"
+printf '%s\n' silent show-error fail-with-body 'max-time = 30' >"$home/.curlrc"
 
 # Write the Nth shell block of the document to blocks/N. For each block, add a line to the file `list` with N, the
-# block's line number, how to run it, and the reason for skipping it (if any).
+# block's line number, how to run it, and the reason for skipping it (if any). Write its expected output to
+# blocks/N.expected, and the pattern for the parts that may differ to blocks/N.except.
 awk -v dir="$home/blocks" '
   /^<!-- own terminal -->$/      { kind = "background"; next }
   /^<!-- not run: .* -->$/       { kind = "not_run"; why = $0; gsub(/^<!-- not run: | -->$/, "", why); next }
+  /^<!-- output(, except .*)? -->$/ {
+    kind = "output"; except = $0; gsub(/^<!-- output(, except )?| -->$/, "", except)
+    print except >(dir "/" n ".except"); next
+  }
+  /^```text$/ && kind == "output" { inside = 1; printf "" >(dir "/" n ".expected"); next }
   /^```(sh|bash|shell|console)$/ { inside = 1; print ++n, NR, (kind ? kind : "run"), why; next }
   /^```$/ && inside              { inside = 0; kind = why = "" ; next }
-  inside                         { print >(dir "/" n); next }
+  inside                         { print >(dir "/" n (kind == "output" ? ".expected" : "")); next }
   NF                             { kind = why = "" }' "$file" >"$home/list"
 not_run=$(grep -c ' not_run ' "$home/list")
+! compgen -G "$home/blocks/*.expected" >/dev/null || touch "$home/shows-output"
 
 # Override the BUILD command of the Makefile, so that make builds nothing.
 echo 'make() { command make --no-print-directory BUILD=true "$@"; }' >"$home/functions"
@@ -52,14 +64,21 @@ cat >"$home/run" <<'END'
 source "$HOME/functions"
 exec 4>&1
 await_cluster() {
-  local deadline=$((SECONDS + 20)) port
-  for port in 8001 8002 8003; do
-    until curl -w '' -o /dev/null "localhost:$port/readyz" 2>/dev/null; do
-      ((SECONDS < deadline)) || { echo "no cluster after 20 s:"; cat "$HOME/background.log"; exit 1; }
-      sleep 0.1
-    done
+  local deadline=$((SECONDS + 60))
+  until grep -q '^Press Ctrl-C' "$HOME/background.log"; do
+    ((SECONDS < deadline)) || { echo "no cluster after 60 s:"; cat "$HOME/background.log"; exit 1; }
+    sleep 0.1
   done
 }
+# check_output N FILE exits if FILE differs from the output that the page shows for its Nth shell block.
+check_output() {
+  local expected=$HOME/blocks/$1.expected except=
+  [[ -e $HOME/shows-output ]] || return 0
+  if [[ -e $expected ]]; then except=$(<"$HOME/blocks/$1.except"); else expected=/dev/null; fi
+  diff -u --label 'shown on the page' --label 'printed' <(masked "$except" <"$expected") <(masked "$except" <"$2") ||
+    { : >"$HOME/output"; stop; exit 1; }
+}
+masked() { sed -E "${1:+s#$1#...#g}"; }
 background_groups=()  # process groups of the shell blocks that run in the background
 stop() {
   set +e
@@ -79,10 +98,15 @@ while read -r n line kind why <&3; do
   echo "--- line $line"
   sed 's/^/$ /' "$HOME/blocks/$n"
   if [[ $kind == background ]]; then
+    : >"$HOME/background.log"
     setsid "$SHELL" -c "trap : TERM; source ~/functions; source ~/blocks/$n" \
       >>"$HOME/background.log" 2>&1 </dev/null 3<&- 4>&- &
     background_groups+=($!)
     await_cluster
+    if [[ -e $HOME/blocks/$n.expected ]]; then
+      tail -n "$(wc -l <"$HOME/blocks/$n.expected")" "$HOME/background.log" >"$HOME/banner"
+      check_output "$n" "$HOME/banner"
+    fi
   else
     trap 'stop; exit 1' ERR  # zsh skips the EXIT trap if `set -e` ends the shell inside a function
     set -e
@@ -90,6 +114,7 @@ while read -r n line kind why <&3; do
     set +e
     trap - ERR
     tail -n 12 "$HOME/output" | cut -c 1-200
+    check_output "$n" "$HOME/output"
     : >"$HOME/output"
   fi
   echo "$line" >>"$HOME/ran"
