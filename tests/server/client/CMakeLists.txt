@@ -4,8 +4,6 @@ raftly_test(client_test SOURCES command_line_test.cc failover_test.cc members_te
             LIBS raftly::client raftly_client_cli raftly_json raftly_env absl::status absl::statusor OpenSSL::SSL)
 
 # Tests the Python client (raftly.py) against fake servers and against a real cluster, and the reader in docs/formats.md.
-foreach(test scripted cluster formats)
-  add_test(NAME python_${test}_test COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/python/${test}_test.py)
-  set_tests_properties(python_${test}_test PROPERTIES TIMEOUT 600
-    ENVIRONMENT "RAFTLY_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY};PYTHONDONTWRITEBYTECODE=1")
+foreach(test scripted cluster formats examples)
+  raftly_python_test(python/${test}_test.py)
 endforeach()

@@ -7,7 +7,7 @@ import unittest
 
 from support import TIMEOUT, Cluster, eventually, main
 
-import lock_example
+import lock as lock_example
 import raftly
 
 

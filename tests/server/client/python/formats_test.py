@@ -2,18 +2,17 @@
 
 import hashlib
 import json
-import pathlib
 import re
 import subprocess
 import sys
 import unittest
 import urllib.request
 
-from support import TIMEOUT, Cluster, eventually, main
+from support import ROOT, TIMEOUT, Cluster, eventually, main
 
 import raftly
 
-PAGE = (pathlib.Path(__file__).resolve().parents[4] / "docs" / "formats.md").read_text()
+PAGE = (ROOT / "docs/formats.md").read_text()
 READER = re.search(r"^```python\n(.*?)^```", PAGE, re.S | re.M)[1]
 LARGE = "ä" * 300_000  # two such values fill a log segment, and a block of a snapshot
 

@@ -1,4 +1,4 @@
-"""Scripted and real servers for the tests of raftly.py."""
+"""Scripted and real servers for the tests in Python."""
 
 import contextlib
 import http.client
@@ -13,7 +13,10 @@ import threading
 import time
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[4] / "server" / "client" / "python"))
+ROOT = pathlib.Path(__file__).resolve().parents[4]
+sys.path[:0] = [str(ROOT / "server/client/python"), str(ROOT / "examples/python")]
+# The Python examples run as processes of their own, and must find raftly.py too.
+os.environ["PYTHONPATH"] = str(ROOT / "server/client/python")
 
 # Long enough for a loaded machine. Successful tests never wait that long.
 TIMEOUT = 60.0
@@ -105,17 +108,50 @@ def _is_free(port):
         return False
 
 
-class Cluster:
-    """Runs three real nodes. All of them get `flags`."""
+def free_ports(count):
+    return [port for port in random.sample(range(10000, 32000), 200) if _is_free(port)][:count]
 
-    def __init__(self, *flags):
+
+def program(name):
+    """Returns the path of a program of the current build."""
+    return pathlib.Path(os.environ.get("RAFTLY_BIN_DIR", ROOT / "build/release/bin"), name).resolve()
+
+
+def run(*command, **options):
+    """Returns the standard output of a command. If the command fails, the test fails with its output."""
+    result = subprocess.run(command, capture_output=True, text=True, **options)
+    assert result.returncode == 0, f"{command} exited with {result.returncode}:\n{result.stdout}{result.stderr}"
+    return result.stdout
+
+
+@contextlib.contextmanager
+def single_node(*command):
+    """Runs a server command with free ports. Yields the node's HTTP address once the node is ready."""
+    grpc, address = (f"127.0.0.1:{port}" for port in free_ports(2))
+    with tempfile.TemporaryFile("w+") as log:
+        server = subprocess.Popen([*command, "-grpc-addr", grpc, "-http-addr", address], stderr=log)
+        check = [program("raftly-server"), "-health-check", f"http://{address}/readyz"]
+        try:
+            eventually(lambda: server.poll() is not None or subprocess.run(check, capture_output=True).returncode == 0)
+            log.seek(0)
+            assert server.poll() is None, log.read()
+            yield address
+        finally:
+            server.terminate()
+            server.wait()
+
+
+class Cluster:
+    """Runs three real nodes. All of them get `flags`. `server` is the program, by default that of the current build."""
+
+    def __init__(self, *flags, server=None):
         self._directory = tempfile.TemporaryDirectory()
         self._flags = flags
         self._processes = {}
-        free = [port for port in random.sample(range(10000, 32000), 200) if _is_free(port)]
+        free = free_ports(6)
         self._http, self._grpc = free[:3], free[3:6]
         for node in range(3):
-            self.start(node)
+            self.start(node, server)
 
     def __enter__(self):
         return self
@@ -132,10 +168,10 @@ class Cluster:
     def directory(self, node):
         return pathlib.Path(self._directory.name, str(node))
 
-    def start(self, node):
+    def start(self, node, server=None):
         peers = ",".join(f"node{other}=127.0.0.1:{self._grpc[other]}" for other in range(3) if other != node)
         http_peers = ",".join(f"node{other}=127.0.0.1:{self._http[other]}" for other in range(3))
-        arguments = [os.path.join(os.environ["RAFTLY_BIN_DIR"], "raftly-server"), "-id", f"node{node}"]
+        arguments = [server or program("raftly-server"), "-id", f"node{node}"]
         arguments += ["-grpc-addr", f"127.0.0.1:{self._grpc[node]}", "-http-addr", self.addresses[node]]
         arguments += ["-data-dir", self.directory(node), "-peers", peers, "-http-peers", http_peers]
         arguments += ["-election-timeout", "400", "-heartbeat", "80", *self._flags]
@@ -172,8 +208,7 @@ def eventually(condition):
 
 def main():
     """Runs the tests. With GTEST_OUTPUT=xml:<folder>/ it also writes a report, from which cmake/test.sh counts them."""
-    program = unittest.main(module="__main__", exit=False)
-    result = program.result
+    result = unittest.main(module="__main__", exit=False).result
     output = os.environ.get("GTEST_OUTPUT", "")
     if output.startswith("xml:"):
         name = pathlib.Path(sys.argv[0]).stem

@@ -1,6 +1,6 @@
 """Example: a distributed lock that is released when its holder crashes (docs/leases.md).
 
-    python3 lock_example.py localhost:8001 localhost:8002 localhost:8003
+    python3 lock.py localhost:8001 localhost:8002 localhost:8003
 """
 
 import contextlib

@@ -1,0 +1,29 @@
+"""Runs the programs in examples/python against a real cluster."""
+
+import sys
+import unittest
+
+from support import ROOT, TIMEOUT, Cluster, main, run
+
+import raftly
+
+OUTPUTS = {
+    "keys.py": r"blue\nred 1\n",
+    "lock.py": r"invoice 1, fencing token \d+\n",
+    "transfer.py": r"moved 70\nthe balance is too low\nada has 30 and bob has 70\n",
+    "watch.py": r"job = started\njob = started, finished\n",
+}
+
+
+class ExamplesTest(unittest.TestCase):
+    def test_every_example_prints_what_it_should(self):
+        with Cluster() as cluster, raftly.Client(cluster.addresses, deadline=TIMEOUT) as client:
+            client.put("ready", "")
+            for example in (ROOT / "examples/python").glob("*.py"):
+                with self.subTest(example.name):
+                    output = run(sys.executable, example, *cluster.addresses, timeout=TIMEOUT)
+                    self.assertRegex(output, rf"\A{OUTPUTS[example.name]}\Z")
+
+
+if __name__ == "__main__":
+    main()
