@@ -25,6 +25,7 @@ if(RAFTLY_BUILD_PROGRAMS)
   add_subdirectory(chaos)
   add_subdirectory(scenarios)
   add_subdirectory(lab)
+  add_subdirectory(packaging)
 endif()
 
 if(RAFTLY_BUILD_TESTS)

@@ -12,7 +12,7 @@ with_tests=
 [[ $preset == release && $# -gt 0 ]] || with_tests=yes
 for target in "$@"; do
   case $target in
-    raftly-server | raftly-client | raftly-lab | raftly-scenarios | raftly-sim | library | programs) ;;
+    raftly-server | raftly-client | raftly-lab | raftly-scenarios | raftly-sim | library | programs | launcher) ;;
     *) with_tests=yes ;;
   esac
 done

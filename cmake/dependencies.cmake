@@ -33,8 +33,8 @@ if(RAFTLY_BUILD_PROGRAMS)
     foreach(library IN LISTS missing)
       string(APPEND lines "  ${about_${library}}\n")
     endforeach()
-    message(FATAL_ERROR "Raftly needs these libraries. Install them with their headers, and build again. The versions and "
-                        "package names are those of Debian 12.\n${lines}")
+    message(FATAL_ERROR "Raftly needs these libraries. Install them with their headers, and build again. The versions "
+                        "and package names are those of Debian 12.\n${lines}")
   endif()
   set(RAFTLY_COMPONENTS core raft grpc client)
 else()

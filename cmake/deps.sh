@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs the Debian 12 packages for the given groups of targets: deps.sh build|test|ci|web|docs|format|lint|fuzz ...
+# Installs the Debian 12 packages for the given groups of targets: deps.sh GROUP...
 #
 # Uses apt only if a package is missing. Without root permissions and sudo, it prints the command to run and fails.
 # On other distributions, the script installs nothing: it names missing tools, and CMake names missing libraries.
@@ -16,6 +16,8 @@ for group in "$@"; do
     test)
       tools+=(curl openssl pgrep python3)
       packages+=(libgtest-dev libgmock-dev libbenchmark-dev libyaml-cpp-dev procps python3) ;;
+    package) tools+=(dpkg-shlibdeps file) packages+=(dpkg-dev file) ;;
+    debian) tools+=(debootstrap systemd-nspawn) packages+=(debootstrap systemd-container) ;;
     ci) tools+=(git make zsh) packages+=(git make zsh) ;;
     web)
       tools+=(node npm) packages+=(ca-certificates)

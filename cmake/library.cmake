@@ -1,8 +1,8 @@
 # Makes the libraries available to other projects as raftly::core, raftly::raft, raftly::grpc and raftly::client.
 include(CMakePackageConfigHelpers)
 
-# raftly_export(<component> TARGETS <target>… HEADERS <pattern>…) installs a component if the build contains it. Other
-# projects link the first target. The remaining targets are its parts.
+# raftly_export(<component> TARGETS <target>… HEADERS <pattern>…) installs a component if the build contains it.
+# Other projects link the first target. The remaining targets are its parts.
 function(raftly_export component)
   cmake_parse_arguments(ARG "" "" "TARGETS;HEADERS" ${ARGN})
   if(NOT component IN_LIST RAFTLY_COMPONENTS)

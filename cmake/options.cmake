@@ -1,4 +1,4 @@
-# Compiler options for all of Raftly's targets. Other projects that link these targets get only C++20 and the include path.
+# Compiler options for Raftly's targets. Other projects that link these targets get only C++20 and the include path.
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)

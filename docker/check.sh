@@ -21,13 +21,6 @@ check() {
   fi
 }
 
-# Checks the systemd unit file. Fails on any warning, except that raftly-server is not installed on this machine.
-verify_unit() {
-  local output
-  output=$(systemd-analyze verify ./systemd/raftly@.service 2>&1 | grep -v 'raftly-server is not executable')
-  [[ -z $output ]] || { echo "$output"; return 1; }
-}
-
 compose_config() {
   if docker compose version >/dev/null 2>&1; then docker compose "$@" config -q; else docker-compose "$@" config -q; fi
 }
@@ -41,7 +34,6 @@ check 'compose file'             docker compose_config
 check 'compose files with TLS'   docker compose_config -f docker-compose.yml -f docker-compose.secure.yml
 check 'compose files with five nodes' docker compose_config -f docker-compose.yml -f docker-compose.more.yml
 check 'Kubernetes manifests with TLS'        kubectl kubectl kustomize --load-restrictor=LoadRestrictionsNone kubernetes/secure -o /dev/null
-check 'systemd unit'             systemd-analyze verify_unit
 check 'Kubernetes manifests' python3 python3 -c '
 import sys
 try:

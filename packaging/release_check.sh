@@ -1,0 +1,89 @@
+#!/bin/bash
+# Runs the checks that a release must pass: release_check.sh [STEP...]
+#
+# Without arguments, the script runs all steps, which takes hours. The GitHub workflow runs the same steps.
+# The variable RELEASE names the revision from which the step `upgrade` starts.
+set -uo pipefail
+cd "$(dirname "$0")/.."
+
+steps=(version ci lint files debian upgrade sanitizers mutants sim hostile fuzz soak)
+version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
+dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
+
+make() { command make --no-print-directory "$@"; }
+fail() { echo "$*" >&2; exit 1; }
+
+step_version() {
+  grep -E "$dated_heading" CHANGELOG.md | grep -F "[$version]" ||
+    fail "CHANGELOG.md needs the heading \"## [$version] - YYYY-MM-DD\"."
+  grep -qx "  version: $version" server/api/openapi.yaml || fail "server/api/openapi.yaml must name version $version."
+  [[ ${GITHUB_REF_TYPE:-} != tag || $GITHUB_REF_NAME == "v$version" ]] ||
+    fail "The tag is $GITHUB_REF_NAME, but CMakeLists.txt names version $version."
+  make freeze
+  git diff --quiet HEAD -- tests/golden || fail 'make freeze has changed tests/golden. Review and commit the changes.'
+}
+
+step_ci() { .ci/run; }
+step_lint() { make lint; }
+
+# Builds the files that a release offers for download, in build/package.
+step_files() {
+  make package
+  tests/python.sh tests/packaging/tarball_test.py
+  make site
+  tar --create --gzip --file "build/package/raftly-$version-site.tar.gz" --directory build \
+    --transform "s/^site/raftly-$version-site/" --owner 0 --group 0 --sort name site
+  (cd build/package && sha256sum raftly* | tee SHA256SUMS)
+}
+
+step_debian() {
+  # `make package` would delete the site and the checksums of the step `files`.
+  [[ " ${chosen[*]} " == *' files '*'debian '* ]] || make package
+  tests/packaging/debian.sh
+}
+
+# Prints the revision of the last release. A commit that is being released is compared with the release before it.
+last_release() {
+  local tag commits
+  tag=$(git tag --list 'v*' --merged HEAD --no-contains HEAD --sort=-version:refname | sed -n 1p)
+  [[ -z $tag ]] || { echo "$tag"; return; }
+  # Copies of a repository may lack its tags. The commit that dated a heading in the changelog marks a release as well.
+  commits=$(git log --format=%H --pickaxe-regex -S "$dated_heading" -- CHANGELOG.md)
+  grep -vx -m 1 "$(git rev-parse HEAD)" <<<"$commits" || echo "$commits"
+}
+
+step_upgrade() {
+  local release=${RELEASE:-$(last_release)} worktree=$PWD/build/last-release
+  [[ -n $release ]] || fail 'The history contains no release. Name a revision with RELEASE=REVISION.'
+  echo "Upgrading from $(git log -1 --format='%h (%s)' "$release")"
+  rm -rf "$worktree"
+  git worktree add --quiet --force --detach "$worktree" "$release"
+  trap 'git worktree remove --force build/last-release' EXIT
+  "$worktree/cmake/build.sh" release "$(nproc)" raftly-server
+  cmake/deps.sh test
+  cmake/build.sh release "$(nproc)" raftly-server raftly-client
+  tests/python.sh tests/compatibility/rolling_upgrade.py "$worktree/bin/raftly-server"
+}
+
+step_sanitizers() { make test-asan; make test-tsan; }
+step_mutants() { make mutants; }
+step_sim() { make sim SEEDS=1-10000; }
+step_hostile() { make hostile; }
+step_fuzz() { make fuzz MINUTES=3; }
+step_soak() { make soak; }
+
+chosen=("$@")
+(($#)) || chosen=("${steps[@]}")
+for step in "${chosen[@]}"; do
+  [[ " ${steps[*]} " == *" $step "* ]] || fail "There is no step \"$step\". The steps are:"$'\n'"  ${steps[*]}"
+done
+
+failed=()
+for step in "${chosen[@]}"; do
+  echo "=== $step"
+  # Bash ignores `set -e` in a command whose status is tested, so the status is read afterwards.
+  (set -e; "step_$step")
+  (($? == 0)) || failed+=("$step")
+done
+echo "$((${#chosen[@]} - ${#failed[@]})) passed, ${#failed[@]} failed${failed:+: ${failed[*]}}"
+((${#failed[@]} == 0))

@@ -1,0 +1,2 @@
+# The other tests in this folder build projects or need packages. .ci/run and `make release-check` run them.
+raftly_python_test(manuals_test.py)

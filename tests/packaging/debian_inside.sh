@@ -1,0 +1,123 @@
+#!/bin/bash
+# The part of debian.sh that runs inside the test system: debian_inside.sh install_package|use_package
+set -Eeuo pipefail
+trap 'echo "FAILED in line $LINENO: $BASH_COMMAND"; journalctl --quiet --no-pager --lines 20 --unit "raftly@*"' ERR
+export DEBIAN_FRONTEND=noninteractive
+
+apt_get() { apt-get --yes --quiet=2 -o Dpkg::Use-Pty=0 "$@" >/apt.log 2>&1 || { cat /apt.log; return 1; }; }
+fails() { if "$@" >/dev/null 2>&1; then return 1; fi; }
+eventually() {
+  local deadline=$((SECONDS + 60))
+  until "$@" >/dev/null 2>&1; do
+    ((SECONDS < deadline)) || { echo "timed out: $*"; return 1; }
+    sleep 0.1
+  done
+}
+answers() { raftly-server -health-check "http://localhost:$1"; }
+value_at() { raftly-client "localhost:$1" get hello; }
+pid_of() { systemctl show --value --property MainPID "raftly@$1"; }
+logged() { journalctl --unit "raftly@$1" | grep "$2"; }
+has_three_voters() { (($(raftly-client localhost:8001 member list | grep -c ' voter ') == 3)); }
+as_newcomer() {
+  systemd-run --quiet --unit "$1" --uid newcomer --working-directory /home/newcomer raftly-server "${@:2}"
+}
+
+install_package() {
+  apt_get update
+  apt_get install /old.deb
+  grep -q 'run raftly-server and open http://localhost:8001/' /apt.log
+  [[ -s /usr/share/man/man1/raftly-server.1.gz && -s /usr/share/bash-completion/completions/raftly-client ]]
+  echo "ok: apt-get update and the installation took $SECONDS s"
+}
+
+newcomer_reaches_the_dashboard() {
+  local started=$SECONDS
+  useradd --create-home newcomer
+  as_newcomer solo
+  eventually answers 8001/
+  eventually answers 8001/readyz
+  echo "ok: raftly-server showed the dashboard after $((SECONDS - started)) s"
+  as_newcomer two -id two -grpc-addr 127.0.0.1:7002 -http-addr 127.0.0.1:8002 -join localhost:8001
+  as_newcomer three -id three -grpc-addr 127.0.0.1:7003 -http-addr 127.0.0.1:8003 -join localhost:8001
+  eventually has_three_voters
+  systemctl stop solo two three
+  echo 'ok: two more nodes join'
+}
+
+# Follows docs/operations/install.md, but with three ports instead of three machines.
+cluster_starts() {
+  local node other peers
+  for node in 1 2 3; do
+    peers=
+    for other in 1 2 3; do ((other == node)) || peers+=",node$other=127.0.0.1:700$other"; done
+    sed -e "s/:\([78]\)001$/:\100$node/" -e "s/^#peers = .*/peers = ${peers#,}/" \
+      -e '/^#http-peers/ { s/#//; s/10.0.0.\(.\):8001/127.0.0.1:800\1/g }' \
+      /etc/raftly/example.conf >/etc/raftly/node$node.conf
+    echo ONCE=-initial-cluster-state=new >/run/raftly-node$node.once
+    systemctl enable --quiet --now raftly@node$node
+  done
+  [[ -z $(systemd-analyze verify --man=no raftly@node1.service 2>&1) ]]
+  eventually answers 8001/readyz
+  raftly-client localhost:8001 put hello world >/dev/null
+  [[ $(stat --format '%U %a' /var/lib/raftly/node1) == 'raftly 700' ]]
+  echo 'ok: three services form a cluster'
+}
+
+reload_keeps_the_process() {
+  local pid
+  pid=$(pid_of node1)
+  systemctl reload raftly@node1
+  raftly-client localhost:8001 put after reload >/dev/null
+  [[ $(pid_of node1) == "$pid" ]]
+  echo 'ok: a reload does not stop a node'
+}
+
+upgrade_keeps_data_and_configuration() {
+  local node pid
+  pid=$(pid_of node1)
+  echo '# edited' >>/etc/raftly/example.conf
+  apt_get install /new.deb
+  grep -q 'Running nodes keep the old version' /apt.log
+  grep -q '# edited' /etc/raftly/example.conf
+  [[ $(pid_of node1) == "$pid" ]]
+  for node in 1 2 3; do
+    systemctl restart raftly@node$node
+    eventually answers 800$node/readyz
+    [[ $(value_at 800$node) == 'hello = world' ]]
+  done
+  echo 'ok: an upgrade keeps the data and the configuration'
+}
+
+node_with_a_lost_disk_refuses_to_start() {
+  systemctl stop raftly@node3
+  rm -r /var/lib/raftly/node3
+  systemctl start raftly@node3
+  eventually logged node3 'contains no data, although the cluster exists'
+  systemctl stop raftly@node3
+  echo 'ok: a node that has lost its data refuses to start'
+}
+
+removal_stops_the_nodes_and_keeps_the_data() {
+  apt_get remove raftly
+  fails systemctl is-active 'raftly@*'
+  [[ ! -e /usr/bin/raftly-server ]]
+  apt_get purge raftly
+  [[ ! -e /etc/raftly/example.conf && -z $(find /etc/systemd /usr -name '*raftly*') ]]
+  apt_get install /new.deb
+  systemctl start raftly@node1 raftly@node2
+  eventually answers 8002/readyz
+  [[ $(value_at 8002) == 'hello = world' ]]
+  echo 'ok: removal stops the nodes, and even a purge keeps the data'
+}
+
+use_package() {
+  newcomer_reaches_the_dashboard
+  cluster_starts
+  reload_keeps_the_process
+  upgrade_keeps_data_and_configuration
+  node_with_a_lost_disk_refuses_to_start
+  removal_stops_the_nodes_and_keeps_the_data
+  echo 'The package works.'
+}
+
+"$1"

@@ -1,0 +1,187 @@
+"""Uses Raftly's libraries from other CMake projects, and builds Raftly in unusual places. Run `make build` first."""
+
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+from support import ROOT, TIMEOUT, Cluster, eventually, free_ports, main, program, run
+
+import raftly
+
+BUILD = program("raftly-server").parents[1]
+CLIENT_LIBRARIES = {"absl", "OpenSSL", "PkgConfig"}
+COUNTER_LIBRARIES = CLIENT_LIBRARIES | {"gRPC", "Protobuf", "ZLIB"}
+ALL_LIBRARIES = COUNTER_LIBRARIES | {"mimalloc", "nlohmann_json", "prometheus-cpp"}
+
+
+def only(libraries):
+    """Returns the CMake flags that hide all other libraries, as on a machine that lacks them."""
+    return [f"-DCMAKE_DISABLE_FIND_PACKAGE_{library}=ON" for library in ALL_LIBRARIES - libraries]
+
+
+def failure(*command, **options):
+    """Returns the error output of a command that must fail, with single spaces between its words."""
+    result = subprocess.run(command, capture_output=True, text=True, **options)
+    assert result.returncode != 0, f"{command} succeeded"
+    return " ".join(result.stderr.split())
+
+
+class ProjectTest(unittest.TestCase):
+    def setUp(self):
+        self.home = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def configure(self, source, *flags):
+        return "cmake", "-S", source, "-B", self.home / "build", "-GNinja", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", *flags
+
+    def build(self, source, *flags):
+        """Builds a project, and checks that Raftly has added no warning flags to its main.cc."""
+        run(*self.configure(source, *flags))
+        run("cmake", "--build", self.home / "build")
+        commands = json.loads((self.home / "build/compile_commands.json").read_text())
+        self.assertNotIn(" -W", next(one["command"] for one in commands if one["file"] == str(source / "main.cc")))
+
+    def assert_core_example_works(self, path):
+        self.assertEqual(run(path, timeout=TIMEOUT), "committed x=1\ncommitted y=2\n")
+
+    def assert_client_example_works(self, path):
+        with Cluster() as cluster, raftly.Client(cluster.addresses, deadline=TIMEOUT) as client:
+            client.put("colour", "green")
+            self.assertEqual(run(path, *cluster.addresses, timeout=TIMEOUT), "colour = red\n")
+            self.assertEqual(client.get("colour").value, "red")
+
+
+class InstalledLibraryTest(ProjectTest):
+    def setUp(self):
+        super().setUp()
+        # An installation must still work after it was moved.
+        run("cmake", "--install", BUILD, "--component", "library", "--prefix", self.home / "installed")
+        self.prefix = (self.home / "installed").rename(self.home / "moved")
+        self.find_raftly = f"-DCMAKE_PREFIX_PATH={self.prefix}"
+
+    def test_no_example_lacks_a_test(self):
+        projects = {path.parent.name for path in ROOT.glob("examples/*/CMakeLists.txt")}
+        self.assertEqual(projects, {"client", "core", "counter"})
+
+    def test_core_needs_no_other_library(self):
+        self.build(ROOT / "examples/core", self.find_raftly, *only(set()))
+        self.assert_core_example_works(self.home / "build/core")
+
+    def test_client_needs_neither_grpc_nor_the_libraries_of_the_server(self):
+        self.build(ROOT / "examples/client", self.find_raftly, *only(CLIENT_LIBRARIES))
+        self.assert_client_example_works(self.home / "build/client")
+
+    def test_header_of_the_client_includes_only_abseil_and_the_standard_library(self):
+        header = self.prefix / "include/raftly/server/client/raftly_client.h"
+        includes = [line for line in header.read_text().splitlines() if line.startswith("#include")]
+        for line in includes:
+            self.assertRegex(line, r'^#include ("absl/.*"|<\w+>)$')
+
+    def test_installed_headers_include_only_installed_headers(self):
+        include = self.prefix / "include/raftly"
+        source = "".join(f'#include "{header}"\n' for header in include.rglob("*.h"))
+        self.assertIn("raft_node.h", source)
+        run("g++", "-std=c++20", "-M", "-I", include, "-x", "c++", "-", input=source, cwd=self.home)
+
+    def test_missing_library_of_a_component_is_named(self):
+        error = failure(*self.configure(ROOT / "examples/counter", self.find_raftly, *only(ALL_LIBRARIES - {"gRPC"})))
+        self.assertIn("raftly::grpc needs these missing libraries: gRPC.", error)
+
+    def start_counter(self, own, addresses):
+        command = [self.home / "build/counter", own, *(address for address in addresses if address != own)]
+        counter = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
+                                   text=True, cwd=self.home)
+        self.enterContext(counter)
+        self.addCleanup(counter.kill)
+        return counter
+
+    def increment(self, counter):
+        """Presses Enter until the counter prints a number instead of an error, and returns that number."""
+        lines = []
+
+        def counts():
+            print(file=counter.stdin, flush=True)
+            lines.append(counter.stdout.readline().strip())
+            return lines[-1].isdigit()
+
+        self.assertTrue(eventually(counts), lines[-1])
+        return int(lines[-1])
+
+    def test_counter_survives_a_crash_and_a_restart(self):
+        self.build(ROOT / "examples/counter", self.find_raftly, *only(COUNTER_LIBRARIES))
+        addresses = [f"127.0.0.1:{port}" for port in free_ports(3)]
+        counters = [self.start_counter(address, addresses) for address in addresses]
+        counts = [self.increment(counter) for counter in counters]
+        counters[0].kill()
+        counts += [self.increment(counter) for counter in counters[1:]]
+        for counter in counters[1:]:
+            counter.stdin.close()
+            self.assertEqual(counter.wait(TIMEOUT), 0)
+        counters = [self.start_counter(address, addresses) for address in addresses[:2]]
+        counts += [self.increment(counter) for counter in counters]
+        # A command that timed out may still be applied, so the counts may have gaps.
+        self.assertEqual(counts, sorted(set(counts)))
+
+
+class SubdirectoryTest(ProjectTest):
+    def build_with(self, component, *flags):
+        """Builds the example of a component with add_subdirectory. Returns the libraries that were compiled."""
+        source = shutil.copytree(ROOT / "tests/packaging/subdirectory", self.home / "source")
+        shutil.copy(ROOT / "examples" / component / "main.cc", source)
+        (source / "raftly").symlink_to(ROOT)
+        self.build(source, f"-DCOMPONENT={component}", *flags)
+        return {path.parts[-3] for path in (self.home / "build/raftly").rglob("*.o")}
+
+    def test_core_builds_without_any_other_library(self):
+        self.assertEqual(self.build_with("core", *only(set())), {"raftly_core.dir"})
+        self.assert_core_example_works(self.home / "build/program")
+
+    def test_only_linked_libraries_are_compiled(self):
+        compiled = self.build_with("client")
+        self.assertEqual(compiled, {"raftly_client.dir", "raftly_http_client.dir", "raftly_json.dir", "raftly_tls.dir"})
+        self.assert_client_example_works(self.home / "build/program")
+
+
+class CheckoutTest(ProjectTest):
+    def test_programs_need_no_test_libraries_and_warnings_are_no_errors(self):
+        hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("GTest", "benchmark", "yaml-cpp", "Python3")]
+        environment = {name: value for name, value in os.environ.items() if name != "RAFTLY_WERROR"}
+        run("cmake", "--preset", "release", "-B", self.home / "build", *hidden, cwd=ROOT, env=environment)
+        commands = (self.home / "build/compile_commands.json").read_text()
+        self.assertIn("-Wall", commands)
+        self.assertNotIn("-Werror", commands)
+
+    def test_all_missing_libraries_are_listed_at_once(self):
+        error = failure(*self.configure(ROOT, *only(ALL_LIBRARIES - {"gRPC", "mimalloc"})))
+        self.assertRegex(error, r"Raftly needs these libraries.* gRPC .* mimalloc ")
+
+    def test_other_distributions_get_a_list_instead_of_apt(self):
+        (self.home / "os-release").write_text("ID=fedora\n")
+        for tool in ("cmake", "fold", "grep", "pkg-config", "sed"):
+            (self.home / tool).symlink_to(shutil.which(tool))
+        environment = {"OS_RELEASE": self.home / "os-release", "PATH": self.home}
+        error = failure(ROOT / "cmake/deps.sh", "build", env=environment)
+        self.assertRegex(error, r"missing: g\+\+ ninja .* libgrpc\+\+-dev ")
+        for tool in ("g++", "ninja"):
+            (self.home / tool).symlink_to(shutil.which(tool))
+        self.assertEqual(run(ROOT / "cmake/deps.sh", "build", env=environment), "")
+
+    def test_copied_or_renamed_checkout_builds_its_own_files(self):
+        original = self.home / "original"
+        ignored = shutil.ignore_patterns(".git", "bin", "build", "data", "node_modules")
+        shutil.copytree(ROOT, original, ignore=ignored, symlinks=True)
+        run(original / "cmake/build.sh", "release", "2", "launcher")
+
+        copy = shutil.copytree(original, self.home / "a copy", symlinks=True)
+        (original / "packaging/launcher.cc").write_text("#error the copy must not compile this file")
+        run(copy / "cmake/build.sh", "release", "2", "launcher")
+
+        renamed = copy.rename(self.home / "renamed")
+        run(renamed / "cmake/build.sh", "release", "2", "launcher")
+
+
+if __name__ == "__main__":
+    main()
