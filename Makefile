@@ -12,6 +12,7 @@ SEED ?= 1
 SEEDS ?= 1-1000
 MESSAGES ?= 10000000
 REPETITIONS ?= 3
+PREFIX ?= /usr/local
 
 # In a command like `make bench WAL`, treat the words after "bench" as a benchmark filter, not as make targets.
 ifeq (bench,$(firstword $(MAKECMDGOALS)))
@@ -20,6 +21,7 @@ $(eval $(FILTER):;@:)
 endif
 
 .PHONY: help deps build test test-short test-debug test-asan test-tsan test-web bench load failover context-switches follower-load slow-links startup soak damage years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web docs screenshots docker-build docker-up docker-down docker-logs fmt lint clean
+.PHONY: install package freeze release-check
 
 help:
 	@echo 'make build             build everything; installs missing Debian packages first'
@@ -51,6 +53,10 @@ help:
 	@echo 'make docs              build the documentation as a site with search in build/site, and check its links'
 	@echo 'make screenshots       create the screenshots of the dashboard for docs/ (needs Node and Chromium)'
 	@echo 'make docker-up         run three nodes, Prometheus and Grafana (docker-build, docker-down, docker-logs)'
+	@echo 'make install           install the programs and the libraries (PREFIX=/usr/local)'
+	@echo 'make package           build the Debian package and the tarball in build/package'
+	@echo 'make freeze            record the public interfaces, which later versions must keep'
+	@echo 'make release-check     run everything that a release must pass, for hours (STEPS="debian upgrade" RELEASE=rev)'
 	@echo 'make fmt               format the C++ files'
 	@echo 'make lint              check format, dashboard (with Node), clang-tidy, thread safety and style'
 	@echo 'make deps              install the Debian packages that are needed for building and testing'
@@ -162,6 +168,21 @@ hostile:
 
 fuzz:
 	@cmake/fuzz.sh $(or $(MINUTES),1) $(JOBS) $(TARGET)
+
+install:
+	@$(BUILD) programs library
+	@cmake --install build/release --prefix $(PREFIX) --strip >/dev/null
+	@echo "Installed in $(PREFIX). build/release/install_manifest.txt lists the files."
+
+package:
+	@packaging/package.sh $(JOBS)
+
+freeze:
+	@$(BUILD) raftly-server raftly-client print_interface
+	@tests/python.sh tests/compatibility/interface.py
+
+release-check:
+	@RELEASE='$(RELEASE)' packaging/release_check.sh $(STEPS)
 
 fmt:
 	@cmake/deps.sh format

@@ -18,7 +18,17 @@ function(raftly_test name)
   endif()
 endfunction()
 
-foreach(folder core env json storage node transport chaos scenarios lab mutations server fuzz style cluster bench)
+# raftly_python_test(<file>) adds a test program in Python, which may import server/client/python/support.py.
+function(raftly_python_test file)
+  cmake_path(GET file STEM name)
+  add_test(NAME python_${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${file})
+  set(environment RAFTLY_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY} PYTHONDONTWRITEBYTECODE=1
+                  PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/server/client/python)
+  set_tests_properties(python_${name} PROPERTIES TIMEOUT 600 ENVIRONMENT "${environment}")
+endfunction()
+
+foreach(folder core env json storage node transport chaos scenarios lab mutations server fuzz style cluster bench
+               compatibility packaging)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

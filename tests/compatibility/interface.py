@@ -1,0 +1,73 @@
+"""Describes the public interfaces of the current build as sets of facts. `make freeze` records these facts."""
+
+import re
+import urllib.request
+
+from support import ROOT, TIMEOUT, Cluster, program, run
+
+import raftly
+
+GOLDEN = ROOT / "tests/golden/v1"
+
+
+def wire():
+    return set(run(program("print_interface"), "wire").splitlines())
+
+
+def http(specification=ROOT / "server/api/openapi.yaml"):
+    return set(run(program("print_interface"), "http", specification).splitlines())
+
+
+def command_line_facts(name):
+    """Returns the flags, commands and exit statuses in a program's help, and the defaults that are single words."""
+    facts = set()
+    for term, description in re.findall(r"^  (\S+(?: \S+)*)(.*(?:\n   +.*)*)", run(program(name), "-h"), re.M):
+        command = re.match(r"(?:[a-z][a-z-]* ?)*", term)[0].strip()
+        subject = f"{name} {command}".strip()
+        if term.isdigit():
+            facts.add(f"{name} exits with {term}")
+        elif command:
+            facts.add(subject)
+        for flag, value in re.findall(r"(?<![\w-])(-[a-z][a-z-]*)( [A-Z])?", term):
+            facts.add(f"{subject} {flag}{' VALUE' if value else ''}")
+        if default := re.search(r"\(default\s+(\w+)[,;)]", description):
+            facts.add(f"{name} {command or re.match(r'[a-z-]+', term)[0]}: default {default[1]}")
+    return facts
+
+
+def flags():
+    return command_line_facts("raftly-server") | command_line_facts("raftly-client")
+
+
+def metrics():
+    """Returns the names, types and labels of the metrics, after each of three nodes has served requests."""
+    with Cluster() as cluster:
+        for address in cluster.addresses:
+            with raftly.Client([address], deadline=TIMEOUT) as client:
+                client.put("key", "value")
+                client.get("key")
+        pages = (urllib.request.urlopen(f"http://{address}/metrics", timeout=TIMEOUT) for address in cluster.addresses)
+        text = "".join(page.read().decode() for page in pages)
+    facts = {f"{name}: {kind}" for name, kind in re.findall(r"^# TYPE (\w+) (\w+)", text, re.M)}
+    for name, labels in re.findall(r"^(\w+){(.*)}", text, re.M):
+        facts |= {f"{name}: label {label}" for label in re.findall(r'(\w+)="', labels) if label != "le"}
+    return facts
+
+
+def frozen(interface):
+    """Returns the recorded facts for one of the functions wire, http, flags and metrics."""
+    path = GOLDEN / f"{interface.__name__}.txt"
+    return set(path.read_text().splitlines())
+
+
+def freeze():
+    for interface in (wire, http, flags, metrics):
+        old, new = frozen(interface), interface()
+        (GOLDEN / f"{interface.__name__}.txt").write_text("".join(fact + "\n" for fact in sorted(new)))
+        print(f"{interface.__name__}: {len(new)} facts, {len(new - old)} added, {len(old - new)} removed")
+        for fact in sorted(old - new):
+            print("  INCOMPATIBLE, no longer true:", fact)
+
+
+if __name__ == "__main__":
+    freeze()
