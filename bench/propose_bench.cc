@@ -125,7 +125,7 @@ void ConcurrentPropose(benchmark::State& state) {
     limit.Add(raw.Run(callers * kRecordBytes, kBlock));
   }
   state.SetItemsProcessed(operations);
-  ReportAgainst(state, "commit: 3 nodes, " + Counted(callers, "caller", "callers") + " in parallel", samples, limit);
+  ReportAgainst(state, "commit: 3 nodes, " + Counted(callers, "caller", "callers"), samples, limit);
   const double rate = static_cast<double>(operations) / Seconds(total);
   if (callers == 1) one_caller = rate;
   if (one_caller > 0) state.counters["vs_c1"] = rate / one_caller;

@@ -25,7 +25,7 @@ quoted() { printf %q "$1"; }
 listen_error() {
   local scratch
   scratch=$(mktemp -d)
-  env -i "$server" -grpc-addr "$host:$1" -http-addr "$host:$1" -data-dir "$scratch" 2>&1 | tail -n 1
+  timeout 60 env -i "$server" -grpc-addr "$host:$1" -http-addr "$host:$1" -data-dir "$scratch" 2>&1 | tail -n 1
   rm -rf "$scratch"
 }
 
@@ -65,7 +65,7 @@ check_no_member_is_left_out() {
   ((${#members[@]} > 0 && members[-1] > nodes)) || return 0
   fail "The cluster in $data/ includes node${members[-1]}, which NODES=$nodes would not start. You can" \
     "  start all of its nodes:  make cluster NODES=${members[-1]} DATA=$(quoted "$data")" \
-    "  start another cluster:   make cluster NODES=$nodes DATA=$(quoted "$data-$nodes")" \
+    "  start another cluster:   make cluster NODES=$nodes DATA=$(quoted "$data/cluster$nodes")" \
     "  delete all of its data:  rm -r $(quoted "$data")/node[1-9]"
 }
 
@@ -244,6 +244,6 @@ print_banner
 while [[ -z $stopping ]]; do
   ((${#pids[@]})) || stop_and_exit 1
   # Discard stderr, on which bash would print a message of its own about a killed node.
-  { sleep 0.5 9<&-; report_exits; } 2>/dev/null
+  { sleep 0.5; report_exits; } 2>/dev/null
 done
 stop_and_exit 0

@@ -17,13 +17,11 @@
 #include "absl/strings/str_cat.h"
 #include "raft/storage/identity.h"
 #include "server/client/endpoints.h"
-#include "server/http/connect_error.h"
 #include "server/http/http_client.h"
 
 namespace raftly {
 namespace {
 
-constexpr int kConnectSeconds = 3;
 // How long to wait for the first byte of a backup. The server may have to create a large snapshot first.
 constexpr int kAnswerSeconds = 120;
 constexpr size_t kReadBufferBytes = size_t{1} << 20;
@@ -92,7 +90,7 @@ class Download {
     for (size_t index = 0; index < endpoints.size() && absl::IsUnavailable(report.status()); ++index) {
       // Do not try another node if part of the backup was written to an output that cannot be rewound, such as a pipe.
       if (bytes_ > 0 && !resumable_) break;
-      report = From(endpoints.at(index).address, *endpoints.Connect(index));
+      report = From(endpoints, index);
     }
     if (!report.ok()) return report;
     if (absl::Status synced = SyncIfPossible(fd_, path_); !synced.ok()) return absl::DataLossError(synced.message());
@@ -100,12 +98,12 @@ class Download {
   }
 
  private:
-  absl::StatusOr<BackupReport> From(const Address& server, httplib::Client& connection) {
+  absl::StatusOr<BackupReport> From(const client::Endpoints& endpoints, size_t index) {
     if (bytes_ > 0 && !decoder_.has_header()) status_ = Restart();
     if (!status_.ok()) return status_;
     const uint64_t resumed_at = bytes_;
-    connection.set_connection_timeout(kConnectSeconds);
-    connection.set_read_timeout(kAnswerSeconds);
+    const auto connection = endpoints.Connect(index);
+    connection->set_read_timeout(kAnswerSeconds);
     std::string target = "/api/snapshot";
     if (resumed_at > 0) {
       absl::StrAppend(&target, "?index=", decoder_.header().last_included.index.value, "&offset=", resumed_at);
@@ -127,18 +125,13 @@ class Download {
       progress_(bytes_);
       return status_.ok();
     };
-    const httplib::Result result = connection.Get(target, on_head, on_data);
+    const httplib::Result result = connection->Get(target, on_head, on_data);
     if (!status_.ok()) return status_;
-    if (!result && status == 0) {
-      const char* tls = TlsErrorMessage(result.error());
-      if (tls != nullptr) return absl::UnavailableError(absl::StrCat("no answer from ", ToString(server), ": ", tls));
-      return absl::UnavailableError(absl::StrCat("no answer from ", ToString(server), ": ",
-                                                 DescribeConnectError(server, std::chrono::seconds(kConnectSeconds))));
-    }
+    if (!result && status == 0) return absl::UnavailableError(endpoints.Explain(index, result.error()));
     if (status == 404 && resumed_at > 0) {
       // The server no longer has the snapshot whose download was interrupted. Download a newer one from the beginning.
       status_ = Restart();
-      return From(server, connection);
+      return From(endpoints, index);
     }
     if (status != 200) return HttpError({.status = status, .body = error});
     if (absl::Status whole = decoder_.Finish(); !whole.ok()) {

@@ -22,8 +22,8 @@ using std::chrono::seconds;
 constexpr milliseconds kMaxAttemptTimeout{6'000};
 constexpr milliseconds kMinAttemptTimeout{50};
 constexpr seconds kConnectTimeout{3};
-// A shorter connect timeout for clients with several endpoints, so that they fail over quickly.
-constexpr seconds kConnectTimeoutWithAlternatives{1};
+// A shorter connect timeout for clients that can fail over to another endpoint, or that have a first-contact timeout.
+constexpr seconds kShortConnectTimeout{1};
 constexpr milliseconds kInitialBackoff{25};
 constexpr milliseconds kMaxBackoff{1'000};
 constexpr int kMaxDoublings = 6;
@@ -65,6 +65,11 @@ void SleepUntil(Clock::time_point time, const std::stop_token& stop) {
 
 // Whether this HTTP status says nothing about earlier attempts of the same write, which may have succeeded.
 bool RejectsOnlyThisAttempt(int status) { return status == 401 || status == 403 || status == 408 || status == 507; }
+
+bool IsConnectError(httplib::Error error) {
+  return error == httplib::Error::Connection || error == httplib::Error::ConnectionTimeout ||
+         error == httplib::Error::BindIPAddress;
+}
 
 absl::Status NotDone(const std::string& why) { return absl::UnavailableError(why); }
 absl::Status Unknown(const std::string& why) { return absl::DeadlineExceededError(why); }
@@ -208,6 +213,11 @@ std::optional<size_t> Endpoints::Next(Clock::time_point deadline, const std::sto
   }
 }
 
+Clock::duration Endpoints::ConnectTimeout() const {
+  MutexLock lock(mutex_);
+  return size() > 1 || first_contact_deadline_ != Clock::time_point::max() ? kShortConnectTimeout : kConnectTimeout;
+}
+
 void Endpoints::ReportContact() {
   MutexLock lock(mutex_);
   first_contact_deadline_ = Clock::time_point::max();
@@ -240,12 +250,12 @@ void Endpoints::ReportFailure(size_t index, Clock::duration backoff) {
 Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, Clock::duration timeout) {
   using Verdict = Attempt::Verdict;
   auto client = Acquire(index);
-  const Clock::duration connect = size() > 1 ? kConnectTimeoutWithAlternatives : kConnectTimeout;
-  client->set_connection_timeout(std::chrono::ceil<std::chrono::microseconds>(std::min(timeout, connect)));
+  const Clock::duration connect = std::min<Clock::duration>(timeout, ConnectTimeout());
+  client->set_connection_timeout(std::chrono::ceil<std::chrono::microseconds>(connect));
   client->set_read_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
   client->set_write_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
   auto result = client->send(ToHttplib(request, Clock::now() + timeout));
-  if (result || !CertainlyNotSent(result.error())) ReportContact();
+  if (!IsConnectError(result.error())) ReportContact();
   if (!result) {
     const bool distrust =
         result.error() == httplib::Error::SSLServerVerification || result.error() == httplib::Error::SSLLoadingCerts;
@@ -283,6 +293,7 @@ std::unique_ptr<httplib::Client> Endpoints::Connect(size_t index) const {
   auto created = NewHttpClient(endpoint.address, endpoint.tls ? &trust_ : nullptr);
   // No error check is needed: NewHttpClient() fails only on invalid certificates, and `trust_` was already validated.
   auto client = *std::move(created);
+  client->set_connection_timeout(std::chrono::ceil<std::chrono::microseconds>(ConnectTimeout()));
   client->set_keep_alive(true);
   client->set_tcp_nodelay(true);
   client->set_url_encode(false);  // the request targets are already encoded
@@ -317,11 +328,9 @@ std::string Endpoints::Explain(size_t index, httplib::Error error) const {
   const Address& server = at(index).address;
   const auto why = [&]() -> std::string {
     if (const char* tls = TlsErrorMessage(error)) return tls;
+    if (error == httplib::Error::ConnectionTimeout) return "connection timed out";
+    if (IsConnectError(error)) return DescribeConnectError(server, kShortConnectTimeout);
     switch (error) {
-      case httplib::Error::Connection:
-      case httplib::Error::ConnectionTimeout:
-      case httplib::Error::BindIPAddress:
-        return DescribeConnectError(server, size() > 1 ? kConnectTimeoutWithAlternatives : kConnectTimeout);
       case httplib::Error::Read:
       case httplib::Error::Canceled:
         return "the server closed the connection or took too long";

@@ -94,6 +94,7 @@ class Endpoints {
   std::optional<size_t> Next(Clock::time_point deadline, const std::stop_token& stop = {});
   // Creates a dedicated HTTP client for the endpoint at `index`, outside the connection pool.
   std::unique_ptr<httplib::Client> Connect(size_t index) const;
+  Clock::duration ConnectTimeout() const;
   // Returns a text like "no answer from localhost:8001: connection refused".
   std::string Explain(size_t index, httplib::Error error) const;
   // Records that some server has accepted a connection, which cancels the first-contact timeout.
@@ -118,7 +119,7 @@ class Endpoints {
 
   const TlsMaterial trust_;
   const std::string token_;
-  Mutex mutex_;
+  mutable Mutex mutex_;
   // The client stops retrying at this time, unless it has reached a server before.
   Clock::time_point first_contact_deadline_ ABSL_GUARDED_BY(mutex_);
   size_t preferred_ ABSL_GUARDED_BY(mutex_) = 0;

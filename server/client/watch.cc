@@ -101,7 +101,8 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
   Clock::time_point give_up = Clock::now() + deadline_;
   while (const auto index = endpoints_->Next(give_up, stop)) {
     const auto connection = endpoints_->Connect(*index);
-    connection->set_connection_timeout(std::chrono::duration_cast<std::chrono::microseconds>(deadline_) / 2);
+    const auto connect_timeout = std::min<Clock::duration>(deadline_ / 2, endpoints_->ConnectTimeout());
+    connection->set_connection_timeout(std::chrono::ceil<std::chrono::microseconds>(connect_timeout));
     connection->set_read_timeout(kReadTimeout);
     Stream stream(last_id, on_change);
     const absl::Status end = stream.Run(*connection, target, stop);

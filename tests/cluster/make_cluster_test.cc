@@ -131,6 +131,23 @@ TEST_F(MakeCluster, TakenPortIsReportedWithItsProcess) {
   EXPECT_THAT(refused.err, HasSubstr("in use by raftly-server (pid " + std::to_string(Pid(1)) + ")"));
 }
 
+TEST_F(MakeCluster, SecondClusterInTheSameDirectoryIsRefused) {
+  ASSERT_TRUE(Start(1)) << Output();
+  host_ = OwnHost(2);
+  EXPECT_THAT(RunToEnd(Command(1, data_)).err, HasSubstr("A cluster is already running in " + data_));
+}
+
+TEST_F(MakeCluster, NodeThatMissedTheFirstStartTakesPartInTheNext) {
+  WriteFile(data_ + "/node3", "not a directory");
+  ASSERT_TRUE(Start(3)) << Output();
+  EXPECT_THAT(Output(), HasSubstr("node3 has exited with status 1"));
+  ASSERT_EQ(Client(1, {"put", "k", "v"}), "OK: k = v\n");
+  Stop();
+  std::filesystem::remove(data_ + "/node3");
+  ASSERT_TRUE(Start(3)) << Output();
+  EXPECT_EQ(Client(3, {"get", "k"}), "k = v\n");
+}
+
 TEST_F(MakeCluster, FailedStartShowsTheErrorOfTheServer) {
   WriteFile(data_ + "/node1", "not a directory");
   const RunResult failed = RunToEnd(Command(1, data_));

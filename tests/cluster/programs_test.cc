@@ -45,6 +45,25 @@ TEST(Programs, ClientWithoutDeadlineFlagReportsThatNoServerAnswers) {
   }
 }
 
+TEST(Programs, ReadmeScriptComparesOutputsWithThePage) {
+  const TemporaryDirectory directory;
+  const std::string page = directory.path() + "/page.md";
+  const auto check = [&](const std::string& text) {
+    WriteFile(page, text);
+    return RunToEnd({RAFTLY_TEST_SOURCE_DIR "/../../cmake/readme.sh", page});
+  };
+  const std::string command = "```sh\necho took 17 ms\n```\n";
+  const std::string output = "```text\ntook 3 ms\n```\n";
+  const std::string correct = command + "<!-- output, except [0-9]+ -->\n" + output;
+  const RunResult first = check(correct);
+  if (first.out.find("skipped") != std::string::npos || first.err.find("run make build") != std::string::npos) {
+    GTEST_SKIP() << first.out << first.err;
+  }
+  EXPECT_EQ(first.exit, 0) << first.out;
+  EXPECT_THAT(check(command + "<!-- output -->\n" + output).err, ::testing::HasSubstr("a block failed, 0 ran"));
+  EXPECT_THAT(check(correct + command).err, ::testing::HasSubstr("a block failed, 1 ran"));
+}
+
 TEST(Programs, ServerReadsFileAndEnvironment) {
   const TemporaryDirectory directory;
   const std::vector<int> ports = FreePorts(2);
