@@ -30,7 +30,7 @@ step_lint() { make lint; }
 step_files() {
   make package
   tests/python.sh tests/packaging/tarball_test.py
-  make site
+  make docs
   tar --create --gzip --file "build/package/raftly-$version-site.tar.gz" --directory build \
     --transform "s/^site/raftly-$version-site/" --owner 0 --group 0 --sort name site
   (cd build/package && sha256sum raftly* | tee SHA256SUMS)
