@@ -24,6 +24,10 @@ std::set<std::string> Words(const YAML::Node& node) {
   return words;
 }
 
+std::set<std::string> PossibleValues(const YAML::Node& schema) {
+  return Words(schema[schema["const"] ? "const" : "enum"]);
+}
+
 // Requirements on clients are a single fact, so that a new requirement counts as a change and not as an addition.
 std::string Requires(const std::set<std::string>& names) {
   return "requires " + (names.empty() ? "nothing" : absl::StrJoin(names, ", "));
@@ -42,9 +46,6 @@ class OpenApiReader {
         if (tags.contains("files") || tags.contains("lab")) continue;
         AddOperation(method.first.Scalar() + " " + path.first.Scalar(), method.second, path.second["parameters"]);
       }
-    }
-    for (const auto& response : root_["components"]["responses"]) {
-      AddResponse("response " + response.first.Scalar(), response.second);
     }
     return std::move(facts_);
   }
@@ -82,16 +83,15 @@ class OpenApiReader {
     }
     for (const auto& response : operation["responses"]) {
       const std::string subject = name + " " + response.first.Scalar();
-      if (response.second["$ref"]) {
-        Add(subject, "is possible");
-      } else {
-        AddResponse(subject, response.second);
-      }
+      Add(subject, "is possible");
+      // Many operations share the same error responses, so each of those is described once, under its own name.
+      const std::string shared = response.second["$ref"].as<std::string>("");
+      AddResponse(shared.empty() ? subject : "response " + shared.substr(shared.rfind('/') + 1),
+                  Resolve(response.second));
     }
   }
 
   void AddResponse(const std::string& subject, const YAML::Node& response) {
-    Add(subject, "is possible");
     for (const auto& header : response["headers"]) Add(subject, "has the header " + header.first.Scalar());
     AddContent(subject, response["content"], Sender::kServer);
   }
@@ -106,9 +106,10 @@ class OpenApiReader {
   void AddSchema(const std::string& subject, const YAML::Node& reference, Sender sender) {
     if (!reference || !reference.IsMap()) return;
     const YAML::Node schema = Resolve(reference);
-    for (const char* keyword : {"type", "enum", "const", "default", "minimum", "maximum", "maxLength", "maxItems"}) {
+    for (const char* keyword : {"type", "default", "minimum", "maximum", "maxLength", "maxItems"}) {
       for (const std::string& word : Words(schema[keyword])) Add(subject, absl::StrCat(keyword, " ", word));
     }
+    for (const std::string& value : PossibleValues(schema)) Add(subject, "may be " + value);
     if (sender == Sender::kServer) {
       for (const std::string& field : Words(schema["required"])) Add(absl::StrCat(subject, ".", field), "is present");
     } else if (schema["properties"]) {
@@ -120,17 +121,23 @@ class OpenApiReader {
     AddSchema(subject + ".*", schema["additionalProperties"], sender);
     AddSchema(subject + "[]", schema["items"], sender);
     for (const char* keyword : {"allOf", "anyOf", "oneOf"}) {
-      for (const YAML::Node& part : schema[keyword]) AddSchema(subject + VariantOf(part), part, sender);
+      for (const YAML::Node& part : schema[keyword]) {
+        for (const std::string& variant : VariantsOf(part)) AddSchema(subject + variant, part, sender);
+      }
     }
   }
 
-  // Returns "<leader>" for a schema whose field `type` is always "leader", and "" if the schema has no such field.
-  std::string VariantOf(const YAML::Node& reference) const {
+  // Returns "<log>" and "<chaos>" for a schema whose field `type` is "log" or "chaos". Returns one empty string for a
+  // schema without such a field.
+  std::set<std::string> VariantsOf(const YAML::Node& reference) const {
+    std::set<std::string> variants;
     const YAML::Node schema = Resolve(reference);
     for (const auto& field : schema["properties"]) {
-      if (field.first.Scalar() == "type" && field.second["const"]) return "<" + field.second["const"].Scalar() + ">";
+      if (field.first.Scalar() != "type") continue;
+      for (const std::string& value : PossibleValues(field.second)) variants.insert("<" + value + ">");
     }
-    return "";
+    if (variants.empty()) variants.insert("");
+    return variants;
   }
 
   const YAML::Node root_;
