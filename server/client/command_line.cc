@@ -33,7 +33,7 @@ const std::map<std::string, VerbSpec>& Verbs() {
       {"put", {Verb::kPut, 2, 2}},       {"get", {Verb::kGet, 1, 1}},         {"delete", {Verb::kDelete, 1, 1}},
       {"add", {Verb::kAdd, 1, 2}},       {"append", {Verb::kAppend, 2, 2}},   {"list", {Verb::kList, 0, 1}},
       {"watch", {Verb::kWatch, 0, 1}},   {"txn", {Verb::kTransaction, 0, 1}}, {"status", {Verb::kStatus, 0, 0}},
-      {"backup", {Verb::kBackup, 1, 1}}, {"leader", {Verb::kLeader, 0, 1}},
+      {"backup", {Verb::kBackup, 1, 1}}, {"leader", {Verb::kLeader, 0, 1}},   {"health", {Verb::kHealth, 0, 0}},
   };
   return verbs;
 }
@@ -300,6 +300,7 @@ absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand
     case Verb::kList:
     case Verb::kWatch:
     case Verb::kStatus:
+    case Verb::kHealth:
     case Verb::kVerify:
       command.key = first;
       return absl::OkStatus();
@@ -416,6 +417,7 @@ client tries the next one if a node does not respond.
   lease show ID                                  print the remaining time and the keys of a lease
   lease revoke ID                                end a lease, and delete its keys
   status                                         print the status of the first node that responds
+  health                                         print the cluster's problems and what to do about them
   backup FILE                                    save the cluster's state (-: standard output); resumes downloads
   verify FILE                                    check a backup
   member list                                    list the members and their progress
@@ -444,6 +446,8 @@ exit status
   4  -if-version or -if-absent did not match; txn: "else" was executed
   5  outcome unknown: a node may have executed the request; the message says how to find out
   6  the token is missing or unknown, or its role does not permit the request
+  7  health: the cluster is degraded
+  8  health: the cluster has a critical problem
 )";
 }
 

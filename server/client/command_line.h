@@ -26,6 +26,7 @@ struct ClientCommand {
     kLeaseKeepAlive,
     kLeaseRevoke,
     kStatus,
+    kHealth,
     kBackup,
     kVerify,
     kMemberList,

@@ -16,6 +16,7 @@
 #include "raft/json/json.h"
 #include "server/client/backup.h"
 #include "server/client/endpoints.h"
+#include "server/client/health.h"
 #include "server/client/members.h"
 #include "server/client/raftly_client.h"
 #include "server/client/responses.h"
@@ -133,6 +134,7 @@ class Runner {
     auto token = TokenOf(command_);
     if (!token.ok()) return token.status();
     if (command_.verb == Verb::kBackup) return Backup(*token);
+    if (command_.verb == Verb::kHealth) return Health(*token);
     if (IsMembershipCommand(command_.verb)) return Members(*token);
     auto client = client::Client::Open({.endpoints = command_.endpoints,
                                         .token = *std::move(token),
@@ -185,7 +187,7 @@ class Runner {
         return Revoke(client, write);
       case Verb::kStatus:
         return Status(client);
-      default:  // backup, verify and the membership commands never get here
+      default:  // backup, verify, health and the membership commands never get here
         break;
     }
     return absl::OkStatus();
@@ -303,6 +305,16 @@ class Runner {
     }
     PrintLine(command_.json ? WithoutNewline(answer->body) : read->text);
     if (!command_.json && !read->hint.empty()) std::fprintf(err_, "raftly-client: %s\n", read->hint.c_str());
+    return absl::OkStatus();
+  }
+
+  absl::Status Health(const std::string& token) {
+    const auto endpoints = OpenEndpoints(token);
+    if (!endpoints.ok()) return endpoints.status();
+    const auto health = FetchHealth(**endpoints, command_.deadline);
+    if (!health.ok()) return health.status();
+    PrintLine(command_.json ? WithoutNewline(health->json) : health->text);
+    code_ = health->code;
     return absl::OkStatus();
   }
 

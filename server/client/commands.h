@@ -15,6 +15,8 @@ enum class ExitCode {
   kConditionFailed = 4,
   kUnknown = 5,
   kNotAllowed = 6,
+  kDegraded = 7,  // the `health` command has found warnings, but no critical problem
+  kCritical = 8,  // the `health` command has found a critical problem
 };
 
 // Blocks until the command is done. Writes results to `out` and errors to `err`.

@@ -190,6 +190,12 @@ absl::StatusOr<Response> Endpoints::TryEachOnce(const Request& request, Clock::d
   return NotDone(why);
 }
 
+absl::StatusOr<Response> Endpoints::TryOnce(size_t index, const Request& request, Clock::duration timeout) {
+  Attempt attempt = TryEndpoint(index, request, timeout);
+  if (attempt.answer.status == 0) return NotDone(attempt.why);
+  return std::move(attempt.answer);
+}
+
 std::optional<size_t> Endpoints::Next(Clock::time_point deadline, const std::stop_token& stop) {
   for (bool waited = false;; waited = true) {
     const Clock::time_point now = Clock::now();

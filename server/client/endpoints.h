@@ -84,6 +84,8 @@ class Endpoints {
   absl::StatusOr<Response> SendInPlace(Request& request, Clock::time_point deadline);
   // Sends the request to one endpoint after another, until one responds. Tries each endpoint only once.
   absl::StatusOr<Response> TryEachOnce(const Request& request, Clock::duration timeout);
+  // Sends the request to the endpoint at `index`, without retries. Returns Unavailable if there is no response.
+  absl::StatusOr<Response> TryOnce(size_t index, const Request& request, Clock::duration timeout);
 
   // ---- For long-lived connections to a single endpoint ----
 

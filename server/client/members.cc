@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "raft/json/json.h"
+#include "server/client/table.h"
 #include "server/http/url.h"
 
 namespace raftly {
@@ -44,23 +45,6 @@ MemberRow ReadMember(const JsonObject& member) {
   if (const auto old = member.Find<std::string>("replaces")) row.notes.push_back("replaces " + *old);
   if (const auto error = member.Find<std::string>("error")) row.notes.push_back(*error);
   return row;
-}
-
-std::string Aligned(const std::vector<std::vector<std::string>>& lines) {
-  std::vector<size_t> widths(lines.front().size());
-  for (const auto& line : lines) {
-    for (size_t i = 0; i < line.size(); ++i) widths[i] = std::max(widths[i], line[i].size());
-  }
-  std::string out;
-  for (const auto& line : lines) {
-    std::string text;
-    for (size_t i = 0; i < line.size(); ++i) {
-      absl::StrAppend(&text, line[i], std::string(widths[i] - line[i].size() + 2, ' '));
-    }
-    text.erase(text.find_last_not_of(' ') + 1);
-    absl::StrAppend(&out, out.empty() ? "" : "\n", text);
-  }
-  return out;
 }
 
 std::string OrDash(const std::string& text) { return text.empty() ? "-" : text; }

@@ -1,0 +1,113 @@
+#include "server/client/health.h"
+
+#include <algorithm>
+#include <chrono>
+#include <ctime>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "raft/json/json.h"
+#include "server/client/responses.h"
+#include "server/client/table.h"
+
+namespace raftly {
+namespace {
+
+constexpr size_t kColumns = 80;
+// A node answers from memory, so the client waits only this long before it tries the next address.
+constexpr std::chrono::seconds kNextAddressAfter{1};
+
+// Breaks `text` into lines of at most kColumns. The first line begins with `prefix`, and the other lines are indented
+// by `indent` spaces. A word that is longer than a line is not broken.
+std::string Wrapped(const std::string& prefix, size_t indent, const std::string& text) {
+  std::string out = prefix;
+  size_t line_begin = 0;
+  bool line_has_word = false;
+  for (const absl::string_view word : absl::StrSplit(text, ' ', absl::SkipEmpty())) {
+    if (line_has_word && out.size() - line_begin + 1 + word.size() > kColumns) {
+      line_begin = out.size() + 1;
+      absl::StrAppend(&out, "\n", std::string(indent, ' '));
+      line_has_word = false;
+    }
+    absl::StrAppend(&out, std::exchange(line_has_word, true) ? " " : "", word);
+  }
+  return out + "\n";
+}
+
+std::string UtcTime(int64_t unix_ms) {
+  const std::time_t seconds = unix_ms / 1000;
+  std::tm fields{};
+  char text[64] = "";
+  if (gmtime_r(&seconds, &fields) != nullptr) std::strftime(text, sizeof text, "%F %T UTC", &fields);
+  return text;
+}
+
+std::string ProblemText(const JsonObject& problem) {
+  const auto text = [&](std::string_view name) { return problem.Get<std::string>(name); };
+  const auto row = [](const std::string& label, const std::string& value) {
+    return Wrapped(label, label.size(), value);
+  };
+  return absl::StrCat("\n", Wrapped(text("severity") + ": ", 2, text("title")), Wrapped("  ", 2, text("evidence")),
+                      row("  Since:  ", UtcTime(problem.Get<int64_t>("since"))), row("  Action: ", text("action")),
+                      row("  See:    ", text("docs")));
+}
+
+std::string NodeTable(const std::vector<JsonObject>& nodes, const std::string& leader) {
+  std::vector<std::vector<std::string>> lines = {{"NODE", "ROLE", "STATE", "ACKNOWLEDGES", "LAG", "VERSION"}};
+  for (const JsonObject& node : nodes) {
+    const auto id = node.Get<std::string>("id"), version = node.Get<std::string>("version");
+    const auto lag = node.Find<uint64_t>("lag");
+    lines.push_back({id, id == leader ? "leader" : node.Get<std::string>("role"), node.Get<std::string>("state"),
+                     node.Get<bool>("acknowledging") ? "yes" : "no", lag ? absl::StrCat(*lag) : "-",
+                     version.empty() ? "-" : version});
+  }
+  return Aligned(lines);
+}
+
+absl::StatusOr<HealthOutput> AskForHealth(client::Endpoints& endpoints, size_t index, client::Clock::duration timeout) {
+  const auto answer = endpoints.TryOnce(index, {.target = "/api/cluster/health"}, timeout);
+  if (!answer.ok()) return answer.status();
+  if (answer->status != 200) return client::Rejected(*answer);
+  auto output = FormatHealth(answer->body);
+  if (output.ok()) return output;
+  return absl::InternalError(absl::StrCat("invalid response from the server: ", output.status().message()));
+}
+
+}  // namespace
+
+absl::StatusOr<HealthOutput> FormatHealth(const std::string& json) {
+  JsonDocument document(json);
+  const JsonObject health = document.object();
+  const auto state = health.Get<std::string>("state"), leader = health.Get<std::string>("leader_id");
+  HealthOutput output{.json = json, .accepts_writes = health.Get<int>("failures_tolerated") >= 0};
+  if (state != "healthy") output.code = state == "degraded" ? ExitCode::kDegraded : ExitCode::kCritical;
+  output.text = Wrapped(absl::AsciiStrToUpper(state) + ": ", 0, health.Get<std::string>("summary"));
+  output.text +=
+      Wrapped("", 0,
+              absl::StrCat(health.Get<int>("voters_available"), " of ", health.Get<int>("voters"),
+                           " voters available, ", leader.empty() ? "no leader" : "leader " + leader, ", term ",
+                           health.Get<uint64_t>("term"), ", as seen by ", health.Get<std::string>("assessed_by"), "."));
+  for (const JsonObject& problem : health.Get<std::vector<JsonObject>>("problems")) output.text += ProblemText(problem);
+  const auto nodes = health.Get<std::vector<JsonObject>>("nodes");
+  if (!nodes.empty()) absl::StrAppend(&output.text, "\n", NodeTable(nodes, leader));
+  absl::StripTrailingAsciiWhitespace(&output.text);
+  if (!document.ok()) return document.status();
+  return output;
+}
+
+absl::StatusOr<HealthOutput> FetchHealth(client::Endpoints& endpoints, client::Clock::duration deadline) {
+  const auto short_timeout = std::min<client::Clock::duration>(deadline, kNextAddressAfter);
+  absl::StatusOr<HealthOutput> best;
+  for (size_t index = 0; index < endpoints.size(); ++index) {
+    const bool last_hope = index + 1 == endpoints.size() && !best.ok();
+    auto output = AskForHealth(endpoints, index, last_hope ? deadline : short_timeout);
+    if (output.ok() && output->accepts_writes) return output;
+    if (!best.ok()) best = std::move(output);
+  }
+  return best;
+}
+
+}  // namespace raftly
