@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <ctime>
 #include <fstream>
 #include <sstream>
 
@@ -59,6 +60,20 @@ std::vector<Certificate> ParseCertificates(const std::string& pem) {
   return all;
 }
 
+int64_t UnixMs(const ASN1_TIME* time) {
+  std::tm fields{};
+  return ASN1_TIME_to_tm(time, &fields) == 1 ? int64_t{timegm(&fields)} * 1000 : 0;
+}
+
+// Returns the validity periods of all certificates in `pem`, ordered by their ends.
+std::vector<CertificateValidity> ValidityPeriods(const std::string& pem) {
+  std::vector<CertificateValidity> periods;
+  for (const Certificate& one : ParseCertificates(pem))
+    periods.push_back({UnixMs(X509_get0_notBefore(one.get())), UnixMs(X509_get0_notAfter(one.get()))});
+  std::sort(periods.begin(), periods.end(), [](const auto& a, const auto& b) { return a.until_ms < b.until_ms; });
+  return periods;
+}
+
 absl::Status UseCertificate(SSL_CTX* context, const TlsMaterial& material, const TlsFiles& files) {
   std::vector<Certificate> chain = ParseCertificates(material.certificate);
   if (chain.empty()) return FlagError(files.certificate, "the file contains no PEM certificate");
@@ -89,6 +104,16 @@ absl::Status UseCaCertificates(SSL_CTX* context, const TlsMaterial& material, co
 }
 
 }  // namespace
+
+std::optional<CertificateValidity> ValidityOfChain(const std::string& pem) {
+  const std::vector<CertificateValidity> periods = ValidityPeriods(pem);
+  return periods.empty() ? std::nullopt : std::optional(periods.front());
+}
+
+std::optional<CertificateValidity> ValidityOfAuthorities(const std::string& pem) {
+  const std::vector<CertificateValidity> periods = ValidityPeriods(pem);
+  return periods.empty() ? std::nullopt : std::optional(periods.back());
+}
 
 absl::Status ConfigureSslContext(ssl_ctx_st* context, const TlsMaterial& material, const TlsFiles& files) {
   SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);

@@ -4,7 +4,9 @@
 //   absl::StatusOr<TlsMaterial> material = ReadTlsFiles(files);
 #pragma once
 
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -45,6 +47,19 @@ absl::StatusOr<std::string> ReadTlsFile(const TlsFile& file);
 // Reads and validates the TLS files. An InvalidArgument error names the flag, the file and the problem, such as a key
 // that does not match the certificate. An expired certificate is accepted, because it may be the only one available.
 absl::StatusOr<TlsMaterial> ReadTlsFiles(const TlsFiles& files);
+
+// The period in which a certificate is valid, as Unix times.
+struct CertificateValidity {
+  int64_t from_ms = 0;
+  int64_t until_ms = 0;
+};
+
+// Returns the validity of the PEM certificate that expires first, because a chain needs all its certificates. Returns
+// nullopt if `pem` contains no certificate.
+std::optional<CertificateValidity> ValidityOfChain(const std::string& pem);
+// Returns the validity of the PEM certificate that expires last, because a list of trusted authorities may still
+// contain one that is no longer used. Returns nullopt if `pem` contains no certificate.
+std::optional<CertificateValidity> ValidityOfAuthorities(const std::string& pem);
 
 using SslContext = std::shared_ptr<ssl_ctx_st>;
 

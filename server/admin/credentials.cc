@@ -27,6 +27,7 @@ Credentials::Credentials(const Options& options, const Logger& log) : options_(o
   if (status_.ok()) status_ = ReadHttp();
   if (status_.ok()) status_ = ReadTokens();
   if (!status_.ok()) return;
+  UpdateValidity();
   RAFTLY_CHECK(options.tls.configured() == (peers_ != nullptr), "nodes would communicate without the configured TLS");
   RAFTLY_CHECK(options.http_tls.configured() == (http_ != nullptr),
                "clients would be served without the configured TLS");
@@ -34,6 +35,27 @@ Credentials::Credentials(const Options& options, const Logger& log) : options_(o
 }
 
 Credentials::~Credentials() { Stop(); }
+
+void Credentials::UpdateValidity() {
+  std::map<std::string, CertificateValidity> validity;
+  const auto add = [&](const TlsFile& file, std::optional<CertificateValidity> period) {
+    if (period) validity.emplace(file.flag, *period);
+  };
+  add(options_.tls.certificate, ValidityOfChain(peer_material_.certificate));
+  add(options_.tls.ca_certificates, ValidityOfAuthorities(peer_material_.ca_certificates));
+  add(options_.http_tls.certificate, ValidityOfChain(http_material_.certificate));
+  MutexLock lock(mutex_);
+  validity_ = std::move(validity);
+}
+
+std::vector<CertificateReport> Credentials::DescribeCertificates(int64_t now_ms) const {
+  MutexLock lock(mutex_);
+  std::vector<CertificateReport> reports;
+  reports.reserve(validity_.size());
+  for (const auto& [flag, period] : validity_)
+    reports.push_back({flag, period.until_ms - period.from_ms, period.until_ms - now_ms});
+  return reports;
+}
 
 absl::Status Credentials::ReadPeers() {
   if (!options_.tls.configured()) return absl::OkStatus();
@@ -52,6 +74,7 @@ absl::StatusOr<bool> Credentials::ReloadPeerCertificates() {
   if (*material == peer_material_) return false;
   if (auto status = peers_->Replace(*material); !status.ok()) return status;
   peer_material_ = *std::move(material);
+  UpdateValidity();
   if (http_ == nullptr) return true;
   {
     MutexLock lock(mutex_);
@@ -80,6 +103,7 @@ absl::StatusOr<bool> Credentials::ReloadHttpCertificates() {
   if (*material == http_material_) return false;
   if (auto status = http_->Replace(*material, peer_material_.ca_certificates); !status.ok()) return status;
   http_material_ = *std::move(material);
+  UpdateValidity();
   return true;
 }
 

@@ -3,8 +3,11 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "raft/env/mutex.h"
@@ -12,6 +15,7 @@
 #include "server/admin/logging/log.h"
 #include "server/admin/options.h"
 #include "server/api/access/tokens.h"
+#include "server/api/health/node_report.h"
 #include "transport/tls_files.h"
 
 namespace raftly {
@@ -37,6 +41,9 @@ class Credentials {
   // case the others are assumed to do so too. Thread-safe.
   std::shared_ptr<const TlsMaterial> peer_http_tls() const;
 
+  // Returns how long the certificates that this node has loaded remain valid at the Unix time `now_ms`. Thread-safe.
+  std::vector<CertificateReport> DescribeCertificates(int64_t now_ms) const;
+
   // Returns the access tokens and their roles, or null if authentication is off.
   std::shared_ptr<const TokenTable> tokens() const { return tokens_; }
 
@@ -49,6 +56,7 @@ class Credentials {
   void Stop();
 
  private:
+  void UpdateValidity();
   absl::Status ReadPeers();
   absl::Status ReadTokens();
   absl::StatusOr<bool> ReloadTokens();
@@ -67,6 +75,8 @@ class Credentials {
   std::unique_ptr<TlsContext> http_;
   mutable Mutex mutex_;
   std::shared_ptr<const TlsMaterial> peer_http_tls_ ABSL_GUARDED_BY(mutex_);
+  // The validity periods of the loaded certificates. The key is the flag that names the file, such as "tls-cert".
+  std::map<std::string, CertificateValidity> validity_ ABSL_GUARDED_BY(mutex_);
   // Contents of the -tokens file. Once Watch has been called, only the file-watching thread uses this field.
   std::string token_text_;
   std::shared_ptr<const TokenTable> tokens_;

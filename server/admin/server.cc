@@ -12,6 +12,7 @@
 #include "server/admin/cluster_joiner.h"
 #include "server/admin/credentials.h"
 #include "server/admin/node_environment.h"
+#include "server/admin/node_reporter.h"
 #include "server/admin/randomness.h"
 #include "server/admin/replica_config.h"
 #include "server/admin/telemetry.h"
@@ -72,6 +73,7 @@ class Server::Impl {
         replica_(ReplicaConfig(options_), environment_.get(), environment_.watch_loop()),
         api_(WithCallbacks(ApiConfigOf(options_, credentials_)), replica_, environment_.get(), environment_.rules(),
              environment_.network()),
+        reporter_(options_, credentials_, replica_, api_, [this] { return environment_.peer_port().error; }),
         telemetry_(options_, log, environment_, replica_, api_),
         fatal_(std::move(on_fatal)),
         http_({.listen = options_.http,
@@ -79,6 +81,7 @@ class Server::Impl {
                .tls = credentials_.http(),
                .idle_timeout = std::chrono::ceil<milliseconds>(options_.http_idle_timeout)},
               api_.application()) {
+    replica_.AddObserver(reporter_);
     // This observer exits the process on a fatal error. Add it last, so that the other observers log the error first.
     replica_.AddObserver(fatal_);
     api_.SetTokens(credentials_.tokens());
@@ -129,7 +132,11 @@ class Server::Impl {
  private:
   ApiConfig WithCallbacks(ApiConfig config) {
     config.peer_port_error = [this] { return environment_.peer_port().error; };
-    config.on_request_completed = [this](const CompletedRequest& served) { telemetry_.OnRequestCompleted(served); };
+    config.on_request_completed = [this](const CompletedRequest& served) {
+      reporter_.OnRequestCompleted(served);
+      telemetry_.OnRequestCompleted(served);
+    };
+    config.own_report = [this] { return reporter_.Report(); };
     config.on_rejected = [this](const HttpRequest& request, int status) { telemetry_.OnRejected(request, status); };
     return config;
   }
@@ -214,6 +221,7 @@ class Server::Impl {
   NodeEnvironment environment_;
   KvReplica replica_;
   Api api_;
+  NodeReporter reporter_;
   Telemetry telemetry_;
   FatalObserver fatal_;
   HttpServer http_;

@@ -42,7 +42,8 @@ Telemetry::Telemetry(const Options& options, const Logger& log, const NodeEnviro
                 .status = [&replica] { return replica.node().status(); },
                 .event_streams = [&api] { return api.event_streams(); },
                 .watchers = [&replica] { return replica.watch_hub().watchers(); },
-                .log_lines_dropped = [&log] { return log.dropped(); }}),
+                .log_lines_dropped = [&log] { return log.dropped(); },
+                .health = [&api] { return api.health(); }}),
       node_logger_(log),
       address_warner_(options, log) {
   replica.AddObserver(metrics_.node());

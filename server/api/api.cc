@@ -7,6 +7,7 @@
 #include "server/api/assets.h"
 #include "server/api/cluster_api.h"
 #include "server/api/event_api.h"
+#include "server/api/health_api.h"
 #include "server/api/leader_api.h"
 #include "server/api/log_api.h"
 #include "server/api/status_api.h"
@@ -27,12 +28,26 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
       leader_proxy_(config.self, peers_, replica.leaders()),
       events_(absl::StrCat(absl::Hex(WallClockMs()))),
       watcher_(fan_out_, events_),
+      history_(config.self),
+      faults_(rules, timers_, history_),
+      monitor_({.loop = timers_,
+                .fan_out = fan_out_,
+                .peers = peers_,
+                .history = history_,
+                .status = [this] { return node_.status(); },
+                .own_report = config.own_report,
+                .on_assessed =
+                    [this](const ClusterHealth& health) {
+                      events_.SetLatestState(
+                          Topic::kHealth,
+                          {.type = "health", .timestamp_ms = health.timestamp_ms, .data = ToJson(health)});
+                    }}),
       kv_api_(replica.service(),
               [this](const HttpRequest& request, HttpResponse rejection) {
                 return request_filter_.LimitRejections(request, std::move(rejection));
               }),
       chaos_api_(
-          config.self, [this] { return member_addresses_.nodes(); }, rules, [&network] { return network.traffic(); }),
+          config.self, [this] { return member_addresses_.nodes(); }, faults_, [&network] { return network.traffic(); }),
       cluster_chaos_api_(fan_out_),
       snapshot_api_({.self = config.self,
                      .service = replica.service(),
@@ -65,17 +80,18 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
                        .access = &access_,
                        .on_rejected = std::move(config.on_rejected)}) {
   replica.AddObserver(member_addresses_);
-  RegisterAll(config.peer_port_error);
+  RegisterAll(config);
 }
 
-void Api::RegisterAll(const std::function<std::string()>& peer_port_error) {
+void Api::RegisterAll(const ApiConfig& config) {
   access_.Register(router_);
   kv_api_.Register(router_);
   RegisterStatusApi(
       router_, [this] { return node_.status(); }, [this] { return replica_.store().changes().bounds().begin.index; },
-      peer_port_error);
+      config.peer_port_error);
   RegisterLogApi(router_, [this](size_t n) { return node_.Tail(n); });
   RegisterClusterApi(router_, fan_out_);
+  RegisterHealthApi(router_, config.own_report, monitor_, history_, fan_out_);
   RegisterEventApi(router_, watcher_, events_);
   RegisterWatchApi(router_, replica_.watch_hub(), replica_.service());
   chaos_api_.Register(router_);
@@ -89,6 +105,7 @@ void Api::RegisterAll(const std::function<std::string()>& peer_port_error) {
 }
 
 void Api::Stop() {
+  timers_.Stop();
   watcher_.Stop();
   fan_out_.Stop();
 }

@@ -14,6 +14,7 @@
 
 #include "raft/core/config.h"
 #include "raft/env/environment.h"
+#include "raft/env/thread_loop.h"
 #include "server/api/access/access_control.h"
 #include "server/api/access/request_filter.h"
 #include "server/api/chaos_api.h"
@@ -24,6 +25,8 @@
 #include "server/api/config_api.h"
 #include "server/api/events/cluster_watcher.h"
 #include "server/api/events/event_log.h"
+#include "server/api/health/health_monitor.h"
+#include "server/api/injected_faults.h"
 #include "server/api/kv_api.h"
 #include "server/api/lab_api.h"
 #include "server/api/members_api.h"
@@ -52,6 +55,8 @@ struct ApiConfig {
   std::function<void(const HttpRequest& request, int status)> on_rejected;
   // Returns why the gRPC port accepts no connections, or "" if it does.
   std::function<std::string()> peer_port_error = {};
+  // Returns this node's report for the health assessment. Must be thread-safe.
+  std::function<NodeReport()> own_report = {};
 };
 
 class Api {
@@ -67,10 +72,17 @@ class Api {
   // Replaces the access tokens. Passing null turns authentication off. Thread-safe.
   void SetTokens(std::shared_ptr<const TokenTable> tokens) { access_.SetTokens(std::move(tokens)); }
   size_t event_streams() const { return watcher_.streams(); }
+  RecentHistory& history() { return history_; }
+  const InjectedFaults& faults() const { return faults_; }
+  // Returns the latest assessment of the cluster's health, or null before Start. Thread-safe.
+  std::shared_ptr<const ClusterHealth> health() const { return monitor_.health(); }
 
-  // Starts the thread that polls the nodes and feeds the clients' event streams. Call once, after the replica has
-  // started.
-  void Start() { watcher_.Start(); }
+  // Starts polling the nodes for the health assessment and the clients' event streams. Call it once, after the replica
+  // has started.
+  void Start() {
+    watcher_.Start();
+    monitor_.Start();
+  }
   // Ends the clients' /api/events streams. To shut the API down, call EndStreams(), then CancelCalls(), then Stop().
   void EndStreams() { events_.Stop(); }
   // Cancels the HTTP requests to other nodes and the lab's experiments. Call it during shutdown, after EndStreams().
@@ -82,7 +94,7 @@ class Api {
   void Stop();
 
  private:
-  void RegisterAll(const std::function<std::string()>& peer_port_error);
+  void RegisterAll(const ApiConfig& config);
 
   KvReplica& replica_;
   NodeOperations node_;
@@ -94,6 +106,11 @@ class Api {
   LeaderProxy leader_proxy_;
   EventLog events_;
   ClusterWatcher watcher_;
+
+  ThreadLoop timers_{"raftly-health"};  // runs the health assessments and lets injected faults expire
+  RecentHistory history_;
+  InjectedFaults faults_;
+  HealthMonitor monitor_;
 
   KvApi kv_api_;
   ChaosApi chaos_api_;

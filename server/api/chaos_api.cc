@@ -14,9 +14,9 @@ constexpr char kRulePath[] = "/api/chaos/rules/";
 
 }  // namespace
 
-ChaosApi::ChaosApi(NodeId self, std::function<std::vector<NodeId>()> nodes, NetworkRules& rules,
+ChaosApi::ChaosApi(NodeId self, std::function<std::vector<NodeId>()> nodes, InjectedFaults& faults,
                    std::function<std::vector<LinkTraffic>()> links)
-    : self_(std::move(self)), nodes_(std::move(nodes)), rules_(rules), links_(std::move(links)) {}
+    : self_(std::move(self)), nodes_(std::move(nodes)), faults_(faults), links_(std::move(links)) {}
 
 void ChaosApi::Register(Router& router) {
   router.Add("GET", "/api/chaos/rules", NonBlocking([this](const HttpRequest&) { return List(); }));
@@ -27,26 +27,29 @@ void ChaosApi::Register(Router& router) {
 }
 
 HttpResponse ChaosApi::List() const {
-  return {.body = absl::StrCat("{\"node\":", JsonString(self_), ",\"rules\":", ToJson(rules_.List()), "}")};
+  return {.body = absl::StrCat("{\"node\":", JsonString(self_), ",\"rules\":", faults_.ToJson(), "}")};
 }
 
 HttpResponse ChaosApi::Apply(const HttpRequest& request) {
-  auto rules = ParseRules(request.body, nodes_());
+  const auto rules = ParseRules(request.body, nodes_());
   if (!rules.ok()) return BadRequest(rules.status());
-  const auto ids = rules_.Install(*std::move(rules));
+  JsonDocument body(request.body);
+  const FaultLifetime lifetime = ReadLifetime(body.object());
+  if (!body.ok()) return BadRequest(body.status());
+  const auto ids = faults_.Install(*rules, lifetime);
   if (!ids.ok()) return BadRequest(ids.status());
   return {.body = absl::StrCat("{\"installed\":", JsonStrings(*ids), ",\"node\":", JsonString(self_), "}")};
 }
 
 HttpResponse ChaosApi::Heal() {
-  rules_.Clear();
+  faults_.Clear();
   return {.body = absl::StrCat("{\"healed\":", JsonString(self_), "}")};
 }
 
 HttpResponse ChaosApi::Remove(const HttpRequest& request) {
   const auto id = PercentDecode(request.path().substr(sizeof kRulePath - 1));
   if (!id.ok()) return BadRequest(id.status());
-  if (!rules_.Remove(*id)) return ErrorResponse(404, "there is no such rule on this node");
+  if (!faults_.Remove(*id)) return ErrorResponse(404, "there is no such rule on this node");
   return {.body = absl::StrCat("{\"removed\":", JsonString(*id), ",\"node\":", JsonString(self_), "}")};
 }
 

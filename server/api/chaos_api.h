@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "server/api/cluster/fan_out.h"
+#include "server/api/injected_faults.h"
 #include "server/http/router.h"
 #include "transport/network_proxy.h"
 #include "transport/network_rules.h"
@@ -16,9 +17,9 @@ namespace raftly {
 
 class ChaosApi {
  public:
-  // `rules` holds the active network faults and must outlive this object. `nodes` returns the node ids that a fault
+  // `faults` must outlive this object. `nodes` returns the node ids that a fault
   // rule may refer to. `links` returns the message counters between this node and its peers.
-  ChaosApi(NodeId self, std::function<std::vector<NodeId>()> nodes, NetworkRules& rules,
+  ChaosApi(NodeId self, std::function<std::vector<NodeId>()> nodes, InjectedFaults& faults,
            std::function<std::vector<LinkTraffic>()> links);
 
   // This object must outlive all requests to `router`.
@@ -33,7 +34,7 @@ class ChaosApi {
 
   const NodeId self_;
   const std::function<std::vector<NodeId>()> nodes_;
-  NetworkRules& rules_;
+  InjectedFaults& faults_;
   const std::function<std::vector<LinkTraffic>()> links_;
 };
 
@@ -54,7 +55,8 @@ class ClusterChaosApi {
   HttpResponse Heal();
 
   // Installs the same rules on each of `nodes`.
-  HttpResponse Install(const char* action, const std::vector<NodeId>& nodes, const std::vector<Rule>& rules);
+  HttpResponse Install(const char* action, const std::vector<NodeId>& nodes, const std::vector<Rule>& rules,
+                       FaultLifetime lifetime);
 
   FanOut& fan_out_;
 };

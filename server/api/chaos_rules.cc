@@ -17,28 +17,6 @@ using DoubleMs = std::chrono::duration<double, std::milli>;
 std::string Number(double value) { return absl::StrFormat("%.10g", value); }
 std::string Ms(Duration duration) { return Number(DoubleMs(duration).count()); }
 
-std::string ParamsJson(const Rule& rule) {
-  if (const auto* delay = std::get_if<Delay>(&rule.action)) {
-    return absl::StrCat(",\"params\":{\"delay_ms\":", Ms(delay->delay), ",\"jitter_ms\":", Ms(delay->jitter), "}");
-  }
-  if (const auto* loss = std::get_if<Loss>(&rule.action)) {
-    return absl::StrCat(",\"params\":{\"loss_rate\":", Number(loss->rate), "}");
-  }
-  return {};
-}
-
-std::string RuleJson(const Rule& rule) {
-  std::string json = "{";
-  const auto field = [&](const char* name, std::string_view value) {
-    absl::StrAppend(&json, json.size() > 1 ? "," : "", "\"", name, "\":", JsonString(value));
-  };
-  if (!rule.id.empty()) field("id", rule.id);
-  if (rule.from_node) field("from_node", *rule.from_node);
-  if (rule.to_node) field("to_node", *rule.to_node);
-  field("action", ActionName(rule));
-  return json + ParamsJson(rule) + "}";
-}
-
 Rule ReadRule(const JsonObject& object, absl::Span<const NodeId> nodes) {
   Rule rule{.id = object.Get<std::string>("id", "")};
   if (object.Has("from_node")) rule.from_node = ReadNode(object, "from_node", nodes);
@@ -57,9 +35,32 @@ Rule ReadRule(const JsonObject& object, absl::Span<const NodeId> nodes) {
 
 }  // namespace
 
+JsonFields RuleFields(const Rule& rule) {
+  JsonFields fields;
+  if (!rule.id.empty()) fields.Text("id", rule.id);
+  if (rule.from_node) fields.Text("from_node", *rule.from_node);
+  if (rule.to_node) fields.Text("to_node", *rule.to_node);
+  fields.Text("action", ActionName(rule));
+  if (const auto* delay = std::get_if<Delay>(&rule.action))
+    fields.Json("params", JsonFields().Json("delay_ms", Ms(delay->delay)).Json("jitter_ms", Ms(delay->jitter)).Close());
+  if (const auto* loss = std::get_if<Loss>(&rule.action))
+    fields.Json("params", JsonFields().Json("loss_rate", Number(loss->rate)).Close());
+  return fields;
+}
+
+std::string DescribeRule(const Rule& rule) {
+  const std::string messages = absl::StrCat("messages", rule.from_node ? " from " + *rule.from_node : "",
+                                            rule.to_node ? " to " + *rule.to_node : "");
+  if (const auto* delay = std::get_if<Delay>(&rule.action))
+    return absl::StrCat(messages, " are delayed by ", Ms(delay->delay), " ms");
+  if (const auto* loss = std::get_if<Loss>(&rule.action))
+    return absl::StrCat(Number(loss->rate * 100), "% of the ", messages, " are lost");
+  return messages + " are dropped";
+}
+
 std::string ToJson(absl::Span<const Rule> rules) {
   std::string json = "[";
-  for (const Rule& rule : rules) absl::StrAppend(&json, &rule == rules.data() ? "" : ",", RuleJson(rule));
+  for (const Rule& rule : rules) absl::StrAppend(&json, &rule == rules.data() ? "" : ",", RuleFields(rule).Close());
   return json + "]";
 }
 
@@ -71,6 +72,11 @@ absl::StatusOr<std::vector<Rule>> ParseRules(const std::string& body, absl::Span
   }
   if (!document.ok()) return document.status();
   return rules;
+}
+
+FaultLifetime ReadLifetime(const JsonObject& object) {
+  if (!object.Find<int64_t>("for_ms")) return std::nullopt;
+  return std::chrono::milliseconds(object.GetInRange<int64_t>("for_ms", 1, kMaxFaultLifetime.count()));
 }
 
 Delay ReadDelay(const JsonObject& object) {

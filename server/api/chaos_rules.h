@@ -1,6 +1,8 @@
 // Converts network fault rules to and from JSON: {id,from_node?,to_node?,action,params?} (docs/api.md).
 #pragma once
 
+#include <chrono>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -8,14 +10,25 @@
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
 #include "raft/json/json.h"
+#include "server/api/json_fields.h"
 #include "transport/network_rules.h"
 
 namespace raftly {
 
+// How long an injected fault lasts. A fault without a lifetime stays until somebody removes it.
+using FaultLifetime = std::optional<std::chrono::milliseconds>;
+inline constexpr std::chrono::milliseconds kMaxFaultLifetime = std::chrono::hours(24);
+
+JsonFields RuleFields(const Rule& rule);
 std::string ToJson(absl::Span<const Rule> rules);
+// Describes the effect of a rule for people, for example "messages to node3 are dropped".
+std::string DescribeRule(const Rule& rule);
 
 // Reads the field "rules" of a request body. `nodes` are the node ids that a rule may contain.
 absl::StatusOr<std::vector<Rule>> ParseRules(const std::string& body, absl::Span<const NodeId> nodes);
+
+// Reads the optional JSON field "for_ms".
+FaultLifetime ReadLifetime(const JsonObject& object);
 
 // Reads the JSON fields "delay_ms" and "jitter_ms". Values such as 0.5 are allowed.
 Delay ReadDelay(const JsonObject& object);

@@ -61,8 +61,9 @@ HttpResponse ClusterChaosApi::State() {
 HttpResponse ClusterChaosApi::Isolate(const HttpRequest& request) {
   JsonDocument body(request.body);
   const NodeId node = ReadNode(body.object(), "node", fan_out_.nodes());
+  const FaultLifetime lifetime = ReadLifetime(body.object());
   if (!body.ok()) return BadRequest(body.status());
-  return Install("isolate", fan_out_.nodes(), BothDirections("isolate", node, Drop{}));
+  return Install("isolate", fan_out_.nodes(), BothDirections("isolate", node, Drop{}), lifetime);
 }
 
 HttpResponse ClusterChaosApi::Partition(const HttpRequest& request) {
@@ -71,11 +72,12 @@ HttpResponse ClusterChaosApi::Partition(const HttpRequest& request) {
   const NodeId a = ReadNode(ends, "a", fan_out_.nodes());
   const NodeId b = ReadNode(ends, "b", fan_out_.nodes());
   if (a == b) ends.Fail("b", "must be another node than \"a\"");
+  const FaultLifetime lifetime = ReadLifetime(body.object());
   if (!body.ok()) return BadRequest(body.status());
   const auto cut = [](const NodeId& from, const NodeId& to) {
     return Rule{.id = absl::StrCat("partition-", from, "-", to), .from_node = from, .to_node = to, .action = Drop{}};
   };
-  return Install("partition", {a, b}, {cut(a, b), cut(b, a)});
+  return Install("partition", {a, b}, {cut(a, b), cut(b, a)}, lifetime);
 }
 
 // Delays all messages to and from one node. Only that node applies the delay: if its peers did too, each message would
@@ -84,8 +86,9 @@ HttpResponse ClusterChaosApi::Delay(const HttpRequest& request) {
   JsonDocument body(request.body);
   const NodeId node = ReadNode(body.object(), "node", fan_out_.nodes());
   const raftly::Delay delay = ReadDelay(body.object());
+  const FaultLifetime lifetime = ReadLifetime(body.object());
   if (!body.ok()) return BadRequest(body.status());
-  return Install("delay", {node}, BothDirections("delay", node, delay));
+  return Install("delay", {node}, BothDirections("delay", node, delay), lifetime);
 }
 
 HttpResponse ClusterChaosApi::Loss(const HttpRequest& request) {
@@ -94,8 +97,9 @@ HttpResponse ClusterChaosApi::Loss(const HttpRequest& request) {
   const NodeId node = ReadNode(loss, "node", fan_out_.nodes());
   const std::vector<Rule> rules = BothDirections("loss", node, raftly::Loss{loss.Get<double>("loss_rate")});
   loss.Fail("", Validate(rules.front()));
+  const FaultLifetime lifetime = ReadLifetime(body.object());
   if (!body.ok()) return BadRequest(body.status());
-  return Install("loss", {node}, rules);
+  return Install("loss", {node}, rules, lifetime);
 }
 
 HttpResponse ClusterChaosApi::Heal() {
@@ -110,8 +114,10 @@ HttpResponse ClusterChaosApi::Heal() {
 }
 
 HttpResponse ClusterChaosApi::Install(const char* action, const std::vector<NodeId>& nodes,
-                                      const std::vector<Rule>& rules) {
-  const std::string body = absl::StrCat("{\"rules\":", ToJson(rules), "}");
+                                      const std::vector<Rule>& rules, FaultLifetime lifetime) {
+  JsonFields fields = JsonFields().Json("rules", ToJson(rules));
+  if (lifetime) fields.Number("for_ms", lifetime->count());
+  const std::string body = fields.Close();
   std::map<NodeId, HttpRequest> requests;
   for (const NodeId& node : nodes) requests.emplace(node, PostTo("/api/chaos/apply", body));
   std::string json = absl::StrCat("{\"action\":", JsonString(action), ",\"results\":[");

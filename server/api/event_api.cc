@@ -22,7 +22,7 @@ using std::chrono::milliseconds;
 // a keep-alive every 5 s, and the timer may fire up to a second late.
 constexpr milliseconds kEventKeepAlive{4'000};
 
-// Parses the query parameter `include`: any of "chaos,log,links,members", in any order.
+// Parses the query parameter `include`: any of "chaos,log,commands,links,members,health", in any order.
 absl::StatusOr<Topics> TopicsOf(const HttpRequest& request) {
   Topics topics({Topic::kStatus});
   const auto include = QueryParameter(request.query(), "include");
@@ -40,9 +40,13 @@ absl::StatusOr<Topics> TopicsOf(const HttpRequest& request) {
       topics.Add(Topic::kLinks);
     } else if (name == "members") {
       topics.Add(Topic::kMembers);
+    } else if (name == "commands") {
+      topics.Add(Topic::kCommands);
+    } else if (name == "health") {
+      topics.Add(Topic::kHealth);
     } else {
       return absl::InvalidArgumentError(
-          absl::StrCat("include: want chaos, log, links, members, not \"", std::string(name), "\""));
+          absl::StrCat("include: want chaos, log, commands, links, members, health, not \"", std::string(name), "\""));
     }
   }
   return topics;

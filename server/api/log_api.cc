@@ -1,9 +1,12 @@
 #include "server/api/log_api.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "raft/json/json.h"
 #include "raft/json/utf8.h"
 #include "raft/storage/members.h"
+#include "server/api/readable.h"
 #include "server/http/url.h"
 #include "server/kv/command.h"
 #include "server/kv/parse_number.h"
@@ -14,11 +17,17 @@ namespace {
 constexpr size_t kDefaultLimit = 20;
 constexpr size_t kMaxLimit = 200;
 
-std::string Shown(const std::string& value) {
-  if (value.size() <= kMaxShownValue) return value;
-  size_t end = kMaxShownValue;
-  while (end > 0 && (static_cast<unsigned char>(value[end]) & 0xC0) == 0x80) --end;  // do not cut a character in half
-  return value.substr(0, end) + "…";
+// How many entries GET /api/log?clock=false searches for entries that are not clock ticks. A cluster with leases ticks
+// once per second, so an idle cluster needs 17 minutes to write that many.
+constexpr size_t kMaxSearchedEntries = 1024;
+// No clock tick is longer than this, so a longer entry need not be decoded to tell that it is no tick.
+constexpr size_t kMaxClockTickBytes = 160;
+
+std::string Shown(const std::string& value) { return Abbreviated(value, kMaxShownValue); }
+
+bool IsClockTick(const Entry& entry) {
+  return entry.type == EntryType::kNormal && entry.data.size() <= kMaxClockTickBytes &&
+         DecodeCommand(entry.data.view()).op == Command::Op::kClock;
 }
 
 // Returns an entry as readable text. A configuration is shown as JSON, without its secret admission keys.
@@ -41,8 +50,7 @@ std::string EntryJson(const Entry& entry, const NodeStatus& status) {
                       ",\"data\":", JsonString(Rendered(entry)), "}");
 }
 
-HttpResponse Describe(const Entries& entries, const NodeStatus& status) {
-  const Index last = entries.empty() ? status.last_index : entries.back().index;
+HttpResponse Describe(const Entries& entries, Index last, const NodeStatus& status) {
   std::string json = absl::StrCat("{\"node\":", JsonString(status.id),              //
                                   ",\"last_index\":", last.value,                   //
                                   ",\"commit_index\":", status.commit_index.value,  //
@@ -92,13 +100,25 @@ size_t LogLimit(const HttpRequest& request) {
   return limit && *limit >= 1 && *limit <= kMaxLimit ? *limit : kDefaultLimit;
 }
 
+bool HidesClockTicks(const HttpRequest& request) {
+  const auto text = QueryParameter(request.query(), "clock");
+  return text.ok() && *text == "false";
+}
+
 void RegisterLogApi(Router& router, TailFn tail) {
   router.Add("GET", "/api/log", [tail = std::move(tail)](const HttpRequest& request, HttpResponder responder) {
     responder.ContinueOnWorker([&tail, &request](HttpResponder reply) {
-      auto found = tail(LogLimit(request));
+      const size_t limit = LogLimit(request);
+      auto found = tail(limit);
+      Entries& entries = found.first;
+      const bool filter = HidesClockTicks(request) && std::any_of(entries.begin(), entries.end(), IsClockTick);
+      if (filter) found = tail(kMaxSearchedEntries);
+      const Index last = entries.empty() ? found.second.last_index : entries.back().index;
+      if (filter) std::erase_if(entries, IsClockTick);
+      if (entries.size() > limit) entries.erase(entries.begin(), entries.end() - static_cast<ptrdiff_t>(limit));
       size_t bytes = 0;
-      for (const Entry& entry : found.first) bytes += entry.data.size();
-      reply.Encode(bytes, [log = std::move(found)] { return Describe(log.first, log.second); });
+      for (const Entry& entry : entries) bytes += entry.data.size();
+      reply.Encode(bytes, [log = std::move(found), last] { return Describe(log.first, last, log.second); });
     });
   });
 }

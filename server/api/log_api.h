@@ -20,6 +20,8 @@ void RegisterLogApi(Router& router, TailFn tail);
 
 // Returns the query parameter `limit` (1 to 200), or 20 if it is absent or invalid.
 size_t LogLimit(const HttpRequest& request);
+// Whether the request has the query parameter `clock=false`.
+bool HidesClockTicks(const HttpRequest& request);
 
 // DescribeCommand truncates values that are longer than this.
 inline constexpr size_t kMaxShownValue = 1024;

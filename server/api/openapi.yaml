@@ -412,12 +412,54 @@ paths:
       summary: Last entries of this node's log
       parameters:
         - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Clock'
       responses:
         '200':
           description: The last entries, oldest first
           content:
             application/json:
               schema: { $ref: '#/components/schemas/NodeLog' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        default: { $ref: '#/components/responses/Rejected' }
+
+  /api/health:
+    get:
+      tags: [node]
+      operationId: getNodeReport
+      security: [{ token: [read] }, { session: [read] }]
+      summary: This node's facts for the assessment of the cluster's health
+      description: >-
+        Nodes ask each other for this report. It contains no verdict: use `/api/cluster/health` for that.
+      responses:
+        '200':
+          description: The report
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/NodeReport' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        default: { $ref: '#/components/responses/Rejected' }
+
+  /api/history:
+    get:
+      tags: [node]
+      operationId: getHistory
+      security: [{ token: [read] }, { session: [read] }]
+      summary: This node's events and measurements of the last 15 minutes
+      description: >-
+        The node keeps them in memory, so a restart loses them. It keeps at most 1,000 events.
+      parameters:
+        - $ref: '#/components/parameters/Since'
+      responses:
+        '200':
+          description: Events and samples, oldest first
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/NodeHistory' }
+        '400': { $ref: '#/components/responses/BadRequest' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
@@ -701,6 +743,49 @@ paths:
         '429': { $ref: '#/components/responses/TooManyRequests' }
         default: { $ref: '#/components/responses/Rejected' }
 
+  /api/cluster/health:
+    get:
+      tags: [cluster]
+      operationId: getClusterHealth
+      security: [{ token: [read] }, { session: [read] }]
+      summary: The cluster's health and its problems
+      description: >-
+        Each node assesses the cluster every 400 ms, and answers with its latest assessment without contacting other
+        nodes. The status is 200 even if the cluster has problems. A node that is cut off reports what it can see.
+      responses:
+        '200':
+          description: The assessment
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ClusterHealth' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        default: { $ref: '#/components/responses/Rejected' }
+
+  /api/cluster/history:
+    get:
+      tags: [cluster]
+      operationId: getClusterHistory
+      security: [{ token: [read] }, { session: [read] }]
+      summary: All nodes' events and measurements of the last 15 minutes
+      description: >-
+        An event that several nodes have recorded appears once. Each timestamp comes from the clock of the node that
+        recorded it.
+      parameters:
+        - $ref: '#/components/parameters/Since'
+      responses:
+        '200':
+          description: Events and samples, oldest first
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ClusterHistory' }
+        '400': { $ref: '#/components/responses/BadRequest' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        default: { $ref: '#/components/responses/Rejected' }
+
   /api/cluster/log:
     get:
       tags: [cluster]
@@ -709,6 +794,7 @@ paths:
       summary: Last entries of all nodes' logs
       parameters:
         - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Clock'
       responses:
         '200':
           description: Nodes sorted by id
@@ -1121,8 +1207,9 @@ paths:
           description: |
             Additional events, separated by commas. `chaos`, `log` and `members` contain the same objects as
             `/api/cluster/chaos/state`, `/api/cluster/log` and `/api/cluster/members`, and are sent when these change.
-            `links` contains the number of Raft requests on each link since the previous `links` event
-          schema: { type: string, pattern: '^((chaos|log|links|members)(,(chaos|log|links|members))*)?$' }
+            `links` contains the number of Raft requests on each link since the previous `links` event. `commands` is
+            like `log` with `clock=false`. `health` contains the object of `/api/cluster/health`, and is sent every 400 ms
+          schema: { type: string, pattern: '^((chaos|log|commands|links|members|health)(,(chaos|log|commands|links|members|health))*)?$' }
           example: chaos,log,links,members
         - name: Last-Event-ID
           in: header
@@ -1215,7 +1302,9 @@ paths:
                 rules:
                   type: array
                   items: { $ref: '#/components/schemas/NewRule' }
+                for_ms: { $ref: '#/components/schemas/FaultLifetime' }
             example:
+              for_ms: 600000
               rules:
                 - { id: mine, from_node: node1, to_node: node2, action: delay, params: { delay_ms: 20, jitter_ms: 5 } }
                 - { from_node: node1, action: loss, params: { loss_rate: 0.01 } }
@@ -1295,7 +1384,8 @@ paths:
               required: [node]
               properties:
                 node: { $ref: '#/components/schemas/NodeId' }
-            example: { node: node2 }
+                for_ms: { $ref: '#/components/schemas/FaultLifetime' }
+            example: { node: node2, for_ms: 30000 }
       responses:
         '200': { $ref: '#/components/responses/Installed' }
         '400': { $ref: '#/components/responses/BadRequest' }
@@ -1321,6 +1411,7 @@ paths:
               properties:
                 a: { $ref: '#/components/schemas/NodeId' }
                 b: { $ref: '#/components/schemas/NodeId' }
+                for_ms: { $ref: '#/components/schemas/FaultLifetime' }
             example: { a: node1, b: node2 }
       responses:
         '200': { $ref: '#/components/responses/Installed' }
@@ -1349,6 +1440,7 @@ paths:
                 node: { $ref: '#/components/schemas/NodeId' }
                 delay_ms: { $ref: '#/components/schemas/DelayMs' }
                 jitter_ms: { $ref: '#/components/schemas/DelayMs' }
+                for_ms: { $ref: '#/components/schemas/FaultLifetime' }
             example: { node: node2, delay_ms: 20, jitter_ms: 5 }
       responses:
         '200': { $ref: '#/components/responses/Installed' }
@@ -1376,6 +1468,7 @@ paths:
               properties:
                 node: { $ref: '#/components/schemas/NodeId' }
                 loss_rate: { $ref: '#/components/schemas/LossRate' }
+                for_ms: { $ref: '#/components/schemas/FaultLifetime' }
             example: { node: node2, loss_rate: 0.1 }
       responses:
         '200': { $ref: '#/components/responses/Installed' }
@@ -1631,6 +1724,18 @@ components:
       description: Percent-encoded
       schema: { type: string }
       example: node4
+    Clock:
+      name: clock
+      in: query
+      description: With `false`, the entries that only advance the cluster's clock are left out of the last 1,024 entries
+      schema: { type: boolean, default: true }
+      example: 'false'
+    Since:
+      name: since
+      in: query
+      description: Return only events and samples with a later timestamp (Unix time in milliseconds)
+      schema: { type: integer, format: int64, minimum: 0 }
+      example: 0
     Limit:
       name: limit
       in: query
@@ -2232,6 +2337,15 @@ components:
         to_node: { $ref: '#/components/schemas/NodeId' }
         action: { type: string, enum: [drop, delay, loss] }
         params: { $ref: '#/components/schemas/RuleParams' }
+        for_ms: { $ref: '#/components/schemas/FaultLifetime' }
+        expires_at: { $ref: '#/components/schemas/Timestamp' }
+    FaultLifetime:
+      type: integer
+      minimum: 1
+      maximum: 86400000
+      description: >-
+        The node removes the fault after this many milliseconds. Without this field, the fault stays until it is removed
+        or the node restarts. Injecting the same fault again replaces its lifetime.
     NodeRules:
       type: object
       additionalProperties: false
@@ -2277,6 +2391,188 @@ components:
         votes: { $ref: '#/components/schemas/Count' }
         losses: { $ref: '#/components/schemas/Count' }
 
+    ClusterHealth:
+      type: object
+      additionalProperties: false
+      required: [state, summary, assessed_by, timestamp, leader_id, term, voters, voters_available, failures_tolerated,
+        problems, nodes, clients]
+      properties:
+        state:
+          type: string
+          enum: [healthy, degraded, critical]
+          description: '`degraded`: there are warnings, but no critical problem'
+        summary: { type: string, description: 'one sentence for people' }
+        assessed_by: { $ref: '#/components/schemas/NodeId' }
+        timestamp: { $ref: '#/components/schemas/Timestamp' }
+        leader_id: { type: string, description: 'empty if there is no leader' }
+        term: { $ref: '#/components/schemas/Count' }
+        voters: { $ref: '#/components/schemas/Count' }
+        voters_available: { type: integer, minimum: 0, description: 'voters that can store a new entry without delay' }
+        failures_tolerated:
+          type: integer
+          minimum: -1
+          description: 'how many more voters may fail; -1 if writes through this node fail'
+        problems:
+          type: array
+          items: { $ref: '#/components/schemas/Problem' }
+          description: 'critical ones first, then the oldest'
+        nodes: { type: array, items: { $ref: '#/components/schemas/MemberHealth' } }
+        clients: { $ref: '#/components/schemas/ClientActivity' }
+    Problem:
+      type: object
+      additionalProperties: false
+      required: [kind, severity, node, since, title, evidence, action, docs]
+      properties:
+        kind: { type: string, description: 'listed in docs/operations/monitor.md; later versions may add kinds' }
+        severity: { type: string, enum: [warning, critical] }
+        node: { type: string, description: 'empty for a problem of the whole cluster' }
+        since: { $ref: '#/components/schemas/Timestamp' }
+        title: { type: string }
+        evidence: { type: string }
+        action: { type: string, description: 'what to do' }
+        docs: { type: string, description: 'path of a page in the repository' }
+    MemberHealth:
+      type: object
+      additionalProperties: false
+      required: [id, role, state, reachable, acknowledging, available, lag, version]
+      properties:
+        id: { $ref: '#/components/schemas/NodeId' }
+        role: { type: string, enum: [voter, learner, leaving] }
+        state: { type: string, enum: [healthy, degraded, critical] }
+        reachable: { type: boolean, description: 'the member answers HTTP requests from the node `assessed_by`' }
+        acknowledging: { type: boolean, description: 'the member is the leader, or answers the leader''s messages' }
+        available: { type: boolean, description: 'the member can store a new entry without delay' }
+        lag: { oneOf: [{ type: integer }, { const: null }], description: committed entries that the member lacks }
+        version: { type: string, description: 'empty if unknown' }
+    ClientActivity:
+      type: object
+      additionalProperties: false
+      required: [active, requests_last_minute, watchers, leases]
+      properties:
+        active: { type: boolean, description: 'whether one of the other three fields is above 0' }
+        requests_last_minute:
+          type: integer
+          minimum: 0
+          description: 'requests for keys, transactions and leases, except those with the header `Raftly-Dashboard`'
+        watchers: { $ref: '#/components/schemas/Count' }
+        leases: { $ref: '#/components/schemas/Count' }
+    NodeReport:
+      type: object
+      additionalProperties: false
+      required: [node, version, term, leader_id, leaderless_ms, terms_last_minute, commit_index, lost_vote, removed,
+        repairing, state_corrupt, peer_error, disk_full, disk_free_bytes, disk_size_bytes, disk_stalled_ms,
+        mean_sync_ms, memory_bytes, memory_limit_bytes, snapshot_due_ms, snapshot_error, certificates, faults,
+        faults_end_in_ms, requests_last_minute, watchers, leases, peers]
+      properties:
+        node: { $ref: '#/components/schemas/NodeId' }
+        version: { type: string }
+        term: { $ref: '#/components/schemas/Count' }
+        leader_id: { type: string }
+        leaderless_ms: { type: integer, minimum: 0, description: 'how long the node has known no leader' }
+        terms_last_minute: { $ref: '#/components/schemas/Count' }
+        commit_index: { $ref: '#/components/schemas/Count' }
+        lost_vote: { type: boolean, description: 'the node is a voter, but may have forgotten earlier votes' }
+        removed: { type: boolean }
+        repairing: { type: boolean }
+        state_corrupt: { type: boolean }
+        peer_error: { type: string, description: 'why the node and its peers cannot exchange messages, if known' }
+        disk_full: { type: boolean }
+        disk_free_bytes: { $ref: '#/components/schemas/Count' }
+        disk_size_bytes: { $ref: '#/components/schemas/Count' }
+        disk_stalled_ms: { type: integer, minimum: 0, description: 'how long the node has waited for its disk' }
+        mean_sync_ms: { type: integer, minimum: 0, description: 'of the last 10 s; 0 if there were fewer than 5 syncs' }
+        memory_bytes: { $ref: '#/components/schemas/Count' }
+        memory_limit_bytes: { $ref: '#/components/schemas/Count' }
+        snapshot_due_ms:
+          type: integer
+          minimum: 0
+          description: 'how long the log has been above `-snapshot-log-mib`'
+        snapshot_error: { type: string }
+        certificates: { type: array, items: { $ref: '#/components/schemas/CertificateReport' } }
+        faults: { type: array, items: { type: string }, description: 'descriptions of up to 8 injected faults' }
+        faults_end_in_ms: { type: integer, minimum: 0, description: '0 if a fault has no lifetime' }
+        requests_last_minute: { $ref: '#/components/schemas/Count' }
+        watchers: { $ref: '#/components/schemas/Count' }
+        leases: { $ref: '#/components/schemas/Count' }
+        peers:
+          type: array
+          items: { $ref: '#/components/schemas/PeerReport' }
+          description: 'empty unless the node is the leader'
+    CertificateReport:
+      type: object
+      additionalProperties: false
+      required: [flag, lifetime_ms, expires_in_ms]
+      properties:
+        flag: { type: string, description: 'the flag that names the file' }
+        lifetime_ms: { type: integer }
+        expires_in_ms: { type: integer, description: 'negative if the certificate has expired' }
+    PeerReport:
+      type: object
+      additionalProperties: false
+      required: [id, match_index, responding, silent_ms, lagging, state_differs]
+      properties:
+        id: { $ref: '#/components/schemas/NodeId' }
+        match_index: { $ref: '#/components/schemas/Count' }
+        responding: { type: boolean, description: 'the peer has answered within an election timeout' }
+        silent_ms: { $ref: '#/components/schemas/Count' }
+        lagging: { type: boolean, description: 'the peer lacks an entry that was committed 5 s ago' }
+        state_differs: { type: boolean }
+    NodeHistory:
+      type: object
+      additionalProperties: false
+      required: [node, events, samples]
+      properties:
+        node: { $ref: '#/components/schemas/NodeId' }
+        events: { type: array, items: { $ref: '#/components/schemas/HistoryEvent' } }
+        samples: { type: array, items: { $ref: '#/components/schemas/HistorySample' } }
+    ClusterHistory:
+      type: object
+      additionalProperties: false
+      required: [timestamp, window_ms, sample_interval_ms, events, nodes]
+      properties:
+        timestamp: { $ref: '#/components/schemas/Timestamp' }
+        window_ms: { $ref: '#/components/schemas/Count' }
+        sample_interval_ms: { $ref: '#/components/schemas/Count' }
+        events: { type: array, items: { $ref: '#/components/schemas/HistoryEvent' } }
+        nodes: { type: array, items: { $ref: '#/components/schemas/NodeSamples' } }
+    NodeSamples:
+      type: object
+      additionalProperties: false
+      required: [node, samples]
+      properties:
+        node: { $ref: '#/components/schemas/NodeId' }
+        samples: { type: array, items: { $ref: '#/components/schemas/HistorySample' } }
+        error: { type: string, description: 'why the node did not respond' }
+    HistoryEvent:
+      type: object
+      additionalProperties: false
+      required: [timestamp, type, node_id, severity, kind, text]
+      properties:
+        timestamp: { $ref: '#/components/schemas/Timestamp' }
+        type: { type: string, description: 'listed in docs/operations/monitor.md; later versions may add types' }
+        node_id: { type: string, description: 'empty if the event is not about one node' }
+        severity: { type: string, enum: [info, warning, critical] }
+        kind: { type: string, description: 'the kind of the problem that began or ended; otherwise empty' }
+        text: { type: string }
+        reported_by:
+          type: array
+          items: { $ref: '#/components/schemas/NodeId' }
+          description: 'only under `/api/cluster`'
+    HistorySample:
+      type: object
+      additionalProperties: false
+      required: [timestamp, term, commit_index, lag, reads_per_s, writes_per_s, errors_per_s, write_ms, sync_ms]
+      properties:
+        timestamp: { $ref: '#/components/schemas/Timestamp' }
+        term: { $ref: '#/components/schemas/Count' }
+        commit_index: { $ref: '#/components/schemas/Count' }
+        lag: { type: integer, minimum: 0, description: 'committed entries that the node lacked; 0 if unknown' }
+        reads_per_s: { type: number, minimum: 0 }
+        writes_per_s: { type: number, minimum: 0 }
+        errors_per_s: { type: number, minimum: 0, description: 'client requests with a status of 500 or above' }
+        write_ms: { type: number, minimum: 0, description: 'mean time to answer a write' }
+        sync_ms: { type: number, minimum: 0, description: 'mean time to sync the log' }
+
     Event:
       oneOf:
         - $ref: '#/components/schemas/StatusEvent'
@@ -2287,6 +2583,7 @@ components:
         - $ref: '#/components/schemas/LogEvent'
         - $ref: '#/components/schemas/LinksEvent'
         - $ref: '#/components/schemas/MembersEvent'
+        - $ref: '#/components/schemas/HealthEvent'
     StatusEvent:
       type: object
       additionalProperties: false
@@ -2351,7 +2648,7 @@ components:
       additionalProperties: false
       required: [type, timestamp, data]
       properties:
-        type: { const: log }
+        type: { type: string, enum: [log, commands] }
         timestamp: { $ref: '#/components/schemas/Timestamp' }
         data: { $ref: '#/components/schemas/ClusterLog' }
     LinksEvent:
@@ -2377,3 +2674,11 @@ components:
         type: { const: members }
         timestamp: { $ref: '#/components/schemas/Timestamp' }
         data: { $ref: '#/components/schemas/Members' }
+    HealthEvent:
+      type: object
+      additionalProperties: false
+      required: [type, timestamp, data]
+      properties:
+        type: { const: health }
+        timestamp: { $ref: '#/components/schemas/Timestamp' }
+        data: { $ref: '#/components/schemas/ClusterHealth' }

@@ -1,33 +1,14 @@
 // Tests servers whose disks are full: writes fail with status 507, while reads, deletes and elections still work. The
 // tests mount small file systems, which requires root.
 #include <gtest/gtest.h>
-#include <sys/mount.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "tests/cluster/small_disk.h"
 #include "tests/cluster/test_cluster.h"
 
 namespace raftly::test {
 namespace {
-
-// A small file system in memory. ok() returns false if this process may not mount file systems.
-class SmallDisk {
- public:
-  explicit SmallDisk(const std::string& size)
-      : ok_(mount("raftly-test", directory_.path().c_str(), "tmpfs", 0, ("size=" + size).c_str()) == 0) {}
-  ~SmallDisk() {
-    if (ok_) umount2(directory_.path().c_str(), MNT_DETACH);
-  }
-  SmallDisk(const SmallDisk&) = delete;
-  SmallDisk& operator=(const SmallDisk&) = delete;
-
-  bool ok() const { return ok_; }
-  const std::string& path() const { return directory_.path(); }
-
- private:
-  TemporaryDirectory directory_;
-  bool ok_;
-};
 
 TEST(FullDisk, RejectsWritesUntilSpaceReturns) {
   SmallDisk disk("40m");

@@ -12,7 +12,7 @@ raftly_test(kv_test
 
 raftly_test(api_test
   SOURCES api/access_test.cc api/leader_proxy_test.cc api/control_test.cc api/events_test.cc api/request_filter_test.cc api/http_handler_test.cc
-          api/http_test.cc api/http_writing_test.cc api/kv_conditions_test.cc api/lab_api_test.cc api/lease_api_test.cc
+          api/http_test.cc api/http_writing_test.cc api/kv_conditions_test.cc api/lab_api_test.cc api/lease_api_test.cc api/health_test.cc
   LIBS raftly_api raftly_json absl::strings)
 add_dependencies(api_test raftly-lab)
 

@@ -102,6 +102,7 @@ std::string Metrics::Render() const {
   all.push_back(GaugeNow("raftly_time_seconds", "Wall clock of this node, for calculating the age of its timestamps",
                          static_cast<double>(WallClockMs()) / 1e3));
   Append(all, integrity_.Collect(config_.status ? config_.status() : NodeStatus{}));
+  if (const auto health = config_.health ? config_.health() : nullptr) Append(all, HealthMetrics(*health));
   AppendStorage(all);
   if (config_.store) Append(all, StoreMetrics(config_.store()));
   if (config_.memory) AppendMemory(all, config_.memory());

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "raft/core/types.h"
 #include "raft/node/node_status.h"
 #include "raft/storage/wal.h"
+#include "server/admin/metrics/health_metrics.h"
 #include "server/admin/metrics/http_metrics.h"
 #include "server/admin/metrics/integrity_metrics.h"
 #include "server/admin/metrics/node_metrics.h"
@@ -41,6 +43,7 @@ struct MetricsConfig {
   std::function<size_t()> event_streams;
   std::function<size_t()> watchers;
   std::function<uint64_t()> log_lines_dropped;
+  std::function<std::shared_ptr<const ClusterHealth>()> health = {};
 };
 
 class Metrics {

@@ -65,10 +65,11 @@ class PeerClient::Impl {
     if (!address) {
       return Failure(PeerResponse::Outcome::kNotSent, "the HTTP address of " + peer + " is unknown");
     }
-    Connection connection = Acquire(peer, *address);
+    const Destination to{*address, tls_ ? tls_() : nullptr};
+    Connection connection = Acquire(peer, to);
     if (connection == nullptr) return Failure(PeerResponse::Outcome::kNotSent, "the node is stopping");
     PeerResponse answer = Send(*connection, request, timeout);
-    Release(peer, *address, std::move(connection), answer.outcome == PeerResponse::Outcome::kResponded);
+    Release(peer, to, std::move(connection));
     return answer;
   }
 
@@ -80,9 +81,15 @@ class PeerClient::Impl {
   }
 
  private:
+  struct Destination {
+    Address address;
+    std::shared_ptr<const TlsMaterial> tls;  // the certificates for the connection; null: plain HTTP
+
+    bool operator==(const Destination&) const = default;
+  };
   struct Idle {
     Connection connection;
-    Address to;
+    Destination to;
     steady_clock::time_point since;
   };
 
@@ -104,9 +111,8 @@ class PeerClient::Impl {
     return Failure(outcome, Explain(result.error()));
   }
 
-  Connection Connect(const Address& address) const {
-    const auto tls = tls_ ? tls_() : nullptr;
-    auto made = NewHttpClient(address, tls.get());
+  static Connection Connect(const Destination& to) {
+    auto made = NewHttpClient(to.address, to.tls.get());
     RAFTLY_CHECK(made.ok(), "validated certificates must be usable");
     Connection client = *std::move(made);
     client->set_keep_alive(true);
@@ -119,15 +125,15 @@ class PeerClient::Impl {
 
   // Returns an idle connection to `peer`, or a new one if there is none. Prefers the most recently used one, so that
   // surplus connections expire. Returns nullptr after Stop.
-  Connection Acquire(const NodeId& peer, const Address& address) {
+  Connection Acquire(const NodeId& peer, const Destination& to) {
     MutexLock lock(mutex_);
     if (stopped_) return nullptr;
     std::vector<Idle>& idle = idle_[peer];
     const auto oldest = steady_clock::now() - kReuseWithin;
-    std::erase_if(idle, [&](const Idle& one) { return one.since < oldest || one.to != address; });
+    std::erase_if(idle, [&](const Idle& one) { return one.since < oldest || one.to != to; });
     Connection connection;
     if (idle.empty()) {
-      connection = Connect(address);
+      connection = Connect(to);
     } else {
       connection = std::move(idle.back().connection);
       idle.pop_back();
@@ -136,12 +142,15 @@ class PeerClient::Impl {
     return connection;
   }
 
-  void Release(const NodeId& peer, const Address& address, Connection connection, bool reusable) {
+  // Keeps an httplib client for reuse, even after a failed request: httplib has then closed the socket, and connects
+  // again when needed. Creating an HTTPS client is expensive, and a peer that is down is asked several times per
+  // second.
+  void Release(const NodeId& peer, const Destination& to, Connection connection) {
     MutexLock lock(mutex_);
     in_use_.erase(connection.get());
     std::vector<Idle>& idle = idle_[peer];
-    if (!reusable || stopped_ || idle.size() >= kMaxIdlePerPeer) return;
-    idle.push_back({std::move(connection), address, steady_clock::now()});
+    if (stopped_ || idle.size() >= kMaxIdlePerPeer) return;
+    idle.push_back({std::move(connection), to, steady_clock::now()});
   }
 
   const Addresses addresses_;

@@ -19,8 +19,9 @@ using std::chrono::steady_clock;
 // How long one poll of the nodes waits for responses. A healthy node needs only a few milliseconds. A response that
 // arrives too late is kept for the next poll.
 constexpr milliseconds kPollTimeout{60};
-constexpr std::array<Topic, 5> kAllTopics = {Topic::kStatus, Topic::kChaos, Topic::kLog, Topic::kLinks,
-                                             Topic::kMembers};
+// Topic::kHealth is absent from this list, because the HealthMonitor publishes that topic.
+constexpr std::array<Topic, 6> kPolledTopics = {Topic::kStatus, Topic::kChaos,   Topic::kLog,
+                                                Topic::kLinks,  Topic::kMembers, Topic::kCommands};
 
 size_t IndexOf(Topic topic) { return static_cast<size_t>(topic); }
 
@@ -75,14 +76,14 @@ void ClusterWatcher::Stop() {
 std::unique_ptr<ClusterWatcher::TopicSubscription> ClusterWatcher::Watch(Topics topics) {
   topics.Add(Topic::kStatus);
   MutexLock lock(mutex_);
-  for (const Topic topic : kAllTopics) subscriber_counts_[IndexOf(topic)] += topics.Has(topic) ? 1 : 0;
+  for (const Topic topic : kPolledTopics) subscriber_counts_[IndexOf(topic)] += topics.Has(topic) ? 1 : 0;
   changed_.NotifyAll();
   return std::make_unique<TopicSubscription>(*this, topics);
 }
 
 void ClusterWatcher::Unwatch(Topics topics) {
   MutexLock lock(mutex_);
-  for (const Topic topic : kAllTopics) subscriber_counts_[IndexOf(topic)] -= topics.Has(topic) ? 1 : 0;
+  for (const Topic topic : kPolledTopics) subscriber_counts_[IndexOf(topic)] -= topics.Has(topic) ? 1 : 0;
   last_left_ = steady_clock::now();
 }
 
@@ -110,7 +111,7 @@ void ClusterWatcher::Run() {
 Topics ClusterWatcher::SubscribedTopics() const {
   Topics topics;
   MutexLock lock(mutex_);
-  for (const Topic topic : kAllTopics) {
+  for (const Topic topic : kPolledTopics) {
     if (subscriber_counts_[IndexOf(topic)] > 0) topics.Add(topic);
   }
   return topics;
@@ -131,7 +132,7 @@ bool ClusterWatcher::WaitForSubscribers() {
 }
 
 void ClusterWatcher::ForgetAll() {
-  for (const Topic topic : kAllTopics) events_.RemoveState(topic);
+  for (const Topic topic : kPolledTopics) events_.RemoveState(topic);
   published_.clear();
   changes_.Reset();
   link_changes_.Reset();
@@ -174,6 +175,7 @@ void ClusterWatcher::AskNode(const NodeId& node, Topics topics) {
   };
   std::optional<FanOut::Body> rules = ask(Topic::kChaos, Get("/api/chaos/rules"));
   std::optional<FanOut::Body> log = ask(Topic::kLog, Get("/api/log"));
+  std::optional<FanOut::Body> commands = ask(Topic::kCommands, Get("/api/log?clock=false"));
   std::optional<FanOut::Body> links = ask(Topic::kLinks, Get("/api/links"));
   std::optional<FanOut::Body> members = ask(Topic::kMembers, MembersRequest(fan_out_.self()));
   MutexLock lock(mutex_);
@@ -182,6 +184,7 @@ void ClusterWatcher::AskNode(const NodeId& node, Topics topics) {
   responses.status = status;
   if (rules) responses.rules = std::move(rules);
   if (log) responses.log = std::move(log);
+  if (commands) responses.commands = std::move(commands);
   if (links) responses.links = std::move(links);
   if (members) responses.members = std::move(members);
   changed_.NotifyAll();
@@ -217,6 +220,7 @@ void ClusterWatcher::PublishDetails(Topics topics, const std::map<NodeId, NodeRe
   };
   publish(Topic::kChaos, "chaos", Gather(responses, &NodeResponses::rules), MergeRules);
   publish(Topic::kLog, "log", Gather(responses, &NodeResponses::log), MergeLogs);
+  publish(Topic::kCommands, "commands", Gather(responses, &NodeResponses::commands), MergeLogs);
   publish(Topic::kMembers, "members", Gather(responses, &NodeResponses::members),
           [this](const FanOut::Bodies& bodies) { return ChooseMembers(bodies); });
   if (topics.Has(Topic::kLinks)) {

@@ -59,7 +59,7 @@ class ClusterWatcher {
 
  private:
   using TimePoint = std::chrono::steady_clock::time_point;
-  static constexpr size_t kTopics = 5;
+  static constexpr size_t kTopics = 6;
 
   // The latest results of polling one node, with one field per kind of request. A field is nullopt while there is no
   // result for it.
@@ -68,6 +68,7 @@ class ClusterWatcher {
     std::optional<FanOut::Body> status;
     std::optional<FanOut::Body> rules;
     std::optional<FanOut::Body> log;
+    std::optional<FanOut::Body> commands;
     std::optional<FanOut::Body> links;
     std::optional<FanOut::Body> members;
   };

@@ -25,7 +25,7 @@ namespace raftly {
 
 // The kinds of cluster state that a client of /api/events can subscribe to (docs/api.md). Notifications such as
 // leader_change need no subscription.
-enum class Topic : uint8_t { kStatus, kChaos, kLog, kLinks, kMembers };
+enum class Topic : uint8_t { kStatus, kChaos, kLog, kLinks, kMembers, kCommands, kHealth };
 
 class Topics {
  public:

@@ -19,6 +19,7 @@
 #include "server/http/worker_pool.h"
 #include "server/kv/command.h"
 #include "tests/server/api/fixed_members.h"
+#include "tests/support/manual_loop.h"
 
 namespace raftly {
 namespace {
@@ -121,7 +122,7 @@ class ControlTest : public ::testing::Test {
         fan_out_(
             "node1", Nodes({"node1", "node2", "node3"}),
             [this](const HttpRequest& request) { return router_.HandleLocally(request); }, peers_),
-        chaos_("node1", Nodes(fan_out_.nodes()), rules_, [] { return std::vector<LinkTraffic>(); }),
+        chaos_("node1", Nodes(fan_out_.nodes()), faults_, [] { return std::vector<LinkTraffic>(); }),
         cluster_chaos_(fan_out_),
         config_(
             "node1", Timings{.election_timeout = 150ms, .heartbeat = 50ms},
@@ -136,6 +137,9 @@ class ControlTest : public ::testing::Test {
 
   MapPeers peers_;
   NetworkRules rules_;
+  ManualLoop loop_;
+  RecentHistory history_{"node1"};
+  InjectedFaults faults_{rules_, loop_, history_};
   std::vector<Timings> applied_;
   Router router_;
   FanOut fan_out_;

@@ -26,6 +26,7 @@
 #include "server/kv/kv_service.h"
 #include "tests/server/api/fixed_members.h"
 #include "tests/server/kv/fake_consensus.h"
+#include "tests/support/manual_loop.h"
 
 namespace raftly {
 
@@ -91,7 +92,10 @@ class FuzzNode {
   EventLog events_{"fuzz"};
   ClusterWatcher watcher_{fan_out_, events_};
   KvApi kv_api_{service_};
-  ChaosApi chaos_api_{"node1", Nodes({"node1", "node2", "node3"}), rules_, [] { return std::vector<LinkTraffic>(); }};
+  RecentHistory history_{"node1"};
+  ManualLoop loop_;
+  InjectedFaults faults_{rules_, loop_, history_};
+  ChaosApi chaos_api_{"node1", Nodes({"node1", "node2", "node3"}), faults_, [] { return std::vector<LinkTraffic>(); }};
   ClusterChaosApi cluster_chaos_api_{fan_out_};
   ConfigApi config_api_{"node1", {}, [](Timings) {}, fan_out_};
   RequestFilter request_filter_{router_, [this](const CompletedRequest& served) { Remember(served); }};

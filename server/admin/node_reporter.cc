@@ -1,0 +1,248 @@
+#include "server/admin/node_reporter.h"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+#include "raft/env/clock.h"
+#include "server/api/readable.h"
+
+namespace raftly {
+namespace {
+
+// The dashboard marks its own requests with this header, so that they do not make the cluster look as if it had
+// clients.
+constexpr char kDashboardHeader[] = "Raftly-Dashboard";
+// The mean duration of a sync is taken over this period.
+constexpr Duration kSyncPeriod = std::chrono::seconds(10);
+// A mean over fewer syncs than this is not reported, because a single slow sync would dominate it.
+constexpr uint64_t kMinSyncs = 5;
+
+// Returns the milliseconds from `then` to `now`. Returns 0 if `then` is kNever.
+int64_t MsSince(Time then, Time now) { return then >= now ? 0 : (now - then) / std::chrono::milliseconds(1); }
+
+double MeanMs(uint64_t microseconds, uint64_t count) {
+  return count == 0 ? 0 : static_cast<double>(microseconds) / 1e3 / static_cast<double>(count);
+}
+
+int64_t CurrentSampleTimestamp() {
+  const int64_t interval_ms = RecentHistory::kSampleInterval.count();
+  return WallClockMs() / interval_ms * interval_ms;
+}
+
+// Returns the history's entry for a Raft event on the node `self`, or nullopt if operators need not know of the event.
+std::optional<HistoryEvent> DescribeForHistory(const NodeId& self, const NodeEvent& event) {
+  if (const auto* role = std::get_if<RoleChanged>(&event)) {
+    if (role->to == Role::kLeader)
+      return {{"leader_elected", self, absl::StrCat(self, " became the leader of term ", role->term.value, ".")}};
+    if (role->from != Role::kLeader) return std::nullopt;
+    return {{"leader_stepped_down", self,
+             absl::StrCat(self, " stopped being the leader: ", std::string(ToString(role->reason)), ".")}};
+  }
+  // Followers record an election too, so that the event survives a crash of the leader.
+  if (const auto* change = std::get_if<LeaderChanged>(&event); change && !change->leader.empty()) {
+    if (change->leader == self) return std::nullopt;
+    return {{"leader_elected", change->leader,
+             absl::StrCat(change->leader, " became the leader of term ", change->term.value, ".")}};
+  }
+  if (const auto* installed = std::get_if<SnapshotInstalled>(&event)) {
+    return {{"snapshot_installed", self,
+             absl::StrCat(self, " installed a snapshot from ", installed->leader, " up to index ",
+                          installed->last_included.index.value, ".")}};
+  }
+  if (const auto* truncated = std::get_if<LogTruncated>(&event)) {
+    return {{"log_truncated", self,
+             absl::StrCat(self, " discarded its uncommitted entries from index ", truncated->from.value, " on.")}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+void NodeReporter::Tally::Add(Duration took) {
+  count.fetch_add(1, std::memory_order_relaxed);
+  microseconds.fetch_add(static_cast<uint64_t>(took / std::chrono::microseconds(1)), std::memory_order_relaxed);
+}
+
+NodeReporter::NodeReporter(const Options& options, const Credentials& credentials, KvReplica& replica, Api& api,
+                           std::function<std::string()> peer_port_error)
+    : options_(options),
+      credentials_(credentials),
+      replica_(replica),
+      api_(api),
+      peer_port_error_(std::move(peer_port_error)),
+      leaderless_since_(SteadyNow()),
+      sampled_(Read(SteadyNow(), {})),
+      sample_timestamp_ms_(CurrentSampleTimestamp()) {
+  readings_.push_back(sampled_);
+  Record({"node_started", options.id, absl::StrCat(options.id, " started with version ", RAFTLY_VERSION, ".")});
+}
+
+void NodeReporter::Record(HistoryEvent event) { api_.history().Add(SteadyNow(), std::move(event)); }
+
+void NodeReporter::OnRequestCompleted(const CompletedRequest& served) {
+  const std::string_view route = served.route;
+  if (!route.starts_with("/keys") && route != "/api/txn" && !route.starts_with("/api/leases")) return;
+  if (served.request->header(kDashboardHeader).empty()) requests_.fetch_add(1, std::memory_order_relaxed);
+  if (served.status >= 500) {
+    errors_.fetch_add(1, std::memory_order_relaxed);
+  } else if (served.method == "GET" || served.method == "HEAD") {
+    reads_.fetch_add(1, std::memory_order_relaxed);
+  } else {
+    writes_.Add(served.took);
+  }
+}
+
+void NodeReporter::OnEvent(Time, const NodeEvent& event) {
+  // A follower finds the same leader again after each interruption of the network. Only the first time is an election.
+  if (const auto* change = std::get_if<LeaderChanged>(&event); change && !change->leader.empty()) {
+    if (std::exchange(leader_term_, change->term) == change->term) return;
+  }
+  if (auto described = DescribeForHistory(options_.id, event)) Record(*std::move(described));
+}
+
+void NodeReporter::OnStep(Time now, const RaftCore& core) {
+  if (std::exchange(term_, core.term()).value_or(core.term()) != core.term()) ++terms_;
+  leaderless_since_.store(core.leader().empty() ? std::min(leaderless_since_.load(), now) : kNever,
+                          std::memory_order_relaxed);
+
+  const bool busy = core.stable() < core.log().last().index || core.HasUnsyncedHardState();
+  const bool advanced = std::exchange(stable_, core.stable()) != core.stable();
+  if (!busy || advanced || disk_busy_since_.load(std::memory_order_relaxed) == kNever)
+    disk_busy_since_.store(busy ? now : kNever, std::memory_order_relaxed);
+
+  if (std::exchange(configuration_index_, core.configuration_index()) == core.configuration_index()) return;
+  if (core.configuration().joint()) return;
+  // Only the leader records a change of the members. A follower may be replaying a change that happened long ago.
+  const Configuration before = std::exchange(configuration_, core.configuration());
+  if (core.role() != Role::kLeader || before == configuration_) return;
+  Record({.type = "members_changed", .text = absl::StrCat("The members are now ", ToString(configuration_), ".")});
+}
+
+void NodeReporter::OnSynced(size_t, Duration took) { syncs_.Add(took); }
+
+void NodeReporter::OnCorruption(const Corruption& corruption) {
+  Record({"corruption_found", options_.id,
+          absl::StrCat(options_.id, " found corrupt data: ", corruption.why.message(), "."), Severity::kWarning});
+}
+
+void NodeReporter::OnSnapshotTaken(LogPosition last_included, uint64_t bytes, Duration, const absl::Status& status) {
+  if (status.ok()) {
+    Record({"snapshot_taken", options_.id,
+            absl::StrCat(options_.id, " took a snapshot of ", ReadableSize(bytes), " up to index ",
+                         last_included.index.value, ".")});
+  }
+  MutexLock lock(mutex_);
+  snapshot_error_ = std::string(status.message());
+  if (status.ok()) snapshot_due_since_ = kNever;
+}
+
+NodeReporter::Reading NodeReporter::Read(Time now, const NodeStatus& status) const {
+  return {.at = now,
+          .term = status.term,
+          .commit = status.commit_index,
+          .terms = terms_,
+          .requests = requests_,
+          .reads = reads_,
+          .errors = errors_,
+          .writes = writes_.count,
+          .write_us = writes_.microseconds,
+          .syncs = syncs_.count,
+          .sync_us = syncs_.microseconds};
+}
+
+const NodeReporter::Reading& NodeReporter::ReadingBefore(Time now, Duration age) const {
+  const auto found =
+      std::find_if(readings_.rbegin(), readings_.rend(), [&](const Reading& one) { return now - one.at >= age; });
+  return found == readings_.rend() ? readings_.front() : *found;
+}
+
+void NodeReporter::Store(const Reading& reading) {
+  if (reading.at - readings_.back().at >= std::chrono::seconds(1)) readings_.push_back(reading);
+  while (readings_.size() > 1 && reading.at - readings_[1].at >= std::chrono::minutes(1)) readings_.pop_front();
+
+  const int64_t timestamp_ms = CurrentSampleTimestamp();
+  if (std::exchange(sample_timestamp_ms_, timestamp_ms) == timestamp_ms) return;
+  const Reading before = std::exchange(sampled_, reading);
+  const double seconds = std::max(1e-3, std::chrono::duration<double>(reading.at - before.at).count());
+  HistorySample sample{.timestamp_ms = timestamp_ms,
+                       .term = reading.term.value,
+                       .commit_index = reading.commit.value,
+                       .reads_per_s = static_cast<double>(reading.reads - before.reads) / seconds,
+                       .writes_per_s = static_cast<double>(reading.writes - before.writes) / seconds,
+                       .errors_per_s = static_cast<double>(reading.errors - before.errors) / seconds,
+                       .write_ms = MeanMs(reading.write_us - before.write_us, reading.writes - before.writes),
+                       .sync_ms = MeanMs(reading.sync_us - before.sync_us, reading.syncs - before.syncs)};
+  if (const auto health = api_.health()) {
+    for (const MemberHealth& member : health->nodes) {
+      if (member.id == options_.id) sample.lag = member.lag.value_or(0);
+    }
+  }
+  api_.history().Add(reading.at, sample);
+}
+
+std::map<NodeId, PeerReport> NodeReporter::DescribePeers(Time now, const NodeStatus& status) const {
+  const Reading& earlier = ReadingBefore(now, std::chrono::milliseconds(kMaxLagMs));
+  const std::vector<NodeId>& differing = status.state_differs_from;
+  std::map<NodeId, PeerReport> peers;
+  for (const PeerStatus& peer : status.peers) {
+    // A new leader needs a moment to learn how long its peers' logs are, so only commits of its own term reveal a lag.
+    peers[peer.id] = {.match_index = peer.match.value,
+                      .responding = peer.reachable,
+                      .silent_ms = MsSince(peer.last_contact, now),
+                      .lagging = earlier.term == status.term && peer.match < earlier.commit,
+                      .state_differs = std::find(differing.begin(), differing.end(), peer.id) != differing.end()};
+  }
+  return peers;
+}
+
+NodeReport NodeReporter::Report() {
+  const NodeStatus status = replica_.node().status();
+  NodeReport report{
+      .id = options_.id,
+      .version = RAFTLY_VERSION,
+      .term = status.term.value,
+      .leader_id = status.leader,
+      .commit_index = status.commit_index.value,
+      .lost_vote = !status.may_vote && status.members->configuration.IsVoter(options_.id),
+      .removed = status.removed,
+      .repairing = status.repairing,
+      .state_corrupt = status.state_corrupt,
+      .peer_error = status.error.empty() ? peer_port_error_() : status.error,
+      .disk = {.full = !status.has_space},
+      .memory = status.memory,
+      .certificates = credentials_.DescribeCertificates(WallClockMs()),
+      .faults = api_.faults().Report(),
+      .clients = {.watchers = replica_.watch_hub().watchers(), .leases = replica_.store().stats().leases}};
+  std::error_code error;
+  if (const auto space = std::filesystem::space(options_.data_dir, error); !error) {
+    report.disk.free_bytes = space.available;
+    report.disk.size_bytes = space.capacity;
+  }
+
+  MutexLock lock(mutex_);
+  const Time now = SteadyNow();
+  const Reading reading = Read(now, status);
+  Store(reading);
+  if (status.leader.empty()) report.leaderless_ms = MsSince(leaderless_since_, now);
+  report.peers = DescribePeers(now, status);
+  const Reading& minute_ago = ReadingBefore(now, std::chrono::minutes(1));
+  report.terms_last_minute = reading.terms - minute_ago.terms;
+  report.clients.requests_last_minute = reading.requests - minute_ago.requests;
+
+  report.disk.stalled_ms = MsSince(disk_busy_since_, now);
+  if (const Reading& before = ReadingBefore(now, kSyncPeriod); reading.syncs - before.syncs >= kMinSyncs) {
+    report.disk.mean_sync_ms =
+        static_cast<int64_t>(MeanMs(reading.sync_us - before.sync_us, reading.syncs - before.syncs));
+  }
+  const uint64_t snapshot_limit = Mebibytes(options_.snapshot_log_mib);
+  const bool snapshot_due = snapshot_limit > 0 && status.log_since_snapshot >= snapshot_limit;
+  snapshot_due_since_ = snapshot_due ? std::min(snapshot_due_since_, now) : kNever;
+  report.snapshot = {.due_ms = MsSince(snapshot_due_since_, now), .error = snapshot_error_};
+  return report;
+}
+
+}  // namespace raftly

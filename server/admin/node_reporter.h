@@ -1,0 +1,95 @@
+// Watches this node and its clients. Produces the node's report for the health assessment, and records the node's
+// events and measurements in its history.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "raft/env/mutex.h"
+#include "raft/node/observer.h"
+#include "server/admin/credentials.h"
+#include "server/admin/options.h"
+#include "server/api/api.h"
+#include "server/kv/kv_replica.h"
+
+namespace raftly {
+
+class NodeReporter : public NodeObserver {
+ public:
+  // Arguments passed by reference must outlive this object. `peer_port_error` returns why the gRPC port accepts no
+  // connections, or an empty string. The caller must add this object to the replica's observers.
+  NodeReporter(const Options& options, const Credentials& credentials, KvReplica& replica, Api& api,
+               std::function<std::string()> peer_port_error);
+
+  // Returns the node's current report. A call also adds a sample to the history if one is due, so call this function at
+  // least once per second. Thread-safe.
+  NodeReport Report();
+  // Counts a response of the HTTP API if the request came from a client of the key-value store. Thread-safe.
+  void OnRequestCompleted(const CompletedRequest& served);
+
+  void OnEvent(Time now, const NodeEvent& event) override;
+  void OnStep(Time now, const RaftCore& core) override;
+  void OnSynced(size_t entries, Duration took) override;
+  void OnCorruption(const Corruption& corruption) override;
+  void OnSnapshotTaken(LogPosition last_included, uint64_t bytes, Duration took, const absl::Status& status) override;
+
+ private:
+  // Counts operations and adds up their durations. Thread-safe.
+  struct Tally {
+    std::atomic<uint64_t> count = 0;
+    std::atomic<uint64_t> microseconds = 0;
+
+    void Add(Duration took);
+  };
+  // The values of all counters at one moment. The difference between two readings gives a rate or a mean.
+  struct Reading {
+    Time at;
+    Term term;
+    Index commit;
+    uint64_t terms, requests, reads, errors, writes, write_us, syncs, sync_us;
+  };
+
+  Reading Read(Time now, const NodeStatus& status) const;
+  // Returns the newest stored reading that is at least `age` old, or the oldest reading if none is that old.
+  const Reading& ReadingBefore(Time now, Duration age) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Store(const Reading& reading) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  std::map<NodeId, PeerReport> DescribePeers(Time now, const NodeStatus& status) const
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Record(HistoryEvent event);
+
+  const Options& options_;
+  const Credentials& credentials_;
+  KvReplica& replica_;
+  Api& api_;
+  const std::function<std::string()> peer_port_error_;
+
+  std::atomic<uint64_t> terms_ = 0;     // how many times this node's term has changed
+  std::atomic<uint64_t> requests_ = 0;  // client requests, without those of the dashboard
+  std::atomic<uint64_t> reads_ = 0;
+  std::atomic<uint64_t> errors_ = 0;
+  Tally writes_;
+  Tally syncs_;
+  std::atomic<Time> leaderless_since_;          // kNever while this node knows a leader
+  std::atomic<Time> disk_busy_since_ = kNever;  // kNever while the disk has nothing to write
+
+  // The following five fields hold what the Raft node last showed to this observer. Only the node's loop uses them.
+  std::optional<Term> term_;
+  Term leader_term_;  // the latest term in which this node knew a leader
+  Index stable_;
+  std::optional<Index> configuration_index_;
+  Configuration configuration_;  // the latest configuration that was not joint
+
+  mutable Mutex mutex_;
+  std::deque<Reading> readings_ ABSL_GUARDED_BY(mutex_);  // about one reading per second for the last minute
+  Reading sampled_ ABSL_GUARDED_BY(mutex_);               // the reading from which the latest sample was computed
+  int64_t sample_timestamp_ms_ ABSL_GUARDED_BY(mutex_) = 0;
+  Time snapshot_due_since_ ABSL_GUARDED_BY(mutex_) = kNever;
+  std::string snapshot_error_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace raftly

@@ -1,0 +1,411 @@
+#include "server/api/health/assessment.h"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "server/api/health/local_problems.h"
+#include "server/api/readable.h"
+
+namespace raftly {
+namespace {
+
+// A rolling restart of five nodes needs up to five elections, and should not count as a problem.
+constexpr uint64_t kMaxTermsPerMinute = 5;
+constexpr size_t kMaxFaultsListed = 4;
+
+constexpr char kNetworkDocs[] = "docs/operations/networks.md#find-a-slow-or-broken-link";
+
+std::string Counted(uint64_t count, const char* one, const char* many) {
+  return absl::StrCat(count, " ", count == 1 ? one : many);
+}
+
+std::string Parenthesized(const std::string& text) { return text.empty() ? "" : absl::StrCat(" (", text, ")"); }
+
+std::string Headline(const ClusterHealth& health) {
+  if (health.failures_tolerated < 0) return "The cluster cannot accept writes.";
+  if (health.severity == Severity::kCritical) return absl::StrCat("Act now: ", health.problems.front().title, ".");
+  if (health.voters == 1) return "The cluster accepts writes, but depends on its only voter.";
+  if (health.failures_tolerated == 0) return "The cluster accepts writes, but one more failure stops them.";
+  return absl::StrCat("The cluster accepts writes, and survives the failure of ",
+                      Counted(static_cast<uint64_t>(health.failures_tolerated), "voter", "voters"), ".");
+}
+
+// Holds the intermediate results of one call to AssessHealth.
+class Assessment {
+ public:
+  Assessment(const ClusterObservation& seen, const std::vector<HealthProblem>& earlier)
+      : seen_(seen),
+        earlier_(earlier),
+        limit_ms_(SilenceLimit(seen.election_timeout) / std::chrono::milliseconds(1)),
+        health_{.assessed_by = seen.self, .timestamp_ms = seen.now_ms} {
+    for (const auto& [id, node] : seen.nodes) {
+      if (node.report && node.age_ms < limit_ms_) reports_.emplace(id, &*node.report);
+    }
+  }
+
+  ClusterHealth Run() && {
+    if (ReportOf(seen_.self)->removed) return Removed();
+    FindLeader();
+    for (const NodeId& id : seen_.configuration.OtherMembers({})) health_.nodes.push_back(Examine(id));
+    CountVoters();
+    CheckMajority();
+    for (const MemberHealth& member : health_.nodes) CheckReplication(member);
+    for (const auto& [id, report] : reports_) {
+      for (HealthProblem& problem : FindLocalProblems(*report, seen_.election_timeout, seen_.now_ms))
+        Add(std::move(problem));
+      health_.clients.requests_last_minute += report->clients.requests_last_minute;
+      health_.clients.watchers += report->clients.watchers;
+      // Leases are replicated, so every node reports the same ones.
+      health_.clients.leases = std::max(health_.clients.leases, report->clients.leases);
+    }
+    CheckElections();
+    CheckVoters();
+    CheckVersions();
+    CheckFaults();
+    Conclude();
+    return std::move(health_);
+  }
+
+ private:
+  // Returns null if the node has sent no recent report.
+  const NodeReport* ReportOf(const NodeId& id) const {
+    const auto found = reports_.find(id);
+    return found == reports_.end() ? nullptr : found->second;
+  }
+
+  // Returns what the leader reports about its peer `id`, or null if that is unknown.
+  const PeerReport* ProgressOf(const NodeId& id) const {
+    return leader_ != nullptr && leader_->peers.contains(id) ? &leader_->peers.at(id) : nullptr;
+  }
+
+  // Returns how long a problem has existed: `known_ms`, or longer if the previous assessment already had the problem.
+  int64_t AgeOf(const HealthProblem& problem, int64_t known_ms) const {
+    for (const HealthProblem& old : earlier_) {
+      if (old.IsSameAs(problem)) return std::max<int64_t>(0, seen_.now_ms - old.since_ms);
+    }
+    return known_ms;
+  }
+
+  void Add(HealthProblem problem) {
+    problem.since_ms = seen_.now_ms - AgeOf(problem, problem.since_ms == 0 ? 0 : seen_.now_ms - problem.since_ms);
+    health_.problems.push_back(std::move(problem));
+  }
+
+  // A node that was removed has only outdated knowledge of the cluster, so it reports nothing but its removal.
+  ClusterHealth Removed() {
+    Add({.kind = "removed",
+         .severity = Severity::kCritical,
+         .node = seen_.self,
+         .title = seen_.self + " is no longer a member",
+         .evidence = seen_.self + " was removed from the cluster, and cannot tell whether the cluster is healthy.",
+         .action = absl::StrCat("Stop ", seen_.self, ", and send all requests to the remaining members."),
+         .docs = "docs/operations/members.md#remove-a-node"});
+    health_.failures_tolerated = -1;
+    health_.severity = Severity::kCritical;
+    health_.summary = absl::StrCat("Writes through ", seen_.self, " fail.");
+    return std::move(health_);
+  }
+
+  // Finds the leader of the highest term. A deposed leader may still claim to lead in an older term.
+  void FindLeader() {
+    uint64_t leader_term = 0;
+    leaderless_ms_ = ReportOf(seen_.self)->leaderless_ms;
+    for (const auto& [id, report] : reports_) {
+      health_.term = std::max(health_.term, report->term);
+      leaderless_ms_ = std::min(leaderless_ms_, report->leaderless_ms);
+      if (report->leader_id.empty() || report->term < leader_term) continue;
+      health_.leader_id = report->leader_id;
+      leader_term = report->term;
+    }
+    const NodeReport* report = ReportOf(health_.leader_id);
+    if (report != nullptr && report->leader_id == report->id && report->term == leader_term) leader_ = report;
+  }
+
+  // Whether the cluster has been without a leader for longer than an election takes, or has never had one.
+  bool LacksLeader() const {
+    if (!health_.leader_id.empty()) return false;
+    const bool reported_before = std::any_of(earlier_.begin(), earlier_.end(), [](const HealthProblem& old) {
+      return old.kind == "no_leader" || old.kind == "no_quorum";
+    });
+    return leaderless_ms_ >= limit_ms_ || reported_before;
+  }
+
+  // Returns for how long the member and the leader have had no contact. Both sides are consulted, because a newly
+  // elected leader knows nothing about the time before its election.
+  int64_t SilenceOf(const NodeId& id) const {
+    const PeerReport* progress = ProgressOf(id);
+    if (id == health_.leader_id || (progress != nullptr && progress->responding)) return 0;
+    const NodeReport* report = ReportOf(id);
+    const int64_t own_ms = report != nullptr ? report->leaderless_ms : ObservationOf(id).age_ms;
+    return std::max(own_ms, progress != nullptr ? progress->silent_ms : 0);
+  }
+
+  const NodeObservation& ObservationOf(const NodeId& id) const {
+    static const NodeObservation not_asked;
+    const auto found = seen_.nodes.find(id);
+    return found == seen_.nodes.end() ? not_asked : found->second;
+  }
+
+  MemberHealth Examine(const NodeId& id) const {
+    const Configuration& configuration = seen_.configuration;
+    const NodeReport* report = ReportOf(id);
+    const PeerReport* progress = ProgressOf(id);
+    MemberHealth member{.id = id, .reachable = report != nullptr};
+    member.role = configuration.voters.contains(id) ? "voter" : configuration.IsVoter(id) ? "leaving" : "learner";
+    const bool heard_of = member.reachable || id == health_.leader_id || (progress != nullptr && progress->responding);
+    member.acknowledging = heard_of && !LacksLeader() && SilenceOf(id) < limit_ms_;
+    member.available = member.acknowledging && (progress == nullptr || !progress->lagging) &&
+                       (report == nullptr || CanStoreEntries(*report, seen_.election_timeout));
+    if (report != nullptr) member.version = report->version;
+    if (id == health_.leader_id) member.lag = 0;
+    if (progress != nullptr) {
+      // A new leader does not know the log of a silent peer, so use the commit index that the peer last reported.
+      const auto& last_report = ObservationOf(id).report;
+      const uint64_t held =
+          progress->match_index == 0 && last_report ? last_report->commit_index : progress->match_index;
+      if (held > 0 || progress->responding) member.lag = leader_->commit_index - std::min(held, leader_->commit_index);
+    }
+    return member;
+  }
+
+  // Returns how many members of `voters` have the given property, such as &MemberHealth::available.
+  int Count(const std::set<NodeId>& voters, bool MemberHealth::*property) const {
+    const auto counts = [&](const MemberHealth& member) { return voters.contains(member.id) && member.*property; };
+    return static_cast<int>(std::count_if(health_.nodes.begin(), health_.nodes.end(), counts));
+  }
+
+  // Returns by how many voters those with the given property exceed a majority. The result is negative if they are no
+  // majority. During a membership change, both the old and the new voters need a majority (§6).
+  int Surplus(bool MemberHealth::*property) const {
+    const auto surplus = [&](const std::set<NodeId>& voters) {
+      return Count(voters, property) - static_cast<int>(QuorumSize(voters.size()));
+    };
+    const Configuration& configuration = seen_.configuration;
+    const int of_new_voters = surplus(configuration.voters);
+    return configuration.joint() ? std::min(of_new_voters, surplus(configuration.outgoing)) : of_new_voters;
+  }
+
+  void CountVoters() {
+    health_.voters = static_cast<int>(seen_.configuration.voters.size());
+    health_.voters_available = Count(seen_.configuration.voters, &MemberHealth::available);
+    // A leader steps down when it loses its majority. So a leader that sends no report still proves that there is one.
+    const bool leader_hidden = !health_.leader_id.empty() && leader_ == nullptr;
+    health_.failures_tolerated = std::max(Surplus(&MemberHealth::available), leader_hidden ? 0 : -1);
+  }
+
+  void CheckMajority() {
+    if (health_.failures_tolerated >= 0) return;
+    const NodeId& self = seen_.self;
+    const size_t needed = QuorumSize(seen_.configuration.voters.size());
+    HealthProblem problem{.kind = "no_quorum", .severity = Severity::kCritical, .since_ms = Ago(leaderless_ms_)};
+    if (health_.leader_id.empty() && health_.voters > 0 && Surplus(&MemberHealth::reachable) < 0) {
+      problem.title = self + " cannot reach a majority";
+      health_.summary = absl::StrCat(problem.title, ", so writes through ", self, " fail.");
+      problem.evidence = absl::StrCat(self, " has no leader, and reaches only ",
+                                      Count(seen_.configuration.voters, &MemberHealth::reachable), " of ",
+                                      health_.voters, " voters; a majority is ", needed, ".");
+      problem.action = absl::StrCat("Ask another node for the cluster's health. If that node has a leader, ", self,
+                                    " is cut off: repair its network. Otherwise start the nodes that are down.");
+      problem.docs = "docs/operations/recovery.md";
+    } else if (LacksLeader()) {
+      problem.kind = "no_leader";
+      problem.title = "the cluster has no leader";
+      problem.evidence = absl::StrCat("The nodes are running, but have had no leader for ",
+                                      ReadableDuration(AgeOf(problem, leaderless_ms_)),
+                                      Parenthesized(ReportOf(self)->peer_error), ".");
+      problem.action = "Check that the nodes can reach each other's gRPC ports, and read their logs.";
+      problem.docs = kNetworkDocs;
+    } else {
+      problem.title = "too few voters can store writes";
+      problem.evidence = absl::StrCat(health_.voters_available, " of ", health_.voters,
+                                      " voters can store new entries, but a write needs ", needed, ".");
+      problem.action = "Solve the problems of the individual nodes. Writes then continue automatically.";
+      problem.docs = "docs/operations/recovery.md";
+    }
+    Add(std::move(problem));
+  }
+
+  void CheckReplication(const MemberHealth& member) {
+    const NodeObservation& observation = ObservationOf(member.id);
+    const PeerReport* progress = ProgressOf(member.id);
+    if (!member.reachable) {
+      const bool first_request_pending = observation.error.empty() && observation.age_ms < limit_ms_;
+      if (!first_request_pending) Add(member.acknowledging ? NoReport(member) : Unreachable(member));
+    } else if (!member.acknowledging && !health_.leader_id.empty()) {
+      // FindLocalProblems explains the silence of a node that repairs its log or has lost its right to vote.
+      if (!observation.report->repairing && !observation.report->lost_vote) Add(NotAcknowledging(member));
+    }
+    if (progress == nullptr) return;
+    if (member.acknowledging && progress->lagging) Add(Lagging(member));
+    if (progress->state_differs) Add(StatesDiffer(member.id));
+  }
+
+  int64_t Ago(int64_t ms) const { return seen_.now_ms - ms; }
+
+  // Completes a sentence about a member that is silent or slow, by adding its lag and the risk for the cluster.
+  std::string Consequences(const MemberHealth& member) const {
+    const bool last_chance = health_.failures_tolerated == 0 && member.role != "learner";
+    return absl::StrCat(member.lag > 0U ? " and is " + Counted(*member.lag, "entry", "entries") + " behind" : "",
+                        last_chance ? "; one more failure stops all writes." : ".");
+  }
+
+  HealthProblem Unreachable(const MemberHealth& member) const {
+    const NodeObservation& observation = ObservationOf(member.id);
+    HealthProblem problem{.kind = "node_unreachable", .node = member.id, .since_ms = Ago(observation.age_ms)};
+    problem.title = member.id + (health_.leader_id.empty() ? " does not answer " + seen_.self : " is down or cut off");
+    problem.evidence = absl::StrCat(member.id, " has not answered ", seen_.self, " for ",
+                                    ReadableDuration(AgeOf(problem, observation.age_ms)),
+                                    Parenthesized(observation.error), Consequences(member));
+    problem.action = absl::StrCat("Start ", member.id, " if its process has stopped. If it is running, check its ",
+                                  "network. If its machine is lost, replace it as a member.");
+    problem.docs = "docs/operations/recovery.md#a-stopped-process";
+    return problem;
+  }
+
+  HealthProblem NoReport(const MemberHealth& member) const {
+    const NodeObservation& observation = ObservationOf(member.id);
+    return {.kind = "no_report",
+            .node = member.id,
+            .title = absl::StrCat(seen_.self, " cannot check ", member.id),
+            .evidence = absl::StrCat(member.id, " takes part in replication, but does not answer HTTP requests from ",
+                                     seen_.self, Parenthesized(observation.error), "."),
+            .action = absl::StrCat("Check the HTTP address of ", member.id, " in `raftly-client ADDR member list`, ",
+                                   "and the firewall. Nodes that require tokens also need certificates."),
+            .docs = kNetworkDocs};
+  }
+
+  HealthProblem NotAcknowledging(const MemberHealth& member) const {
+    const int64_t silent_ms = SilenceOf(member.id);
+    const std::string& error = ReportOf(member.id)->peer_error;
+    HealthProblem problem{.kind = "not_acknowledging", .node = member.id, .since_ms = Ago(silent_ms)};
+    problem.title = member.id + " is cut off from the leader";
+    problem.evidence = absl::StrCat(member.id, " has not acknowledged anything for ",
+                                    ReadableDuration(AgeOf(problem, silent_ms)), Consequences(member));
+    problem.action = error.empty() ? absl::StrCat(member.id, " is running. Check the network between its gRPC port ",
+                                                  "and the leader, ", health_.leader_id, ".")
+                                   : absl::StrCat("Correct the error that ", member.id, " reports: ", error, ".");
+    problem.docs = kNetworkDocs;
+    return problem;
+  }
+
+  HealthProblem Lagging(const MemberHealth& member) const {
+    return {.kind = "lagging",
+            .node = member.id,
+            .title = member.id + " lags behind",
+            .evidence = absl::StrCat(member.id, " lacks entries that were committed more than ",
+                                     ReadableDuration(kMaxLagMs), " ago", Consequences(member)),
+            .action = absl::StrCat("Wait if ", member.id, " has just started or joined. If the lag does not shrink, ",
+                                   "check its disk, its network and its load."),
+            .docs = kNetworkDocs};
+  }
+
+  HealthProblem StatesDiffer(const NodeId& id) const {
+    return {.kind = "states_differ",
+            .severity = Severity::kCritical,
+            .node = id,
+            .title = absl::StrCat(id, " and the leader have different data"),
+            .evidence = absl::StrCat(id, " and ", health_.leader_id, " have applied the same entries, but the hashes ",
+                                     "of their data differ. One of them serves wrong values."),
+            .action = "Copy the data directories as evidence, find the node that is wrong, and replace it.",
+            .docs = "docs/operations/corruption.md#nodes-that-differ"};
+  }
+
+  void CheckElections() {
+    uint64_t terms = 0;
+    for (const auto& [id, report] : reports_) terms = std::max(terms, report->terms_last_minute);
+    if (terms <= kMaxTermsPerMinute) return;
+    Add({.kind = "frequent_elections",
+         .title = "elections are frequent",
+         .evidence = absl::StrCat(terms, " terms began within the last minute. Each election interrupts writes."),
+         .action = "Find the node or link that pauses, or raise `-election-timeout` on all nodes.",
+         .docs = "docs/operations/networks.md#choose-the-timeouts"});
+  }
+
+  void CheckVoters() {
+    if (health_.voters != 2) return;
+    Add({.kind = "two_voters",
+         .title = "the cluster has only two voters",
+         .evidence = absl::StrCat("Every write needs both ", absl::StrJoin(seen_.configuration.voters, " and "),
+                                  ", so the cluster survives no failure."),
+         .action = "Add a third voter.",
+         .docs = "docs/operations/members.md#add-a-node"});
+  }
+
+  void CheckVersions() {
+    std::map<std::string, std::vector<NodeId>> nodes_by_version;
+    for (const auto& [id, report] : reports_) nodes_by_version[report->version].push_back(id);
+    if (nodes_by_version.size() < 2) return;
+    std::vector<std::string> groups;
+    groups.reserve(nodes_by_version.size());
+    for (const auto& [version, ids] : nodes_by_version)
+      groups.push_back(absl::StrCat(version, " on ", absl::StrJoin(ids, ", ")));
+    Add({.kind = "versions_differ",
+         .title = "the nodes run different versions",
+         .evidence = absl::StrCat("The versions are ", absl::StrJoin(groups, "; "), "."),
+         .action = "Finish the upgrade, one node at a time.",
+         .docs = "docs/operations/upgrade.md#while-versions-are-mixed"});
+  }
+
+  void CheckFaults() {
+    std::set<std::string> distinct;
+    int64_t end_in_ms = 0;
+    bool permanent = false;
+    for (const auto& [id, report] : reports_) {
+      const FaultReport& faults = report->faults;
+      distinct.insert(faults.descriptions.begin(), faults.descriptions.end());
+      end_in_ms = std::max(end_in_ms, faults.end_in_ms);
+      permanent |= !faults.descriptions.empty() && faults.end_in_ms == 0;
+    }
+    if (distinct.empty()) return;
+    std::vector<std::string> listed(distinct.begin(), distinct.end());
+    if (listed.size() > kMaxFaultsListed) {
+      listed.resize(kMaxFaultsListed);
+      listed.emplace_back("and more");
+    }
+    Add({.kind = "fault_injected",
+         .title = "somebody has injected network faults",
+         .evidence = absl::StrCat("Injected faults are active: ", absl::StrJoin(listed, "; "), ". ",
+                                  permanent ? "They stay until somebody removes them."
+                                            : "They expire in " + ReadableDuration(end_in_ms) + "."),
+         .action = "If nobody is testing this cluster, remove the faults with `POST /api/cluster/chaos/heal`.",
+         .docs = "docs/operations/monitor.md#injected-faults"});
+  }
+
+  void Conclude() {
+    std::stable_sort(health_.problems.begin(), health_.problems.end(), [](const auto& a, const auto& b) {
+      return std::tie(b.severity, a.since_ms) < std::tie(a.severity, b.since_ms);
+    });
+    for (const HealthProblem& problem : health_.problems) {
+      health_.severity = std::max(health_.severity, problem.severity);
+      for (MemberHealth& member : health_.nodes) {
+        if (member.id == problem.node) member.severity = std::max(member.severity, problem.severity);
+      }
+    }
+    if (health_.summary.empty()) health_.summary = Headline(health_);
+  }
+
+  const ClusterObservation& seen_;
+  const std::vector<HealthProblem>& earlier_;
+  const int64_t limit_ms_;                       // the result of SilenceLimit, in milliseconds
+  std::map<NodeId, const NodeReport*> reports_;  // the reports that are recent enough to be trusted
+  const NodeReport* leader_ = nullptr;           // null if there is no leader, or if the leader has sent no report
+  int64_t leaderless_ms_ = 0;                    // how long none of the reporting nodes has known a leader
+  ClusterHealth health_;
+};
+
+}  // namespace
+
+Duration SilenceLimit(Duration election_timeout) {
+  return std::max<Duration>(std::chrono::seconds(1), 3 * election_timeout);
+}
+
+ClusterHealth AssessHealth(const ClusterObservation& observation, const std::vector<HealthProblem>& earlier) {
+  return Assessment(observation, earlier).Run();
+}
+
+}  // namespace raftly

@@ -1,0 +1,42 @@
+// Decides whether a cluster is healthy. The HTTP API, the dashboard, raftly-client, the metrics and the alerts all use
+// the result of AssessHealth.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "raft/core/membership.h"
+#include "raft/core/time.h"
+#include "server/api/health/health.h"
+#include "server/api/health/node_report.h"
+
+namespace raftly {
+
+// The outcome of asking one node for its reports.
+struct NodeObservation {
+  std::optional<NodeReport> report = {};  // the node's latest report; nullopt if the node has never sent one
+  int64_t age_ms = 0;                     // time since the node last sent a report, or since it was first asked
+  std::string error = {};                 // why the latest request for a report failed; empty if it did not fail
+};
+
+// Everything that one node knows about its cluster at one moment.
+struct ClusterObservation {
+  NodeId self;
+  int64_t now_ms = 0;  // Unix time
+  Duration election_timeout = {};
+  Configuration configuration = {};
+  std::map<NodeId, NodeObservation> nodes = {};  // must contain a report of the node `self`
+};
+
+// Returns how long a node may be silent, or a cluster without a leader, before that counts as a problem. The result is
+// long enough for an ordinary election.
+Duration SilenceLimit(Duration election_timeout);
+
+// Assesses the cluster. This function is pure: it reads no clock and keeps no state. Pass the problems of the previous
+// assessment as `earlier`, so that a problem that continues keeps its start time.
+ClusterHealth AssessHealth(const ClusterObservation& observation, const std::vector<HealthProblem>& earlier);
+
+}  // namespace raftly

@@ -1,0 +1,145 @@
+#include "server/api/health/health_monitor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "raft/env/clock.h"
+#include "server/api/readable.h"
+
+namespace raftly {
+namespace {
+
+// An assessment runs this long after the requests for reports were sent. A later report counts for the next assessment.
+constexpr std::chrono::milliseconds kCollectReports{50};
+// The longest pause between two requests to a peer that rejects them, for example for lack of a certificate.
+constexpr Duration kMaxPauseAfterRejection = std::chrono::seconds(30);
+// The history omits a problem that disappears within this time. Such problems are normal while a node is starting.
+constexpr Duration kRecordProblemAfter = std::chrono::seconds(1);
+
+absl::StatusOr<NodeReport> ReportFrom(const NodeId& node, const PeerResponse& answer) {
+  if (answer.outcome != PeerResponse::Outcome::kResponded) return absl::UnavailableError(answer.error);
+  if (answer.response.status != 200)
+    return absl::PermissionDeniedError(absl::StrCat("HTTP status ", answer.response.status));
+  auto report = ParseNodeReport(answer.response.body);
+  if (!report.ok()) return absl::UnavailableError(absl::StrCat("invalid response: ", report.status().message()));
+  if (report->id != node) return absl::UnavailableError(absl::StrCat(report->id, " responds at its address"));
+  return report;
+}
+
+}  // namespace
+
+void HealthMonitor::Start() {
+  assessed_at_ = dependencies_.loop.Now();
+  Assess();
+  dependencies_.loop.Post([this] { Poll(); });
+}
+
+std::shared_ptr<const ClusterHealth> HealthMonitor::health() const {
+  MutexLock lock(mutex_);
+  return health_;
+}
+
+void HealthMonitor::Poll() {
+  EventLoop& loop = dependencies_.loop;
+  const Time now = loop.Now();
+  const NodeStatus status = dependencies_.status();
+  std::vector<NodeId> others = status.removed ? std::vector<NodeId>() : dependencies_.fan_out.nodes();
+  std::erase(others, dependencies_.fan_out.self());
+  std::erase_if(peers_, [&](const auto& one) { return !std::binary_search(others.begin(), others.end(), one.first); });
+  for (const NodeId& node : others) {
+    PolledPeer& peer = peers_.try_emplace(node, PolledPeer{.heard_at = now}).first->second;
+    if (peer.request_in_flight || now < peer.next_request) continue;
+    peer.request_in_flight = dependencies_.fan_out.Submit(
+        node, [this, node, timeout = SilenceLimit(status.timings.election_timeout)] { RequestReport(node, timeout); });
+  }
+  loop.PostAt(now + kCollectReports, [this] {
+    ExcuseSuspension();
+    RecordChanges(*Assess());
+  });
+  loop.PostAt(now + kInterval, [this] { Poll(); });
+}
+
+// Asks one peer for its report. This function runs on a thread of the FanOut, because it waits for the response.
+void HealthMonitor::RequestReport(const NodeId& node, Duration timeout) {
+  PeerResponse answer = dependencies_.peers.Call(node, {.method = "GET", .target = "/api/health"},
+                                                 std::chrono::ceil<std::chrono::milliseconds>(timeout));
+  dependencies_.loop.Post([this, node, answer = std::move(answer)] { OnResponse(node, answer); });
+}
+
+void HealthMonitor::OnResponse(const NodeId& node, const PeerResponse& answer) {
+  const auto found = peers_.find(node);
+  if (found == peers_.end()) return;
+  PolledPeer& peer = found->second;
+  const Time now = dependencies_.loop.Now();
+  auto report = ReportFrom(node, answer);
+  if (report.ok()) {
+    peer = {.heard_at = now, .report = *std::move(report)};
+    return;
+  }
+  peer.request_in_flight = false;
+  peer.error = std::string(report.status().message());
+  // A peer writes each rejected request to its audit log, so ask such a peer less and less often.
+  if (absl::IsPermissionDenied(report.status()))
+    peer.next_request = now + std::min((now - peer.heard_at) / 4, kMaxPauseAfterRejection);
+}
+
+// A process that was suspended has asked its peers nothing meanwhile, so that time must not count as their silence.
+void HealthMonitor::ExcuseSuspension() {
+  const Time now = dependencies_.loop.Now();
+  const Duration suspended = std::max(Duration::zero(), now - std::exchange(assessed_at_, now) - kInterval);
+  for (auto& [node, peer] : peers_) {
+    if (peer.error.empty()) peer.heard_at = std::min(now, peer.heard_at + suspended);
+  }
+}
+
+std::shared_ptr<const ClusterHealth> HealthMonitor::Assess() {
+  const NodeStatus status = dependencies_.status();
+  const Time now = dependencies_.loop.Now();
+  ClusterObservation observation{.self = dependencies_.fan_out.self(),
+                                 .now_ms = WallClockMs(),
+                                 .election_timeout = status.timings.election_timeout,
+                                 .configuration = status.members->configuration};
+  for (const auto& [node, peer] : peers_)
+    observation.nodes[node] = {peer.report, (now - peer.heard_at) / std::chrono::milliseconds(1), peer.error};
+  observation.nodes[observation.self] = {.report = dependencies_.own_report()};
+  const auto earlier = health();
+  auto assessed = std::make_shared<const ClusterHealth>(
+      AssessHealth(observation, earlier == nullptr ? std::vector<HealthProblem>() : earlier->problems));
+  {
+    MutexLock lock(mutex_);
+    health_ = assessed;
+  }
+  dependencies_.on_assessed(*assessed);
+  return assessed;
+}
+
+void HealthMonitor::RecordChanges(const ClusterHealth& health) {
+  const Time now = dependencies_.loop.Now();
+  std::vector<TrackedProblem> before = std::exchange(tracked_, {});
+  for (const HealthProblem& problem : health.problems) {
+    TrackedProblem tracked{.problem = problem, .first_seen = now};
+    const auto old =
+        std::find_if(before.begin(), before.end(), [&](const auto& one) { return one.problem.IsSameAs(problem); });
+    if (old != before.end()) {
+      tracked = std::move(*old);
+      before.erase(old);
+    }
+    if (!tracked.recorded && now - tracked.first_seen >= kRecordProblemAfter) {
+      tracked.recorded = true;
+      dependencies_.history.Add(
+          now, {"problem_began", problem.node, problem.evidence, problem.severity, problem.kind, problem.since_ms});
+    }
+    tracked_.push_back(std::move(tracked));
+  }
+  for (const auto& [ended, first_seen, recorded] : before) {
+    if (!recorded) continue;
+    const std::string lasted = ReadableDuration(health.timestamp_ms - ended.since_ms);
+    dependencies_.history.Add(now, {.type = "problem_ended",
+                                    .node = ended.node,
+                                    .text = absl::StrCat("Ended after ", lasted, ": ", ended.title, "."),
+                                    .kind = ended.kind});
+  }
+}
+
+}  // namespace raftly

@@ -1,0 +1,21 @@
+// The part of the health assessment that needs only one node's report: disk, memory, snapshots, certificates and
+// damaged data.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "raft/core/time.h"
+#include "server/api/health/health.h"
+#include "server/api/health/node_report.h"
+
+namespace raftly {
+
+// Returns the problems that the report reveals. A problem's `since_ms` is 0 if the report does not say when the problem
+// began. `now_ms` is the current Unix time.
+std::vector<HealthProblem> FindLocalProblems(const NodeReport& report, Duration election_timeout, int64_t now_ms);
+
+// Whether the node could store and acknowledge a new log entry, if the network delivered one.
+bool CanStoreEntries(const NodeReport& report, Duration election_timeout);
+
+}  // namespace raftly

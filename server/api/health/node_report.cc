@@ -1,0 +1,113 @@
+#include "server/api/health/node_report.h"
+
+#include <utility>
+
+#include "raft/json/json.h"
+#include "server/api/json_fields.h"
+
+namespace raftly {
+namespace {
+
+std::string PeerReportJson(const std::pair<const NodeId, PeerReport>& entry) {
+  const auto& [id, peer] = entry;
+  return JsonFields()
+      .Text("id", id)
+      .Number("match_index", peer.match_index)
+      .Bool("responding", peer.responding)
+      .Number("silent_ms", peer.silent_ms)
+      .Bool("lagging", peer.lagging)
+      .Bool("state_differs", peer.state_differs)
+      .Close();
+}
+
+std::string CertificateJson(const CertificateReport& certificate) {
+  return JsonFields()
+      .Text("flag", certificate.flag)
+      .Number("lifetime_ms", certificate.lifetime_ms)
+      .Number("expires_in_ms", certificate.expires_in_ms)
+      .Close();
+}
+
+// Reads a duration in milliseconds. The range is limited, so that adding the duration to a timestamp cannot overflow.
+int64_t ReadMs(const JsonObject& object, std::string_view name) {
+  constexpr int64_t kLimit = int64_t{1} << 52;
+  return object.GetInRange<int64_t>(name, -kLimit, kLimit);
+}
+
+}  // namespace
+
+std::string ToJson(const NodeReport& report) {
+  return JsonFields()
+      .Text("node", report.id)
+      .Text("version", report.version)
+      .Number("term", report.term)
+      .Text("leader_id", report.leader_id)
+      .Number("leaderless_ms", report.leaderless_ms)
+      .Number("terms_last_minute", report.terms_last_minute)
+      .Number("commit_index", report.commit_index)
+      .Bool("lost_vote", report.lost_vote)
+      .Bool("removed", report.removed)
+      .Bool("repairing", report.repairing)
+      .Bool("state_corrupt", report.state_corrupt)
+      .Text("peer_error", report.peer_error)
+      .Bool("disk_full", report.disk.full)
+      .Number("disk_free_bytes", report.disk.free_bytes)
+      .Number("disk_size_bytes", report.disk.size_bytes)
+      .Number("disk_stalled_ms", report.disk.stalled_ms)
+      .Number("mean_sync_ms", report.disk.mean_sync_ms)
+      .Number("memory_bytes", report.memory.bytes)
+      .Number("memory_limit_bytes", report.memory.limit)
+      .Number("snapshot_due_ms", report.snapshot.due_ms)
+      .Text("snapshot_error", report.snapshot.error)
+      .List("certificates", report.certificates, CertificateJson)
+      .Json("faults", JsonStrings(report.faults.descriptions))
+      .Number("faults_end_in_ms", report.faults.end_in_ms)
+      .Number("requests_last_minute", report.clients.requests_last_minute)
+      .Number("watchers", report.clients.watchers)
+      .Number("leases", report.clients.leases)
+      .List("peers", report.peers, PeerReportJson)
+      .Close();
+}
+
+absl::StatusOr<NodeReport> ParseNodeReport(const std::string& json) {
+  JsonDocument document(json);
+  const JsonObject object = document.object();
+  const auto text = [&](std::string_view name) { return object.Get<std::string>(name); };
+  const auto number = [&](std::string_view name) { return object.Get<uint64_t>(name); };
+  NodeReport report{.id = text("node"),
+                    .version = text("version"),
+                    .term = number("term"),
+                    .leader_id = text("leader_id"),
+                    .leaderless_ms = ReadMs(object, "leaderless_ms"),
+                    .terms_last_minute = number("terms_last_minute"),
+                    .commit_index = number("commit_index"),
+                    .lost_vote = object.Get<bool>("lost_vote"),
+                    .removed = object.Get<bool>("removed"),
+                    .repairing = object.Get<bool>("repairing"),
+                    .state_corrupt = object.Get<bool>("state_corrupt"),
+                    .peer_error = text("peer_error"),
+                    .disk = {.full = object.Get<bool>("disk_full"),
+                             .free_bytes = number("disk_free_bytes"),
+                             .size_bytes = number("disk_size_bytes"),
+                             .stalled_ms = ReadMs(object, "disk_stalled_ms"),
+                             .mean_sync_ms = ReadMs(object, "mean_sync_ms")},
+                    .memory = {.bytes = number("memory_bytes"), .limit = number("memory_limit_bytes")},
+                    .snapshot = {.due_ms = ReadMs(object, "snapshot_due_ms"), .error = text("snapshot_error")},
+                    .faults = {object.Get<std::vector<std::string>>("faults"), ReadMs(object, "faults_end_in_ms")},
+                    .clients = {number("requests_last_minute"), number("watchers"), number("leases")}};
+  for (const JsonObject& one : object.Get<std::vector<JsonObject>>("certificates")) {
+    report.certificates.push_back(
+        {one.Get<std::string>("flag"), ReadMs(one, "lifetime_ms"), ReadMs(one, "expires_in_ms")});
+  }
+  for (const JsonObject& one : object.Get<std::vector<JsonObject>>("peers")) {
+    report.peers[one.Get<std::string>("id")] = {.match_index = one.Get<uint64_t>("match_index"),
+                                                .responding = one.Get<bool>("responding"),
+                                                .silent_ms = ReadMs(one, "silent_ms"),
+                                                .lagging = one.Get<bool>("lagging"),
+                                                .state_differs = one.Get<bool>("state_differs")};
+  }
+  if (!document.ok()) return document.status();
+  return report;
+}
+
+}  // namespace raftly

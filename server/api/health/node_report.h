@@ -1,0 +1,100 @@
+// The facts that one node contributes to the assessment of the cluster's health. GET /api/health returns them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "raft/core/types.h"
+#include "raft/node/node_status.h"
+
+namespace raftly {
+
+// A follower is lagging if it lacks an entry that the leader committed this many milliseconds ago.
+inline constexpr int64_t kMaxLagMs = 5'000;
+
+// A leader's knowledge about one of its peers.
+struct PeerReport {
+  uint64_t match_index = 0;
+  bool responding = false;  // the peer has answered the leader within the last election timeout
+  int64_t silent_ms = 0;    // time since the peer last answered, or since the election if the peer never answered
+  bool lagging = false;     // the peer lacks an entry that was committed kMaxLagMs ago
+  bool state_differs = false;
+
+  bool operator==(const PeerReport&) const = default;
+};
+
+struct DiskReport {
+  bool full = false;  // the node rejects writes for lack of disk space
+  uint64_t free_bytes = 0;
+  uint64_t size_bytes = 0;   // size of the filesystem of the data directory; 0: unknown
+  int64_t stalled_ms = 0;    // how long the node has waited for its disk to complete a write; 0: no write is pending
+  int64_t mean_sync_ms = 0;  // mean duration of the recent syncs of the log; 0 if there were too few syncs to tell
+
+  bool operator==(const DiskReport&) const = default;
+};
+
+struct PendingSnapshot {
+  int64_t due_ms = 0;      // how long the log has been large enough to require a snapshot; 0: no snapshot is due
+  std::string error = {};  // why the last attempt to take a snapshot failed; empty if the attempt succeeded
+
+  bool operator==(const PendingSnapshot&) const = default;
+};
+
+struct CertificateReport {
+  std::string flag;           // the command-line flag that names the certificate's file, such as "tls-cert"
+  int64_t lifetime_ms = 0;    // length of the certificate's whole validity period
+  int64_t expires_in_ms = 0;  // negative if the certificate has expired
+
+  bool operator==(const CertificateReport&) const = default;
+};
+
+// The network faults that were injected into one node through the API.
+struct FaultReport {
+  std::vector<std::string> descriptions = {};  // for example "messages to node3 are dropped"
+  int64_t end_in_ms = 0;                       // time until the last fault expires; 0 if some fault never expires
+
+  bool operator==(const FaultReport&) const = default;
+};
+
+// How much clients use a node or a cluster.
+struct ClientActivity {
+  uint64_t requests_last_minute = 0;  // does not include the requests that the dashboard sends
+  uint64_t watchers = 0;
+  uint64_t leases = 0;
+
+  bool operator==(const ClientActivity&) const = default;
+};
+
+// A report contains durations instead of timestamps, so that the nodes' clocks need not agree.
+struct NodeReport {
+  NodeId id;
+  std::string version = {};
+  uint64_t term = 0;
+  NodeId leader_id = {};      // empty if the node knows no leader
+  int64_t leaderless_ms = 0;  // how long the node has known no leader; 0 if the node knows one
+  uint64_t terms_last_minute = 0;
+  uint64_t commit_index = 0;
+  bool lost_vote = false;  // the node is a voter, but may not vote because it may have forgotten earlier votes
+  bool removed = false;
+  bool repairing = false;
+  bool state_corrupt = false;
+  std::string peer_error = {};  // why the node and its peers cannot exchange messages; empty if no reason is known
+  DiskReport disk = {};
+  MemoryUse memory = {};
+  PendingSnapshot snapshot = {};
+  std::vector<CertificateReport> certificates = {};
+  FaultReport faults = {};
+  ClientActivity clients = {};
+  std::map<NodeId, PeerReport> peers = {};  // empty unless the node is the leader
+
+  bool operator==(const NodeReport&) const = default;
+};
+
+std::string ToJson(const NodeReport& report);
+// Parses a response to GET /api/health. Ignores unknown fields, because the sender may run a newer version.
+absl::StatusOr<NodeReport> ParseNodeReport(const std::string& json);
+
+}  // namespace raftly

@@ -1,0 +1,188 @@
+#include "server/api/health/recent_history.h"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+#include <vector>
+
+#include "raft/env/clock.h"
+#include "raft/json/json.h"
+#include "server/api/json_fields.h"
+#include "server/api/readable.h"
+
+namespace raftly {
+namespace {
+
+// Events from different nodes are the same event only if their timestamps differ by at most this many milliseconds.
+constexpr int64_t kSameEventWithinMs = 3'000;
+
+struct MergedEvent {
+  HistoryEvent event;
+  std::set<NodeId> reported_by;
+};
+
+struct NodeSamples {
+  NodeId node;
+  std::vector<HistorySample> samples = {};
+  std::string error = {};
+};
+
+template <class Item>
+void PushBounded(std::deque<std::pair<Time, Item>>& items, Time now, Item item, size_t limit) {
+  items.emplace_back(now, std::move(item));
+  while (items.size() > limit || now - items.front().first > RecentHistory::kWindow) items.pop_front();
+}
+
+template <class Item>
+std::vector<Item> NewerThan(const std::deque<std::pair<Time, Item>>& items, Time now, int64_t since_ms) {
+  std::vector<Item> found;
+  for (const auto& [added, item] : items) {
+    if (now - added <= RecentHistory::kWindow && item.timestamp_ms > since_ms) found.push_back(item);
+  }
+  return found;
+}
+
+JsonFields EventFields(const HistoryEvent& event) {
+  return JsonFields()
+      .Number("timestamp", event.timestamp_ms)
+      .Text("type", event.type)
+      .Text("node_id", event.node)
+      .Text("severity", ToString(event.severity))
+      .Text("kind", event.kind)
+      .Text("text", event.text);
+}
+
+std::string SampleJson(const HistorySample& sample) {
+  const auto rounded = [](double value) { return std::round(value * 100) / 100; };
+  return JsonFields()
+      .Number("timestamp", sample.timestamp_ms)
+      .Number("term", sample.term)
+      .Number("commit_index", sample.commit_index)
+      .Number("lag", sample.lag)
+      .Number("reads_per_s", rounded(sample.reads_per_s))
+      .Number("writes_per_s", rounded(sample.writes_per_s))
+      .Number("errors_per_s", rounded(sample.errors_per_s))
+      .Number("write_ms", rounded(sample.write_ms))
+      .Number("sync_ms", rounded(sample.sync_ms))
+      .Close();
+}
+
+HistoryEvent ReadHistoryEvent(const JsonObject& object) {
+  HistoryEvent event{.type = object.Get<std::string>("type"),
+                     .node = object.Get<std::string>("node_id"),
+                     .text = object.Get<std::string>("text"),
+                     .kind = object.Get<std::string>("kind"),
+                     .timestamp_ms = object.GetInRange<int64_t>("timestamp", 0, INT64_MAX)};
+  for (const Severity severity : {Severity::kWarning, Severity::kCritical}) {
+    if (object.Get<std::string>("severity") == ToString(severity)) event.severity = severity;
+  }
+  return event;
+}
+
+HistorySample ReadSample(const JsonObject& object) {
+  const auto measured = [&](std::string_view name) { return object.GetInRange<double>(name, 0, 1e15); };
+  return {.timestamp_ms = object.Get<int64_t>("timestamp"),
+          .term = object.Get<uint64_t>("term"),
+          .commit_index = object.Get<uint64_t>("commit_index"),
+          .lag = object.Get<uint64_t>("lag"),
+          .reads_per_s = measured("reads_per_s"),
+          .writes_per_s = measured("writes_per_s"),
+          .errors_per_s = measured("errors_per_s"),
+          .write_ms = measured("write_ms"),
+          .sync_ms = measured("sync_ms")};
+}
+
+// Parses one node's response to GET /api/history. Returns the node's samples, and appends its events to `events`.
+NodeSamples ReadHistory(const NodeId& node, const FanOut::Body& body, std::vector<MergedEvent>& events) {
+  if (!body.ok()) return {.node = node, .error = std::string(body.status().message())};
+  JsonDocument document(*body);
+  const JsonObject object = document.object();
+  if (object.Get<std::string>("node") != node) object.Fail("node", "names another node");
+  NodeSamples row{.node = node};
+  std::vector<MergedEvent> own;
+  for (const JsonObject& one : object.Get<std::vector<JsonObject>>("samples")) row.samples.push_back(ReadSample(one));
+  for (const JsonObject& one : object.Get<std::vector<JsonObject>>("events"))
+    own.push_back({ReadHistoryEvent(one), {node}});
+  if (!document.ok()) return {.node = node, .error = absl::StrCat("invalid response: ", document.status().message())};
+  events.insert(events.end(), own.begin(), own.end());
+  return row;
+}
+
+// Each node describes a problem in its own words, so the text is compared only for events that are not about a problem.
+bool IsSameEvent(const HistoryEvent& a, const HistoryEvent& b) {
+  return a.type == b.type && a.node == b.node && a.kind == b.kind && (!a.kind.empty() || a.text == b.text);
+}
+
+std::vector<MergedEvent> WithoutDuplicates(std::vector<MergedEvent> events) {
+  std::stable_sort(events.begin(), events.end(),
+                   [](const auto& a, const auto& b) { return a.event.timestamp_ms < b.event.timestamp_ms; });
+  std::vector<MergedEvent> merged;
+  for (MergedEvent& next : events) {
+    const NodeId& reporter = *next.reported_by.begin();
+    const auto recent = std::partition_point(merged.begin(), merged.end(), [&](const MergedEvent& old) {
+      return next.event.timestamp_ms - old.event.timestamp_ms > kSameEventWithinMs;
+    });
+    const auto same = std::find_if(recent, merged.end(), [&](const MergedEvent& old) {
+      return IsSameEvent(old.event, next.event) && !old.reported_by.contains(reporter);
+    });
+    if (same == merged.end()) {
+      merged.push_back(std::move(next));
+    } else {
+      same->reported_by.insert(reporter);
+    }
+  }
+  return merged;
+}
+
+}  // namespace
+
+void RecentHistory::Add(Time now, HistoryEvent event) {
+  if (event.timestamp_ms == 0) event.timestamp_ms = WallClockMs();
+  event.text = Abbreviated(event.text, kMaxTextBytes);
+  MutexLock lock(mutex_);
+  PushBounded(events_, now, std::move(event), kMaxEvents);
+}
+
+void RecentHistory::Add(Time now, const HistorySample& sample) {
+  MutexLock lock(mutex_);
+  PushBounded(samples_, now, sample, kWindow / kSampleInterval);
+}
+
+std::string RecentHistory::ToJson(Time now, int64_t since_ms) const {
+  std::vector<HistoryEvent> events;
+  std::vector<HistorySample> samples;
+  {
+    // The Raft node's event loop needs this lock to add an event, so the JSON is built after releasing the lock.
+    MutexLock lock(mutex_);
+    events = NewerThan(events_, now, since_ms);
+    samples = NewerThan(samples_, now, since_ms);
+  }
+  return JsonFields()
+      .Text("node", self_)
+      .List("events", events, [](const HistoryEvent& event) { return EventFields(event).Close(); })
+      .List("samples", samples, SampleJson)
+      .Close();
+}
+
+std::string MergeHistories(const FanOut::Bodies& bodies, int64_t now_ms) {
+  std::vector<MergedEvent> events;
+  std::vector<NodeSamples> nodes;
+  for (const auto& [node, body] : bodies) nodes.push_back(ReadHistory(node, body, events));
+  const auto event_json = [](const MergedEvent& one) {
+    return EventFields(one.event).Json("reported_by", JsonStrings(one.reported_by)).Close();
+  };
+  const auto node_json = [](const NodeSamples& row) {
+    JsonFields fields = JsonFields().Text("node", row.node).List("samples", row.samples, SampleJson);
+    if (!row.error.empty()) fields.Text("error", row.error);
+    return fields.Close();
+  };
+  return JsonFields()
+      .Number("timestamp", now_ms)
+      .Number("window_ms", RecentHistory::kWindow.count())
+      .Number("sample_interval_ms", RecentHistory::kSampleInterval.count())
+      .List("events", WithoutDuplicates(std::move(events)), event_json)
+      .List("nodes", nodes, node_json)
+      .Close();
+}
+
+}  // namespace raftly

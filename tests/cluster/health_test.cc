@@ -1,0 +1,285 @@
+// Tests that real clusters report failures of nodes and networks, and that healthy clusters report nothing.
+#include <gmock/gmock.h>
+
+#include <algorithm>
+#include <atomic>
+#include <csignal>
+#include <sstream>
+#include <thread>
+
+#include "bench/link/slow_link.h"
+#include "tests/cluster/certificate_files.h"
+#include "tests/cluster/event_stream.h"
+#include "tests/cluster/health_fixture.h"
+
+namespace raftly::test {
+namespace {
+
+using nlohmann::json;
+using ::testing::ContainsRegex;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+using ::testing::StartsWith;
+
+// Returns the events of this type that the nodes have recorded, as collected by `node`.
+std::vector<json> EventsOf(const TestCluster& cluster, int node, const std::string& type) {
+  std::vector<json> events;
+  for (const json& event : GetJson(cluster, node, "/api/cluster/history").value("events", json::array())) {
+    if (event["type"] == type) events.push_back(event);
+  }
+  return events;
+}
+
+// Returns the first event of this type that is about `about` and contains `text`. Waits until there is one.
+json AwaitEvent(const TestCluster& cluster, int node, const std::string& type, const std::string& about,
+                const std::string& text) {
+  json found;
+  const auto recorded = [&] {
+    for (const json& event : EventsOf(cluster, node, type)) {
+      if (found.is_null() && event["node_id"] == about &&
+          event["text"].get<std::string>().find(text) != std::string::npos)
+        found = event;
+    }
+    return !found.is_null();
+  };
+  EXPECT_TRUE(Eventually(recorded)) << text << " is not in " << GetJson(cluster, node, "/api/cluster/history")["events"];
+  return found;
+}
+
+TEST(Health, HealthyClusterStaysSilentUnderLoadAndDuringALeadershipTransfer) {
+  // The long election timeout raises the limit for silence to 6 s, so that an overloaded machine causes no real
+  // problem.
+  TestCluster cluster(3, {"-election-timeout", "2000", "-heartbeat", "100"});
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+  const int64_t began = HealthOf(cluster, 1)["timestamp"];
+  const std::jthread writer([&](const std::stop_token& stop) {
+    for (int i = 0; !stop.stop_requested(); ++i) cluster.Put(i % 3 + 1, "key", std::string(1000, 'v'));
+  });
+  EventStream stream(cluster.http_port(3), {.include = "health"});
+  // Checks every assessment of node 3 until the Unix time `until`, and samples the assessments of the other nodes.
+  const auto expect_silence = [&](int64_t until) {
+    for (int64_t now = 0; now < until && !HasFailure();) {
+      const auto frame = stream.Await("health");
+      ASSERT_TRUE(frame);
+      now = frame->event["timestamp"];
+      for (const json& health : {frame->event["data"], HealthOf(cluster, 1), HealthOf(cluster, 2)}) {
+        EXPECT_EQ(health["state"], "healthy") << health.dump(2);
+        EXPECT_EQ(health["failures_tolerated"], 1) << health.dump(2);
+      }
+    }
+  };
+
+  expect_silence(began + 7'000);
+  ASSERT_EQ(cluster.Ask(1, "POST", "/api/cluster/leader", R"({"id":"node2"})").status, 200);
+  expect_silence(HealthOf(cluster, 1)["timestamp"].get<int64_t>() + 7'000);
+
+  const json health = HealthOf(cluster, 3);
+  EXPECT_EQ(health["leader_id"], "node2");
+  EXPECT_EQ(health["clients"]["active"], true);
+  for (const json& event : EventsOf(cluster, 1, "problem_began")) EXPECT_LT(event["timestamp"], began) << event;
+  const json samples = GetJson(cluster, 1, "/api/cluster/history")["nodes"][2]["samples"];
+  ASSERT_THAT(samples, Not(IsEmpty()));
+  EXPECT_GT(samples.back()["writes_per_s"], 0);
+  EXPECT_GT(samples.back()["write_ms"], 0);
+  const RunResult client = RunHealthCommand(cluster, {1});
+  EXPECT_EQ(client.exit, 0);
+  EXPECT_THAT(client.out, StartsWith("HEALTHY: "));
+  EXPECT_THAT(cluster.Ask(1, "GET", "/metrics").body, HasSubstr("\nraftly_health_state 0\n"));
+}
+
+TEST(Health, SilentProxyAppearsOnEveryNodeInTheApiTheClientAndTheMetrics) {
+  TestCluster cluster(3);
+  SlowLink link({.target_port = cluster.grpc_port(3)});
+  const auto port = link.Start();
+  ASSERT_TRUE(port.ok());
+  const auto peers = [&](int other) {
+    return std::vector<std::string>{
+        "-peers", cluster.Name(other) + "=" + Local(cluster.grpc_port(other)) + ",node3=" + Local(*port)};
+  };
+  cluster.Start(1, peers(2));
+  cluster.Start(2, peers(1));
+  // Node 3 starts after the election, so that the cluster records the proxy as the address of node 3.
+  ASSERT_TRUE(Eventually([&] { return cluster.Put(1, "key", "value").status == 200; })) << cluster.ErrorOutput(1);
+  cluster.Start(3);
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+
+  // The nodes open new connections through the proxy, so the test keeps freezing connections while it waits.
+  const auto while_silent = [&](const std::function<bool()>& condition) {
+    return Eventually([&] {
+      link.Freeze(SlowLink::kToTarget);
+      link.Freeze(SlowLink::kFromTarget);
+      return condition();
+    });
+  };
+  for (int node = 1; node <= 3; ++node) {
+    json health;
+    ASSERT_TRUE(while_silent([&] {
+      cluster.Put(1, "key", "more");
+      health = HealthOf(cluster, node);
+      return ProblemsIn(health) == std::set<std::string>{"not_acknowledging node3"} && health["nodes"][2]["lag"] > 1;
+    })) << health.dump(2);
+    EXPECT_EQ(health["failures_tolerated"], 0);
+    EXPECT_EQ(health["nodes"][1]["acknowledging"], true);
+    EXPECT_EQ(health["nodes"][2]["acknowledging"], false);
+    EXPECT_THAT(
+        ProblemField(health, "not_acknowledging", "evidence"),
+        ContainsRegex("^node3 has not acknowledged anything for [0-9]+ s and is [0-9]+ entries behind; one more "
+                      "failure stops all writes"));
+    EXPECT_TRUE(while_silent([&] {
+      return cluster.Ask(node, "GET", "/metrics")
+                 .body.find(R"(raftly_health_problem{kind="not_acknowledging",member="node3",severity="warning"} 1)") !=
+             std::string::npos;
+    }));
+    RunResult client;
+    EXPECT_TRUE(while_silent([&] { return (client = RunHealthCommand(cluster, {node})).exit == 7; }));
+    EXPECT_THAT(client.out, StartsWith("DEGRADED: "));
+    std::istringstream lines(client.out);
+    for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 80U) << line;
+  }
+  AwaitProblems(cluster, 1, {});
+}
+
+TEST(Health, SuspendedNodeIsUnreachableAndStaysInTheHistoryAfterItRecovers) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+
+  cluster.Signal(1, SIGSTOP);
+  const json first = AwaitProblems(cluster, 2, {"node_unreachable node1"});
+  json later;
+  ASSERT_TRUE(Eventually([&] { return (later = HealthOf(cluster, 2))["timestamp"] > first["timestamp"]; }));
+  EXPECT_EQ(later["problems"][0]["since"], first["problems"][0]["since"]);
+  EXPECT_THAT(cluster.Ask(3, "GET", "/metrics").body, HasSubstr("\nraftly_health_state "));
+  EXPECT_TRUE(GetJson(cluster, 2, "/api/cluster/history")["nodes"][0].contains("error"));
+  EXPECT_EQ(RunHealthCommand(cluster, {1, 2}).exit, 7);
+  AwaitEvent(cluster, 2, "problem_began", "node1", "node1 has not answered");
+
+  cluster.Signal(1, SIGCONT);
+  AwaitProblems(cluster, 2, {});
+  EXPECT_EQ(AwaitEvent(cluster, 1, "problem_began", "node1", "node1 has not answered")["severity"], "warning");
+  AwaitEvent(cluster, 1, "problem_ended", "node1", "Ended after");
+  AwaitEvent(cluster, 3, "leader_stepped_down", "node1", "node1 stopped being the leader");
+  AwaitEvent(cluster, 3, "node_started", "node2", "node2 started");
+  const std::string future = std::to_string(later["timestamp"].get<int64_t>() + 3'600'000);
+  EXPECT_THAT(GetJson(cluster, 1, "/api/cluster/history?since=" + future)["events"], IsEmpty());
+}
+
+TEST(Health, NodeThatReachesNobodyReportsNoQuorum) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+  cluster.Signal(2, SIGSTOP);
+  cluster.Kill(3);
+
+  const json health = AwaitProblems(cluster, 1, {"no_quorum", "node_unreachable node2", "node_unreachable node3"});
+  EXPECT_EQ(health["state"], "critical");
+  EXPECT_EQ(health["failures_tolerated"], -1);
+  EXPECT_EQ(health["problems"][0]["kind"], "no_quorum");
+  EXPECT_EQ(RunHealthCommand(cluster, {3, 1}).exit, 8);
+  EXPECT_EQ(RunHealthCommand(cluster, {3}).exit, 1);
+}
+
+TEST(Health, RunningNodesWithoutALeaderReportNoLeader) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+  for (const int node : {1, 2})
+    ASSERT_EQ(cluster.Ask(node, "POST", "/api/chaos/apply", R"({"rules":[{"action":"drop"}]})").status, 200);
+
+  const json health = AwaitProblems(cluster, 3, {"no_leader", "fault_injected"});
+  EXPECT_EQ(health["summary"], "The cluster cannot accept writes.");
+  EXPECT_THAT(ProblemField(health, "fault_injected", "evidence"), HasSubstr("until somebody removes them"));
+}
+
+TEST(Health, NodeThatReplicatesButRejectsHttpRequestsHasNoReport) {
+  const CertificateFiles files;
+  files.Write("node3", files.ours.Sign({.names = CertificateFiles::NamesOf("node3")}));
+  TestCluster cluster(3);
+  cluster.Start(1);
+  cluster.Start(2);
+  ASSERT_TRUE(Eventually([&] { return cluster.Put(1, "key", "value").status == 200; }));
+  cluster.Start(3, files.HttpFlags("node3"));
+
+  EXPECT_EQ(AwaitProblems(cluster, 1, {"no_report node3"})["failures_tolerated"], 1);
+}
+
+TEST(Health, SixTermsInAMinuteAreFrequentElections) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+  for (int i = 0; i < 6; ++i)
+    ASSERT_TRUE(
+        Eventually([&] { return cluster.Ask(1, "POST", "/api/cluster/leader", R"({"id":""})").status == 200; }));
+
+  AwaitProblems(cluster, 1, {"frequent_elections"});
+}
+
+TEST(Health, RemovingOneOfThreeVotersIsReportedByBothSides) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+  ASSERT_TRUE(Eventually([&] { return cluster.Ask(1, "DELETE", "/api/cluster/members/node3").status == 200; }));
+
+  EXPECT_EQ(AwaitProblems(cluster, 2, {"two_voters"})["nodes"].size(), 2U);
+  AwaitProblems(cluster, 3, {"removed node3"});
+  AwaitEvent(cluster, 2, "members_changed", "", "node1,node2.");
+}
+
+TEST(Health, FaultExpiresWithoutAnyClient) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+  const auto isolate = [&](int for_ms) {
+    return Eventually([&] {
+      const std::string body = json{{"node", "node3"}, {"for_ms", for_ms}}.dump();
+      return cluster.Ask(1, "POST", "/api/cluster/chaos/isolate", body).body.find("error") == std::string::npos;
+    });
+  };
+  ASSERT_TRUE(isolate(3'600'000));
+  const json health = AwaitProblems(cluster, 3, {"fault_injected", "not_acknowledging node3"});
+  EXPECT_THAT(ProblemField(health, "fault_injected", "evidence"),
+              HasSubstr("messages to node3 are dropped. They expire in"));
+
+  ASSERT_TRUE(isolate(300));
+  AwaitProblems(cluster, 3, {});
+  for (int node = 1; node <= 3; ++node) EXPECT_THAT(GetJson(cluster, node, "/api/chaos/rules")["rules"], IsEmpty());
+  AwaitEvent(cluster, 1, "fault_injected", "", "for 60 min");
+  AwaitEvent(cluster, 1, "fault_expired", "", "messages from node3 are dropped");
+}
+
+TEST(Health, RequestsOfTheDashboardDoNotCountAsClients) {
+  TestCluster cluster(1);
+  cluster.StartAll();
+  ASSERT_TRUE(cluster.WaitForLeader());
+  ASSERT_EQ(Ask(cluster.http_port(1), "PUT", "/keys/a", PutBody("v"), kTimeout, {{"Raftly-Dashboard", "1"}}).status,
+            200);
+  EXPECT_EQ(GetJson(cluster, 1, "/api/health")["requests_last_minute"], 0);
+  EXPECT_EQ(AwaitProblems(cluster, 1, {})["clients"]["active"], false);
+
+  ASSERT_EQ(cluster.Get(1, "a").status, 200);
+  EXPECT_TRUE(Eventually([&] { return HealthOf(cluster, 1)["clients"]["requests_last_minute"] == 1; }));
+}
+
+TEST(Health, LogWithoutClockTicksStillShowsOlderWrites) {
+  TestCluster cluster(1);
+  cluster.StartAll();
+  ASSERT_TRUE(cluster.WaitForLeader());
+  ASSERT_EQ(cluster.Put(1, "key", "value").status, 200);
+  ASSERT_EQ(cluster.Ask(1, "POST", "/api/leases", R"({"ttl_ms":600000})").status, 200);
+  ASSERT_TRUE(Eventually([&] {
+    return GetJson(cluster, 1, "/api/log?limit=2")["entries"][0]["data"].get<std::string>().starts_with("clock");
+  }));
+
+  const json log = GetJson(cluster, 1, "/api/cluster/log?limit=2&clock=false")["nodes"][0];
+  EXPECT_EQ(log["entries"][0]["data"], "put key=value");
+  EXPECT_EQ(log["entries"][1]["data"], "grant a lease of 600000 ms");
+  EXPECT_GT(log["last_index"], log["entries"][1]["index"]);
+  const auto frame = EventStream(cluster.http_port(1), {.include = "commands"}).Await("commands");
+  ASSERT_TRUE(frame);
+  EXPECT_EQ(frame->event["data"]["nodes"][0]["entries"].back()["data"], "grant a lease of 600000 ms");
+}
+
+}  // namespace
+}  // namespace raftly::test

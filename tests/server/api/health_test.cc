@@ -1,0 +1,236 @@
+// Tests the health assessment, the history and expiring faults without processes, in situations that depend on timing.
+#include <gmock/gmock.h>
+
+#include "server/api/health/assessment.h"
+#include "server/api/health/recent_history.h"
+#include "server/api/injected_faults.h"
+#include "tests/support/manual_loop.h"
+
+namespace raftly {
+namespace {
+
+using namespace std::chrono_literals;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+using ::testing::UnorderedElementsAre;
+
+// Starts with what node2 observes in a healthy cluster of three that node1 leads.
+class Assessing : public ::testing::Test {
+ protected:
+  Assessing() {
+    for (const NodeId& id : seen_.configuration.voters)
+      seen_.nodes[id].report = NodeReport{.id = id, .term = 4, .leader_id = "node1", .commit_index = 500};
+    for (const char* id : {"node2", "node3"}) ReportOf("node1").peers[id] = {.match_index = 500, .responding = true};
+  }
+
+  NodeReport& ReportOf(const NodeId& id) { return *seen_.nodes.at(id).report; }
+  void LoseLeader(const NodeId& id, int64_t for_ms) {
+    ReportOf(id).leader_id.clear();
+    ReportOf(id).peers.clear();
+    ReportOf(id).leaderless_ms = for_ms;
+  }
+  void StopAnswering(const NodeId& id, int64_t for_ms) {
+    seen_.nodes.at(id).age_ms = for_ms;
+    seen_.nodes.at(id).error = "cannot connect";
+  }
+  // Assesses the cluster, and returns each problem as its kind and its node.
+  std::vector<std::string> Assess() {
+    health_ = AssessHealth(seen_, health_.problems);
+    std::vector<std::string> problems;
+    for (const HealthProblem& problem : health_.problems) problems.push_back(problem.kind + ":" + problem.node);
+    return problems;
+  }
+
+  ClusterObservation seen_{.self = "node2",
+                           .now_ms = 1'000'000,
+                           .election_timeout = 150ms,
+                           .configuration = {.voters = {"node1", "node2", "node3"}}};
+  ClusterHealth health_;
+};
+
+TEST_F(Assessing, SilentFollowerIsDescribedWithEvidenceAndConsequence) {
+  ReportOf("node1").peers["node3"] = {.match_index = 57, .silent_ms = 41'000};
+  ReportOf("node3").commit_index = 57;
+  ASSERT_THAT(Assess(), ElementsAre("not_acknowledging:node3"));
+  EXPECT_EQ(
+      health_.problems[0].evidence,
+      "node3 has not acknowledged anything for 41 s and is 443 entries behind; one more failure stops all writes.");
+  EXPECT_EQ(health_.problems[0].since_ms, seen_.now_ms - 41'000);
+}
+
+TEST_F(Assessing, ShortSilenceIsNoProblem) {
+  ReportOf("node1").peers["node3"] = {.match_index = 500, .silent_ms = 999};
+  StopAnswering("node3", 999);
+  EXPECT_THAT(Assess(), IsEmpty());
+}
+
+TEST_F(Assessing, ElectionIsNoProblemUntilItTakesTooLong) {
+  for (const NodeId& id : seen_.configuration.voters) LoseLeader(id, 999);
+  EXPECT_THAT(Assess(), IsEmpty());
+  for (const NodeId& id : seen_.configuration.voters) LoseLeader(id, 1'000);
+  EXPECT_THAT(Assess(), ElementsAre("no_leader:"));
+}
+
+TEST_F(Assessing, LongElectionTimeoutAllowsLongerSilence) {
+  seen_.election_timeout = 1s;
+  ReportOf("node1").peers["node3"] = {.match_index = 500, .silent_ms = 2'999};
+  EXPECT_THAT(Assess(), IsEmpty());
+}
+
+TEST_F(Assessing, ProblemKeepsItsStartWhenANewLeaderKnowsNothingOfIt) {
+  ReportOf("node1").peers["node3"] = {.match_index = 500, .silent_ms = 30'000};
+  LoseLeader("node3", 29'800);
+  Assess();
+  seen_.now_ms += 1'000;
+  ReportOf("node1").peers["node3"] = {.silent_ms = 10};
+  ASSERT_THAT(Assess(), ElementsAre("not_acknowledging:node3"));
+  EXPECT_EQ(health_.problems[0].since_ms, seen_.now_ms - 31'000);
+  EXPECT_EQ(health_.nodes[2].lag, 0U);
+}
+
+TEST_F(Assessing, DeposedLeaderIsIgnored) {
+  ReportOf("node3").term = 3;
+  ReportOf("node3").leader_id = "node3";
+  Assess();
+  EXPECT_EQ(health_.leader_id, "node1");
+}
+
+TEST_F(Assessing, FollowerWithoutReportsStillKnowsThatItsLeaderHasAMajority) {
+  StopAnswering("node1", 5'000);
+  StopAnswering("node3", 5'000);
+  EXPECT_THAT(Assess(), UnorderedElementsAre("no_report:node1", "node_unreachable:node3"));
+  EXPECT_EQ(health_.failures_tolerated, 0);
+}
+
+TEST_F(Assessing, LostLearnerDoesNotReduceTheFailuresTolerated) {
+  seen_.configuration.learners = {"node4"};
+  seen_.nodes["node4"] = {.age_ms = 5'000, .error = "cannot connect"};
+  ASSERT_THAT(Assess(), ElementsAre("node_unreachable:node4"));
+  EXPECT_EQ(health_.failures_tolerated, 1);
+}
+
+TEST_F(Assessing, JointConfigurationNeedsBothMajorities) {
+  seen_.configuration.outgoing = {"node1", "node2", "node4"};
+  seen_.nodes["node4"] = {.age_ms = 5'000, .error = "cannot connect"};
+  Assess();
+  EXPECT_EQ(health_.failures_tolerated, 0);
+}
+
+TEST_F(Assessing, LargeDiskWithLessThanATenthFreeIsNoProblem) {
+  ReportOf("node3").disk = {.free_bytes = uint64_t{50} << 30, .size_bytes = uint64_t{1000} << 30};
+  EXPECT_THAT(Assess(), IsEmpty());
+}
+
+TEST_F(Assessing, ShortLivedCertificateIsAProblemOnlyInTheLastFifthOfItsLife) {
+  ReportOf("node3").certificates = {{"tls-cert", 100'000, 20'000}};
+  EXPECT_THAT(Assess(), IsEmpty());
+  ReportOf("node3").certificates = {{"tls-cert", 100'000, 19'999}};
+  EXPECT_THAT(Assess(), ElementsAre("certificate_expires:node3"));
+}
+
+TEST_F(Assessing, SnapshotWithoutAnErrorIsOverdueAfterAnHour) {
+  ReportOf("node3").snapshot.due_ms = 3'599'999;
+  EXPECT_THAT(Assess(), IsEmpty());
+  ReportOf("node3").snapshot.due_ms = 3'600'000;
+  EXPECT_THAT(Assess(), ElementsAre("snapshot_overdue:node3"));
+}
+
+TEST(NodeReportJson, RoundTripKeepsEveryField) {
+  const NodeReport report{"node1",
+                          "1.2",
+                          3,
+                          "node2",
+                          4,
+                          5,
+                          6,
+                          true,
+                          true,
+                          true,
+                          true,
+                          "error",
+                          {true, 7, 8, 9, 10},
+                          {11, 12},
+                          {13, "failed"},
+                          {{"tls-cert", 14, -15}},
+                          {{"fault"}, 16},
+                          {17, 18, 19},
+                          {{"node2", {20, true, 21, true, true}}}};
+  EXPECT_EQ(*ParseNodeReport(ToJson(report)), report);
+  EXPECT_FALSE(ParseNodeReport("{}").ok());
+}
+
+TEST(RecentHistory, ForgetsEventsAfterFifteenMinutesAndBeyondItsLimit) {
+  RecentHistory history("node1");
+  history.Add(Time(), {.type = "first"});
+  EXPECT_THAT(history.ToJson(Time(15min), 0), HasSubstr("first"));
+  EXPECT_THAT(history.ToJson(Time(15min + 1s), 0), Not(HasSubstr("first")));
+  for (size_t i = 0; i < RecentHistory::kMaxEvents; ++i) history.Add(Time(), {.type = "later"});
+  EXPECT_THAT(history.ToJson(Time(), 0), Not(HasSubstr("first")));
+}
+
+TEST(RecentHistory, EventOfSeveralNodesIsMergedButARepeatedEventIsNot) {
+  const auto history_of = [](const NodeId& node, const std::vector<int64_t>& timestamps) {
+    RecentHistory history(node);
+    for (const int64_t at : timestamps) history.Add(Time(), {.type = "fault_injected", .timestamp_ms = at});
+    return history.ToJson(Time(), 0);
+  };
+  const std::string merged = MergeHistories({{"node1", history_of("node1", {1'000, 1'500})},
+                                             {"node2", history_of("node2", {1'020, 9'000})},
+                                             {"node3", history_of("node1", {5})}},
+                                            10'000);
+  JsonDocument document(merged);
+  std::vector<std::string> reporters;
+  for (const JsonObject& event : document.object().Get<std::vector<JsonObject>>("events"))
+    reporters.push_back(JsonStrings(event.Get<std::vector<std::string>>("reported_by")));
+  EXPECT_THAT(reporters, ElementsAre(R"(["node1","node2"])", R"(["node1"])", R"(["node2"])"));
+  EXPECT_THAT(merged, HasSubstr(R"({"node":"node3","samples":[],"error":"invalid response: )"));
+}
+
+class ExpiringFaults : public ::testing::Test {
+ protected:
+  void Inject(const std::string& id, FaultLifetime lifetime) {
+    ASSERT_TRUE(faults_.Install({{.id = id}}, lifetime).ok());
+  }
+
+  NetworkRules rules_{"node1"};
+  ManualLoop loop_;
+  RecentHistory history_{"node1"};
+  InjectedFaults faults_{rules_, loop_, history_};
+};
+
+TEST_F(ExpiringFaults, OnlyFaultsWithALifetimeExpire) {
+  Inject("short", 1000ms);
+  Inject("permanent", std::nullopt);
+  EXPECT_THAT(faults_.ToJson(), HasSubstr(R"("for_ms":1000,"expires_at":)"));
+  loop_.Advance(999ms);
+  EXPECT_EQ(rules_.List().size(), 2U);
+  loop_.Advance(1ms);
+  EXPECT_THAT(rules_.List(), ElementsAre(Rule{.id = "permanent"}));
+  EXPECT_EQ(loop_.tasks(), 0U);
+}
+
+TEST_F(ExpiringFaults, InjectingAFaultAgainReplacesItsLifetime) {
+  Inject("renewed", 1000ms);
+  Inject("permanent", 1000ms);
+  loop_.Advance(900ms);
+  Inject("renewed", 1000ms);
+  Inject("permanent", std::nullopt);
+  loop_.Advance(900ms);
+  EXPECT_EQ(rules_.List().size(), 2U);
+  loop_.Advance(100ms);
+  EXPECT_THAT(rules_.List(), ElementsAre(Rule{.id = "permanent"}));
+}
+
+TEST(FaultLifetime, InvalidValuesAreRejected) {
+  for (const std::string json :
+       {R"({"for_ms":0})", R"({"for_ms":-1})", R"({"for_ms":86400001})", R"({"for_ms":"5"})"}) {
+    JsonDocument document(json);
+    ReadLifetime(document.object());
+    EXPECT_THAT(std::string(document.status().message()), HasSubstr("for_ms")) << json;
+  }
+}
+
+}  // namespace
+}  // namespace raftly
