@@ -31,6 +31,8 @@ LOAD_SECONDS = 90  # how long to run the load before querying, so that Prometheu
 # Matches the threshold at the end of an alert's expression, such as " > 0.5". The script strips the threshold, because
 # the query would otherwise return no data for a healthy cluster.
 COMPARISON = re.compile(r" (==|!=|<=|>=|<|>) [-+0-9.e]+$")
+# Matches the selector for the kind of a problem. The script strips the selector, because it causes only one kind.
+KIND = re.compile(r'\{kind=~?"([a-z_|]+)"\}')
 
 args = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 args.add_argument("--bin", default=str(HERE.parent / "build/release/bin"), help="folder that contains raftly-server")
@@ -43,6 +45,7 @@ grpc = {node: f"127.0.0.1:{args.ports + 1 + i}" for i, node in enumerate(NODES)}
 web = {node: f"127.0.0.1:{args.ports + 11 + i}" for i, node in enumerate(NODES)}
 prometheus = f"127.0.0.1:{args.ports + 20}"
 running = {}
+postponed = []  # queries for problems; they return data only while a node is down
 results = {"passed": 0, "failed": 0}
 
 
@@ -130,6 +133,13 @@ def numbers(expression):
 
 
 def check(what, expression):
+    if "health_problem" in expression:
+        postponed.append((what, KIND.sub("", expression)))
+    else:
+        check_now(what, expression)
+
+
+def check_now(what, expression):
     try:
         found, series = numbers(expression)
     except urllib.error.HTTPError as error:
@@ -159,6 +169,9 @@ def check_dashboard(path):
 
 
 def check_rules():
+    source = "".join(path.read_text() for path in (HERE.parent / "server/api/health").glob("*.cc"))
+    for kind in sorted(set("|".join(KIND.findall((HERE / "prometheus/rules.yml").read_text())).split("|"))):
+        verdict(f'"{kind}"' in source, f"the server knows the problem {kind}")
     for group in get(prometheus, "/api/v1/rules")["data"]["groups"]:
         for rule in group["rules"]:
             if rule["health"] != "ok":
@@ -195,6 +208,8 @@ def run():
     if wait_for(f"RaftlyNodeDown fires after the leader, {victim}, was killed", lambda: "RaftlyNodeDown" in firing(), 90):
         verdict(firing() == {"RaftlyNodeDown"}, "no other alert than RaftlyNodeDown fires", " ".join(sorted(firing())))
         check("raftly.json: annotation Alerts", 'ALERTS{alertname=~"Raftly.*",alertstate="firing",job="raftly"}')
+        for what, expression in postponed:
+            check_now(what, expression)
     start_node(victim)
     if wait_for("RaftlyNodeDown stops after the node has restarted", lambda: not firing(), 90):
         verdict(True, "no alert fires after the node has restarted")

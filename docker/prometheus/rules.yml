@@ -6,15 +6,8 @@ groups:
       # Number of leaders. The second operand makes it 0 instead of missing when no node can be scraped.
       - record: raftly:leaders:count
         expr: sum by (job) (raftly_state == bool 2) or sum by (job) (up{job="raftly"} * 0)
-      - record: raftly:nodes_up:ratio
-        expr: avg by (job) (up{job="raftly"})
       - record: raftly:leader_changes:increase10m
         expr: max by (job) (increase(raftly_leader_changes_total[10m]))
-      # Mean replication lag over one minute. Only the leader measures it. On a former leader the expression is 0/0 =
-      # NaN, so no alert fires there.
-      - record: raftly:replication_lag:mean1m
-        expr: >-
-          rate(raftly_replication_lag_sum[1m]) / rate(raftly_replication_lag_count[1m])
       - record: raftly:wal_fsync_ms:p99_5m
         expr: histogram_quantile(0.99, sum by (job, node, le) (rate(raftly_wal_fsync_duration_ms_bucket[5m])))
       - record: raftly:disk_free:ratio
@@ -28,25 +21,29 @@ groups:
 
   - name: raftly-alerts
     rules:
-      # If a node's log is large enough that a snapshot is due, this is the time since its last snapshot or restart.
-      # Otherwise it is 0. The rule is in the same group as its alert, so that the alert sees the current value:
-      # Prometheus evaluates the rules of a group in order.
-      - record: raftly:snapshot_overdue:seconds
+      # Every node assesses the cluster (GET /api/cluster/health), and the alerts report the problems that it finds. A
+      # node that is cut off believes that the cluster is down. So its assessment counts only if no node sees a working
+      # majority. Prometheus evaluates the rules of a group in order, so the alerts see current values.
+      - record: raftly:health_state
         expr: >-
-          (raftly_time_seconds
-          - (raftly_snapshot_timestamp_seconds > process_start_time_seconds or process_start_time_seconds))
-          * on (job, node) (raftly_log_since_snapshot_bytes > bool raftly_snapshot_log_limit_bytes)
-          * on (job, node) (raftly_snapshot_log_limit_bytes > bool 0)
+          raftly_health_state and on (job, node) raftly_health_failures_tolerated >= 0
+          or (raftly_health_state unless on (job) raftly_health_failures_tolerated >= 0)
+      # One series for each problem. Its label `node` names the node that has the problem, not the node that reports it.
+      - record: raftly:health_problem
+        expr: >-
+          max by (job, kind, node) (label_replace(
+          max by (job, kind, member) (raftly_health_problem and on (job, node) raftly:health_state),
+          "node", "$1", "member", "(.*)"))
 
       - alert: RaftlyNoLeader
-        expr: raftly:leaders:count == 0
+        expr: max by (job) (raftly:health_problem{kind="no_leader"})
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: "The cluster has no leader: writes and linearizable reads fail"
           description: >-
-            An election normally takes less than a second. Check that a majority of the nodes is running and that they
-            can reach each other. GET /api/cluster/chaos/state shows whether injected faults are the cause.
+            An election normally takes less than a second. A majority of the nodes is running, so check that they can
+            reach each other's gRPC ports. `raftly-client ADDR health` shows whether injected faults are the cause.
 
       - alert: RaftlyTwoLeaders
         expr: raftly:leaders:count > 1
@@ -59,35 +56,41 @@ groups:
             seconds is stuck. It cannot commit anything, so requests to it time out. Restart it.
 
       - alert: RaftlyLeaderFlapping
-        expr: raftly:leader_changes:increase10m > 6
+        expr: >-
+          max by (job) (raftly:health_problem{kind="frequent_elections"})
+          or raftly:leader_changes:increase10m > 6
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | printf \"%.0f\" }} leader changes in ten minutes"
+          summary: "The cluster elects new leaders too often"
           description: >-
             Every change interrupts writes. Usual causes are an election timeout that is too short for the network or
             the disks, a node that pauses, and a link that loses messages.
 
       - alert: RaftlyFollowerBehind
-        expr: raftly:replication_lag:mean1m > 500
+        expr: max by (job, node) (raftly:health_problem{kind="lagging"})
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.peer }} is {{ $value | printf \"%.0f\" }} entries behind {{ $labels.node }}"
+          summary: "{{ $labels.node }} lags more than 5 seconds behind the leader"
           description: >-
             If another node fails, writes may have to wait until this one has caught up.
 
       - alert: RaftlySlowSyncs
-        expr: raftly:wal_fsync_ms:p99_5m > 50
+        expr: >-
+          max by (job, node) (raftly:health_problem{kind="disk_slow"})
+          or raftly:wal_fsync_ms:p99_5m > 50
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "One in a hundred syncs of {{ $labels.node }} takes {{ $value | printf \"%.0f\" }} ms or more"
+          summary: "The disk of {{ $labels.node }} is slow or stalled"
           description: >-
             Every write waits until a majority of the nodes has synced it. Use a faster disk, or one for the log
             alone. If that is not possible, raise -heartbeat and -election-timeout; their defaults are 50 and 150 ms.
 
       - alert: RaftlyNodeDown
-        expr: up{job="raftly"} == 0
+        expr: >-
+          max by (job, node) (raftly:health_problem{kind="node_unreachable"})
+          or max by (job, node) (up{job="raftly"}) == 0
         for: 30s
         labels: { severity: warning }
         annotations:
@@ -96,36 +99,47 @@ groups:
             The cluster keeps working while a majority of its nodes is running. If this node has lost its data
             directory, replace it as a member.
 
+      - alert: RaftlyNodeCutOff
+        expr: max by (job, node) (raftly:health_problem{kind="not_acknowledging"})
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} is running, but does not acknowledge the leader's messages"
+
       - alert: RaftlyQuorumLost
-        expr: raftly:nodes_up:ratio <= 0.5
+        expr: >-
+          max by (job) (raftly:health_problem{kind="no_quorum"})
+          or max by (job) (up{job="raftly"}) == 0
         for: 15s
         labels: { severity: critical }
         annotations:
-          summary: "Half of the nodes or more are down: writes and linearizable reads fail"
+          summary: "No majority of the voters is available: writes fail"
 
       - alert: RaftlyDiskNearlyFull
-        expr: raftly:disk_free:ratio < 0.1
+        expr: max by (job, node) (raftly:health_problem{kind="disk_nearly_full"})
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.node }} has {{ $value | humanizePercentage }} of its disk space left"
+          summary: "The disk of {{ $labels.node }} is nearly full"
           description: >-
             The log needs up to 2.5 times -snapshot-log-mib, and the data directory also holds two snapshots. Check
             whether other programs fill this disk. When it is full, writes fail with status 507, and a leader steps
             down.
 
       - alert: RaftlyDiskFull
-        expr: sum by (job, node) (increase(raftly_proposals_total{outcome="disk_full"}[5m])) > 0
+        expr: >-
+          max by (job, node) (raftly:health_problem{kind="disk_full"})
+          or sum by (job, node) (increase(raftly_proposals_total{outcome="disk_full"}[5m])) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.node }} rejects writes because its disk is full"
 
       - alert: RaftlyMemoryNearlyFull
-        expr: raftly_memory_bytes / (raftly_memory_limit_bytes > 0) > 0.8
+        expr: max by (job, node) (raftly:health_problem{kind="memory_nearly_full"})
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The data of {{ $labels.node }} uses {{ $value | humanizePercentage }} of -memory-limit-mib"
+          summary: "The data of {{ $labels.node }} uses more than 80% of -memory-limit-mib"
 
       - alert: RaftlyMemoryFull
         expr: sum by (job) (increase(raftly_proposals_total{outcome="memory_full"}[5m])) > 0
@@ -154,13 +168,18 @@ groups:
           summary: "{{ $labels.node }} started {{ $value | printf \"%.0f\" }} times in 15 minutes"
 
       - alert: RaftlyStatesDiffer
-        expr: raftly_state_differing_peers > 0 or increase(raftly_state_differences_total[1h]) > 0
+        expr: >-
+          max by (job, node) (raftly:health_problem{kind="states_differ"})
+          or (max by (job, node) (increase(raftly_state_differences_total[1h]))
+          unless on (job) raftly:health_problem{kind="states_differ"}) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.node }} and a peer had different data after applying the same entries"
 
       - alert: RaftlyStateCorrupt
-        expr: raftly_state_corrupt > 0 or sum without (place) (increase(raftly_corruptions_total{place="state"}[1h])) > 0
+        expr: >-
+          max by (job, node) (raftly:health_problem{kind="state_corrupt"})
+          or sum by (job, node) (increase(raftly_corruptions_total{place="state"}[1h])) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.node }} found its state corrupt, and may have served wrong values"
@@ -178,11 +197,11 @@ groups:
           summary: "{{ $labels.node }} has not completed a check of its data for a day"
 
       - alert: RaftlySnapshotOverdue
-        expr: raftly:snapshot_overdue:seconds > 3600
-        for: 1m
+        expr: max by (job, node) (raftly:health_problem{kind="snapshot_overdue"})
+        for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.node }} has taken no snapshot for {{ $value | humanizeDuration }} although its log exceeds the limit"
+          summary: "{{ $labels.node }} has taken no snapshot although its log exceeds the limit"
           description: >-
             The log grows until a snapshot is taken. Search the node's log output for "snapshot failed" to see the
             reason. The usual cause is a full disk.
@@ -195,3 +214,19 @@ groups:
           description: >-
             The node falls behind faster than it can catch up, usually because its disk or its network is slow. With a
             larger -keep-log-mib on the other nodes it can catch up from the log instead of a snapshot.
+
+      - alert: RaftlyCertificateExpires
+        expr: max by (job, node) (raftly:health_problem{kind="certificate_expires"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A certificate of {{ $labels.node }} expires soon or has expired"
+
+      # These kinds of problem are normal for a few minutes, for example during an upgrade or a change of members.
+      - alert: RaftlyDegraded
+        expr: raftly:health_problem{kind=~"no_report|two_voters|cannot_vote|repairing|versions_differ|fault_injected"}
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The cluster has had the problem {{ $labels.kind }} for 15 minutes"
+          description: "`raftly-client ADDR health` prints the evidence and what to do."

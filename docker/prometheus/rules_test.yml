@@ -7,6 +7,8 @@ tests:
   - name: healthy
     interval: 5s
     input_series: &healthy
+      - { series: 'raftly_health_state{job="raftly",node="node1"}', values: '0x240' }
+      - { series: 'raftly_health_failures_tolerated{job="raftly",node="node1"}', values: '1x240' }
       - { series: 'up{job="raftly",node="node1"}', values: '1x240' }
       - { series: 'up{job="raftly",node="node2"}', values: '1x240' }
       - { series: 'up{job="raftly",node="node3"}', values: '1x240' }
@@ -14,10 +16,6 @@ tests:
       - { series: 'raftly_state{job="raftly",node="node2"}', values: '0x240' }
       - { series: 'raftly_state{job="raftly",node="node3"}', values: '0x240' }
       - { series: 'raftly_leader_changes_total{job="raftly",node="node1"}', values: '1x240' }
-      - { series: 'raftly_replication_lag_sum{job="raftly",node="node1",peer="node2"}', values: '0+100x240' }
-      - { series: 'raftly_replication_lag_count{job="raftly",node="node1",peer="node2"}', values: '0+5x240' }
-      - { series: 'raftly_replication_lag_sum{job="raftly",node="node2",peer="node1"}', values: '9000x240' }
-      - { series: 'raftly_replication_lag_count{job="raftly",node="node2",peer="node1"}', values: '9x240' }
       - { series: 'raftly_wal_fsync_duration_ms_bucket{job="raftly",node="node1",le="0.4"}', values: '0x240' }
       - { series: 'raftly_wal_fsync_duration_ms_bucket{job="raftly",node="node1",le="0.8"}', values: '0+5000x240' }
       - { series: 'raftly_wal_fsync_duration_ms_bucket{job="raftly",node="node1",le="+Inf"}', values: '0+5000x240' }
@@ -30,10 +28,6 @@ tests:
       - { series: 'process_start_time_seconds{job="raftly",node="node1"}', values: '1700000000x240' }
     promql_expr_test:
       - { expr: 'raftly:leaders:count', eval_time: 15m, exp_samples: [{ labels: 'raftly:leaders:count{job="raftly"}', value: 1 }] }
-      - { expr: 'raftly:nodes_up:ratio', eval_time: 15m, exp_samples: [{ labels: 'raftly:nodes_up:ratio{job="raftly"}', value: 1 }] }
-      - expr: 'raftly:replication_lag:mean1m{node="node1"}'
-        eval_time: 15m
-        exp_samples: [{ labels: 'raftly:replication_lag:mean1m{job="raftly",node="node1",peer="node2"}', value: 20 }]
       - expr: 'raftly:disk_free:ratio'
         eval_time: 15m
         exp_samples: [{ labels: 'raftly:disk_free:ratio{job="raftly",node="node1"}', value: 0.6 }]
@@ -58,6 +52,9 @@ tests:
       - { eval_time: 15m, alertname: RaftlyRestarting }
       - { eval_time: 15m, alertname: RaftlySnapshotOverdue }
       - { eval_time: 15m, alertname: RaftlySnapshotLoop }
+      - { eval_time: 15m, alertname: RaftlyNodeCutOff }
+      - { eval_time: 15m, alertname: RaftlyCertificateExpires }
+      - { eval_time: 15m, alertname: RaftlyDegraded }
 
   # -- An idle cluster: ratios are 0/0 = NaN, which must not fire an alert. --
   - name: idle
@@ -65,8 +62,6 @@ tests:
     input_series:
       - { series: 'up{job="raftly",node="node1"}', values: '1x240' }
       - { series: 'raftly_state{job="raftly",node="node1"}', values: '2x240' }
-      - { series: 'raftly_replication_lag_sum{job="raftly",node="node1",peer="node2"}', values: '0x240' }
-      - { series: 'raftly_replication_lag_count{job="raftly",node="node1",peer="node2"}', values: '0x240' }
       - { series: 'raftly_wal_fsync_duration_ms_bucket{job="raftly",node="node1",le="0.8"}', values: '7x240' }
       - { series: 'raftly_wal_fsync_duration_ms_bucket{job="raftly",node="node1",le="+Inf"}', values: '7x240' }
       - { series: 'raftly_proposals_total{job="raftly",node="node1",outcome="committed"}', values: '0x240' }
@@ -77,9 +72,9 @@ tests:
   - name: no leader
     interval: 5s
     input_series:
-      - { series: 'up{job="raftly",node="node1"}', values: '1x60' }
-      - { series: 'raftly_state{job="raftly",node="node1"}', values: '2x11 1x2 2x11 1x35' }
-      - { series: 'raftly_state{job="raftly",node="node2"}', values: '0x60' }
+      - { series: 'raftly_health_state{job="raftly",node="node1"}', values: '0x11 2x2 0x11 2x35' }
+      - { series: 'raftly_health_failures_tolerated{job="raftly",node="node1"}', values: '1x11 -1x2 1x11 -1x35' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="no_leader"}', values: '_x12 1x2 stale _x11 1x35' }
     alert_rule_test:
       - { eval_time: 1m10s, alertname: RaftlyNoLeader }
       - { eval_time: 2m, alertname: RaftlyNoLeader }
@@ -87,11 +82,60 @@ tests:
         alertname: RaftlyNoLeader
         exp_alerts:
           - exp_labels: { job: raftly, severity: critical }
-            exp_annotations: &no_leader
+            exp_annotations:
               summary: "The cluster has no leader: writes and linearizable reads fail"
               description: >-
-                An election normally takes less than a second. Check that a majority of the nodes is running and that
-                they can reach each other. GET /api/cluster/chaos/state shows whether injected faults are the cause.
+                An election normally takes less than a second. A majority of the nodes is running, so check that they
+                can reach each other's gRPC ports. `raftly-client ADDR health` shows whether injected faults are the
+                cause.
+
+  # -- node3 is cut off and believes that the cluster is down. Only the assessment of the majority counts. --
+  - name: partition
+    interval: 5s
+    input_series:
+      - { series: 'raftly_health_state{job="raftly",node="node1"}', values: '1x60' }
+      - { series: 'raftly_health_failures_tolerated{job="raftly",node="node1"}', values: '0x60' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="node_unreachable",member="node3"}', values: '1x60' }
+      - { series: 'raftly_health_state{job="raftly",node="node2"}', values: '1x60' }
+      - { series: 'raftly_health_failures_tolerated{job="raftly",node="node2"}', values: '0x60' }
+      - { series: 'raftly_health_problem{job="raftly",node="node2",kind="node_unreachable",member="node3"}', values: '1x60' }
+      - { series: 'raftly_health_state{job="raftly",node="node3"}', values: '2x60' }
+      - { series: 'raftly_health_failures_tolerated{job="raftly",node="node3"}', values: '-1x60' }
+      - { series: 'raftly_health_problem{job="raftly",node="node3",kind="no_quorum"}', values: '1x60' }
+      - { series: 'raftly_health_problem{job="raftly",node="node3",kind="node_unreachable",member="node1"}', values: '1x60' }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RaftlyNodeDown
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: warning }
+            exp_annotations:
+              summary: "node3 does not respond"
+              description: >-
+                The cluster keeps working while a majority of its nodes is running. If this node has lost its data
+                directory, replace it as a member.
+      - { eval_time: 3m, alertname: RaftlyQuorumLost }
+      - { eval_time: 3m, alertname: RaftlyNoLeader }
+
+  # -- No node sees a majority, although Prometheus can scrape all of them. --
+  - name: no quorum
+    interval: 5s
+    input_series:
+      - { series: 'up{job="raftly",node="node1"}', values: '1x60' }
+      - { series: 'raftly_health_state{job="raftly",node="node1"}', values: '2x60' }
+      - { series: 'raftly_health_failures_tolerated{job="raftly",node="node1"}', values: '-1x60' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="no_quorum"}', values: '1x60' }
+      - { series: 'up{job="raftly",node="node2"}', values: '1x60' }
+      - { series: 'raftly_health_state{job="raftly",node="node2"}', values: '2x60' }
+      - { series: 'raftly_health_failures_tolerated{job="raftly",node="node2"}', values: '-1x60' }
+      - { series: 'raftly_health_problem{job="raftly",node="node2",kind="no_quorum"}', values: '1x60' }
+    alert_rule_test:
+      - { eval_time: 10s, alertname: RaftlyQuorumLost }
+      - eval_time: 1m
+        alertname: RaftlyQuorumLost
+        exp_alerts:
+          - exp_labels: { job: raftly, severity: critical }
+            exp_annotations:
+              summary: "No majority of the voters is available: writes fail"
 
   # -- The alerts must fire even if no node can be scraped and all metrics disappear. A second cluster stays healthy. --
   - name: everything down
@@ -108,13 +152,10 @@ tests:
       - { eval_time: 25s, alertname: RaftlyQuorumLost }
       - { eval_time: 40s, alertname: RaftlyQuorumLost }
       - eval_time: 2m
-        alertname: RaftlyNoLeader
-        exp_alerts: [{ exp_labels: { job: raftly, severity: critical }, exp_annotations: *no_leader }]
-      - eval_time: 2m
         alertname: RaftlyQuorumLost
         exp_alerts:
           - exp_labels: { job: raftly, severity: critical }
-            exp_annotations: { summary: "Half of the nodes or more are down: writes and linearizable reads fail" }
+            exp_annotations: { summary: "No majority of the voters is available: writes fail" }
       - eval_time: 2m
         alertname: RaftlyNodeDown
         exp_alerts:
@@ -184,29 +225,129 @@ tests:
         exp_alerts:
           - exp_labels: { job: raftly, severity: warning }
             exp_annotations:
-              summary: "10 leader changes in ten minutes"
+              summary: "The cluster elects new leaders too often"
               description: >-
                 Every change interrupts writes. Usual causes are an election timeout that is too short for the network
                 or the disks, a node that pauses, and a link that loses messages.
 
-  # -- node3 falls far behind the leader, node2 keeps up. --
-  - name: follower behind
-    interval: 5s
+  # -- After five minutes, node1 reports many problems of node3. Each alert must name node3. --
+  - name: problems of a member
+    interval: 1m
     input_series:
-      - { series: 'raftly_replication_lag_count{job="raftly",node="node1",peer="node2"}', values: '0+5x60' }
-      - { series: 'raftly_replication_lag_sum{job="raftly",node="node1",peer="node2"}', values: '0+10x60' }
-      - { series: 'raftly_replication_lag_count{job="raftly",node="node1",peer="node3"}', values: '0+5x60' }
-      - { series: 'raftly_replication_lag_sum{job="raftly",node="node1",peer="node3"}', values: '0+10x10 0+10000x49' }
+      - { series: 'raftly_health_state{job="raftly",node="node1"}', values: '0x4 2x25' }
+      - { series: 'raftly_health_failures_tolerated{job="raftly",node="node1"}', values: '1x30' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="not_acknowledging",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="lagging",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="disk_slow",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="disk_nearly_full",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="disk_full",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="memory_nearly_full",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="snapshot_overdue",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="certificate_expires",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="states_differ",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="state_corrupt",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="frequent_elections"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="versions_differ"}', values: '_x5 1x25' }
     alert_rule_test:
-      - { eval_time: 50s, alertname: RaftlyFollowerBehind }
-      - { eval_time: 1m45s, alertname: RaftlyFollowerBehind }
-      - eval_time: 4m
+      - { eval_time: 4m, alertname: RaftlyNodeCutOff }
+      - eval_time: 11m
+        alertname: RaftlyNodeCutOff
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: warning }
+            exp_annotations:
+              summary: "node3 is running, but does not acknowledge the leader's messages"
+      - { eval_time: 4m, alertname: RaftlyFollowerBehind }
+      - eval_time: 11m
         alertname: RaftlyFollowerBehind
         exp_alerts:
-          - exp_labels: { job: raftly, node: node1, peer: node3, severity: warning }
+          - exp_labels: { job: raftly, node: node3, severity: warning }
             exp_annotations:
-              summary: "node3 is 2000 entries behind node1"
+              summary: "node3 lags more than 5 seconds behind the leader"
               description: "If another node fails, writes may have to wait until this one has caught up."
+      - { eval_time: 4m, alertname: RaftlySlowSyncs }
+      - eval_time: 11m
+        alertname: RaftlySlowSyncs
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: warning }
+            exp_annotations:
+              summary: "The disk of node3 is slow or stalled"
+              description: >-
+                Every write waits until a majority of the nodes has synced it. Use a faster disk, or one for the log
+                alone. If that is not possible, raise -heartbeat and -election-timeout; their defaults are 50 and 150
+                ms.
+      - { eval_time: 4m, alertname: RaftlyDiskNearlyFull }
+      - eval_time: 11m
+        alertname: RaftlyDiskNearlyFull
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: warning }
+            exp_annotations:
+              summary: "The disk of node3 is nearly full"
+              description: >-
+                The log needs up to 2.5 times -snapshot-log-mib, and the data directory also holds two snapshots. Check
+                whether other programs fill this disk. When it is full, writes fail with status 507, and a leader steps
+                down.
+      - { eval_time: 4m, alertname: RaftlyDiskFull }
+      - eval_time: 11m
+        alertname: RaftlyDiskFull
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: critical }
+            exp_annotations:
+              summary: "node3 rejects writes because its disk is full"
+      - { eval_time: 4m, alertname: RaftlyMemoryNearlyFull }
+      - eval_time: 11m
+        alertname: RaftlyMemoryNearlyFull
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: warning }
+            exp_annotations:
+              summary: "The data of node3 uses more than 80% of -memory-limit-mib"
+      - { eval_time: 4m, alertname: RaftlySnapshotOverdue }
+      - eval_time: 11m
+        alertname: RaftlySnapshotOverdue
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: warning }
+            exp_annotations:
+              summary: "node3 has taken no snapshot although its log exceeds the limit"
+              description: >-
+                The log grows until a snapshot is taken. Search the node's log output for "snapshot failed" to see the
+                reason. The usual cause is a full disk.
+      - { eval_time: 4m, alertname: RaftlyCertificateExpires }
+      - eval_time: 11m
+        alertname: RaftlyCertificateExpires
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: warning }
+            exp_annotations:
+              summary: "A certificate of node3 expires soon or has expired"
+      - { eval_time: 4m, alertname: RaftlyStatesDiffer }
+      - eval_time: 11m
+        alertname: RaftlyStatesDiffer
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: critical }
+            exp_annotations:
+              summary: "node3 and a peer had different data after applying the same entries"
+      - { eval_time: 4m, alertname: RaftlyStateCorrupt }
+      - eval_time: 11m
+        alertname: RaftlyStateCorrupt
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: critical }
+            exp_annotations:
+              summary: "node3 found its state corrupt, and may have served wrong values"
+      - eval_time: 11m
+        alertname: RaftlyLeaderFlapping
+        exp_alerts:
+          - exp_labels: { job: raftly, severity: warning }
+            exp_annotations:
+              summary: "The cluster elects new leaders too often"
+              description: >-
+                Every change interrupts writes. Usual causes are an election timeout that is too short for the network
+                or the disks, a node that pauses, and a link that loses messages.
+      - { eval_time: 19m, alertname: RaftlyDegraded }
+      - eval_time: 21m
+        alertname: RaftlyDegraded
+        exp_alerts:
+          - exp_labels: { job: raftly, kind: versions_differ, severity: warning }
+            exp_annotations:
+              summary: "The cluster has had the problem versions_differ for 15 minutes"
+              description: "`raftly-client ADDR health` prints the evidence and what to do."
 
   # -- Some syncs are slow (51 to 102 ms): 2% of them on node1, but only 0.5% on node2. --
   - name: slow syncs
@@ -227,57 +368,33 @@ tests:
         exp_alerts:
           - exp_labels: { job: raftly, node: node1, severity: warning }
             exp_annotations:
-              summary: "One in a hundred syncs of node1 takes 77 ms or more"
+              summary: "The disk of node1 is slow or stalled"
               description: >-
                 Every write waits until a majority of the nodes has synced it. Use a faster disk, or one for the log
                 alone. If that is not possible, raise -heartbeat and -election-timeout; their defaults are 50 and 150
                 ms.
 
-  # -- node1 has 4 % free disk space and rejects writes, node2 has 12 %. --
+  # -- node1 rejects writes for lack of disk space, node2 does not. --
   - name: disks
     interval: 5s
     input_series:
-      - { series: 'raftly_disk_free_bytes{job="raftly",node="node1"}', values: '4e9x120' }
-      - { series: 'raftly_disk_size_bytes{job="raftly",node="node1"}', values: '100e9x120' }
-      - { series: 'raftly_disk_free_bytes{job="raftly",node="node2"}', values: '12e9x120' }
-      - { series: 'raftly_disk_size_bytes{job="raftly",node="node2"}', values: '100e9x120' }
       - { series: 'raftly_proposals_total{job="raftly",node="node1",outcome="disk_full"}', values: '0x60 0+3x59' }
       - { series: 'raftly_proposals_total{job="raftly",node="node2",outcome="disk_full"}', values: '0x120' }
     alert_rule_test:
-      - { eval_time: 4m, alertname: RaftlyDiskNearlyFull }
       - { eval_time: 4m, alertname: RaftlyDiskFull }
-      - eval_time: 8m
-        alertname: RaftlyDiskNearlyFull
-        exp_alerts:
-          - exp_labels: { job: raftly, node: node1, severity: warning }
-            exp_annotations:
-              summary: "node1 has 4% of its disk space left"
-              description: "The log needs up to 2.5 times -snapshot-log-mib, and the data directory also holds two snapshots. Check whether other programs fill this disk. When it is full, writes fail with status 507, and a leader steps down."
       - eval_time: 8m
         alertname: RaftlyDiskFull
         exp_alerts:
           - exp_labels: { job: raftly, node: node1, severity: critical }
             exp_annotations: { summary: "node1 rejects writes because its disk is full" }
 
-  # -- node1 runs out of memory and file descriptors, node2 has enough, node3 has no memory limit. --
+  # -- node1 runs out of memory and file descriptors. --
   - name: memory and descriptors
     interval: 5s
     input_series:
-      - { series: 'raftly_memory_bytes{job="raftly",node="node1"}', values: '90x120' }
-      - { series: 'raftly_memory_bytes{job="raftly",node="node2"}', values: '90x120' }
-      - { series: 'raftly_memory_bytes{job="raftly",node="node3"}', values: '90x120' }
-      - { series: 'raftly_memory_limit_bytes{job="raftly",node="node1"}', values: '100x120' }
-      - { series: 'raftly_memory_limit_bytes{job="raftly",node="node2"}', values: '200x120' }
-      - { series: 'raftly_memory_limit_bytes{job="raftly",node="node3"}', values: '0x120' }
       - { series: 'raftly_proposals_total{job="raftly",node="node1",outcome="memory_full"}', values: '0x60 0+3x59' }
       - { series: 'raftly_peer_port_accepting{job="raftly",node="node1"}', values: '1x60 0x59' }
     alert_rule_test:
-      - { eval_time: 4m, alertname: RaftlyMemoryNearlyFull }
-      - eval_time: 8m
-        alertname: RaftlyMemoryNearlyFull
-        exp_alerts:
-          - exp_labels: { job: raftly, node: node1, severity: warning }
-            exp_annotations: { summary: "The data of node1 uses 90% of -memory-limit-mib" }
       - { eval_time: 4m, alertname: RaftlyMemoryFull }
       - eval_time: 8m
         alertname: RaftlyMemoryFull
@@ -319,47 +436,11 @@ tests:
           - exp_labels: { job: raftly, node: node1, severity: warning }
             exp_annotations: { summary: "node1 started 5 times in 15 minutes" }
 
-  # -- All nodes have large logs, but the alert fires only for node1, which fails to take a snapshot. node2 has
-  # snapshots disabled, node3 took one half an hour ago, and node4 has just started, with a clock that is 50
-  # minutes behind. --
-  - name: snapshot overdue
-    interval: 1m
-    input_series:
-      - { series: 'raftly_log_since_snapshot_bytes{job="raftly",node="node1"}', values: '60e6 90e6x90' }
-      - { series: 'raftly_snapshot_log_limit_bytes{job="raftly",node="node1"}', values: '67108864x90' }
-      - { series: 'raftly_snapshot_timestamp_seconds{job="raftly",node="node1"}', values: '0x90' }
-      - { series: 'process_start_time_seconds{job="raftly",node="node1"}', values: '0x90' }
-      - { series: 'raftly_log_since_snapshot_bytes{job="raftly",node="node2"}', values: '90e6x90' }
-      - { series: 'raftly_snapshot_log_limit_bytes{job="raftly",node="node2"}', values: '0x90' }
-      - { series: 'raftly_snapshot_timestamp_seconds{job="raftly",node="node2"}', values: '0x90' }
-      - { series: 'process_start_time_seconds{job="raftly",node="node2"}', values: '0x90' }
-      - { series: 'raftly_log_since_snapshot_bytes{job="raftly",node="node3"}', values: '90e6x90' }
-      - { series: 'raftly_snapshot_log_limit_bytes{job="raftly",node="node3"}', values: '67108864x90' }
-      - { series: 'raftly_snapshot_timestamp_seconds{job="raftly",node="node3"}', values: '2700x90' }
-      - { series: 'process_start_time_seconds{job="raftly",node="node3"}', values: '0x90' }
-      - { series: 'raftly_log_since_snapshot_bytes{job="raftly",node="node4"}', values: '90e6x90' }
-      - { series: 'raftly_snapshot_log_limit_bytes{job="raftly",node="node4"}', values: '67108864x90' }
-      - { series: 'raftly_snapshot_timestamp_seconds{job="raftly",node="node4"}', values: '0x90' }
-      - { series: 'process_start_time_seconds{job="raftly",node="node4"}', values: '0x90' }
-      - { series: 'raftly_time_seconds{job="raftly",node="node1"}', values: '0+60x90' }
-      - { series: 'raftly_time_seconds{job="raftly",node="node2"}', values: '0+60x90' }
-      - { series: 'raftly_time_seconds{job="raftly",node="node3"}', values: '0+60x90' }
-      - { series: 'raftly_time_seconds{job="raftly",node="node4"}', values: '-3000+60x90' }
-    alert_rule_test:
-      - { eval_time: 60m, alertname: RaftlySnapshotOverdue }
-      - eval_time: 75m
-        alertname: RaftlySnapshotOverdue
-        exp_alerts:
-          - exp_labels: { job: raftly, node: node1, severity: warning }
-            exp_annotations:
-              summary: "node1 has taken no snapshot for 1h 15m 0s although its log exceeds the limit"
-              description: "The log grows until a snapshot is taken. Search the node's log output for \"snapshot failed\" to see the reason. The usual cause is a full disk."
-
   # -- After ten minutes, node1 reports every problem that the checks of its data can find. --
   - name: corrupt data
     interval: 1m
     input_series:
-      - { series: 'raftly_state_differing_peers{job="raftly",node="node1"}', values: '0x10 1x10' }
+      - { series: 'raftly_state_differences_total{job="raftly",node="node1"}', values: '0x10 1x10' }
       - { series: 'raftly_corruptions_total{job="raftly",node="node1",place="state"}', values: '0x10 1x10' }
       - { series: 'raftly_corruptions_total{job="raftly",node="node1",place="log"}', values: '0x10 1x10' }
       - { series: 'raftly_scrub_age_seconds{job="raftly",node="node1"}', values: '0x10 90000x10' }
