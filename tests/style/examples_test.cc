@@ -26,7 +26,7 @@ bool IsExcerpt(const Lines& block, const Lines& program) {
     const auto same = [&](const std::string& line, const std::string& quoted) {
       return line == (quoted.empty() ? "" : indent + quoted);
     };
-    if (!std::ranges::search(program, block, same).empty()) return true;
+    if (std::search(program.begin(), program.end(), block.begin(), block.end(), same) != program.end()) return true;
   }
   return false;
 }
