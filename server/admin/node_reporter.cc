@@ -97,9 +97,10 @@ void NodeReporter::OnRequestCompleted(const CompletedRequest& served) {
 }
 
 void NodeReporter::OnEvent(Time, const NodeEvent& event) {
-  // A follower finds the same leader again after each interruption of the network. Only the first time is an election.
+  if (const auto* vote = std::get_if<VoteCast>(&event)) unreported_vote_ = vote->term;
+  // Only a node that voted in an election records the winner. Any other node may learn of the winner much later.
   if (const auto* change = std::get_if<LeaderChanged>(&event); change && !change->leader.empty()) {
-    if (std::exchange(leader_term_, change->term) == change->term) return;
+    if (std::exchange(unreported_vote_, Term{}) != change->term) return;
   }
   if (auto described = DescribeForHistory(options_.id, event)) Record(*std::move(described));
 }

@@ -79,7 +79,7 @@ class NodeReporter : public NodeObserver {
 
   // The following five fields hold what the Raft node last showed to this observer. Only the node's loop uses them.
   std::optional<Term> term_;
-  Term leader_term_;  // the latest term in which this node knew a leader
+  Term unreported_vote_;  // the term of this node's latest vote, until the node has learned who won
   Index stable_;
   std::optional<Index> configuration_index_;
   Configuration configuration_;  // the latest configuration that was not joint

@@ -211,7 +211,7 @@ TEST(NodeHealth, NodeWithACorruptLogIsRepairingUntilItsPeersReturn) {
 
   EXPECT_TRUE(Eventually([&] { return ProblemsIn(HealthOf(cluster, 3)).contains("repairing node3"); }))
       << HealthOf(cluster, 3).dump(2);
-  EXPECT_FALSE(ProblemsIn(HealthOf(cluster, 3)).contains("removed node3"));
+  EXPECT_EQ(HealthOf(cluster, 3)["state"], "critical");
   cluster.Start(1);
   cluster.Start(2);
   AwaitProblems(cluster, 3, {});

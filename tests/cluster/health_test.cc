@@ -43,7 +43,8 @@ json AwaitEvent(const TestCluster& cluster, int node, const std::string& type, c
     }
     return !found.is_null();
   };
-  EXPECT_TRUE(Eventually(recorded)) << text << " is not in " << GetJson(cluster, node, "/api/cluster/history")["events"];
+  EXPECT_TRUE(Eventually(recorded)) << text << " is not in "
+                                    << GetJson(cluster, node, "/api/cluster/history")["events"];
   return found;
 }
 
@@ -225,6 +226,27 @@ TEST(Health, RemovingOneOfThreeVotersIsReportedByBothSides) {
   EXPECT_EQ(AwaitProblems(cluster, 2, {"two_voters"})["nodes"].size(), 2U);
   AwaitProblems(cluster, 3, {"removed node3"});
   AwaitEvent(cluster, 2, "members_changed", "", "node1,node2.");
+}
+
+TEST(Health, JoiningNodeDoesNotKnowTheMembersUntilItIsAdmitted) {
+  TestCluster cluster(2);
+  cluster.StartToJoin(2, 1);
+  AwaitProblems(cluster, 2, {"members_unknown node2"});
+
+  cluster.StartAlone(1);
+  AwaitProblems(cluster, 2, {"two_voters"});
+}
+
+TEST(Health, LateFollowerDoesNotRecordAnElectionThatItMissed) {
+  TestCluster cluster(3, {"-election-timeout", "2000", "-heartbeat", "100"});
+  cluster.Start(1);
+  cluster.Start(2);
+  ASSERT_TRUE(cluster.WaitForLeader());
+  cluster.Start(3);
+  AwaitProblems(cluster, 3, {});
+
+  EXPECT_THAT(cluster.Ask(3, "GET", "/api/history").body, Not(HasSubstr("leader_elected")));
+  for (const int node : {1, 2}) EXPECT_THAT(cluster.Ask(node, "GET", "/api/history").body, HasSubstr("leader_elected"));
 }
 
 TEST(Health, FaultExpiresWithoutAnyClient) {

@@ -49,7 +49,8 @@ class Assessment {
   }
 
   ClusterHealth Run() && {
-    if (ReportOf(seen_.self)->removed) return Removed();
+    if (ReportOf(seen_.self)->removed) return AsOutsider({Removed()});
+    if (seen_.configuration.voters.empty()) return AsOutsider(WithoutMembers());
     FindLeader();
     for (const NodeId& id : seen_.configuration.OtherMembers({})) health_.nodes.push_back(Examine(id));
     CountVoters();
@@ -96,19 +97,39 @@ class Assessment {
     health_.problems.push_back(std::move(problem));
   }
 
-  // A node that was removed has only outdated knowledge of the cluster, so it reports nothing but its removal.
-  ClusterHealth Removed() {
-    Add({.kind = "removed",
-         .severity = Severity::kCritical,
-         .node = seen_.self,
-         .title = seen_.self + " is no longer a member",
-         .evidence = seen_.self + " was removed from the cluster, and cannot tell whether the cluster is healthy.",
-         .action = absl::StrCat("Stop ", seen_.self, ", and send all requests to the remaining members."),
-         .docs = "docs/operations/members.md#remove-a-node"});
+  // Ends the assessment of a node that has no current knowledge of the cluster, and so can only describe itself.
+  ClusterHealth AsOutsider(std::vector<HealthProblem> problems) {
+    for (HealthProblem& problem : problems) Add(std::move(problem));
     health_.failures_tolerated = -1;
-    health_.severity = Severity::kCritical;
-    health_.summary = absl::StrCat("Writes through ", seen_.self, " fail.");
+    health_.summary = absl::StrCat(seen_.self, " does not take part in the cluster, so writes through it fail.");
+    Conclude();
     return std::move(health_);
+  }
+
+  HealthProblem Removed() const {
+    return {.kind = "removed",
+            .severity = Severity::kCritical,
+            .node = seen_.self,
+            .title = seen_.self + " is no longer a member",
+            .evidence = seen_.self + " was removed from the cluster, and cannot tell whether the cluster is healthy.",
+            .action = absl::StrCat("Stop ", seen_.self, ", and send all requests to the remaining members."),
+            .docs = "docs/operations/members.md#remove-a-node"};
+  }
+
+  // Returns the problems of a node that does not know the members of its cluster, because it is joining or repairing.
+  std::vector<HealthProblem> WithoutMembers() const {
+    const NodeReport& own = *ReportOf(seen_.self);
+    std::vector<HealthProblem> problems = FindLocalProblems(own, seen_.election_timeout, seen_.now_ms);
+    problems.push_back({.kind = "members_unknown",
+                        .severity = Severity::kCritical,
+                        .node = own.id,
+                        .title = own.id + " does not know the members yet",
+                        .evidence = absl::StrCat(own.id, own.repairing ? " has not loaded its log" : " has not joined",
+                                                 " yet, and cannot tell whether the cluster is healthy."),
+                        .action = absl::StrCat("Ask another node for the cluster's health. The log of ", own.id,
+                                               " says what ", own.id, " is waiting for."),
+                        .docs = "docs/messages.md"});
+    return problems;
   }
 
   // Finds the leader of the highest term. A deposed leader may still claim to lead in an older term.
@@ -203,7 +224,7 @@ class Assessment {
     const NodeId& self = seen_.self;
     const size_t needed = QuorumSize(seen_.configuration.voters.size());
     HealthProblem problem{.kind = "no_quorum", .severity = Severity::kCritical, .since_ms = Ago(leaderless_ms_)};
-    if (health_.leader_id.empty() && health_.voters > 0 && Surplus(&MemberHealth::reachable) < 0) {
+    if (health_.leader_id.empty() && Surplus(&MemberHealth::reachable) < 0) {
       problem.title = self + " cannot reach a majority";
       health_.summary = absl::StrCat(problem.title, ", so writes through ", self, " fail.");
       problem.evidence = absl::StrCat(self, " has no leader, and reaches only ",

@@ -10,7 +10,7 @@
 namespace raftly {
 namespace {
 
-// An assessment runs this long after the requests for reports were sent. A later report counts for the next assessment.
+// The cluster is assessed this long after the nodes were asked for their reports, and again after each late report.
 constexpr std::chrono::milliseconds kCollectReports{50};
 // The longest pause between two requests to a peer that rejects them, for example for lack of a certificate.
 constexpr Duration kMaxPauseAfterRejection = std::chrono::seconds(30);
@@ -53,10 +53,8 @@ void HealthMonitor::Poll() {
     peer.request_in_flight = dependencies_.fan_out.Submit(
         node, [this, node, timeout = SilenceLimit(status.timings.election_timeout)] { RequestReport(node, timeout); });
   }
-  loop.PostAt(now + kCollectReports, [this] {
-    ExcuseSuspension();
-    RecordChanges(*Assess());
-  });
+  collecting_ = true;
+  loop.PostAt(now + kCollectReports, [this] { Refresh(); });
   loop.PostAt(now + kInterval, [this] { Poll(); });
 }
 
@@ -75,6 +73,7 @@ void HealthMonitor::OnResponse(const NodeId& node, const PeerResponse& answer) {
   auto report = ReportFrom(node, answer);
   if (report.ok()) {
     peer = {.heard_at = now, .report = *std::move(report)};
+    if (!collecting_) Refresh();
     return;
   }
   peer.request_in_flight = false;
@@ -82,6 +81,12 @@ void HealthMonitor::OnResponse(const NodeId& node, const PeerResponse& answer) {
   // A peer writes each rejected request to its audit log, so ask such a peer less and less often.
   if (absl::IsPermissionDenied(report.status()))
     peer.next_request = now + std::min((now - peer.heard_at) / 4, kMaxPauseAfterRejection);
+}
+
+void HealthMonitor::Refresh() {
+  collecting_ = false;
+  ExcuseSuspension();
+  RecordChanges(*Assess());
 }
 
 // A process that was suspended has asked its peers nothing meanwhile, so that time must not count as their silence.

@@ -21,7 +21,7 @@ namespace raftly {
 
 class HealthMonitor {
  public:
-  static constexpr std::chrono::milliseconds kInterval{400};  // time between two assessments of the cluster
+  static constexpr std::chrono::milliseconds kInterval{400};  // how often the nodes are asked for their reports
 
   struct Dependencies {
     EventLoop& loop;
@@ -58,12 +58,14 @@ class HealthMonitor {
   void Poll();
   void RequestReport(const NodeId& node, Duration timeout);
   void OnResponse(const NodeId& node, const PeerResponse& answer);
+  void Refresh();
   void ExcuseSuspension();
   std::shared_ptr<const ClusterHealth> Assess();
   void RecordChanges(const ClusterHealth& health);
 
   const Dependencies dependencies_;
-  // Once the monitor has started, only tasks on its event loop use the next three fields.
+  // Once the monitor has started, only tasks on its event loop use the next four fields.
+  bool collecting_ = false;  // the peers were just asked for reports, and an assessment is scheduled
   Time assessed_at_;
   std::map<NodeId, PolledPeer> peers_;
   std::vector<TrackedProblem> tracked_;  // the problems of the previous assessment
