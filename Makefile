@@ -12,6 +12,7 @@ SEED ?= 1
 SEEDS ?= 1-1000
 MESSAGES ?= 10000000
 REPETITIONS ?= 3
+PREFIX ?= /usr/local
 
 # In a command like `make bench WAL`, treat the words after "bench" as a benchmark filter, not as make targets.
 ifeq (bench,$(firstword $(MAKECMDGOALS)))
@@ -19,7 +20,8 @@ FILTER := $(wordlist 2,$(words $(MAKECMDGOALS)),$(MAKECMDGOALS))
 $(eval $(FILTER):;@:)
 endif
 
-.PHONY: help deps build test test-short test-debug test-asan test-tsan test-web test-engine bench load failover context-switches follower-load slow-links startup soak damage years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web engine docs site screenshots docker-build docker-up docker-down docker-logs fmt lint clean
+.PHONY: help deps build test test-short test-debug test-asan test-tsan test-web bench load failover context-switches follower-load slow-links startup soak damage years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web docs screenshots docker-build docker-up docker-down docker-logs fmt lint clean
+.PHONY: install package freeze release-check test-engine engine site
 
 help:
 	@echo 'make build             build everything; installs missing Debian packages first'
@@ -29,7 +31,7 @@ help:
 	@echo 'make test-engine       compare the traces of g++, clang and WebAssembly; test the site and saved pages'
 	@echo 'make test-asan         run the tests with AddressSanitizer and UBSan (SHORT=1: without slow tests)'
 	@echo 'make test-tsan         run the tests with ThreadSanitizer (SHORT=1)'
-	@echo 'make bench             run benchmarks, compared with the limits of the machine (make bench WAL; JSON=file)'
+	@echo 'make bench             print a table of latencies and the limits of the machine (make bench WAL; BENCH_ARGS=)'
 	@echo 'make load              measure throughput and latency of a cluster, and of etcd if installed (LOAD_NODES=3)'
 	@echo 'make failover          measure the time from kill -9 of the leader to the next accepted write (TIMES=30)'
 	@echo 'make startup           measure recovery time and memory for different log lengths (ENTRIES="10000 1000000")'
@@ -54,6 +56,10 @@ help:
 	@echo 'make docs              build the documentation as a site with search in build/docs, and check its links'
 	@echo 'make screenshots       create the screenshots of the dashboard for docs/ (needs Node and Chromium)'
 	@echo 'make docker-up         run three nodes, Prometheus and Grafana (docker-build, docker-down, docker-logs)'
+	@echo 'make install           install the programs and the libraries (PREFIX=/usr/local)'
+	@echo 'make package           build the Debian package and the tarball in build/package'
+	@echo 'make freeze            record the public interfaces, which later versions must keep'
+	@echo 'make release-check     run everything that a release must pass, for hours (STEPS="debian upgrade" RELEASE=rev)'
 	@echo 'make fmt               format the C++ files'
 	@echo 'make lint              check format, dashboard (with Node), clang-tidy, thread safety and style'
 	@echo 'make deps              install the Debian packages that are needed for building and testing'
@@ -87,11 +93,13 @@ test-engine: site
 	@$(BUILD) raftly-lab raftly-sim
 	@cmake/engine.sh test $(JOBS)
 
+# The table omits LatencyPercentiles, which repeats ThreeNodePropose, and CopyOverGrpc, which measures only the machine.
+BENCH_ARGS ?= --table $(if $(FILTER),,--benchmark_filter='-LatencyPercentiles|CopyOverGrpc')
 bench:
 	@$(BUILD) raftly-bench
 	@bin/raftly-bench $(if $(FILTER),--benchmark_filter='$(firstword $(FILTER))') \
 	  --benchmark_repetitions=$(REPETITIONS) --benchmark_report_aggregates_only=$(if $(filter 1,$(REPETITIONS)),false,true) \
-	  $(if $(JSON),--benchmark_out='$(JSON)' --benchmark_out_format=json)
+	  $(if $(JSON),--benchmark_out='$(JSON)' --benchmark_out_format=json) $(BENCH_ARGS)
 
 load:
 	@$(BUILD) raftly-server raftly-load raftly-trivial-http
@@ -168,6 +176,21 @@ hostile:
 
 fuzz:
 	@cmake/fuzz.sh $(or $(MINUTES),1) $(JOBS) $(TARGET)
+
+install:
+	@$(BUILD) programs library
+	@cmake --install build/release --prefix $(PREFIX) --strip >/dev/null
+	@echo "Installed in $(PREFIX). build/release/install_manifest.txt lists the files."
+
+package:
+	@packaging/package.sh $(JOBS)
+
+freeze:
+	@$(BUILD) raftly-server raftly-client print_interface
+	@tests/python.sh tests/compatibility/interface.py
+
+release-check:
+	@RELEASE='$(RELEASE)' packaging/release_check.sh $(STEPS)
 
 fmt:
 	@cmake/deps.sh format

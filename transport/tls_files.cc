@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <ctime>
 #include <fstream>
 #include <sstream>
 
@@ -46,7 +47,8 @@ absl::StatusOr<std::string> Read(const TlsFile& file) {
   std::ifstream in(file.path, std::ios::binary);
   std::ostringstream text;
   if (in) text << in.rdbuf();
-  if (!in) return FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(errno == 0 ? EIO : errno)));
+  if (!in || errno == EISDIR)
+    return FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(errno == 0 ? EIO : errno)));
   return text.str();
 }
 
@@ -56,6 +58,20 @@ std::vector<Certificate> ParseCertificates(const std::string& pem) {
   while (X509* one = PEM_read_bio_X509(in.get(), nullptr, NoPassphrase, nullptr)) all.emplace_back(one);
   ERR_clear_error();
   return all;
+}
+
+int64_t UnixMs(const ASN1_TIME* time) {
+  std::tm fields{};
+  return ASN1_TIME_to_tm(time, &fields) == 1 ? int64_t{timegm(&fields)} * 1000 : 0;
+}
+
+// Returns the validity periods of all certificates in `pem`, ordered by their ends.
+std::vector<CertificateValidity> ValidityPeriods(const std::string& pem) {
+  std::vector<CertificateValidity> periods;
+  for (const Certificate& one : ParseCertificates(pem))
+    periods.push_back({UnixMs(X509_get0_notBefore(one.get())), UnixMs(X509_get0_notAfter(one.get()))});
+  std::sort(periods.begin(), periods.end(), [](const auto& a, const auto& b) { return a.until_ms < b.until_ms; });
+  return periods;
 }
 
 absl::Status UseCertificate(SSL_CTX* context, const TlsMaterial& material, const TlsFiles& files) {
@@ -88,6 +104,16 @@ absl::Status UseCaCertificates(SSL_CTX* context, const TlsMaterial& material, co
 }
 
 }  // namespace
+
+std::optional<CertificateValidity> ValidityOfChain(const std::string& pem) {
+  const std::vector<CertificateValidity> periods = ValidityPeriods(pem);
+  return periods.empty() ? std::nullopt : std::optional(periods.front());
+}
+
+std::optional<CertificateValidity> ValidityOfAuthorities(const std::string& pem) {
+  const std::vector<CertificateValidity> periods = ValidityPeriods(pem);
+  return periods.empty() ? std::nullopt : std::optional(periods.back());
+}
 
 absl::Status ConfigureSslContext(ssl_ctx_st* context, const TlsMaterial& material, const TlsFiles& files) {
   SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
