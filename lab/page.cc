@@ -5,6 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "lab/comparison.h"
 #include "raft/core/check.h"
 #include "server/api/assets.h"
 
@@ -31,7 +32,7 @@ std::string WithinScript(const std::string& code) {
 // web/src/api/engine/savedPage.ts fills in the same template when a user saves a page in the browser.
 std::string RenderPage(const LabDocument& document) {
   const std::string title = document.title.empty() ? "Raftly lab" : document.title;
-  const std::string data = absl::StrCat("{\"document\":", ToJson(document).dump(), "}");
+  const std::string data = absl::StrCat("{\"story\":", ToJsonText(CompareRuns(document)), "}");
   return absl::StrReplaceAll(std::string(PageTemplates().front().text),
                              {{"{{title}}", absl::StrReplaceAll(title, {{"&", "&amp;"}, {"<", "&lt;"}})},
                               {"{{data}}", absl::StrReplaceAll(data, {{"<", "\\u003c"}})},

@@ -10,6 +10,7 @@
 
 namespace raftly {
 
+// Runs the document, and returns a page that opens with the finished story.
 std::string RenderPage(const LabDocument& document);
 
 struct PageTemplate {

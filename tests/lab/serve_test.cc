@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <httplib.h>
 
+#include "lab/catalogue.h"
 #include "lab/page.h"
 
 namespace raftly {
@@ -25,6 +26,21 @@ TEST(LabServer, ServesThePageButNoApi) {
   EXPECT_EQ(client.Post("/api/lab/run", "{}", "application/json")->status, 404) << "experiments run in the browser";
   EXPECT_EQ(client.Get("/keys/k")->status, 404) << "the lab server has no key-value API";
   EXPECT_EQ(client.Get("/", {{"Host", "elsewhere.example"}})->status, 403);
+}
+
+TEST(LabPage, ContainsBothRunsAndTheEngineAndLoadsNoOtherFiles) {
+  const std::string page = RenderPage(FindIncident("ack-before-quorum")->document);
+  const auto part = [&](const std::string& name) {
+    const size_t begin = page.find('>', page.find("id=\"saved-" + name + "\"")) + 1;
+    return page.substr(begin, page.find("</script>", begin) - begin);
+  };
+  const auto story = nlohmann::json::parse(part("data")).at("story");
+  EXPECT_EQ(story.at("on").at("outcome").value("bad", false), false);
+  EXPECT_EQ(story.at("off").at("outcome").at("bad"), true);
+  EXPECT_THAT(part("engine"), ::testing::StartsWith("H4sI")) << "the beginning of every gzip file, in base64";
+  EXPECT_THAT(part("worker"), HasSubstr("WebAssembly"));
+  EXPECT_EQ(page.find(" src=\""), page.npos);
+  EXPECT_EQ(page.find("<link"), page.npos);
 }
 
 TEST(LabServer, ErrorNamesThePortThatIsInUse) {

@@ -30,7 +30,7 @@ async function takePreviews(incidents) {
   const page = await browser.newPage({ viewport: PREVIEW, serviceWorkers: "block" });
   page.setDefaultTimeout(120_000);
   for (const { name } of incidents) {
-    await page.goto(`${server.resolvedUrls.local[0]}lab/${name}/#incident=${name}&view=embed`);
+    await page.goto(`${server.resolvedUrls.local[0]}lab/${name}/#view=embed`);
     await page.locator("[data-story]").waitFor();
     await page.screenshot({ path: join(site, "lab", name, "preview.png") });
   }
@@ -59,6 +59,6 @@ const version = createHash("sha256").update(files.join()).digest("hex").slice(0,
 const constants = `const VERSION = "${version}";\nconst ASSETS = ${JSON.stringify(files)};\n\n`;
 write("offline.js", constants + readFileSync(inRepository("web/site/offline.js"), "utf8"));
 
-await takePreviews(incidents.filter(({ waits_for }) => !waits_for));
+await takePreviews(incidents);
 console.log("The site is in build/site. To open it at http://localhost:8080/, run:");
 console.log("  python3 -m http.server --bind 127.0.0.1 --directory build/site 8080");

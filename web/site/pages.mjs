@@ -3,6 +3,7 @@
 
 export const PREVIEW = { width: 1200, height: 630 };
 
+const FIRST_INCIDENT = "ack-before-quorum";
 const SUMMARY =
   "Replay real failures of consensus systems step by step, and change them. Real Raft nodes run in your browser.";
 
@@ -10,13 +11,13 @@ const escape = (text) => text.replace(/[&<>"]/g, (letter) => `&#${letter.charCod
 const list = (items) => `<ul>${items.map((item) => `<li>${item}</li>`).join("")}</ul>`;
 const source = (text) => (/^https?:\S+$/.test(text) ? `<a href="${escape(text)}">${escape(text)}</a>` : escape(text));
 
-function incidentPage(incident, defaultPreview) {
-  const sentences = incident.document?.screens?.map(({ text }) => text) ?? incident.in_short ?? [];
+function incidentPage(incident) {
+  const sentences = incident.document.screens?.map(({ text }) => text) ?? [];
   return {
     path: `lab/${incident.name}/`,
     title: `${incident.title} – Raftly lab`,
     description: incident.happened,
-    preview: incident.waits_for ? defaultPreview : `lab/${incident.name}/preview.png`,
+    preview: `lab/${incident.name}/preview.png`,
     text: `<h1>${escape(incident.title)}</h1><p>${escape(incident.happened)}</p>${list(sentences.map(escape))}
       <h2>The rule that prevents it</h2><p>${escape(incident.rule)}</p>
       <h2>Sources</h2>${list(incident.sources.map(source))}<p><a href="../../">All incidents</a></p>`,
@@ -25,7 +26,7 @@ function incidentPage(incident, defaultPreview) {
 
 // Returns the path, title, description, preview picture and plain text of each page of the lab.
 export function describePages(incidents) {
-  const preview = `lab/${incidents.find(({ waits_for }) => !waits_for).name}/preview.png`;
+  const preview = `lab/${FIRST_INCIDENT}/preview.png`;
   const general = { title: "Raftly lab", description: SUMMARY, preview };
   const heading = `<h1>Raftly lab</h1><p>${SUMMARY}</p>`;
   const links = list(incidents.map(({ name, title }) => `<a href="lab/${name}/">${escape(title)}</a>`));
@@ -33,7 +34,7 @@ export function describePages(incidents) {
     { ...general, path: "", text: `${heading}${links}<p><a href="manual/">Documentation</a></p>` },
     { ...general, path: "lab/", text: heading },
     { ...general, path: "lab/free/", text: heading },
-    ...incidents.map((incident) => incidentPage(incident, preview)),
+    ...incidents.map(incidentPage),
   ];
 }
 

@@ -31,15 +31,13 @@ const experiment = (fields: object) =>
   JSON.stringify({ format: 1, nodes: 3, seed: 1, duration_ms: 1000, actions: [], ...fields });
 
 describe("g++, clang and WebAssembly print the same", () => {
-  const runnable = INCIDENTS.filter(({ waits_for }) => !waits_for);
-
   it("catalogue and protections", async () => {
-    expect(runnable.length).toBeGreaterThan(20);
+    expect(INCIDENTS.length).toBeGreaterThan(20);
     await expectSameResults(["catalogue"]);
     await expectSameResults(["protections"]);
   });
 
-  it.each(runnable)("story and traces for $name, with and without its protection", async ({ document }) => {
+  it.each(INCIDENTS)("story and traces for $name, with and without its protection", async ({ document }) => {
     const { output } = await expectSameResults(["story"], JSON.stringify(document));
     expect(JSON.parse(output)).toMatchObject({ on: { trace: { format: 1 } }, off: { trace: { format: 1 } } });
   });
@@ -50,7 +48,7 @@ describe("g++, clang and WebAssembly print the same", () => {
   });
 
   it("smallest experiment", async () => {
-    const { experiment: full, compare } = runnable.find(({ name }) => name === "ack-before-quorum")!.document!;
+    const { experiment: full, compare } = INCIDENTS.find(({ name }) => name === "ack-before-quorum")!.document;
     const { errors } = await expectSameResults(["shrink"], JSON.stringify({ ...full, off: compare }));
     expect(errors).toContain("is still violated");
   });

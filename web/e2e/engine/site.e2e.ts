@@ -96,7 +96,7 @@ it.each(INCIDENTS)("$name has a page with title, text and picture that needs no 
   expect(text).toContain(`<meta property="og:title" content="${incident.title}`);
   expect(text).toContain(`<h1>${incident.title}</h1><p>${incident.happened}</p>`);
   const picture = /"og:image" content="[^"]*?(lab\/[\w-]+\/preview\.png)"/.exec(html)![1]!;
-  if (!incident.waits_for) expect(picture).toContain(incident.name);
+  expect(picture).toContain(incident.name);
   // A PNG file stores its width and height at the offsets 16 and 20.
   const png = readFileSync(join(SITE, picture));
   expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([1200, 630]);
