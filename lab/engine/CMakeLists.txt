@@ -47,6 +47,8 @@ engine_part(core raft/core/*.cc)
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL wasm32)
   include(wasi/module.cmake)
 else()
+  # clang 19 warns about deprecated functions that libstdc++ 12 calls itself.
+  target_compile_options(engine_options INTERFACE -Wno-deprecated-declarations)
   engine_part(native raft/env/parallel.cc raft/storage/checksum.cc server/kv/fingerprint.cc)
   find_package(absl CONFIG REQUIRED)
   target_link_libraries(engine PRIVATE absl::flat_hash_map absl::statusor absl::str_format crypto isal z)

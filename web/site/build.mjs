@@ -19,7 +19,7 @@ function write(path, content) {
 
 async function readCatalogue(engine) {
   const { module: wasi } = await runnerImport(inRepository("web/src/api/engine/wasi.ts"));
-  const module = await wasi.compileEngine(new Blob([readFileSync(join(dist, engine))]));
+  const module = await wasi.compileEngine(readFileSync(join(dist, engine)));
   return JSON.parse((await wasi.runCommand(module, { args: ["catalogue"], input: "" })).output);
 }
 
@@ -31,7 +31,9 @@ async function takePreviews(incidents) {
   page.setDefaultTimeout(120_000);
   for (const { name } of incidents) {
     await page.goto(`${server.resolvedUrls.local[0]}lab/${name}/#view=embed`);
-    await page.locator("[data-story]").waitFor();
+    await page.locator("[data-story], [role=alert]").waitFor();
+    const [problem] = await page.getByRole("alert").allTextContents();
+    if (problem) throw new Error(`The lab cannot show the incident ${name}: ${problem}`);
     await page.screenshot({ path: join(site, "lab", name, "preview.png") });
   }
   await Promise.all([browser.close(), server.close()]);

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { compileEngine, runCommand, type CommandResult } from "../../src/api/engine/wasi";
 import { INCIDENTS, inRepository, raftlyLab, raftlySim, runProgram } from "./programs";
 
-const load = (path: string) => compileEngine(new Blob([readFileSync(inRepository(path))]));
+const load = (path: string) => compileEngine(readFileSync(inRepository(path)));
 const committed = await load("lab/engine/lab.wasm.gz");
 const fresh = await load("build/engine/lab.wasm.gz");
 
@@ -53,13 +53,12 @@ describe("g++, clang and WebAssembly print the same", () => {
     expect(errors).toContain("is still violated");
   });
 
-  it("trace for text outside of ASCII and numbers beyond 32 bits", async () => {
-    const actions = [
-      { at_ms: 600.001, do: "put", node: "leader", key: "größe", value: "🛶".repeat(40) },
-      { at_ms: 700, do: "add", node: "leader", key: "n", number: 2 ** 33, retries: 2 },
-    ];
-    const { output } = await expectSameResults(["story"], experiment({ seed: 2 ** 40 + 1, actions }));
-    expect(output).toContain("größe");
+  it("story for text outside of ASCII and numbers beyond 32 bits", async () => {
+    const actions = [{ at_ms: 600.001, do: "add", node: "leader", key: "n", number: 2 ** 33, retries: 2 }];
+    const title = "Größe 🛶".repeat(10);
+    const input = `{"title": "${title}", "experiment": ${experiment({ seed: 2 ** 40 + 1, actions })}}`;
+    const { output } = await expectSameResults(["story"], input);
+    expect(output).toContain(title);
   });
 
   it.each([

@@ -1,5 +1,6 @@
 // Provides the files of the lab. A saved page contains them; any other page of the lab downloads them.
 import engineUrl from "@lab/engine/lab.wasm.gz?url";
+import type { Bytes } from "@/api/engine/wasi";
 import workerUrl from "@/api/engine/worker?worker&url";
 
 // Returns the text of an element of a saved page (lab/page.html), or undefined if the current page is not a saved one.
@@ -7,21 +8,22 @@ export function savedPart(name: "data" | "engine" | "script" | "style" | "worker
   return globalThis.document?.getElementById(`saved-${name}`)?.textContent ?? undefined;
 }
 
-async function download(url: string): Promise<Blob> {
+// Avoids Response.blob(), which sometimes fails in Chromium after many page loads.
+async function download(url: string): Promise<Bytes> {
   try {
     const response = await fetch(url);
-    if (response.ok) return await response.blob();
+    if (response.ok) return new Uint8Array(await response.arrayBuffer());
   } catch {
     // A network error gets the same message as an HTTP error.
   }
   throw new Error(`Cannot download ${url}. Check your connection, and reload the page.`);
 }
 
-const fromBase64 = (text: string) => new Blob([Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0))]);
+const fromBase64 = (text: string) => Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
 
-let engine: Blob | undefined;
+let engine: Bytes | undefined;
 
-export async function getEngineFile(): Promise<Blob> {
+export async function getEngineFile(): Promise<Bytes> {
   const saved = savedPart("engine");
   return (engine ??= saved ? fromBase64(saved) : await download(engineUrl));
 }
@@ -30,7 +32,7 @@ export async function getEngineFile(): Promise<Blob> {
 export async function getSource(name: "script" | "style" | "worker"): Promise<string> {
   const style = document.querySelector<HTMLLinkElement>('link[rel="stylesheet"]')?.href ?? "";
   const url = { script: import.meta.url, style, worker: workerUrl }[name];
-  return savedPart(name) ?? (await download(url)).text();
+  return savedPart(name) ?? new TextDecoder().decode(await download(url));
 }
 
 let savedWorkerUrl: string | undefined;

@@ -15,7 +15,7 @@ const workers: FakeWorker[] = [];
 let queue: typeof import("@/api/engine/queue");
 
 vi.mock("@/api/engine/files", () => ({
-  getEngineFile: async () => new Blob(),
+  getEngineFile: async () => new Uint8Array(),
   startWorker: () => workers[workers.push(new FakeWorker()) - 1],
 }));
 

@@ -25,9 +25,7 @@ export function findSavedStory(document: LabDocument): Story | undefined {
 // Escapes the two character sequences that can change where an HTML parser ends a <script> element.
 const withinScript = (code: string) => code.replace(/<(?=\/script|!--)/g, "\\x3c");
 
-async function toBase64(file: Blob): Promise<string> {
-  return btoa(Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""));
-}
+const toBase64 = (bytes: Uint8Array) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
 
 export async function savePage(document: LabDocument): Promise<Blob> {
   const story = findSavedStory(document);
@@ -37,7 +35,7 @@ export async function savePage(document: LabDocument): Promise<Blob> {
     style: await getSource("style"),
     script: withinScript(await getSource("script")),
     worker: withinScript(await getSource("worker")),
-    engine: await toBase64(await getEngineFile()),
+    engine: toBase64(await getEngineFile()),
   };
   return new Blob([template.replace(/\{\{(\w+)\}\}/g, (_, name: string) => parts[name]!)], { type: "text/html" });
 }

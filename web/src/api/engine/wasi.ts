@@ -1,6 +1,8 @@
 // Runs a command of raftly-lab in the lab's WebAssembly module, in a browser or in Node. The module is a WASI program.
 // It gets arguments, standard streams and a clock, but no files and no network.
 
+export type Bytes = Uint8Array<ArrayBuffer>;
+
 export interface Command {
   args: string[];
   input: string;
@@ -23,11 +25,11 @@ class Exit {
 }
 
 // Compiles the gzipped module. Also accepts an unpacked module, because some web servers make browsers unpack .gz files.
-export async function compileEngine(file: Blob): Promise<WebAssembly.Module> {
-  const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
-  const gzipped = first === 0x1f && second === 0x8b;
-  const stream = gzipped ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream();
-  return WebAssembly.compile(await new Response(stream).arrayBuffer());
+export async function compileEngine(file: Bytes): Promise<WebAssembly.Module> {
+  const gzipped = file[0] === 0x1f && file[1] === 0x8b;
+  if (!gzipped) return WebAssembly.compile(file);
+  const unpacked = new Response(file).body!.pipeThrough(new DecompressionStream("gzip"));
+  return WebAssembly.compile(await new Response(unpacked).arrayBuffer());
 }
 
 // Returns the system calls of WASI preview 1 that the module needs. All their pointers are offsets in `memory()`.

@@ -1,8 +1,8 @@
 // The web worker that runs the lab's engine, so that a long experiment does not freeze the page.
-import { compileEngine, runCommand, type Command, type CommandResult } from "@/api/engine/wasi";
+import { compileEngine, runCommand, type Bytes, type Command, type CommandResult } from "@/api/engine/wasi";
 
 export interface WorkerRequest {
-  engine: Blob;
+  engine: Bytes;
   command: Command;
 }
 
