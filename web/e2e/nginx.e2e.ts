@@ -84,12 +84,12 @@ it("the dashboard and the lab request nothing outside of the prefix", async () =
   await page.locator('[data-mode="watching"]').waitFor();
   await ask("PUT", "/keys/watched", {}, "v");
   await page.locator('[data-key="watched"]').waitFor();
-  const run = () => page.waitForResponse((response) => response.url() === `${url}/api/lab/run` && response.ok());
-  await Promise.all([run(), page.locator('a[href="/raftly/lab"]').click()]);
-  await page.waitForLoadState("networkidle");
-  const [response] = await Promise.all([run(), page.goto(`${url}/lab/stale-read`)]);
-  expect(response.request().postData()).toContain("stale-read");
-  await expect.poll(() => page.getByLabel("Back to the dashboard").getAttribute("href")).toBe("/raftly/");
+  await page.locator('a[href="/raftly/lab"]').click();
+  await page.locator("[data-story]").waitFor();
+  await page.goto(`${url}/lab/stale-read`);
+  await page.getByRole("heading", { name: "A deposed leader answers reads" }).waitFor();
+  await page.locator("[data-story]").waitFor();
+  await expect.poll(() => page.getByRole("link", { name: "Dashboard" }).getAttribute("href")).toBe("/raftly/");
   expect(dashboard.pageErrors).toEqual([]);
   await dashboard.close();
 });
