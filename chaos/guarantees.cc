@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "chaos/sim/kv_machine.h"
 #include "chaos/sim/linearizability_checker.h"
+#include "server/kv/command_text.h"
 
 namespace raftly {
 namespace {
@@ -115,34 +116,12 @@ std::string CommandText(const Entry& entry) {
 
 std::string CommandText(std::string_view data) {
   const Command command = DecodeCommand(data);
-  const std::string key = Printable(command.key);
-  const auto text = [&]() -> std::string {
-    switch (command.op) {
-      case Command::Op::kPut:
-        return absl::StrCat("put ", key, "=", Printable(command.value));
-      case Command::Op::kDelete:
-        return absl::StrCat("delete ", key);
-      case Command::Op::kAppend:
-        return absl::StrCat("append ", key, "=", Printable(command.value));
-      case Command::Op::kAdd:
-        return absl::StrCat("add ", key, "=", command.delta);
-      case Command::Op::kTransaction:
-        return Printable(ToString(*command.transaction));
-      case Command::Op::kClock:
-        return absl::StrCat("clock +", command.tick.by_ms, " ms");
-      case Command::Op::kGrant:
-        return absl::StrCat("grant a lease of ", command.ttl_ms, " ms");
-      case Command::Op::kKeepAlive:
-        return absl::StrCat("keep lease ", command.lease.value, " alive");
-      case Command::Op::kRevoke:
-        return absl::StrCat("revoke lease ", command.lease.value);
-      case Command::Op::kNoOp:
-        break;
-    }
-    return data.empty() ? "a no-op" : Printable(data);
-  };
-  return absl::StrCat(text(),
-                      command.if_version.one_of ? " if @" + absl::StrJoin(*command.if_version.one_of, ",") : "");
+  std::string text = ToString(command);
+  if (command.op == Command::Op::kDelete) text = "delete " + command.key;
+  if (command.op == Command::Op::kTransaction) text = ToString(*command.transaction);
+  if (command.op == Command::Op::kNoOp) text = data.empty() ? "a no-op" : data;
+  if (command.if_version.one_of) text += " if @" + absl::StrJoin(*command.if_version.one_of, ",");
+  return Printable(text);
 }
 
 std::string Printable(std::string_view text) {

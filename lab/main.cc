@@ -1,4 +1,5 @@
 // raftly-lab: runs, shows and minimizes experiments.
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
@@ -6,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_split.h"
+#include "cli/unknown_name.h"
 #include "lab/catalogue.h"
 #include "lab/commands.h"
 #include "lab/experiment_runner.h"
@@ -98,13 +101,27 @@ int Serve(const std::string& where) {
   return kExitOk;
 }
 
+// Returns the commands of raftly-lab, which are the first words of the indented lines of its help text.
+std::vector<std::string> CommandNames() {
+  std::vector<std::string> names;
+  for (const absl::string_view line : absl::StrSplit(kUsage, '\n')) {
+    if (line.find_first_not_of(' ') == 2) names.emplace_back(line.substr(2, line.find(' ', 2) - 2));
+  }
+  return names;
+}
+
 int Main(const std::vector<std::string>& arguments) {
+  const std::vector<std::string> flags = {"--shrink", "--progress", "--perfetto", "--help"};
+  for (const std::string& word : arguments) {
+    if (word == "--help" || word == "-h") {
+      PrintOutput(kUsage);
+      return kExitOk;
+    }
+    const bool is_unknown = word.size() > 1 && word[0] == '-' && std::ranges::count(flags, word) == 0;
+    if (is_unknown) return PrintError(cli::UnknownName("flag", word, flags));
+  }
   if (const std::optional<int> exit_code = RunPortableCommand(arguments)) return *exit_code;
   const std::string verb = arguments.empty() ? "" : arguments[0];
-  if (verb == "--help" || verb == "-h") {
-    PrintOutput(kUsage);
-    return kExitOk;
-  }
   if (verb == "run" && (arguments.size() == 2 || arguments.size() == 3) && arguments[1] == "--perfetto") {
     return PrintPerfetto(arguments.size() == 3 ? arguments[2] : "-");
   }
@@ -116,6 +133,9 @@ int Main(const std::vector<std::string>& arguments) {
     std::printf("%s", List().c_str());
     return kExitOk;
   }
+  const std::vector<std::string> commands = CommandNames();
+  if (std::ranges::count(commands, verb) > 0) return PrintError("wrong arguments for \"" + verb + "\"; see --help");
+  if (!verb.empty()) return PrintError(cli::UnknownName("command", verb, commands));
   std::fprintf(stderr, "%s", kUsage);
   return kExitBadDocument;
 }

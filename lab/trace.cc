@@ -459,7 +459,7 @@ Trace::Fields Trace::CallOf(uint64_t op, int attempt, int node, const Operation&
     fields["value"] = text = ToString(*operation.transaction);
   } else if (operation.kind != Operation::Kind::kGet && operation.value) {
     fields["value"] = *operation.value;
-    absl::StrAppend(&text, "=", *operation.value);
+    absl::StrAppend(&text, operation.kind == Operation::Kind::kPut ? "=" : "+=", *operation.value);
   }
   fields["text"] = Abbreviated(text);
   return fields;

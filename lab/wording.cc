@@ -28,7 +28,6 @@ std::string EntryLabel(const std::string& command) {
   for (const std::string verb : {"put ", "append ", "add "}) {
     if (!command.starts_with(verb)) continue;
     std::string label = command.substr(verb.size());
-    if (const size_t sign = label.find('='); verb != "put " && sign != std::string::npos) label.insert(sign, "+");
     const size_t value = label.find('=') + 1;
     if (Shortened(label) != label) label = absl::StrCat(Shortened(label.substr(0, value)), "<long value>");
     return label;

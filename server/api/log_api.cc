@@ -8,7 +8,7 @@
 #include "raft/storage/members.h"
 #include "server/api/readable.h"
 #include "server/http/url.h"
-#include "server/kv/command.h"
+#include "server/kv/command_text.h"
 #include "server/kv/parse_number.h"
 
 namespace raftly {
@@ -67,30 +67,9 @@ HttpResponse Describe(const Entries& entries, Index last, const NodeStatus& stat
 }  // namespace
 
 std::string DescribeCommand(std::string_view data) {
-  const Command command = DecodeCommand(data);
-  switch (command.op) {
-    case Command::Op::kPut:
-      return absl::StrCat("put ", command.key, "=", Shown(command.value));
-    case Command::Op::kAdd:
-      return absl::StrCat("add ", command.key, " ", command.delta);
-    case Command::Op::kAppend:
-      return absl::StrCat("append ", command.key, "+", Shown(command.value));
-    case Command::Op::kClock:
-      return absl::StrCat("clock +", command.tick.by_ms, " ms");
-    case Command::Op::kGrant:
-      return absl::StrCat("grant a lease of ", command.ttl_ms, " ms");
-    case Command::Op::kKeepAlive:
-      return absl::StrCat("keep lease ", command.lease.value, " alive");
-    case Command::Op::kRevoke:
-      return absl::StrCat("revoke lease ", command.lease.value);
-    case Command::Op::kTransaction:
-      return absl::StrCat("txn of ", command.transaction->then.size(), " or ", command.transaction->otherwise.size());
-    case Command::Op::kDelete:
-      return absl::StrCat("del ", command.key);
-    case Command::Op::kNoOp:
-      break;
-  }
-  return {};
+  Command command = DecodeCommand(data);
+  command.value = Shown(command.value);
+  return ToString(command);
 }
 
 size_t LogLimit(const HttpRequest& request) {

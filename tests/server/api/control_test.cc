@@ -274,6 +274,7 @@ TEST_F(ControlTest, HangingPeerDoesNotAffectOtherRows) {
 TEST(LogApi, DescribesCommandsAsText) {
   EXPECT_EQ(DescribeCommand(*EncodePut("k", "v")), "put k=v");
   EXPECT_EQ(DescribeCommand(EncodeDelete("a b")), "del a b");
+  EXPECT_EQ(DescribeCommand(EncodeAdd("k", -5)), "add k+=-5");
   EXPECT_EQ(DescribeCommand(""), "");
   EXPECT_EQ(DescribeCommand("\xFF"), "");
   const std::string cut = DescribeCommand(*EncodePut("k", std::string(kMaxShownValue - 1, 'v') + "\xC3\xA9\xC3\xA9"));
