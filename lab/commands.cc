@@ -19,7 +19,7 @@ std::optional<std::string> ReadWholeFile(const std::string& path) {
   std::FILE* file = path == "-" ? stdin : std::fopen(path.c_str(), "rb");
   if (file == nullptr) return std::nullopt;
   std::string text;
-  std::array<char, 4096> buffer;
+  std::array<char, 4096> buffer{};
   while (const size_t size = std::fread(buffer.data(), 1, buffer.size(), file)) text.append(buffer.data(), size);
   const bool failed = std::ferror(file) != 0;
   if (file != stdin) std::fclose(file);

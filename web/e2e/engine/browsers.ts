@@ -37,9 +37,9 @@ export function temporaryFolder(): string {
   return folder;
 }
 
-// Starts a web server that prints its own address. The server stops when the current test ends, at the latest.
-export async function startServer(program: string, args: string[]) {
-  const server = spawn(program, args);
+// Serves a folder with Python's web server. The server stops when the current test ends, at the latest.
+export async function serveFolder(folder: string) {
+  const server = spawn("python3", ["-u", "-m", "http.server", "--bind", "127.0.0.1", "--directory", folder, "0"]);
   const exited = once(server, "exit");
   const stop = async () => void (server.kill(), await exited);
   onTestFinished(stop);
@@ -49,13 +49,10 @@ export async function startServer(program: string, args: string[]) {
   return { url, stop, log: () => printed };
 }
 
-export const serveFolder = (folder: string) =>
-  startServer("python3", ["-u", "-m", "http.server", "--bind", "127.0.0.1", "--directory", folder, "0"]);
-
 export const waitForStory = (page: Page, text: string | RegExp = "") =>
   page.locator("[data-story]", { hasText: text }).waitFor();
 
-// Switches off a protection and adds a write to the open experiment. Waits until the story shows both changes.
+// Switches off a second protection and adds a write to the open incident. Waits until the story shows both changes.
 export async function changeExperiment(page: Page, value: string): Promise<void> {
   const show = (part: string) =>
     page.getByRole("navigation", { name: "Parts of the lab" }).getByRole("button", { name: part }).click();
@@ -72,5 +69,5 @@ export async function changeExperiment(page: Page, value: string): Promise<void>
   await form.getByRole("button", { name: "Add", exact: true }).click();
   await show("Run");
   await waitForStory(page, `=${value}`);
-  await waitForStory(page, "pre-vote");
+  await waitForStory(page, "Without the 2 protections");
 }

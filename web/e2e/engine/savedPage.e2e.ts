@@ -4,8 +4,9 @@ import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { launch } from "../support/dashboard";
-import { BROWSERS, changeExperiment, newPhone, startServer, temporaryFolder, waitForStory } from "./browsers";
-import { INCIDENTS, inRepository, raftlyLab, raftlySim } from "./programs";
+import { serveLab } from "../support/lab";
+import { BROWSERS, changeExperiment, newPhone, temporaryFolder, waitForStory } from "./browsers";
+import { INCIDENTS, raftlyLab, raftlySim } from "./programs";
 
 // Opens a file. The current test fails if the page sends any request to a server.
 async function openOffline(browser: Browser, file: string): Promise<Page> {
@@ -48,12 +49,12 @@ describe("in Chromium", () => {
   afterAll(() => browser?.close());
 
   it("a page that was saved in the browser can be changed and saved again", async () => {
-    const server = await startServer(inRepository("build/release/bin/raftly-lab"), ["serve", "127.0.0.1:0"]);
+    const server = await serveLab();
+    onTestFinished(server.stop);
     const served = await newPhone(browser);
     await served.goto(server.url);
     await waitForStory(served);
     const file = await save(served);
-    await server.stop();
     const first = await openOffline(browser, file);
     await changeExperiment(first, "again");
     await waitForStory(await openOffline(browser, await save(first)), "=again");

@@ -66,6 +66,7 @@ describe.each(BROWSERS)("in $name", ({ start }) => {
     await author.goto(server.url);
     await waitForIncident(author, "ack-before-quorum");
     await changeExperiment(author, "shared");
+    await expect.poll(() => author.evaluate(() => history.state as unknown)).toMatchObject({ edits: 2 });
     const link = author.url();
     expect(link).toMatch(/\/v0\.10\.0\/.*doc=/);
 
