@@ -3,7 +3,7 @@
 import re
 import urllib.request
 
-from support import ROOT, TIMEOUT, Cluster, program, run
+from support import ROOT, TIMEOUT, Cluster, eventually, program, run
 
 import raftly
 
@@ -39,15 +39,27 @@ def flags():
     return command_line_facts("raftly-server") | command_line_facts("raftly-client")
 
 
+def metrics_page(address):
+    with urllib.request.urlopen(f"http://{address}/metrics", timeout=TIMEOUT) as response:
+        return response.read().decode()
+
+
+def problems(address):
+    return [line for line in metrics_page(address).splitlines() if line.startswith("raftly_health_problem{")]
+
+
 def metrics():
-    """Returns the names, types and labels of the metrics, after each of three nodes has served requests."""
+    """Returns the names, types and labels of the metrics of a cluster that serves requests and then loses a node."""
     with Cluster() as cluster:
         for address in cluster.addresses:
             with raftly.Client([address], deadline=TIMEOUT) as client:
                 client.put("key", "value")
                 client.get("key")
-        pages = (urllib.request.urlopen(f"http://{address}/metrics", timeout=TIMEOUT) for address in cluster.addresses)
-        text = "".join(page.read().decode() for page in pages)
+        text = "".join(metrics_page(address) for address in cluster.addresses)
+        # The labels of raftly_health_problem appear only while the cluster has a problem.
+        cluster.kill(2)
+        assert eventually(lambda: 'member="node2"' in "".join(problems(cluster.addresses[0])))
+        text += "\n".join(problems(cluster.addresses[0]))
     facts = {f"{name}: {kind}" for name, kind in re.findall(r"^# TYPE (\w+) (\w+)", text, re.M)}
     for name, labels in re.findall(r"^(\w+){(.*)}", text, re.M):
         facts |= {f"{name}: label {label}" for label in re.findall(r'(\w+)="', labels) if label != "le"}
