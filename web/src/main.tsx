@@ -11,8 +11,7 @@ import { persist, restore } from "@/state/persistence";
 import { reduce } from "@/state/state";
 import { createStore } from "@/state/store";
 
-const { state, interrupted } = restore();
-const store = createStore(reduce, state);
+const store = createStore(reduce, restore());
 persist(store);
 
 // Whether the event stream has been opened. The page waits until the user is authorized before opening the stream.
@@ -20,7 +19,7 @@ let connected = false;
 const enter = () => {
   if (connected) return;
   connected = true;
-  connect(store, interrupted);
+  connect(store);
 };
 
 createRoot(document.getElementById("root")!).render(

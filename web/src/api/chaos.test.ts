@@ -8,10 +8,10 @@ const answer = (body: unknown) => {
 };
 const sent = () => [fetch.mock.calls[0]?.[0], fetch.mock.calls[0]?.[1]?.body];
 
-it("posts a fault to the path of its kind", async () => {
+it("posts a fault with its duration to the path of its kind", async () => {
   answer({ action: "delay", results: [{ node: "node1", installed: ["x"] }] });
-  expect(await injectFault({ kind: "delay", node: "node1", delay_ms: 200, jitter_ms: 50 })).toEqual([]);
-  expect(sent()).toEqual(["/api/cluster/chaos/delay", '{"node":"node1","delay_ms":200,"jitter_ms":50}']);
+  expect(await injectFault({ kind: "delay", node: "node1", delay_ms: 200, jitter_ms: 50 }, 4_000)).toEqual([]);
+  expect(sent()).toEqual(["/api/cluster/chaos/delay", '{"node":"node1","delay_ms":200,"jitter_ms":50,"for_ms":4000}']);
 });
 
 it("returns the nodes that did not install the fault", async () => {
@@ -22,16 +22,15 @@ it("returns the nodes that did not install the fault", async () => {
       { node: "node2", error: "rejected" },
     ],
   });
-  expect(await injectFault({ kind: "isolate", node: "node1" })).toEqual(["node2"]);
+  expect(await injectFault({ kind: "isolate", node: "node1" }, 4_000)).toEqual(["node2"]);
 });
 
 it("throws if no node installed the fault", async () => {
   answer({ action: "isolate", results: [{ node: "node2", error: "rejected" }] });
-  await expect(injectFault({ kind: "isolate", node: "node1" })).rejects.toThrow("no node installed the fault");
+  await expect(injectFault({ kind: "isolate", node: "node1" }, 4_000)).rejects.toThrow("no node installed the fault");
 });
 
-it("heals with a request that outlives the page", async () => {
+it("returns the result of healing for each node", async () => {
   answer({ healed: { node1: "ok", node2: "rejected" } });
-  expect(await healAll({ keepalive: true })).toEqual({ node1: "ok", node2: "rejected" });
-  expect(fetch.mock.calls[0]?.[1]?.keepalive).toBe(true);
+  expect(await healAll()).toEqual({ node1: "ok", node2: "rejected" });
 });

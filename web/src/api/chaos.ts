@@ -8,9 +8,11 @@ export type Fault =
   | { kind: "delay"; node: string; delay_ms: number; jitter_ms: number }
   | { kind: "loss"; node: string; loss_rate: number };
 
-// Injects a fault. Returns the names of the nodes that failed to install it. Throws if all nodes failed.
-export async function injectFault(fault: Fault, signal?: AbortSignal): Promise<string[]> {
-  const { kind, ...body } = fault;
+// Injects a fault, which the nodes remove after `for_ms`. Returns the names of the nodes that failed to install the
+// fault. Throws if all nodes failed.
+export async function injectFault(fault: Fault, for_ms: number, signal?: AbortSignal): Promise<string[]> {
+  const { kind, ...fields } = fault;
+  const body = { ...fields, for_ms };
   const { data } = await request<ChaosResult>("POST", `/api/cluster/chaos/${kind}`, { body, signal });
   const failed = data.results.filter((row) => row.error);
   if (failed.length > 0 && failed.length === data.results.length) {
@@ -20,7 +22,7 @@ export async function injectFault(fault: Fault, signal?: AbortSignal): Promise<s
 }
 
 // Removes all faults. Returns "ok" or an error message for each node.
-export async function healAll({ keepalive = false } = {}): Promise<Record<string, string>> {
-  const { data } = await request<HealResult>("POST", "/api/cluster/chaos/heal", { keepalive });
+export async function healAll(): Promise<Record<string, string>> {
+  const { data } = await request<HealResult>("POST", "/api/cluster/chaos/heal");
   return data.healed;
 }

@@ -67,7 +67,7 @@ afterEach(() => {
 });
 
 it("requests all types of events that the page shows", () => {
-  expect(latest().url).toBe("/api/events?include=chaos,log,links,members");
+  expect(latest().url).toBe("/api/events?include=chaos,commands,health,links,members");
 });
 
 it("is open once the first frame has arrived", () => {

@@ -10,8 +10,12 @@ export function pathOf(key: string): string {
   return `/keys/${/(^|\/)\.{1,2}(\/|$)/.test(key) ? path : path.replaceAll("%2F", "/")}`;
 }
 
-export async function putKey(key: string, value: string, signal?: AbortSignal): Promise<ApiResponse<undefined>> {
-  return request("PUT", pathOf(key), { body: { value }, signal });
+export async function putKey(
+  key: string,
+  value: string,
+  { lease, signal }: { lease?: number; signal?: AbortSignal } = {},
+): Promise<ApiResponse<undefined>> {
+  return request("PUT", pathOf(key), { body: { value, lease }, signal });
 }
 
 export async function getKey(

@@ -5,6 +5,9 @@ import { PATH_PREFIX } from "@/api/pathPrefix";
 // the server's error message.
 const TIMEOUT_MS = 15_000;
 
+// Marks the page's own requests, so that the server does not count the page as a client of the cluster.
+export const DASHBOARD_HEADER = { "Raftly-Dashboard": "1" };
+
 export interface ApiResponse<Data> {
   data: Data;
   // The node that responded, from the header Raftly-Node. If the request was forwarded, this is the leader.
@@ -33,15 +36,13 @@ interface RequestOptions {
   body?: unknown;
   headers?: Readonly<Record<string, string>>;
   signal?: AbortSignal | undefined;
-  // Whether the browser completes the request even if the page is closed.
-  keepalive?: boolean;
   timeoutMs?: number;
 }
 
 export async function request<Data>(
   method: "GET" | "POST" | "PUT" | "DELETE",
   path: string,
-  { body, headers, signal, keepalive = false, timeoutMs = TIMEOUT_MS }: RequestOptions = {},
+  { body, headers, signal, timeoutMs = TIMEOUT_MS }: RequestOptions = {},
 ): Promise<ApiResponse<Data>> {
   const timeout = AbortSignal.timeout(timeoutMs);
   const start = performance.now();
@@ -50,11 +51,10 @@ export async function request<Data>(
   try {
     response = await fetch(PATH_PREFIX + path, {
       method,
-      keepalive,
       cache: "no-store",
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
       ...(body !== undefined && { body: JSON.stringify(body) }),
-      headers: { ...(body !== undefined && { "Content-Type": "application/json" }), ...headers },
+      headers: { ...DASHBOARD_HEADER, ...(body !== undefined && { "Content-Type": "application/json" }), ...headers },
     });
     text = await response.text();
   } catch (error) {

@@ -1,4 +1,5 @@
 // Types of the server's API, with the field names that the server uses.
+import type { Health } from "@/api/health";
 
 export type NodeState = "Follower" | "Candidate" | "PreCandidate" | "Leader" | "Down";
 
@@ -18,10 +19,6 @@ export interface ClusterNode {
   snapshot_index?: number;
   // The snapshots that this node, as leader, is currently sending to other nodes.
   snapshot_transfers?: { to: string; percent: number }[];
-  // True while the node serves no reads because it has found corrupt data.
-  state_corrupt?: boolean;
-  // The peers whose key-value state differs from this node's. Only a leader reports this.
-  state_differs_from?: string[];
   reachable: boolean;
   // Why the node does not work. Reported by the node itself, or by another node that could not reach it.
   error?: string;
@@ -44,6 +41,8 @@ export interface Rule {
   to_node?: string;
   action: RuleAction;
   params?: { delay_ms?: number; jitter_ms?: number; loss_rate?: number };
+  // When the node removes the rule. Absent if the rule stays until somebody heals it.
+  expires_at?: number;
 }
 
 // The fault rules that are installed on one node.
@@ -77,7 +76,7 @@ export interface NodeLog {
   error?: string;
 }
 
-// Response to GET /api/cluster/log, and the data of a `log` event in the event stream.
+// Response to GET /api/cluster/log, and the data of a `commands` event in the event stream.
 export interface ClusterLog {
   nodes: NodeLog[];
 }
@@ -130,7 +129,7 @@ interface FrameOf<Type extends string, Data> {
   data: Data;
 }
 
-// An event of the stream GET /api/events?include=chaos,log,links,members.
+// An event of the stream GET /api/events?include=chaos,commands,health,links,members.
 export type Frame =
   | FrameOf<"status", Cluster>
   | FrameOf<"leader_change", { from: string; to: string }>
@@ -138,7 +137,8 @@ export type Frame =
   | FrameOf<"node_down", { id: string }>
   | FrameOf<"node_up", { id: string }>
   | FrameOf<"chaos", ChaosState>
-  | FrameOf<"log", ClusterLog>
+  | FrameOf<"commands", ClusterLog>
+  | FrameOf<"health", Health>
   | FrameOf<"members", Members>
   | FrameOf<"links", { links: LinkTraffic[] }>;
 

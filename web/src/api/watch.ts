@@ -3,7 +3,7 @@
 // This module uses fetch, because EventSource hides the HTTP status of an error response. We need to detect status 410,
 // which means that changes were missed and the page must list the keys again.
 import { PATH_PREFIX } from "@/api/pathPrefix";
-import { toRequestError } from "@/api/request";
+import { DASHBOARD_HEADER, toRequestError } from "@/api/request";
 
 export interface KeyChange {
   op: "put" | "delete";
@@ -46,7 +46,7 @@ export async function watchKeys({
 }: WatchHandlers): Promise<WatchEnd> {
   const query = new URLSearchParams({ prefix, from: String(from) });
   const response = await fetch(`${PATH_PREFIX}/api/watch?${query}`, {
-    headers: { Accept: "text/event-stream", ...(lastId && { "Last-Event-ID": lastId }) },
+    headers: { ...DASHBOARD_HEADER, Accept: "text/event-stream", ...(lastId && { "Last-Event-ID": lastId }) },
     cache: "no-store",
     signal,
   });

@@ -1,7 +1,7 @@
 import { act, fireEvent, screen } from "@testing-library/react";
 import { beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { App } from "@/app/App";
-import { cluster, isolated, renderWith, storeWith } from "@/test/fixtures";
+import { cluster, isolated, members, renderWith, storeWith } from "@/test/fixtures";
 
 // Some tabs are imported on demand. Import them in advance, so that a slow import cannot make a test time out.
 beforeAll(() => import("@/app/lazyTabs"));
@@ -12,7 +12,7 @@ const go = (hash: string) =>
     location.hash = hash;
     window.dispatchEvent(new HashChangeEvent("hashchange"));
   });
-const controls = () => screen.getByRole("tablist", { name: "Controls" });
+const controls = () => screen.getByRole("tablist", { name: "Dashboard" });
 const selected = () => controls().querySelector("[aria-selected=true]")?.textContent;
 
 it("opens the tab and the item in the address", async () => {
@@ -27,12 +27,12 @@ it("opens the tab and the item in the address", async () => {
 
 it("switches tabs with the arrow keys, and updates the address", () => {
   renderWith(<App />, storeWith({ cluster: cluster() }));
-  fireEvent.keyDown(screen.getByRole("tab", { name: "Scenarios" }), { key: "ArrowLeft" });
+  fireEvent.keyDown(screen.getByRole("tab", { name: "Overview" }), { key: "ArrowLeft" });
   expect(location.hash).toBe("#/settings/election-timeout");
   expect(screen.getByRole("tab", { name: "Settings" })).toHaveFocus();
   go(location.hash);
   fireEvent.keyDown(screen.getByRole("tab", { name: "Settings" }), { key: "Home" });
-  expect(location.hash).toBe("#/scenarios/happy-path");
+  expect(location.hash).toBe("#/overview");
 });
 
 it("keeps text that was typed into a hidden tab", async () => {
@@ -44,12 +44,15 @@ it("keeps text that was typed into a hidden tab", async () => {
   expect(screen.getByLabelText("Key")).toHaveValue("mine");
 });
 
-it("shows that it is reconnecting, and how old the data is", () => {
-  const { store } = renderWith(<App />, storeWith({ cluster: cluster() }));
-  act(() => store.dispatch({ type: "stream", status: "open", at: Date.now() - 9_000 }));
+it("shows that it is reconnecting, how old the data is, and where the other dashboards are", () => {
+  const known = { members: members([{ id: "node1" }, { id: "node2" }]), assessedAt: Date.now() - 125_000 };
+  const { store } = renderWith(<App />, storeWith({ cluster: cluster(), ...known }));
   expect(screen.queryByText(/Reconnecting/)).toBeNull();
-  act(() => store.dispatch({ type: "stream", status: "reconnecting", at: Date.now() - 5_000 }));
-  expect(screen.getByText(/Reconnecting to the node. The data is 5 s old/)).toBeInTheDocument();
+  act(() => store.dispatch({ type: "servedBy", node: "node1" }));
+  act(() => store.dispatch({ type: "stream", status: "reconnecting", at: Date.now() }));
+  expect(screen.getByRole("region", { name: "Connection" })).toHaveTextContent(/to node1.*is 2 min \d+ s old/);
+  expect(screen.getByRole("link", { name: "node2" })).toHaveAttribute("href", "//node2:8000/");
+  expect(document.title).toBe("? Unknown · Raftly");
   act(() => store.dispatch({ type: "stream", status: "open", at: Date.now() }));
   expect(screen.queryByText(/Reconnecting/)).toBeNull();
 });

@@ -1,45 +1,56 @@
 import { Controls } from "@/app/Controls";
-import { ColumnTabs } from "@/app/ColumnTabs";
 import { Header } from "@/app/Header";
+import { Overview } from "@/app/Overview";
 import { StreamBanner } from "@/app/StreamBanner";
 import { useRoute } from "@/app/useRoute";
 import { useTheme } from "@/app/useTheme";
-import type { Column } from "@/app/route";
+import { useTitle } from "@/app/useTitle";
 import { classNames } from "@/components/classNames";
 import { HealthStrip } from "@/features/health/HealthStrip";
 import { NodeCards } from "@/features/nodes/NodeCards";
 import { ReplicationLog } from "@/features/log/ReplicationLog";
 import { Timeline } from "@/features/timeline/Timeline";
 import { Topology } from "@/features/topology/Topology";
+import { useSelector } from "@/state/hooks";
 
-// The dashboard: three columns that fill the window. A narrow window shows only one of them at a time.
+const COLUMN = "relative flex min-w-0 flex-col gap-2 wide:min-h-0 wide:overflow-y-auto";
+
+// The dashboard. The Overview tab fills the window. Every other tab has three columns: its controls, the live cluster,
+// and the events. A narrow window stacks the columns.
 export function App() {
   const route = useRoute();
+  const overview = route.tab === "overview";
+  const lost = useSelector((state) => state.connection.status === "reconnecting");
   useTheme();
-  const column = (name: Column) =>
-    classNames(
-      "relative min-h-0 min-w-0 flex-col gap-2 overflow-y-auto",
-      route.column === name ? "flex" : "hidden wide:flex",
-    );
+  useTitle();
   return (
     <div className="flex h-dvh flex-col">
-      <Header />
+      <Header route={route} />
       <StreamBanner />
-      <main className="grid min-h-0 flex-1 gap-2 p-2 wide:grid-cols-[minmax(20rem,35fr)_minmax(21rem,40fr)_minmax(13rem,25fr)]">
-        <section id="column-cluster" aria-label="Cluster state" className={column("cluster")}>
-          <HealthStrip />
-          <Topology />
-          <NodeCards />
-          <ReplicationLog />
-        </section>
-        <section id="column-controls" aria-label="Controls" className={column("controls")}>
-          <Controls route={route} />
-        </section>
-        <section id="column-timeline" aria-label="Timeline" className={column("timeline")}>
-          <Timeline />
-        </section>
+      <main className={classNames("relative min-h-0 flex-1 overflow-y-auto", lost && "grayscale")}>
+        {overview && <Overview />}
+        <div
+          hidden={overview}
+          className="grid grid-cols-1 gap-2 p-2 wide:h-full wide:grid-cols-[minmax(20rem,40fr)_minmax(20rem,35fr)_minmax(14rem,25fr)] wide:grid-rows-1"
+        >
+          <section id="column-controls" aria-label="Controls" className={COLUMN}>
+            <Controls route={route} />
+          </section>
+          {!overview && (
+            <>
+              <section id="column-cluster" aria-label="Cluster state" className={COLUMN}>
+                <HealthStrip />
+                <Topology fill />
+                <NodeCards />
+                <ReplicationLog />
+              </section>
+              <section id="column-timeline" aria-label="Timeline" className={COLUMN}>
+                <Timeline />
+              </section>
+            </>
+          )}
+        </div>
       </main>
-      <ColumnTabs column={route.column} route={route} />
     </div>
   );
 }

@@ -1,4 +1,5 @@
 import { classNames } from "@/components/classNames";
+import { useShortName } from "@/components/useShortName";
 import type { StreamStatus } from "@/api/eventStream";
 import { useSelector } from "@/state/hooks";
 
@@ -10,6 +11,7 @@ const STYLES: Record<StreamStatus, { glyph: string; text: string; color: string 
 
 export function ConnectionMark() {
   const { status, servedBy } = useSelector((state) => state.connection);
+  const shortName = useShortName(20);
   const { glyph, text, color } = STYLES[status];
   return (
     <p className="flex min-w-0 gap-1.5 text-xs text-muted" data-stream={status}>
@@ -17,8 +19,8 @@ export function ConnectionMark() {
         <span aria-hidden="true">{glyph}</span> {text}
       </span>
       {servedBy && (
-        <span className="truncate max-sm:hidden" title={servedBy}>
-          served by {servedBy}
+        <span className="max-lg:hidden" title={servedBy}>
+          served by {shortName(servedBy)}
         </span>
       )}
     </p>

@@ -1,8 +1,7 @@
 import { Suspense } from "react";
 import { Spinner } from "@/components/Spinner";
-import { Tabs } from "@/components/Tabs";
 import { lazyWithFallback } from "@/app/lazyWithFallback";
-import { addressOf, TABS, type Route, type TabId } from "@/app/route";
+import { go, TABS, type Route } from "@/app/route";
 import { ChaosTab } from "@/features/chaos/ChaosTab";
 import { ScenariosTab } from "@/features/scenarios/ScenariosTab";
 import { SettingsTab } from "@/features/settings/SettingsTab";
@@ -13,23 +12,12 @@ const MembersTab = lazyWithFallback(async () => (await import("@/app/lazyTabs"))
 
 const PANELS = { scenarios: ScenariosTab, chaos: ChaosTab, kv: KvTab, members: MembersTab, settings: SettingsTab };
 
-// The tabs of the control column. Hidden tabs stay mounted, so that they keep what was typed into them.
+// The controls of every tab except Overview. Hidden tabs stay mounted, so that they keep what was typed into them.
 export function Controls({ route }: { route: Route }) {
-  const go = (tab: TabId, item: string) => {
-    const address = addressOf(tab, item);
-    if (location.hash !== address) location.hash = address;
-  };
   return (
     <div className="flex min-h-0 flex-1 flex-col overflow-hidden rounded-lg border border-line bg-panel">
-      <Tabs
-        label="Controls"
-        tabs={TABS}
-        selected={route.tab}
-        onSelect={(tab) => go(tab, route.items[tab])}
-        prefix="tab"
-        className="shrink-0 border-b border-line px-1"
-      />
-      {TABS.map(({ id }) => {
+      {TABS.map(({ id, title }) => {
+        if (id === "overview") return null;
         const Panel = PANELS[id];
         return (
           <div
@@ -38,8 +26,9 @@ export function Controls({ route }: { route: Route }) {
             role="tabpanel"
             aria-labelledby={`tab-${id}-tab`}
             hidden={id !== route.tab}
-            className="relative min-h-0 flex-1 overflow-y-auto"
+            className="@container relative min-h-0 flex-1 overflow-y-auto"
           >
+            <h2 className="sr-only">{title}</h2>
             <Suspense
               fallback={
                 <p className="flex items-center gap-2 p-3 text-muted">

@@ -1,19 +1,33 @@
 import { Spinner } from "@/components/Spinner";
+import { formatDuration } from "@/components/time";
 import { useNow } from "@/components/useNow";
 import { useSelector } from "@/state/hooks";
 
+// Warns that the page has lost its server, and links to the dashboards of the other members.
 export function StreamBanner() {
-  const { status, since, servedBy } = useSelector((state) => state.connection);
+  const { status, servedBy } = useSelector((state) => state.connection);
+  const assessedAt = useSelector((state) => state.clusterState.assessedAt);
+  const members = useSelector((state) => state.clusterState.members);
   const lost = status === "reconnecting";
-  const seconds = Math.max(0, Math.floor((useNow(500, lost) - since) / 1000));
+  const now = useNow(500, lost);
   if (!lost) return null;
+  const others = members?.members.filter(({ id, http }) => id !== servedBy && http) ?? [];
   return (
-    <p
-      role="alert"
-      className="flex shrink-0 items-center justify-center gap-2 bg-candidate/20 px-3 py-1 font-medium text-candidate"
+    <section
+      aria-label="Connection"
+      className="flex shrink-0 flex-wrap items-center justify-center gap-x-2 border-b border-candidate bg-degraded-tint px-3 py-2 text-sm wrap-anywhere"
     >
       <Spinner />
-      Reconnecting to {servedBy || "the node"}. The data is {seconds} s old.
-    </p>
+      <strong role="alert" className="font-semibold">
+        Reconnecting to {servedBy || "the server"}.
+      </strong>
+      {assessedAt > 0 && <span>The data below is {formatDuration(now - assessedAt)} old.</span>}
+      {others.length > 0 && <span>Try the dashboard of</span>}
+      {others.map(({ id, http }) => (
+        <a key={id} href={`//${http}/`} className="font-medium underline">
+          {id}
+        </a>
+      ))}
+    </section>
   );
 }

@@ -1,10 +1,10 @@
-// Connects the page's state to the cluster's event stream.
+// Connects the page's state to the cluster's event stream and history.
 import { openEventStream } from "@/api/eventStream";
 import { getNodeId } from "@/api/nodeId";
-import { healUntilDone } from "@/scenarios/heal";
+import { pollHistory } from "@/app/pollHistory";
 import type { AppStore } from "@/state/state";
 
-export function connect(store: AppStore, interrupted: boolean): void {
+export function connect(store: AppStore): void {
   openEventStream({
     onFrame: (frame) => store.dispatch({ type: "frame", frame, at: Date.now() }),
     onStatus(status) {
@@ -14,7 +14,7 @@ export function connect(store: AppStore, interrupted: boolean): void {
       if (status === "open" && before.status !== "open") void loadServingNode(store);
     },
   });
-  if (interrupted) void healLeftoverFaults(store);
+  void pollHistory(store);
 }
 
 async function loadServingNode(store: AppStore): Promise<void> {
@@ -24,12 +24,4 @@ async function loadServingNode(store: AppStore): Promise<void> {
     // Ignore the error. The page works without the node's name, and the event stream shows whether the node is
     // reachable.
   }
-}
-
-async function healLeftoverFaults(store: AppStore): Promise<void> {
-  const note = (title: string, detail: string) =>
-    store.dispatch({ type: "note", kind: "chaos", at: Date.now(), title, detail });
-  const unhealedNodes = await healUntilDone();
-  const except = unhealedNodes.length > 0 ? `, except on ${unhealedNodes.join(", ")}` : "";
-  note("All faults healed", `A scenario was running when the page was closed${except}`);
 }

@@ -3,16 +3,15 @@ import { addressOf, applyHash, initialRoute } from "@/app/route";
 
 it("selects a tab and an item in it", () => {
   expect(applyHash(initialRoute, "#/scenarios/leader-crash")).toMatchObject({
-    column: "controls",
     tab: "scenarios",
     items: { scenarios: "leader-crash" },
   });
   expect(applyHash(initialRoute, "#/chaos")).toMatchObject({ tab: "chaos", items: { chaos: "isolate" } });
 });
 
-it("selects a column of a narrow window, and keeps the selected tab", () => {
+it("returns to the Overview tab without an address, and keeps the selected items", () => {
   const settings = applyHash(initialRoute, "#/settings/heartbeat");
-  expect(applyHash(settings, "#/timeline")).toEqual({ ...settings, column: "timeline" });
+  expect(applyHash(settings, "")).toEqual({ ...settings, tab: "overview" });
 });
 
 it("remembers the selected item of each tab", () => {

@@ -2,6 +2,7 @@
 import { scenarios } from "@/scenarios";
 
 export const TABS = [
+  { id: "overview", title: "Overview" },
   { id: "scenarios", title: "Scenarios" },
   { id: "chaos", title: "Chaos" },
   { id: "kv", title: "KV ops" },
@@ -13,6 +14,7 @@ export type TabId = (typeof TABS)[number]["id"];
 
 // The items that can be selected in each tab. The first one is the default.
 export const ITEMS = {
+  overview: [],
   scenarios: scenarios.map(({ id }) => id),
   chaos: ["isolate", "partition", "delay", "loss"],
   kv: ["keys", "put", "get", "delete"],
@@ -20,20 +22,16 @@ export const ITEMS = {
   settings: ["election-timeout", "heartbeat", "auto-heal"],
 } as const satisfies Record<TabId, readonly string[]>;
 
-export type Column = "cluster" | "controls" | "timeline";
-
 export interface Route {
-  // Which of the dashboard's three columns is shown if the window has room for only one.
-  column: Column;
   tab: TabId;
   // The selected item of every tab, including hidden tabs.
   items: Readonly<Record<TabId, string>>;
 }
 
 export const initialRoute: Route = {
-  column: "cluster",
-  tab: "scenarios",
+  tab: "overview",
   items: {
+    overview: "",
     scenarios: ITEMS.scenarios[0]!,
     chaos: "isolate",
     kv: "keys",
@@ -42,18 +40,22 @@ export const initialRoute: Route = {
   },
 };
 
-// Returns `route` updated from the URL fragment `hash`. Missing or unknown parts of `hash` leave the route unchanged.
+// Returns `route` updated from the URL fragment `hash`. A missing or unknown tab selects the Overview tab.
+// A missing or unknown item leaves the selection within the tab unchanged.
 export function applyHash(route: Route, hash: string): Route {
   const [first = "", second = ""] = hash.replace(/^#\/?/, "").split("/");
-  if (first === "cluster" || first === "timeline") return { ...route, column: first };
-  if (!isTab(first)) return route;
+  if (!isTab(first)) return { ...route, tab: "overview" };
   const items: readonly string[] = ITEMS[first];
   const item = items.includes(second) ? second : route.items[first];
-  return { column: "controls", tab: first, items: { ...route.items, [first]: item } };
+  return { tab: first, items: { ...route.items, [first]: item } };
 }
 
 export function addressOf(tab: TabId, item: string): string {
-  return `#/${tab}/${item}`;
+  return item ? `#/${tab}/${item}` : `#/${tab}`;
+}
+
+export function go(tab: TabId, item: string): void {
+  location.hash = addressOf(tab, item);
 }
 
 function isTab(text: string): text is TabId {

@@ -1,4 +1,5 @@
 import { useId } from "react";
+import { shortNames } from "@/components/shorten";
 
 interface NodeSelectProps {
   label: string;
@@ -10,6 +11,7 @@ interface NodeSelectProps {
 
 export function NodeSelect({ label, nodes, selected, leader, onSelect }: NodeSelectProps) {
   const id = useId();
+  const names = shortNames(nodes, 16);
   return (
     <div className="min-w-0">
       <label htmlFor={id} className="font-medium">
@@ -21,9 +23,9 @@ export function NodeSelect({ label, nodes, selected, leader, onSelect }: NodeSel
         onChange={(event) => onSelect(event.target.value)}
         className="mt-1 w-full truncate rounded-md border border-line bg-page px-2 py-[7px]"
       >
-        {nodes.map((node) => (
-          <option key={node} value={node}>
-            {node === leader ? `${node} (leader)` : node}
+        {nodes.map((node, i) => (
+          <option key={node} value={node} title={node}>
+            {node === leader ? `${names[i]} (leader)` : names[i]}
           </option>
         ))}
       </select>

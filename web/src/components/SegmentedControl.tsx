@@ -18,7 +18,7 @@ export function SegmentedControl<Id extends string>({ label, options, selected, 
         <label
           key={id}
           className={classNames(
-            "flex-1 cursor-pointer rounded px-2.5 py-1 text-center font-medium whitespace-nowrap has-focus-visible:outline-2 has-focus-visible:outline-accent",
+            "flex-1 cursor-pointer rounded px-2 py-1 text-center font-medium whitespace-nowrap has-focus-visible:outline-2 has-focus-visible:outline-accent",
             id === selected ? "bg-panel text-ink shadow-sm ring-1 ring-line" : "text-muted hover:text-ink",
           )}
         >

@@ -1,4 +1,4 @@
-// Tests the left column: health, topology, node cards and log.
+// Tests the column with the live cluster: health, topology, node cards and log.
 import { screen, within } from "@testing-library/react";
 import { describe, expect, it } from "vitest";
 import { HealthStrip } from "@/features/health/HealthStrip";
@@ -9,7 +9,10 @@ import {
   cluster,
   down,
   entry,
+  health,
   isolated,
+  problem,
+  silentNode3,
   members,
   nodeLog,
   renderWith,
@@ -27,45 +30,26 @@ const pills = (container: HTMLElement) =>
     ]),
   );
 
-describe("the consistency check", () => {
-  it.each([
-    [{ state_corrupt: true }, "state is corrupt"],
-    [{ state_differs_from: ["node2", "node3"] }, "state differs from node2, node3"],
-  ])("shows %j on the node's card and in the health", (problem, text) => {
-    const { container, store } = renderWith(
-      <>
-        <HealthStrip />
-        <NodeCards />
-      </>,
-    );
-    send(store, status(cluster(3, { node1: problem })));
-    expect(container.querySelector("[data-node=node1]")?.textContent).toContain(text);
-    expect(pills(container)).toMatchObject({ health: "‼ CRITICAL" });
-  });
-});
-
 describe("HealthStrip", () => {
   it("shows no values before the first report", () => {
     const { container } = renderWith(<HealthStrip />);
-    expect(pills(container)).toEqual({ health: "? UNKNOWN", leader: "—", term: "—", nodes: "—" });
+    expect(pills(container)).toEqual({ health: "? Unknown", leader: "—", term: "—", voters: "—" });
   });
 
-  it("follows the event stream", () => {
+  it("follows the server's assessment", () => {
     const { container, store } = renderWith(<HealthStrip />);
-    send(store, status(cluster()));
-    expect(pills(container)).toEqual({ health: "✓ HEALTHY", leader: "node1", term: "3", nodes: "3/3" });
-    send(store, { type: "node_down", timestamp: 2, data: { id: "node3" } });
-    expect(pills(container)).toMatchObject({ health: "! DEGRADED", nodes: "2/3" });
-    send(store, { type: "chaos", timestamp: 3, data: isolated("node2") });
-    expect(pills(container)).toMatchObject({ health: "✕ PARTITIONED" });
+    send(store, { type: "health", timestamp: 1, data: health() });
+    expect(pills(container)).toEqual({ health: "✓ Healthy", leader: "node1", term: "3", voters: "3/3" });
+    send(store, { type: "health", timestamp: 2, data: silentNode3() });
+    expect(pills(container)).toMatchObject({ health: "▲ Degraded", voters: "2/3" });
   });
 
   it("highlights a change of the term, but not its first value", () => {
     const { container, store } = renderWith(<HealthStrip />);
     const highlighted = () => container.querySelectorAll(".highlighted").length;
-    send(store, status(cluster()));
+    send(store, { type: "health", timestamp: 1, data: health() });
     expect(highlighted()).toBe(0);
-    send(store, { type: "term_change", timestamp: 2, data: { from: 3, to: 4 } });
+    send(store, { type: "health", timestamp: 2, data: health(3, { term: 4, timestamp: 2 }) });
     expect(highlighted()).toBe(1);
   });
 });
@@ -83,14 +67,17 @@ describe("NodeCards", () => {
     expect(cards[2]).not.toHaveTextContent("log");
   });
 
-  it("shows the memory of nodes that have a limit, and warns if it is nearly full", () => {
+  it("shows the memory of nodes that have a limit", () => {
     const using = (mib: number) => ({ memory_bytes: mib << 20, memory_limit_bytes: 100 << 20 });
     renderWith(<NodeCards />, storeWith({ cluster: cluster(3, { node1: using(12), node2: using(95) }) }));
     const meters = screen.getAllByRole("meter").map((meter) => meter.getAttribute("aria-valuetext"));
     expect(meters).toEqual(["12 MiB of 100 MiB", "95 MiB of 100 MiB"]);
-    const cards = screen.getAllByRole("listitem");
-    expect(cards[0]).not.toHaveTextContent("memory");
-    expect(cards[1]).toHaveTextContent("memory 95% full");
+  });
+
+  it("names a node's problem on its card", () => {
+    const assessment = health(3, { problems: [problem("state_corrupt", "node2")] });
+    renderWith(<NodeCards />, storeWith({ cluster: cluster(), health: assessment }));
+    expect(screen.getByText("state corrupt").closest("li")).toHaveAttribute("data-node", "node2");
   });
 
   it("shows state, term and commit index, and marks the node that serves the page", () => {
@@ -113,7 +100,7 @@ describe("NodeCards", () => {
     expect(look("node1")).toHaveTextContent("cut off");
     expect(look("node2").className).not.toContain("border-down");
     expect(look("node3").className).toContain("border-down");
-    expect(look("node3")).toHaveTextContent("node3Downterm —commit —");
+    expect(look("node3")).toHaveTextContent("node3Unreachableterm —commit —");
   });
 });
 
@@ -123,7 +110,7 @@ describe("Topology", () => {
     container.querySelector(`[data-label="${name}"] text`)?.textContent;
 
   it("has an accessible description", () => {
-    renderWith(<Topology />, storeWith({ cluster: cluster() }));
+    renderWith(<Topology />, storeWith({ cluster: cluster(), health: health(4) }));
     expect(screen.getByRole("img")).toHaveAccessibleName(
       "node1: Leader; node2: Follower; node3: Follower; node1 to node2: replication; node1 to node3: replication",
     );
@@ -144,7 +131,7 @@ describe("Topology", () => {
   });
 
   it("shows roles and a joint change, and follows added and removed members", () => {
-    const { container, store } = renderWith(<Topology />, storeWith({ cluster: cluster() }));
+    const { container, store } = renderWith(<Topology />, storeWith({ cluster: cluster(), health: health(4) }));
     const marks = () =>
       [...container.querySelectorAll<SVGElement>("[data-mark]")].map(({ dataset }) => [
         dataset["mark"],
@@ -169,7 +156,7 @@ describe("Topology", () => {
   });
 
   it("shows pulses only for reported messages between known nodes", () => {
-    const { container, store } = renderWith(<Topology />, storeWith({ cluster: cluster() }));
+    const { container, store } = renderWith(<Topology />, storeWith({ cluster: cluster(), health: health(4) }));
     const pulses = () =>
       [...container.querySelectorAll<SVGElement>("[data-pulse]")].map((pulse) => pulse.dataset["pulse"]);
     expect(pulses()).toEqual([]);
@@ -182,8 +169,16 @@ describe("Topology", () => {
     expect(pulses()).toEqual(["append", "lost"]);
   });
 
+  it("shows no appends to a node that does not acknowledge them", () => {
+    const { container, store } = renderWith(<Topology />, storeWith({ cluster: cluster(), health: silentNode3() }));
+    const links = ["node2", "node3"].map((to) => ({ from: "node1", to, appends: 1, votes: 0, losses: 0 }));
+    send(store, { type: "links", timestamp: 2, data: { links } });
+    expect(container.querySelectorAll("[data-pulse=append]")).toHaveLength(1);
+    expect(label(container, "node1/node3")).toBe("no acks");
+  });
+
   it("draws a ring around a new leader, but not around the first one", () => {
-    const { container, store } = renderWith(<Topology />, storeWith({ cluster: cluster() }));
+    const { container, store } = renderWith(<Topology />, storeWith({ cluster: cluster(), health: health(4) }));
     const ringing = () => container.querySelector(".ring")?.closest<SVGElement>("[data-mark]")?.dataset["mark"];
     expect(ringing()).toBeUndefined();
     send(store, { type: "leader_change", timestamp: 2, data: { from: "node1", to: "node2" } });
@@ -196,7 +191,7 @@ describe("Topology", () => {
   });
 
   it("shows that there is no leader", () => {
-    renderWith(<Topology />, storeWith({ cluster: cluster(3, { node1: { state: "Follower" } }) }));
+    renderWith(<Topology />, storeWith({ cluster: cluster(), health: health(3, { leader_id: "" }) }));
     expect(screen.getByText(/No leader/)).toBeInTheDocument();
   });
 });
@@ -227,7 +222,7 @@ describe("ReplicationLog", () => {
   it("distinguishes an empty log from one that is not known yet", () => {
     const { store } = renderWith(<ReplicationLog />);
     expect(screen.getByText(/Waiting/)).toBeInTheDocument();
-    send(store, { type: "log", timestamp: 1, data: { nodes: [nodeLog("node1", [], 0)] } });
-    expect(screen.getByText(/The log is empty/)).toBeInTheDocument();
+    send(store, { type: "commands", timestamp: 1, data: { nodes: [nodeLog("node1", [], 0)] } });
+    expect(screen.getByText(/No recent writes/)).toBeInTheDocument();
   });
 });

@@ -1,11 +1,11 @@
-// Tests the tabs in the centre column.
+// Tests the tabs with controls.
 import { fireEvent, screen, waitFor, within } from "@testing-library/react";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { ChaosTab } from "@/features/chaos/ChaosTab";
 import { KvTab } from "@/features/kv/KvTab";
 import { ScenariosTab } from "@/features/scenarios/ScenariosTab";
 import { SettingsTab } from "@/features/settings/SettingsTab";
-import { cluster, isolated, renderWith, storeWith } from "@/test/fixtures";
+import { cluster, health, isolated, renderWith, storeWith } from "@/test/fixtures";
 import type { Run } from "@/state/run";
 
 const fetch = vi.fn<typeof globalThis.fetch>();
@@ -32,6 +32,8 @@ const bodies = (path: string) =>
 const press = (name: string) => fireEvent.click(screen.getByRole("button", { name }));
 const type = (label: string, value: string) => fireEvent.change(screen.getByLabelText(label), { target: { value } });
 
+const serving = health(3, { clients: { active: true, requests_last_minute: 1_200, watchers: 1, leases: 0 } });
+
 describe("ScenariosTab", () => {
   const runs = (run: Partial<Run>, running: string | null = null) => ({
     runs: { running, latest: { "leader-crash": { scenario: "leader-crash", startedAt: 0, steps: [], ...run } } },
@@ -39,15 +41,32 @@ describe("ScenariosTab", () => {
 
   it("shows the steps before the first run, and starts it", () => {
     const run = vi.fn(() => Promise.resolve());
-    renderWith(<ScenariosTab selected="leader-crash" onSelect={vi.fn()} />, storeWith({ cluster: cluster() }), {
-      run,
-      cancel: vi.fn(),
-    });
+    renderWith(
+      <ScenariosTab selected="leader-crash" onSelect={vi.fn()} />,
+      storeWith({ cluster: cluster(), health: health() }),
+      {
+        run,
+        cancel: vi.fn(),
+      },
+    );
     expect(screen.getAllByText("pending")).toHaveLength(6);
     expect(screen.getByText(/healed automatically after 4 s/)).toBeInTheDocument();
     expect(screen.getByRole("complementary")).toHaveTextContent("§5.2");
     press("Run");
     expect(run).toHaveBeenCalledWith(expect.objectContaining({ id: "leader-crash" }));
+  });
+
+  it("asks before it injects a fault into a cluster that serves clients", () => {
+    const run = vi.fn(() => Promise.resolve());
+    const store = storeWith({ cluster: cluster(), health: serving });
+    renderWith(<ScenariosTab selected="leader-crash" onSelect={vi.fn()} />, store, { run, cancel: vi.fn() });
+    press("Run");
+    expect(screen.getByRole("alertdialog", { name: "Isolate node1 for 4 s?" })).toHaveTextContent("all writes stop");
+    press("Cancel");
+    expect(run).not.toHaveBeenCalled();
+    press("Run");
+    press("Inject the fault");
+    expect(run).toHaveBeenCalledOnce();
   });
 
   it("shows the progress of a run, and can cancel it", () => {
@@ -56,7 +75,10 @@ describe("ScenariosTab", () => {
       { title: "one", status: "done", note: "node1" },
       { title: "two", status: "running" },
     ];
-    const store = storeWith({ cluster: cluster() }, runs({ steps, healAt: Date.now() + 2_000 }, "leader-crash"));
+    const store = storeWith(
+      { cluster: cluster(), health: health() },
+      runs({ steps, healAt: Date.now() + 2_000 }, "leader-crash"),
+    );
     renderWith(<ScenariosTab selected="leader-crash" onSelect={vi.fn()} />, store, { run: vi.fn(), cancel });
     expect(screen.getByText("running").closest("li")).toHaveAttribute("aria-current", "step");
     expect(screen.getByRole("timer")).toHaveTextContent(/healed in \d\.\d s/);
@@ -70,7 +92,7 @@ describe("ScenariosTab", () => {
       message: "node2 replaced node1.",
       facts: [{ label: "Term", value: "3 → 4" }],
     };
-    const store = storeWith({ cluster: cluster() }, runs({ verdict }));
+    const store = storeWith({ cluster: cluster(), health: health() }, runs({ verdict }));
     renderWith(<ScenariosTab selected="leader-crash" onSelect={vi.fn()} />, store);
     const box = screen.getByRole("status");
     expect(box).toHaveTextContent("Verdict: as expected. node2 replaced node1.");
@@ -87,17 +109,31 @@ describe("ScenariosTab", () => {
 
 describe("ChaosTab", () => {
   const show = (selected: string) =>
-    renderWith(<ChaosTab selected={selected} onSelect={vi.fn()} />, storeWith({ cluster: cluster() }));
+    renderWith(
+      <ChaosTab selected={selected} onSelect={vi.fn()} />,
+      storeWith({ cluster: cluster(), health: health() }),
+    );
 
-  it("isolates the selected node, and adds this to the timeline", async () => {
+  it("isolates the selected node for a limited time", async () => {
     answers["POST /api/cluster/chaos/isolate"] = { body: { action: "isolate", results: [] } };
-    const { store } = show("isolate");
+    show("isolate");
     fireEvent.change(screen.getByLabelText("Node"), { target: { value: "node3" } });
     fireEvent.submit(screen.getByLabelText("Node").closest("form")!);
-    await waitFor(() =>
-      expect(store.get().timeline.events[0]).toMatchObject({ kind: "chaos", title: "node3 isolated" }),
-    );
-    expect(bodies("/api/cluster/chaos/isolate")).toEqual([{ node: "node3" }]);
+    await waitFor(() => expect(bodies("/api/cluster/chaos/isolate")).toEqual([{ node: "node3", for_ms: 60_000 }]));
+  });
+
+  it.each([
+    [serving, "This cluster serves clients: 1,200 requests in the last minute, 1 watcher."],
+    [null, "This cluster may be serving clients."],
+  ])("sends nothing without a confirmation, unless the cluster is known to be idle (case %#)", async (now, text) => {
+    renderWith(<ChaosTab selected="loss" onSelect={vi.fn()} />, storeWith({ cluster: cluster(), health: now }));
+    press("Drop messages");
+    expect(screen.getByRole("alertdialog")).toHaveTextContent(text);
+    press("Cancel");
+    expect(fetch).not.toHaveBeenCalled();
+    press("Drop messages");
+    press("Inject the fault");
+    await waitFor(() => expect(bodies("/api/cluster/chaos/loss")).toHaveLength(1));
   });
 
   it("does not send a delay that is out of range", () => {
@@ -122,7 +158,7 @@ describe("ChaosTab", () => {
       <ChaosTab selected="isolate" onSelect={vi.fn()} />,
       storeWith({ cluster: cluster(), chaos: isolated("node2") }),
     );
-    expect(screen.getByText("6 rules are active until healed.")).toBeInTheDocument();
+    expect(screen.getByText("6 rules are active.")).toBeInTheDocument();
     expect(within(screen.getByRole("region", { name: "Active rules" })).getAllByRole("listitem")[0]).toHaveTextContent(
       "✕ dropnode2 → anyon node1",
     );

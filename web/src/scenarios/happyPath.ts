@@ -1,4 +1,4 @@
-import { formatMilliseconds, formatRange, writeKeys } from "@/scenarios/writes";
+import { formatMilliseconds, formatRange } from "@/scenarios/writes";
 import type { Scenario } from "@/scenarios/scenario";
 
 const KEYS = 5;
@@ -8,7 +8,6 @@ export const happyPath: Scenario = {
   title: "Happy path",
   summary: "Writes five keys to a healthy cluster",
   minNodes: 1,
-  destructive: false,
   steps: ["Check that the cluster is healthy", `Write ${KEYS} keys`, "Wait until every node has committed them"],
   explainer: {
     text:
@@ -20,14 +19,19 @@ export const happyPath: Scenario = {
   async run(context) {
     const leader = await context.step(() => context.waitUntilHealthy());
     const before = context.cluster();
-    const writes = await context.step(async (note) => {
-      const times = await writeKeys(context, "happy-path", KEYS);
-      note(formatRange(times));
-      return times;
+    const writes: number[] = [];
+    let lastIndex = 0;
+    await context.step(async (note) => {
+      while (writes.length < KEYS) {
+        const { elapsedMs, version } = await context.write();
+        writes.push(elapsedMs);
+        lastIndex = version;
+      }
+      note(formatRange(writes));
     });
     await context.step(() =>
-      context.waitUntil(`commit index ${leader.commit_index + KEYS} on every node`, ({ clusterState: { cluster } }) =>
-        cluster?.nodes.every((node) => node.commit_index >= leader.commit_index + KEYS),
+      context.waitUntil(`commit index ${lastIndex} on every node`, ({ clusterState: { cluster } }) =>
+        cluster?.nodes.every((node) => node.commit_index >= lastIndex),
       ),
     );
     const after = context.cluster();

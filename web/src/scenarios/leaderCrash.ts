@@ -6,7 +6,7 @@ export const leaderCrash: Scenario = {
   title: "Leader crash",
   summary: "Isolates the leader; the others elect a new one",
   minNodes: 3,
-  destructive: true,
+  fault: (leader) => ({ kind: "isolate", node: leader }),
   steps: [
     "Check that the cluster is healthy",
     "Isolate the leader from every other node",
@@ -25,10 +25,7 @@ export const leaderCrash: Scenario = {
   },
   async run(context) {
     const old = await context.step(() => context.waitUntilHealthy());
-    await context.step(async (note) => {
-      await context.inject({ kind: "isolate", node: old.id });
-      note(old.id);
-    });
+    await context.inject();
     const { newLeader, replacedMs } = await context.step(async (note) => {
       const elected = await context.waitUntil("a new leader", ({ clusterState: { cluster } }) =>
         cluster?.leader_id === old.id ? undefined : cluster?.leader_id,
@@ -52,7 +49,7 @@ export const leaderCrash: Scenario = {
 
 // Verifies that the new leader can commit, normally by writing a key. The dashboard cannot write if it is connected to
 // `cutOff`, the isolated old leader. It then waits instead until the new leader's commit index shows that an entry was
-// committed since the scenario began.
+// committed since the isolation.
 async function commitUnder(
   context: ScenarioContext,
   leader: string,
@@ -60,7 +57,7 @@ async function commitUnder(
   note: (text: string) => void,
 ): Promise<string> {
   if (context.state().connection.servedBy !== cutOff) {
-    const { elapsedMs, node } = await context.put("lab/leader-crash", new Date().toISOString());
+    const { elapsedMs, node } = await context.write();
     note(`by ${node} in ${formatMilliseconds(elapsedMs)}`);
     return "a write under the new leader was committed.";
   }

@@ -8,7 +8,7 @@ export const minorityPartition: Scenario = {
   title: "Minority partition",
   summary: "Isolates a follower; the majority continues without it",
   minNodes: 3,
-  destructive: true,
+  fault: (_, follower) => ({ kind: "isolate", node: follower }),
   steps: [
     "Check that the cluster is healthy",
     "Isolate a follower from every other node",
@@ -26,12 +26,8 @@ export const minorityPartition: Scenario = {
   },
   async run(context) {
     const leader = await context.step(() => context.waitUntilHealthy());
-    const isolated = context.chooseFollower();
-    await context.step(async (note) => {
-      await context.inject({ kind: "isolate", node: isolated });
-      note(isolated);
-    });
-    await context.step(async (note) => note(formatRange(await writeKeys(context, "minority-partition", KEYS))));
+    const isolated = await context.inject();
+    await context.step(async (note) => note(formatRange(await writeKeys(context, KEYS))));
     const alone = await context.step(async (note) => {
       const node = await context.waitUntil(`${isolated} losing its leader`, () => {
         const now = context.node(isolated);
@@ -40,8 +36,9 @@ export const minorityPartition: Scenario = {
       note(`${node.state}, term ${node.term}, commit index ${node.commit_index}`);
       return node;
     });
-    const missed = context.node(leader.id).commit_index - alone.commit_index;
     await context.step(() => context.waitForAutoHeal());
+    const { firstCommit, lastCommit } = context.recording;
+    const missed = lastCommit - Math.max(firstCommit, alone.commit_index);
     const final = await context.step(() => context.waitUntilConverged());
     const passed = final.id === leader.id && final.term === leader.term && !context.recording.wasLeader(isolated);
     return {

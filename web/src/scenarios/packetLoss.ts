@@ -9,7 +9,7 @@ export const packetLoss: Scenario = {
   title: "Packet loss",
   summary: "Drops 40% of a follower’s messages; writes still succeed",
   minNodes: 3,
-  destructive: true,
+  fault: (_, follower) => ({ kind: "loss", node: follower, loss_rate: LOSS_RATE }),
   steps: [
     "Check that the cluster is healthy",
     "Drop 40% of a follower’s messages",
@@ -26,25 +26,22 @@ export const packetLoss: Scenario = {
   },
   async run(context) {
     const leader = await context.step(() => context.waitUntilHealthy());
-    const lossy = context.chooseFollower();
-    await context.step(async (note) => {
-      await context.inject({ kind: "loss", node: lossy, loss_rate: LOSS_RATE });
-      note(lossy);
-    });
+    const lossy = await context.inject();
     const writes = await context.step(async (note) => {
-      const times = await writeKeys(context, "packet-loss", KEYS);
+      const times = await writeKeys(context, KEYS);
       note(formatRange(times));
       return times;
     });
     await context.step(() => context.waitForAutoHeal());
     const lost = context.recording.lossesOf(lossy);
-    const final = await context.step(() => context.waitUntilConverged());
-    const passed = final.id === leader.id && final.term === leader.term && context.recording.leaders.length === 1;
+    await context.step(() => context.waitUntilConverged());
+    const { leaders, firstTerm, lastTerm } = context.recording;
+    const passed = leaders.length === 1 && lastTerm === firstTerm;
     return {
       passed,
       message: passed
         ? `All ${KEYS} writes were committed while ${lossy} lost messages, and no election was held: ${leader.id} remained the leader in term ${leader.term}.`
-        : `All ${KEYS} writes were committed, but there was an election: ${final.id} now leads in term ${final.term}.`,
+        : `All ${KEYS} writes were committed, but there was an election: ${leaders.at(-1)} led in term ${lastTerm}.`,
       facts: [
         { label: "Messages lost", value: `${lost} reported` },
         { label: "Write latency", value: formatRange(writes) },

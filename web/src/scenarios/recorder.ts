@@ -1,4 +1,5 @@
-// Records what happens in the cluster while a scenario runs, as far as this page sees it.
+// Records what happens in the cluster while a scenario's fault is active, as far as this page sees it. For a scenario
+// without a fault, the recording covers the whole run.
 import type { AppStore, State } from "@/state/state";
 
 export interface Recording {
@@ -20,6 +21,7 @@ export class Recorder implements Recording {
   readonly firstCommit: number;
   lastTerm = 0;
   lastCommit = 0;
+  stopped = false;
   readonly #store: AppStore;
   readonly #stop: () => void;
   readonly #losses = new Map<string, number>();
@@ -41,12 +43,13 @@ export class Recorder implements Recording {
   }
 
   stop(): void {
+    this.stopped = true;
     this.#stop();
     this.#clock(true);
   }
 
-  // Sets the node that the scenario has isolated; "" if no node is isolated any more.
   setIsolatedNode(node: string): void {
+    if (this.stopped) return;
     this.#cutOff = node;
     this.#see(this.#store.get());
   }

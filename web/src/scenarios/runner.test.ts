@@ -2,14 +2,16 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { healAll, injectFault, type Fault } from "@/api/chaos";
 import { putKey } from "@/api/keys";
+import { grantLease, revokeLease } from "@/api/leases";
 import { RequestError } from "@/api/request";
 import type { ClusterNode } from "@/api/types";
 import { scenarios } from "@/scenarios";
 import { createRunner } from "@/scenarios/runner";
 import type { AppStore } from "@/state/state";
-import { cluster, down, isolated, rulesOn, status, storeWith } from "@/test/fixtures";
+import { cluster, health, isolated, silentNode3, rulesOn, status, storeWith } from "@/test/fixtures";
 
 vi.mock("@/api/chaos", async (original) => ({ ...(await original<object>()), injectFault: vi.fn(), healAll: vi.fn() }));
+vi.mock("@/api/leases");
 vi.mock("@/api/keys", () => ({ putKey: vi.fn() }));
 
 // A fake cluster for scenarios. It commits every write. A test defines its reaction to faults with `onFault`.
@@ -20,23 +22,29 @@ class StubCluster {
   onHeal: () => void = () => undefined;
 
   constructor(readonly store: AppStore) {
-    vi.mocked(injectFault).mockImplementation((fault) => {
+    vi.mocked(grantLease).mockResolvedValue(7);
+    vi.mocked(injectFault).mockImplementation((fault, for_ms) => {
+      setTimeout(() => this.removeFault(), for_ms);
       this.onFault(fault);
       return Promise.resolve([]);
     });
     vi.mocked(healAll).mockImplementation(() => {
-      this.nodes = Object.fromEntries(
-        Object.entries(this.nodes).map(([id, node]) => [id, { ...node, commit_index: this.commit_index }]),
-      );
-      this.onHeal();
-      this.report();
+      this.removeFault();
       return Promise.resolve({});
     });
     vi.mocked(putKey).mockImplementation(() => {
       ++this.commit_index;
       this.report();
-      return Promise.resolve({ data: undefined, node: "node1", status: 200, elapsedMs: 4, version: 1 });
+      return Promise.resolve({ data: undefined, node: "node1", status: 200, elapsedMs: 4, version: this.commit_index });
     });
+    this.report();
+  }
+
+  removeFault() {
+    this.nodes = Object.fromEntries(
+      Object.entries(this.nodes).map(([id, node]) => [id, { ...node, commit_index: this.commit_index }]),
+    );
+    this.onHeal();
     this.report();
   }
 
@@ -65,8 +73,9 @@ let store: AppStore;
 let stub: StubCluster;
 
 beforeEach(() => {
+  vi.resetAllMocks();
   vi.useFakeTimers();
-  store = storeWith();
+  store = storeWith({ health: health(), assessedAt: Date.now() });
   store.dispatch({ type: "servedBy", node: "node2" });
   stub = new StubCluster(store);
 });
@@ -111,13 +120,12 @@ describe("verdicts", () => {
   it("leader crash: reports the new leader, the time without a leader and the term", async () => {
     replaceLeader();
     const run = await runToTheEnd("leader-crash");
-    expect(injectFault).toHaveBeenCalledWith({ kind: "isolate", node: "node1" }, expect.any(AbortSignal));
+    expect(injectFault).toHaveBeenCalledWith({ kind: "isolate", node: "node1" }, 4_000, expect.any(AbortSignal));
     expect(run.verdict).toMatchObject({ outcome: "passed" });
     expect(run.verdict?.message).toContain("node2 replaced node1 200 ms after the isolation");
     expect(fact(run, "Leader")).toBe("node1 → node2");
     expect(fact(run, "Term")).toBe("3 → 4");
     expect(fact(run, "Time without a leader")).toBe("200 ms");
-    expect(healAll).toHaveBeenCalledTimes(1);
   });
 
   it("leader crash: waits for a commit if this page is served by the isolated node", async () => {
@@ -133,7 +141,7 @@ describe("verdicts", () => {
     stub.onFault = () => stub.later(300, { node3: { state: "PreCandidate", leader_id: "", commit_index: 10 } });
     stub.onHeal = () => (stub.nodes = {});
     const run = await runToTheEnd("minority-partition");
-    expect(injectFault).toHaveBeenCalledWith({ kind: "isolate", node: "node3" }, expect.any(AbortSignal));
+    expect(injectFault).toHaveBeenCalledWith({ kind: "isolate", node: "node3" }, 4_000, expect.any(AbortSignal));
     expect(run.verdict).toMatchObject({ outcome: "passed" });
     expect(fact(run, "node3 missed")).toBe("3 entries");
     expect(fact(run, "Term")).toBe("3, unchanged");
@@ -152,7 +160,11 @@ describe("verdicts", () => {
       );
     };
     const run = await runToTheEnd("packet-loss");
-    expect(injectFault).toHaveBeenCalledWith({ kind: "loss", node: "node3", loss_rate: 0.4 }, expect.any(AbortSignal));
+    expect(injectFault).toHaveBeenCalledWith(
+      { kind: "loss", node: "node3", loss_rate: 0.4 },
+      4_000,
+      expect.any(AbortSignal),
+    );
     expect(run.verdict).toMatchObject({ outcome: "passed" });
     expect(fact(run, "Messages lost")).toBe("4 reported");
   });
@@ -177,34 +189,62 @@ describe("verdicts", () => {
   });
 });
 
-describe("healing", () => {
-  it("happens after the delay set in Settings, not before", async () => {
-    store.dispatch({ type: "preferences", change: { autoHealMs: 7_000 } });
-    replaceLeader();
-    const done = createRunner(store).run(scenario("leader-crash"));
-    await vi.advanceTimersByTimeAsync(6_990);
-    expect(healAll).not.toHaveBeenCalled();
-    expect(store.get().runs.latest["leader-crash"]?.healAt).toBeDefined();
-    await vi.advanceTimersByTimeAsync(20);
-    expect(healAll).toHaveBeenCalledTimes(1);
-    await vi.runAllTimersAsync();
-    await done;
+describe("what a scenario counts", () => {
+  it("excludes an election after the fault has ended", async () => {
+    const follower = { state: "Follower", term: 4, leader_id: "node2" } as const;
+    stub.onFault = () => stub.later(1_000, { node3: { commit_index: 10 } });
+    stub.onHeal = () => {
+      stub.nodes = { node3: { commit_index: 10 } };
+      stub.later(100, { node1: follower, node2: { ...follower, state: "Leader" }, node3: follower }, 50);
+    };
+    const run = await runToTheEnd("packet-loss");
+    expect(run.verdict).toMatchObject({ outcome: "passed" });
+    expect(["Leader", "Term", "Commit index"].map((label) => fact(run, label))).toEqual([
+      "node1",
+      "3, unchanged",
+      "10 → 15",
+    ]);
   });
 
-  it("happens on time even while a request hangs", async () => {
-    vi.mocked(putKey).mockImplementation(
-      (_key, _value, signal) =>
-        new Promise((_, reject) => {
-          signal?.addEventListener("abort", () => reject(new Error("aborted")));
-        }),
+  it("excludes outdated data after the page has lost its server", async () => {
+    stub.onFault = () => store.dispatch({ type: "stream", status: "reconnecting", at: Date.now() });
+    const run = await runToTheEnd("slow-follower");
+    expect(run.verdict).toMatchObject({ outcome: "unexpected" });
+  });
+
+  it("excludes writes that were committed after the fault had ended", async () => {
+    const response = { data: undefined, node: "node1", status: 200, elapsedMs: 4, version: 1 };
+    vi.mocked(putKey).mockImplementation(() => new Promise((resolve) => setTimeout(resolve, 1_500, response)));
+    const run = await runToTheEnd("slow-follower");
+    expect(run.verdict).toMatchObject({ outcome: "unexpected", message: expect.stringContaining("The fault ended") });
+  });
+});
+
+describe("the keys of a scenario", () => {
+  it("are attached to a lease, which is revoked even after an error", async () => {
+    vi.mocked(putKey).mockRejectedValueOnce(new RequestError("disk full", 507));
+    await runToTheEnd("happy-path");
+    expect(putKey).toHaveBeenCalledWith(
+      "lab/happy-path/7/1",
+      expect.any(String),
+      expect.objectContaining({ lease: 7 }),
     );
-    const runner = createRunner(store);
-    const done = runner.run(scenario("slow-follower"));
-    await vi.advanceTimersByTimeAsync(4_010);
-    expect(healAll).toHaveBeenCalledTimes(1);
-    runner.cancel();
-    await vi.runAllTimersAsync();
-    await done;
+    expect(revokeLease).toHaveBeenCalledExactlyOnceWith(7);
+  });
+
+  it("are mentioned in the verdict if they could not be deleted", async () => {
+    vi.mocked(revokeLease).mockRejectedValueOnce(new RequestError("no leader", 503));
+    const run = await runToTheEnd("happy-path");
+    expect(run.verdict?.message).toContain("could not be deleted (no leader). They expire after 60 s.");
+  });
+});
+
+describe("healing", () => {
+  it("is left to the servers, after the delay set in Settings", async () => {
+    store.dispatch({ type: "preferences", change: { autoHealMs: 7_000 } });
+    await runToTheEnd("slow-follower");
+    expect(injectFault).toHaveBeenCalledWith(expect.anything(), 7_000, expect.any(AbortSignal));
+    expect(healAll).not.toHaveBeenCalled();
   });
 
   it("ends a wait for a missing event, and the verdict names that event", async () => {
@@ -212,7 +252,6 @@ describe("healing", () => {
     expect(run.verdict).toMatchObject({ outcome: "unexpected" });
     expect(run.verdict?.message).toMatch(/^4\.0 s passed without a new leader\./);
     expect(stepStatuses(run)).toEqual(["done", "done", "failed", "waiting", "waiting", "waiting"]);
-    expect(healAll).toHaveBeenCalled();
   });
 
   it("happens after an error, and the verdict says so", async () => {
@@ -249,38 +288,11 @@ describe("healing", () => {
     expect(healAll).toHaveBeenCalledTimes(1);
   });
 
-  it("is retried until it succeeds, even after the verdict", async () => {
-    const working = vi.mocked(healAll).getMockImplementation()!;
-    vi.mocked(healAll).mockRejectedValue(new RequestError("the node cannot be reached", 0));
-    const done = createRunner(store).run(scenario("slow-follower"));
-    await vi.advanceTimersByTimeAsync(30_000);
-    await done;
-    expect(store.get().runs.latest["slow-follower"]?.verdict).toMatchObject({
-      outcome: "failed",
-      message: expect.stringContaining("This page keeps retrying."),
-    });
-    vi.mocked(healAll).mockReset().mockImplementation(working);
-    await vi.runAllTimersAsync();
-    expect(healAll).toHaveBeenCalledTimes(1);
-    expect(store.get().timeline.events[0]?.title).toBe("All faults healed");
-  });
-
   it("reports a node that does not respond", async () => {
     vi.mocked(putKey).mockRejectedValueOnce(new RequestError("disk full", 507));
     vi.mocked(healAll).mockResolvedValue({ node1: "ok", node2: "ok", node3: "timeout" });
     const run = await runToTheEnd("packet-loss");
-    expect(run.verdict?.message).toContain("except on node3, which did not respond");
-  });
-
-  it("is requested when the page is closed during a run", async () => {
-    const runner = createRunner(store);
-    const done = runner.run(scenario("slow-follower"));
-    await vi.advanceTimersByTimeAsync(100);
-    window.dispatchEvent(new Event("pagehide"));
-    expect(healAll).toHaveBeenCalledWith({ keepalive: true });
-    runner.cancel();
-    await vi.runAllTimersAsync();
-    await done;
+    expect(run.verdict?.message).toContain("Healing failed on node3. The fault expires on its own within 4 s.");
   });
 });
 
@@ -294,9 +306,8 @@ describe("a scenario", () => {
     store.dispatch({ type: "frame", frame: { type: "chaos", timestamp: 1, data: rulesOn("node1", []) }, at: 1 });
   });
 
-  it("does not start while a node is down", async () => {
-    stub.nodes = { node3: down("node3") };
-    stub.report();
+  it("does not start while a node does not acknowledge", async () => {
+    store.dispatch({ type: "frame", frame: { type: "health", timestamp: 1, data: silentNode3() }, at: Date.now() });
     const run = await runToTheEnd("slow-follower");
     expect(run.verdict?.message).toContain("a healthy cluster");
     expect(injectFault).not.toHaveBeenCalled();
@@ -313,7 +324,7 @@ describe("a scenario", () => {
   });
 });
 
-it("adds steps, faults and the verdict to the timeline", async () => {
+it("adds steps and the verdict to the timeline", async () => {
   await runToTheEnd("slow-follower");
   const titles = store
     .get()
@@ -322,10 +333,8 @@ it("adds steps, faults and the verdict to the timeline", async () => {
   expect(titles).toEqual([
     "scenario: Check that the cluster is healthy",
     "scenario: Delay a follower’s messages by 300 ms",
-    "chaos: node3 delayed by 300 ± 0 ms",
     "scenario: Write 5 keys and measure the latency",
     "scenario: Heal the fault after the auto-heal delay",
-    "chaos: All faults healed",
     "scenario: Wait until the follower has caught up",
     "scenario: Slow follower: passed",
   ]);

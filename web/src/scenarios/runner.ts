@@ -1,7 +1,5 @@
-// Runs one scenario at a time, and removes the injected faults afterwards, even if the run fails or is cancelled.
-import { healAll } from "@/api/chaos";
+// Runs one scenario at a time, and removes its fault and its keys afterwards, even if the run fails or is cancelled.
 import { getErrorMessage } from "@/api/request";
-import { healUntilDone } from "@/scenarios/heal";
 import { ScenarioExecution } from "@/scenarios/scenarioExecution";
 import { CancelledError, ConditionNotMetError, type ScenarioResult, type Scenario } from "@/scenarios/scenario";
 import type { Recording } from "@/scenarios/recorder";
@@ -15,24 +13,18 @@ export interface ScenarioRunner {
 }
 
 export function createRunner(store: AppStore): ScenarioRunner {
-  let running: { abort: AbortController; context: ScenarioExecution } | undefined;
-
-  // Remove the scenario's faults if the user closes the page. `keepalive` lets the request outlive the page.
-  window.addEventListener("pagehide", () => {
-    if (running?.context.mayHaveFaults) void healAll({ keepalive: true }).catch(() => undefined);
-  });
+  let running: AbortController | undefined;
 
   return {
-    cancel: () => running?.abort.abort(),
+    cancel: () => running?.abort(),
     async run(scenario) {
       if (running) return;
       const abort = new AbortController();
       const context = new ScenarioExecution(store, scenario, abort.signal);
-      running = { abort, context };
+      running = abort;
       const { id, title, steps } = scenario;
       store.dispatch({ type: "run_started", scenario: id, steps, at: Date.now() });
       const verdict = await executeScenario(scenario, context, abort.signal);
-      context.recording.stop();
       running = undefined;
       store.dispatch({ type: "run_ended", scenario: id, verdict });
       store.dispatch({
@@ -53,19 +45,7 @@ async function executeScenario(scenario: Scenario, context: ScenarioExecution, s
   } catch (error) {
     verdict = errorToVerdict(error, signal, context.recording);
   }
-  if (!context.mayHaveFaults) return verdict;
-  try {
-    const unhealedNodes = await context.heal();
-    const healed =
-      unhealedNodes.length === 0
-        ? "All faults have been healed."
-        : `All faults have been healed except on ${unhealedNodes.join(", ")}, which did not respond. Select Heal all on the Chaos tab when it is back.`;
-    return { ...verdict, message: `${verdict.message} ${healed}` };
-  } catch (error) {
-    void context.heal(healUntilDone);
-    const message = `${verdict.message} Its faults are not healed yet: ${getErrorMessage(error)}. This page keeps retrying.`;
-    return { ...verdict, outcome: "failed", message };
-  }
+  return { ...verdict, message: [verdict.message, ...(await context.cleanUp())].join(" ") };
 }
 
 function toVerdict({ passed, message, facts = [] }: ScenarioResult, recording: Recording): Verdict {

@@ -7,6 +7,8 @@ import type { Recording } from "@/scenarios/recorder";
 import type { Fact } from "@/state/run";
 import type { State } from "@/state/state";
 
+export type NodeFault = Extract<Fault, { node: string }>;
+
 export interface Scenario {
   // A short name, also used in the page's URL: #/scenarios/<id>.
   id: string;
@@ -14,8 +16,8 @@ export interface Scenario {
   summary: string;
   // Minimum number of voters that the scenario needs.
   minNodes: number;
-  // Whether the scenario injects a fault into the cluster.
-  destructive: boolean;
+  // Returns the fault that the scenario injects, given the leader and one follower. Absent if there is no fault.
+  fault?(leader: string, follower: string): NodeFault;
   steps: readonly string[];
   explainer: { text: string; section: string };
   run(context: ScenarioContext): Promise<ScenarioResult>;
@@ -31,6 +33,7 @@ export interface ScenarioResult {
 // Everything that a running scenario can observe and do. When the run is cancelled, asynchronous methods reject,
 // usually with CancelledError.
 export interface ScenarioContext {
+  // The changes in the cluster between the start and the end of the scenario's fault.
   readonly recording: Recording;
   state(): State;
   cluster(): Cluster;
@@ -38,19 +41,20 @@ export interface ScenarioContext {
   // Runs `work` as the next step of the scenario, and shows its progress. `work` can call `note` to show a remark
   // beside the step.
   step<Result>(work: (note: (text: string) => void) => Promise<Result>): Promise<Result>;
-  // Waits until every node is reachable, there is a leader, and no fault is active. Returns the leader.
+  // Waits until every node acknowledges the leader, no problem is critical, and no fault is active. Returns the leader.
   waitUntilHealthy(): Promise<ClusterNode>;
   // Waits until all nodes follow one leader and have its commit index. Returns the leader.
   waitUntilConverged(): Promise<ClusterNode>;
   // Waits until `condition` returns a truthy value, and returns that value. Rejects with ConditionNotMetError if the
   // deadline passes first. After inject(), the deadline is the time at which the fault is scheduled to end.
   waitUntil<Result>(what: string, condition: (state: State) => Result | false | null | undefined): Promise<Result>;
-  // Picks a follower to inject a fault into. Avoids the node that serves this page, if possible.
-  chooseFollower(): string;
-  // Injects a fault. It is healed automatically after the delay set in Settings.
-  inject(fault: Fault): Promise<void>;
+  // Injects the scenario's fault as the next step, and returns the node that the fault targets. The nodes remove the
+  // fault after the auto-heal delay from the Settings tab.
+  inject(): Promise<string>;
   waitForAutoHeal(): Promise<void>;
-  put(key: string, value: string): Promise<ApiResponse<undefined>>;
+  // Writes a new key, which is deleted after the run. Rejects with ConditionNotMetError if the scenario's fault ends
+  // before the write is committed.
+  write(): Promise<ApiResponse<undefined>>;
 }
 
 export class CancelledError extends Error {

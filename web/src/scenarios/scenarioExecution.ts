@@ -1,43 +1,41 @@
 // Runs the steps of one scenario. The public methods are documented in scenario.ts.
-import { injectFault, type Fault } from "@/api/chaos";
-import { putKey } from "@/api/keys";
+import { healAll, injectFault } from "@/api/chaos";
+import { getErrorMessage, type ApiResponse } from "@/api/request";
 import type { Cluster, ClusterNode } from "@/api/types";
-import { describeFault } from "@/scenarios/describeFault";
-import { healWithRetries } from "@/scenarios/heal";
+import { plannedFault } from "@/scenarios/plannedFault";
 import { Recorder } from "@/scenarios/recorder";
 import { CancelledError, ConditionNotMetError, type ScenarioContext, type Scenario } from "@/scenarios/scenario";
-import { healthOf } from "@/state/health";
+import { TemporaryKeys } from "@/scenarios/temporaryKeys";
 import { installedRules } from "@/state/links";
-import { votersOf } from "@/state/members";
-import type { AppStore, State } from "@/state/state";
+import { currentHealth, type AppStore, type State } from "@/state/state";
 
-// Default timeout of waitUntil() while the scenario has no active fault.
+// How long a scenario waits for the cluster before and after its fault.
 const TIMEOUT_MS = 15_000;
 // A scenario can start only when no faults are active, and waits at most this long for that. The wait is needed because
 // the page may still list a fault that was healed a moment ago.
 const FAULTS_CLEARED_TIMEOUT_MS = 3000;
 
 export class ScenarioExecution implements ScenarioContext {
-  readonly recording: Recorder;
+  recording: Recorder;
   readonly #store: AppStore;
   readonly #scenario: Scenario;
   readonly #signal: AbortSignal;
+  readonly #keys: TemporaryKeys;
   #step = -1;
-  // The time at which the injected fault will be healed; null if this scenario has no active fault.
-  #healAt: number | null = null;
-  #healTimer: ReturnType<typeof setTimeout> | undefined;
-  #healedOnTime: Promise<unknown> = Promise.resolve();
-  #healing: Promise<string[]> | null = null;
+  // The time at which the nodes remove the scenario's fault; null until the scenario has injected a fault.
+  #faultEndsAt: number | null = null;
+  #faultTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(store: AppStore, scenario: Scenario, signal: AbortSignal) {
     this.#store = store;
     this.#scenario = scenario;
     this.#signal = signal;
+    this.#keys = new TemporaryKeys(scenario.id, signal);
     this.recording = new Recorder(store);
   }
 
-  get mayHaveFaults(): boolean {
-    return this.#healAt !== null;
+  get #faultLeftMs(): number {
+    return Math.max(0, (this.#faultEndsAt ?? 0) - Date.now());
   }
 
   state(): State {
@@ -84,29 +82,36 @@ export class ScenarioExecution implements ScenarioContext {
         ? new ConditionNotMetError("Other faults are active: heal them first on the Chaos tab")
         : error;
     });
-    return this.waitUntil(
-      "a healthy cluster with every node up",
-      ({ clusterState: { cluster, chaos, members } }) =>
-        cluster && healthOf(cluster, chaos, members) === "HEALTHY" && leaderOf(cluster),
-    );
+    // Warnings that do not reduce the majority, such as a certificate that expires soon, do not prevent a run.
+    return this.waitUntil("a healthy cluster with every node up", (state) => {
+      const health = currentHealth(state);
+      const { cluster } = state.clusterState;
+      if (!health || health.state === "critical" || health.leader_id !== cluster?.leader_id) return undefined;
+      const allUp = health.nodes.every((node) => node.reachable && node.acknowledging);
+      return allUp && health.voters_available === health.voters && leaderOf(cluster);
+    });
   }
 
   waitUntilConverged(): Promise<ClusterNode> {
-    return this.waitUntil("agreement of all nodes on leader and log", ({ clusterState: { cluster } }) => {
-      const leader = cluster && leaderOf(cluster);
-      const agree = (node: ClusterNode) =>
-        node.reachable &&
-        node.term === leader?.term &&
-        node.leader_id === leader.id &&
-        node.commit_index >= leader.commit_index;
-      return cluster?.nodes.every(agree) && leader;
-    });
+    return this.waitUntil(
+      "agreement of all nodes on leader and log",
+      ({ clusterState: { cluster } }) => {
+        const leader = cluster && leaderOf(cluster);
+        const agree = (node: ClusterNode) =>
+          node.reachable &&
+          node.term === leader?.term &&
+          node.leader_id === leader.id &&
+          node.commit_index >= leader.commit_index;
+        return cluster?.nodes.every(agree) && leader;
+      },
+      TIMEOUT_MS,
+    );
   }
 
   waitUntil<Result>(
     what: string,
     condition: (state: State) => Result | false | undefined | null,
-    limitMs = this.#healAt === null ? TIMEOUT_MS : Math.max(0, this.#healAt - Date.now()),
+    limitMs = this.#faultEndsAt === null ? TIMEOUT_MS : this.#faultLeftMs,
   ): Promise<Result> {
     return new Promise((resolve, reject) => {
       const settle = (how: () => void) => {
@@ -117,7 +122,8 @@ export class ScenarioExecution implements ScenarioContext {
       };
       const cancelled = () => settle(() => reject(new CancelledError()));
       const check = () => {
-        const result = condition(this.state());
+        // While the event stream is lost, the page's state is outdated and proves nothing.
+        const result = this.state().connection.status === "open" && condition(this.state());
         if (result) settle(() => resolve(result));
       };
       const timer = setTimeout(
@@ -131,70 +137,68 @@ export class ScenarioExecution implements ScenarioContext {
     });
   }
 
-  chooseFollower(): string {
-    const { servedBy } = this.state().connection;
-    const followers = votersOf(this.cluster(), this.state().clusterState.members).filter(
-      (node) => node.reachable && node.state === "Follower",
-    );
-    const chosen = followers.findLast((node) => node.id !== servedBy) ?? followers[0];
-    if (!chosen) throw new ConditionNotMetError("No follower is reachable");
-    return chosen.id;
-  }
-
-  async inject(fault: Fault): Promise<void> {
-    this.#throwIfCancelled();
-    const delay_ms = this.state().preferences.autoHealMs;
-    // Schedule the fault's removal first, because the fault may take effect even if injectFault() throws.
-    this.#setHealAt(Date.now() + delay_ms);
-    if (fault.kind === "isolate") this.recording.setIsolatedNode(fault.node);
-    this.#healedOnTime = new Promise((resolve, reject) => {
-      this.#healTimer = setTimeout(() => this.heal().then(resolve, reject), delay_ms);
+  inject(): Promise<string> {
+    return this.step(async (note) => {
+      const fault = plannedFault(this.#scenario, this.state());
+      if (!fault) throw new ConditionNotMetError("The cluster lacks a leader or a follower");
+      const for_ms = this.state().preferences.autoHealMs;
+      // The countdown starts before the request, because the fault may take effect even if injectFault() throws.
+      this.#beginFault(for_ms);
+      const failed = await injectFault(fault, for_ms, this.#signal);
+      if (fault.kind === "isolate") this.recording.setIsolatedNode(fault.node);
+      note(failed.length > 0 ? `${fault.node}; not installed on ${failed.join(", ")}` : fault.node);
+      return fault.node;
     });
-    // Prevent an unhandled promise rejection. The error is not lost: waitForAutoHeal() throws it.
-    this.#healedOnTime.catch(() => undefined);
-    const failed = await injectFault(fault, this.#signal);
-    const detail = failed.length > 0 ? `not installed on ${failed.join(", ")}` : this.#scenario.title;
-    this.#store.dispatch({ type: "note", kind: "chaos", at: Date.now(), title: describeFault(fault), detail });
   }
 
   async waitForAutoHeal(): Promise<void> {
-    await this.#unlessCancelled(this.#healedOnTime);
+    await this.waitUntil(
+      "the end of the fault",
+      ({ clusterState: { chaos } }) => this.recording.stopped && installedRules(chaos).length === 0,
+      this.#faultLeftMs + TIMEOUT_MS,
+    );
   }
 
-  // Heals all faults, even if the run has been cancelled. Returns the nodes that may still have faults.
-  heal(how = healWithRetries): Promise<string[]> {
-    clearTimeout(this.#healTimer);
-    this.#healing ??= this.#healNow(how).finally(() => (this.#healing = null));
-    return this.#healing;
-  }
-
-  put(key: string, value: string) {
+  async write(): Promise<ApiResponse<undefined>> {
     this.#throwIfCancelled();
-    return putKey(key, value, this.#signal);
+    const response = await this.#keys.write();
+    if (this.#faultEndsAt !== null && this.#faultLeftMs === 0) {
+      throw new ConditionNotMetError(
+        "The fault ended before the writes were committed, so they prove nothing. Raise the auto-heal delay in Settings",
+      );
+    }
+    return response;
   }
 
-  #setHealAt(at: number | null): void {
-    this.#healAt = at;
-    this.#store.dispatch({ type: "run_heals_at", scenario: this.#scenario.id, at });
+  // Heals the scenario's fault if it is still active, and deletes the scenario's keys. Returns sentences for the user.
+  async cleanUp(): Promise<string[]> {
+    const active = this.#faultLeftMs > 0;
+    this.#endFault();
+    return [active ? await this.#heal() : undefined, await this.#keys.delete()].filter((text) => text !== undefined);
   }
 
-  async #healNow(how: () => Promise<string[]>): Promise<string[]> {
-    const unhealedNodes = await how();
-    this.recording.setIsolatedNode("");
-    this.#setHealAt(null);
-    const title =
-      unhealedNodes.length === 0 ? "All faults healed" : `Faults healed, except on ${unhealedNodes.join(", ")}`;
-    this.#store.dispatch({ type: "note", kind: "chaos", at: Date.now(), title, detail: this.#scenario.title });
-    return unhealedNodes;
+  #beginFault(for_ms: number): void {
+    this.recording.stop();
+    this.recording = new Recorder(this.#store);
+    this.#faultEndsAt = Date.now() + for_ms;
+    this.#faultTimer = setTimeout(() => this.#endFault(), for_ms);
+    this.#store.dispatch({ type: "run_heals_at", scenario: this.#scenario.id, at: this.#faultEndsAt });
   }
 
-  #unlessCancelled<Result>(work: Promise<Result>): Promise<Result> {
-    return new Promise((resolve, reject) => {
-      const cancelled = () => reject(new CancelledError());
-      this.#signal.addEventListener("abort", cancelled, { once: true });
-      if (this.#signal.aborted) cancelled();
-      void work.then(resolve, reject).finally(() => this.#signal.removeEventListener("abort", cancelled));
-    });
+  #endFault(): void {
+    clearTimeout(this.#faultTimer);
+    this.recording.stop();
+    this.#store.dispatch({ type: "run_heals_at", scenario: this.#scenario.id, at: null });
+  }
+
+  async #heal(): Promise<string> {
+    const expiry = `The fault expires on its own within ${Math.ceil(this.#faultLeftMs / 1000)} s.`;
+    try {
+      const failed = Object.entries(await healAll()).flatMap(([node, result]) => (result === "ok" ? [] : [node]));
+      return failed.length === 0 ? "All faults have been healed." : `Healing failed on ${failed.join(", ")}. ${expiry}`;
+    } catch (error) {
+      return `Healing failed (${getErrorMessage(error)}). ${expiry}`;
+    }
   }
 
   #throwIfCancelled(): void {

@@ -12,11 +12,11 @@ it("there are five scenarios in a fixed order", () => {
   ]);
 });
 
-describe.each(scenarios)("$title", ({ id, destructive, steps, explainer }) => {
+describe.each(scenarios)("$title", ({ id, fault, steps, explainer }) => {
   it("has an id that is valid in a URL", () => expect(id).toMatch(/^[a-z-]+$/));
 
   it("has a step that heals, if and only if it injects a fault", () => {
-    expect(steps.some((step) => step.startsWith("Heal"))).toBe(destructive);
+    expect(steps.some((step) => step.startsWith("Heal"))).toBe(fault !== undefined);
   });
 
   it("has an explanation of two or three sentences that cites a section", () => {

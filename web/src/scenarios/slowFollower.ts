@@ -9,7 +9,7 @@ export const slowFollower: Scenario = {
   title: "Slow follower",
   summary: "Delays a follower’s messages by 300 ms; writes stay fast",
   minNodes: 3,
-  destructive: true,
+  fault: (_, follower) => ({ kind: "delay", node: follower, delay_ms: DELAY_MS, jitter_ms: 0 }),
   steps: [
     "Check that the cluster is healthy",
     `Delay a follower’s messages by ${DELAY_MS} ms`,
@@ -25,20 +25,17 @@ export const slowFollower: Scenario = {
   },
   async run(context) {
     const leader = await context.step(() => context.waitUntilHealthy());
-    const slow = context.chooseFollower();
-    await context.step(async (note) => {
-      await context.inject({ kind: "delay", node: slow, delay_ms: DELAY_MS, jitter_ms: 0 });
-      note(slow);
-    });
+    const slow = await context.inject();
     const writes = await context.step(async (note) => {
-      const times = await writeKeys(context, "slow-follower", KEYS);
+      const times = await writeKeys(context, KEYS);
       note(formatRange(times));
       return times;
     });
     await context.step(() => context.waitForAutoHeal());
-    const final = await context.step(() => context.waitUntilConverged());
+    await context.step(() => context.waitUntilConverged());
     const fast = median(writes) < DELAY_MS;
-    const calm = final.id === leader.id && final.term === leader.term;
+    const { leaders, firstTerm, lastTerm } = context.recording;
+    const calm = leaders.length === 1 && lastTerm === firstTerm;
     const middle = formatMilliseconds(median(writes));
     return {
       passed: fast && calm,
@@ -48,7 +45,7 @@ export const slowFollower: Scenario = {
           : `The median latency of the writes was ${middle}: no faster than the slow node.`) +
         (calm
           ? ` ${leader.id} remained the leader in term ${leader.term}.`
-          : ` However, ${final.id} now leads in term ${final.term}.`),
+          : ` However, there was an election: ${leaders.at(-1)} led in term ${lastTerm}.`),
       facts: [{ label: "Write latency", value: formatRange(writes) }],
     };
   },

@@ -1,12 +1,9 @@
 import type { ScenarioContext } from "@/scenarios/scenario";
 
 // Writes `count` keys one after another. Returns the latency of each in ms.
-export async function writeKeys(context: ScenarioContext, prefix: string, count: number): Promise<number[]> {
+export async function writeKeys(context: ScenarioContext, count: number): Promise<number[]> {
   const times: number[] = [];
-  for (let i = 1; i <= count; ++i) {
-    const { elapsedMs } = await context.put(`lab/${prefix}/${i}`, new Date().toISOString());
-    times.push(elapsedMs);
-  }
+  while (times.length < count) times.push((await context.write()).elapsedMs);
   return times;
 }
 

@@ -1,10 +1,11 @@
+import type { History } from "@/api/health";
 import type { Frame } from "@/api/types";
 import type { StreamStatus } from "@/api/eventStream";
 import type { Preferences } from "@/state/preferences";
 import type { RunAction } from "@/state/run";
 
 // The kinds of timeline events that the dashboard creates itself, instead of receiving them from the cluster.
-export type LocalKind = "chaos" | "scenario" | "kv" | "settings" | "stream";
+export type LocalKind = "scenario" | "kv" | "settings" | "stream";
 
 // All actions that change the page's state. Timestamps (`at`, in ms since 1970) are passed in, to keep reducers pure.
 export type Action =
@@ -12,6 +13,7 @@ export type Action =
   | { type: "stream"; status: StreamStatus; at: number }
   | { type: "servedBy"; node: string }
   | { type: "note"; kind: LocalKind; at: number; title: string; detail?: string }
-  | { type: "timeline_cleared" }
+  | { type: "history"; history: History }
+  | { type: "history_failed"; error: string }
   | { type: "preferences"; change: Partial<Preferences> }
   | RunAction;

@@ -21,7 +21,7 @@ it("keeps the latest data of each kind", () => {
     status(cluster(5)),
     status(cluster(3)),
     { type: "chaos", timestamp: 0, data: chaos },
-    { type: "log", timestamp: 0, data: log },
+    { type: "commands", timestamp: 0, data: log },
   ]);
   expect(clusterState.cluster?.nodes).toHaveLength(3);
   expect(clusterState.chaos).toBe(chaos);

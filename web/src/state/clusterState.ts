@@ -1,4 +1,5 @@
 // The state of the cluster according to the latest events of the event stream.
+import type { Health } from "@/api/health";
 import type { ChaosState, Cluster, ClusterLog, ClusterNode, LinkTraffic, Members } from "@/api/types";
 import type { Action } from "@/state/actions";
 
@@ -17,9 +18,26 @@ export interface ClusterState {
   log: ClusterLog | null;
   members: Members | null;
   traffic: TrafficFrame[];
+  health: Health | null;
+  // When the page last received a new assessment of the cluster's health, by the browser's clock.
+  assessedAt: number;
+  // True if status events keep arriving, but the server has stopped sending new assessments.
+  assessmentOverdue: boolean;
 }
 
-export const initialClusterState: ClusterState = { cluster: null, chaos: null, log: null, members: null, traffic: [] };
+export const initialClusterState: ClusterState = {
+  cluster: null,
+  chaos: null,
+  log: null,
+  members: null,
+  traffic: [],
+  health: null,
+  assessedAt: 0,
+  assessmentOverdue: false,
+};
+
+// The server normally sends an assessment at least every 500 ms.
+const ASSESSMENT_TIMEOUT_MS = 5_000;
 
 // Messages between nodes are animated as pulses. A pulse ends at most this long after its message was reported.
 export const PULSE_LIFETIME_MS = 1_500;
@@ -29,10 +47,18 @@ export function reduceClusterState(clusterState: ClusterState, action: Action): 
   const { frame, at } = action;
   switch (frame.type) {
     case "status":
-      return { ...clusterState, cluster: frame.data, traffic: withoutOld(clusterState.traffic, at) };
+      return {
+        ...clusterState,
+        cluster: frame.data,
+        traffic: withoutOld(clusterState.traffic, at),
+        assessmentOverdue: at - clusterState.assessedAt > ASSESSMENT_TIMEOUT_MS,
+      };
+    case "health":
+      if (frame.data.timestamp === clusterState.health?.timestamp) return clusterState;
+      return { ...clusterState, health: frame.data, assessedAt: at, assessmentOverdue: false };
     case "chaos":
       return { ...clusterState, chaos: frame.data };
-    case "log":
+    case "commands":
       return { ...clusterState, log: frame.data };
     case "members":
       return { ...clusterState, members: frame.data };

@@ -1,6 +1,7 @@
-import { createContext, useContext, useSyncExternalStore } from "react";
+import { createContext, useContext, useMemo, useSyncExternalStore } from "react";
 import type { Action } from "@/state/actions";
-import type { AppStore, State } from "@/state/state";
+import { nodeViews, type NodeView } from "@/state/nodes";
+import { currentHealth, type AppStore, type State } from "@/state/state";
 
 export const StoreContext = createContext<AppStore | null>(null);
 
@@ -19,4 +20,12 @@ export function useSelector<Value>(select: (state: State) => Value): Value {
 
 export function useDispatch(): (action: Action) => void {
   return useStore().dispatch;
+}
+
+export function useNodeViews(): NodeView[] {
+  const cluster = useSelector((state) => state.clusterState.cluster);
+  const chaos = useSelector((state) => state.clusterState.chaos);
+  const members = useSelector((state) => state.clusterState.members);
+  const health = useSelector(currentHealth);
+  return useMemo(() => nodeViews(cluster, chaos, members, health), [cluster, chaos, members, health]);
 }

@@ -1,35 +1,51 @@
+import type { Health, NodeHealth, Problem } from "@/api/health";
 import type { ChaosState, Cluster, ClusterNode, MemberRole, Members, NodeState } from "@/api/types";
 import { isPartitioned } from "@/state/links";
 import { roleOf } from "@/state/members";
 
-// Selects how a node is drawn. A node that is "down" or "partitioned" has that status whatever its Raft role is.
-// "leaving" is a follower that is being removed from the cluster. "candidate" includes pre-candidates.
+// Selects how a node is drawn. "down" is a node that responds to nobody. "partitioned" is a running node that an
+// injected fault isolates, or that has lost contact with the leader. "leaving" is a follower that is being removed from
+// the cluster. "candidate" includes pre-candidates.
 export type NodeStatus = "leader" | "follower" | "learner" | "leaving" | "candidate" | "down" | "partitioned";
 
 export interface NodeView {
   node: ClusterNode;
   status: NodeStatus;
-  // Text to display, such as "Leader" or "Down". For a partitioned node, this is still its Raft role.
+  // Text to display, such as "Leader" or "Unreachable". For a partitioned node, this is still its Raft role.
   label: string;
   role: MemberRole;
+  // The server's assessment of the node; undefined if there is no current assessment.
+  health: NodeHealth | undefined;
+  problems: Problem[];
 }
 
 export function nodeViews(
   cluster: Cluster | null,
   chaos: ChaosState | null,
-  members: Members | null = null,
+  members: Members | null,
+  health: Health | null,
 ): NodeView[] {
-  const ids = cluster?.nodes.map((node) => node.id) ?? [];
-  return (cluster?.nodes ?? []).map((node) =>
-    viewOf(node, isPartitioned(chaos, node.id, ids), cluster?.leader_id ?? "", roleOf(members, node.id)),
-  );
+  if (!cluster) return [];
+  const ids = cluster.nodes.map((node) => node.id);
+  return cluster.nodes.map((node) => {
+    const role = roleOf(members, node.id);
+    const assessed = health?.nodes.find(({ id }) => id === node.id);
+    const { status, label } =
+      !node.reachable && assessed?.acknowledging
+        ? appearanceOf({ ...node, state: node.id === health?.leader_id ? "Leader" : "Follower" }, role, node.id)
+        : appearanceOf(node, role, cluster.leader_id);
+    // A node that still follows the leader is not cut off, even if a slow disk keeps it from acknowledging.
+    const silent = assessed?.acknowledging === false && !!health?.leader_id && node.leader_id !== health.leader_id;
+    const cutOff = status !== "down" && (silent || isPartitioned(chaos, node.id, ids));
+    const problems = health?.problems.filter((problem) => problem.node === node.id) ?? [];
+    return { node, status: cutOff ? "partitioned" : status, label, role, health: assessed, problems };
+  });
 }
 
-function viewOf(node: ClusterNode, partitioned: boolean, leader_id: string, role: MemberRole): NodeView {
-  if (!node.reachable || node.state === "Down") return { node, status: "down", label: "Down", role };
-  const { status, label } = node.state === "Follower" ? FOLLOWERS[role] : STATES[node.state];
-  if (partitioned) return { node, status: "partitioned", label, role };
-  return { node, status, label: status === "leader" && node.id !== leader_id ? "Leader (deposed)" : label, role };
+function appearanceOf({ id, state }: ClusterNode, role: MemberRole, leader_id: string) {
+  if (state === "Down") return { status: "down", label: "Unreachable" } as const;
+  if (state === "Leader" && id !== leader_id) return { status: "leader", label: "Leader (deposed)" } as const;
+  return state === "Follower" ? FOLLOWERS[role] : STATES[state];
 }
 
 const FOLLOWERS: Record<MemberRole, { status: NodeStatus; label: string }> = {

@@ -12,10 +12,10 @@ beforeEach(() => {
 afterEach(() => void vi.useRealTimers());
 
 it("starts with the defaults if there is no valid stored state", () => {
-  expect(restore()).toEqual({ state: initialState, interrupted: false });
+  expect(restore()).toEqual(initialState);
   localStorage.setItem("raftly.preferences", '{"autoHealMs":1,"theme":"pink"}');
-  sessionStorage.setItem("raftly.session", "{");
-  expect(restore()).toEqual({ state: initialState, interrupted: false });
+  sessionStorage.setItem("raftly.tab", "{");
+  expect(restore()).toEqual(initialState);
 });
 
 it("restores preferences, the timeline and the latest runs", () => {
@@ -27,14 +27,13 @@ it("restores preferences, the timeline and the latest runs", () => {
   store.dispatch({ type: "run_ended", scenario: "s", verdict: { outcome: "passed", message: "Seen.", facts: [] } });
   vi.runAllTimers();
 
-  const { state, interrupted } = restore();
-  expect(interrupted).toBe(false);
+  const state = restore();
   expect(state.preferences).toEqual({ autoHealMs: 9_000, theme: "dark" });
   expect(state.timeline).toEqual(store.get().timeline);
   expect(state.runs).toEqual(store.get().runs);
 });
 
-it("cancels a run that the page left unfinished, and reports that faults may remain", () => {
+it("cancels a run that the page left unfinished", () => {
   const store = createStore(reduce, initialState);
   persist(store);
   store.dispatch({ type: "run_started", scenario: "s", steps: ["one", "two"], at: 2 });
@@ -42,8 +41,7 @@ it("cancels a run that the page left unfinished, and reports that faults may rem
   store.dispatch({ type: "run_heals_at", scenario: "s", at: 99 });
   window.dispatchEvent(new Event("pagehide"));
 
-  const { state, interrupted } = restore();
-  expect(interrupted).toBe(true);
+  const state = restore();
   expect(state.runs.running).toBeNull();
   expect(state.runs.latest["s"]?.verdict).toMatchObject({ outcome: "cancelled" });
   expect(state.runs.latest["s"]?.verdict?.message).toContain("during “two”");

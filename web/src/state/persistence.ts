@@ -7,7 +7,7 @@ import { initialState, type AppStore, type State } from "@/state/state";
 import { TIMELINE_LIMIT, type Timeline } from "@/state/timeline";
 
 const PREFERENCES = "raftly.preferences";
-const SESSION = `raftly.session${PATH_PREFIX}`;
+const SESSION = `raftly.tab${PATH_PREFIX}`;
 const WRITE_AFTER_MS = 250;
 
 interface Session {
@@ -15,22 +15,15 @@ interface Session {
   latest: Record<string, Run>;
 }
 
-export interface Restored {
-  state: State;
-  // Whether a scenario was running when the page was closed. If so, its faults may still be active.
-  interrupted: boolean;
-}
-
-export function restore(): Restored {
+export function restore(): State {
   const session = read<Session>(sessionStorage, SESSION);
   const runs = Object.values(session?.latest ?? {});
-  const state: State = {
+  return {
     ...initialState,
     preferences: validPreferences(read<Preferences>(localStorage, PREFERENCES)),
     timeline: validTimeline(session?.timeline),
     runs: { running: null, latest: Object.fromEntries(runs.map((run) => [run.scenario, endInterruptedRun(run)])) },
   };
-  return { state, interrupted: runs.some((run) => !run.verdict) };
 }
 
 // Keeps the browser's storage up to date with `store`. Saves shortly after each change, and when the page is closed.
@@ -75,7 +68,7 @@ function endInterruptedRun({ healAt: _, ...run }: Run): Run {
     other === step ? { ...other, status: "failed" } : other,
   );
   const where = step ? ` during “${step.title}”` : "";
-  const message = `The page was closed or reloaded${where}. All faults are healed when that happens, and again when the page opens.`;
+  const message = `The page was closed or reloaded${where}. The scenario’s fault and keys expire on the servers.`;
   return { ...run, steps, verdict: { outcome: "cancelled", message, facts: [] } };
 }
 

@@ -1,6 +1,8 @@
+import type { Health } from "@/api/health";
 import type { Action } from "@/state/actions";
 import { initialConnection, reduceConnection, type Connection } from "@/state/connection";
 import { initialClusterState, reduceClusterState, type ClusterState } from "@/state/clusterState";
+import { initialHistory, reduceHistory, type HistoryState } from "@/state/history";
 import { defaultPreferences, type Preferences } from "@/state/preferences";
 import { initialRuns, reduceRuns, type Runs } from "@/state/run";
 import type { Store } from "@/state/store";
@@ -9,6 +11,7 @@ import { emptyTimeline, reduceTimeline, type Timeline } from "@/state/timeline";
 export interface State {
   connection: Connection;
   clusterState: ClusterState;
+  history: HistoryState;
   timeline: Timeline;
   runs: Runs;
   preferences: Preferences;
@@ -19,6 +22,7 @@ export type AppStore = Store<State, Action>;
 export const initialState: State = {
   connection: initialConnection,
   clusterState: initialClusterState,
+  history: initialHistory,
   timeline: emptyTimeline,
   runs: initialRuns,
   preferences: defaultPreferences,
@@ -28,10 +32,17 @@ export function reduce(state: State, action: Action): State {
   const next: State = {
     connection: reduceConnection(state.connection, action),
     clusterState: reduceClusterState(state.clusterState, action),
-    timeline: reduceTimeline(state.timeline, action, state),
+    history: reduceHistory(state.history, action),
+    timeline: reduceTimeline(state.timeline, action, state.connection),
     runs: "scenario" in action ? reduceRuns(state.runs, action) : state.runs,
     preferences: action.type === "preferences" ? { ...state.preferences, ...action.change } : state.preferences,
   };
   const unchanged = (Object.keys(next) as (keyof State)[]).every((slice) => next[slice] === state[slice]);
   return unchanged ? state : next;
+}
+
+// Returns the server's assessment of the cluster. Returns null while the page receives no new assessments, because an
+// old "healthy" says nothing about the present.
+export function currentHealth({ connection, clusterState }: State): Health | null {
+  return connection.status === "open" && !clusterState.assessmentOverdue ? clusterState.health : null;
 }

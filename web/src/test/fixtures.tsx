@@ -1,6 +1,7 @@
 // Provides test data for a cluster, and renders components for tests.
 import { act, render } from "@testing-library/react";
 import type { ReactElement } from "react";
+import type { Health, History, HistoryEvent, NodeHealth, Problem, Sample } from "@/api/health";
 import type { ChaosState, Cluster, ClusterNode, Frame, LogEntry, Member, Members, NodeLog, Rule } from "@/api/types";
 import { RunnerContext } from "@/scenarios/hooks";
 import type { ScenarioRunner } from "@/scenarios/runner";
@@ -78,9 +79,65 @@ export function status(data: Cluster): Frame {
   return { type: "status", timestamp: data.timestamp, data };
 }
 
+// Returns the assessment of a healthy cluster whose leader is node1, unless `change` or `nodes` say otherwise.
+export function health(
+  count = 3,
+  change: Partial<Health> = {},
+  nodes: Record<string, Partial<NodeHealth>> = {},
+): Health {
+  const fine = { role: "voter", state: "healthy", reachable: true, acknowledging: true, available: true } as const;
+  return {
+    state: "healthy",
+    summary: "All is well.",
+    assessed_by: "node1",
+    timestamp: 1_000,
+    leader_id: "node1",
+    term: 3,
+    voters: count,
+    voters_available: count,
+    failures_tolerated: (count - 1) >> 1,
+    problems: [],
+    nodes: cluster(count).nodes.map(({ id }) => ({ id, ...fine, lag: 0, version: "0.1.0", ...nodes[id] })),
+    clients: { active: false, requests_last_minute: 0, watchers: 0, leases: 0 },
+    ...change,
+  };
+}
+
+export function problem(kind: string, node: string, change: Partial<Problem> = {}): Problem {
+  const texts = { title: `${node} is ill`, evidence: "Seen.", action: "Run `this`.", docs: "docs/a.md" };
+  return { kind, node, severity: "warning", since: 1_000, ...texts, ...change };
+}
+
+// Returns the assessment of three nodes, of which node3 runs but has not acknowledged anything for 41 s.
+export function silentNode3(): Health {
+  const problems = [problem("not_acknowledging", "node3")];
+  return health(
+    3,
+    { state: "degraded", timestamp: 42_000, voters_available: 2, failures_tolerated: 0, problems },
+    { node3: { state: "degraded", acknowledging: false, available: false, lag: 443 } },
+  );
+}
+
+export function historyEvent(timestamp: number, type: string, change: Partial<HistoryEvent> = {}): HistoryEvent {
+  const reported_by = ["node1", "node2"];
+  return { timestamp, type, node_id: "node3", severity: "info", kind: "", text: type, reported_by, ...change };
+}
+
+export function sample(timestamp: number, change: Partial<Sample> = {}): Sample {
+  const idle = { lag: 0, reads_per_s: 0, writes_per_s: 0, errors_per_s: 0, write_ms: 0, sync_ms: 0 };
+  return { timestamp, term: 3, commit_index: 10, ...idle, ...change };
+}
+
+export function history(events: HistoryEvent[], samples: Record<string, Sample[]> = {}): History {
+  const nodes = cluster().nodes.map(({ id }) => ({ node: id, samples: samples[id] ?? [] }));
+  return { timestamp: 1_000_000, window_ms: 900_000, sample_interval_ms: 5_000, events, nodes };
+}
+
+// Returns a store whose event stream is open.
 export function storeWith(clusterState: Partial<State["clusterState"]> = {}, rest: Partial<State> = {}): AppStore {
   return createStore(reduce, {
     ...initialState,
+    connection: { ...initialState.connection, status: "open" },
     ...rest,
     clusterState: { ...initialState.clusterState, ...clusterState },
   });

@@ -21,3 +21,11 @@ afterEach(() => {
   sessionStorage.clear();
   location.hash = "";
 });
+
+// jsdom has the dialog element, but lacks its methods.
+HTMLDialogElement.prototype.showModal = function () {
+  this.open = true;
+};
+HTMLDialogElement.prototype.close = function (returnValue = "") {
+  Object.assign(this, { open: false, returnValue }).dispatchEvent(new Event("close"));
+};

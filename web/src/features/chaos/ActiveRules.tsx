@@ -1,14 +1,15 @@
 import { useMemo } from "react";
-import { shortNames } from "@/components/shorten";
+import { formatDuration } from "@/components/time";
+import { useShortName } from "@/components/useShortName";
 import { useSelector } from "@/state/hooks";
 import { installedRules, type InstalledRule } from "@/state/links";
 
 export function ActiveRules() {
   const chaos = useSelector((state) => state.clusterState.chaos);
   const rules = useMemo(() => installedRules(chaos), [chaos]);
-  const nodes = chaos?.peers.map(({ node }) => node) ?? [];
-  const names = shortNames(nodes, 14);
-  const nameOf = (node: string | undefined) => (node ? (names[nodes.indexOf(node)] ?? node) : "any");
+  const serverTime = useSelector((state) => state.clusterState.health?.timestamp) ?? Date.now();
+  const shortName = useShortName(14);
+  const nameOf = (node: string | undefined) => (node ? shortName(node) : "any");
   const silent = chaos?.peers.filter(({ error }) => error) ?? [];
   return (
     <section aria-label="Active rules">
@@ -20,13 +21,16 @@ export function ActiveRules() {
             <li
               key={`${rule.installedOn}/${rule.id}`}
               title={`${rule.id}: ${rule.from_node ?? "any"} → ${rule.to_node ?? "any"}, on ${rule.installedOn}`}
-              className="grid grid-cols-[8rem_1fr_auto] gap-2 border-b border-line px-2 py-1 last:border-0"
+              className="flex flex-wrap gap-x-3 border-b border-line px-2 py-1 last:border-0"
             >
               <Effect rule={rule} />
-              <span className="truncate font-mono">
+              <span className="font-mono">
                 {nameOf(rule.from_node)} → {nameOf(rule.to_node)}
               </span>
-              <span className="max-w-28 truncate text-muted">on {nameOf(rule.installedOn)}</span>
+              <span className="text-muted">on {nameOf(rule.installedOn)}</span>
+              <span className="ml-auto text-muted">
+                {rule.expires_at ? `${formatDuration(rule.expires_at - serverTime)} left` : "until healed"}
+              </span>
             </li>
           ))}
         </ul>

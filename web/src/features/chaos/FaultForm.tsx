@@ -2,12 +2,22 @@ import { useState, type FormEvent } from "react";
 import { injectFault, type Fault } from "@/api/chaos";
 import { getErrorMessage } from "@/api/request";
 import { Button } from "@/components/Button";
+import { FaultConfirmation, useMustConfirm } from "@/components/FaultConfirmation";
 import { NodeSelect } from "@/components/NodeSelect";
 import { NumberField } from "@/components/NumberField";
-import { DELAY_MS, JITTER_MS, initialDraft, parseFault, withoutRemovedNodes, type Draft } from "@/features/chaos/draft";
+import {
+  DELAY_MS,
+  DURATION_S,
+  JITTER_MS,
+  initialDraft,
+  parseFault,
+  withoutRemovedNodes,
+  type Draft,
+} from "@/features/chaos/draft";
 import { LossSlider } from "@/features/chaos/LossSlider";
-import { describeFault } from "@/scenarios/describeFault";
-import { useDispatch } from "@/state/hooks";
+import { describeConsequence } from "@/scenarios/describeFault";
+import { useSelector } from "@/state/hooks";
+import { currentHealth } from "@/state/state";
 
 interface FaultFormProps {
   kind: Fault["kind"];
@@ -23,7 +33,9 @@ const ACTIONS: Record<Fault["kind"], string> = {
 };
 
 export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
-  const dispatch = useDispatch();
+  const health = useSelector(currentHealth);
+  const mustConfirm = useMustConfirm();
+  const [unconfirmed, setUnconfirmed] = useState<Fault>();
   const [draft, setDraft] = useState<Draft>(initialDraft);
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string>();
@@ -32,16 +44,14 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
   const fault = parseFault(kind, chosen, nodes);
   const node = chosen.node || nodes[0]!;
   const other = chosen.other || nodes.find((id) => id !== node)!;
+  const forMs = Number(draft.seconds) * 1000;
 
-  const submit = async (event: FormEvent) => {
-    event.preventDefault();
-    if (typeof fault === "string") return;
+  const inject = async (confirmed: Fault) => {
     setBusy(true);
     setProblem(undefined);
     try {
-      const failed = await injectFault(fault);
+      const failed = await injectFault(confirmed, forMs);
       if (failed.length > 0) setProblem(`Not installed on ${failed.join(", ")}`);
-      dispatch({ type: "note", kind: "chaos", at: Date.now(), title: describeFault(fault) });
     } catch (error) {
       setProblem(`Fault not injected: ${getErrorMessage(error)}`);
     } finally {
@@ -49,8 +59,19 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
     }
   };
 
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    if (typeof fault === "string") return;
+    if (mustConfirm) setUnconfirmed(fault);
+    else void inject(fault);
+  };
+  const close = (confirmed: boolean) => {
+    setUnconfirmed(undefined);
+    if (confirmed && unconfirmed) void inject(unconfirmed);
+  };
+
   return (
-    <form onSubmit={(event) => void submit(event)} data-fault={kind} className="space-y-2.5">
+    <form onSubmit={submit} data-fault={kind} className="space-y-2.5">
       <div className="grid grid-cols-2 gap-2.5">
         <NodeSelect
           label={kind === "partition" ? "Between" : "Node"}
@@ -71,24 +92,34 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
         {kind === "loss" && (
           <LossSlider percent={draft.lossPercent} onChange={(lossPercent) => change({ lossPercent })} />
         )}
+        {kind === "delay" && (
+          <>
+            <NumberField
+              {...DELAY_MS}
+              label="Delay"
+              unit="ms"
+              text={draft.delay_ms}
+              onChange={(delay_ms) => change({ delay_ms })}
+            />
+            <NumberField
+              {...JITTER_MS}
+              label="Jitter"
+              unit="ms"
+              text={draft.jitter_ms}
+              onChange={(jitter_ms) => change({ jitter_ms })}
+            />
+          </>
+        )}
+        <NumberField
+          {...DURATION_S}
+          label="Duration"
+          unit="s"
+          text={draft.seconds}
+          onChange={(seconds) => change({ seconds })}
+        />
       </div>
-      {kind === "delay" && (
-        <div className="grid grid-cols-2 gap-2.5">
-          <NumberField
-            {...DELAY_MS}
-            label="Delay"
-            unit="ms"
-            text={draft.delay_ms}
-            onChange={(delay_ms) => change({ delay_ms })}
-          />
-          <NumberField
-            {...JITTER_MS}
-            label="Jitter"
-            unit="ms"
-            text={draft.jitter_ms}
-            onChange={(jitter_ms) => change({ jitter_ms })}
-          />
-        </div>
+      {typeof fault !== "string" && (
+        <p className="text-xs wrap-anywhere text-muted">{describeConsequence(fault, health)}</p>
       )}
       <div className="flex items-center gap-3">
         <Button type="submit" variant="danger" busy={busy} disabled={typeof fault === "string"}>
@@ -101,6 +132,7 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
           </p>
         )}
       </div>
+      {unconfirmed && <FaultConfirmation fault={unconfirmed} forMs={forMs} onClose={close} />}
     </form>
   );
 }

@@ -11,7 +11,7 @@ export function HealBar() {
     <div>
       <div className="flex items-center justify-between gap-2">
         <p className={count > 0 ? "font-medium text-down" : "text-muted"}>
-          {count === 0 ? "No active faults." : `${count} ${count === 1 ? "rule is" : "rules are"} active until healed.`}
+          {count === 0 ? "No active faults." : `${count} ${count === 1 ? "rule is" : "rules are"} active.`}
         </p>
         <Button variant={count > 0 ? "danger" : "plain"} busy={busy} onClick={() => void heal()}>
           Heal all

@@ -4,19 +4,28 @@ import { validateNumber } from "@/components/number";
 
 export const DELAY_MS = { min: 1, max: 5_000 };
 export const JITTER_MS = { min: 0, max: 2_000 };
+export const DURATION_S = { min: 1, max: 3_600 };
 export const LOSS_PERCENT = { min: 5, max: 95, step: 5 };
 
 export interface Draft {
   // The node that the fault targets. "" selects the cluster's first node.
   node: string;
   other: string;
-  // `delay_ms` and `jitter_ms` are strings, because the user's input may not be a valid number yet.
+  // `delay_ms`, `jitter_ms` and `seconds` are strings, because the user's input may not be a valid number yet.
   delay_ms: string;
   jitter_ms: string;
+  seconds: string;
   lossPercent: number;
 }
 
-export const initialDraft: Draft = { node: "", other: "", delay_ms: "200", jitter_ms: "50", lossPercent: 30 };
+export const initialDraft: Draft = {
+  node: "",
+  other: "",
+  delay_ms: "200",
+  jitter_ms: "50",
+  seconds: "60",
+  lossPercent: 30,
+};
 
 export function withoutRemovedNodes(draft: Draft, nodes: readonly string[]): Draft {
   const there = (id: string) => (nodes.includes(id) ? id : "");
@@ -27,6 +36,7 @@ export function withoutRemovedNodes(draft: Draft, nodes: readonly string[]): Dra
 export function parseFault(kind: Fault["kind"], draft: Draft, nodes: readonly string[]): Fault | string {
   const node = draft.node || nodes[0];
   if (!node) return "The cluster has no nodes";
+  if (validateNumber(draft.seconds, DURATION_S)) return "Check the duration";
   switch (kind) {
     case "isolate":
       return { kind, node };

@@ -25,12 +25,13 @@ export function ReplicationLog() {
     >
       {rows.length === 0 ? (
         <p className="px-3 py-3 text-muted">
-          {log ? "The log is empty. Write a key on the KV ops tab." : "Waiting for data from the cluster."}
+          {log ? "No recent writes. Write a key on the KV ops tab." : "Waiting for data from the cluster."}
         </p>
       ) : (
         <div
           className="relative mb-1.5 min-h-0 overflow-auto px-2"
           tabIndex={0}
+          role="group"
           aria-label="Latest entries of each node's log"
         >
           <table

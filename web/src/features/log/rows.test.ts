@@ -80,3 +80,14 @@ it("measures progress by the highest commit index and the longest log", () => {
     last_index: 12,
   });
 });
+
+it("has no rows for the indexes of clock entries, which the server leaves out", () => {
+  const rows = rowsOf({ nodes: [{ ...nodeLog("node1", [entry(2), entry(40)], 90), last_index: 90 }] });
+  expect(rows.map(({ index }) => index)).toEqual([40, 2]);
+});
+
+it("never presents the overwritten entry of a deposed leader as committed", () => {
+  const lost = entry(5, { term: 2, committed: false, data: "put lost=1" });
+  const rows = rowsOf({ nodes: [nodeLog("node1", [lost], 4), nodeLog("node2", [entry(50)], 50)] });
+  expect(rows.map(({ index }) => index)).toEqual([50]);
+});

@@ -19,11 +19,20 @@ export interface Row {
 
 export const ROWS = 10;
 
-// Returns one table row for each recent log index, newest first.
+// Returns one table row for each recent log entry, newest first. The indexes have gaps, because the server leaves out
+// the entries that only advance the replicated clock.
 export function rowsOf(log: ClusterLog | null): Row[] {
   const nodes = log?.nodes ?? [];
-  const last = Math.max(0, ...nodes.map((node) => node.last_index));
-  return Array.from({ length: Math.min(ROWS, last) }, (_, i) => rowAt(last - i, nodes));
+  const { commit_index } = progressOf(log);
+  const entries = nodes.flatMap((node) => node.entries);
+  const committed = new Set(entries.flatMap((entry) => (entry.committed ? [entry.index] : [])));
+  // A deposed leader may hold an entry at an index where the cluster has committed a different entry. If the page does
+  // not know the committed entry, a row for that index would present the deposed leader's entry as committed.
+  const shown = entries.filter((entry) => entry.index > commit_index || committed.has(entry.index));
+  return [...new Set(shown.map(({ index }) => index))]
+    .sort((a, b) => b - a)
+    .slice(0, ROWS)
+    .map((index) => rowAt(index, nodes));
 }
 
 function describeEntry({ type, data }: LogEntry): string {

@@ -2,6 +2,7 @@ import { useState } from "react";
 import { transferLeadership, promoteMember, removeMember } from "@/api/members";
 import type { Member } from "@/api/types";
 import { Button } from "@/components/Button";
+import { useShortName } from "@/components/useShortName";
 import type { MembershipChange } from "@/features/members/useMembershipChange";
 
 interface MemberActionsProps {
@@ -14,6 +15,7 @@ interface MemberActionsProps {
 
 export function MemberActions({ member, isLeader, permissionError, change, onReplace }: MemberActionsProps) {
   const [confirming, setConfirming] = useState(false);
+  const shortName = useShortName(24);
   const { id, role, becomes_voter } = member;
   const common = { disabled: permissionError !== undefined || change.busy, title: permissionError, small: true };
   const remove = () => {
@@ -41,7 +43,7 @@ export function MemberActions({ member, isLeader, permissionError, change, onRep
       </Button>
       {confirming && (
         <Button {...common} variant="danger" onClick={remove}>
-          Remove {id}
+          Remove {shortName(id)}
         </Button>
       )}
     </div>

@@ -30,14 +30,11 @@ export function MemberRow({ member, status, isLeader, last_index, permissionErro
       className={classNames(
         "space-y-1 rounded-md border px-2 py-1.5",
         role === "voter" ? "border-line" : "border-dashed border-muted",
-        role === "leaving" && "opacity-75",
       )}
     >
       <div className={classNames("flex items-center gap-1.5", STATUS_COLOR[status])}>
         <StateGlyph status={status} />
-        <span className="min-w-0 truncate font-semibold text-ink" title={id}>
-          {id}
-        </span>
+        <span className="min-w-0 font-semibold wrap-anywhere text-ink">{id}</span>
         <span className="shrink-0 text-xs">{isLeader ? `leader, ${role}` : role}</span>
         <span className="ml-auto shrink-0 text-2xs text-muted" title="Server version">
           {version && `v${version}`}

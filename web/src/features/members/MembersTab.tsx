@@ -1,4 +1,3 @@
-import { useMemo } from "react";
 import { addMember } from "@/api/members";
 import type { MemberRole, Members } from "@/api/types";
 import { classNames } from "@/components/classNames";
@@ -7,14 +6,13 @@ import { EXPLAINERS } from "@/features/members/explainers";
 import { MemberRow } from "@/features/members/MemberRow";
 import { NewMemberForm } from "@/features/members/NewMemberForm";
 import { useMembershipChange } from "@/features/members/useMembershipChange";
-import { useSelector } from "@/state/hooks";
-import { nodeViews } from "@/state/nodes";
+import { useNodeViews, useSelector } from "@/state/hooks";
 import { usePermissionError } from "@/state/session";
 
 export function MembersTab() {
-  const { cluster, chaos, members } = useSelector((state) => state.clusterState);
+  const { cluster, members } = useSelector((state) => state.clusterState);
   const servedBy = useSelector((state) => state.connection.servedBy);
-  const views = useMemo(() => nodeViews(cluster, chaos, members), [cluster, chaos, members]);
+  const views = useNodeViews();
   const permissionError = usePermissionError("operate");
   const change = useMembershipChange();
   const list = members?.members ?? [];

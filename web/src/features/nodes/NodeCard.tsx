@@ -4,7 +4,7 @@ import { shortIndex } from "@/components/shortIndex";
 import { HighlightOnChange } from "@/components/HighlightOnChange";
 import { STATUS_COLOR, StateGlyph } from "@/components/StateGlyph";
 import type { ClusterNode } from "@/api/types";
-import { stateProblemOf } from "@/state/health";
+import { SEVERITY_STYLES, wordsOf } from "@/components/healthStyles";
 import type { NodeView } from "@/state/nodes";
 import { MemoryMeter } from "@/features/nodes/MemoryMeter";
 
@@ -16,9 +16,9 @@ interface NodeCardProps {
   serves: boolean;
 }
 
-export function NodeCard({ view: { node, status, label }, name, serves }: NodeCardProps) {
+export function NodeCard({ view: { node, status, label, problems }, name, serves }: NodeCardProps) {
   const lost = status === "down" || status === "partitioned";
-  const problem = stateProblemOf(node) ?? node.error;
+  const problem = problems[0];
   return (
     <li
       data-node={node.id}
@@ -30,7 +30,7 @@ export function NodeCard({ view: { node, status, label }, name, serves }: NodeCa
     >
       <div className={classNames("flex items-center gap-1", STATUS_COLOR[status])}>
         <StateGlyph status={status} />
-        <span className="truncate font-semibold text-ink" title={node.id}>
+        <span className="min-w-0 font-semibold wrap-anywhere text-ink" title={node.id}>
           {name}
         </span>
         {status === "partitioned" && (
@@ -66,9 +66,9 @@ export function NodeCard({ view: { node, status, label }, name, serves }: NodeCa
         </div>
       )}
       {!!node.memory_limit_bytes && <MemoryMeter bytes={node.memory_bytes ?? 0} limit={node.memory_limit_bytes} />}
-      {node.reachable && problem && (
-        <p className="line-clamp-2 text-2xs break-words text-down" title={problem}>
-          {problem}
+      {problem && !lost && (
+        <p className={classNames("text-2xs", SEVERITY_STYLES[problem.severity].text)} title={problem.evidence}>
+          {wordsOf(problem.kind)}
         </p>
       )}
     </li>

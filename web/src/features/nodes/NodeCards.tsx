@@ -1,8 +1,6 @@
-import { useMemo } from "react";
 import { classNames } from "@/components/classNames";
 import { shortNames } from "@/components/shorten";
-import { useSelector } from "@/state/hooks";
-import { nodeViews } from "@/state/nodes";
+import { useNodeViews, useSelector } from "@/state/hooks";
 import { NodeCard } from "@/features/nodes/NodeCard";
 
 // CSS classes for the grid of cards, by the number of nodes. If the panel is wide enough, there are at most two rows,
@@ -19,15 +17,12 @@ const COLUMNS = [
 ];
 
 export function NodeCards() {
-  const cluster = useSelector((state) => state.clusterState.cluster);
-  const chaos = useSelector((state) => state.clusterState.chaos);
   const servedBy = useSelector((state) => state.connection.servedBy);
-  const members = useSelector((state) => state.clusterState.members);
-  const views = useMemo(() => nodeViews(cluster, chaos, members), [cluster, chaos, members]);
+  const views = useNodeViews();
   const columns = COLUMNS[views.length] ?? "grid-cols-3 @min-[26.5rem]:grid-cols-4";
   const names = shortNames(
     views.map(({ node }) => node.id),
-    views.length === 4 || views.length > 6 ? 9 : 14,
+    views.length === 4 || views.length > 6 ? 9 : 12,
   );
   return (
     <div className="@container shrink-0">

@@ -1,19 +1,35 @@
+import { useState } from "react";
+import type { Fault } from "@/api/chaos";
 import { Button } from "@/components/Button";
+import { FaultConfirmation, useMustConfirm } from "@/components/FaultConfirmation";
 import { StepList } from "@/features/scenarios/StepList";
 import { VerdictBox } from "@/features/scenarios/VerdictBox";
 import { HealCountdown } from "@/features/scenarios/HealCountdown";
 import { useRunner } from "@/scenarios/hooks";
+import { plannedFault } from "@/scenarios/plannedFault";
 import type { Scenario } from "@/scenarios/scenario";
-import { useSelector } from "@/state/hooks";
+import { useSelector, useStore } from "@/state/hooks";
 import { votersOf } from "@/state/members";
 import type { StepState } from "@/state/run";
 
 export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
-  const { id, title, summary, steps, destructive } = scenario;
+  const { id, title, summary, steps } = scenario;
   const runner = useRunner();
   const run = useSelector((state) => state.runs.latest[id]);
   const running = useSelector((state) => state.runs.running);
-  const healS = useSelector((state) => state.preferences.autoHealMs / 1000);
+  const forMs = useSelector((state) => state.preferences.autoHealMs);
+  const store = useStore();
+  const mustConfirm = useMustConfirm();
+  const [unconfirmed, setUnconfirmed] = useState<Fault>();
+  const start = () => {
+    const fault = plannedFault(scenario, store.get());
+    if (fault && mustConfirm) setUnconfirmed(fault);
+    else void runner.run(scenario);
+  };
+  const close = (confirmed: boolean) => {
+    setUnconfirmed(undefined);
+    if (confirmed) void runner.run(scenario);
+  };
   const disabledReason = useDisabledReason(scenario);
   const shown = run?.steps ?? steps.map((step): StepState => ({ title: step, status: "waiting" }));
   return (
@@ -26,12 +42,13 @@ export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
         {running === id ? (
           <Button onClick={runner.cancel}>Cancel</Button>
         ) : (
-          <Button variant="primary" disabled={disabledReason !== undefined} onClick={() => void runner.run(scenario)}>
+          <Button variant="primary" disabled={disabledReason !== undefined} onClick={start}>
             {run ? "Run again" : "Run"}
           </Button>
         )}
       </div>
       {disabledReason && running !== id && <p className="text-xs text-candidate">{disabledReason}</p>}
+      {unconfirmed && <FaultConfirmation fault={unconfirmed} forMs={forMs} onClose={close} />}
       <StepList steps={shown} />
       {run?.healAt !== undefined && <HealCountdown healAt={run.healAt} />}
       {run?.verdict ? (
@@ -39,8 +56,8 @@ export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
       ) : (
         running !== id && (
           <p className="text-xs text-muted">
-            {destructive
-              ? `The fault is healed automatically after ${healS} s (see Settings), or when you cancel.`
+            {scenario.fault
+              ? `The fault is healed automatically after ${forMs / 1000} s (see Settings), or when you cancel.`
               : "This scenario injects no fault."}
           </p>
         )
@@ -50,12 +67,15 @@ export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
 }
 
 // Returns why the scenario cannot be run now, or undefined if it can.
-function useDisabledReason({ minNodes }: Scenario): string | undefined {
+function useDisabledReason(scenario: Scenario): string | undefined {
+  const { minNodes } = scenario;
+  const lacksTarget = useSelector((state) => scenario.fault !== undefined && !plannedFault(scenario, state));
   const running = useSelector((state) => state.runs.running);
   const nodes = useSelector(({ clusterState: { cluster, members } }) =>
     cluster ? votersOf(cluster, members).length : 0,
   );
   if (running) return "Another scenario is running.";
   if (nodes === 0) return "Waiting for data from the cluster.";
-  return nodes < minNodes ? `This scenario needs at least ${minNodes} nodes.` : undefined;
+  if (nodes < minNodes) return `This scenario needs at least ${minNodes} nodes.`;
+  return lacksTarget ? "This scenario needs a leader and a follower." : undefined;
 }

@@ -12,7 +12,7 @@ interface ScenarioListProps {
 export function ScenarioList({ selected, onSelect }: ScenarioListProps) {
   const { running, latest } = useSelector((state) => state.runs);
   return (
-    <ul className="space-y-1.5" aria-label="Scenarios">
+    <ul className="flex flex-wrap gap-1.5 @md:flex-col" aria-label="Scenarios">
       {scenarios.map(({ id, title }) => {
         const outcome = latest[id]?.verdict?.outcome;
         return (

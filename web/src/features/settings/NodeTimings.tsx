@@ -21,7 +21,7 @@ export function NodeTimings({ nodes }: { nodes: readonly NodeConfig[] }) {
       <tbody>
         {nodes.map(({ node, election_timeout_ms, heartbeat_ms, error }) => (
           <tr key={node} className="border-t border-line">
-            <th scope="row" className="truncate py-0.5 text-left font-medium" title={node}>
+            <th scope="row" className="py-0.5 pr-2 text-left font-medium wrap-anywhere">
               {node}
             </th>
             {error ? (

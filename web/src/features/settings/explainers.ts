@@ -22,7 +22,7 @@ export const EXPLAINERS: Record<SettingId, Explanation> = {
   "auto-heal": {
     title: "Auto-heal delay: how long a scenario’s fault lasts",
     text:
-      "A scenario’s fault is healed after this time, whatever has happened by then. The setting is stored in this " +
-      "browser and not in the cluster. Faults from the Chaos tab stay until you heal them.",
+      "A scenario’s fault expires on the servers after this time, even if you close the page. The setting is stored in this " +
+      "browser and not in the cluster. Faults from the Chaos tab have their own duration.",
   },
 };

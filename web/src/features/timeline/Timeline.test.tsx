@@ -1,32 +1,46 @@
-import { fireEvent, screen } from "@testing-library/react";
+import { act, fireEvent, screen } from "@testing-library/react";
 import { expect, it } from "vitest";
 import { Timeline } from "@/features/timeline/Timeline";
-import { renderWith, send } from "@/test/fixtures";
+import { history, historyEvent, renderWith, storeWith } from "@/test/fixtures";
 
 function someEvents() {
-  const view = renderWith(<Timeline />);
-  send(view.store, { type: "node_down", timestamp: 1_000, data: { id: "node3" } });
-  send(view.store, { type: "leader_change", timestamp: 2_000, data: { from: "node3", to: "node1" } });
-  view.store.dispatch({ type: "note", kind: "kv", at: 3_000, title: "PUT a" });
-  return view;
+  const store = storeWith();
+  const events = [
+    historyEvent(1_000, "problem_began", { severity: "warning", text: "node3 is silent." }),
+    historyEvent(1_500, "problem_began", { severity: "critical", text: "No majority.", reported_by: ["node3"] }),
+    historyEvent(3_000, "leader_elected"),
+  ];
+  store.dispatch({ type: "history", history: history(events) });
+  store.dispatch({ type: "note", kind: "kv", at: 2_000, title: "PUT a" });
+  renderWith(<Timeline />, store);
 }
 const kinds = () => screen.queryAllByRole("listitem").map((item) => item.dataset["kind"]);
 
-it("lists events, newest first, each with a word and a colour for its kind", async () => {
+it("merges the server's history with the page's own events, newest first", () => {
   someEvents();
-  expect(await screen.findByText("PUT a")).toBeInTheDocument();
-  expect(kinds()).toEqual(["kv", "leader_change", "node_down"]);
-  expect(screen.getByText("node1 became leader").closest("li")).toHaveTextContent("leader");
-  expect(screen.getByText("node3 is down").closest("li")?.className).toContain("text-down");
+  expect(kinds()).toEqual(["leader_elected", "kv", "problem_began", "problem_began"]);
 });
 
-it("can be filtered and cleared", async () => {
+it("names the source of a problem that only a minority of the nodes has reported", () => {
   someEvents();
-  await screen.findByText("PUT a");
-  fireEvent.click(screen.getByLabelText("Cluster"));
-  expect(kinds()).toEqual(["leader_change", "node_down"]);
+  expect(screen.getByText("No majority.").closest("li")).toHaveTextContent("reported only by node3");
+  expect(screen.getByText("node3 is silent.").closest("li")).not.toHaveTextContent("reported");
+});
+
+it("can be filtered", () => {
+  someEvents();
+  fireEvent.click(screen.getByLabelText("Problems"));
+  expect(kinds()).toEqual(["problem_began", "problem_began"]);
   fireEvent.click(screen.getByLabelText("This page"));
   expect(kinds()).toEqual(["kv"]);
-  fireEvent.click(screen.getByRole("button", { name: "Clear" }));
-  expect(screen.getByText("No events yet.")).toBeInTheDocument();
+});
+
+it("claims that nothing has happened only if the server says so", () => {
+  const { store } = renderWith(<Timeline />);
+  expect(screen.queryByText("No events.")).toBeNull();
+  act(() => store.dispatch({ type: "history", history: history([]) }));
+  expect(screen.getByText("No events.")).toBeInTheDocument();
+  act(() => store.dispatch({ type: "history_failed", error: "HTTP 502" }));
+  expect(screen.queryByText("No events.")).toBeNull();
+  expect(screen.getByText("Events may be missing: HTTP 502.")).toBeInTheDocument();
 });

@@ -1,30 +1,27 @@
-import { memo } from "react";
 import { classNames } from "@/components/classNames";
-import { KINDS } from "@/features/timeline/kinds";
-import type { TimelineEvent } from "@/state/timeline";
+import { formatTime } from "@/components/time";
+import { WithShortNames } from "@/components/WithShortNames";
+import type { Entry } from "@/features/timeline/entries";
 
-export const TimelineRow = memo(function TimelineRow({ event }: { event: TimelineEvent }) {
-  const { word, glyph, color } = KINDS[event.kind];
+export function TimelineRow({ entry: { at, kind, glyph, color, title, detail } }: { entry: Entry }) {
+  const exact = new Date(at).toISOString();
   return (
-    <li data-kind={event.kind} className={classNames("border-l-3 border-current py-1 pl-2", color)}>
-      <div className="flex items-baseline justify-between gap-2 text-2xs">
-        <span className="font-semibold">
-          <span aria-hidden="true">{glyph}</span> {word}
-        </span>
-        <time dateTime={new Date(event.at).toISOString()} className="font-mono text-muted">
-          {clockTime(event.at)}
-        </time>
+    <li
+      data-kind={kind}
+      className="grid grid-cols-[1rem_1fr] items-baseline gap-x-1.5 py-1.5 wrap-anywhere @xs:grid-cols-[1rem_auto_1fr]"
+    >
+      <span aria-hidden="true" className={classNames("text-center", color)}>
+        {glyph}
+      </span>
+      <time dateTime={exact} title={exact} className="font-mono text-xs text-muted">
+        {formatTime(at)}
+      </time>
+      <div className="-col-start-2">
+        <p>
+          <WithShortNames text={title} />
+        </p>
+        {detail && <p className="line-clamp-3 text-xs text-muted">{detail}</p>}
       </div>
-      <p className="font-medium break-words text-ink">{event.title}</p>
-      {event.detail && <p className="line-clamp-3 text-xs break-words text-muted">{event.detail}</p>}
     </li>
   );
-});
-
-// Formats a time in the browser's time zone, for example 14:05:09.123.
-function clockTime(at: number): string {
-  const date = new Date(at);
-  const two = (value: number) => String(value).padStart(2, "0");
-  const clock = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(":");
-  return `${clock}.${String(date.getMilliseconds()).padStart(3, "0")}`;
 }

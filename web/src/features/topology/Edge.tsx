@@ -9,6 +9,7 @@ interface EdgeProps {
 
 export const EDGE_STYLES: Record<EdgeView["kind"], { color: string; width: number; dash?: string }> = {
   partitioned: { color: "text-down", width: 1.75, dash: "5 4" },
+  silent: { color: "text-down", width: 1.75, dash: "5 4" },
   lossy: { color: "text-candidate", width: 2, dash: "9 3" },
   delayed: { color: "text-delayed", width: 2, dash: "2 3" },
   replication: { color: "text-leader", width: 2 },

@@ -1,5 +1,5 @@
 import { useRef, type CSSProperties } from "react";
-import { classNames } from "@/components/classNames";
+import { SEVERITY_STYLES } from "@/components/healthStyles";
 import { STATUS_COLOR, StatePath } from "@/components/StateGlyph";
 import type { NodeStatus, NodeView } from "@/state/nodes";
 import { BADGE, textAt, type NodePosition } from "@/features/topology/layout";
@@ -31,6 +31,7 @@ const DASHES: Partial<Record<NodeStatus, string>> = {
 
 export function NodeMark({ view, name, state, fault, joint, position, radius, scale }: NodeMarkProps) {
   const { node, status, label, role } = view;
+  const severity = view.problems[0]?.severity;
   // A node that is already leader when first drawn must not play the "new leader" animation. Remember its term, so that
   // the animation plays only if the node wins a later election.
   const initialLeaderTerm = useRef(status === "leader" ? node.term : undefined);
@@ -38,7 +39,7 @@ export function NodeMark({ view, name, state, fault, joint, position, radius, sc
   return (
     <g
       transform={`translate(${position.x} ${position.y}) scale(${scale})`}
-      className={classNames(STATUS_COLOR[status], status === "down" && "opacity-70")}
+      className={STATUS_COLOR[status]}
       data-mark={node.id}
       data-status={status}
       data-role={role}
@@ -86,6 +87,12 @@ export function NodeMark({ view, name, state, fault, joint, position, radius, sc
       <text x={x} y={y + 13} textAnchor={anchor} className="halo fill-current text-[11px]">
         {state}
       </text>
+      {severity && status !== "down" && status !== "partitioned" && (
+        <g transform={`translate(${radius * 0.8} ${-radius * 0.6})`} className={SEVERITY_STYLES[severity].text}>
+          <circle r="7" className="fill-current stroke-panel" strokeWidth="1.5" />
+          <path d="M0-4V1M0 2.5V4.5" className="stroke-panel" strokeWidth="2" />
+        </g>
+      )}
       {fault && <Pill of={node.id} kind={fault.kind} text={fault.label} x={0} y={-radius - BADGE} />}
     </g>
   );

@@ -1,24 +1,34 @@
 import type { CSSProperties } from "react";
+import { isLost } from "@/features/topology/edges";
+import type { NodeView } from "@/state/nodes";
 import { useSelector } from "@/state/hooks";
 import { pulsesOf, type Pulse } from "@/features/topology/pulses";
 import { along, between, type Point } from "@/features/topology/layout";
 
 interface PulsesProps {
+  views: readonly NodeView[];
   points: ReadonlyMap<string, Point>;
   radius: number;
 }
 
-export function Pulses({ points, radius }: PulsesProps) {
+export function Pulses({ views, points, radius }: PulsesProps) {
   const traffic = useSelector((state) => state.clusterState.traffic);
+  // The nodes report the messages that they send. A message to or from a node that is cut off must not seem to arrive.
+  const connected = new Set(views.flatMap((view) => (view.health && !isLost(view) ? [view.node.id] : [])));
+  const acknowledging = new Set(views.flatMap(({ node, health }) => (health?.acknowledging ? [node.id] : [])));
+  const isShown = ({ kind, from, to }: Pulse) =>
+    kind === "lost" || (connected.has(from) && connected.has(to) && (kind === "vote" || acknowledging.has(to)));
   return (
     <g aria-hidden="true">
-      {pulsesOf(traffic).map((pulse) => {
-        const from = points.get(pulse.from);
-        const to = points.get(pulse.to);
-        if (!from || !to) return null;
-        const [start, end] = between(from, to, radius + 2);
-        return <PulseMark key={pulse.key} kind={pulse.kind} delay_ms={pulse.delay_ms} start={start} end={end} />;
-      })}
+      {pulsesOf(traffic)
+        .filter(isShown)
+        .map((pulse) => {
+          const from = points.get(pulse.from);
+          const to = points.get(pulse.to);
+          if (!from || !to) return null;
+          const [start, end] = between(from, to, radius + 2);
+          return <PulseMark key={pulse.key} kind={pulse.kind} delay_ms={pulse.delay_ms} start={start} end={end} />;
+        })}
     </g>
   );
 }

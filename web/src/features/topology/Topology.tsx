@@ -3,9 +3,9 @@ import { classNames } from "@/components/classNames";
 import { Panel } from "@/components/Panel";
 import { shortNames } from "@/components/shorten";
 import { useSize } from "@/components/useSize";
-import { useSelector } from "@/state/hooks";
+import { useNodeViews, useSelector } from "@/state/hooks";
 import { nodeFaultOf, type NodeFault } from "@/state/links";
-import { nodeViews } from "@/state/nodes";
+import { currentHealth } from "@/state/state";
 import { edgesOf } from "@/features/topology/edges";
 import { Edge } from "@/features/topology/Edge";
 import { placeLabels } from "@/features/topology/labels";
@@ -22,12 +22,13 @@ function heightFor(nodes: number): string {
   return nodes <= 5 ? "wide:min-h-56" : "wide:min-h-68";
 }
 
-export function Topology() {
-  const cluster = useSelector((state) => state.clusterState.cluster);
+// With `fill`, the panel takes the free height of its column in a wide window.
+export function Topology({ fill = false }: { fill?: boolean }) {
+  const health = useSelector(currentHealth);
   const chaos = useSelector((state) => state.clusterState.chaos);
   const [box, { width, height }] = useSize<HTMLDivElement>();
   const members = useSelector((state) => state.clusterState.members);
-  const views = useMemo(() => nodeViews(cluster, chaos, members), [cluster, chaos, members]);
+  const views = useNodeViews();
   const layout = useMemo(() => placeNodes(views.length, width, height), [views.length, width, height]);
   const names = shortNames(
     views.map(({ node }) => node.id),
@@ -40,7 +41,7 @@ export function Topology() {
       return fault ? [[id, fault]] : [];
     }),
   );
-  const edges = edgesOf(views, chaos, cluster?.leader_id ?? "", faulty);
+  const edges = edgesOf(views, chaos, health?.leader_id ?? "", faulty);
   const points = new Map<string, Point>(ids.map((id, i) => [id, layout.positions[i]!]));
   const texts = views.map(({ node, status, label }, i) => {
     const cutOff = layout.positions[i]!.text === "below" ? `Cut off · ${label}` : "Cut off";
@@ -61,7 +62,7 @@ export function Topology() {
           <Legend />
         </div>
       }
-      className={classNames("h-72 shrink-0 wide:h-auto wide:flex-1 wide:shrink", heightFor(views.length))}
+      className={classNames("h-72 shrink-0", fill && `wide:h-auto wide:flex-1 wide:shrink ${heightFor(views.length)}`)}
     >
       <div ref={box} className="relative min-h-0 flex-1">
         {width > 0 && (
@@ -69,7 +70,7 @@ export function Topology() {
             {edges.map((edge) => (
               <Edge key={`${edge.a}/${edge.b}`} edge={edge} points={points} radius={layout.radius} />
             ))}
-            <Pulses points={points} radius={layout.radius} />
+            <Pulses views={views} points={points} radius={layout.radius} />
             {placeLabels(edges, ids, texts, layout).map(({ edge, text, x, y }) => {
               const ends = `${edge.a}/${edge.b}`;
               return <Pill key={ends} of={ends} kind={edge.kind} text={text} x={x} y={y} />;
@@ -94,8 +95,8 @@ export function Topology() {
             A single node is its own majority. Add nodes on the Members tab to see replication.
           </p>
         )}
-        {cluster && cluster.leader_id === "" && (
-          <p className="absolute top-0 left-3 rounded bg-candidate/15 px-2 py-0.5 text-xs font-semibold text-candidate">
+        {health?.leader_id === "" && (
+          <p className="absolute top-0 left-3 rounded bg-degraded-tint px-2 py-0.5 text-xs font-semibold text-candidate">
             ▲ No leader
           </p>
         )}

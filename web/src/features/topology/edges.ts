@@ -5,10 +5,10 @@ import type { NodeView } from "@/state/nodes";
 export interface EdgeView {
   a: string;
   b: string;
-  // Selects the line style. A link without an injected fault is "down" if either node is down, "replication" if either
-  // node is the leader, and "follower" otherwise.
-  kind: "down" | "partitioned" | "lossy" | "delayed" | "replication" | "follower";
-  // The fault of the link, or the progress of a snapshot transfer. Empty if there is neither.
+  // Selects the line style. A link between the leader and another node is "replication" only if that node
+  // acknowledges the leader's appends, and "silent" otherwise. An injected fault takes precedence over both.
+  kind: "down" | "partitioned" | "lossy" | "delayed" | "replication" | "silent" | "follower";
+  // The fault of the link, or the progress of a snapshot transfer. Empty if the link has neither.
   label: string;
   // Set if the label applies to one direction only.
   direction?: { from: string; to: string };
@@ -40,9 +40,15 @@ function edgeOf(
     );
     return { ...ends, kind, ...edgeLabelOf(chaos, ends.a, ends.b, faulty), title };
   }
-  if (a.status === "down" || b.status === "down") return { ...ends, kind: "down", label: "", title: "one end is down" };
-  const leads = ends.a === leader_id || ends.b === leader_id;
-  if (!leads) return { ...ends, kind: "follower", label: "", title: "between followers" };
+  const follower = ends.a === leader_id ? b : ends.b === leader_id ? a : undefined;
+  if (!follower?.health) {
+    return isLost(a) || isLost(b)
+      ? { ...ends, kind: "down", label: "", title: "one end is unreachable or cut off" }
+      : { ...ends, kind: "follower", label: "", title: "no replication" };
+  }
+  if (!follower.health.acknowledging) {
+    return { ...ends, kind: "silent", label: "no acks", title: `${follower.node.id} does not acknowledge appends` };
+  }
   const sending = snapshotBetween(a.node, b.node);
   return sending
     ? {
@@ -53,6 +59,10 @@ function edgeOf(
         title: `${sending.from} is sending a snapshot to ${sending.to}: ${sending.percent}%`,
       }
     : { ...ends, kind: "replication", label: "", title: "replication" };
+}
+
+export function isLost({ status }: NodeView): boolean {
+  return status === "down" || status === "partitioned";
 }
 
 function snapshotBetween(a: ClusterNode, b: ClusterNode): { from: string; to: string; percent: number } | undefined {

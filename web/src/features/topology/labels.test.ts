@@ -25,7 +25,7 @@ describe.each([
     const chaos = everyPairFaulty(ids);
     const layout = placeNodes(count, width, height);
     const texts = ids.map((id): NodeTexts => ({ name: id, state: "Pre-candidate", fault: "30%" }));
-    const labels = placeLabels(edgesOf(nodeViews(clusterState, chaos), chaos, "node1"), ids, texts, layout);
+    const labels = placeLabels(edgesOf(nodeViews(clusterState, chaos, null, null), chaos, "node1"), ids, texts, layout);
     const nodes = texts.flatMap((text, i) => nodeBoxes(text, i, layout));
     expect(labels.length).toBeGreaterThanOrEqual(2);
     for (const [i, label] of labels.entries()) {
@@ -42,7 +42,7 @@ it("shows the direction of a fault that affects only one", () => {
   const ids = clusterState.nodes.map(({ id }) => id);
   const texts = ids.map((id): NodeTexts => ({ name: id, state: "Follower", fault: "" }));
   const labels = placeLabels(
-    edgesOf(nodeViews(clusterState, chaos), chaos, "node1"),
+    edgesOf(nodeViews(clusterState, chaos, null, null), chaos, "node1"),
     ids,
     texts,
     placeNodes(3, 430, 240),

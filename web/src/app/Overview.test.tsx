@@ -1,0 +1,35 @@
+import { act, screen, within } from "@testing-library/react";
+import { expect, it } from "vitest";
+import { Overview } from "@/app/Overview";
+import { cluster, health, renderWith, send, silentNode3, status, storeWith } from "@/test/fixtures";
+
+const value = (name: string) => document.querySelector(`[data-pill=${name}] [data-value]`)?.textContent;
+const replicating = () => document.querySelectorAll("[data-kind=replication]").length;
+
+it("shows the server's assessment, although every node reports that it is fine", () => {
+  renderWith(<Overview />, storeWith({ cluster: cluster(), health: silentNode3() }));
+  expect(["health", "voters", "margin"].map(value)).toEqual(["▲ Degraded", "2/3", "0 voters"]);
+  const problem = within(screen.getByRole("region", { name: "Problems (1)" })).getByRole("listitem");
+  expect(problem).toHaveTextContent(/node3 is ill.*for 41 s.*Seen\.What to do: Run this\./);
+  expect(within(problem).getByText("this").tagName).toBe("CODE");
+  expect(screen.getByRole("row", { name: /node3/ })).toHaveTextContent("443");
+  expect(replicating()).toBe(1);
+});
+
+it("claims nothing about the present while the event stream is lost", () => {
+  const { store } = renderWith(<Overview />, storeWith({ cluster: cluster(), health: health() }));
+  expect([value("health"), replicating()]).toEqual(["✓ Healthy", 2]);
+  act(() => store.dispatch({ type: "stream", status: "reconnecting", at: 2_000 }));
+  expect([...["health", "voters", "margin"].map(value), replicating()]).toEqual(["? Unknown", "—", "—", 0]);
+  expect(screen.getByRole("table")).not.toHaveTextContent("Healthy");
+});
+
+it("claims nothing if the stream is open but the server repeats an old assessment", () => {
+  const { store } = renderWith(<Overview />);
+  send(store, { type: "health", timestamp: 1_000, data: health() });
+  send(store, { type: "health", timestamp: 9_000, data: health() });
+  send(store, status(cluster()), 9_000);
+  expect(value("health")).toBe("? Unknown");
+  send(store, { type: "health", timestamp: 9_500, data: health(3, { timestamp: 9_500 }) });
+  expect(value("health")).toBe("✓ Healthy");
+});

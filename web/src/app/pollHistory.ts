@@ -1,0 +1,32 @@
+import { readHistory } from "@/api/health";
+import { getErrorMessage } from "@/api/request";
+import type { AppStore, State } from "@/state/state";
+
+// The servers take one sample of their measurements in this time.
+const INTERVAL_MS = 5_000;
+const MIN_INTERVAL_MS = 1_000;
+
+// Loads the history regularly while the page is visible, and sooner when the leader, the members or the problems
+// change. Each request loads the whole history, because a node that comes back contributes old events.
+export async function pollHistory(store: AppStore): Promise<never> {
+  let loadedAt = -Infinity;
+  let loadedFor = "";
+  for (;;) {
+    const situation = situationOf(store.get());
+    if (!document.hidden && (situation !== loadedFor || performance.now() - loadedAt >= INTERVAL_MS)) {
+      [loadedAt, loadedFor] = [performance.now(), situation];
+      try {
+        store.dispatch({ type: "history", history: await readHistory() });
+      } catch (error) {
+        store.dispatch({ type: "history_failed", error: getErrorMessage(error) });
+      }
+    }
+    await new Promise((resolve) => setTimeout(resolve, MIN_INTERVAL_MS));
+  }
+}
+
+// Returns a text that changes whenever the history is likely to have a new event.
+function situationOf({ connection, clusterState: { health, members } }: State): string {
+  const problems = health?.problems.map(({ kind, node }) => [kind, node]);
+  return JSON.stringify([connection.status, health?.leader_id, members?.index, problems]);
+}

@@ -1,0 +1,46 @@
+// Converts the server's history into periods for the bars that show each node's health over time.
+import type { Health, History, Problem } from "@/api/health";
+
+export interface Period {
+  from: number;
+  to: number;
+}
+
+export type ProblemPeriod = Period & Pick<Problem, "kind" | "node" | "severity">;
+
+// Returns the problems that the node serving this page has seen, with critical ones last. The reports of other nodes
+// are left out, because a node that is cut off reports that all its peers have failed.
+export function problemPeriods(history: History, health: Health): ProblemPeriod[] {
+  const periods: ProblemPeriod[] = [];
+  const open = new Map<string, ProblemPeriod>();
+  for (const { type, kind, node_id: node, severity, timestamp, reported_by } of history.events) {
+    if (!reported_by.includes(health.assessed_by)) continue;
+    const key = `${kind}/${node}`;
+    if (type !== "problem_began" && type !== "problem_ended") continue;
+    const earlier = open.get(key);
+    open.delete(key);
+    if (earlier) earlier.to = timestamp;
+    // A problem whose end is the only event about it began before the server's window.
+    else if (type === "problem_ended") periods.push({ kind, node, severity: "warning", from: 0, to: timestamp });
+    if (type === "problem_ended") continue;
+    const period: ProblemPeriod = {
+      kind,
+      node,
+      severity: severity === "critical" ? severity : "warning",
+      from: timestamp,
+      to: history.timestamp,
+    };
+    open.set(key, period);
+    periods.push(period);
+  }
+  for (const { kind, node, severity, since } of health.problems) {
+    if (!open.has(`${kind}/${node}`)) periods.push({ kind, node, severity, from: since, to: history.timestamp });
+  }
+  return periods.sort((a, b) => Number(a.severity === "critical") - Number(b.severity === "critical"));
+}
+
+// Returns the time during which the node serving this page has been running. Nothing is known about earlier times.
+export function observedPeriod(history: History, health: Health): Period {
+  const first = history.nodes.find(({ node }) => node === health.assessed_by)?.samples[0]?.timestamp;
+  return { from: first === undefined ? history.timestamp : first - history.sample_interval_ms, to: history.timestamp };
+}

@@ -1,0 +1,22 @@
+import type { History } from "@/api/health";
+import type { Action } from "@/state/actions";
+
+export interface HistoryState {
+  // The history that the server sent last; null until the first response.
+  latest: History | null;
+  // Why the latest request for the history failed; "" if that request succeeded.
+  error: string;
+}
+
+export const initialHistory: HistoryState = { latest: null, error: "" };
+
+export function reduceHistory(state: HistoryState, action: Action): HistoryState {
+  switch (action.type) {
+    case "history":
+      return { latest: action.history, error: "" };
+    case "history_failed":
+      return { ...state, error: action.error };
+    default:
+      return state;
+  }
+}
