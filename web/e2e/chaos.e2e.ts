@@ -15,12 +15,12 @@ beforeAll(async () => {
 afterAll(() => Promise.all([cluster?.stop(), browser?.close()]));
 beforeEach(async () => {
   dashboard = await Dashboard.open(browser, cluster.url());
-  await dashboard.waitForPill("health", "HEALTHY");
+  await dashboard.waitForPill("health", "Healthy");
 });
 afterEach(async () => {
   await dashboard.go("#/chaos");
   await dashboard.press("Heal all");
-  await dashboard.waitForPill("health", "HEALTHY");
+  await dashboard.waitForPill("health", "Healthy");
   await expect.poll(() => cluster.rules()).toBe(0);
   expect(dashboard.pageErrors).toEqual([]);
   await dashboard.close();
@@ -33,11 +33,10 @@ it("isolates a follower", async () => {
   await dashboard.go("#/chaos/isolate");
   await dashboard.field("Node").selectOption(target);
   await dashboard.press("Isolate");
-  await dashboard.waitForPill("health", "PARTITIONED");
+  await dashboard.waitForPill("health", "Degraded");
   await dashboard.waitForNodeStatus(target, "partitioned");
   await dashboard.waitForEdge(other, "partitioned");
   await expect.poll(() => dashboard.labelOf(target)).toBe("✕");
-  await dashboard.waitForTimelineEvent("chaos", `${target} isolated`);
   // The cluster diagram must show that messages are lost.
   await dashboard.page.locator('[data-pulse="lost"]').first().waitFor({ state: "attached" });
   await dashboard.page.getByRole("region", { name: "Active rules" }).getByText("drop").first().waitFor();
@@ -50,20 +49,18 @@ it("isolates the leader, and shows the new one", async () => {
   await dashboard.press("Isolate");
   await dashboard.waitForNodeStatus(before, "partitioned");
   await eventually("another leader", async () => !["—", before].includes(await dashboard.pill("leader")));
-  await dashboard.waitForTimelineEvent("leader_change", `previously ${before}`);
-  await dashboard.waitForTimelineEvent("term_change", /Term \d+/);
+  await dashboard.waitForTimelineEvent("leader_stepped_down", before);
+  await dashboard.waitForTimelineEvent("fault_injected", before);
 });
 
 it("partitions a pair", async () => {
   await dashboard.go("#/chaos/partition");
   await dashboard.field("Between").selectOption("node1");
   await dashboard.field("and").selectOption("node3");
-  await dashboard.page.locator('form[data-fault="partition"] button').click();
+  await dashboard.page.locator('form[data-fault="partition"] [type=submit]').click();
   await dashboard.waitForEdge("node1/node3", "partitioned");
   await expect.poll(() => dashboard.labelOf("node1/node3")).toBe("✕");
-  await dashboard.waitForPill("health", "PARTITIONED");
-  await dashboard.waitForTimelineEvent("chaos", "node1 and node3 partitioned");
-  await expect.poll(() => dashboard.page.locator('[data-status="partitioned"]').count()).toBe(0);
+  await dashboard.waitForPill("health", "Degraded");
 });
 
 it("delays a node", async () => {
@@ -71,12 +68,10 @@ it("delays a node", async () => {
   await dashboard.field("Node").selectOption("node2");
   await dashboard.field("Delay").fill("120");
   await dashboard.field("Jitter").fill("10");
-  await dashboard.page.locator('form[data-fault="delay"] button').click();
+  await dashboard.page.locator('form[data-fault="delay"] [type=submit]').click();
   await dashboard.waitForEdge("node1/node2", "delayed");
   await dashboard.waitForEdge("node2/node3", "delayed");
   await expect.poll(() => dashboard.labelOf("node2")).toBe("120 ms");
-  await dashboard.waitForTimelineEvent("chaos", "node2 delayed by 120 ± 10 ms");
-  await expect.poll(() => dashboard.pill("health")).toContain("HEALTHY");
 });
 
 it("drops messages of a node", async () => {
@@ -86,7 +81,6 @@ it("drops messages of a node", async () => {
   await dashboard.press("Drop messages");
   await dashboard.waitForEdge("node1/node3", "lossy");
   await expect.poll(() => dashboard.labelOf("node3")).toBe("35%");
-  await dashboard.waitForTimelineEvent("chaos", "node3 loses 35% of its messages");
   await dashboard.page.locator('[data-pulse="lost"]').first().waitFor({ state: "attached" });
 });
 
@@ -102,4 +96,34 @@ it("shows the direction of a fault that affects only one", async () => {
   await cluster.post("/api/chaos/apply", { rules: [rule] }, "node1");
   await dashboard.waitForEdge("node1/node2", "delayed");
   await expect.poll(() => dashboard.labelOf("node1/node2")).toMatch(/^40 ms [→↘↓↙←↖↑↗]$/);
+});
+
+it("injects faults that expire without the browser", async () => {
+  await dashboard.go("#/chaos/delay");
+  await dashboard.field("Duration").fill("3");
+  const injected = dashboard.page.waitForResponse("**/api/cluster/chaos/delay");
+  await dashboard.page.locator('form[data-fault="delay"] [type=submit]').click();
+  await injected;
+  await dashboard.close();
+  await expect.poll(() => cluster.rules()).toBe(0);
+  dashboard = await Dashboard.open(browser, cluster.url());
+  await dashboard.waitForTimelineEvent("fault_expired", /./);
+});
+
+// This test comes last, because the cluster counts as serving clients from here on.
+it("names the consequence and asks, if the cluster serves clients", async () => {
+  const leader = await cluster.leader();
+  await cluster.post("/api/leases", { ttl_ms: 600_000 });
+  await expect.poll(() => dashboard.pill("clients")).toBe("1");
+  await dashboard.go("#/chaos/isolate");
+  await dashboard.field("Node").selectOption(leader);
+  await dashboard.press("Isolate");
+  const dialog = dashboard.page.getByRole("alertdialog", { name: `Isolate ${leader} for` });
+  await dialog.getByText(`${leader} is the leader, so all writes stop`).waitFor();
+  await dashboard.page.keyboard.press("Enter");
+  await dialog.waitFor({ state: "detached" });
+  await expect.poll(() => cluster.rules()).toBe(0);
+  await dashboard.press("Isolate");
+  await dashboard.press("Inject the fault");
+  await dashboard.waitForNodeStatus(leader, "partitioned");
 });

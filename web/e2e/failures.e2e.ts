@@ -23,13 +23,13 @@ describe("three nodes", () => {
 
   it("shows that a node is down, and its return", async () => {
     dashboard = await Dashboard.open(browser, cluster.url("node1"), "#/settings");
-    await dashboard.waitForPill("health", "HEALTHY");
+    await dashboard.waitForPill("health", "Healthy");
     await cluster.kill("node3");
-    await dashboard.waitForTimelineEvent("node_down", "node3 is down");
+    await dashboard.waitForTimelineEvent("problem_began", "node3");
     await dashboard.waitForNodeStatus("node3", "down");
-    await dashboard.waitForPill("health", "DEGRADED");
-    await expect.poll(() => dashboard.pill("nodes")).toBe("2/3");
-    await dashboard.waitForEdge("node1/node3", "down");
+    await dashboard.waitForPill("health", "Degraded");
+    await expect.poll(() => dashboard.pill("voters")).toBe("2/3");
+    await dashboard.waitForEdge(`${await cluster.leader()}/node3`, "silent");
 
     await dashboard.press("Apply to all nodes");
     await dashboard.page
@@ -37,9 +37,9 @@ describe("three nodes", () => {
       .waitFor();
 
     cluster.startNode("node3");
-    await dashboard.waitForTimelineEvent("node_up", "node3 is up");
-    await dashboard.waitForPill("health", "HEALTHY");
-    await expect.poll(() => dashboard.pill("nodes")).toBe("3/3");
+    await dashboard.waitForTimelineEvent("problem_ended", "node3");
+    await dashboard.waitForPill("health", "Healthy");
+    await expect.poll(() => dashboard.pill("voters")).toBe("3/3");
     expect(dashboard.pageErrors).toEqual([]);
   });
 
@@ -52,25 +52,26 @@ describe("three nodes", () => {
     await cluster.kill(leader);
     await dashboard.waitForNodeStatus(leader, "down");
     await eventually("another leader", async () => !["—", leader].includes(await dashboard.pill("leader")));
-    await dashboard.waitForTimelineEvent("leader_change", `previously ${leader}`);
+    await dashboard.waitForTimelineEvent("leader_elected", await cluster.leader());
     cluster.startNode(leader);
-    await dashboard.waitForPill("health", "HEALTHY");
+    await dashboard.waitForPill("health", "Healthy");
     expect(dashboard.pageErrors).toEqual([]);
   });
 
   it("shows that it is reconnecting while the page's node is down, and recovers", async () => {
     await cluster.waitForLeader();
     dashboard = await Dashboard.open(browser, cluster.url("node2"));
-    await dashboard.waitForPill("health", "HEALTHY");
+    await dashboard.waitForPill("health", "Healthy");
     await cluster.kill("node2");
     await dashboard.page.locator('[data-stream="reconnecting"]').waitFor();
     await dashboard.page.getByText("Reconnecting to node2").waitFor();
+    await dashboard.waitForPill("health", "Unknown");
     await dashboard.waitForTimelineEvent("stream", "Event stream lost");
     cluster.startNode("node2");
     await dashboard.page.locator('[data-stream="open"]').waitFor();
     await dashboard.page.getByText("Reconnecting to node2").waitFor({ state: "detached" });
     await dashboard.waitForTimelineEvent("stream", "Event stream restored");
-    await dashboard.waitForPill("health", "HEALTHY");
+    await dashboard.waitForPill("health", "Healthy");
   });
 });
 
@@ -79,7 +80,7 @@ describe("other sizes", () => {
     const cluster = await TestCluster.start(["alone"]);
     try {
       dashboard = await Dashboard.open(browser, cluster.url(), "#/chaos");
-      await dashboard.waitForPill("health", "HEALTHY");
+      await dashboard.waitForPill("health", "Healthy");
       await dashboard.page.getByText("is its own majority").waitFor();
       await dashboard.page.getByText("A single-node cluster has no links to break.").waitFor();
       await dashboard.go("#/scenarios/leader-crash");
@@ -98,7 +99,7 @@ describe("other sizes", () => {
     const cluster = await TestCluster.start(names);
     try {
       dashboard = await Dashboard.open(browser, cluster.url(), "#/chaos");
-      await dashboard.waitForPill("nodes", "7/7");
+      await dashboard.waitForPill("voters", "7/7");
       await expect.poll(() => dashboard.page.locator("[data-edge]").count()).toBe(21);
       await expect.poll(() => dashboard.fits()).toBe(true);
       const column = dashboard.page.locator("#column-cluster");

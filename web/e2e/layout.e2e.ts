@@ -36,7 +36,7 @@ describe.each([3, 5, 7])("%i nodes with all kinds of faults", (count) => {
     [900, 700],
     [390, 844],
   ])("at %i x %i", async (width, height) => {
-    dashboard = await Dashboard.open(browser, cluster.url(), "#/cluster", { viewport: { width, height } });
+    dashboard = await Dashboard.open(browser, cluster.url(), "#/chaos", { viewport: { width, height } });
     for (const node of faults.down) await dashboard.waitForNodeStatus(node, "down");
     await dashboard.waitForNodeStatus(faults.isolated, "partitioned");
     await expect.poll(() => dashboard.labelOf(faults.isolated)).toBe("✕");
@@ -48,6 +48,11 @@ describe.each([3, 5, 7])("%i nodes with all kinds of faults", (count) => {
     await expect.poll(() => cutOff(dashboard)).toEqual([]);
     await expect.poll(() => dashboard.fits()).toBe(true);
     await expect.poll(() => entryCanBeRead(dashboard)).toBe(true);
+    await dashboard.go("#/overview");
+    await dashboard.page.locator("[data-chart]").first().waitFor();
+    await expect.poll(() => overlaps(dashboard)).toEqual([]);
+    await expect.poll(() => cutOff(dashboard)).toEqual([]);
+    await expect.poll(() => dashboard.fits()).toBe(true);
   });
 });
 
@@ -57,7 +62,7 @@ it("has room for the long indexes of a restored cluster", async ({ onTestFinishe
   for (const key of ["a", "b"]) await cluster.send("PUT", `/keys/${key}`, { value: "old" });
   await cluster.continueAlone();
   const version = await cluster.send("PUT", "/keys/a", { value: "new" });
-  const dashboard = await Dashboard.open(browser, cluster.url(), "#/cluster");
+  const dashboard = await Dashboard.open(browser, cluster.url(), "#/chaos");
   onTestFinished(() => dashboard.close());
   await dashboard.page.locator(`[data-index="${version}"]`).waitFor();
   const overflowing = () =>
@@ -70,10 +75,34 @@ it("has room for the long indexes of a restored cluster", async ({ onTestFinishe
   expect(dashboard.pageErrors).toEqual([]);
 });
 
+it("keeps long names distinguishable on every tab", async ({ onTestFinished }) => {
+  const names = ["eu-west-replica-1-zone-a", "eu-west-replica-2-zone-a", "us-east-replica-1-zone-b"];
+  const cluster = await TestCluster.start(names.map((name) => `kv-production-${name}.example`));
+  onTestFinished(() => cluster.stop());
+  const dashboard = await Dashboard.open(browser, cluster.url(), "", { viewport: { width: 900, height: 700 } });
+  onTestFinished(() => dashboard.close());
+  // Counts the different texts of the matching elements, without the texts that the browser clips.
+  const distinct = (selector: string) =>
+    dashboard.page.locator(selector).evaluateAll((parts) => {
+      const whole = parts.filter((part) => part instanceof SVGElement || part.scrollWidth <= part.clientWidth);
+      return new Set(whole.map((part) => part.textContent)).size;
+    });
+  for (const [hash, ...selectors] of [
+    ["#/overview", "[data-node] th", "[data-mark] > text:nth-of-type(2)", "span[title^=kv]:has(+ [data-bar])"],
+    ["#/chaos/isolate", "#tab-chaos option", "[data-node] [title^=kv]", "thead [title^=kv]"],
+    ["#/members", "[data-member] .font-semibold"],
+    ["#/settings", "#tab-settings tbody th"],
+  ]) {
+    await dashboard.go(hash!);
+    for (const selector of selectors) await expect.poll(() => distinct(selector), { message: selector }).toBe(3);
+    await expect.poll(() => dashboard.fits()).toBe(true);
+  }
+});
+
 // Returns the pairs of elements (texts or circles) that overlap in the drawing of the cluster. Ignores overlaps between
 // parts of the same node.
 function overlaps(dashboard: Dashboard): Promise<string[]> {
-  return dashboard.page.locator("[aria-labelledby] svg[role=img]").evaluate((drawing) => {
+  return dashboard.page.locator("svg:has([data-mark])").evaluate((drawing) => {
     const boxes = [...drawing.querySelectorAll("[data-label], [data-mark] > circle:not(.ring), [data-mark] > text")]
       .filter((part) => part.tagName !== "circle" || part.getAttribute("fill") === "currentColor")
       .map((part) => ({
@@ -98,7 +127,7 @@ function overlaps(dashboard: Dashboard): Promise<string[]> {
 
 // Returns the texts that are not fully visible, because they are truncated or stick out of the drawing of the cluster.
 function cutOff(dashboard: Dashboard): Promise<(string | null)[]> {
-  return dashboard.page.locator("#column-cluster").evaluate((column) => {
+  return dashboard.page.locator("main").evaluate((column) => {
     const short = [...column.querySelectorAll("[data-node] .truncate, [data-pill] dt, [data-pill] dd")].filter(
       (words) => words.scrollWidth > words.clientWidth,
     );

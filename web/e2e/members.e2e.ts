@@ -37,21 +37,21 @@ async function add(id: string): Promise<void> {
   cluster.join(id);
   await waitForRole(id, "voter");
   await dashboard.waitForNodeStatus(id, "follower");
-  await dashboard.waitForTimelineEvent("member", `${id} is a voter`);
+  await dashboard.waitForTimelineEvent("members_changed", id);
 }
 
 it("grows a cluster from one node to three", async () => {
   await waitForRole("node1", "voter");
   await add("node2");
   await add("node3");
-  await expect.poll(() => dashboard.pill("nodes")).toBe("3/3");
-  await expect.poll(() => dashboard.pill("health")).toContain("HEALTHY");
+  await expect.poll(() => dashboard.pill("voters")).toBe("3/3");
+  await expect.poll(() => dashboard.pill("health")).toContain("Healthy");
   await expect.poll(() => dashboard.page.locator("[data-edge]").count()).toBe(3);
   await expect.poll(() => dashboard.page.locator("[data-node]").count()).toBe(3);
   await expect.poll(() => dashboard.fits()).toBe(true);
   // The narrowest window that still shows three columns.
   await dashboard.page.setViewportSize({ width: 900, height: 720 });
-  const tabs = dashboard.page.getByRole("tablist", { name: "Controls" });
+  const tabs = dashboard.page.getByRole("tablist", { name: "Dashboard" });
   await expect.poll(() => tabs.evaluate((list) => list.scrollWidth <= list.clientWidth)).toBe(true);
   await expect.poll(() => dashboard.fits()).toBe(true);
   await dashboard.page.setViewportSize({ width: 1280, height: 720 });
@@ -74,7 +74,7 @@ it("transfers leadership", async () => {
   await expect.poll(() => dashboard.pill("leader")).toBe("node2");
   await dashboard.waitForNodeStatus("node2", "leader");
   await row("node2").getByText("leader, voter").waitFor();
-  await dashboard.waitForTimelineEvent("leader_change", "node2 became leader");
+  await dashboard.waitForTimelineEvent("leader_elected", "node2");
 });
 
 it("shows the server's error", async () => {
@@ -101,8 +101,8 @@ it("replaces a node", async () => {
   await row("node3").waitFor({ state: "detached" });
   await dashboard.page.locator('[data-mark="node3"]').waitFor({ state: "detached" });
   await dashboard.waitForNodeStatus("node4", "follower");
-  await expect.poll(() => dashboard.pill("nodes")).toBe("3/3");
-  await dashboard.waitForTimelineEvent("member", "node3 was removed");
+  await expect.poll(() => dashboard.pill("voters")).toBe("3/3");
+  await dashboard.waitForTimelineEvent("members_changed", "node4");
 });
 
 it("removes a node after confirmation, and updates the page", async () => {
@@ -113,8 +113,7 @@ it("removes a node after confirmation, and updates the page", async () => {
   await press("node4", "Remove node4");
   await row("node4").waitFor({ state: "detached" });
   await dashboard.page.locator('[data-mark="node4"]').waitFor({ state: "detached" });
-  await expect.poll(() => dashboard.pill("nodes")).toBe("2/2");
-  await dashboard.waitForTimelineEvent("member", "node4 was removed");
+  await expect.poll(() => dashboard.pill("voters")).toBe("2/2");
   await dashboard.go("#/chaos/isolate");
   await expect.poll(() => options("Node")).toEqual(["node1", "node2 (leader)"]);
 });

@@ -22,18 +22,29 @@ afterEach(async () => {
 
 it("shows the live cluster", async () => {
   await open();
-  await dashboard.waitForPill("health", "HEALTHY");
+  await dashboard.waitForPill("health", "Healthy");
   const leader = await eventually("the page and the servers name one leader", async () => {
     const shown = await dashboard.pill("leader");
     return shown === (await cluster.leader()) && shown;
   });
-  await expect.poll(() => dashboard.pill("nodes")).toBe("3/3");
+  await expect.poll(() => dashboard.pill("voters")).toBe("3/3");
   await dashboard.waitForNodeStatus(leader, "leader");
   await expect.poll(() => dashboard.page.locator("[data-node]").count()).toBe(3);
   await expect.poll(() => dashboard.page.locator("[data-edge]").count()).toBe(3);
   // The drawing of the cluster must animate the leader's AppendEntries messages.
   await dashboard.page.locator('[data-pulse="append"]').first().waitFor({ state: "attached" });
-  await dashboard.page.locator("[data-index]").first().waitFor();
+  await dashboard.waitForTimelineEvent("leader_elected", leader);
+  await expect.poll(() => dashboard.page.locator("[data-problem]").count()).toBe(0);
+});
+
+it("leaves clock entries out of the replication log", async () => {
+  const lastIndex = async () => (await cluster.get<{ last_index: number }>("/api/log")).last_index;
+  const version = await cluster.send("PUT", "/keys/before-the-ticks", { value: "v" });
+  await cluster.post("/api/leases", { ttl_ms: 600_000 });
+  await eventually("three clock entries", async () => (await lastIndex()) >= version + 4);
+  await open("#/kv/put");
+  await dashboard.page.locator("[data-index]", { hasText: "before-the-ticks" }).waitFor();
+  await expect.poll(() => dashboard.page.locator("[data-index]", { hasText: "clock" }).count()).toBe(0);
 });
 
 describe("every tab", () => {
@@ -44,7 +55,7 @@ describe("every tab", () => {
     ["Members", "#/members/list", "Membership"],
     ["Settings", "#/settings/election-timeout", "Election timeout"],
   ])("%s opens with a click, has an address, and explains the selected item", async (title, hash, explained) => {
-    await open("#/timeline");
+    await open();
     await dashboard.page.getByRole("tab", { name: title }).click();
     await dashboard.page.waitForURL(`**/${hash}`);
     await dashboard.page.getByRole("complementary", { name: new RegExp(`^Explanation: ${explained}`) }).waitFor();
@@ -65,13 +76,18 @@ describe("every tab", () => {
     const focused = () => dashboard.page.evaluate(() => document.activeElement?.textContent);
     await eventually("Tab reaches the tabs", async () => {
       await dashboard.page.keyboard.press("Tab");
-      return (await focused()) === "Scenarios";
+      return (await focused()) === "Overview";
     });
+    await dashboard.page.keyboard.press("ArrowRight");
+    await dashboard.page.waitForURL("**/#/scenarios/happy-path");
+    await dashboard.page.locator("[data-scenario]").waitFor();
     await dashboard.page.keyboard.press("ArrowRight");
     await expect.poll(focused).toBe("Chaos");
     await dashboard.page.getByRole("button", { name: "Heal all" }).waitFor();
-    await dashboard.page.keyboard.press("Tab");
-    await expect.poll(focused).toBe("Heal all");
+    await eventually("Tab reaches the controls", async () => {
+      await dashboard.page.keyboard.press("Tab");
+      return (await focused()) === "Heal all";
+    });
   });
 });
 
@@ -102,16 +118,9 @@ describe("windows", () => {
     await expect.poll(() => dashboard.fits()).toBe(true);
   });
 
-  it("390 x 844: shows one column at a time", async () => {
-    await open("#/cluster", { viewport: { width: 390, height: 844 }, hasTouch: true });
-    const visible = (name: string) => dashboard.page.getByRole("region", { name, exact: true }).isVisible();
-    const seen = async () => [await visible("Cluster state"), await visible("Controls"), await visible("Timeline")];
-    await expect.poll(seen).toEqual([true, false, false]);
-    await dashboard.page.getByRole("tab", { name: "Timeline" }).tap();
-    await expect.poll(seen).toEqual([false, false, true]);
-    await dashboard.page.getByRole("tab", { name: "Controls" }).tap();
-    await expect.poll(seen).toEqual([false, true, false]);
-    for (const tab of ["#/scenarios", "#/chaos/delay", "#/kv/keys", "#/kv/get", "#/settings"]) {
+  it("390 x 844: every tab fits the width", async () => {
+    await open("", { viewport: { width: 390, height: 844 }, hasTouch: true });
+    for (const tab of ["#/overview", "#/scenarios", "#/chaos/delay", "#/kv/keys", "#/kv/get", "#/settings"]) {
       await dashboard.go(tab);
       await expect.poll(() => dashboard.fits()).toBe(true);
     }

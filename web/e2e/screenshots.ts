@@ -1,14 +1,14 @@
 // Takes the screenshots in docs/ of the dashboard and the lab, with real clusters.
 import type { Browser, BrowserContextOptions } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, it } from "vitest";
+import type { History } from "../src/api/health";
 import { TestCluster } from "./support/cluster";
 import { Dashboard, launch } from "./support/dashboard";
-import { FAULTS, inject } from "./support/faults";
+import { eventually } from "./support/eventually";
 
 const DOCS = new URL("../../docs/", import.meta.url).pathname;
 // Close to the default timings, but long enough that a busy machine does not cause elections.
 const TIMINGS = { election_timeout_ms: 400, heartbeat_ms: 60 };
-const LARGE: BrowserContextOptions = { viewport: { width: 1920, height: 1080 } };
 const DARK: BrowserContextOptions = { colorScheme: "dark" };
 
 let browser: Browser;
@@ -26,7 +26,7 @@ afterEach(async () => {
 
 async function open(hash: string, options: BrowserContextOptions = {}): Promise<void> {
   dashboard = await Dashboard.open(browser, cluster.url(), hash, { deviceScaleFactor: 1, ...options });
-  await dashboard.waitForPill("health", "HEALTHY");
+  await dashboard.waitForPill("health", "Healthy");
 }
 
 async function write(count: number, to = cluster): Promise<void> {
@@ -42,41 +42,51 @@ async function shoot(name: string): Promise<void> {
   await dashboard.page.screenshot({ path: `${DOCS}${name}.png` });
 }
 
-it("healthy", async () => {
-  await write(9);
-  await open("#/scenarios/happy-path");
+it(
+  "the overview, opened after the network has cut off a follower",
+  { timeout: 300_000 },
+  async ({ onTestFinished }) => {
+    const broken = await TestCluster.startBehindRelays(["node1", "node2", "node3"], TIMINGS);
+    const leader = await broken.leader();
+    const follower = broken.names.findLast((name) => name !== leader)!;
+    const client = setInterval(
+      () => void broken.send("PUT", "/keys/visits", { value: "1" }, leader).catch(() => 0),
+      100,
+    );
+    onTestFinished(() => {
+      clearInterval(client);
+      return broken.stop();
+    });
+    const waitForSamples = (count: number) =>
+      eventually(`${count} samples`, async () => {
+        const { nodes } = await broken.get<History>("/api/cluster/history", leader);
+        return nodes[0]!.samples.length >= count;
+      });
+    for (const count of [7, 14]) await waitForSamples(count);
+    broken.relayTo(follower, "grpc").cut();
+    await waitForSamples(23);
+    dashboard = await Dashboard.open(browser, broken.url(leader), "", { viewport: { width: 1280, height: 860 } });
+    await dashboard.page.locator("[data-chart]").first().waitFor();
+    await shoot("dashboard");
+  },
+);
+
+it("the verdict of a scenario", async () => {
+  await open("#/scenarios/leader-crash", { viewport: { width: 1280, height: 800 } });
   await dashboard.press("Run");
   await dashboard.page.locator("[data-outcome]").waitFor();
-  await shoot("dashboard");
-});
-
-it("the leader is cut off", async () => {
-  await open("#/scenarios/leader-crash", DARK);
-  await dashboard.press("Run");
-  await dashboard.page.getByRole("timer").waitFor();
-  await dashboard.page.locator('[data-status="running"]', { hasText: "Heal the fault" }).waitFor();
-  await shoot("leader-crash");
-});
-
-it("the verdict", async () => {
-  await open("#/scenarios/leader-crash", LARGE);
-  await dashboard.press("Run");
-  await dashboard.page.locator("[data-outcome]").waitFor();
+  await dashboard.waitForPill("health", "Healthy");
   await shoot("verdict");
 });
 
-it("chaos", async () => {
-  await open("#/chaos/delay", DARK);
-  await cluster.post("/api/cluster/chaos/loss", { node: "node3", loss_rate: 0.3 });
-  await cluster.post("/api/cluster/chaos/delay", { node: "node2", delay_ms: 60, jitter_ms: 10 });
-  await dashboard.waitForEdge("node1/node2", "delayed");
-  await dashboard.waitForEdge("node1/node3", "lossy");
+it("the confirmation of a fault", async () => {
+  await write(9);
+  await open("", DARK);
+  await dashboard.waitForPill("clients", "9");
+  await dashboard.go("#/chaos/isolate");
+  await dashboard.field("Node").selectOption(await cluster.leader());
+  await dashboard.press("Isolate");
   await shoot("chaos");
-});
-
-it("on a phone", async () => {
-  await open("#/cluster", { viewport: { width: 390, height: 844 } });
-  await shoot("phone");
 });
 
 it("members: a running replica, and a learner that has not started yet", async () => {
@@ -101,7 +111,7 @@ it("members: a running replica, and a learner that has not started yet", async (
 
 describe("the lab", () => {
   const enter = async (path: string, options: BrowserContextOptions = {}) => {
-    await open("#/cluster", { viewport: { width: 1440, height: 900 }, ...options });
+    await open("", { viewport: { width: 1440, height: 900 }, ...options });
     const { page } = dashboard;
     await page.addInitScript(() => localStorage.setItem("raftly-lab-tour-seen", "yes"));
     await page.goto(cluster.url() + path);
@@ -135,29 +145,5 @@ describe("the lab", () => {
     for (let i = 0; i < 5; i++) await clusterState.press("ArrowRight");
     await page.waitForTimeout(500);
     await page.screenshot({ path: `${DOCS}lab-fork.png` });
-  });
-});
-
-describe("seven nodes with all kinds of faults", () => {
-  let crowd: TestCluster;
-  beforeAll(async () => {
-    crowd = await TestCluster.start(Array.from({ length: 7 }, (_, i) => `node${i + 1}`));
-    await write(12, crowd);
-    await inject(FAULTS[7]!, crowd);
-  });
-  afterAll(() => crowd?.stop());
-
-  it.each([
-    ["crowded", { viewport: { width: 1280, height: 720 } }],
-    ["crowded-narrow", { viewport: { width: 900, height: 700 } }],
-    ["crowded-phone", { viewport: { width: 390, height: 844 } }],
-  ])("%s", async (name, options) => {
-    dashboard = await Dashboard.open(browser, crowd.url(), name === "crowded-phone" ? "#/cluster" : "#/chaos", {
-      deviceScaleFactor: 1,
-      ...options,
-    });
-    await dashboard.waitForNodeStatus("node7", "down");
-    await dashboard.waitForNodeStatus("node6", "partitioned");
-    await shoot(name);
   });
 });

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Cluster, NodeConfig, PeerRules } from "../../src/api/types";
 import { eventually } from "./eventually";
+import { Relay } from "./relay";
 
 const SERVER =
   process.env["RAFTLY_SERVER"] ?? new URL("../../../build/release/bin/raftly-server", import.meta.url).pathname;
@@ -41,6 +42,8 @@ export class TestCluster {
   readonly #processes = new Map<string, ChildProcess>();
   readonly #http: Map<string, number>;
   readonly #grpc: Map<string, number>;
+  // The relays in front of the nodes, by the port that each relay forwards to. Empty unless startBehindRelays was used.
+  readonly #relays = new Map<number, { port: number; relay: Relay }>();
 
   private constructor(
     readonly names: readonly string[],
@@ -62,6 +65,31 @@ export class TestCluster {
     for (const name of names) cluster.startNode(name);
     await cluster.waitForLeader();
     return cluster;
+  }
+
+  // Starts a cluster whose nodes reach each other only through relays, so that a test can cut the network.
+  static async startBehindRelays(
+    names: readonly string[] = ["node1", "node2", "node3"],
+    timings = SLOW_TIMINGS,
+  ): Promise<TestCluster> {
+    const ports = await freePorts(4 * names.length);
+    const cluster = new TestCluster(names, ports, timings, { flags: [] });
+    for (const [i, port] of ports.splice(2 * names.length).entries()) {
+      cluster.#relays.set(ports[i]!, { port, relay: new Relay(port, ports[i]!) });
+    }
+    for (const name of names) cluster.startNode(name);
+    await cluster.waitForLeader();
+    return cluster;
+  }
+
+  // Returns the relay through which the other nodes reach one port of the node `name`.
+  relayTo(name: string, protocol: "grpc" | "http"): Relay {
+    return this.#relays.get((protocol === "grpc" ? this.#grpc : this.#http).get(name)!)!.relay;
+  }
+
+  // Sends a signal. After SIGSTOP, the node keeps its connections open but sends nothing until SIGCONT.
+  signal(name: string, signal: "SIGSTOP" | "SIGCONT"): void {
+    this.#processes.get(name)!.kill(signal);
   }
 
   url(name = this.names[0]!): string {
@@ -99,7 +127,7 @@ export class TestCluster {
   startNode(name: string): void {
     const others = this.names.filter((other) => other !== name);
     const list = (ports: ReadonlyMap<string, number>, of: readonly string[]) =>
-      of.map((each) => `${each}=127.0.0.1:${ports.get(each)}`).join(",");
+      of.map((each) => `${each}=127.0.0.1:${this.#relays.get(ports.get(each)!)?.port ?? ports.get(each)}`).join(",");
     this.#start(name, [
       ...["-http-peers", list(this.#http, this.names)],
       ...(others.length > 0 ? ["-peers", list(this.#grpc, others)] : []),
@@ -131,6 +159,7 @@ export class TestCluster {
 
   async stop(): Promise<void> {
     await Promise.all([...this.#processes.values()].map((child) => terminate(child, "SIGTERM")));
+    for (const { relay } of this.#relays.values()) relay.close();
     rmSync(this.#directory, { recursive: true, force: true });
   }
 

@@ -79,12 +79,12 @@ export class Dashboard {
   }
 
   pill(name: string): Promise<string> {
-    return this.page.locator(`[data-pill="${name}"] dd`).innerText();
+    return this.page.locator(`[data-pill="${name}"] [data-value]`).innerText();
   }
 
-  // Waits until a field of the health display, for example "nodes", contains the text.
+  // Waits until a field of the health display, for example "voters", contains the text.
   async waitForPill(name: string, text: string): Promise<void> {
-    await this.page.locator(`[data-pill="${name}"] dd`, { hasText: text }).waitFor();
+    await this.page.locator(`[data-pill="${name}"] [data-value]`, { hasText: text }).waitFor();
   }
 
   async waitForNodeStatus(node: string, status: string): Promise<void> {
@@ -108,17 +108,18 @@ export class Dashboard {
       .waitFor({ state: "attached" });
   }
 
-  // Whether the page fits into the window without scrolling, and no column is too narrow for its content.
+  // Whether the header stays in the window, and no part of the page is too narrow for its content.
   fits(): Promise<boolean> {
     return this.page.evaluate(() => {
       const { scrollWidth, scrollHeight } = document.documentElement;
-      const columns = [...document.querySelectorAll("main > section")].filter((column) => column.clientWidth > 0);
+      const columns = [...document.querySelectorAll("main, main [id^=column-]")].filter(
+        (column) => column.clientWidth > 0,
+      );
       return (
         scrollWidth <= innerWidth &&
         scrollHeight <= innerHeight &&
         columns.every((column) => {
-          const { right, bottom } = column.getBoundingClientRect();
-          return right <= innerWidth && bottom <= innerHeight && column.scrollWidth <= column.clientWidth;
+          return column.getBoundingClientRect().right <= innerWidth && column.scrollWidth <= column.clientWidth;
         })
       );
     });

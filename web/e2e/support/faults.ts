@@ -1,4 +1,4 @@
-// Injects many kinds of faults at once, for tests and screenshots of a crowded page.
+// Injects many kinds of faults at once, for tests of a crowded page.
 import type { TestCluster } from "./cluster";
 
 export interface Faults {
