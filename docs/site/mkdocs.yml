@@ -51,6 +51,7 @@ nav:
       - Run in containers: docs/operations/containers.md
       - Upgrade: docs/operations/upgrade.md
       - Monitor: docs/operations/monitor.md
+      - Dashboard: docs/operations/dashboard.md
       - Change members: docs/operations/members.md
       - docs/operations/backup.md
       - docs/operations/disks.md
