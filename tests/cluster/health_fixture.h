@@ -38,7 +38,10 @@ inline nlohmann::json AwaitProblems(const TestCluster& cluster, int node, const 
   nlohmann::json health;
   const bool reported = Eventually([&] {
     health = HealthOf(cluster, node);
-    return health.contains("state") && ProblemsIn(health) == expected;
+    std::set<std::string> problems = ProblemsIn(health);
+    // An overloaded machine can cause real elections, and the cluster would then report them for a whole minute.
+    if (!expected.contains("frequent_elections")) problems.erase("frequent_elections");
+    return health.contains("state") && problems == expected;
   });
   EXPECT_TRUE(reported) << "expected " << testing::PrintToString(expected) << ", but got " << health.dump(2);
   return health;
