@@ -12,7 +12,7 @@
 
 namespace raftly {
 
-// The metric raftly_health_state reports these values as 0, 1 and 2.
+// How serious a problem or an event is. The metric raftly_health_state reports a Severity as 0, 1 or 2.
 enum class Severity { kInfo, kWarning, kCritical };
 
 // Returns "info", "warning" or "critical".
