@@ -43,6 +43,9 @@ class ExperimentRunner : public Trace {
     RecordSafetyViolation();
   }
 
+ protected:
+  const SimCluster& cluster() const { return cluster_; }
+
  private:
   // The simulator's random clients and faults. Used only if the experiment names a simulator seed (Experiment::swarm).
   struct Swarm {

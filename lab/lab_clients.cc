@@ -76,6 +76,7 @@ void ExperimentRunner::Send(size_t number) {
     if (applied.ok()) {
       invocations_[number].at = applied->at;
       safety_checker_.OnClientAcknowledged(applied->at, invocations_[number].command);
+      OnWriteConfirmed(invocations_[number].node, applied->at, invocations_[number].command);
     }
     OnReply(number, attempt, applied.status());
   });

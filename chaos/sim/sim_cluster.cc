@@ -404,6 +404,7 @@ void SimCluster::Propose(int node, const std::string& requested, Duration timeou
     if (!run.alive) return;
     if (!applied.ok()) return done(applied.status());
     safety_checker_.OnClientAcknowledged(applied->at, command);
+    if (observer_ != nullptr) observer_->OnWriteConfirmed(run.index, applied->at, command);
     const auto outcome = DecodeOutcome(applied->result, applied->at.index);
     if (!outcome.ok())
       return safety_checker_.ReportViolation(absl::StrCat("responses: ", std::string(outcome.status().message())));

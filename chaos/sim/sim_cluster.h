@@ -123,6 +123,8 @@ class SimCluster {
   void RestoreCopy(int node, const DirectoryCopy& copy);
   // Whether the node's data directory was replaced by an old copy, and the node has not yet regained the right to vote.
   bool has_old_copy(int node) const { return machines_[node]->old_copy.has_value(); }
+  // The configuration that the node uses as long as its log contains none. It is empty for a node that joins.
+  Configuration InitialConfiguration(int node) const;
   // Starts a clone of a running node: a second process that uses `copy` as its data directory. The peers do not know
   // the clone's address. They detect a clone by contacting the original node, so Raftly offers no protection while the
   // original is unreachable. In that case the simulator stops the clone itself.
@@ -235,7 +237,6 @@ class SimCluster {
   };
 
   NodeConfig ConfigOf(int node) const;
-  Configuration InitialConfiguration(int node) const;
   std::string SomeLogFile(int node);
   std::unique_ptr<NodeRun> StartRun(int node);
   void EndRun(int node, SimDisk::Crash crash, bool in_a_write = false);

@@ -109,6 +109,18 @@ void SimCluster::Observer::OnStep(Time, const RaftCore& core) {
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnStep(run_.index, core);
 }
 
+void SimCluster::Observer::OnInput(Time now, const Input& input, const RaftCore& core) {
+  if (run_.alive && cluster_.observer_ != nullptr) cluster_.observer_->OnInput(run_.index, now, input, core);
+}
+
+void SimCluster::Observer::OnInputsHandled(const RaftCore& core) {
+  if (run_.alive && cluster_.observer_ != nullptr) cluster_.observer_->OnInputsHandled(run_.index, core);
+}
+
+void SimCluster::Observer::OnOutput(const Output& output, const RaftCore& core) {
+  if (run_.alive && cluster_.observer_ != nullptr) cluster_.observer_->OnOutput(run_.index, output, core);
+}
+
 void SimCluster::Observer::OnApplied(const Entry& entry) {
   if (!run_.alive) return;
   // The simulator may have flipped a bit in this node's memory. That is not a bug in the node, so undo the flip while

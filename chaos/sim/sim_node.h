@@ -24,6 +24,9 @@ class SimCluster::Observer : public NodeObserver {
   void OnRecovered(const Wal::OpenResult& opened, Duration took) override;
   void OnEvent(Time, const NodeEvent& event) override;
   void OnStep(Time, const RaftCore& core) override;
+  void OnInput(Time now, const Input& input, const RaftCore& core) override;
+  void OnInputsHandled(const RaftCore& core) override;
+  void OnOutput(const Output& output, const RaftCore& core) override;
   void OnApplied(const Entry& entry) override;
   void OnStateLoaded(LogPosition at) override;
   void OnSnapshotTaken(LogPosition at, uint64_t bytes, Duration took, const absl::Status& status) override;

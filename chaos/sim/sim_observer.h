@@ -47,6 +47,11 @@ class SimObserver {
   enum class Process { kStarted, kKilled, kPowerLost, kPaused, kResumed, kStartFailed, kAborted, kLostDirectory };
   virtual void OnProcess(int /*node*/, Process, const std::string& /*why*/) {}
   virtual void OnRecovered(int /*node*/, const Wal::OpenResult&) {}
+  virtual void OnInput(int /*node*/, Time /*node_time*/, const Input&, const RaftCore&) {}
+  virtual void OnInputsHandled(int /*node*/, const RaftCore&) {}
+  virtual void OnOutput(int /*node*/, const Output&, const RaftCore&) {}
+  // Called when a node tells a client that `command` was committed at the log position `at`.
+  virtual void OnWriteConfirmed(int /*node*/, LogPosition /*at*/, const std::string& /*command*/) {}
   virtual void OnNodeEvent(int /*node*/, const NodeEvent&) {}
   virtual void OnStep(int /*node*/, const RaftCore&) {}
   virtual void OnApplied(int /*node*/, const Entry&, const KvMachine&) {}

@@ -56,6 +56,8 @@ class RaftCore {
   // Returns the combined output of all Step() calls since the previous TakeOutput(). If the state machine is busy, pass
   // `deliver` = false to hold back committed entries for a later call.
   Output TakeOutput(bool deliver = true);
+  // The output that Step() has produced since the previous TakeOutput().
+  const Output& pending_output() const { return out_; }
   bool HasCommittedEntries() const {
     return applying_ < commit_ && !needed_snapshot_ &&
            (!to_deliver_.reading_from || to_deliver_.Find(applying_ + 1) != nullptr);

@@ -72,12 +72,12 @@ void RaftNode::Impl::ProposeHere(RequestId id, std::string command, Effect effec
     absl::Status fits = memory_budget_.Check(core_->configuration(), applier_->memory_bytes(), command.size(), pending);
     if (!fits.ok()) return pending_.Complete(id, std::move(fits));
   }
-  core_->Step(environment_.loop.Now(), Proposed{id, std::move(command), effect == Effect::kShrinksState});
+  StepCore(environment_.loop.Now(), Proposed{id, std::move(command), effect == Effect::kShrinksState});
 }
 
 void RaftNode::Impl::Handle(TransferLeadershipRequest& item) {
   const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
-  core_->Step(environment_.loop.Now(), TransferRequested{id, std::move(item.to)});
+  StepCore(environment_.loop.Now(), TransferRequested{id, std::move(item.to)});
 }
 
 }  // namespace raftly

@@ -38,7 +38,7 @@ std::optional<std::string> RaftNode::Impl::RecognizeOldCopy(const NodeId& from, 
                    superseded ? " knows a later incarnation of it"
                               : absl::StrCat(" knows that it held the entry at index ", header.to_held.index.value));
   identity_.AdvanceIncarnation(header.to_incarnation);
-  core_->Step(environment_.loop.Now(), IncarnationChanged{identity_.incarnation()});
+  StepCore(environment_.loop.Now(), IncarnationChanged{identity_.incarnation()});
   SaveIdentity();
   if (observer_ != nullptr) observer_->OnOldCopy(evidence);
   return evidence;

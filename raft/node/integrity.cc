@@ -24,7 +24,7 @@ void RaftNode::Impl::OnCorruption(const Corruption& corruption) {
   switch (corruption.place) {
     case Corruption::Place::kState:
       if (std::exchange(state_corrupt_, true)) return;
-      core_->Step(environment_.loop.Now(), StateCorrupted{});
+      StepCore(environment_.loop.Now(), StateCorrupted{});
       break;
     case Corruption::Place::kLog:
       if (!corrupt_segments_.insert(corruption.through).second) return;

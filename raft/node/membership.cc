@@ -72,7 +72,7 @@ void RaftNode::Impl::UpdateVotingRight() {
   if (self_member == members().nodes.end() || self_member->second.incarnation.empty()) return;
   const bool incarnation_matches = self_member->second.incarnation == identity_.incarnation();
   if (incarnation_matches && member_table_.index() > core_->commit()) return;
-  core_->Step(environment_.loop.Now(), VotingRightChanged{incarnation_matches});
+  StepCore(environment_.loop.Now(), VotingRightChanged{incarnation_matches});
 }
 
 MessageHeader RaftNode::Impl::HeaderFor(const NodeId& to) const {

@@ -58,6 +58,12 @@ class NodeObserver {
   // Lets the observer inspect the Raft state while it is consistent. Called on the event loop after each batch of
   // inputs, such as messages and proposals.
   virtual void OnStep(Time, const RaftCore&) {}
+  // Called just before the Raft core handles an input: on the event loop, or on the same thread as OnRecovered().
+  virtual void OnInput(Time, const Input&, const RaftCore&) {}
+  // Called just before the node takes the Raft core's output, and once on the same thread as OnRecovered().
+  virtual void OnInputsHandled(const RaftCore&) {}
+  // Called on the event loop with the Raft core's output for a batch of inputs, before the node acts on that output.
+  virtual void OnOutput(const Output&, const RaftCore&) {}
   // Called on the event loop when a request to a peer has failed.
   virtual void OnCallFailed(const NodeId& /*peer*/, const absl::Status&) {}
   // Called on the event loop when this node has rejected a request because of an identity mismatch. For example, the

@@ -26,6 +26,15 @@ class Observers : public NodeObserver {
   void OnStep(Time now, const RaftCore& core) override {
     for (auto* one : all_) one->OnStep(now, core);
   }
+  void OnInput(Time now, const Input& input, const RaftCore& core) override {
+    for (auto* one : all_) one->OnInput(now, input, core);
+  }
+  void OnInputsHandled(const RaftCore& core) override {
+    for (auto* one : all_) one->OnInputsHandled(core);
+  }
+  void OnOutput(const Output& output, const RaftCore& core) override {
+    for (auto* one : all_) one->OnOutput(output, core);
+  }
   void OnCallFailed(const NodeId& peer, const absl::Status& why) override {
     for (auto* one : all_) one->OnCallFailed(peer, why);
   }

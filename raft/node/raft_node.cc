@@ -126,6 +126,11 @@ void RaftNode::Impl::Drain() {
   ProcessOutput();
 }
 
+void RaftNode::Impl::StepCore(Time now, Input input) {
+  if (observer_ != nullptr) observer_->OnInput(now, input, *core_);
+  core_->Step(now, std::move(input));
+}
+
 void RaftNode::Impl::Handle(PeerRequest& item) {
   const NodeId& from = SenderOf(item.request);
   const MessageHeader& header = HeaderOf(item.request);
@@ -155,7 +160,7 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   // Pass any request that was not handled above to the Raft core. The core also rejects requests from non-members.
   const CallId call =
       incoming_.Add({std::move(item.reply), header.wants_peer_info, now, members().nodes.contains(from)});
-  core_->Step(now, RequestReceived{call, std::move(item.request), proven});
+  StepCore(now, RequestReceived{call, std::move(item.request), proven});
 }
 
 void RaftNode::Impl::Handle(PeerReply& item) {
@@ -163,11 +168,11 @@ void RaftNode::Impl::Handle(PeerReply& item) {
   UpdatePeerInfo(item.peer, item.reply);
   if (item.reply.ok()) CompareStates(item.peer, *item.reply);
   const Time now = environment_.loop.Now();
-  if (item.reply.ok()) return core_->Step(now, CallDone{item.call, *std::move(item.reply)});
+  if (item.reply.ok()) return StepCore(now, CallDone{item.call, *std::move(item.reply)});
   const absl::Status& status = item.reply.status();
   if (observer_ != nullptr) observer_->OnCallFailed(item.peer, status);
   if (IsPeerRejected(status)) published_.ShowError(now, std::string(status.message()));
-  core_->Step(now, CallDone{item.call, std::nullopt, IsPeerRejected(status)});
+  StepCore(now, CallDone{item.call, std::nullopt, IsPeerRejected(status)});
 }
 
 void RaftNode::Impl::Handle(ProposeRequest& item) {
@@ -177,14 +182,14 @@ void RaftNode::Impl::Handle(ProposeRequest& item) {
     return;
   }
   if (item.type == EntryType::kNormal) return ProposeHere(id, std::move(item.command), item.effect, item.features);
-  core_->Step(environment_.loop.Now(),
-              Proposed{id, std::move(item.command), item.effect == Effect::kShrinksState, item.type});
+  StepCore(environment_.loop.Now(),
+           Proposed{id, std::move(item.command), item.effect == Effect::kShrinksState, item.type});
 }
 
 void RaftNode::Impl::Handle(ReadRequest& item) {
   if (state_corrupt_) return item.done(CorruptStateError());
-  core_->Step(environment_.loop.Now(),
-              ReadRequested{pending_.AddRead(item.deadline, std::move(item.done)), config_.forward});
+  StepCore(environment_.loop.Now(),
+           ReadRequested{pending_.AddRead(item.deadline, std::move(item.done)), config_.forward});
 }
 
 void RaftNode::Impl::Handle(LogTailRequest& item) {
@@ -237,7 +242,9 @@ void RaftNode::Impl::ProcessOutput() {
   if (!core_->may_vote()) UpdateVotingRight();
   if (!forward_queue_.empty()) ForwardCommands(now);
   ResumeWaitingChanges();
+  if (observer_ != nullptr) observer_->OnInputsHandled(*core_);
   Output output = core_->TakeOutput(applier_->has_room());
+  if (observer_ != nullptr) observer_->OnOutput(output, *core_);
   // Update the members before sending messages, because a message may be for a new member.
   const bool members_changed = std::any_of(output.events.begin(), output.events.end(), [](const NodeEvent& event) {
     return std::holds_alternative<ConfigurationChanged>(event);
@@ -333,7 +340,7 @@ void RaftNode::Impl::OnTimer(Time armed_for) {
   if (halted_ || armed_for != armed_for_) return;
   armed_for_ = kNever;
   const Time now = environment_.loop.Now();
-  if (now >= core_->next_deadline()) core_->Step(now, TimePassed{});
+  if (now >= core_->next_deadline()) StepCore(now, TimePassed{});
   Drain();
 }
 

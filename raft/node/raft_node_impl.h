@@ -150,7 +150,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void Enqueue(Item item, Batching batching = Batching::kImmediate);
   void PostDrain();
   void Drain();
-  void Handle(Input& input) { core_->Step(environment_.loop.Now(), std::move(input)); }
+  void Handle(Input& input) { StepCore(environment_.loop.Now(), std::move(input)); }
   void Handle(PeerRequest& item);
   void Handle(PeerReply& item);
   void Handle(ProposeRequest& item);
@@ -162,6 +162,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void Handle(MembershipChangeRequest& item);
 
   // Does what the core has decided: sends messages, writes to disk, applies entries and completes requests.
+  void StepCore(Time now, Input input);
   void ProcessOutput();
   void WriteToDisk(Write write);
   template <class Use>

@@ -189,6 +189,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
       });
   if (found.snapshot) member_table_.Record(found.snapshot->last_included.index, found.snapshot->configuration);
   UpdateMembers();
+  if (observer_ != nullptr) observer_->OnInputsHandled(*core_);
   Publish();
   published_.SetLog(disk_);
   inbox_.Open();
