@@ -42,16 +42,19 @@ const Incident* FindIncident(std::string_view name) {
 }
 
 nlohmann::ordered_json ToJson(const Incident& incident) {
-  return {{"name", incident.name},
-          {"row", incident.row},
-          {"title", incident.document.title},
-          {"happened", incident.happened},
-          {"sources", incident.sources},
-          {"systems", incident.systems},
-          {"rule", incident.rule},
-          {"paper", incident.paper},
-          {"keywords", incident.keywords},
-          {"document", ToJson(incident.document)}};
+  nlohmann::ordered_json json = {{"name", incident.name},
+                                 {"row", incident.row},
+                                 {"title", incident.document.title},
+                                 {"happened", incident.happened},
+                                 {"sources", incident.sources},
+                                 {"systems", incident.systems},
+                                 {"rule", incident.rule},
+                                 {"paper", incident.paper},
+                                 {"keywords", incident.keywords},
+                                 {"document", ToJson(incident.document)}};
+  if (const auto& forbidden = incident.forbidden)
+    json["forbidden"] = {{"at_ms", forbidden->at_ms}, {"step", forbidden->step}, {"rule", forbidden->rule}};
+  return json;
 }
 
 nlohmann::ordered_json ProtectionsAsJson() {
@@ -96,6 +99,10 @@ absl::StatusOr<Incident> ParseIncident(std::string_view text) {
                     .keywords = object.Get<Texts>("keywords"),
                     .document = ReadLabDocument(object)};
   incident.document.experiment.incident = incident.name;
+  if (const auto forbidden = object.Find<JsonObject>("forbidden")) {
+    incident.forbidden = {forbidden->Get<double>("at_ms"), forbidden->Get<std::string>("step"),
+                          forbidden->Get<std::string>("rule")};
+  }
   object.RejectUnknownFields();
   if (!document.ok()) return document.status();
   return incident;

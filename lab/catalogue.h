@@ -6,6 +6,7 @@
 //   RunExperiment(Unprotected(incident->document));  // shows the failure
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,14 @@
 #include "lab/experiment_runner.h"
 
 namespace raftly {
+
+// The first step of an incident's unprotected run that the TLA+ specification rejects (docs/conformance.md).
+// `make conformance` checks this result, and `make conformance UPDATE=1` stores it in the incident's file.
+struct ForbiddenStep {
+  double at_ms = 0;
+  std::string step;  // a sentence that says what a node does
+  std::string rule;  // the sentence of the specification that this step breaks
+};
 
 struct Incident {
   std::string name;  // such as "ack-before-quorum"
@@ -27,6 +36,8 @@ struct Incident {
   std::vector<std::string> paper;
   std::vector<std::string> keywords;  // further words by which a search finds the incident, such as "split brain"
   LabDocument document;
+  // Empty if the specification allows every step, because the failure concerns something that it does not model.
+  std::optional<ForbiddenStep> forbidden = {};
 };
 
 // Returns all known incidents, sorted by Incident::row. Incidents whose row is 0 come last.

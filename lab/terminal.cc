@@ -113,7 +113,14 @@ std::string Show(const Incident& incident) {
   text += "\n";
   for (const Screen& screen : incident.document.screens)
     text += Wrapped("- ", absl::StrCat(screen.label, " ", screen.text));
-  return absl::StrCat(text, "\n", Wrapped("The rule: ", incident.rule), "\n", Show(CompareRuns(incident.document)));
+  absl::StrAppend(&text, "\n", Wrapped("The rule: ", incident.rule), "\n");
+  if (const auto& forbidden = incident.forbidden) {
+    absl::StrAppend(&text, "The first step that Raft does not allow, in the run without the protection:\n",
+                    Wrapped(absl::StrFormat("%6d ms ! ", static_cast<int>(forbidden->at_ms)),
+                            absl::StrCat(forbidden->step, " The specification says: ", forbidden->rule)),
+                    "\n");
+  }
+  return text + Show(CompareRuns(incident.document));
 }
 
 std::string List() {

@@ -33,6 +33,12 @@ TEST(Terminal, ShowsTheSharedStepsOnceAndThenEachRunWithItsOutcome) {
   EXPECT_THAT(text.substr(with), AllOf(HasSubstr("leader    [1](1 *order-17=paid*)"), Not(HasSubstr("Violated"))));
 }
 
+TEST(Terminal, ShowsTheFirstForbiddenStepIfTheSpecificationRejectsOne) {
+  EXPECT_THAT(Show(*FindIncident("figure-8")),
+              AllOf(HasSubstr("The first step that Raft does not allow"), HasSubstr("ms ! n1 commits its log up to")));
+  EXPECT_THAT(Show(*FindIncident("retry-applied-twice")), Not(HasSubstr("does not allow")));
+}
+
 TEST(Terminal, OnlyAddressesAreLongerThan80Columns) {
   std::string text = List();
   for (const Incident& incident : Incidents()) text += Show(incident);

@@ -102,6 +102,8 @@ export interface Incident {
   paper: string[];
   keywords: string[];
   document: LabDocument;
+  // The first step of the unprotected run that the TLA+ specification rejects, and the rule that this step breaks.
+  forbidden?: { at_ms: number; step: string; rule: string };
 }
 
 export interface Protection {

@@ -41,6 +41,7 @@ export const incident: Incident = {
   paper: ["Raft 5.3"],
   keywords: ["split brain"],
   document: labDocument,
+  forbidden: { at_ms: 700.5, step: "n1 commits alone.", rule: "A leader needs a quorum." },
 };
 
 export const protections: Protection[] = [

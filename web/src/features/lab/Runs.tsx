@@ -6,6 +6,7 @@ import { Tabs } from "@/components/Tabs";
 import { cursorOf, selectRow, selectTime } from "@/features/lab/cursor";
 import { Diagrams, type Evidence } from "@/features/lab/diagram/Diagrams";
 import { withAction } from "@/features/lab/editor/edits";
+import { ForbiddenStep } from "@/features/lab/story/ForbiddenStep";
 import { runTitlesOf } from "@/features/lab/story/rows";
 import { StoryView } from "@/features/lab/story/StoryView";
 import { Summary } from "@/features/lab/story/Summary";
@@ -51,6 +52,13 @@ export function Runs({ lab, story, document }: { lab: Lab; story: Story; documen
     setEvidence({ story, run, events });
     setTarget({ run });
   };
+  // The stored step belongs to the incident's own experiment, so an edited experiment has none.
+  const forbidden = place.document ? undefined : lab.incident?.forbidden;
+  const showForbidden = (t: number) => {
+    look({ view: "diagram", ...selectTime(story, t, "off") });
+    setEvidence(undefined);
+    setTarget({ run: "off" });
+  };
   const onTime = useCallback((t: number, run: RunName) => look(selectTime(story, t, run)), [look, story]);
   const onRow = (row: number, run?: RunName) => {
     look(selectRow(story, row, run));
@@ -60,6 +68,7 @@ export function Runs({ lab, story, document }: { lab: Lab; story: Story; documen
   return (
     <div data-story className="flex flex-col gap-4">
       <Summary story={story} titles={titles} protections={lab.protections} onStep={goTo("story")} />
+      {forbidden && <ForbiddenStep forbidden={forbidden} onShow={showForbidden} />}
       <div className="border-b border-line">
         <Tabs
           label="View"

@@ -14,6 +14,10 @@ vi.mock("@/api/engine", () => ({
   getProtections: vi.fn(),
   runDocument: vi.fn(),
 }));
+// jsdom cannot draw on a canvas.
+vi.mock("@/features/lab/diagram/Diagrams", () => ({
+  Diagrams: ({ cursor }: { cursor: { run: string; t: number } }) => `diagram of the run ${cursor.run} at ${cursor.t}`,
+}));
 // jsdom cannot compress streams.
 vi.mock("@/features/lab/link", () => ({
   compress: async (text: string) => text,
@@ -112,6 +116,19 @@ it("the protections are grouped and explained, and a switch runs the experiment 
   );
   fireEvent.click(screen.getByLabelText("pre-vote"));
   await waitFor(() => expect(runDocument.mock.lastCall![0].compare).toEqual(["quorum_commit", "pre_vote"]));
+});
+
+it("the first forbidden step leads to the diagram, and disappears when the experiment changes", async () => {
+  open("/lab/lost");
+  const heading = await screen.findByText("The first step that Raft does not allow:");
+  expect(heading.parentElement).toHaveTextContent(/n1 commits alone\..*A leader needs a quorum\./);
+  click("Show 700 ms in the diagram");
+  await screen.findByText("diagram of the run off at 700.5");
+  click("Experiment", "tab");
+  click(/^Remove: Isolate/);
+  await screen.findByRole("button", { name: "Show the original" });
+  await region("Verdicts");
+  expect(screen.queryByText("The first step that Raft does not allow:")).toBeNull();
 });
 
 it("only those sources of an incident that are URLs become links", async () => {

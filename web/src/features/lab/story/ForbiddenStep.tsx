@@ -1,0 +1,19 @@
+// Shows the first step of an incident that the TLA+ specification rejects.
+import type { Incident } from "@/api/lab";
+
+interface ForbiddenStepProps {
+  forbidden: NonNullable<Incident["forbidden"]>;
+  onShow: (t: number) => void;
+}
+
+export function ForbiddenStep({ forbidden: { at_ms, step, rule }, onShow }: ForbiddenStepProps) {
+  return (
+    <p className="-mt-2 max-w-[52rem] text-[0.8125rem] text-muted">
+      <b className="font-semibold text-ink">The first step that Raft does not allow:</b> Without the protection, {step}{" "}
+      The specification says: “{rule}”{" "}
+      <button type="button" className="whitespace-nowrap text-accent underline" onClick={() => onShow(at_ms)}>
+        Show {Math.floor(at_ms)} ms in the diagram
+      </button>
+    </p>
+  );
+}
