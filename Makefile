@@ -21,7 +21,7 @@ $(eval $(FILTER):;@:)
 endif
 
 .PHONY: help deps build test test-short test-debug test-asan test-tsan test-web bench load failover context-switches follower-load slow-links startup soak damage years cluster lab lab-speed scenario scenarios sim mutants hostile fuzz web docs screenshots docker-build docker-up docker-down docker-logs fmt lint clean
-.PHONY: install package freeze release-check test-engine engine site
+.PHONY: install package freeze release-check test-engine engine site conformance conformance-deep
 
 help:
 	@echo 'make build             build everything; installs missing Debian packages first'
@@ -48,6 +48,8 @@ help:
 	@echo 'make lab               serve the lab at http://localhost:8000/ (HOST=0.0.0.0)'
 	@echo 'make lab-speed         measure the lab: tracing, shrinking, frames per second (SEEDS=40)'
 	@echo 'make mutants           disable each protection and check that the tests notice'
+	@echo 'make conformance       check incidents, mutations and a few seeds against the TLA+ specification (UPDATE=1)'
+	@echo 'make conformance-deep  check the specification itself, and then simulator seeds against it (MINUTES=60)'
 	@echo 'make hostile           send millions of invalid messages to the Raft core (MESSAGES=10000000)'
 	@echo 'make fuzz              fuzz all parsers with libFuzzer and sanitizers (MINUTES=1 TARGET=)'
 	@echo 'make web               build web/dist, which is committed and embedded in the server (needs Node)'
@@ -166,6 +168,16 @@ sim:
 mutants:
 	@$(BUILD) mutants
 	@build/release/bin/mutants
+
+conformance:
+	@cmake/deps.sh tla
+	@$(BUILD) record_steps raftly-sim
+	@tests/tla/conformance.py --jobs $(JOBS) quick $(if $(UPDATE),--update)
+
+conformance-deep:
+	@cmake/deps.sh tla
+	@$(BUILD) record_steps raftly-sim
+	@tests/tla/conformance.py --jobs $(JOBS) deep --minutes $(or $(MINUTES),60)
 
 docker-build docker-up docker-down docker-logs: docker-%:
 	@cmake/docker.sh $*

@@ -34,6 +34,7 @@ for group in "$@"; do
     docs) tools+=(python3) packages+=(ca-certificates python3 python3-venv) ;;
     format) tools+=(clang-format-14) packages+=(clang-format-14) ;;
     fuzz) tools+=(clang++-14) packages+=(clang-14 libclang-rt-14-dev) ;;
+    tla) tools+=(java mvn python3) packages+=(ca-certificates openjdk-17-jre-headless maven python3) ;;
     lint) tools+=(clang++-14 clang-tidy-14 clang-format-14) packages+=(clang-14 clang-tidy-14 clang-format-14) ;;
     *) echo "deps.sh: unknown group '$group'" >&2; exit 1 ;;
   esac

@@ -6,7 +6,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(version ci lint files debian upgrade sanitizers mutants sim hostile fuzz soak)
+steps=(version ci lint files debian upgrade sanitizers mutants sim conformance hostile fuzz soak)
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
 dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
 
@@ -68,6 +68,7 @@ step_upgrade() {
 step_sanitizers() { make test-asan; make test-tsan; }
 step_mutants() { make mutants; }
 step_sim() { make sim SEEDS=1-10000; }
+step_conformance() { make conformance-deep; }
 step_hostile() { make hostile; }
 step_fuzz() { make fuzz MINUTES=3; }
 step_soak() { make soak; }

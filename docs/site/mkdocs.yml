@@ -64,6 +64,7 @@ nav:
       - Messages: docs/messages.md
   - Understand Raftly:
       - docs/architecture.md
+      - Conformance: docs/conformance.md
       - docs/formats.md
       - docs/glossary.md
       - Decisions: docs/decisions/index.md

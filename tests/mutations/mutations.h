@@ -10,7 +10,7 @@
 // - The simulator must report a violation of the named property within the given number of seeds. The same seed must
 //   pass with all protections on.
 //
-// Every field of Protections needs at least one mutation in mutations.cc.
+// Every field of Protections needs at least one mutation in mutations.cc, and a row in tests/tla/mutations.md.
 #pragma once
 
 #include <cstdint>

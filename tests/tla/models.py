@@ -1,0 +1,68 @@
+"""Checks the specification itself, with the bounds of RaftModel.cfg or with variants of them."""
+import collections
+import re
+
+import tlc
+
+# `violates` names the invariant that TLC must find violated, or is None if the model must be safe.
+Model = collections.namedtuple("Model", "name constants violates", defaults=[None])
+
+TWO_SERVERS = {"Server": "{a, b}", "Founders": "{a, b}"}
+
+EXHAUSTIVE = [
+    Model("3 servers, 2 terms, 1 entry", {}),
+]
+
+# Each of these models switches off one rule. If TLC found no violation, the rule or an invariant would be worthless.
+BROKEN = [
+    Model("without one_vote_per_term", {"Off": '{"one_vote_per_term"}', "MaxTerm": 1}, "ElectionSafety"),
+    Model("without sync_before_send", {"Off": '{"sync_before_send"}', "MaxTerm": 1, "MaxLog": 0, "MaxRestarts": 1},
+          "ElectionSafety"),
+    Model("without quorum_commit", {**TWO_SERVERS, "Off": '{"quorum_commit"}', "MaxRestarts": 1}, "LeaderCompleteness"),
+    Model("without election_restriction", {"Off": '{"election_restriction"}'}, "LeaderCompleteness"),
+    Model("without no_op_before_read", {**TWO_SERVERS, "Off": '{"no_op_before_read"}', "MaxReads": 1}, "NoStaleRead"),
+]
+
+RANDOM = Model("random walks", {
+    "Server": "{a, b, c, d}", "Features": '{"pre_vote", "transfer", "snapshots", "members"}',
+    "MaxTerm": 4, "MaxLog": 8, "MaxWrites": 3, "MaxReads": 2, "MaxRestarts": 2, "MaxWipes": 1})
+
+
+def run(model, *arguments, java=()):
+    """Returns TLC's output, and the violated invariant or None."""
+    with tlc.directory() as where:
+        text = (where / "RaftModel.cfg").read_text()
+        for name, value in model.constants.items():
+            text, count = re.subn(rf"(?m)^  {name} = .*$", f"  {name} = {value}", text)
+            assert count == 1, name
+        (where / "RaftModel.cfg").write_text(text)
+        output = tlc.run(where, "-workers", 1, *arguments, "RaftModel", java=["-Xmx3g", *java])
+    if violation := re.search(r"Invariant (\w+) is violated", output):
+        return output, violation[1]
+    if "Error" in output or "Finished in" not in output:
+        raise tlc.failure(output)
+    return output, None
+
+
+def verdict(model, output, violated, extent):
+    """Returns whether the model behaves as expected, and a report."""
+    if violated == model.violates:
+        steps = len(re.findall(r"(?m)^State \d+:", output)) - 1
+        return True, f"{model.name}: " + (f"violates {violated} after {steps} steps" if violated else f"safe, {extent}")
+    if not violated:
+        return False, f"{model.name}: TLC should have found a violation of {model.violates}"
+    log = tlc.WORK / (re.sub(r"\W+", "-", model.name) + ".log")
+    log.write_text(output)
+    return False, f"{model.name}: violates {violated}; the steps are in {log}"
+
+
+def search(model):
+    output, violated = run(model)
+    states = re.findall(r"(\d+) distinct states found", output)[-1]
+    return [verdict(model, output, violated, f"{int(states):,} states")]
+
+
+def walk(seconds):
+    output, violated = run(RANDOM, "-simulate", "-depth", 200, java=[f"-Dtlc2.TLC.stopAfter={seconds}"])
+    states = re.findall(r"(\d+) states checked|states generated: (\d+)", output)
+    return [verdict(RANDOM, output, violated, f"{int(''.join(states[-1])):,} states" if states else "")]
