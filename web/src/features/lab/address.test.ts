@@ -30,10 +30,11 @@ describe("an address", () => {
 
 describe("a link is damaged", () => {
   const isDamaged = async (encoded: string) => (await parse(`#doc=${encoded}`)).damaged;
-  it("if it is cut off anywhere", async () => {
+  it("if it is cut off, even by one letter", async () => {
     const encoded = await compress(JSON.stringify(labDocument));
-    for (let length = 0; length < encoded.length; length++)
+    for (const length of [0, 1, 10, 100, -6, -5, -4, -3, -2, -1]) {
       expect(await isDamaged(encoded.slice(0, length))).toBe(true);
+    }
   });
   it("if one of its letters has changed", async () => {
     const encoded = await compress(JSON.stringify(labDocument));

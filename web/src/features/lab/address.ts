@@ -41,7 +41,7 @@ export async function parseAddress(url: URL, labPath: string | undefined): Promi
   }
 }
 
-// Returns the path and the fragment of a URL. In a saved file, where `labPath` is undefined, it returns only a fragment.
+// Returns the path and the fragment of a URL. If `labPath` is undefined, as in a saved file, the URL has no path.
 export async function formatAddress(address: Address, labPath: string | undefined): Promise<string> {
   const { incident, document, view, row } = address;
   const parameters = new URLSearchParams();

@@ -1,4 +1,4 @@
-// Shows a document as JSON. The user can copy the text, or replace it. The engine checks the text before the page uses it.
+// Shows a document as JSON, which the user can copy or replace. The engine checks a new text before the page uses it.
 import { useMemo, useRef } from "react";
 import { parseDocument } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";

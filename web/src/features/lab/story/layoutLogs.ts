@@ -1,4 +1,4 @@
-// Arranges the logs of all nodes as rows of boxes. Entries with the same index stand in one column, as in the Raft paper.
+// Arranges the logs of all nodes as rows of boxes. Entries with the same index form a column, as in the Raft paper.
 import type { Step, StepEntry, StepNode } from "@/api/story";
 import { notesOf, presentNodes } from "@/features/lab/story/describeNodes";
 
