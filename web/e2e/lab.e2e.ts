@@ -138,7 +138,7 @@ describe("the diagram", () => {
     await open("/lab/free#view=diagram&step=1");
     const diagram = diagrams().first();
     const drop = page.getByRole("button", { name: /^Drop message/ });
-    for (let i = 0; i < 4; i++) await diagram.press("Shift+ArrowRight");
+    for (const key of ["0", "Shift+ArrowRight", "Shift+ArrowRight"]) await diagram.press(key);
     // The cursor must move in small steps, because a message is in flight for only about a millisecond.
     for (let i = 0; i < 15; i++) await diagram.press("+");
     const button = await eventually("a message in flight", async () => {
