@@ -28,9 +28,11 @@ void SetTerm(NodeView& node, uint64_t term) {
   if (std::exchange(node.term, term) != term) node.vote.clear();
 }
 
-// Replaces the node's log with the one from its disk. Returns the entries that are missing or changed.
-std::vector<ViewEntry> ApplyRecovery(NodeView& node, const TraceEvent& event) {
-  std::vector<ViewEntry> lost = std::exchange(node.log, EntriesOf(event));
+// Replaces the node's log with the one from its disk. Returns the entries of the old log, and those of `lost`, that are
+// missing or changed afterwards.
+std::vector<ViewEntry> ApplyRecovery(NodeView& node, const TraceEvent& event, std::vector<ViewEntry> lost) {
+  lost.insert(lost.end(), node.log.begin(), node.log.end());
+  node.log = EntriesOf(event);
   node.has_started = node.up = true;
   node.term = event.Number("term");
   node.vote = event.Text("voted_for");
@@ -87,6 +89,7 @@ std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event) {
     for (const Role role : {Role::kFollower, Role::kPreCandidate, Role::kCandidate, Role::kLeader}) {
       if (event.Text("role") == ToString(role)) node.role = role;
     }
+    if (node.role == Role::kCandidate) node.vote = node.id;
   } else if (type == "members") {
     node.voters = event.Names("voters");
     node.learners = event.Names("learners");
@@ -141,8 +144,7 @@ std::vector<ViewEntry> ClusterView::Apply(const TraceEvent& event) {
     if (event.type != "recovered") return ApplyToNode(node, event);
     const auto base = event.Get<std::pair<uint64_t, uint64_t>>("base");
     std::vector<ViewEntry> lost = MoveBase(node, base.first, base.second);
-    for (ViewEntry& entry : ApplyRecovery(node, event)) lost.push_back(std::move(entry));
-    return lost;
+    return ApplyRecovery(node, event, std::move(lost));
   }
   if (event.type == "action") {
     ApplyAction(event);
@@ -162,17 +164,24 @@ std::vector<ViewEntry> ClusterView::Apply(const TraceEvent& event) {
 // Lets the node's log start after the entry with this index and term. Returns the entries that conflict with that
 // entry.
 std::vector<ViewEntry> ClusterView::MoveBase(NodeView& node, uint64_t index, uint64_t term) {
-  std::set<ViewEntry> compacted = EntriesThrough(node, index, term);
-  const bool own = index == 0 || !compacted.empty();
-  for (const NodeView& other : nodes_) {
-    if (compacted.empty()) compacted = EntriesThrough(other, index, term);
+  const ViewEntry* last = node.At(index);
+  std::vector<ViewEntry> lost;
+  if (last != nullptr && last->term == term) {
+    const auto end = node.log.begin() + (last - node.log.data()) + 1;
+    node.compacted.insert(node.log.begin(), end);
+    node.log.erase(node.log.begin(), end);
+  } else if (index != node.base) {
+    // The snapshot comes from another node, or a restart has brought back an older snapshot.
+    std::set<ViewEntry> compacted;
+    for (const NodeView& other : nodes_) {
+      if (compacted.empty()) compacted = EntriesThrough(other, index, term);
+    }
+    node.compacted = std::move(compacted);
+    lost = std::exchange(node.log, {});
+    std::erase_if(lost, [&](const ViewEntry& entry) { return node.compacted.contains(entry); });
   }
-  node.compacted = std::move(compacted);
   node.base = index;
   node.commit = std::max(node.commit, index);
-  std::vector<ViewEntry> lost = own ? std::vector<ViewEntry>() : std::exchange(node.log, {});
-  std::erase_if(lost, [&](const ViewEntry& entry) { return node.compacted.contains(entry); });
-  std::erase_if(node.log, [&](const ViewEntry& entry) { return entry.index <= index; });
   return lost;
 }
 

@@ -19,8 +19,12 @@ std::string RequestOf(const TraceEvent& call) {
                                      : absl::StrCat("the write ", EntryLabel(call.Text("text")));
 }
 
+// A random client follows redirects within one call, so the trace does not say which node answers such a call.
+bool IsRandom(const TraceEvent& call) { return call.Number("op") != call.Number("client"); }
+std::string ResponderOf(const TraceEvent& call) { return IsRandom(call) ? "The cluster" : call.Text("node"); }
+
 std::string CallSentence(const TraceEvent& call) {
-  const std::string node = call.Text("node");
+  const std::string node = IsRandom(call) ? "the cluster" : call.Text("node");
   if (node.empty()) return absl::StrCat(ClientOf(call), " finds no leader for ", RequestOf(call), ".");
   if (IsRead(call)) return absl::StrCat(ClientOf(call), " asks ", node, " for ", call.Text("key"), ".");
   return absl::StrCat(ClientOf(call), " sends ", RequestOf(call), call.Number("attempt") > 1 ? " again, to " : " to ",
@@ -74,11 +78,11 @@ class ClientNarrator {
     step.pinned = call.Number("op") == narration.focus.op() && call.Number("attempt") == 1;
     step.text.Add(CallSentence(call));
     const NodeId node = call.Text("node");
-    const bool needs_majority = step.pinned && !node.empty() && narration.view.node(node).leads() &&
+    const bool needs_majority = step.pinned && !IsRandom(call) && !node.empty() && narration.view.node(node).leads() &&
                                 narration.view.node(node).voters.size() > 1 &&
                                 ProtectionsOf(narration.experiment).quorum_commit;
-    step.text.Add(absl::StrCat(
-        node, needs_majority ? " does not answer yet: it waits for a majority." : " does not answer yet."));
+    step.text.Add(absl::StrCat(ResponderOf(call), needs_majority ? " does not answer yet: it waits for a majority."
+                                                                 : " does not answer yet."));
     if (IsRead(call)) return;
     Expected& expected = expected_[call.Text("key")];
     expected.changed = call.position;
@@ -113,12 +117,13 @@ class ClientNarrator {
   }
 
   static void TellFailure(DraftStep& step, const TraceEvent& call, const TraceEvent& answer, const std::string& about) {
-    const std::string node = call.Text("node");
+    const std::string node = ResponderOf(call);
     if (answer.Text("outcome") == "unknown") {
       step.tally = {"a request gets no answer", "$ requests get no answer"};
-      step.text.Add(about.empty() ? absl::StrCat(node, " does not ", IsRead(call) ? "answer." : "confirm it.")
-                                  : absl::StrCat(ClientOf(call), " stops waiting: ", node, " has not ",
-                                                 IsRead(call) ? "answered " : "confirmed ", RequestOf(call), "."));
+      step.text.Add(about.empty()
+                        ? absl::StrCat(node, " does not ", IsRead(call) ? "answer." : "confirm it.")
+                        : absl::StrCat(node, " has not ", IsRead(call) ? "answered " : "confirmed ", RequestOf(call),
+                                       ", and client ", call.Number("client"), " stops waiting."));
       return;
     }
     step.tally = {"a request is refused", "$ requests are refused"};
@@ -136,7 +141,7 @@ class ClientNarrator {
     };
     std::optional<std::string> value;
     if (!answer.fields["value"].is_null()) value = answer.Text("value");
-    const std::string sentence = absl::StrCat(call.Text("node"), " answers ", words(value), about);
+    const std::string sentence = absl::StrCat(ResponderOf(call), " answers ", words(value), about);
     // The expected value is certain only if no write overlaps the read. Random clients also use transactions.
     const Expected& expected = expected_[call.Text("key")];
     const bool certain = expected.open_writes == 0 && expected.changed < call.position && !narration.experiment.swarm;
@@ -156,9 +161,9 @@ class ClientNarrator {
     const std::string doubt = entry.index == 0 ? "" : DoubtAbout(narration.view, node, entry);
     const size_t copies = narration.view.Holders(entry).size();
     if (copies > 0) narration.committed[entry] = true;
-    const std::string sentence = absl::StrCat(node.id, " answers OK", about);
+    const std::string sentence = absl::StrCat(ResponderOf(call), " answers OK", about);
     if (doubt.empty()) {
-      const bool explain = step.pinned && node.voters.size() > 1;
+      const bool explain = step.pinned && node.voters.size() > 1 && 2 * copies > node.voters.size();
       return step.text.Add(sentence + (explain ? " once a majority has stored it." : "."));
     }
     step.text.Add(absl::StrCat(sentence, ", although ", doubt, "."));

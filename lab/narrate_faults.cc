@@ -10,8 +10,8 @@ namespace {
 
 using Type = Action::Type;
 
-const char* KindOfAction(Type what) {
-  switch (what) {
+const char* KindOfAction(const Action& action) {
+  switch (action.what) {
     case Type::kCrash:
     case Type::kStop:
     case Type::kPowerLoss:
@@ -22,6 +22,11 @@ const char* KindOfAction(Type what) {
     case Type::kHeal:
     case Type::kResume:
       return "repair";
+    case Type::kSlowDisk:
+    case Type::kDelay:
+      return action.time == Duration() ? "repair" : "fault";
+    case Type::kFullDisk:
+      return action.on ? "fault" : "repair";
     case Type::kMember:
       return "members";
     case Type::kSnapshot:
@@ -112,10 +117,7 @@ void NarrateAction(Narration& narration, const TraceEvent& event) {
   // Experiments set election timeouts only to choose the next candidate. The election itself will be a step.
   if (IsClientOperation(action.what) || action.what == Type::kSetTimeout) return;
   if (narration.steps.empty() || !narration.steps.back().action || narration.steps.back().time != event.time) {
-    DraftStep& begun = narration.Begin(KindOfAction(action.what), event);
-    begun.key = absl::StrCat("action:", event.Number("action"));
-    begun.action = begun.pinned = true;
-    ++narration.actions;
+    narration.BeginAction(KindOfAction(action), absl::StrCat("action:", event.Number("action")), event);
   } else {
     narration.steps.back().Include(event);
   }
@@ -124,7 +126,7 @@ void NarrateAction(Narration& narration, const TraceEvent& event) {
     return step.text.Add(absl::StrCat("The action \"", event.Text("do"), "\" is skipped, because there is no leader."));
   }
   // A repair that comes with a new fault is not good news.
-  if (step.kind == "repair") step.kind = KindOfAction(action.what);
+  if (step.kind == "repair") step.kind = KindOfAction(action);
   const std::vector<NodeId> nodes = event.Names("nodes");
   if (action.what == Type::kMember) return step.text.Add(MembershipRequest(event));
   DescribeNetworkAction(step.text, action, nodes);
@@ -199,15 +201,10 @@ void NarrateFaults(Narration& narration, const TraceEvent& event) {
   } else if (event.type == "members" || event.type == "change") {
     NarrateMembers(narration, event);
   } else if (event.type == "fault" && event.fields.contains("number")) {
-    DraftStep& step = narration.Begin("fault", event);
-    step.key = absl::StrCat("random:", event.Number("number"));
-    step.action = step.pinned = true;
-    ++narration.actions;
+    DraftStep& step = narration.BeginAction("fault", absl::StrCat("random:", event.Number("number")), event);
     step.text.Add(absl::StrCat("A random fault begins: ", event.Text("what"), "."));
   } else if (event.type == "closing") {
-    DraftStep& step = narration.Begin("closing", event);
-    step.action = true;
-    step.text.Add("The experiment ends, and all faults are healed.");
+    narration.BeginAction("closing", "closing", event).text.Add("The experiment ends, and all faults are healed.");
   }
 }
 

@@ -134,12 +134,9 @@ void NarrateCopy(Narration& narration, const TraceEvent& event) {
 
 // Nodes take snapshots all the time. Only the first snapshot after each action is told.
 void NarrateTakenSnapshot(Narration& narration, const TraceEvent& event) {
-  for (auto step = narration.steps.rbegin(); step != narration.steps.rend() && !step->action; ++step) {
-    if (step->variant == "snapshot taken") return;
-  }
-  DraftStep& step = narration.Continue(
-      narration.steps.empty() || narration.steps.back().kind != "repair" ? "snapshot" : "repair", event);
-  step.variant = "snapshot taken";
+  if (std::exchange(narration.snapshot_told, true)) return;
+  const bool repairs = !narration.steps.empty() && narration.steps.back().kind == "repair";
+  DraftStep& step = narration.Continue(repairs ? "repair" : "snapshot", event);
   step.text.Add(event.Text("node"), "$ saves its data in a snapshot.", "$ save their data in a snapshot.");
 }
 

@@ -75,6 +75,15 @@ DraftStep& Narration::Begin(const std::string& kind, const TraceEvent& event) {
   return step;
 }
 
+DraftStep& Narration::BeginAction(const std::string& kind, const std::string& key, const TraceEvent& event) {
+  ++actions;
+  snapshot_told = false;
+  DraftStep& step = Begin(kind, event);
+  step.key = key;
+  step.action = step.pinned = true;
+  return step;
+}
+
 DraftStep& Narration::Continue(const std::string& kind, const TraceEvent& event) {
   if (steps.empty()) return Begin(kind, event);
   DraftStep& last = steps.back();

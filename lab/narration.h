@@ -81,9 +81,11 @@ struct Narration {
   std::deque<DraftStep> steps = {};
   // The writes that must never be lost: those that a leader has committed. The value says whether a client got an OK.
   std::map<ViewEntry, bool> committed = {};
-  size_t actions = 0;  // the number of action steps so far
+  size_t actions = 0;          // the number of action steps so far
+  bool snapshot_told = false;  // a step since the latest action says that a node has taken a snapshot
 
   DraftStep& Begin(const std::string& kind, const TraceEvent& event);
+  DraftStep& BeginAction(const std::string& kind, const std::string& key, const TraceEvent& event);
   // Returns the latest step if `event` is its immediate consequence or another event of the same kind. Otherwise begins
   // a new step.
   DraftStep& Continue(const std::string& kind, const TraceEvent& event);
