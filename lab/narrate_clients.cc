@@ -32,7 +32,7 @@ std::string CallSentence(const TraceEvent& call) {
 }
 
 // Returns the reason to distrust the OK for `entry`, or an empty string if a majority has stored the entry.
-std::string DoubtAbout(const ClusterView& view, const NodeView& node, const ViewEntry& entry) {
+std::string DoubtAbout(const ReplayedCluster& view, const NodeView& node, const ViewEntry& entry) {
   const std::vector<NodeId> holders = view.Holders(entry);
   if (holders.empty()) return "no node has this write";
   if (holders.size() == 1 && node.voters.size() > 1) {

@@ -40,7 +40,7 @@ void QuoteFindings(std::vector<DraftStep>& steps, const TraceEvents& events) {
   }
 }
 
-NodeChange ApplyToView(ClusterView& view, const TraceEvent& event) {
+NodeChange ApplyToView(ReplayedCluster& view, const TraceEvent& event) {
   NodeChange change;
   if (event.fields.contains("node")) {
     const NodeView& node = view.node(event.Text("node"));
@@ -103,7 +103,7 @@ std::string Narration::NameOfCommitted(const ViewEntry& entry) const {
 }
 
 std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& events, const Focus& focus) {
-  Narration narration{.experiment = experiment, .events = events, .focus = focus, .view = ClusterView(experiment)};
+  Narration narration{.experiment = experiment, .events = events, .focus = focus, .view = ReplayedCluster(experiment)};
   const std::vector<Narrator> narrators = {NarrateFaults, NarrateLogs, NewElectionNarrator(), NewClientNarrator()};
   for (const TraceEvent& event : events) {
     narration.change = ApplyToView(narration.view, event);

@@ -11,12 +11,12 @@
 #include <string>
 #include <vector>
 
-#include "lab/cluster_view.h"
+#include "lab/replayed_cluster.h"
 #include "lab/wording.h"
 
 namespace raftly {
 
-// What a step counts as when it is folded into a summary, for example "a leader is elected" and "$ leaders are
+// The words with which a summary counts folded steps, for example "a leader is elected" and "$ leaders are
 // elected".
 struct Tally {
   const char* one = nullptr;
@@ -76,7 +76,7 @@ struct Narration {
   const Experiment& experiment;
   const TraceEvents& events;
   const Focus& focus;
-  ClusterView view;  // includes the current event
+  ReplayedCluster view;  // includes the current event
   NodeChange change = {};
   std::deque<DraftStep> steps = {};
   // The writes that must never be lost: those that a leader has committed. The value says whether a client got an OK.

@@ -7,7 +7,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "lab/cluster_view.h"
+#include "lab/replayed_cluster.h"
 #include "lab/wording.h"
 
 namespace raftly {
@@ -22,8 +22,8 @@ constexpr size_t kMinDisruptions = 3;
 
 // Calls `visit` for each event up to and including "closing", with the state of the cluster before that event.
 void ReplayExperiment(const Experiment& experiment, const TraceEvents& events,
-                      absl::FunctionRef<void(const TraceEvent&, const ClusterView&)> visit) {
-  ClusterView view(experiment);
+                      absl::FunctionRef<void(const TraceEvent&, const ReplayedCluster&)> visit) {
+  ReplayedCluster view(experiment);
   for (const TraceEvent& event : events) {
     visit(event, view);
     if (event.type == "closing") return;
@@ -49,7 +49,7 @@ class OutageFinder {
   OutageFinder(const Experiment& experiment, bool avoidable_only)
       : max_pause_(kPauseTimeouts * experiment.timings.election_timeout), avoidable_only_(avoidable_only) {}
 
-  void Visit(const TraceEvent& event, const ClusterView& view) {
+  void Visit(const TraceEvent& event, const ReplayedCluster& view) {
     if (!waiting_.empty()) Extend(event);
     if (event.type == "call" && event.Text("do") != "get") {
       OnWrite(event, view);
@@ -65,7 +65,7 @@ class OutageFinder {
   const Outage& longest() const { return longest_; }
 
  private:
-  void OnWrite(const TraceEvent& call, const ClusterView& view) {
+  void OnWrite(const TraceEvent& call, const ReplayedCluster& view) {
     const NodeId node = call.Text("node");
     const bool misdirected = view.leader() != nullptr && view.leader()->id != node;
     if (avoidable_only_ && (view.healthy().empty() || misdirected)) return;
@@ -92,7 +92,7 @@ class OutageFinder {
 Outage LongestOutage(const Experiment& experiment, const TraceEvents& events, bool avoidable_only) {
   OutageFinder finder(experiment, avoidable_only);
   ReplayExperiment(experiment, events,
-                   [&](const TraceEvent& event, const ClusterView& view) { finder.Visit(event, view); });
+                   [&](const TraceEvent& event, const ReplayedCluster& view) { finder.Visit(event, view); });
   return finder.longest();
 }
 
@@ -117,7 +117,7 @@ Finding FindOutage(const Experiment& experiment, const TraceEvents& events) {
 Finding FindDisruptedLeaders(const Experiment& experiment, const TraceEvents& events) {
   std::vector<size_t> since_last_fault;
   std::vector<size_t> most;
-  ReplayExperiment(experiment, events, [&](const TraceEvent& event, const ClusterView& view) {
+  ReplayExperiment(experiment, events, [&](const TraceEvent& event, const ReplayedCluster& view) {
     if (event.type == "action" && !IsClientOperation(experiment.actions[event.Get<size_t>("action")].what)) {
       since_last_fault.clear();
     }
@@ -139,7 +139,7 @@ Finding FindStalledLeader(const Experiment& experiment, const TraceEvents& event
   const TraceEvent* since = nullptr;
   const NodeView* stalled = nullptr;
   uint64_t durable = 0;
-  ReplayExperiment(experiment, events, [&](const TraceEvent& event, const ClusterView& view) {
+  ReplayExperiment(experiment, events, [&](const TraceEvent& event, const ReplayedCluster& view) {
     const NodeView* leader = view.leader();
     if (leader == nullptr || leader->paused || leader->durable >= leader->last() || view.healthy().empty()) {
       stalled = nullptr;
@@ -160,7 +160,7 @@ Finding FindStalledLeader(const Experiment& experiment, const TraceEvents& event
 Finding FindFullDiskAborts(const Experiment& experiment, const TraceEvents& events) {
   Paragraph paragraph;
   std::vector<size_t> aborts;
-  ReplayExperiment(experiment, events, [&](const TraceEvent& event, const ClusterView& view) {
+  ReplayExperiment(experiment, events, [&](const TraceEvent& event, const ReplayedCluster& view) {
     if (event.type != "process" || event.Text("what") != "aborted") return;
     const NodeView& node = view.node(event.Text("node"));
     if (!node.faults.contains(kDiskFullFault) || !absl::StrContains(event.Text("why"), "space")) return;

@@ -139,7 +139,7 @@ std::string ShownRole(const NodeView& node) {
   return node.role == Role::kLeader ? "leader" : node.role == Role::kCandidate ? "candidate" : "follower";
 }
 
-ShownNode ShownNodeOf(const ClusterView& view, const NodeView& node, const Focus& focus) {
+ShownNode ShownNodeOf(const ReplayedCluster& view, const NodeView& node, const Focus& focus) {
   const auto among = [&](const std::vector<NodeId>& ids) { return std::count(ids.begin(), ids.end(), node.id) > 0; };
   ShownNode shown;
   shown.id = node.id;
@@ -167,7 +167,7 @@ std::vector<StoryStep> FinishSteps(const Experiment& experiment, const TraceEven
                                    const Focus& focus) {
   std::vector<StoryStep> steps;
   std::map<std::string, int> ordinals;
-  ClusterView view(experiment);
+  ReplayedCluster view(experiment);
   auto event = events.begin();
   for (size_t i = 0; i < drafts.size(); ++i) {
     const DraftStep& draft = drafts[i];

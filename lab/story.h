@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "lab/cluster_view.h"
+#include "lab/replayed_cluster.h"
 #include "lab/experiment_runner.h"
 
 namespace raftly {

@@ -7,35 +7,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "chaos/clients.h"
-#include "chaos/guarantees.h"
 #include "chaos/sim/sim_node.h"
-#include "raft/storage/members.h"
+#include "lab/trace_fields.h"
 #include "server/kv/command.h"
 
 namespace raftly {
 namespace {
 
 using Fields = Trace::Fields;
-
-// Truncates long text. The large values that random clients write would otherwise make up most of a trace.
-std::string Abbreviated(const std::string& text) {
-  constexpr size_t kMaxBytes = 1000;
-  return text.size() <= kMaxBytes ? text : absl::StrCat(text.substr(0, kMaxBytes), "... (", text.size(), " bytes)");
-}
-
-std::string CommandOf(const Entry& entry) {
-  if (entry.type != EntryType::kConfig) return Abbreviated(CommandText(entry));
-  const auto members = DecodeConfiguration(entry);
-  return members ? absl::StrCat("members ", ToString(*members)) : "the configuration";
-}
-
-Fields ListOf(const Entries& entries) {
-  Fields list = Fields::array();
-  for (const Entry& entry : entries) {
-    list.push_back({entry.index.value, entry.term.value, CommandOf(entry)});
-  }
-  return list;
-}
 
 std::string_view NameOf(SimObserver::Process what) {
   switch (what) {
@@ -105,93 +84,6 @@ std::string_view NameOf(Operation::Outcome outcome) {
   return "unknown";
 }
 
-// A visitor that describes a Raft message by filling in the JSON fields of a trace event.
-struct Content {
-  Fields& fields;
-
-  void operator()(const VoteRequest& m) const {
-    fields["kind"] = m.pre_vote ? "pre_vote" : "vote";
-    if (m.leadership_transfer) fields["leadership_transfer"] = true;
-    fields["term"] = m.term.value;
-    fields["last"] = {m.last_log.index.value, m.last_log.term.value};
-  }
-  void operator()(const AppendRequest& m) const {
-    fields["kind"] = m.entries.empty() ? "heartbeat" : "append";
-    fields["term"] = m.term.value;
-    fields["prev"] = {m.prev.index.value, m.prev.term.value};
-    if (!m.entries.empty()) fields["entries"] = ListOf(m.entries);
-    fields["commit"] = m.commit.value;
-  }
-  void operator()(const InstallSnapshotRequest& m) const {
-    fields["kind"] = "snapshot";
-    fields["term"] = m.term.value;
-    fields["last"] = {m.last_included.index.value, m.last_included.term.value};
-    fields["offset"] = m.offset;
-    fields["bytes"] = m.data.size();
-    fields["size"] = m.size;
-  }
-  void operator()(const ReadIndexRequest& m) const {
-    fields["kind"] = "read_index";
-    fields["term"] = m.term.value;
-  }
-  void operator()(const TimeoutNowRequest& m) const {
-    fields["kind"] = "timeout_now";
-    fields["term"] = m.term.value;
-  }
-  void operator()(const FetchEntriesRequest& m) const {
-    fields["kind"] = "fetch_entries";
-    fields["first"] = m.first.value;
-    fields["proof"] = {m.anchor.index.value, m.anchor.term.value};
-  }
-  void operator()(const FetchSnapshotRequest& m) const {
-    fields["kind"] = "fetch_snapshot";
-    fields["offset"] = m.offset;
-  }
-  void operator()(const ForwardRequest& m) const {
-    fields["kind"] = "forward";
-    fields["commands"] = m.commands.size();
-  }
-  void operator()(const VoteReply& m) const {
-    fields["kind"] = m.granted ? "granted" : "not_granted";
-    fields["term"] = m.term.value;
-  }
-  void operator()(const AppendReply& m) const {
-    fields["kind"] = m.success ? "appended" : "mismatch";
-    fields["term"] = m.term.value;
-    if (!m.success && m.conflict_index) fields["conflict"] = {m.conflict_index.value, m.conflict_term.value};
-  }
-  void operator()(const InstallSnapshotReply& m) const {
-    fields["kind"] = m.installed ? "installed" : "received";
-    fields["term"] = m.term.value;
-    fields["offset"] = m.offset;
-  }
-  void operator()(const ReadIndexReply& m) const {
-    fields["kind"] = m.commit ? "readable" : "not_leader";
-    fields["term"] = m.term.value;
-    if (m.commit) fields["commit"] = m.commit->value;
-  }
-  void operator()(const TimeoutNowReply& m) const {
-    fields["kind"] = m.campaigns ? "campaigns" : "cannot_campaign";
-    fields["term"] = m.term.value;
-  }
-  void operator()(const FetchEntriesReply& m) const {
-    fields["kind"] = "entries";
-    fields["term"] = m.term.value;
-    if (!m.entries.empty()) fields["entries"] = ListOf(m.entries);
-  }
-  void operator()(const FetchSnapshotReply& m) const {
-    fields["kind"] = "snapshot_chunk";
-    fields["term"] = m.term.value;
-    fields["last"] = {m.last_included.index.value, m.last_included.term.value};
-    fields["bytes"] = m.data.size();
-  }
-  void operator()(const ForwardReply& m) const {
-    fields["kind"] = "forwarded";
-    fields["term"] = m.term.value;
-    fields["commands"] = m.results.size();
-  }
-};
-
 std::set<std::string> KeysOf(const Entry& entry) {
   const Command command = entry.type == EntryType::kNormal ? DecodeCommand(entry.data.view()) : Command();
   std::set<std::string> keys;
@@ -234,14 +126,7 @@ size_t Trace::Add(std::string_view what, const Fields& fields) {
 void Trace::OnSent(const Message& message) {
   Fields fields = {{"n", message.number}, {"from", id(message.from)}, {"to", id(message.to)}};
   if (message.answers > 0) fields["answers"] = message.answers;
-  if (const auto* request = std::get_if<Request>(&message.content)) {
-    std::visit(Content{fields}, *request);
-  } else if (const auto& reply = std::get<absl::StatusOr<Reply>>(message.content); reply.ok()) {
-    std::visit(Content{fields}, *reply);
-  } else {
-    fields["kind"] = "refused";
-    fields["why"] = std::string(reply.status().message());
-  }
+  AddContent(fields, message);
   Add("sent", fields);
   if (!ended_) ++summary_.messages;
 }

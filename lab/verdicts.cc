@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "lab/cluster_view.h"
+#include "lab/replayed_cluster.h"
 #include "lab/experiment_runner_impl.h"
 #include "lab/service_checks.h"
 #include "lab/wording.h"
@@ -30,7 +30,7 @@ constexpr Guarantee kProgress{"progress", "a majority of healthy, connected node
 // of a data directory, or a crash and the restart that reveals the loss. If copies remain, returns the latest removal.
 std::vector<size_t> RemovalOf(const Experiment& experiment, const TraceEvents& events, Index index,
                               const std::string& command) {
-  ClusterView view(experiment);
+  ReplayedCluster view(experiment);
   std::map<NodeId, size_t> crashes;
   std::vector<size_t> removal;
   for (const TraceEvent& event : events) {

@@ -1,4 +1,4 @@
-#include "lab/cluster_view.h"
+#include "lab/replayed_cluster.h"
 
 #include <algorithm>
 
@@ -122,7 +122,7 @@ bool NodeView::Holds(const ViewEntry& entry) const {
   return own != nullptr ? *own == entry : compacted.contains(entry);
 }
 
-ClusterView::ClusterView(const Experiment& experiment) {
+ReplayedCluster::ReplayedCluster(const Experiment& experiment) {
   const std::vector<NodeId> ids = IdsOf(experiment);
   for (const NodeId& id : ids) {
     NodeView& node = nodes_.emplace_back();
@@ -131,13 +131,13 @@ ClusterView::ClusterView(const Experiment& experiment) {
   }
 }
 
-size_t ClusterView::IndexOf(const NodeId& id) const {
+size_t ReplayedCluster::IndexOf(const NodeId& id) const {
   const auto found = std::find_if(nodes_.begin(), nodes_.end(), [&](const NodeView& node) { return node.id == id; });
   RAFTLY_CHECK(found != nodes_.end(), "an event of a trace must name a node of its cluster");
   return static_cast<size_t>(found - nodes_.begin());
 }
 
-std::vector<ViewEntry> ClusterView::Apply(const TraceEvent& event) {
+std::vector<ViewEntry> ReplayedCluster::Apply(const TraceEvent& event) {
   if (event.fields.contains("node")) {
     NodeView& node = nodes_[IndexOf(event.Text("node"))];
     if (event.type == "base") return MoveBase(node, event.Number("index"), event.Number("term"));
@@ -163,7 +163,7 @@ std::vector<ViewEntry> ClusterView::Apply(const TraceEvent& event) {
 
 // Lets the node's log start after the entry with this index and term. Returns the entries that conflict with that
 // entry.
-std::vector<ViewEntry> ClusterView::MoveBase(NodeView& node, uint64_t index, uint64_t term) {
+std::vector<ViewEntry> ReplayedCluster::MoveBase(NodeView& node, uint64_t index, uint64_t term) {
   const ViewEntry* last = node.At(index);
   std::vector<ViewEntry> lost;
   if (last != nullptr && last->term == term) {
@@ -185,7 +185,7 @@ std::vector<ViewEntry> ClusterView::MoveBase(NodeView& node, uint64_t index, uin
   return lost;
 }
 
-void ClusterView::ApplyAction(const TraceEvent& event) {
+void ReplayedCluster::ApplyAction(const TraceEvent& event) {
   const std::vector<NodeId> targets = event.Names("nodes");
   if (targets.empty()) return;
   std::set<std::string>& faults = nodes_[IndexOf(targets.front())].faults;
@@ -204,7 +204,7 @@ void ClusterView::ApplyAction(const TraceEvent& event) {
   }
 }
 
-const NodeView* ClusterView::leader() const {
+const NodeView* ReplayedCluster::leader() const {
   const NodeView* leader = nullptr;
   for (const NodeView& node : nodes_) {
     if (node.leads() && (leader == nullptr || node.term >= leader->term)) leader = &node;
@@ -212,7 +212,7 @@ const NodeView* ClusterView::leader() const {
   return leader;
 }
 
-std::vector<NodeId> ClusterView::Holders(const ViewEntry& entry) const {
+std::vector<NodeId> ReplayedCluster::Holders(const ViewEntry& entry) const {
   std::vector<NodeId> holders;
   for (const NodeView& node : nodes_) {
     if (node.Holds(entry)) holders.push_back(node.id);

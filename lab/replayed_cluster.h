@@ -1,6 +1,6 @@
 // The state of a cluster at one moment of a run, reconstructed from the events of the trace.
 //
-//   ClusterView view(experiment);
+//   ReplayedCluster view(experiment);
 //   for (const TraceEvent& event : result.events) view.Apply(event);
 #pragma once
 
@@ -54,9 +54,9 @@ struct NodeView {
 
 inline constexpr const char* kDiskFullFault = "disk full";
 
-class ClusterView {
+class ReplayedCluster {
  public:
-  explicit ClusterView(const Experiment& experiment);
+  explicit ReplayedCluster(const Experiment& experiment);
 
   // Updates the state. Returns the log entries that the event's node has lost through this event. Entries that a
   // matching snapshot replaces are not lost.

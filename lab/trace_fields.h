@@ -1,0 +1,18 @@
+// Describes log entries and Raft messages as the JSON fields of trace events.
+#pragma once
+
+#include <string>
+
+#include "chaos/sim/sim_observer.h"
+#include "nlohmann/json.hpp"
+
+namespace raftly {
+
+// Truncates long text. The large values that random clients write would otherwise make up most of a trace.
+std::string Abbreviated(const std::string& text);
+// Returns each entry as [index, term, command].
+nlohmann::ordered_json ListOf(const Entries& entries);
+// Adds the message's `kind` and the fields of that kind.
+void AddContent(nlohmann::ordered_json& fields, const SimObserver::Message& message);
+
+}  // namespace raftly
