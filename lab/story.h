@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "lab/replayed_cluster.h"
 #include "lab/experiment_runner.h"
+#include "lab/replayed_cluster.h"
 
 namespace raftly {
 

@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "lab/replayed_cluster.h"
 #include "lab/experiment_runner_impl.h"
+#include "lab/replayed_cluster.h"
 #include "lab/service_checks.h"
 #include "lab/wording.h"
 
