@@ -14,14 +14,16 @@ bin=${RAFTLY_BIN:-bin}
 server=$bin/raftly-server client=$bin/raftly-client
 secrets=$data/tls scheme=http${tls:+s} trust=()
 [[ -z $tls ]] || trust=(-tls-ca "$secrets/ca.crt")
+# Environment variables override a server's configuration file, so remove those that choose a node's data or cluster.
+unset RAFTLY_{ID,DATA_DIR,GRPC_ADDR,HTTP_ADDR,PEERS,HTTP_PEERS,JOIN,RESTORE,INITIAL_CLUSTER_STATE}
 
 fail() { printf '%s\n' "$@" >&2; exit 1; }
 quoted() { printf %q "$1"; }
 
 # ---- Checks before the start -----------------------------------------------------------------------------------------
 
-# listen_error PORT prints why a server cannot listen on PORT. The server that runs here never starts, because both of
-# its listeners get the same port.
+# listen_error PORT prints the error of a trial server that uses PORT for both gRPC and HTTP. That server always fails:
+# if PORT is free, its two listeners conflict with each other.
 listen_error() {
   local scratch
   scratch=$(mktemp -d)
@@ -43,14 +45,17 @@ check_addresses() {
   done
 }
 
-# Reads the logs of an earlier run. Sets `report` to the output of -inspect for each node number, `members` to the
-# numbers of the members in the most recent log, and `contact` to the number of a member that has data.
+# Inspects the data directories of an earlier run, and sets these variables:
+#   report   the output of `raftly-server -inspect` for each node number
+#   members  the numbers of the members, according to the Raft log with the highest index
+#   contact  the number of a member that has data
+#   damaged  the number of a node whose data is damaged
 inspect_data() {
   local i position newest=0
-  report=() members=() contact=
+  report=() members=() contact= damaged=
   for i in {1..9}; do
-    [[ -d $data/node$i ]] || continue
-    report[i]=$("$server" -inspect "$data/node$i" 2>/dev/null)
+    [[ -d $data/node$i && -n $(ls -A "$data/node$i") ]] || continue
+    report[i]=$("$server" -inspect "$data/node$i" 2>/dev/null) || damaged=$i
     position=$(sed -n 's/^\(last entry\|starts after\) *index \([0-9]*\).*/\2/p' <<<"${report[i]}" | sort -n | tail -n 1)
     ((${position:-0} > newest)) || continue
     newest=$position
@@ -60,6 +65,18 @@ inspect_data() {
 }
 members_in() { sed -n 's/^member *node\([1-9]\),.*/\1/p' <<<"$1"; }
 is_member() { [[ " ${members[*]} " == *" $1 "* ]]; }
+
+# Refuses data directories of different clusters, whose nodes would serve different data side by side.
+check_single_cluster() {
+  local i id ids=() lines=()
+  for i in "${!report[@]}"; do
+    id=$(sed -n 's/^cluster *\([0-9a-f]\+\)$/\1/p' <<<"${report[i]}")
+    [[ -z $id ]] || ids+=("$id") lines+=("  node$i  cluster $id")
+  done
+  (($(printf '%s\n' "${ids[@]}" | sort -u | wc -l) > 1)) || return 0
+  fail "The nodes in $data/ belong to different clusters:" "${lines[@]}" \
+    'Keep the folders of one cluster, and move the others away.'
+}
 
 check_no_member_is_left_out() {
   ((${#members[@]} > 0 && members[-1] > nodes)) || return 0
@@ -105,6 +122,8 @@ configuration() {
   if [[ -z $contact ]]; then
     echo "peers = $(addresses 7000 $(seq "$nodes" | grep -vx "$i"))"
     echo "http-peers = $(addresses 8000 $(seq "$nodes"))"
+    # Damaged data shows that a cluster exists, so nodes without data must not create a second cluster.
+    [[ -z $damaged ]] || echo 'initial-cluster-state = existing'
   elif ((i == contact)); then
     echo 'initial-cluster-state = existing'
   else
@@ -124,7 +143,7 @@ END
 
 # ---- Running nodes ---------------------------------------------------------------------------------------------------
 
-pids=()        # process id for each number of a running node
+pids=()        # the process ids of the running nodes, indexed by node number
 log_start=()   # for each node number, the position in the log file at which this run begins
 stopping=
 
@@ -140,7 +159,7 @@ start_node() {
   echo $! >"$files.pid"
 }
 
-# Prints the last warnings and errors that a node has logged in this run.
+# show_problems NUMBER COUNT prints the last COUNT warnings and errors that a node has logged since its start.
 show_problems() { tail -c "+${log_start[$1]}" "$data/node$1.log" | grep -v '^[^ ]* INFO ' | tail -n "$2" | sed 's/^/  /'; }
 
 # Reports the nodes that have exited, and removes them from `pids`.
@@ -171,7 +190,7 @@ stop_and_exit() {
   exit "$result"
 }
 
-# A node that joins an existing cluster is ready only once it is a voter.
+# is_ready NUMBER succeeds if a node answers /readyz. A node that joins an existing cluster must also be a voter.
 is_ready() {
   local url=$scheme://$host:$((8000 + $1)) access=()
   "$server" -health-check "$url/readyz" "${trust[@]}" 2>/dev/null || return 1
@@ -230,6 +249,7 @@ mkdir -p "$data" || exit 1
 exec 9<"$data"
 flock -n 9 || fail "A cluster is already running in $data/. Stop it, or choose another DATA."
 inspect_data
+check_single_cluster
 check_no_member_is_left_out
 move_to_host
 [[ -z $tls ]] || cmake/certificates.sh "$secrets" "$server" $(seq -f node%g "$nodes") || exit 1
@@ -243,7 +263,7 @@ await_ready
 print_banner
 while [[ -z $stopping ]]; do
   ((${#pids[@]})) || stop_and_exit 1
-  # Discard stderr, on which bash would print a message of its own about a killed node.
+  # Discard stderr, because bash prints its own message there when a node is killed.
   { sleep 0.5; report_exits; } 2>/dev/null
 done
 stop_and_exit 0

@@ -137,6 +137,33 @@ TEST_F(MakeCluster, SecondClusterInTheSameDirectoryIsRefused) {
   EXPECT_THAT(RunToEnd(Command(1, data_)).err, HasSubstr("A cluster is already running in " + data_));
 }
 
+TEST_F(MakeCluster, NodesOfDifferentClustersAreRefused) {
+  ASSERT_TRUE(Start(3)) << Output();
+  ASSERT_EQ(Client(1, {"put", "k", "v"}), "OK: k = v\n");
+  Stop();
+  const char* continue_alone = R"(echo yes | "$0" -recover "$1" -new-cluster)";
+  ASSERT_EQ(RunToEnd({"/bin/sh", "-c", continue_alone, RAFTLY_BIN_DIR "/raftly-server", data_ + "/node1"}).exit, 0);
+  EXPECT_FALSE(Start(3));
+  EXPECT_THAT(Output(), HasSubstr("belong to different clusters"));
+}
+
+TEST_F(MakeCluster, NewNodesCreateNoClusterNextToDamagedData) {
+  ASSERT_TRUE(Start(1)) << Output();
+  Stop();
+  ASSERT_TRUE(std::filesystem::remove(data_ + "/node1/raft.wal"));
+  EXPECT_FALSE(Start(3));
+  EXPECT_THAT(Output(), HasSubstr("node2: contains no data, although the cluster exists"));
+}
+
+TEST_F(MakeCluster, EnvironmentDoesNotChooseTheDataDirectory) {
+  const std::string other = directory_.path() + "/other";
+  std::vector<std::string> command = Command(1, data_);
+  command.insert(command.begin() + 1, "RAFTLY_DATA_DIR=" + other);
+  script_.emplace(command, output_);
+  ASSERT_TRUE(Prints(kEndOfBanner)) << Output();
+  EXPECT_FALSE(std::filesystem::exists(other));
+}
+
 TEST_F(MakeCluster, NodeThatMissedTheFirstStartTakesPartInTheNext) {
   WriteFile(data_ + "/node3", "not a directory");
   ASSERT_TRUE(Start(3)) << Output();
