@@ -1,6 +1,7 @@
 """Describes the public interfaces of the current build as sets of facts. `make freeze` records these facts."""
 
 import re
+import sys
 import urllib.request
 
 from support import ROOT, TIMEOUT, Cluster, eventually, program, run
@@ -73,13 +74,17 @@ def frozen(interface):
 
 
 def freeze():
+    """Adds new facts to the recorded ones, and never removes any. Returns whether all recorded facts are still true."""
+    compatible = True
     for interface in (wire, http, flags, metrics):
         old, new = frozen(interface), interface()
-        (GOLDEN / f"{interface.__name__}.txt").write_text("".join(fact + "\n" for fact in sorted(new)))
-        print(f"{interface.__name__}: {len(new)} facts, {len(new - old)} added, {len(old - new)} removed")
+        (GOLDEN / f"{interface.__name__}.txt").write_text("".join(fact + "\n" for fact in sorted(old | new)))
+        print(f"{interface.__name__}: {len(old | new)} facts, {len(new - old)} added")
         for fact in sorted(old - new):
             print("  INCOMPATIBLE, no longer true:", fact)
+            compatible = False
+    return compatible
 
 
 if __name__ == "__main__":
-    freeze()
+    sys.exit(0 if freeze() else "Restore these facts. tests/compatibility/README.md describes the exceptions.")
