@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <set>
 #include <sstream>
 
 namespace raftly::style {
@@ -15,14 +16,34 @@ namespace fs = std::filesystem;
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-// The source files that contain the error messages for a failed server start or a data repair.
-constexpr const char* kFilesOfStartErrors[] = {
-    "raft/node/node_identity.cc",      "raft/node/repair.cc",          "raft/node/snapshots.cc",
-    "raft/node/state_loader.cc",       "raft/storage/entry_reader.cc", "raft/storage/identity.cc",
-    "raft/storage/log_repair.cc",      "raft/storage/node_id.cc",      "raft/storage/segments.cc",
-    "raft/storage/snapshot_format.cc", "raft/storage/wal_recovery.cc", "server/admin/credentials.cc",
-    "server/admin/options.cc",         "server/admin/restore.cc",      "transport/tls_files.cc",
-    "server/admin/flag_sources.cc"};
+// The source files and folders that contain the error messages for a failed server start or a data repair.
+constexpr const char* kSourcesOfStartErrors[] = {"cli/unknown_name.h",
+                                                 "raft/env",
+                                                 "raft/json",
+                                                 "raft/node/node_identity.cc",
+                                                 "raft/node/repair.cc",
+                                                 "raft/node/snapshots.cc",
+                                                 "raft/node/state_loader.cc",
+                                                 "raft/storage",
+                                                 "server/admin",
+                                                 "server/api/access/tokens.cc",
+                                                 "server/http/address.cc",
+                                                 "server/http/connect_error.cc",
+                                                 "server/http/http_client.cc",
+                                                 "server/http/poller.cc",
+                                                 "server/http/server_url.cc",
+                                                 "server/kv/kv_store.cc",
+                                                 "transport/grpc_acceptor.cc",
+                                                 "transport/grpc_credentials.cc",
+                                                 "transport/grpc_server.cc",
+                                                 "transport/listener.cc",
+                                                 "transport/port_owner.cc",
+                                                 "transport/tls_files.cc"};
+
+// These files are exempt from the search for start errors. They print help, advice, reports or the results of commands.
+const std::set<std::string> kFilesWithOtherTexts = {"server/admin/addresses.cc",    "server/admin/data_dir_tools.cc",
+                                                    "server/admin/health_check.cc", "server/admin/node_reporter.cc",
+                                                    "server/admin/remedy.cc",       "server/admin/usage.cc"};
 
 fs::path Root() { return fs::canonical(fs::path(RAFTLY_TEST_SOURCE_DIR) / "../.."); }
 
@@ -59,12 +80,27 @@ TEST(Messages, EveryWarningAndErrorOfTheLogIsDocumented) {
   EXPECT_GT(events, 20u) << "the calls of the logger were not found";
 }
 
+// Returns `path` itself if it is a file. For a folder, returns the .cc files that it contains directly.
+std::vector<fs::path> FilesAt(const fs::path& path) {
+  if (!fs::is_directory(path)) return {path};
+  std::vector<fs::path> files;
+  for (const auto& file : fs::directory_iterator(path)) {
+    if (file.path().extension() == ".cc") files.push_back(file.path());
+  }
+  return files;
+}
+
 TEST(Messages, EveryErrorThatStopsAStartIsDocumented) {
-  for (const char* path : kFilesOfStartErrors) {
-    const Source source = Read(Root() / path);
-    const std::vector<Message> found = Sentences(source);
-    EXPECT_FALSE(found.empty()) << path << " contains no messages: correct the list of files";
-    ExpectDocumented(source, found);
+  for (const char* path : kSourcesOfStartErrors) {
+    size_t messages = 0;
+    for (const fs::path& file : FilesAt(Root() / path)) {
+      const Source source = Read(file);
+      if (kFilesWithOtherTexts.contains(source.path)) continue;
+      const std::vector<Message> found = Sentences(source);
+      messages += found.size();
+      ExpectDocumented(source, found);
+    }
+    EXPECT_GT(messages, 0u) << path << " contains no messages: correct the list of sources";
   }
 }
 
