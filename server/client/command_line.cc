@@ -358,7 +358,11 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
     return command;
   }
   if (words.left() < 2) return absl::InvalidArgumentError("expected ADDR and a command, as in: localhost:8001 status");
-  command.endpoints = absl::StrSplit(words.Take(), ',');
+  const std::string addresses = words.Take();
+  if (Verbs().contains(addresses) || addresses == "member" || addresses == "lease") {
+    return absl::InvalidArgumentError(absl::StrCat("put an address first, as in: localhost:8001 ", addresses, " ..."));
+  }
+  command.endpoints = absl::StrSplit(addresses, ',');
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
   if (absl::Status status = words.TakeLeadingFlags(); !status.ok()) return status;
   if (words.left() == 0) return absl::InvalidArgumentError("expected a command");
@@ -438,6 +442,7 @@ it. Words after -- are never flags.
   -token-file FILE    file with the token, if the server requires one
   -allow-plaintext-token
                       send the token to other machines even without https://, where the network can read it
+  -version            as the first argument: print the version
 
 exit status
   0  success; also get of a missing key, without -json

@@ -14,6 +14,10 @@ int main(int argc, char** argv) {
     std::fputs(raftly::ClientUsage().c_str(), stdout);
     return 0;
   }
+  if (!arguments.empty() && (arguments[0] == "-version" || arguments[0] == "--version")) {
+    std::puts("raftly " RAFTLY_VERSION);
+    return 0;
+  }
   if (arguments.empty()) {
     std::fputs(raftly::ClientUsage().c_str(), stderr);
     return static_cast<int>(raftly::ExitCode::kError);

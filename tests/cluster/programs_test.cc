@@ -45,6 +45,15 @@ TEST(Programs, ClientWithoutDeadlineFlagReportsThatNoServerAnswers) {
   }
 }
 
+TEST(Programs, ClientAsksForAMissingAddress) {
+  EXPECT_EQ(RunToEnd({ClientBinary(), "get", "k"}).err,
+            "raftly-client: put an address first, as in: localhost:8001 get ...\n");
+}
+
+TEST(Programs, ClientPrintsTheSameVersionAsTheServer) {
+  EXPECT_EQ(RunToEnd({ClientBinary(), "--version"}).out, RunToEnd({ServerBinary(), "-version"}).out);
+}
+
 TEST(Programs, ReadmeScriptComparesOutputsWithThePage) {
   const TemporaryDirectory directory;
   const std::string page = directory.path() + "/page.md";
