@@ -15,8 +15,8 @@ add_custom_command(
   COMMENT "Generating C++ from proto/raft.proto"
   VERBATIM)
 
-# SYSTEM silences the compiler's warnings about the generated headers.
 add_library(raftly_proto STATIC ${RAFTLY_PROTO_STEM}.pb.cc ${RAFTLY_PROTO_STEM}.pb.h)
+# SYSTEM silences the compiler's warnings about the generated headers.
 target_include_directories(raftly_proto SYSTEM PUBLIC $<BUILD_INTERFACE:${RAFTLY_PROTO_OUT}>)
 target_link_libraries(raftly_proto PUBLIC protobuf::libprotobuf)
 

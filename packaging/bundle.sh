@@ -11,7 +11,7 @@ ldd libexec/* | awk '$2 == "=>" { print $3 } $1 ~ "^/" { print $1 }' | sort -u |
   cp --dereference "/usr/share/doc/$package/copyright" "$licences/$package.copyright"
   dpkg-query --show --showformat '${Package} ${Version} from Debian source package ${source:Package}\n' "$package"
 done | sort -u >$licences/VERSIONS
-# Debian's copyright files refer to these licence texts.
+# Include the texts of common licences such as the LGPL, because Debian's copyright files only refer to them.
 cp --recursive --dereference /usr/share/common-licenses $licences/
 
 for program in libexec/*; do ln -s "../$(basename lib/ld-linux*)" "lib/loader/${program#*/}"; done

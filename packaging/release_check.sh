@@ -37,7 +37,7 @@ step_files() {
 }
 
 step_debian() {
-  # `make package` would delete the site and the checksums of the step `files`.
+  # Skip `make package` if the step `files` has run, because it would delete that step's site and checksums.
   [[ " ${chosen[*]} " == *' files '*'debian '* ]] || make package
   tests/packaging/debian.sh
 }
@@ -81,7 +81,7 @@ done
 failed=()
 for step in "${chosen[@]}"; do
   echo "=== $step"
-  # Bash ignores `set -e` in a command whose status is tested, so the status is read afterwards.
+  # Read each step's exit status on a separate line, because bash ignores `set -e` on the left side of `||`.
   (set -e; "step_$step")
   (($? == 0)) || failed+=("$step")
 done

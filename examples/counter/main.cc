@@ -2,7 +2,8 @@
 //
 //   counter localhost:7101 localhost:7102 localhost:7103
 //
-// Enter adds one and prints the count. The counter works while two of the three processes run, and survives restarts.
+// Press Enter to add one and print the count. The counter works while two of the three processes run, and it survives
+// restarts.
 #include <chrono>
 #include <future>
 #include <iostream>

@@ -58,7 +58,7 @@ absl::StatusOr<std::vector<FlagValue>> FlagsInFile(const FlagValue& config, cons
   return flags;
 }
 
-// Returns the flags that are set by environment variables. Unknown RAFTLY_ variables are no error, because Kubernetes
+// Returns the flags that are set by environment variables. Unknown RAFTLY_ variables are ignored, because Kubernetes
 // defines variables such as RAFTLY_PORT for a Service named raftly.
 std::vector<FlagValue> FlagsInEnvironment(const FlagSources& sources, const KnownFlags& known) {
   std::vector<FlagValue> flags;
@@ -88,7 +88,7 @@ std::string VariableOf(const std::string& flag) {
 
 absl::StatusOr<std::vector<FlagValue>> CollectFlags(const std::vector<FlagValue>& command_line,
                                                     const FlagSources& sources, const KnownFlags& known) {
-  // Commands ignore the environment. Otherwise RAFTLY_PEERS in a container would change what -recover does.
+  // Commands such as -recover ignore the environment. Otherwise RAFTLY_PEERS in a container would change their effect.
   const bool has_command = std::ranges::any_of(command_line, [&](auto& flag) { return known.at(flag.name).command; });
   std::vector<FlagValue> flags = has_command ? std::vector<FlagValue>() : FlagsInEnvironment(sources, known);
   flags.insert(flags.end(), command_line.begin(), command_line.end());

@@ -258,14 +258,15 @@ KnownFlags SyntaxOfFlags() {
   return known;
 }
 
-// Gives a single node a default id and default addresses. A node that has peers must set all three.
+// Gives a single node a default id and default addresses. Returns an error if a node with peers or -join lacks -id,
+// -grpc-addr or -http-addr.
 absl::Status CompleteIdAndAddresses(Options& options) {
   const auto missing = [](std::string_view flag) {
     return absl::InvalidArgumentError(
         absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()), " is missing: a node with peers needs it"));
   };
   if (options.peers.empty() && options.http_peers.empty() && !options.join) {
-    // The default id differs from those of `make cluster`, so that the default data directories differ as well.
+    // The id names the default data directory. "solo" keeps a single node away from data/node1 of `make cluster`.
     if (options.id.empty()) options.id = "solo";
     if (options.grpc.port == 0) options.grpc = {"127.0.0.1", 7001};
     if (options.http.port == 0) options.http = {"127.0.0.1", 8001};

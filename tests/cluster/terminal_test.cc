@@ -45,7 +45,8 @@ TEST_F(Terminal, ClosingItStopsTheServerCleanly) {
 TEST_F(Terminal, ClosingItDoesNotStopAServerUnderNohup) {
   ASSERT_NO_FATAL_FAILURE(StartAndHangUp("nohup"));
   EXPECT_EQ(cluster_.Put(1, "k", "still running").status, 200);
-  // The server takes SIGHUP before SIGTERM, so the log line shows that SIGHUP did not stop the server.
+  // Linux delivers a pending SIGHUP before SIGTERM. So if the server logs SIGTERM as its reason to stop, it has
+  // survived the SIGHUP.
   server_->Signal(SIGTERM);
   EXPECT_EQ(server_->WaitForExit(kTimeout), 0);
   EXPECT_THAT(Log(), ::testing::HasSubstr("stopping signal=SIGTERM"));

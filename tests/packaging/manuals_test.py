@@ -28,7 +28,7 @@ compopt() { echo "$2"; }
 "_${COMP_WORDS[0]}" "${COMP_WORDS[0]}" "${COMP_WORDS[-1]%.}"; echo "${COMPREPLY[@]}"
 """
 
-# Replaces the functions of zsh's completion system, which need a terminal.
+# This zsh script replaces the functions of zsh's completion system with stubs, because the real ones need a terminal.
 ZSH = """words=(${=2}.); CURRENT=$#words; PREFIX=${words[-1]%.}
 _describe() { print -l -- ${(M)${(P)2}:#$PREFIX*} | cut -d: -f1 }
 _files() { print default }
