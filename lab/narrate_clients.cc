@@ -2,6 +2,7 @@
 // between them.
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "lab/narration.h"
@@ -128,6 +129,8 @@ class ClientNarrator {
     }
     step.tally = {"a request is refused", "$ requests are refused"};
     const std::string why = answer.Text("why");
+    // Refusals repeat each other only if their reasons are equal, apart from numbers.
+    std::remove_copy_if(why.begin(), why.end(), std::back_inserter(step.variant), absl::ascii_isdigit);
     step.text.Add(node.empty() ? "The request is refused."
                                : absl::StrCat(node, " refuses ", about.empty() ? "it" : RequestOf(call),
                                               why.empty() ? "" : ": ", why, "."));

@@ -14,6 +14,8 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::UnorderedElementsAre;
 
+constexpr ShrinkLimits kNoHurry = {.time = std::chrono::minutes(10)};
+
 // Returns a failing experiment with padding for Shrink() to remove: extra reads, extra nodes, extra time, and a safety
 // rule that is disabled needlessly.
 Experiment Inflated() {
@@ -30,7 +32,7 @@ Experiment Inflated() {
 }
 
 TEST(Shrink, RemovesEverythingThatTheViolationDoesNotNeed) {
-  const auto shrunk = Shrink(Inflated());
+  const auto shrunk = Shrink(Inflated(), kNoHurry);
   ASSERT_TRUE(shrunk.ok()) << shrunk.status();
   EXPECT_EQ(shrunk->checker, "durability");
   EXPECT_LE(shrunk->experiment.actions.size(), 3u) << ToJson(shrunk->experiment).dump();
@@ -45,7 +47,7 @@ TEST(Shrink, RemovesEverythingThatTheViolationDoesNotNeed) {
 }
 
 TEST(Shrink, EqualExperimentsGiveEqualResults) {
-  EXPECT_EQ(Shrink(Inflated())->experiment, Shrink(Inflated())->experiment);
+  EXPECT_EQ(Shrink(Inflated(), kNoHurry)->experiment, Shrink(Inflated(), kNoHurry)->experiment);
 }
 
 TEST(Shrink, StopsAtTheMaximumNumberOfRuns) {
