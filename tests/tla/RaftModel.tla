@@ -8,11 +8,16 @@ CONSTANTS Founders,           \* the first voters; the other servers can join
           NamedFromTheStart,  \* whether the first configuration names the incarnations of the founders
           Features,           \* a subset of {"pre_vote", "transfer", "snapshots", "members"}
           Off,                \* the names of the rules that are switched off
+          Rarity,             \* 1 for an exhaustive search; see Rarely
           MaxTerm, MaxLog, MaxWrites, MaxReads, MaxRestarts, MaxWipes
 VARIABLES sent, restarts, wipes
 
 \* Without the feature "pre_vote", a server may campaign at any time. That allows more behaviours with fewer states.
 IsOff(name, sentence) == name \in Off \/ (name = "pre_vote" /\ "pre_vote" \notin Features)
+
+\* A random walk would use up its terms and faults in its first steps, and would then commit almost nothing. So a walk
+\* considers a disruptive step only once in `Rarity` times.
+Rarely(step) == IF Rarity = 1 \/ RandomElement(1..Rarity) = 1 THEN step ELSE FALSE
 
 \* ---- The network ----
 
@@ -75,7 +80,7 @@ Receive(i, m) ==
     [] m.kind = "append"      -> AcceptEntries(i, m, Max(server[i].commit, m.commit))
     [] m.kind = "snapshot"    -> FollowLeader(i, m) \/ InstallSnapshot(i, m.last, FALSE)
     [] m.kind = "ack"         -> CountAck(i, m)
-    [] m.kind = "timeout_now" -> server[i].term < MaxTerm /\ TakeOver(i, m)
+    [] m.kind = "timeout_now" -> server[i].term < MaxTerm /\ Rarely(TakeOver(i, m))
     [] m.kind = "read"        -> Len(server[i].reads) < MaxReads /\ ReceiveReadIndex(i, m)
     [] m.kind = "readable"    -> \E n \in DOMAIN server[i].reads : ServeReadAsFollower(i, n, m, m.commit)
     [] OTHER                  -> FALSE
@@ -96,17 +101,18 @@ NextConfigurations(old) ==
 Work(i) ==
   LET s == server[i] IN
   \/ s.writes # <<>> /\ Sync(i, 1)
-  \/ "pre_vote" \in Features /\ s.term < MaxTerm /\ StartPreVote(i)
+  \/ "pre_vote" \in Features /\ s.term < MaxTerm /\ Rarely(StartPreVote(i))
   \/ s.term < MaxTerm /\ Campaign(i)
   \/ s.votes # {} /\ BecomeLeader(i)
-  \/ s.role = "leader" /\ StepDown(i)
+  \/ s.role = "leader" /\ Rarely(StepDown(i))
   \/ \E term \in {server[j].term : j \in Server} : AdoptTerm(i, [kind |-> "reply", term |-> term], FALSE)
   \/ ~s.mayVote /\ GainVotingRight(i)
   \/ /\ s.role = "leader" /\ Len(s.log) < MaxLog
-     /\ \E config \in {NoConfiguration} \cup (IF "members" \in Features THEN NextConfigurations(Config(s)) ELSE {}) :
-          Propose(i, Entry(s.term, 0, config))
+     /\ \/ LET command == Propose(i, Entry(s.term, 0, NoConfiguration))
+           IN  IF End(s.log).term < s.term THEN command ELSE Rarely(command)
+        \/ "members" \in Features /\ \E config \in NextConfigurations(Config(s)) : Propose(i, Entry(s.term, 0, config))
   \/ \E index \in (s.commit + 1)..Len(s.log) : Commit(i, index)
-  \/ Len(s.reads) < MaxReads /\ ReceiveRead(i)
+  \/ Len(s.reads) < MaxReads /\ Rarely(ReceiveRead(i))
   \/ \E m \in sent : m.to = i /\ Receive(i, m)
 
 \* A follower's read ends with a reply, which only this step can send.
@@ -141,9 +147,10 @@ Init ==
 
 Next ==
   \E i \in Server :
+    \/ Rarity > 1 /\ UNCHANGED <<vars, sent, restarts, wipes>>  \* a walk waits here for a rare step
     \/ /\ \/ Work(i) /\ vars' # vars /\ UNCHANGED <<restarts, wipes>>
-          \/ restarts < MaxRestarts /\ Crash(i) /\ restarts' = restarts + 1 /\ UNCHANGED wipes
-          \/ wipes < MaxWipes /\ Wipe(i) /\ wipes' = wipes + 1 /\ UNCHANGED restarts
+          \/ restarts < MaxRestarts /\ Rarely(Crash(i)) /\ restarts' = restarts + 1 /\ UNCHANGED wipes
+          \/ wipes < MaxWipes /\ Rarely(Wipe(i)) /\ wipes' = wipes + 1 /\ UNCHANGED restarts
        /\ Len(server'[i].writes) <= MaxWrites
        /\ \E old \in {sent} : sent' = Network(old, i)'
     \/ \E n \in DOMAIN server[i].reads : AnswerRead(i, n) /\ UNCHANGED <<restarts, wipes>>

@@ -11,6 +11,9 @@ TWO_SERVERS = {"Server": "{a, b}", "Founders": "{a, b}"}
 
 EXHAUSTIVE = [
     Model("3 servers, 2 terms, 1 entry", {}),
+    Model("3 servers, 1 term, 1 entry, 1 restart", {"MaxTerm": 1, "MaxWrites": 2, "MaxRestarts": 1}),
+    Model("2 servers, 2 terms, 1 entry, 1 restart, snapshots",
+          {**TWO_SERVERS, "Features": '{"snapshots"}', "MaxWrites": 2, "MaxRestarts": 1}),
 ]
 
 # Each of these models switches off one rule. If TLC found no violation, the rule or an invariant would be worthless.
@@ -25,7 +28,7 @@ BROKEN = [
 
 RANDOM = Model("random walks", {
     "Server": "{a, b, c, d}", "Features": '{"pre_vote", "transfer", "snapshots", "members"}',
-    "MaxTerm": 4, "MaxLog": 8, "MaxWrites": 3, "MaxReads": 2, "MaxRestarts": 2, "MaxWipes": 1})
+    "Rarity": 30, "MaxTerm": 5, "MaxLog": 10, "MaxWrites": 3, "MaxReads": 2, "MaxRestarts": 2, "MaxWipes": 1})
 
 
 def run(model, *arguments, java=()):
@@ -63,6 +66,6 @@ def search(model):
 
 
 def walk(seconds):
-    output, violated = run(RANDOM, "-simulate", "-depth", 200, java=[f"-Dtlc2.TLC.stopAfter={seconds}"])
-    states = re.findall(r"(\d+) states checked|states generated: (\d+)", output)
-    return [verdict(RANDOM, output, violated, f"{int(''.join(states[-1])):,} states" if states else "")]
+    output, violated = run(RANDOM, "-simulate", "-depth", 600, java=[f"-Dtlc2.TLC.stopAfter={seconds}"])
+    states = max(map(int, re.findall(r"(\d+) states checked", output)), default=0)
+    return [verdict(RANDOM, output, violated, f"{states:,} states")]
