@@ -55,8 +55,8 @@ class GrpcClient {
     void ConnectNow() const;
     // Drops the reference to a finished stream, so that the next message opens a new one.
     void Forget(const std::shared_ptr<PeerStream>& ended);
-    // Cancels the current stream and prevents new ones, so that gRPC can close the connection. It would never do so
-    // while a stream is open.
+    // Cancels the current stream and prevents new ones. This lets gRPC close the connection, which it never does while
+    // a stream is open.
     void Close(const absl::Status& why);
 
     const std::shared_ptr<grpc::Channel> channel;

@@ -98,7 +98,7 @@ absl::StatusOr<std::shared_ptr<PeerCredentials>> PeerCredentials::Create(const T
 }
 
 PeerCredentials::~PeerCredentials() {
-  // `provider_` keeps rereading the certificate files until its last owner is gone, so release it before closing them.
+  // Release `provider_` before closing the certificate files, because it keeps rereading them as long as it exists.
   provider_.reset();
   if (identity_fd_ >= 0) close(identity_fd_);
   if (ca_fd_ >= 0) close(ca_fd_);

@@ -253,9 +253,9 @@ void GrpcServer::OnRead(CallId id) {
   calls_->OnEnd(id, Tag::kRead, received);
 }
 
-// The callback that sends the reply to one request. If it is destroyed without being called, the server stops counting
-// the request as unanswered. Otherwise such requests would add up to the limit at which the server stops reading from
-// their stream.
+// The callback that sends the reply to one request. If it is destroyed without being called, it tells the server to
+// stop counting the request as unanswered. This matters because the server stops reading from a stream that has too
+// many unanswered requests.
 class GrpcServer::Replier {
  public:
   Replier(std::shared_ptr<Calls> calls, CallId id, uint64_t number)

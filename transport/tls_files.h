@@ -73,7 +73,7 @@ absl::Status ConfigureSslContext(ssl_ctx_st* context, const TlsMaterial& materia
 // Extracts the node id from a certificate's URIs: "raftly:node1" gives "node1". Returns an empty id if there is no
 // "raftly:" URI, or more than one.
 NodeId NodeIdFromUris(const std::vector<std::string>& uris);
-// Returns the id of the node that owns the certificate, or no id if it is not a node's certificate.
+// Returns a list with the id of the node that owns the certificate, or an empty list if it is not a node's certificate.
 std::vector<NodeId> NodeIdsFromCertificate(x509_st* certificate);
 // Explains why a certificate with these URIs does not belong to `node`, for an error message.
 std::string DescribeWrongCertificate(const std::vector<std::string>& uris, const NodeId& node);

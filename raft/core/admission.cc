@@ -15,8 +15,8 @@ bool RaftCore::Accepts(const Request& request, bool proven_member, Time now) con
     return AcceptsLeader(from, append->term, proven_member, now);
   if (const auto* chunk = std::get_if<InstallSnapshotRequest>(&request))
     return AcceptsLeader(from, chunk->term, proven_member, now);
-  // A leader sends TimeoutNow only when we have its whole log, so we must already know that leader. Therefore ignore
-  // `proven_member`: that flag lets us accept a new member that our log does not list yet.
+  // Ignore `proven_member`, which is meant for new members that our log does not list yet. A leader sends TimeoutNow
+  // only when we have its whole log, so we must already know that leader.
   if (const auto* timeout_now = std::get_if<TimeoutNowRequest>(&request))
     return AcceptsLeader(from, timeout_now->term, /*proven_member=*/false, now);
   return configurations_.latest().IsMember(from) || !config_.protections.serve_members_only;

@@ -26,8 +26,8 @@ class ConfigurationHistory {
     return std::any_of(history_.begin(), history_.end(), [&](const Item& item) { return item.value.IsVoter(node); });
   }
   // Whether `node` may be a member of the cluster. Checks the newest configuration and, while that is uncommitted, also
-  // the previous one. Older configurations are obsolete: the previous one must be committed, or no leader would have
-  // appended the newest.
+  // the previous one. Older ones can never take effect again, because a leader appends a configuration only after the
+  // previous one is committed.
   bool MayBeMember(const NodeId& node) const {
     return latest().IsMember(node) || (history_.size() > 1 && history_[history_.size() - 2].value.IsMember(node));
   }

@@ -242,8 +242,8 @@ Answer RaftCore::MakeVoteReply(CallId call, const VoteRequest& request, bool gra
 void RaftCore::YieldToCandidate(const NodeId& candidate) {
   const Duration jitter = config_.limits.peer_failure_jitter;
   if (leader_failure_suspected_) {
-    // Postpone our own pre-vote so that `candidate` can win first. In case it fails, do not postpone beyond one
-    // election timeout after we last heard from the leader.
+    // Postpone our own pre-vote so that `candidate` can win first. It may fail, so limit the delay to one election
+    // timeout after we last heard from the leader.
     const Time latest = last_leader_contact_.value_or(now_) + config_.timings.election_timeout;
     election_deadline_ = std::max(election_deadline_, std::min(now_ + jitter, latest));
   } else if (role_ == Role::kPreCandidate && candidacy_.on_suspicion && candidate < config_.self) {

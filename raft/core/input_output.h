@@ -155,7 +155,7 @@ enum class RejectReason {
   kTransferInProgress,       // the leader accepts no proposals during a leadership transfer
   kOtherTransferInProgress,  // leadership is already being transferred to another node
   kNotAVoter,                // the requested transfer target is not a voter
-  kNoTransferTarget,         // no suitable voter is reachable, nearly caught up, and has enough disk space
+  kNoTransferTarget,         // every possible target is unreachable, too far behind, or short of disk space
   kTransferFailed,           // the transfer target did not become leader
 };
 struct Rejected {

@@ -57,7 +57,7 @@ bool HasQuorum(const Deciders& deciders, Holds holds) {
 }
 
 // Returns the highest value that a majority of the voters has reached, such as the highest index stored by a majority.
-// Calls `value(voter)` for each voter. The argument `none` is the result if there are no voters.
+// `value(voter)` supplies each voter's value. Returns the argument `none` if there are no voters.
 template <class Deciders, class T, class Value>
 T QuorumValue(const Deciders& deciders, T none, Value value) {
   const auto reached = [&](const auto& voters) {

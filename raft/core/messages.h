@@ -68,14 +68,14 @@ struct VoteRequest {
 struct VoteReply {
   Term term;  // the voter's current term
   bool granted = false;
-  // The log index of a committed configuration that does not list the candidate, or 0. The candidate concludes that it
-  // was removed from the cluster if this configuration is newer than the last one that lists it. An older configuration
-  // proves nothing, because it may date from before the candidate joined.
+  // Tells the candidate that it may have been removed: the configuration at this log index is committed and does not
+  // list it. 0 if there is nothing to report. The candidate ignores the report if it knows a later configuration that
+  // does list it, because it may have joined since.
   Index excluded_at = {};
-  // Lists the cluster's voters only, not its learners. During a membership change, both old and new voters are listed.
-  // The list lets a lagging candidate accept requests from newly added voters. The candidate needs the list only until
-  // it has a committed admission key, the usual proof of membership (raft/node/admission.h).
-  // Set only if the vote is rejected and the candidate is itself a member.
+  // Tells a lagging candidate who the voters are, so that it can accept requests from newly added ones. The candidate
+  // needs this only until it has a committed admission key, the usual proof of membership (raft/node/admission.h).
+  // Set only if the vote is rejected and the candidate is a member. During a membership change, both old and new voters
+  // are listed. Learners are never listed.
   std::set<NodeId> members = {};
   std::optional<PeerInfo> peer_info = {};  // set if the request has MessageHeader::wants_peer_info
   // True if the candidate is a duplicate of a running node and must shut down. The voter has called the candidate's
@@ -207,8 +207,8 @@ enum class AnchorStatus {
   // committed. The peer sends its own committed entries instead, up to and including the one that conflicts.
   kReplaced,
   kCompacted,  // the peer has removed some of the requested entries from its log, because a snapshot contains them
-  // The peer cannot supply the requested entries. It lacks the last of them, and it has no committed entry that would
-  // prove that one obsolete.
+  // The peer cannot supply the requested entries, because it lacks the anchor. None of the peer's committed entries
+  // conflicts with the anchor, so the anchor may still be valid.
   kMissing,
 };
 

@@ -140,8 +140,8 @@ struct LeadershipTransferEvent {
     kTimeoutNowSent,  // the target has the whole log, and the leader has told it to start an election
     kDone,            // the transfer is complete: another node has become leader
     kLate,            // aborted: no other node became leader within an election timeout
-    kRejected,        // aborted: the chosen successor cannot start an election
-    kLeft,            // aborted: the chosen successor is no longer a cluster member
+    kRejected,        // aborted: the transfer target cannot start an election
+    kLeft,            // aborted: the transfer target is no longer a cluster member
   };
   NodeId to;  // the transfer target or, in phase kDone, the node that actually became leader
   Term term;

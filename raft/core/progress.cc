@@ -163,7 +163,7 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
   }
   if (space_ != DiskSpace::kNone && reply.space == DiskSpace::kNone) PauseUntil(now + kFullDiskPause);
   if (space_ == DiskSpace::kNone && reply.space != DiskSpace::kNone) {
-    // The peer has disk space again, so it can continue at once, and from the log if we still have its entries.
+    // The peer has disk space again, so end the pause. It no longer needs a snapshot to free space.
     paused_until_ = Time::min();
     skip_through_ = {};
   }
@@ -190,7 +190,8 @@ void Progress::Accepted(Time now, const PendingCall& call, const AppendReply& re
     if (next_ == match_ + 1) probing_ = false;
   }
   if (advances) RestartTimeouts(now);
-  // A peer with a full disk cannot store entries, not even deletes. A snapshot replaces its log and so frees space.
+  // A peer with a full disk cannot store entries, not even deletes. Send it a snapshot instead, which replaces its log
+  // and so frees space.
   if (space_ == DiskSpace::kNone && now >= paused_until_ && window_.empty() && match_ < log.last().index)
     skip_through_ = std::max(skip_through_, match_ + 1);
   UpdateCatchUpRound(now, log);
@@ -229,8 +230,8 @@ void Progress::Lost(Time now, const PendingCall& call, bool leader_rejected, con
   }
   if (!window_.Contains(call.id)) return;
   PauseUntil(now + (space_ == DiskSpace::kNone ? kFullDiskPause : timings_.heartbeat));
-  // Resend from the first unacknowledged entry. While we are still probing for where the logs match, that could mean
-  // the whole log, so go back no further than the failed append.
+  // Normally resend from the first unacknowledged entry. While probing, match_ may still be 0, and we would resend the
+  // whole log. In that case, go back only to the start of the failed append.
   if (!snapshot_) next_ = (probing_ ? std::max(match_, call.prev.index) : match_) + 1;
   DiscardInFlight();
 }
@@ -328,8 +329,8 @@ bool Progress::CanCatchUpWithin(Time now, Duration time, const Log& log) const {
 }
 
 bool Progress::IsFollowingLog(Time now, const Log& log) const {
-  // Tolerate a short silence, so that the leader does not delete entries that the peer will soon need. Require a recent
-  // reply only while the leader is still searching for the last entry that both logs share (`probing_`).
+  // A peer whose log matches ours may be silent for a short time: we keep its entries, because it will soon need them.
+  // A peer that we are still probing for a match must have replied recently.
   const bool responds = !probing_ || (IsReachable(now) && !last_call_failed_);
   return responds && !IsStalled(now) && space_ != DiskSpace::kNone && match_ && match_ >= log.base().index;
 }

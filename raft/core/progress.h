@@ -89,14 +89,14 @@ class Progress {
   Index NeededSnapshot() const {
     return std::max(requested_snapshot_, skip_through_ > match_ ? skip_through_ : Index{});
   }
-  // Whether to send the peer a snapshot now because its data or the leader's is corrupt. `last_included` is the last
-  // index of the available snapshot. Returns false if that snapshot is too old (see NeededSnapshot).
+  // Whether the peer needs a snapshot (see NeededSnapshot) and can be sent ours now. `last_included` is the last index
+  // that our snapshot covers. Returns false if our snapshot is too old.
   bool CanUseSnapshot(Time now, Index last_included) const;
 
   // ---- Reads that the peer serves
   void AwaitsCommit(Index read_index) { awaited_commit_ = read_index; }
-  // Whether to send an extra heartbeat now, to tell the peer a commit index that one of its client reads is waiting
-  // for. After returning true, returns false until AwaitsCommit() is called again.
+  // Whether to send the peer an extra heartbeat now, because a read on that peer is waiting for our new commit index.
+  // Returns true at most once per call of AwaitsCommit().
   bool TakeCommitNotice();
 
   // ---- State
@@ -145,8 +145,8 @@ class Progress {
   bool probing_ = true;
   SendWindow window_;
   CallId last_sent_;
-  // Id of the last request that the leader sent before it decided to resend all unacknowledged data. If the peer
-  // rejects this or an earlier request, the leader need not resend again.
+  // Keeps the leader from resending the same data twice. When it decides to resend all unacknowledged data, it saves
+  // the id of its latest request here. Rejections of requests up to this id then cause no further resend.
   CallId last_discarded_;
   Time probe_deadline_ = kNever;
   // For IsStalled(): since when the leader has been waiting for the peer to acknowledge data, or kNever if it is not

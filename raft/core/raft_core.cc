@@ -317,8 +317,8 @@ void RaftCore::RecordLeaderContact(const NodeId& leader) {
 }
 
 // A newly started node counts as caught up once its commit index reaches a target. This function sets the target to the
-// leader's last log index. Until the node has caught up, it does so once per term, because a new leader may have a
-// shorter log.
+// leader's last log index. A new leader may have a shorter log, so the target is set again in each new term until the
+// node has caught up.
 void RaftCore::TrackCatchUp(Index leader_last) {
   if (catch_up_term_ == term() || (catch_up_target_ && commit_ >= *catch_up_target_)) return;
   catch_up_term_ = term();

@@ -287,8 +287,8 @@ class RaftCore {
   Time handover_deadline_;
   Term handover_term_;
   Index compactable_;  // the log may be compacted up to here, unless a peer still needs these entries
-  // Limits how much log the leader keeps for lagging followers. Compaction waits for a follower only if its log, or the
-  // snapshot that it is receiving, reaches this index. The transfer of an older snapshot is aborted.
+  // Limits how much log the leader keeps for lagging followers. Compaction does not wait for a follower whose log ends
+  // before this index. If a follower is receiving a snapshot that ends before this index, the transfer is aborted.
   Index retention_limit_;
   SnapshotReceiver receiver_;
   // Normally 0. Otherwise this node has stopped applying entries, and waits for a leader to send a snapshot that covers

@@ -30,9 +30,9 @@ class ReadOnly {
   // case if any of them arrived after `call` was sent.
   bool NeedsCallAfter(CallId call) const { return !empty() && reads_.back().first_confirming_call > call; }
 
-  // Removes and returns the oldest read whose leadership check is complete, or nullopt if there is none.
-  // The check is complete for all reads that arrived before this node sent the RPC `answered`.
-  // On a leader, a quorum must have replied to that RPC or a later one. On a follower, the leader must have replied.
+  // Removes and returns the oldest read if it arrived before this node sent the RPC `answered`. Otherwise returns
+  // nullopt. `answered` must have confirmed the leader: on a leader, a quorum has replied to that RPC or a later one;
+  // on a follower, the leader has replied to it.
   std::optional<WaitingRead> TakeConfirmed(CallId answered) {
     if (empty() || reads_.front().first_confirming_call > answered) return std::nullopt;
     WaitingRead read = std::move(reads_.front());

@@ -27,9 +27,8 @@ void RaftCore::On(const ReadRequested& input) {
   if (role_ == Role::kLeader) ConfirmReads();
 }
 
-// A read must wait for RPC replies which prove that the leader still leads. Only RPCs sent after the read arrived can
-// prove this. Returns the lowest RPC id that counts for a read that arrives now: the id of our next RPC, unless the
-// safety rule `fresh_read_round` is switched off.
+// Returns the lowest id of an RPC whose reply can confirm the leader for a read that arrives now. Only RPCs sent after
+// the read arrived count, so this is the id of our next RPC (unless an experiment switches off `fresh_read_round`).
 CallId RaftCore::FirstConfirmingCall() const {
   return reads_.round() && !config_.protections.fresh_read_round ? reads_.round() : last_call_ + 1;
 }

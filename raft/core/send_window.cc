@@ -84,9 +84,9 @@ void SendWindow::RecordTransmission(size_t bytes, Duration took) {
 
 // Updates the estimate of the network's round-trip time with the time that a heartbeat took.
 //
-// A shorter time is always accepted. A longer time counts only while we send little data, because the heartbeat may
-// just have been queued behind our own data. A higher estimate would enlarge the send window, and so lengthen that
-// queue even more.
+// A shorter time always replaces the estimate. A longer time counts only while we send little data. Otherwise the
+// heartbeat may just have been queued behind our own data. Raising the estimate would then enlarge the send window, and
+// make that queue even longer.
 void SendWindow::RecordRoundTrip(Duration round_trip, size_t bytes_ahead) {
   if (!round_trip_ || round_trip < *round_trip_ || bytes_ahead <= kMinBytes) round_trip_ = round_trip;
   if (in_flight_.size() > 1 && size_ > kMinBytes) return throttled_round_trips_.clear();

@@ -50,8 +50,8 @@ class SendWindow {
   void SetSentAt(CallId call, Time sent_at);
 
   // ---- Replies
-  // Removes the messages up to `end`, which the reply to `call` has acknowledged. `answered_at` is the time at which
-  // the reply arrived, minus the time that the peer spent on the request.
+  // Removes the messages that the reply to `call` has acknowledged: those whose data ends at or before `end`.
+  // `answered_at` is the time at which the reply arrived, minus the peer's processing time.
   void Acknowledge(CallId call, uint64_t end, Time answered_at);
   // Records a heartbeat's round-trip time. `bytes_ahead` is how many bytes were in flight when that heartbeat was sent.
   void RecordRoundTrip(Duration round_trip, size_t bytes_ahead);

@@ -111,8 +111,9 @@ void RaftCore::On(const ChunkStored& input) {
     out_.events.push_back(SnapshotInstalled{input.last_included, chunk->leader});
   }
   const InstallSnapshotReply reply{term(), input.offset, input.complete && valid};
-  // A reply that only reports an offset promises nothing about our log. It must not wait for log writes, because on a
-  // full disk they cannot finish before the snapshot is installed.
+  // Wait for the disk only if the snapshot is installed, or our term or vote is not durable yet. Otherwise the reply
+  // just reports an offset, and must not wait: on a full disk, log writes cannot finish until the snapshot is
+  // installed.
   const bool wait = reply.installed || !state_.IsHardStateDurable();
   for (const CallId call : chunk->calls) wait ? SendWhenDurable(Answer{call, reply}) : Send(Answer{call, reply});
 }

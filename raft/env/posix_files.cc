@@ -194,7 +194,7 @@ class PosixFile : public File {
   uint64_t allocated_ = 0;  // end of the space that Reserve has allocated
 };
 
-// The lock on a file. The kernel releases it when the descriptor is closed, and also if the process dies.
+// The lock on a directory. The kernel releases it when the descriptor is closed, and also if the process dies.
 class PosixLock : public FileLock {
  public:
   explicit PosixLock(Descriptor fd) : fd_(std::move(fd)) {}
@@ -319,8 +319,8 @@ class PosixFileSystem : public FileSystem {
   absl::Status CreateWithParents(const std::string& path) {
     const std::string parent = ParentOf(path);
     if (IsDirectory(path)) {
-      // The process that created `path` may have crashed before making it durable, so sync the parent directory now. If
-      // we lack the permission to do so, someone else must have set up `path` for us, which is not an error.
+      // The process that created `path` may have crashed before making it durable, so sync the parent directory now.
+      // Ignore a permission error: it means that someone else has set up `path` for us.
       absl::Status synced = SyncDirectory(parent);
       return absl::IsPermissionDenied(synced) ? absl::OkStatus() : synced;
     }

@@ -24,9 +24,9 @@ class StateExporter {
   // Appends the next part of the state to `out`, about `bytes` long. Returns false if that was the last part. Must be
   // fast, because no entries are applied during this call.
   virtual bool Read(size_t bytes, std::string& out) = 0;
-  // Checks for memory corruption after the last Read. The exported bytes must match the value that running_digest() had
-  // when Save() was called. A mismatch returns DataLoss, or Aborted if a snapshot has already replaced the corrupt
-  // state.
+  // Checks for memory corruption after the last Read. The hash of the exported state must equal the value of
+  // running_digest() at the time of Save(). Returns DataLoss on a mismatch, or Aborted if a snapshot has already
+  // replaced the corrupt state.
   virtual absl::Status Verify() const { return absl::OkStatus(); }
 };
 

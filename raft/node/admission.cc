@@ -37,8 +37,8 @@ Members WithAdmissionKeys(const Members& current, Members next, const NodeId& le
                           const std::function<std::string()>& new_key) {
   const bool removes_a_node = std::any_of(current.nodes.begin(), current.nodes.end(),
                                           [&](const auto& node) { return !next.configuration.IsMember(node.first); });
-  // Nodes prove their membership with a secret key, so a leader generates a new key whenever it removes a node. A
-  // leader that removed itself knows the new key too. In that case, the next leader must generate yet another one.
+  // A leader generates a new admission key whenever it removes a node, to lock that node out. But a leader that removed
+  // itself knows the key that it generated. So the next leader must generate another one.
   const bool chosen_by_removed_leader =
       !current.key_changed_by.empty() && !current.configuration.IsMember(current.key_changed_by);
   const bool changes_key = removes_a_node || chosen_by_removed_leader;

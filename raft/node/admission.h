@@ -25,9 +25,9 @@ inline constexpr size_t kMaxAdmissionKeys = 64;
 // Returns 128 unpredictable bits in hex.
 std::string RandomAdmissionKey();
 
-// Copies the admission keys (secrets that prove membership) from `current` into `next`, and returns the result. `next`
-// is the configuration that `leader` is about to propose.
-// Adds a new key if there is none yet. Also adds one to lock out a removed node that knows the newest key.
+// Returns `next`, the configuration that `leader` is about to propose, with the admission keys of `current` copied into
+// it. These keys are secrets that prove membership. Adds a new key if there is none yet, or if a removed node knows the
+// newest key and must be locked out.
 Members WithAdmissionKeys(const Members& current, Members next, const NodeId& leader,
                           const std::function<std::string()>& new_key);
 

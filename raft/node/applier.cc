@@ -57,7 +57,7 @@ void Applier::CompleteAfter(Index index, ReadCompletion done) {
     done(absl::OkStatus());
     return;
   }
-  // The entries up to `index` are already queued on the apply thread. Queue `done` behind them.
+  // The entries up to `index` are already queued on the apply executor, so `done` runs after they are applied.
   environment_.apply.Post([self = shared_from_this(), done = std::move(done)]() mutable {
     done(self->stopped_ ? StoppingError() : absl::OkStatus());
   });

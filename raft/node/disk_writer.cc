@@ -74,8 +74,8 @@ void DiskWriter::Done(std::deque<Job>& jobs) {
   SealLater();
 }
 
-// Schedules Wal::Seal(), which marks all records written so far as durable, for when the log is idle. Does nothing if
-// a timer for this is already set, so that a busy node does not create a timer for every write.
+// Sets a timer that calls Wal::Seal() if the log stays idle. Seal() marks all records written so far as durable. Does
+// nothing if the timer is already set, so that a busy node does not create a timer for every write.
 void DiskWriter::SealLater() {
   if (std::exchange(seal_timer_set_, true)) return;
   environment_.loop.PostAt(last_done_at_ + timings_.seal_after, [self = shared_from_this(), id = last_done_] {

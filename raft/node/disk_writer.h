@@ -89,7 +89,7 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   WriteId last_done_;
   DiskSpace space_ = DiskSpace::kAvailable;
   Time last_done_at_{};
-  // The latest time for which a call of Wal::RecordEnd has been scheduled. Used to limit the rate of these calls.
+  // When the most recently scheduled call of Wal::RecordEnd is due. Used to limit the rate of these calls.
   Time record_end_at_ = Time::min();
   bool seal_timer_set_ = false;
   bool retry_timer_set_ = false;

@@ -56,7 +56,8 @@ void RaftNode::Impl::DeleteCorruptSegments(SnapshotTaken& taken) {
 // On a leader, schedules a new snapshot if the current one is too old for a peer that needs a snapshot.
 void RaftNode::Impl::RequireSnapshotForPeers() {
   for (const auto& [peer, progress] : core_->progress()) {
-    // A peer with a full disk asks again and again. If compaction is disabled, those snapshots would pile up here.
+    // A peer with a full disk needs a new snapshot again and again. Skip it if compaction is disabled, because those
+    // snapshots would pile up on our disk.
     if (progress.space() == DiskSpace::kNone && config_.snapshots.log_bytes == 0) continue;
     const Index needed = progress.NeededSnapshot();
     if (needed > core_->snapshot().index && needed <= applier_->applied()) snapshot_schedule_.Require(needed);

@@ -154,8 +154,8 @@ void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
   const auto reject = [&](absl::Status why) { item.done(std::move(why)); };
   if (!config_.members_may_change) return reject(MembershipChangesDisabledError());
   if (core_->role() != Role::kLeader) return reject(NotLeaderError(core_->leader()));
-  // If the previous membership change is not committed yet, try to queue this request. A rejection could surprise the
-  // client, because the leader may have started the previous change on its own.
+  // If the previous membership change is not committed yet, try to queue this request instead of rejecting it. The
+  // leader may have started that change automatically, so the client has no reason to expect a conflict.
   if (core_->configuration_index() > core_->commit() || core_->configuration_index() != member_table_.index()) {
     const bool may_wait = !members().configuration.joint() && environment_.loop.Now() < item.deadline &&
                           waiting_changes_.size() < kMaxWaitingChanges;

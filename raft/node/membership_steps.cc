@@ -213,9 +213,9 @@ std::optional<Members> NextMembershipStep(const Members& current,
     }
     return next;
   }
-  // The admission key (the secret that proves membership) has changed. Nodes may reject the old key only once that
-  // change is committed, but a restarted node has forgotten its commit index. So propose the same configuration again:
-  // a node that finds this second entry in its log knows that the first one was committed.
+  // The admission key (the secret that proves membership) has changed, so propose the same configuration again. A node
+  // that has this second entry knows that the key change is committed, and may reject the old key. The commit index
+  // cannot serve as that proof, because a node forgets it on restart.
   if (!current.key_changed_by.empty()) return current;
   if (auto next = ReplaceEarlierIncarnation(current, report_for)) return next;
   if (auto next = PromoteCaughtUpLearners(current, report_for, joint)) return next;
@@ -228,9 +228,9 @@ std::optional<Members> RecordProgress(const Members& current,
   const auto has_news = [&](const auto& entry) {
     const auto& [node, member] = entry;
     const MemberReport report = report_for(node);
-    // True if the member has stored the log entry that records its last restart, but `member.held` (its recorded log
-    // position) is still before that entry. Advancing `member.held` lets us detect if the member's data directory is
-    // later replaced by a copy from before the restart: the copy's log would be too short.
+    // After a member has restarted, we want to detect any copy of its data directory from before the restart. For that,
+    // its recorded log position (`member.held`) must reach the entry that recorded the restart. So update the position
+    // as soon as the member has stored that entry.
     const bool stored_restart = member.held.index < member.restarted_at && member.restarted_at <= report.held.index;
     // The leader records how far each member's log has reached, and that record is itself a log entry. So ignore growth
     // by just one entry. Otherwise each record would trigger the next, even in an idle cluster.

@@ -52,9 +52,9 @@ struct MemberReport {
 std::optional<Members> NextMembershipStep(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for, bool joint);
 
-// Returns `current`, updated with each member's latest restart and with how much of the committed log it has stored.
-// A member that later has less may be running on an old copy of its data directory.
-// An update is due after a member's restart, or if `periodic` is set and the log has grown. Otherwise returns nullopt.
+// Records in `current` each member's latest restart and how many committed entries it has stored. A member that later
+// has fewer entries may be running on an old copy of its data directory.
+// Returns nullopt if no update is due. One is due after a restart, or if `periodic` is set and the log has grown.
 // `next_index` is the first unused index of the leader's log.
 std::optional<Members> RecordProgress(const Members& current,
                                       const std::function<MemberReport(const NodeId&)>& report_for, Index next_index,

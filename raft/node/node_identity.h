@@ -85,14 +85,14 @@ class NodeIdentity {
 
   MessageHeader HeaderFor(const NodeId& to) const;
   // Checks the sender, receiver and cluster id of a request. Returns the reason to reject it, or nullopt to accept it.
-  // A sender that gives no cluster id is looked up in the committed member list. Just after a restart that list may be
-  // unknown, so the caller passes the log's newest member list as a fallback (`in_log`).
+  // A sender that gives no cluster id must be in the committed member list. Just after a restart, that list may not be
+  // known yet. The sender is then rejected only if `in_log`, the log's newest member list, gives it another directory.
   std::optional<std::string> CheckHeader(const NodeId& from, const MessageHeader& header,
                                          const std::map<NodeId, Member>& in_log = {}) const;
 
  private:
-  // Whether `node` is a member and `incarnation` is the id of its data directory. If no id is recorded for that member,
-  // any id matches. Until a committed member list is known, unlisted nodes match too.
+  // Whether `node` is a member and `incarnation` identifies its data directory. Also returns true if we cannot tell:
+  // either no directory id is recorded for the member, or `node` is unlisted and no committed member list is known yet.
   bool IsKnownDirectory(const NodeId& node, const std::string& incarnation,
                         const std::map<NodeId, Member>& in_log) const;
   absl::Status CheckNode(const NodeId& owner) const;

@@ -77,9 +77,9 @@ class PendingRequests {
   // Removes and returns one read whose read index is at most the given index. Returns nullopt if there is none.
   std::optional<ConfirmedRead> TakeReadUpTo(Index through);
 
-  // Pairs each committed entry with the callbacks of the clients that wait for it. If another leader has overwritten a
-  // client's entry, that client gets Aborted. This is detected by comparing terms. Experiments can set `match_term` to
-  // false to skip the comparison, which is unsafe.
+  // Pairs each committed entry with the callbacks of the clients that wait for it. A client gets Aborted if the entry
+  // at its index has a different term, because another leader has then overwritten the proposal. Experiments can set
+  // `match_term` to false to skip this check, which is unsafe.
   std::vector<CommittedEntry> Commit(Entries committed, bool match_term);
 
   // Call this when a snapshot has replaced the log up to the given index. The proposals in that range fail with

@@ -9,9 +9,8 @@
 
 namespace raftly {
 
-// Keeps a leader from repeating a proposal too soon. The argument `basis` tells a repetition from a new proposal: if it
-// has changed, there is no need to wait. For example, a membership change passes the log index of the configuration
-// that it replaces.
+// Keeps a leader from repeating a proposal too soon. A proposal is a repetition if it has the same `basis` as the
+// previous one. For example, the basis of a membership change is the log index of the configuration that it replaces.
 class ProposalPacer {
  public:
   bool MayPropose(Time now, Index basis = {}) const { return basis != basis_ || now >= retry_at_; }

@@ -219,7 +219,8 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   }
   if (auto* vote = answer.reply ? std::get_if<VoteReply>(&*answer.reply) : nullptr;
       vote != nullptr && !vote->granted && caller.is_member) {
-    // Name only the voters. A learner never asks for votes, and the entry that added it may still be lost.
+    // Tell the candidate who the voters are, so that it accepts their requests. Leave out learners: they never ask for
+    // votes, and the entry that added a learner may still be truncated.
     const Configuration& configuration = members().configuration;
     vote->members = configuration.voters;
     vote->members.insert(configuration.outgoing.begin(), configuration.outgoing.end());

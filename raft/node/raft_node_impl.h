@@ -291,7 +291,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   // One index per corrupt log file. Compacting the log up to that index deletes the file.
   std::set<Index> corrupt_segments_;
   bool state_corrupt_ = false;  // see NodeStatus::state_corrupt
-  // When this node was first found to be leader although its state machine is corrupt; kNever if that is not the case.
+  // Since when this node has been leading with a corrupt state machine; kNever if it is not doing so.
   Time corrupt_leader_since_ = kNever;
   std::set<NodeId> state_differs_from_;
   // The term of the last entry passed to the state machine. A new leader compares this with its own term: if they are

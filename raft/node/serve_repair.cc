@@ -25,9 +25,10 @@ void RaftNode::Impl::ServeEntries(const FetchEntriesRequest& request, ReplyFn re
   FetchEntriesReply answer{.term = core_->term(), .first_index = log.first(), .snapshot = core_->snapshot()};
   const bool held =
       log.Matches(anchor) || (!config_.core.protections.repair_log_matching && log.Contains(anchor.index));
-  // The peer asks for entries up to `anchor`. If our log lacks that entry, a later leader may have replaced it. This is
-  // certain if we have committed a different entry at anchor.index. It is also certain if we have committed an earlier
-  // entry with a term above anchor.term, because terms never decrease along a log.
+  // The peer asks for entries up to `anchor`. If our log lacks that entry, a later leader may have replaced it. We can
+  // be sure of that in two cases:
+  // - We have committed a different entry at anchor.index.
+  // - We have committed an earlier entry with a term above anchor.term (terms never decrease along a log).
   const Index last = held ? anchor.index : std::min(anchor.index, core_->commit());
   const bool replaced = !held && (last == anchor.index || log.TermAt(last) > anchor.term);
   const Index first = std::min(request.first, last);

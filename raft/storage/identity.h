@@ -39,8 +39,8 @@ bool IsUniqueId(std::string_view text);
 // - The second half is kept, and shows that both ids belong to the same directory.
 std::string NextIncarnation(std::string_view incarnation, uint64_t random);
 bool IsSameDirectory(std::string_view incarnation, std::string_view other);
-// Whether `incarnation` and `than` are ids of the same data directory, and `incarnation` is the newer id. A directory
-// gets a new id whenever it may have lost votes or entries (see NextIncarnation).
+// Whether both ids belong to the same data directory, and the first id is the newer one. A directory gets a new id
+// whenever it may have lost votes or entries (see NextIncarnation).
 bool IsLaterIncarnation(std::string_view incarnation, std::string_view than);
 
 std::string IdentityPath(const std::string& directory);

@@ -29,8 +29,8 @@ bool IsContinuation(LogPosition previous, const Entries& entries) {
   return true;
 }
 
-// Whether no valid log can contain the entry `committed` before the entry `ours`. Along a log, indexes always increase
-// and terms never decrease.
+// Whether it is impossible for the entry `committed` to come before the entry `ours` in a log. Along a log, indexes
+// always increase and terms never decrease.
 bool CannotPrecede(LogPosition committed, LogPosition ours) {
   return committed.index >= ours.index || committed.term > ours.term;
 }
@@ -175,8 +175,8 @@ absl::Status LogRepair::Finish() {
       .sequence = found_.segments.back().sequence + 1, .previous = base(), .discarded_log = true};
   const std::string temporary_path = absl::StrCat(path, std::string(wal::kTemporarySuffix));
   absl::Status status = Write(temporary_path, segment);
-  // Segments that lost their header are deleted below. If the repaired log may lack some of their entries, back them up
-  // first. Copy them instead of renaming them: after a rename and a crash, the damaged log could look complete.
+  // Segments that lost their header are deleted below. Back them up first if the repaired log may lack some of their
+  // entries. Make copies: if we renamed the files and then crashed, the corrupt log could look complete.
   for (const wal::HeaderlessSegment& damaged : found_.headerless) {
     if (!status.ok() || !may_have_forgotten_) break;
     status = files_.ReplaceAtomically(absl::StrCat(damaged.path, ".", segment.sequence, ".damaged"), damaged.bytes);

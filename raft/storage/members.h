@@ -34,7 +34,8 @@ struct Member {
   uint64_t start = 0;  // a random id that the member's process chose when it last started
   // The log index at which the leader recorded this member's latest restart, or 0 if none was recorded.
   Index restarted_at = {};
-  // A committed entry that the member is known to have stored durably. A log that ends before it is an old copy.
+  // A committed entry that the member is known to have stored durably. If the member's log ends before this entry, its
+  // data directory is an old copy.
   LogPosition held = {};
 
   bool operator==(const Member&) const = default;
@@ -48,8 +49,8 @@ struct Members {
   std::map<NodeId, Member> joining = {};
   // Secret keys with which members prove their membership, oldest first (raft/node/admission.h).
   std::vector<std::string> admission_keys = {};
-  // If this configuration changes the secret key (see `admission_keys`), the leader that generated the new key.
-  // Otherwise empty. The cluster's first key does not count as a change.
+  // The leader that generated a new admission key for this configuration. Empty if this configuration does not change
+  // the key, or introduces the cluster's first key.
   NodeId key_changed_by = {};
 
   bool operator==(const Members&) const = default;

@@ -156,9 +156,8 @@ absl::Status SegmentedWal::StartRecordingEnd() {
 absl::Status SegmentedWal::WriteEnd(bool closed) {
   if (absl::Status status = Sync(); !status.ok() || !end_writer_) return status;
   uint64_t offset = file_->end();
-  // We save the log's length here, and recovery reports data loss if it finds a shorter log. The last record may be a
-  // marker, which only says how much of the file is durable. It holds no data, so count it in the length only
-  // when closing the log.
+  // Recovery reports data loss if the log is shorter than the length that we save here. A marker record at the end
+  // holds no data, so losing it is harmless. Therefore leave it out of the length, unless the log is being closed.
   if (!closed && file_->sealed()) offset -= std::min(offset, wal::kMarkerRecordBytes);
   absl::Status status = end_writer_->Write({sequence_, offset, closed, wal::EncodeSummary(hard_state_, last_)});
   return status.ok() ? status : file_->Fail(std::move(status));
@@ -207,7 +206,7 @@ absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
   if (segment.discarded_log) {
     for (const ClosedSegment& closed : closed_segments_) discarded_log.push_back(closed.path);
     discarded_log.push_back(path_);
-    // The files in `discarded_log` will be deleted. The new log file may reuse one of their paths, so exclude its path.
+    // `discarded_log` lists the files to delete. If the new log file reuses one of these paths, do not delete it.
     std::erase(discarded_log, path);
     closed_segments_.clear();
     entry_offsets_.Clear();
@@ -234,8 +233,7 @@ absl::StatusOr<std::unique_ptr<wal::SegmentWriter>> SegmentedWal::Begin(const st
   auto writer = std::make_unique<wal::SegmentWriter>(*std::move(file), options_, wal::SegmentEnd{}, 0);
   if (absl::Status status = writer->Reserve(wal::kSegmentRecordBytes + MaxEncodedSize(hard_state_, {})); !status.ok())
     return status;
-  // Keep the current log file if the new one could not reserve as much room. space() returns a level of shortage, so
-  // a higher value means less room.
+  // Keep the current log file if it has more room than the new one. A higher space() value means less room.
   if (!segment.discarded_log && writer->space() > file_->space())
     return absl::ResourceExhaustedError(absl::StrCat(path, ": not enough disk space for a new segment"));
   if (absl::Status status = writer->Begin(segment, hard_state_); !status.ok()) return status;

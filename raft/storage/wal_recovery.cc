@@ -98,9 +98,9 @@ class Reader {
     return absl::OkStatus();
   }
 
-  // Moves the read position to `offset`. May also recover values that were lost in corrupt records: the term, the vote
-  // and the last entry's position. The file raft.end stores one log offset and these values as they were at that
-  // offset. They are restored when the read position reaches exactly that offset.
+  // Moves the read position to `offset`. If that is exactly the offset saved in the file raft.end, also restores values
+  // that corrupt records may have held: the term, the vote and the last entry's position. raft.end has a copy of these
+  // values as they were at that offset.
   void MoveTo(uint64_t offset) {
     offset_ = offset;
     if (known_end_ == nullptr || offset_ != known_end_->offset || contents_.corrupt_ranges.empty()) return;
@@ -146,8 +146,8 @@ class Reader {
   }
   const char* Apply(const EntryView& entry) {
     Entries& entries = contents_.entries;
-    // A gap in the indexes is normally an error. But if we have skipped corrupt records, an unknown number of entries
-    // is missing. The readable entries may then begin at any index.
+    // A gap in the indexes is normally an error. After corrupt records, however, we do not know how many entries are
+    // missing, so the readable entries may begin at any index.
     const bool any_index_allowed = !contents_.follows_base && (entries.empty() || entry.index < entries.front().index);
     if (!entry.index || entry.index > kMaxIndex || (!any_index_allowed && entry.index > contents_.last().index + 1)) {
       return "leaves a gap in the log's indexes";
