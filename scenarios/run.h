@@ -34,8 +34,8 @@ class Run {
 
   // Records a failed precondition if `holds` is false, which makes the run inconclusive. Returns `holds`.
   bool Need(bool holds, const std::string& what);
-  // Fails the scenario if `holds` is false. If the safety mechanism under test was turned off on purpose, the failure
-  // is only recorded.
+  // Records a failed expectation if `holds` is false. That fails the scenario, unless this run has turned off the
+  // safety mechanism under test.
   void Expect(bool holds, const std::string& what);
   // Adds a result to the summary of the run.
   template <class Value>
@@ -44,7 +44,7 @@ class Run {
   }
 
   // ---- Steps of a script
-  // A step that fails or times out returns false and records a failed precondition (see Need).
+  // If one of these steps fails or times out, it returns false and records a failed precondition (see Need).
   bool Start(int node);
   // Starts all nodes that are down, and waits until all nodes have the same leader and the same log.
   bool Assemble();

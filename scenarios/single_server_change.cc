@@ -121,9 +121,10 @@ Scenario SingleServerChange() {
       .name = "single-server-change-2015",
       .test = "TestChaosSingleServerChange",
       .incidents = {"single-server-change"},
-      // Always disable these features, because they would hide the bug. Joint consensus makes the membership changes
-      // safe. Stickiness makes nodes refuse to vote while they believe that a leader is alive.
-      // With leader_member_check, nodes that have removed the first leader would never follow it again.
+      // Always disable these features, because they would hide the bug:
+      // - joint_consensus makes the membership changes safe.
+      // - stickiness makes nodes refuse to vote while they believe that a leader is alive.
+      // - leader_member_check keeps nodes that have removed the first leader from following it again.
       .masks = {"joint_consensus", "stickiness", "leader_member_check"},
       .script = Script,
       .nodes = kMembers + 1,

@@ -37,8 +37,8 @@ bool Recover(Run& run, int node, int leader, FaultInjector::Fault& crash) {
   return true;
 }
 
-// Checks that the follower `node` keeps all its entries through a second crash. A peer could hide a loss by resending
-// the entries. So the leader is crashed too, and the third node, `other`, is behind.
+// Checks that the follower `node` keeps all its entries through a second crash. No peer may resend the entries, because
+// that would hide a loss. So this function crashes the leader too. The third node, `other`, lacks the entries.
 bool SecondCrash(Run& run, int node, int leader, int other) {
   ClusterHarness& harness = run.harness;
   auto leader_down = run.inject.Crash(leader);

@@ -32,8 +32,8 @@ class ExactlyOnceChecker {
   void CheckCounter(const History& history, const std::string& key, const std::string& value);
 
  private:
-  // The expected value of a counter: the sum of all numbers added to its key. Invalid once the key has received any
-  // write other than an unconditional addition.
+  // The expected value of a counter: the sum of all numbers added to its key. It is valid only as long as all writes to
+  // the key were unconditional additions.
   struct Sum {
     int64_t value = 0;
     bool only_added_to = true;

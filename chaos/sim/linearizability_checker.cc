@@ -40,8 +40,8 @@ uint64_t HashOf(const State& state) {
   return hash;
 }
 
-// A backtracking search for a linearization of the operations on one group of keys. It tries the operations that got a
-// response first. Only when they lead no further does it assume that a write of unknown outcome took effect.
+// A backtracking search for a linearization of the operations on one group of keys. It first tries the operations that
+// got a response. If none of them fits, it assumes that a write of unknown outcome took effect.
 class Search {
  public:
   Search(const Operations& operations, const Versions& seen, uint64_t budget) : model_(operations), budget_(budget) {
@@ -78,8 +78,8 @@ class Search {
     // The call or return that the search had reached. If this choice is undone, the search continues from there.
     Event* event;
     size_t guess;  // for a write of unknown outcome: its index in guesses_; otherwise kNone
-    // True if the operation is a read or a rejected write, and left the state unchanged. Moving such an operation to
-    // another place in the order cannot help any other operation, so backtracking does not try that.
+    // True if the operation is a read or a rejected write, and left the state unchanged. Such an operation cannot block
+    // any other, so backtracking does not try it at another place in the order.
     bool read_only;
   };
   using Bits = std::vector<uint64_t>;
@@ -87,7 +87,8 @@ class Search {
   struct Seen {
     Bits done;  // bit i is set if operations_[i] was linearized
     State state;
-    // The value of guessed_ at each recorded visit to this state, stored one after another.
+    // For each recorded visit to this state, the writes of unknown outcome that had been used. Each visit appends a
+    // copy of guessed_.
     Bits rows;
   };
 
@@ -119,7 +120,8 @@ class Search {
   uint64_t done_hash_ = 0;
   std::unordered_map<uint64_t, std::vector<Seen>> seen_;  // visited search states, grouped by hash
   size_t remaining_ = 0;  // number of elements of operations_ that are not linearized yet
-  // Log indexes (where known) of the writes that remain to be linearized. Used to linearize writes in log order.
+  // The known log indexes of the writes that are not linearized yet. A write may come next only if no other has a lower
+  // index.
   std::multiset<uint64_t> pending_versions_;
 
   Operations best_;  // the longest valid order of operations found so far
@@ -256,7 +258,8 @@ bool Search::TryGuess(size_t guess, Event* blocked) {
   return true;
 }
 
-// Undoes choices, newest first, up to and including the first that is not read-only. Returns the last one undone.
+// Undoes choices, newest first, until it has undone one that is not read-only or none is left. Returns the choice that
+// it undid last.
 Search::Choice Search::Backtrack() {
   while (true) {
     Choice choice = std::move(choices_.back());
@@ -276,8 +279,9 @@ void Search::Undo(const Choice& choice) {
   ++remaining_;
 }
 
-// Returns whether the current search state is worth exploring, and if so, remembers it. It is not if an earlier visit
-// to it could still use all the writes of unknown outcome that are unused now.
+// Returns whether the current search state is worth exploring, and if so, records this visit. An earlier visit makes
+// this one pointless if the writes of unknown outcome that it had used are a subset of those used now. That visit had
+// at least the same options.
 bool Search::IsNew() {
   std::vector<Seen>& alike = seen_[done_hash_ ^ HashOf(state_)];
   const auto same = [this](const Seen& seen) { return seen.done == done_ && seen.state == state_; };
@@ -393,8 +397,9 @@ void LeaveOutUnread(Operations& operations) {
     if (operation->kind == Kind::kAppend && !operation->value->empty())
       append_first_chars.insert(operation->value->front());
   }
-  // The value `read` consists of pieces, each written by a put or an append. A piece can end at offset `at` only if
-  // `read` ends there, or if some append's text begins with the character read[at].
+  // A value that a client read is a concatenation of the texts of a put and of appends. ends() tells whether one of
+  // these texts can end at offset `at`. It can at the end of the value, or before a character with which some append
+  // begins.
   const auto ends = [&](const std::string& read, size_t at) {
     return at == read.size() || append_first_chars.contains(read[at]);
   };

@@ -126,9 +126,9 @@ bool LivenessChecker::IsComplete(const Majority& majority) const {
                      [&](int node) { return (connected_to_[node] & majority.set) == majority.set; });
 }
 
-// Measures progress. The result grows when a node of `majority` commits an entry, or when the node with the shortest
-// log appends one. Appending counts because `majority` needs every one of its nodes for a quorum: it cannot commit
-// while one of them is still catching up.
+// Returns a number that grows when `majority` makes progress. Progress means that one of its nodes commits an entry, or
+// that the node with the shortest log appends one. Appending counts because a minimal majority cannot commit until all
+// of its nodes have caught up.
 uint64_t LivenessChecker::ProgressOf(const Majority& majority) const {
   uint64_t committed = 0;
   uint64_t shortest = UINT64_MAX;

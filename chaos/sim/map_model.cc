@@ -11,8 +11,9 @@ using Step = Transaction::Step;
 using Value = MapModel::Value;
 
 constexpr Value kAbsent = 0;
-// To speed up the linearizability check, this one placeholder replaces all values that no client ever read.
-// Reading "ab" also counts as reading "a", because an append can turn "a" into "ab". Counter values are never replaced.
+// A placeholder for all values that no client ever read. Treating them as equal speeds up the linearizability check. A
+// prefix of a value that was read counts as read too, because an append can turn "a" into "ab". The placeholder is
+// never used for counters.
 constexpr Value kUnreadable = 1;
 
 std::optional<int64_t> ParseNumber(const std::string& text) {

@@ -56,8 +56,8 @@ void SimCluster::CheckAdmission(int node) {
     if (up(intruder)) request.header.admission_keys = status(intruder).members->admission_keys;
     endpoints_.Inject(
         ids_[node], request, [this, node, intruder, members = target.members](absl::StatusOr<Reply> reply) {
-          // The node must reject a non-member's request, with an error or a reply with term 0. Any other reply is a
-          // violation, provided that the node is still running and its member list has not changed.
+          // The node must reject a non-member: it must return an error or a reply with term 0. Skip the check if the
+          // node has stopped or its member list has changed since the request was sent.
           if (!reply.ok() || !std::get<VoteReply>(*reply).term || !up(node) || status(node).members != members) return;
           ReportViolation(absl::StrCat("admission: ", ids_[node], " accepted a request from ", ids_[intruder],
                                        ", which is not a member"));

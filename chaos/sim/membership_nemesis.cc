@@ -17,8 +17,8 @@ constexpr Duration kTimeout = 2s;
 
 std::vector<NodeId> ListOf(const std::set<NodeId>& nodes) { return {nodes.begin(), nodes.end()}; }
 
-// Whether a node with a corrupt log has lost the entries that name the current members. It then cannot ask any of them
-// for the missing data, and an operator has to replace it.
+// Whether `node` is repairing a corrupt log but knows none of the other current members. It then has no peer to ask for
+// the missing data, and an operator has to replace it.
 bool RepairsWithoutKnownMembers(const SimCluster& cluster, int node) {
   if (!cluster.up(node) || cluster.leader() < 0) return false;
   const NodeStatus status = cluster.status(node);

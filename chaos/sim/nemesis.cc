@@ -334,9 +334,9 @@ bool Nemesis::IsSettled(const Configuration& configuration) const {
   return true;
 }
 
-// Copies the node's data directory for one of two faults: restoring the outdated copy later, or running a second
-// process on it. The cluster may then have to replace the node. That needs a majority without the node, so the fault is
-// skipped if there are fewer than three voters.
+// Copies the node's data directory. Depending on `fault`, the copy later replaces the directory, or a second process
+// runs on it. The cluster may then have to replace the node, which needs a majority without it. So the fault is skipped
+// if there are fewer than three voters.
 void Nemesis::CopyDirectory(Fault fault, int node) {
   auto copy = cluster_.CopyDirectory(node);
   if (!copy || copy->configuration.voters.size() < 3) return;

@@ -53,7 +53,8 @@ void SafetyChecker::OnRecovered(int node_index, const Wal::OpenResult& opened, c
     CheckEntry(node, entry, previous);
     Push(node, previous = entry.term);
   }
-  // A snapshot that was stored just before a crash may have replaced uncommitted entries (Figure 13, rule 7).
+  // The node may have installed a snapshot just before it crashed. That can discard entries that it had reported as
+  // durable (Figure 13, rule 7). In that case, require only the snapshot's position to survive.
   if (node.durable.index <= opened.base.index || node.durable.term < opened.base.term) node.durable = opened.base;
   if (!node.Holds(node.durable)) {
     ReportViolation(absl::StrCat("durability: ", node.id, " had reported its log as durable up to index ",
@@ -132,8 +133,8 @@ void SafetyChecker::CheckLeader(Node& node, const RaftCore& core) {
                                         " both lead term ", core.term().value));
   }
   CheckElection(node);
-  // Leader Completeness, §5.4.3: the leader must have all entries that were committed in earlier terms. Because of log
-  // matching it is enough to check the last of them.
+  // Leader Completeness, §5.4.3: the leader must have all entries that were committed in earlier terms. Checking the
+  // last of these entries is enough, because of the Log Matching Property.
   size_t index = committed_.size();
   while (index > 0 && committed_[index - 1].seen_in >= core.term()) --index;
   if (index == 0) return;
@@ -242,8 +243,9 @@ void SafetyChecker::CheckConfiguration(Node& node, const RaftCore& core) {
                                "}, but the latest one in its log is {", ToString(ConfigurationOf(node)), "}"));
 }
 
-// The node has replaced its log up to `base` with a snapshot. The checker tracks complete logs, so this function fills
-// in that part from the committed entries. Reports a violation and returns false if `base` is not committed.
+// Fills the checker's copy of the node's log with the committed entries up to `base`. The node has replaced those
+// entries with a snapshot, but the checker needs complete logs. Reports a violation and returns false if `base` is not
+// committed.
 bool SafetyChecker::BeginWith(Node& node, LogPosition base) {
   const uint64_t index = base.index.value;
   if (index > committed_.size() || (index > 0 && committed_[index - 1].term != base.term)) {

@@ -76,8 +76,9 @@ class SafetyChecker {
     NodeId id;
     Configuration first;              // initial configuration, used until the log contains one
     std::vector<Index> changes = {};  // indexes of the configuration entries in the log
-    // The node's cluster configuration can change while it handles a single input. This lists each configuration used
-    // during the current input, newest last. An election or a commit needs a quorum in at least one of them.
+    // The cluster configurations that the node used while it handled the current input, newest last. There can be
+    // several, because one input can change the configuration. An election or a commit needs a quorum in at least one
+    // of them.
     std::vector<QuorumConfig> quorum_configs = {};
     std::vector<Term> terms;       // terms of the log entries, starting at index 1
     LogPosition durable;           // highest entry that the node reported as durable; kept across restarts

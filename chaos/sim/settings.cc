@@ -125,7 +125,8 @@ void ChooseMemory(Settings& settings, Random& random) {
   settings.limits.bytes_per_read = random.Chance(500) ? 700 : size_t{1} << 20;
 }
 
-// Turns some client writes into appends or counter increments. Unlike a put, they give a wrong value if applied twice.
+// Turns some client writes into appends or counter increments. These reveal a write that is applied twice, because they
+// are not idempotent.
 //
 // This function has its own random generator, so that editing it does not change the other settings drawn from a seed.
 void ChooseWriteKinds(Settings& settings, Random random) {
@@ -269,8 +270,8 @@ Duration TransferTime(const Settings& settings, uint64_t bytes) {
   return settings.bandwidth.TimeFor(bytes) + settings.disks.throughput.TimeFor(bytes);
 }
 
-// A lagging node gets the time of two snapshot transfers to catch up, because its transfer may wait behind another one.
-// A snapshot's size is estimated as one large value plus the responses that are stored for client retries.
+// Allows time for two snapshot transfers, because a lagging node's transfer may have to wait for another one. A
+// snapshot's size is estimated as one large value plus the responses that are stored for client retries.
 Duration CatchUpAllowance(const Settings& settings) {
   constexpr uint64_t kResponseBytes = 128 << 10;
   return 2 * TransferTime(settings, settings.large_value_bytes + kResponseBytes);

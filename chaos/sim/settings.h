@@ -112,9 +112,9 @@ struct Settings {
   // How many of the clients use the whole API, including conditional writes and transactions. Their writes always carry
   // an Idempotency-Key, so that a retry is not applied twice.
   int full_api_clients = 0;
-  // How many of 1000 writes are conditional on the key's version. Applies only to the clients that use the whole API.
+  // How many of 1000 writes are conditional on the key's version. Applies only to the `full_api_clients`.
   uint32_t condition_permille = 0;
-  // How many of 1000 writes are transactions. Applies only to the clients that use the whole API.
+  // How many of 1000 writes are transactions. Applies only to the `full_api_clients`.
   uint32_t transaction_permille = 0;
   // How often the leader advances the state machine's clock; 0 means never. This clock decides when the responses saved
   // for retried writes expire.
@@ -136,9 +136,8 @@ struct Settings {
 
 // Whether a simulation changes the cluster's members. kBySeed leaves the decision to the seed.
 enum class MembershipChangeMode { kBySeed, kAlways, kDisabled };
-// Whether a simulation limits the bandwidth of links. With kBySeed, the random seed decides.
-// A limit also lets the seed enable large values, limited disk throughput, in-order delivery and
-// Fault::kCutDataChannel.
+// Whether a simulation limits the bandwidth of links. With kBySeed, the random seed decides. Only runs with a limit may
+// also use large values, limited disk throughput, in-order delivery and Fault::kCutDataChannel.
 enum class BandwidthMode { kBySeed, kLimited, kUnlimited };
 
 Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipChangeMode::kBySeed,

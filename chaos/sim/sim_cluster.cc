@@ -194,8 +194,8 @@ void SimCluster::EndRun(int node, SimDisk::Crash crash, bool in_a_write) {
   ended_runs_.push_back(std::move(machine.run));
   dying_ = -1;
   network_.OnCrash(node, machine.refuses_connections);
-  // Report the crash to the peers only if real peers could detect it. They can if just the process has died, and its
-  // machine now refuses their connections.
+  // Report the crash to the peers only if real peers could detect it. That requires a machine that is still running and
+  // refuses their connections.
   if (crash != SimDisk::Crash::kProcess || !machine.refuses_connections) return;
   for (int i = 0; i < size(); ++i) {
     if (i != node)

@@ -115,9 +115,9 @@ class SimCluster {
   };
   // Copies a running node's data directory. Returns nullopt if the node or its files are not healthy.
   std::optional<DirectoryCopy> CopyDirectory(int node);
-  // Whether the cluster would notice if the node's data directory were rolled back to `copy`. The cluster configuration
-  // records an entry that the node is known to have stored. Detection is guaranteed only if `copy` ends before that
-  // entry, and all members have received that configuration.
+  // Whether the cluster is certain to notice if the node's data directory is rolled back to `copy`. For each node, the
+  // cluster configuration records an entry that this node has stored. The cluster notices if `copy` ends before that
+  // entry and all members have received that configuration.
   bool IsRecognizablyOld(int node, const DirectoryCopy& copy) const;
   // Replaces the data directory of a node that is down.
   void RestoreCopy(int node, const DirectoryCopy& copy);
@@ -126,8 +126,8 @@ class SimCluster {
   // The configuration that the node uses as long as its log contains none. It is empty for a node that joins.
   Configuration InitialConfiguration(int node) const;
   // Starts a clone of a running node: a second process that uses `copy` as its data directory. The peers do not know
-  // the clone's address. They detect a clone by contacting the original node, so Raftly offers no protection while the
-  // original is unreachable. In that case the simulator stops the clone itself.
+  // the clone's address. They can detect the clone only by contacting the original node. So if the original is
+  // unreachable, the simulator stops the clone itself.
   void StartClone(int node, const DirectoryCopy& copy);
   // How many clones (second processes of a running node) have stopped because a peer detected the duplicate.
   int clones_stopped() const { return clones_stopped_; }
@@ -145,9 +145,10 @@ class SimCluster {
   bool CorruptEntry(int node, Index index);
   // Makes a random sector of the node's log or snapshots unreadable. Returns false if the chosen file is empty.
   bool BreakSector(int node);
-  // Simulates data loss: shortens or deletes the last log file of a node that is down. If Protections::record_log_end
-  // is on, causes only a loss that the node can detect from its saved log length. Returns false and does nothing if no
-  // such loss is possible, or if the log is already corrupt.
+  // Simulates data loss: shortens or deletes the last log file of a node that is down. With
+  // Protections::record_log_end, the node saves the length of its log. Only a loss that this length reveals is then
+  // simulated.
+  // Returns false and does nothing if no such loss is possible, or if the log is already corrupt.
   bool LoseLogTail(int node);
   // Counts the nodes that may be unable to vote because their files were corrupted or lost.
   int CountNodesWithoutVote() const;

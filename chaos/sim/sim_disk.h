@@ -61,8 +61,8 @@ class SimDisk : public FileSystem {
   // call of Fail() or Wipe(), and must not outlive the disk.
   std::unique_ptr<FileSystem> OpenForProcess();
 
-  // Returns the simulated duration of the next write, including its sync. The size of that write is not known yet, so
-  // the number of bytes written since the previous call is used instead.
+  // Returns the simulated duration of the next write, including its sync. The size of that write is not known yet. As
+  // an estimate, this uses the number of bytes written since the previous call.
   Duration ServiceTime(Time now);
 
   // Makes all syncs fail from now on, so that a simulated crash can fall between a write and its sync. Call Fail()
@@ -101,7 +101,7 @@ class SimDisk : public FileSystem {
   // Simulates disk damage: truncates the file to `size` bytes, even if the lost bytes were already synced.
   void Shorten(const std::string& path, uint64_t size);
 
-  // The fate of written bytes, as reported to the disk's observer: they were synced, their sync failed, or the power
+  // The disk tells its observer what happened to written bytes: they were synced, their sync failed, or the power
   // failed before they were synced.
   enum class Seen { kSynced, kSyncFailed, kFoundUnsynced };
   void SetObserver(std::function<void(Seen, uint64_t bytes)> watch) { watch_ = std::move(watch); }

@@ -43,9 +43,8 @@ class SimNetwork {
   // the whole connection. All messages on that connection are then discarded, and its unanswered requests fail after
   // `delay`. The next request reconnects.
   void Lose(int from, int to, const InMemEnvelope& envelope, Duration delay);
-  // Discards the messages that the crashed `node` has not transmitted yet. Requests that peers have sent to it normally
-  // time out. If `resets` is true and the network simulates TCP-like connections, they fail immediately instead, as
-  // after a TCP reset.
+  // Discards the messages that the crashed `node` has not transmitted yet. Unanswered requests to `node` normally time
+  // out. If `resets` is true and connections are ordered, these requests fail immediately, as after a TCP reset.
   void OnCrash(int node, bool resets);
 
   // Sets the bandwidth of a link. Messages that were already sent are not affected.

@@ -99,8 +99,8 @@ void SimCluster::Observer::OnEvent(Time, const NodeEvent& event) {
 
 void SimCluster::Observer::OnStep(Time, const RaftCore& core) {
   if (!run_.alive) return;
-  // Stop counting this node as one whose data directory was lost or replaced by an old copy. It has recovered once it
-  // may vote again and has synced that fact to disk.
+  // A node that lost its data directory, or was restored from an old copy, has recovered once it may vote again and
+  // that right is durable. Clear both marks at that point.
   if (core.may_vote() && !core.HasUnsyncedHardState() && !cluster_.ActsAsOldCopy(run_.index)) {
     cluster_.machines_[run_.index]->lost_directory = false;
     cluster_.machines_[run_.index]->old_copy.reset();
@@ -213,9 +213,9 @@ void SimCluster::Tap::Check(const VoteOrAck& vote_or_ack, const Reply& reply) {
 absl::Status SimCluster::Tap::Start(Handler handler) {
   return inner_.Start([this, handler = std::move(handler)](Request&& request, ReplyFn&& reply) {
     VoteOrAck vote_or_ack = VoteOrAckFor(request);
-    // A node that runs on an outdated copy of its data relies on request headers to find that out. A long-delayed
-    // request may have a header that is too old to reveal the problem. Drop such a request: on a real network, it would
-    // have been lost when the node restarted.
+    // A node that was restored from an old copy learns from request headers that its data is outdated. A long-delayed
+    // request may be too old to tell it that. Drop such a request: on a real network, it would have been lost when the
+    // node restarted.
     if (vote_or_ack.binds && cluster_.ActsAsOldCopy(run_.index)) {
       const DirectoryCopy& copy = *cluster_.machines_[run_.index]->old_copy;
       const MessageHeader& header = HeaderOf(request);
@@ -239,8 +239,8 @@ void SimCluster::Tap::Call(const NodeId& to, Request request, Duration timeout, 
   }
   if (vote != nullptr && vote->header.wants_peer_info) {
     done = [this, peer = cluster_.IndexOf(to), inner = std::move(done)](absl::StatusOr<Reply>&& reply) mutable {
-      // If `peer` does not answer, stop its clones (extra processes that run on a copy of its data). Raftly can detect
-      // a clone only while the original answers, so it makes no safety promise for this case.
+      // A clone is an extra process that runs on a copy of a node's data. Raftly can detect a clone only while the
+      // original node answers, and guarantees no safety otherwise. So if `peer` does not answer, stop its clones.
       const auto* answer = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
       if (run_.alive && (answer == nullptr || !answer->peer_info)) cluster_.EndClones(peer);
       inner(std::move(reply));

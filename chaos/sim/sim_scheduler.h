@@ -130,9 +130,8 @@ class SimExecutor : public EventLoop {
   void Pause() { paused_ = true; }
   void Resume();
 
-  // Simulates the death of this executor's process: no task runs automatically any more. Tasks and timers that are not
-  // due yet are dropped. Tasks that are due and waiting for their turn are kept for RunPendingTask(), and so are tasks
-  // passed to Post() later.
+  // Simulates the death of this executor's process. From now on, tasks run only through RunPendingTask(). Tasks and
+  // timers that are not due yet are dropped. Tasks that are already due, or are passed to Post() later, stay queued.
   void Die() { dying_ = true; }
   // Runs the oldest queued task. Returns false if there is none. Used to finish the tasks of a dead process, so that
   // its objects can be destroyed.
@@ -162,7 +161,7 @@ class SimExecutor : public EventLoop {
   bool dying_ = false;
   bool discarded_ = false;
   bool wake_posted_ = false;
-  Time last_ready_{};  // when the last posted task is due; tasks posted after it must not run earlier
+  Time last_ready_{};  // when the latest posted task becomes due; later tasks must not run before this time
   std::vector<Task> backlog_;
   size_t backlog_head_ = 0;  // index of the first pending task in `backlog_`
 };

@@ -135,8 +135,8 @@ class SimulationRun {
   }
 
   // Runs the simulation a little longer if a node lags behind or a membership change is unfinished. Returns true if
-  // more entries were applied meanwhile. This lets the caller extend its wait if there is progress: over slow links,
-  // a fixed deadline could be too short.
+  // more entries were applied meanwhile. The caller keeps waiting as long as there is such progress, because a fixed
+  // deadline could be too short for slow links.
   bool CatchingUp() {
     const auto applied = [this] {
       uint64_t sum = 0;
@@ -148,7 +148,7 @@ class SimulationRun {
     const uint64_t before = applied();
     const bool all_there = before == safety_checker_.highest_commit().value * Members().size();
     if (all_there && cluster_.StableConfiguration() != nullptr) return false;
-    // Wait longer if a membership change is in progress (not `stable`), because it needs several disk syncs to finish.
+    // Wait longer if a membership change is in progress, because it needs several disk syncs to finish.
     const bool stable = cluster_.StableConfiguration() != nullptr;
     scheduler_.RunUntil(scheduler_.now() + 2s + CatchUpAllowance(settings_) +
                         (stable ? Duration(0) : 8 * settings_.disks.sync_high));

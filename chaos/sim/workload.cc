@@ -160,8 +160,9 @@ void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<WriteOu
   const bool certainly_not = absl::IsFailedPrecondition(status) || absl::IsAborted(status) ||
                              absl::IsResourceExhausted(status) || absl::IsUnimplemented(status);
   if (certainly_not || operation_.kind == Kind::kGet) return TryElsewhere(LeaderHint(status));
-  // The write's outcome is unknown, and the linearizability checker can handle only a limited number of such writes.
-  // A broken connection would produce them in quick succession, so slow down by waiting for this write's timeout.
+  // The write's outcome is unknown. The linearizability checker can handle only a limited number of such writes, and a
+  // broken connection would produce many in a short time. So let the client wait for this write's timeout before it
+  // continues.
   if (workload_.settings_.ordered_connections && !retries_writes()) return;
   Uncertain();
 }

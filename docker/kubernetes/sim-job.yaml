@@ -17,7 +17,7 @@ spec:
   completionMode: Indexed
   completions: 1000
   parallelism: 20
-  # Retries per work item, so that a lost machine or a failed seed does not affect other items.
+  # Count retries for each work item separately, so that a lost machine or a failed seed does not affect other items.
   backoffLimitPerIndex: 2
   podFailurePolicy:
     rules:

@@ -116,8 +116,8 @@ absl::Status FinishRestore(FileSystem& files, const std::string& directory, cons
     return absl::DataLossError(store.PathOf(record.index) + ": was not written by a restore");
   const Identity identity{
       .cluster_id = *cluster_id, .node_id = members->nodes.begin()->first, .incarnation = incarnation};
-  // The snapshot file must survive a power loss once the old files are deleted. So sync the directory first: we may be
-  // resuming a restore that wrote the snapshot but was interrupted before it synced the directory.
+  // Make the snapshot file durable before deleting the old files. An interrupted restore may have written the snapshot
+  // without syncing the directory.
   if (absl::Status status = files.SyncDirectory(directory); !status.ok()) return status;
   if (absl::Status status = RemoveNodeFiles(files, directory, store.PathOf(record.index)); !status.ok()) return status;
 
@@ -161,10 +161,10 @@ uint32_t BackupFingerprint(FileSystem& files, const std::string& path) {
 
 std::string ReceiptPath(const Options& options) { return absl::StrCat(options.restore, ".restored-by-", options.id); }
 
-// Keeps a node that has lost its data from silently restoring the same backup again. Requires an empty data directory.
-// A restore leaves a receipt file next to the backup, and this function fails if it finds this node's receipt.
-// Before failing, it marks the directory as restored. Otherwise, starting the node without -restore would create an
-// empty database.
+// Keeps a node that has lost its data from silently restoring the same backup again. Each restore leaves a receipt file
+// next to the backup. If this node's receipt exists, this function marks the data directory as restored and fails. The
+// mark keeps a later start without -restore from creating an empty database.
+// Requires: the data directory is empty.
 absl::Status CheckNoReceipt(FileSystem& files, const Options& options) {
   const std::string receipt = ReceiptPath(options), marker = options.data_dir + kRestored;
   if (!files.Read(receipt).ok()) return absl::OkStatus();
@@ -268,8 +268,8 @@ absl::StatusOr<Member> SurvivorAddresses(FileSystem& files, const Options& optio
 }
 
 // Writes `state` as the first snapshot of the new cluster. Also marks the directory as incomplete, so that the node
-// cannot start in the middle of the restore. Writing comes before marking, so that the node stays usable if the
-// snapshot does not fit on the disk.
+// cannot start in the middle of the restore. The mark is set only after the data is written, so the node stays usable
+// if the snapshot does not fit on the disk.
 absl::Status SaveSurvivorState(FileSystem& files, const std::string& directory, const SnapshotHeader& header,
                                KvStore& state) {
   SnapshotStore store(files, directory);
@@ -322,8 +322,8 @@ Index IndexAfterRestore(Index last, int64_t wall_clock_ms) {
   constexpr int64_t kYear2020 = 1'577'836'800'000, kYear2200 = 7'258'118'400'000;
   const Index now{static_cast<uint64_t>(wall_clock_ms) * 1000};
   if (wall_clock_ms > kYear2020 && wall_clock_ms < kYear2200 && now > last) return now;
-  // The clock is wrong, so add a huge constant instead. The result must exceed every index that the old cluster has
-  // used. Even at 100,000 writes per second, that cluster would have needed three years to get this far beyond `last`.
+  // The wall clock is wrong, so add a huge constant to `last` instead. The result must exceed every index that the old
+  // cluster has used. At 100,000 writes per second, that cluster would have needed three years to get this far.
   return last + 10'000'000'000'000;
 }
 

@@ -27,9 +27,9 @@ struct NewCluster {
   int64_t wall_clock_ms = 0;
 };
 
-// Returns the log index at which a restored cluster starts, given the `last` index of the restored data.
-// The result must exceed every index that the old cluster used, even after `last`, because clients still hold those
-// indexes as key versions. So it is normally the time in microseconds since 1970, which grows faster than any log.
+// Returns the log index at which a restored cluster starts. `last` is the last index of the restored data. The old
+// cluster may have used higher indexes, which clients still hold as key versions. The result must exceed all of them.
+// So it is normally the time in microseconds since 1970, which grows faster than any log.
 Index IndexAfterRestore(Index last, int64_t wall_clock_ms);
 
 enum class Restored {

@@ -159,7 +159,7 @@ class Download {
   bool resumable_ = false;
 };
 
-// Returns the path to which a chain of symbolic links leads. That file need not exist. Requires: the chain is no loop.
+// Follows symbolic links and returns the final path, which need not exist. Requires: the links contain no loop.
 std::filesystem::path FollowLinks(const std::filesystem::path& path) {
   std::error_code not_a_link;
   const std::filesystem::path target = std::filesystem::read_symlink(path, not_a_link);

@@ -161,8 +161,8 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
         if (request.idempotency_key.empty()) return Unknown(why);
         break;
       case Verdict::kUnsupported:
-        // The code below retries without the idempotency key. If an earlier attempt may have executed the write, that
-        // could execute it twice. In that case, retry with the key instead.
+        // If an earlier attempt may have executed the write, keep the idempotency key for the retry. Dropping the key,
+        // as the code below does, could execute the write twice.
         if (unknown) break;
         if (request.key_optional && !request.idempotency_key.empty()) {
           request.idempotency_key.clear();

@@ -56,8 +56,8 @@ class Connections {
   // If more than `limit` of a resource is in use, evicts connections of the client that holds the most.
   void EnforceLimit(Resource resource, size_t limit);
   // Makes room for the connection `fd` by closing other connections, if the total use of `resource` exceeds `limit`.
-  // Only the client that uses the most of `resource` loses connections. If that is the client of `fd`, it loses only
-  // stalled ones. A connection is stalled if the server began to wait for the client earlier than `stalled_before`.
+  // Only the client that uses the most of `resource` loses connections. If that client also owns `fd`, only its stalled
+  // connections are closed: those that have been waiting for the client since before `stalled_before`.
   //
   // Returns false if there is still no room, or if `fd` is being closed.
   bool MakeRoom(int fd, Resource resource, size_t limit, Time stalled_before);
@@ -92,8 +92,8 @@ class Connections {
     Time until = Time::max();
     CloseReason close_reason = CloseReason::kNone;
     // The resources that this connection uses. They count as free as soon as closing() is true. Otherwise the server
-    // would keep evicting other connections to make room until this one has really closed.
-    // The `client` field below is invalid once closing() is true.
+    // would keep evicting other connections until this one has really closed.
+    // `client` is invalid once closing() is true.
     Usage usage = {};
     Clients::iterator client = {};
 
@@ -107,7 +107,8 @@ class Connections {
   // server-wide usage totals.
   void Hold(State& state, Resource resource, size_t amount) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void ReleaseAll(State& state) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  // The shared code of MakeRoom and EnforceLimit. EnforceLimit passes null as `requester`.
+  // Closes connections to free `resource`, and returns whether that made enough room. `requester` is the connection
+  // that needs the room, or null if there is none. See MakeRoom for the rules.
   bool Evict(Resource resource, size_t limit, const State* requester, Time stalled_before)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Shuts down a connection's socket, so that the event loop closes the connection. Normally only the read side is shut

@@ -44,8 +44,8 @@ HttpConnection::HttpConnection(std::unique_ptr<ClientSocket> socket, bool over_l
 void HttpConnection::Begin() {
   if (!poller_.Watch(fd(), *this)) return Remove();
   socket_->handshake_done() ? WaitForNextRequest() : AwaitHandshake();
-  // If memory is short, try to make room by closing other connections. Ignore a failure, because this new connection
-  // may carry a health check. It can still be closed later to make room for another.
+  // If memory is short, try to make room by closing other connections. Keep this new connection even if that fails,
+  // because it may carry a health check. The server can still evict it later.
   FitsIntoMemory(Time::max());
 }
 
@@ -230,7 +230,8 @@ void HttpConnection::Respond(ResponseFactory make_response) {
 }
 
 void HttpConnection::RespondFromWorker(ResponseFactory make_response) {
-  // Submit the task from the event loop. The caller may have a low CPU priority, which a new worker would inherit.
+  // Submit the task from the event loop, not from the calling thread. Submitting may start a worker thread, which
+  // inherits the CPU priority of its creator, and the calling thread may have a low priority.
   poller_.Post([self = shared_from_this(), make_response = std::move(make_response)]() mutable {
     const bool submitted = self->SubmitBlocking([self, make = std::move(make_response)]() mutable {
       self->Respond([response = make()]() mutable { return std::move(response); });
@@ -365,8 +366,8 @@ void HttpConnection::NoteUnsent(bool progress) {
   const bool first = !std::exchange(blocked_, true);
   const Time now = SteadyNow();
   if (first || progress) SetState(WaitingFor::kClientRead, now, now + shared_.config.write_timeout);
-  // A streamed response need not be checked against the server's memory limit here. PullChunk() already does that
-  // before it fetches each chunk, so a stream exceeds the limit by at most one chunk.
+  // Close the connection if the unsent response does not fit into the server's memory limit. Streams are exempt,
+  // because PullChunk() checks the limit before each chunk. A stream can thus exceed it by one chunk at most.
   if (first && (stream_ ? closing() : !FitsIntoMemory(Time::max()))) Remove();
 }
 

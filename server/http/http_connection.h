@@ -37,9 +37,9 @@ class HttpConnection : public Poller::EventHandler,
     WorkerPool& background_pool;
   };
 
-  // Set `over_limit` if the server already has its maximum number of connections. This connection then still serves
-  // quick requests, such as health checks. Any other request gets status 503 if the server cannot make room for it, for
-  // example by closing another connection.
+  // Set `over_limit` if the server already has its maximum number of connections. Such a connection always serves quick
+  // requests, such as health checks. For any other request, the server tries to make room by closing another
+  // connection, and answers 503 if it cannot.
   // `poller` and `shared` must outlive this connection.
   HttpConnection(std::unique_ptr<ClientSocket> socket, bool over_limit, Poller& poller, ServerState& shared);
 
@@ -68,7 +68,8 @@ class HttpConnection : public Poller::EventHandler,
 
   // Reports the connection's state and its memory usage to the table of connections.
   void SetState(Connections::WaitingFor waiting_for, Time since, Time until = Time::max());
-  // Returns whether the memory that SetState has reported fits into the server's limit (see Connections::MakeRoom).
+  // Returns whether this connection's memory, as last reported by SetState, fits into the server's limit. May close
+  // other connections to make room (see Connections::MakeRoom).
   bool FitsIntoMemory(Time stalled_before);
   bool closing() const;
 
@@ -80,7 +81,7 @@ class HttpConnection : public Poller::EventHandler,
   bool OnPartialRequest(bool body_grew);
   void OnEnd();
   void Dispatch();
-  // Each of these checks rejects the current request and returns false if it may not continue.
+  // If one of these three checks fails, it rejects the current request and returns false.
   bool CheckBodySize();
   bool CheckHead();
   bool CheckRequestMemory();

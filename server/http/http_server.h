@@ -60,7 +60,8 @@ struct HttpServerConfig {
   // Memory limit for all connections together: their own state, their requests, and their unsent responses.
   size_t max_memory_bytes = size_t{512} << 20;
   std::chrono::milliseconds idle_timeout{120'000};  // how long a connection may stay open without a request
-  // Time limit for a TLS handshake, for receiving a request's head, and for each pause in its body (else HTTP 408).
+  // Time limit for each of these: the TLS handshake, receiving a request's head, and a pause in its body. A request
+  // that exceeds the limit gets HTTP 408.
   std::chrono::milliseconds request_timeout{30'000};
   std::chrono::milliseconds write_timeout{10'000};  // a client that reads nothing for this long is disconnected
 };
@@ -100,7 +101,7 @@ class HttpServer {
   HttpServerConfig config_;
   Connections connections_;
   WorkerPool pool_;
-  WorkerPool background_pool_;  // its queue is limited by the number of connections: each has at most one task
+  WorkerPool background_pool_;  // its queue stays bounded, because each connection has at most one task
   HttpConnection::ServerState shared_;
   int listen_fd_ = -1;
   std::atomic<bool> accepting_ = true;

@@ -196,7 +196,7 @@ bool AcceptsGzip(const HttpHeaders& headers) {
   bool any = false;
   ForEachItem(headers, "Accept-Encoding", [&](std::string_view item) {
     const size_t weight = item.find(';');
-    // The weight "q=0" forbids an encoding. Every other weight contains a digit from 1 to 9.
+    // The weight "q=0" forbids an encoding. A weight is nonzero if it contains a digit from 1 to 9.
     const bool allowed =
         weight == std::string_view::npos || item.find_first_of("123456789", weight) != std::string_view::npos;
     const std::string_view encoding = Trim(item.substr(0, weight));

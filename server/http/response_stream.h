@@ -37,10 +37,9 @@ class ResponseStream {
   virtual bool ends_on_half_close() const { return true; }
   // An estimate of the memory that this stream holds while it is open. It must not change.
   virtual size_t held_bytes() const { return 0; }
-  // Whether the stream has a chunk ready that held_bytes() does not count.
-  // At its memory limit, the server normally stops calling Next, which would leave this chunk in memory unnoticed.
-  // Returning true makes the server call Next anyway. It can then count the chunk, and disconnect a client that does
-  // not read it.
+  // Whether the stream holds a finished chunk whose memory is not included in held_bytes(). If so, the server calls
+  // Next even at its memory limit, where it normally pauses streams. Taking the chunk lets the server count its memory,
+  // and disconnect a client that does not read it.
   virtual bool has_uncounted_chunk() const { return false; }
 };
 

@@ -9,7 +9,7 @@
 namespace raftly {
 namespace {
 
-// A body up to this size is copied behind its headers, because that is cheaper than a second system call.
+// A body up to this size is copied into the buffer of its headers. That is cheaper than a second system call.
 constexpr size_t kMaxCopiedBytes = size_t{16} << 10;
 
 std::string_view BytesOf(const SendBuffer::Body& body) {

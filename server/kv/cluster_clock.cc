@@ -83,7 +83,7 @@ class ClusterClock::Timer : public std::enable_shared_from_this<Timer> {
   const IdempotencyLimits limits_;
   const TickIntervals intervals_;
   Term term_;            // the last term in which this node was the leader
-  Index entry_of_term_;  // an early entry of `term_`; a new leader measures no time until it has applied this entry
+  Index entry_of_term_;  // index of an entry of `term_`; the leader measures no time until it has applied this entry
   std::optional<Measurement> measurement_;
   Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;

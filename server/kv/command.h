@@ -37,7 +37,8 @@ inline constexpr size_t kMaxCommandBytes = 2 << 20;
 
 // How long the outcomes of writes with an Idempotency-Key are kept.
 struct IdempotencyLimits {
-  // How many idempotency keys to remember. Keys younger than IdempotencyTable::kGuaranteedMs may exceed this limit.
+  // How many idempotency keys to remember. Keys younger than IdempotencyTable::kGuaranteedMs are kept even beyond this
+  // limit.
   uint64_t keys = 100'000;
   uint64_t ttl_ms = uint64_t{3600} * 1000;
 

@@ -1,4 +1,4 @@
-// The versions that a key may have for a write to take effect. Version 0 means that the key does not exist.
+// The condition of a conditional write: which versions its key may have. Version 0 means that the key does not exist.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,7 @@ namespace raftly {
 
 struct Condition {
   Condition() = default;  // always holds
-  // These constructors require exactly one version. nullopt requires nothing.
+  // These constructors create a condition that holds only if the key has `version`. With nullopt, it always holds.
   Condition(uint64_t version) : one_of(std::vector<uint64_t>{version}) {}  // NOLINT(google-explicit-constructor)
   Condition(std::optional<uint64_t> version) {                             // NOLINT(google-explicit-constructor)
     if (version) one_of = std::vector<uint64_t>{*version};

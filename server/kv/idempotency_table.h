@@ -27,13 +27,13 @@ struct IdempotentRequest {
 
 class IdempotencyTable {
  public:
-  // Gives clients time to retry: a write's stored result is never evicted to make room before reaching this age.
+  // A record younger than this is never evicted to make room, so that its client has time to retry.
   static constexpr uint64_t kGuaranteedMs = 60'000;
   // Memory limit for the response values that are kept to answer retries. Above it, the oldest values are dropped.
   static constexpr size_t kMaxStoredValueBytes = size_t{64} << 20;
 
-  // The table counts in `early_drops` how often it drops a stored result that has not expired yet. `early_drops` must
-  // exist for as long as the table is being modified.
+  // `early_drops` counts the records and values that the table drops before they expire. It must exist for as long as
+  // the table is being modified.
   explicit IdempotencyTable(EarlyDrops& early_drops) : early_drops_(early_drops) {}
 
   // Returns the response to a retry, or nullopt if the request's idempotency key is new.
@@ -68,9 +68,8 @@ class IdempotencyTable {
     IdempotentRequest request;
     Index version;
     uint8_t kind = 0;  // the WriteOutcome::Kind of the write
-    // The WriteOutcome::Kind for answering a retry when the table has no response value for the write. For example,
-    // kValueDropped tells the client that the write succeeded, but that the returned value was discarded to save
-    // memory.
+    // The WriteOutcome::Kind that a retry gets if the table holds no response value for this write. For example,
+    // kValueDropped tells the client that the write succeeded, but that its value was discarded to save memory.
     uint8_t kind_without_value = 0;
   };
   struct Value {
@@ -92,9 +91,8 @@ class IdempotencyTable {
   // The next three maps are keyed by the log index of a write.
   StateMap<Index, Record> records_;
   StateMap<Index, Value> values_;
-  // Tells how old the remembered writes are, so that they can expire. Each call to OnTick() stamps only the newest
-  // write with the current time, if it has no timestamp yet. A write without a timestamp uses the next one in log
-  // order, so it never appears older than it is.
+  // The age of the records, for expiry. OnTick() stores a timestamp only for the newest record. A record without a
+  // timestamp uses that of the next later record that has one. So a record never appears older than it is.
   StateMap<Index, Timestamp> timestamps_;
   // This is a tree because a hash table with a million records would stall all writes whenever it grows.
   absl::btree_map<Fingerprint, Index> by_key_;

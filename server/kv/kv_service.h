@@ -88,7 +88,8 @@ class KvService {
   KvResult GetStale(std::string_view key) const;
   // Returns an error while this node's state is known to be corrupt, otherwise nullopt.
   std::optional<KvResult> CheckIntact() const;
-  // Returns the error for a stale read while this node's state is corrupt or may be older than before its start.
+  // Returns an error if this node must not serve stale reads: its state is corrupt, or it has not caught up with a
+  // leader since it started. Otherwise returns nullopt.
   std::optional<KvResult> CheckStaleRead() const;
   KvStore::Page List(std::string_view prefix, std::string_view after, size_t limit, size_t bytes) const {
     return store_.List(prefix, after, limit, bytes);
@@ -120,9 +121,9 @@ class KvService {
   // applied and should be retried.
   static std::optional<KvResult> Outcome(Kind kind, const absl::Status& status);
   static std::optional<KvResult> Outcome(const absl::StatusOr<Applied>& applied);
-  // Waits until the leader changes or the deadline passes. Changes are detected by comparing LeaderTracker's version
-  // with `seen`. If this node's disk is full, a write waits at most kFullDiskTimeout.
-  // Returns false only if such a write should fail, because the disk is still full and the leader has not changed.
+  // Waits until the leader changes or the deadline passes. `seen` is the LeaderTracker version that the caller last
+  // read. If this node's disk is full, a write waits at most kFullDiskTimeout. Returns false if the disk is then still
+  // full and the leader is unchanged. The write should fail in that case.
   bool AwaitLeader(uint64_t seen, Kind kind, Time deadline) const;
 
   Consensus& consensus_;

@@ -11,7 +11,7 @@ constexpr size_t kSizeFieldBytes = sizeof(uint32_t);
 // The hash starts as a CRC-64, which is fast and detects any single flipped bit. But the hashes of all items are added
 // up, and changes to two plain CRCs could cancel out in the sum. So the CRC is scrambled with SplitMix64's finalizer.
 uint64_t HashItem(std::string_view head, std::string_view tail = {}) {
-  // An old value is rarely in the CPU's cache. Start loading it while the head is being hashed.
+  // `tail` may be a stored value that is not in the CPU's cache. Prefetch it while `head` is being hashed.
   for (size_t offset = 0; offset < tail.size() && offset < 256; offset += 64) __builtin_prefetch(tail.data() + offset);
   uint64_t hash = 0;
   for (const std::string_view part : {head, tail}) {

@@ -14,9 +14,9 @@
 namespace raftly {
 namespace {
 
-// Roughly the most expired items that one tick may delete. A tick is a log entry that advances the store's clock, and a
-// slow tick would delay writes. The limit applies once to idempotency records, and once to leases with their keys.
-// Later ticks delete the rest.
+// Approximate limit on the expired items that one tick deletes, because a slow tick would delay writes. A tick is a log
+// entry that advances the store's clock. The limit applies separately to idempotency records and to leases, including
+// their keys. Later ticks delete the rest.
 constexpr size_t kExpiriesPerTick = 10'000;
 // Each write that adds an idempotency record deletes up to this many expired ones, so expiry keeps up with any load.
 constexpr size_t kExpiriesPerWrite = 2;
@@ -250,8 +250,8 @@ WriteOutcome KvStore::ChangeLease(const Command& command, Index at, Effects& eff
 }
 
 void KvStore::AdvanceClock(const ClockTick& tick, Effects& effects) {
-  // `tick` asks to add `by_ms` to the replicated clock, provided that the clock still shows `from_ms`. Without this
-  // condition, two ticks that measured the same period would both be counted.
+  // Ignore a tick if the clock has moved since the leader measured it. Otherwise two ticks that measured the same
+  // period would both be counted.
   if (tick.from_ms != state_->clock().now_ms || tick.by_ms == 0) return;
   const uint64_t now_ms = tick.from_ms + std::min(tick.by_ms, kMaxTickMs);
   state_->last_tick.Set(State::Clock::kId, State::Clock{now_ms, tick.limits});

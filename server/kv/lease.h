@@ -13,8 +13,8 @@ namespace raftly {
 
 // The index of the log entry that granted the lease; 0 means no lease.
 using LeaseId = Counter<struct LeaseIdTag>;
-// The owner of a lease: the client that requested it, together with all clients that may access the same keys.
-// Ownership prevents a client from seeing or deleting forbidden keys through someone else's lease:
+// The owner of a lease. Clients that may access the same set of keys count as one owner. Ownership prevents a client
+// from seeing or deleting forbidden keys through someone else's lease:
 // - Only the owner can attach keys to the lease.
 // - Only the owner, or a client with access to all keys, can read, renew or revoke the lease.
 // The value 0 stands for the clients with access to all keys.

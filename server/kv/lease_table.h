@@ -27,9 +27,9 @@ class LeaseTable {
 
     LeaseOwner owner;
     uint64_t ttl_ms = 0;
-    // When the lease expires, by the cluster's replicated clock, or 0 if the countdown has not begun.
-    // That clock advances in steps, so it is out of date when a lease is granted or renewed. Counting from its old
-    // value would end the lease too early, so the countdown begins after the clock's next step.
+    // The time of expiry on the cluster's replicated clock, or 0 if the countdown has not begun. The countdown begins
+    // at the first clock tick after a grant or renewal. Between ticks the clock lags behind, so starting earlier would
+    // end the lease too soon.
     uint64_t expires_ms = 0;
   };
   using Keys = absl::btree_set<std::string>;
@@ -47,8 +47,8 @@ class LeaseTable {
   // Starts the expiry countdown of each lease that was granted or renewed since the previous call. Call this whenever
   // the cluster's replicated clock advances; `now_ms` is the new time.
   void OnTick(uint64_t now_ms);
-  // Returns expired leases, in order of expiry. `count` limits the batch: no further lease is added once the number of
-  // leases plus the number of their keys has reached `count`. Requires: OnTick() has been called for `now_ms`.
+  // Returns expired leases, in order of expiry. Stops once the result has `count` or more items, where each lease and
+  // each of its keys is one item. Requires: OnTick() has been called for `now_ms`.
   std::vector<LeaseId> Expired(uint64_t now_ms, size_t count) const;
 
   size_t size() const { return leases_.size(); }

@@ -20,7 +20,7 @@ struct WriteOutcome {
     kLeaseFull,             // a lease would have more than kMaxKeysPerLease keys
     kTooManyLeases,         // the owner already has kMaxLeasesPerOwner leases
     kValueDropped,          // a retried command already ran at `version`, but the value it returned was not kept
-    kElseValueDropped,      // a retry of a transaction that executed its `else` steps; its results are no longer stored
+    kElseValueDropped,      // like kValueDropped, for a transaction that executed its `else` steps
   };
 
   Kind kind = Kind::kDone;

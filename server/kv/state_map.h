@@ -26,7 +26,7 @@ struct StateTotals {
   StateTotals operator+(StateTotals other) const { return {digest + other.digest, bytes + other.bytes}; }
 };
 
-// The most compact storage for a StateMap.
+// Stores the items of a StateMap in a B-tree. This needs less memory than HashStorage.
 template <class Id, class Value>
 struct TreeStorage {
   void Insert(Id id, Value value) { by_id.emplace_hint(by_id.end(), id, std::move(value)); }
@@ -85,8 +85,8 @@ class StateMap {
   void Prepare(const Id& id, const std::optional<Value>& value) {
     const Value* const old = Find(id);
     for (Exporter* exporter : exporters_) exporter->SaveOldValue(id, old);
-    // Update the digest, which is the sum of all items' hashes. Hash the old value again instead of using a saved hash,
-    // so that overwriting a corrupt value leaves the digest wrong. The corruption must stay detectable in this way,
+    // Update the digest, which is the sum of all items' hashes. Hash the old value again instead of using a saved hash.
+    // If the old value is corrupt, the digest then stays wrong and the corruption stays detectable. This matters
     // because the new value may have been calculated from the corrupt one.
     const StateTotals removed = old != nullptr ? TotalsOf(id, *old) : StateTotals();
     const StateTotals added = value ? TotalsOf(id, *value) : StateTotals();

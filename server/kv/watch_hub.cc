@@ -50,7 +50,7 @@ struct WatchHub::Subscriber {
 struct WatchHub::Group {
   std::string prefix;
   std::vector<std::shared_ptr<Subscriber>> subscribers;
-  // The position from which `frames` caches every change under `prefix`. Older ones must be read from the change log.
+  // `frames` holds every change under `prefix` from this position on. Older changes must be read from the change log.
   ChangePosition complete_from;
   std::deque<Frame> frames;
   bool touched = false;  // whether `subscribers` still have to be woken for new changes
@@ -122,8 +122,8 @@ void WatchHub::Stop() {
 void WatchHub::OnAppended(uint64_t appended) {
   if (watchers_ == 0) return;
   if (!scheduled_.exchange(true)) return loop_.Post([this] { RoundWhenDue(); });
-  // The watchers are already due to be notified. Notify them immediately instead if the unsent changes fill three
-  // quarters of the change log. Otherwise the log could overflow and discard those changes.
+  // A round of notifications is already scheduled. If the unpublished changes fill three quarters of the change log,
+  // start a round immediately. Otherwise the log could overflow and discard those changes.
   if (appended - published_bytes_ < changes_.max_bytes() / 4 * 3 || urgent_.exchange(true)) return;
   loop_.Post([this] { Round(); });
 }
@@ -141,8 +141,8 @@ void WatchHub::Round() {
   scheduled_ = urgent_ = false;
   ++rounds_;
   const ChangeLog::Bounds bounds = changes_.bounds();
-  // Count the new changes as published already, although they are sent only below. OnAppended() runs on another thread
-  // and schedules this function again if too many bytes are unpublished. It should not count those we are sending.
+  // Count the new changes as published now, although they are sent only below. Otherwise OnAppended(), which runs on
+  // another thread, could take them for a backlog and schedule a needless round.
   published_bytes_ = bounds.appended;
   {
     MutexLock lock(mutex_);

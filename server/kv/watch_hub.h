@@ -91,8 +91,8 @@ class WatchHub {
   Time next_round_ = {};  // earliest time to publish changes again; used only on loop_
   // Counts how often the hub has published changes, so that outdated timers can be ignored. Used only on loop_.
   uint64_t rounds_ = 0;
-  // Each call of Round() publishes all new changes to the watchers. This is where the latest call began. The next
-  // call drops all changes before this position from the watchers' caches. Used only on loop_.
+  // The position from which the latest Round() published changes. The next round drops all older changes from the
+  // watchers' caches. Used only on loop_.
   ChangePosition last_begin_;
   // The watcher groups that have encoded changes (frames) in their cache. Used only on loop_, to free old frames.
   std::unordered_set<std::shared_ptr<Group>> groups_with_frames_;
@@ -116,7 +116,8 @@ class WatchHub::Watcher {
   bool IsCatchingUp() const;
   // The position after the last change that Next has returned.
   ChangePosition position() const { return next_; }
-  // The memory that the hub needs for the watched prefix, if no other client watches it. Thread-safe.
+  // The memory that the hub needs to store the watched prefix. Counts it in full even if other watchers share the
+  // prefix. Thread-safe.
   size_t held_bytes() const;
 
  private:

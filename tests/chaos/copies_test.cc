@@ -54,8 +54,8 @@ class Copies : public ::testing::Test {
     EXPECT_EQ(ToString(status.members->configuration), "n1,n2,n3");
     EXPECT_EQ(cluster_.machine(copied_).Get(key), "v");
   }
-  // Checks that a write survives although one of the two nodes that stored it loses it. Those nodes are the leader and
-  // `copied_`. While the leader is down, `copied_` is restored from an old copy of its data directory.
+  // Checks that a committed write survives the restore of an old copy. Only the leader and `copied_` store the write.
+  // Then the leader is killed, and `copied_` loses the write because its data directory is replaced by the copy.
   void ExpectThatAWriteSurvivesTheRestore() {
     ASSERT_TRUE(cluster_.IsRecognizablyOld(copied_, copy_));
     Kill(other_);

@@ -145,7 +145,8 @@ TEST_F(DiskFaults, ANodeThatLostItsLogTailAfterACrashReturnsAsANewIncarnation) {
   cluster_->Crash(leader_, SimDisk::Crash::kPower);
   const std::string log = wal::FirstSegmentPath("data/" + cluster_->id(follower_));
   const uint64_t end = cluster_->disk(follower_).DurableContents(log).rfind("key19");
-  // This call only serves to mark the node as damaged on purpose. The damage under test is the truncation below.
+  // CorruptText() tells the simulator that this node was damaged on purpose, so that it reports no violation. The
+  // damage under test is the truncation below.
   ASSERT_TRUE(cluster_->CorruptText(follower_, "key19"));
   cluster_->disk(follower_).Shorten(log, end);
   cluster_->Start(follower_);
@@ -241,7 +242,7 @@ TEST_F(DiskFaults, DeletingKeysFreesAFollowerWhoseLogHasNoSpaceLeft) {
   Start();
   cluster_->disk(follower_).SetCapacity(100 << 10);
   PutKeys(150);
-  RunFor(60s);  // the leader tries a snapshot that does not fit
+  RunFor(60s);  // the leader sends a snapshot that does not fit on the follower's disk
   ASSERT_LT(cluster_->status(follower_).last_applied, safety_checker_.highest_commit());
   for (int key = 0; key < 150; ++key) ASSERT_TRUE(Delete(key));
   RunFor(30s);

@@ -91,8 +91,8 @@ class Integrity : public ::testing::Test {
   int follower_ = 0;
 };
 
-// Tests that corrupt a file themselves must expect this safety violation. The simulator knows only about its own
-// injected faults, so it reports any other corruption as a bug.
+// The simulator reports corruption as a safety violation unless it has injected that corruption itself. So tests that
+// corrupt a file directly must expect this violation.
 constexpr const char* kUnannouncedDamage = "recovery: .* finds corrupt data: .*";
 
 TEST_F(Integrity, ScrubbingFindsNothingWhileIntactFilesComeAndGo) {
@@ -105,7 +105,7 @@ TEST_F(Integrity, ScrubbingFindsNothingWhileIntactFilesComeAndGo) {
 }
 
 TEST_F(Integrity, ScrubbingReplacesEveryFileAfterEveryKindOfDamage) {
-  // A successful restart should prove that the node has replaced the damaged file without help. So run without peers.
+  // Run without peers, so that a successful restart proves that the node has replaced the damaged file by itself.
   settings_.nodes = 1;
   settings_.scrub_interval = 500ms;
   expected_violation_ = kUnannouncedDamage;

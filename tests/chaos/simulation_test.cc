@@ -105,8 +105,8 @@ TEST(LivenessChecker, ReportsNothingIfEveryMajorityHasAFault) {
       },
   };
   for (size_t i = 0; i < faults.size(); ++i) {
-    // The liveness checker must not demand progress when no two of the three nodes can work together. So disturb all
-    // three pairs: nodes (0, 2) and (1, 2) with faults[i], and nodes (0, 1) with message loss.
+    // The liveness checker may demand progress only if two of the three nodes can work together. Disturb every pair, so
+    // that it must stay silent: (0, 2) and (1, 2) with faults[i], and (0, 1) with message loss.
     const std::string reported = Idle().Verdict([&](SimCluster& cluster) {
       faults[i](cluster, 0);
       faults[i](cluster, 1);

@@ -12,7 +12,8 @@ raftly_test(cluster_recovery_test SOURCES backup_test.cc data_directory_test.cc 
                                           disaster_test.cc corruption_test.cc
             LIBS test_cluster raftly_storage)
 raftly_test(cluster_client_test SOURCES adders.cc client_kill_test.cc client_test.cc wall_clock_test.cc LIBS test_cluster raftly::client absl::status absl::statusor absl::strings)
-# A test preloads this library to set a server's wall clock. Sanitizers may call it before they are initialized.
+# A test preloads this library to shift a server's wall clock. It is built without sanitizers, because they may call it
+# before they are initialized.
 add_library(clock_jump MODULE ../support/clock_jump.cc)
 target_link_libraries(clock_jump PRIVATE raftly_options)
 set_source_files_properties(../support/clock_jump.cc PROPERTIES COMPILE_OPTIONS -fno-sanitize=all)

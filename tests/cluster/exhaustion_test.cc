@@ -37,8 +37,7 @@ TEST(Descriptors, UnfinishedHandshakesOnThePeerPortStopNeitherPeersNorWrites) {
   ASSERT_TRUE(silent.IsClosed(299, kTimeout));
 
   // Despite all these idle connections, node 1 must have file descriptors left for a peer and for a new log file. The
-  // writes below need both. Node 2 must connect to node 1 to replicate or forward them, and they are large enough to
-  // fill the current log file.
+  // writes below need both: they go through node 2, and they are large enough to fill the current log file.
   cluster.Start(2, files.PeerFlags("node2"));
   for (int i = 0; i < 8; ++i) {
     ASSERT_TRUE(Eventually([&] { return cluster.Put(2, "k", std::string(200'000, 'x')).status == 200; }))

@@ -168,7 +168,8 @@ class ThreeDirectories : public ::testing::Test {
     return Eventually([&] { return cluster_.ErrorOutput(node).find(text) != std::string::npos; });
   }
   // Makes an outdated copy of node 3's data directory and returns its path. Node 3 is stopped for copying and then
-  // restarted. Waits until node 2 has recorded that node 3 has newer entries than the copy.
+  // restarted. Before returning, waits until the copy is detectably old: node 2's member list must show that node 3 has
+  // stored newer entries.
   std::string CopyNode3() {
     const std::string copy = cluster_.DataDirectory(3) + ".copy";
     cluster_.Kill(3);

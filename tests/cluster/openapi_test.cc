@@ -96,7 +96,8 @@ TEST_F(OpenApi, ResponsesMatchTheSpecWhileNodesAreDown) {
   alone.Start(1);
   ASSERT_TRUE(Eventually([&] { return alone.Status(1).status == 200; }));
   for (const Operation& operation : ServerApiSpec().operations()) {
-    // Test only the /api/cluster operations that work without a leader. The others list 503 as a possible response.
+    // Test only the /api/cluster operations that work without a leader. An operation needs a leader if it documents the
+    // status 503.
     if (operation.path.rfind("/api/cluster", 0) != 0 || operation.Describes(503)) continue;
     const Answer answer = Ask(alone.http_port(1), operation.method, operation.target, operation.body);
     EXPECT_EQ(answer.status, 200) << operation.name();

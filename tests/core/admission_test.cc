@@ -1,4 +1,4 @@
-// Tests which senders a node accepts when its log contains a configuration, as it always does in production.
+// Tests from which senders a node accepts requests. The node's log contains a cluster configuration, as in production.
 #include <gtest/gtest.h>
 
 #include "tests/core/driver.h"

@@ -80,7 +80,7 @@ class DrivenNode {
   std::vector<Call> TakeCalls();  // removes the node's outgoing requests from `outbox`, and returns them
   std::vector<Call> TakeCallsTo(const NodeId& peer);
 
-  // If true, every sender counts as having proven that it is a member, even if the node's log does not list it.
+  // If true, the node treats every sender as a member, even one that its log does not list.
   bool senders_prove_membership = false;
   std::vector<Message> outbox;
   Entries committed;

@@ -300,8 +300,8 @@ TEST(Membership, ALearnerDoesNotCampaign) {
   EXPECT_EQ(a.core().role(), Role::kFollower);
 }
 
-// Node a must still campaign while the entry that removes it is uncommitted, because b, the only other node, cannot
-// win. Node b lacks that entry, so it still needs a's vote. But a refuses, because b's log is shorter.
+// Node a must still campaign while the entry that removes it is uncommitted. Otherwise there might be no leader: if b
+// lacks that entry, b still needs a's vote, and a refuses it because b's log is shorter.
 TEST(Membership, Thesis4_2_2_ARemovedNodeCampaignsUntilItsRemovalIsCommittedButDoesNotCount) {
   auto a = Follower({.servers = 2, .log = "1:1 1:2=b/ab 1:3=b"});
   a.TimeOut();

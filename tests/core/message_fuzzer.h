@@ -25,7 +25,7 @@ class MessageFuzzer {
   struct Tally : CoreChecker::Tally {
     uint64_t messages = 0;            // number of requests and replies that were sent to the core
     uint64_t read = 0;                // how often the core has read log entries from disk
-    uint64_t read_index_replies = 0;  // number of replies to ReadIndex requests that contain a commit index
+    uint64_t read_index_replies = 0;  // number of ReadIndex replies that contained a commit index
   };
   Tally tally() const;
 

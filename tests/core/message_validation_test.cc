@@ -1,5 +1,5 @@
-// Tests that a node rejects messages that no member of its cluster can send, for example from a non-member, or with
-// numbers that would overflow. The node's state must not change.
+// Tests that a node rejects invalid messages without changing its state. Examples are messages from a non-member, and
+// messages with numbers that would overflow.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

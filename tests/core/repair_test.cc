@@ -16,7 +16,8 @@ int RoundTrips(DrivenNode& leader, DrivenNode& follower) {
   int trips = 0;
   for (; follower.log() != leader.log() && trips < 100; ++trips) {
     const auto calls = leader.TakeCallsTo("b");
-    // The leader must send one append at a time until the follower has caught up. Otherwise fail by returning -1.
+    // The leader must send one append at a time until the follower has caught up. Return -1 to fail the test if it does
+    // not.
     if (calls.size() != 1) return -1;
     leader.Answer(calls[0], follower.Ask(calls[0].request));
   }

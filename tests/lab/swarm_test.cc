@@ -1,5 +1,5 @@
-// A lab experiment can reuse the random clients and faults that the simulator generates from a seed. Tests that the lab
-// then finds the same violations as the simulator.
+// Tests that the lab finds the same violations as the simulator. For this, the lab runs the random clients and faults
+// that the simulator generates from the same seed.
 #include <gmock/gmock.h>
 #include <unistd.h>
 

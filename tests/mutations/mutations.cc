@@ -39,8 +39,8 @@ const std::vector<Mutation> kMutations = {
      NamedTest{"core_test", "RuleOnAndOff/Figure8.Sec5_4_2_AnEntryOfAnEarlierTermIsNotCommittedByCounting/On"}},
     {"log_matching", NamedTest{"core_test", "Replication.Sec5_3_FollowerRejectsAppendIfTheTermAtPrevDiffers"}},
     {"log_matching", Simulator{"log matching", 40}},
-    // The commit index in an AppendEntries is capped at the message's last entry twice: by the leader, and again by the
-    // follower. One cap is enough for safety, so the simulator finds a violation only if both are disabled.
+    // A follower must not commit beyond the last entry that an AppendEntries covers. Both the leader and the follower
+    // enforce this. One check is enough for safety, so the simulator finds a violation only if both are disabled.
     {"clamp_commit_on_send", NamedTest{"core_test", "Commit.LeaderNeverSendsACommitIndexThatTheAppendDoesNotProve"}},
     {"clamp_commit_on_receive", NamedTest{"core_test", "Commit.FollowerCommitsOnlyEntriesThatTheAppendProves"}},
     {"clamp_commit_on_send,clamp_commit_on_receive", Simulator{"state machine safety", 20}},

@@ -245,7 +245,8 @@ TEST_F(PeerIdentity, AfterARestartTheIncarnationsInTheLogCount) {
 
 class IdentifiedCluster : public ::testing::Test {
  protected:
-  // Restarts all nodes. Each gets an unused data directory id and cluster id, which it uses only if it has none yet.
+  // Restarts all nodes, and offers each a fresh data directory id and cluster id. A node that already has such an id
+  // keeps it.
   void Restart() {
     for (const NodeId& id : kIds) {
       if (cluster_.running(id)) cluster_.Stop(id);

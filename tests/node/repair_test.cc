@@ -329,8 +329,8 @@ class RepairFromPeers : public ::testing::Test {
   void Write(size_t count) {
     for (size_t i = 0; i < count; ++i) cluster_.ProposeUntilDone("command " + std::to_string(written_++) + ".");
   }
-  // Writes `count` commands, the last one separately. That last write records in the log that the earlier commands were
-  // synced. If a test then damages one of them, recovery reports corruption instead of assuming an interrupted write.
+  // Writes `count` commands, the last one separately. Writing the last command also records in the log that the earlier
+  // ones were synced. Recovery then treats damage to them as corruption, not as an interrupted write.
   void WriteInBatches(size_t count) {
     Write(count - 1);
     cluster_.WaitForAgreement(written_);

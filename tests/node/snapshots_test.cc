@@ -149,8 +149,8 @@ class SnapshotsTaken : public ::testing::Test {
 
 TEST_F(SnapshotsTaken, DoesNotPauseWithoutWrites) { EXPECT_EQ(Make({}, /*writes=*/false), 10ms); }
 
-// Saving the snapshot takes ten steps of 1 ms, each followed by a 20 ms pause. Two steps are in progress at a time, so
-// expect about 5 * 20 ms in total.
+// Saving the snapshot takes ten steps of 1 ms, each followed by a 20 ms pause. Two steps overlap at any time, so the
+// total is about 10 / 2 * 20 ms.
 TEST_F(SnapshotsTaken, PausesWhileClientsWrite) {
   const Duration took = Make({.pause_factor = 20}, /*writes=*/true);
   EXPECT_GE(took, 80ms);

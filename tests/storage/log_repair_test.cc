@@ -142,9 +142,9 @@ TEST_F(LogRepairTest, EntriesReplacedWithinCorruptRangeAreReplacedAgain) {
   EXPECT_EQ(Open(files_).entries, now);
 }
 
-// The log file holds old and new versions of entries 2 to 4. The new ones are corrupt, so the old ones appear to be
-// current, and they extend past the node's snapshot at index 3. The repair must still start from that snapshot, because
-// peers may no longer have entries 1 to 3.
+// The log file holds old and new versions of entries 2 to 4. The new versions are corrupt, so the old ones look
+// current. The node has a snapshot at index 3. The repair must start from that snapshot although the old entries reach
+// index 4, because peers may no longer have entries 1 to 3.
 TEST_F(LogRepairTest, OwnSnapshotIsUsedAlthoughReplacedEntriesReachBeyondIt) {
   const Entries now{E(1, 1), E(2, 2), E(3, 2), E(4, 2), E(5, 2), E(6, 2)};
   {

@@ -1,4 +1,4 @@
-// Tests that damage to the header of a log segment does not cost the intact records after it.
+// Tests that the intact records of a log segment survive if its header is damaged.
 #include <memory>
 #include <random>
 #include <string>
@@ -80,7 +80,8 @@ TEST_F(DamagedSegmentHeader, EntriesAfterALostHeaderAreUsed) {
 
 TEST_F(DamagedSegmentHeader, EntriesThatTheRepairLeavesOutSurviveACrashAtAnyStep) {
   std::mt19937_64 random(1);
-  // With the second snapshot, the repaired log gets the name of the damaged file.
+  // Repair once without a snapshot, and once with a snapshot at index 4. In the second case, the repaired segment has
+  // the same file name as the damaged one.
   for (const LogPosition snapshot : {LogPosition{}, LogPosition{{1}, {4}}}) {
     bool finished = false;
     for (int steps = 0; !finished; ++steps) {

@@ -51,7 +51,8 @@ TEST(Segments, FullSegmentIsFollowedByAnother) {
   EXPECT_EQ(opened.log->stats().segments, 3u);
 }
 
-// A crash at the start of a new segment leaves preallocated zeros in the previous one.
+// A crash while a new segment is being started can leave preallocated zeros at the end of the previous one. They must
+// not count towards that segment's size.
 TEST(Segments, PreallocatedZerosAreNotListedForScrubbing) {
   FaultyFiles files;
   Fill(*Open(files, Segmented()).log, 1, 6);

@@ -193,8 +193,8 @@ TEST(Wal, FailedWriteIsFinal) {
   EXPECT_EQ(opened.log->Sync(), failure);
 }
 
-// If a write or sync fails because the disk is full, all later operations on the log must fail, too. The log stays
-// usable only in the normal case, where Reserve() detects the full disk before the write.
+// Normally Reserve() detects a full disk before the write, and the log stays usable. But if the write or sync itself
+// fails because the disk is full, all later operations on the log must fail too.
 TEST(Wal, FullDiskReportedByWriteIsFinal) {
   FaultyFiles files;
   auto opened = Open(files);

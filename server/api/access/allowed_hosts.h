@@ -24,9 +24,9 @@ class AllowedHosts {
   // Whether to accept a request with this Host header. Ignores the port. IP addresses and empty values always pass,
   // because DNS rebinding needs a host name. Every host passes if the constructor's `others` list contains "*".
   bool AllowsHost(std::string_view host) const;
-  // Whether web pages from `origin`, such as "https://host:port", may send cross-origin requests. Only the hosts that
-  // were passed to the constructor in `others` may. If a host is listed with a port, the port must match too. Listing
-  // "*" does not allow all origins.
+  // Whether web pages from `origin`, such as "https://host:port", may send cross-origin requests. The origin's host
+  // must be in the constructor's `others` list. If it is listed with a port, the port must match too. The entry "*"
+  // does not allow all origins.
   bool AllowsOrigin(std::string_view origin) const;
 
   // Whether `text` is a valid host pattern, such as "name", "name:port", ".domain" or "*".

@@ -48,8 +48,8 @@ _MAX_RETRY_AFTER = 3600.0
 # How long to keep retrying after "501 Not Implemented". A cluster that has just started answers 501 until the leader
 # has learned which features all members support.
 _UNSUPPORTED_RETRY_TIMEOUT = 2.0
-# Reuse a connection only if it has been idle for less than this many seconds, well below the server's idle timeout of a
-# minute. If the server closed the connection just as we sent a request, we could not tell whether it was executed.
+# Reuse a connection only if it has been idle for less than this many seconds, well below the server's default idle
+# timeout. If the server closed the connection just as we sent a request, we could not tell whether it was executed.
 _REUSE_WITHIN = 20.0
 _MAX_IDLE = 64
 _KEEP_ALIVE_RETRY_PAUSE = 0.1

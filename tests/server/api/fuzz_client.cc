@@ -125,9 +125,9 @@ FuzzAnswer FuzzClient::ReadAnswer(bool has_body) {
   while (true) {
     FuzzAnswer answer = TakeAnswer(unread, has_body);
     if (answer.status != 0 || !answer.error_text.empty()) {
-      // Extra bytes after a response are an error, unless the server is closing the connection. The exception is for
-      // malformed HEAD requests: this client expects no body, but the server may miss the method and send an error
-      // body.
+      // Extra bytes after a response are an error. Tolerate them if the server is closing the connection. It may have
+      // rejected a malformed HEAD request without recognizing the method, and then sends a body that this client does
+      // not expect.
       const bool last = FindHeader(answer.headers, "Connection") == "close";
       if (!unread.empty() && !last && answer.error_text.empty()) {
         answer.error_text = "unexpected bytes after the response: " + Printable(unread);

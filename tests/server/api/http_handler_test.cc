@@ -151,7 +151,7 @@ TEST_F(BackgroundWork, OldChangesOfAWatchAreEncodedInTheBackground) {
   EXPECT_THAT(AvailableChunks(*stream), ElementsAre(::testing::HasSubstr(large_)));
 }
 
-// The old changes of a watch share their memory with the stored values.
+// A watch could report corrupt values, because the change log shares its values' memory with the store.
 TEST_F(BackgroundWork, ACorruptStoreStartsNoWatch) {
   const_cast<char&>(store_.Get("large")->view().front()) ^= 1;
   const auto exporter = store_.Save();

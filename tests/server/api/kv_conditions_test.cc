@@ -103,7 +103,8 @@ TEST_F(KvConditions, InvalidConditionGets400) {
 
 struct PreconditionCase {
   HttpHeaders headers;
-  // Expected HTTP status of a GET with `headers` if the key has version 1. A write succeeds only if the GET gives 200.
+  // Expected HTTP status of a GET with `headers` if the key has version 1. A write with the same headers must succeed
+  // only if this is 200.
   int read;
   bool holds_if_absent;
 };
