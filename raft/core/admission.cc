@@ -24,20 +24,22 @@ bool RaftCore::Accepts(const Request& request, bool proven_member, Time now) con
 
 bool RaftCore::AcceptsLeader(const NodeId& leader, Term their_term, bool proven_member, Time now) const {
   if (configurations_.MayBeMember(leader) || !config_.protections.leader_member_check) return true;
-  const bool removed_itself = leader == last_leader_ && their_term == last_leader_term_ && their_term == handover_term_;
-  if (removed_itself) return now < handover_deadline_ || !config_.protections.removed_leader_deadline;
+  const bool removed_itself =
+      leader == last_leader_ && their_term == last_leader_term_ && their_term == removed_leader_term_;
+  if (removed_itself) return now < removed_leader_deadline_ || !config_.protections.removed_leader_deadline;
   return proven_member;
 }
 
 // Checks whether the leader has committed its own removal from the cluster. If so, we accept its messages for one more
 // election timeout, so that it can transfer leadership.
 void RaftCore::DetectLeaderRemoval() {
-  if (last_leader_term_ != term() || handover_term_ == term() || configurations_.MayBeMember(last_leader_)) return;
+  if (last_leader_term_ != term() || removed_leader_term_ == term() || configurations_.MayBeMember(last_leader_))
+    return;
   // The leader is missing from our configuration, but it may be a new member that we have not learned about yet. We can
   // be sure that it was removed only once we have committed an entry of the leader's term.
   if (log().TermAt(commit_) != term()) return;
-  handover_term_ = term();
-  handover_deadline_ = now_ + config_.timings.election_timeout;
+  removed_leader_term_ = term();
+  removed_leader_deadline_ = now_ + config_.timings.election_timeout;
 }
 
 void RaftCore::RejectNonMember(CallId call, const Request& request) {

@@ -284,8 +284,8 @@ class RaftCore {
   bool removed_ = false;
   // A leader that has removed itself from the cluster still has to transfer leadership. So we keep accepting its
   // messages until this deadline.
-  Time handover_deadline_;
-  Term handover_term_;
+  Time removed_leader_deadline_;
+  Term removed_leader_term_;
   Index compactable_;  // the log may be compacted up to here, unless a peer still needs these entries
   // Limits how much log the leader keeps for lagging followers. Compaction does not wait for a follower whose log ends
   // before this index. If a follower is receiving a snapshot that ends before this index, the transfer is aborted.

@@ -68,7 +68,7 @@ TEST(Admission, ARestartDoesNotReadmitARemovedNode) {
   EXPECT_EQ(AcceptedRequests(a, "c"), "---------");
 }
 
-TEST(Admission, ARemovedLeaderHasOneElectionTimeoutToHandOver) {
+TEST(Admission, ARemovedLeaderHasOneElectionTimeoutToTransfer) {
   auto a = FollowerWithLog("1:1=ac/abc 1:2=ac", 2);
   const Request heartbeat = Append({.term = 1, .leader = "b", .prev = "1:2"});
   const Request timeout_now = TimeoutNowRequest{.term = Term{1}, .leader = "b"};

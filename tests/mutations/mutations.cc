@@ -62,7 +62,7 @@ const std::vector<Mutation> kMutations = {
     {"member_check", Simulator{"admission", 30}},
     {"leader_member_check", NamedTest{"core_test", "Admission.AnOutsiderGetsNothing"}},
     {"serve_members_only", NamedTest{"core_test", "Admission.AnOutsiderGetsNothing"}},
-    {"removed_leader_deadline", NamedTest{"core_test", "Admission.ARemovedLeaderHasOneElectionTimeoutToHandOver"}},
+    {"removed_leader_deadline", NamedTest{"core_test", "Admission.ARemovedLeaderHasOneElectionTimeoutToTransfer"}},
     {"transfer_between_members", NamedTest{"core_test", "Admission.AnUnknownMemberCannotClaimALeadershipTransfer"}},
     {"admission_keys", NamedTest{"node_test", "MembershipTest.ALaggingNodeVotesForAMemberThatItDoesNotKnow"}},
     {"admission_key_rotation", Simulator{"admission", 60}},
