@@ -174,6 +174,7 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
   last_contact_ = now;
   last_call_failed_ = false;
   confirmed_ = std::max(confirmed_, call.id);
+  if (reply.may_vote) confirmed_as_voter_ = std::max(confirmed_as_voter_, call.id);
 }
 
 void Progress::Accepted(Time now, const PendingCall& call, const AppendReply& reply, const Log& log) {
@@ -184,6 +185,7 @@ void Progress::Accepted(Time now, const PendingCall& call, const AppendReply& re
   }
   const bool advances = call.last > match_;
   match_ = std::max(match_, call.last);
+  if (reply.may_vote) match_as_voter_ = std::max(match_as_voter_, call.last);
   next_ = std::max(next_, match_ + 1);
   if (!snapshot_) {
     window_.Acknowledge(call.id, match_.value, AnsweredAt(now, call, reply.processing_time));
@@ -203,7 +205,7 @@ bool Progress::Rejected(Time now, const PendingCall& call, const AppendReply& re
   // must have lost part of its log.
   const bool lost_entries = call.prev.index && call.prev.index <= call.match_when_sent;
   if (lost_entries) {
-    match_ = round_end_ = {};
+    match_ = match_as_voter_ = round_end_ = {};
     caught_up_ = false;
   } else if (call.id <= last_discarded_) {
     return false;

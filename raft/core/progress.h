@@ -107,9 +107,14 @@ class Progress {
   const std::optional<SnapshotTransfer>& snapshot_transfer() const { return snapshot_; }
   DiskSpace space() const { return space_; }
   uint32_t features() const { return features_; }
+  bool may_vote() const { return may_vote_; }
   // The id of the latest AppendEntries call that the peer has answered in this term, or 0. Before serving a read, the
   // leader uses this id to check that the peer still accepts it as leader.
   CallId confirmed() const { return confirmed_; }
+  // Like match() and confirmed(), but these count only replies that the peer sent while it had the right to vote. A
+  // peer without that right may have forgotten a later term, so its replies must not count towards a quorum.
+  Index match_as_voter() const { return match_as_voter_; }
+  CallId confirmed_as_voter() const { return confirmed_as_voter_; }
   // The time of the peer's last reply. Before the first reply, it is the time at which this object was created.
   Time last_contact() const { return last_contact_; }
   bool IsSilent(Time now) const { return now >= last_contact_ + timings_.election_timeout; }
@@ -186,6 +191,8 @@ class Progress {
   Time last_contact_;
   bool last_call_failed_ = false;
   CallId confirmed_;
+  Index match_as_voter_;
+  CallId confirmed_as_voter_;
   Index commit_sent_;
   Index awaited_commit_;
 };

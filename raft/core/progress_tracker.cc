@@ -21,17 +21,20 @@ const Progress* ProgressTracker::Find(const NodeId& peer) const {
 }
 
 Index ProgressTracker::QuorumMatch(Index ours) const {
-  return QuorumValue(electorate_, Index{}, [=](const Progress* peer) { return peer ? peer->match() : ours; });
+  return QuorumValue(electorate_, Index{}, [=](const Progress* peer) { return peer ? peer->match_as_voter() : ours; });
 }
 
 Time ProgressTracker::LastQuorumContact(Time now) const {
-  return QuorumValue(electorate_, Time::min(), [=](const Progress* peer) { return peer ? peer->last_contact() : now; });
+  return QuorumValue(electorate_, Time::min(), [=](const Progress* peer) {
+    if (!peer) return now;
+    return peer->may_vote() ? peer->last_contact() : Time::min();
+  });
 }
 
 CallId ProgressTracker::QuorumConfirmed(const NodeId& confirming) const {
   const Progress* const confirms_all = confirming.empty() ? nullptr : Find(confirming);
   return QuorumValue(electorate_, CallId{}, [=](const Progress* peer) {
-    return peer && peer != confirms_all ? peer->confirmed() : CallId{UINT64_MAX};
+    return peer && peer != confirms_all ? peer->confirmed_as_voter() : CallId{UINT64_MAX};
   });
 }
 

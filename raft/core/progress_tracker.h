@@ -31,7 +31,7 @@ class ProgressTracker {
 
   // The highest index that is durable on a quorum. `ours` is the last durable index on the leader itself.
   Index QuorumMatch(Index ours) const;
-  // The latest time at which the leader was in contact with a quorum.
+  // The latest time at which the leader was in contact with a quorum of nodes that have the right to vote.
   Time LastQuorumContact(Time now) const;
   // Returns the highest RPC id N such that each node of a quorum has answered RPC N or a later one. This proves that we
   // were still the leader when we sent RPC N.

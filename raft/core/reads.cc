@@ -90,7 +90,8 @@ void RaftCore::SendCommitToReaders() {
 void RaftCore::SendReadIndex() {
   if (reads_.empty() || (reads_.round() && now_ < ReadIndexRetryDeadline())) return;
   reads_.BeginRound(now_, RegisterCall({.kind = CallKind::kReadIndex, .peer = leader_}).id);
-  Send(Call{reads_.round(), leader_, ReadIndexRequest{.from = config_.self, .term = term()}});
+  // A request with our term would confirm the leader. A node without the right to vote must not do that.
+  Send(Call{reads_.round(), leader_, ReadIndexRequest{.from = config_.self, .term = may_vote() ? term() : Term{}}});
 }
 
 Time RaftCore::ReadIndexRetryDeadline() const {

@@ -1,6 +1,7 @@
 // Tests voting after a node has lost its data directory. The node has forgotten its votes, so it could vote twice in a
 // term. Each data directory therefore has an id, and the node may not vote until the cluster configuration lists its
 // new id.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -82,6 +83,65 @@ TEST(NewDirectory, CannotHelpToElectALeaderThatLacksAcknowledgedEntries) {
   cluster.Wait(3s);
   EXPECT_EQ(cluster["c"].log(), cluster["a"].log());
   EXPECT_EQ(cluster["b"].core().log().TermAt(Index{2}), Term{1});
+}
+
+// Node a still leads term 1, although b and c have committed entry 3 in term 2. Then c loses its directory, and with it
+// term 2. Now a reaches c again, but not b.
+class DeposedLeaderAndNewDirectory : public testing::Test {
+ protected:
+  DeposedLeaderAndNewDirectory() {
+    cluster.Elect("a");
+    cluster.Isolate("a");
+    cluster["c"].AdvanceClock(150ms);
+    cluster.TimeOut("b");
+    cluster.RunUntilIdle();
+    cluster.Propose("b");
+    cluster.RunUntilIdle();
+    cluster.LoseDirectory("c", /*joins=*/true);
+    cluster.Heal();
+    cluster.Isolate("b");
+  }
+
+  VirtualCluster cluster{{.servers = 3}};
+};
+
+TEST_F(DeposedLeaderAndNewDirectory, TheLeaderCommitsNothing) {
+  ASSERT_EQ(cluster["b"].core().commit(), Index{3});
+  cluster.Propose("a");
+  cluster.Wait(100ms);
+  ASSERT_EQ(cluster["c"].log(), cluster["a"].log());
+  EXPECT_EQ(cluster["a"].core().commit(), Index{1});
+}
+
+TEST_F(DeposedLeaderAndNewDirectory, TheLeaderServesNoRead) {
+  cluster.Read("a");
+  cluster.Wait(100ms);
+  ASSERT_EQ(cluster["c"].log(), cluster["a"].log());
+  EXPECT_THAT(cluster.trace, testing::Each(testing::Not(testing::HasSubstr("is safe at"))));
+}
+
+TEST_F(DeposedLeaderAndNewDirectory, TheNewDirectoryServesNoRead) {
+  cluster.Wait(100ms);
+  ASSERT_EQ(cluster["c"].core().leader(), "a");
+  cluster.Read("c");
+  cluster.RunUntilIdle();
+  EXPECT_THAT(cluster.trace, testing::Each(testing::Not(testing::HasSubstr("is safe at"))));
+}
+
+TEST(NewDirectory, ServesReadsThatOtherVotersHaveConfirmed) {
+  VirtualCluster cluster({.servers = 3});
+  cluster.Elect("a");
+  cluster.LoseDirectory("c", /*joins=*/true);
+  cluster.Wait(1s);
+  cluster.Read("c");
+  cluster.Wait(100ms);
+  EXPECT_THAT(cluster.trace, testing::Contains("c: read 1 is safe at 1"));
+}
+
+TEST_F(DeposedLeaderAndNewDirectory, TheLeaderStepsDown) {
+  ASSERT_EQ(cluster["a"].core().role(), Role::kLeader);
+  cluster.Wait(1s);
+  EXPECT_NE(cluster["a"].core().role(), Role::kLeader);
 }
 
 }  // namespace

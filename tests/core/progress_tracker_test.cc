@@ -25,6 +25,14 @@ TEST_F(ProgressTrackerTest, LearnersDoNotCountForAQuorum) {
   EXPECT_EQ(tracker.QuorumConfirmed("d"), CallId{3});
 }
 
+TEST_F(ProgressTrackerTest, ADelayedReplyOfALostDirectoryDoesNotMakeTheNewDirectoryCount) {
+  Configure({.voters = {"a", "b", "c"}});
+  tracker.at("b").Accepted(Time{}, {.id = CallId{7}, .last = Index{7}}, {.may_vote = false}, Log());
+  Acknowledge("b", 2);
+  EXPECT_EQ(tracker.QuorumMatch(Index{9}), Index{2});
+  EXPECT_EQ(tracker.QuorumConfirmed(), CallId{2});
+}
+
 TEST_F(ProgressTrackerTest, AJointConfigurationNeedsBothMajorities) {
   Configure({.voters = {"d"}, .outgoing = {"a", "b", "c"}});
   Acknowledge("b", 7);
