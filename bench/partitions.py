@@ -110,7 +110,7 @@ FAILURES = {
     "gRPC packets dropped": lambda victim: dropping(victim, "7001"),
     "SIGSTOP": suspended,
 }
-# Repeated failures of the leader cause frequent_elections, which must not pass for the failure that is measured.
+# The problems that reveal a partition. frequent_elections is left out, because earlier rounds can cause it.
 SYMPTOMS = ("no_quorum", "node_unreachable", "not_acknowledging")
 
 
@@ -128,7 +128,8 @@ def metrics_show_failure(node):
     return any(f'raftly_health_problem{{kind="{kind}"' in metrics for kind in SYMPTOMS)
 
 
-# Each entry is a test and the pause between two attempts. Starting the client is expensive, so its pause is longer.
+# The ways to notice a failure. Each has a check and the pause between two checks, in seconds. The client's pause is
+# longer, because starting the client is expensive.
 CHANNELS = {"API": (lambda node: shows_failure(health(node)), 0.02), "client": (client_shows_failure, 0.1),
             "metrics": (metrics_show_failure, 0.05)}
 

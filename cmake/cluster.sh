@@ -122,7 +122,7 @@ configuration() {
   if [[ -z $contact ]]; then
     echo "peers = $(addresses 7000 $(seq "$nodes" | grep -vx "$i"))"
     echo "http-peers = $(addresses 8000 $(seq "$nodes"))"
-    # Damaged data shows that a cluster exists, so nodes without data must not create a second cluster.
+    # A damaged data directory proves that a cluster exists. Keep nodes without data from creating a second one.
     [[ -z $damaged ]] || echo 'initial-cluster-state = existing'
   elif ((i == contact)); then
     echo 'initial-cluster-state = existing'

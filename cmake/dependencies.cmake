@@ -40,7 +40,7 @@ if(RAFTLY_BUILD_PROGRAMS)
 else()
   set(RAFTLY_COMPONENTS core)
   foreach(component raft grpc client)
-    # Only Raftly's own build needs nlohmann_json, which consists of headers.
+    # nlohmann_json is header-only, so Raftly's build needs it but projects that link Raftly do not.
     raftly_find(missing ${raftly_${component}_NEEDS} nlohmann_json)
     if(missing)
       list(JOIN missing ", " missing)

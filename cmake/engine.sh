@@ -15,7 +15,7 @@ quietly() { "$@" >"$out/last.log" 2>&1 || { cat "$out/last.log" >&2; return 1; }
 # this machine is configured to use. The machine's own package lists stay unchanged, so no root permissions are needed.
 fetch_abseil() (
   [[ ! -d $out/abseil ]] || return 0
-  # Only package lists reveal which archive is Debian's. If the machine has no lists, the first archive is used.
+  # Prefer Debian's own archive. apt can identify it only if it has package lists; otherwise use the first archive.
   list_archives() { apt-get indextargets --format '$(REPO_URI)' 'Release: bookworm' 'Component: main' "$@"; }
   archive=$({ list_archives 'Origin: Debian'; list_archives --no-release-info; } | sed -n 1p)
   if [[ -z $archive ]]; then

@@ -9,7 +9,7 @@
 #   web.sh e2e            tests the page in Chromium with real clusters of build/release/bin/raftly-server
 #   web.sh engine         used by `make test-engine`: tests the lab's engine, the static site and saved pages
 #   web.sh site           used by `make site`: writes build/site from web/dist and build/docs
-#   web.sh screenshots    creates docs/*.png in the same way
+#   web.sh screenshots    creates docs/*.png in Chromium, with real clusters
 #
 # The tests write JUnit reports to web/reports/unit.xml and web/reports/e2e.xml, and finally print "N passed, N failed".
 # Without Chromium, e2e and screenshots are skipped with a message. Requires Node 18 or later.

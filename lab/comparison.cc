@@ -10,8 +10,8 @@ namespace {
 
 using Steps = std::vector<StoryStep>;
 
-// Returns how much it is worth to put `a` and `b` into one row. Actions and first calls happen at the same time in both
-// runs, so they outweigh all other matches.
+// Returns a score for putting `a` and `b` into one row. Actions and the first attempts of clients get by far the
+// highest score, because they happen at the same time in both runs.
 size_t MatchValue(const StoryStep& a, const StoryStep& b) {
   const auto is_anchor = [](const StoryStep& step) {
     return step.key.starts_with("action:") || (step.key.starts_with("op:") && !absl::StrContains(step.key, "."));
@@ -22,7 +22,8 @@ size_t MatchValue(const StoryStep& a, const StoryStep& b) {
   return a.kind == b.kind && a.kind != "client" ? 1 : 0;
 }
 
-// Finds the most valuable alignment, like a longest common subsequence. Steps without a partner are ordered by time.
+// Aligns the steps of two runs so that the sum of MatchValue is highest, like a longest common subsequence. Steps
+// without a partner are ordered by time.
 std::vector<ComparisonRow> AlignSteps(const Steps& on, const Steps& off) {
   std::vector<std::vector<size_t>> best(on.size() + 1, std::vector<size_t>(off.size() + 1));
   for (size_t i = on.size(); i-- > 0;) {

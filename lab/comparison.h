@@ -39,7 +39,7 @@ struct Comparison {
   std::optional<ToldRun> off;  // nullopt if the document compares no protections
   std::vector<ComparisonRow> rows;
   std::optional<size_t> first_difference;  // index into `rows`
-  // If nothing is violated, this is the first difference or else the last row. Nullopt if there are no rows.
+  // Without a violation, the decisive row is the first difference, or else the last row. Nullopt if there are no rows.
   std::optional<DecisiveMoment> decisive;
   // For each of the document's screens, the row of the step that proves it. Nullopt if that step did not occur.
   std::vector<std::optional<size_t>> screen_rows;

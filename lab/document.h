@@ -49,8 +49,8 @@ struct LabDocument {
 absl::StatusOr<LabDocument> ParseLabDocument(std::string_view text);
 // Reads the fields of a document from `object`, which may have further fields. Reports errors through object.Fail().
 LabDocument ReadLabDocument(const JsonObject& object);
-// Returns a document that compares `experiment` with a run in which its disabled protections are on. If the experiment
-// names an incident, only the protections of that incident are compared.
+// Returns a document that runs `experiment` with and without the protections that it disables. If the experiment names
+// an incident, only that incident's protections are compared, and the others stay off in both runs.
 LabDocument DocumentOf(const Experiment& experiment);
 nlohmann::ordered_json ToJson(const LabDocument& document);
 

@@ -120,7 +120,7 @@ LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
   return std::move(result_);
 }
 
-// The work between the slices needs no timer. A timer would be an event, and could change the run.
+// Uses a loop instead of a timer, because a timer would add events to the simulator and could change the run.
 void ExperimentRunner::RunUntil(Time time, const OnProgress& on_progress) {
   constexpr Duration kSlice = 20ms;
   const auto percent = [&](Duration done) { return static_cast<int>(done * 100 / experiment_.duration); };
@@ -145,7 +145,7 @@ void ExperimentRunner::NoteEnvironment() {
 
   std::set<NodeId> healthy;
   for (const std::vector<int>& majority : health_.HealthyMajorities()) {
-    // No leader can stay in office if a round trip takes longer than an election timeout.
+    // A majority is not healthy if a round trip can exceed the election timeout, because its leader could not last.
     Duration latency{};
     for (const int from : majority) {
       for (const int to : majority) latency = std::max(latency, cluster_.link(from, to).latency_high);

@@ -150,7 +150,7 @@ class ExperimentRunner : public Trace {
   const Settings settings_;
   SimCluster cluster_;
   MembershipNemesis operator_;
-  LivenessChecker health_;  // only asked for healthy majorities; never started
+  LivenessChecker health_;  // used only for HealthyMajorities(); never started
   Fields cut_links_ = Fields::array();
   std::set<NodeId> healthy_nodes_;
   std::unique_ptr<Swarm> swarm_;  // random clients and faults; null unless Experiment::swarm is set

@@ -1,4 +1,4 @@
-// Tells what clients send and which answers they get. A call and its answer are one step, unless another step comes
+// Narrates what clients send and which answers they get. A call and its answer are one step, unless another step comes
 // between them.
 #include <algorithm>
 
@@ -20,7 +20,8 @@ std::string RequestOf(const TraceEvent& call) {
                                      : absl::StrCat("the write ", EntryLabel(call.Text("text")));
 }
 
-// A random client follows redirects within one call, so the trace does not say which node answers such a call.
+// Whether one of the simulator's random clients made this call. Such a client follows redirects within one call, so the
+// trace does not say which node answers.
 bool IsRandom(const TraceEvent& call) { return call.Number("op") != call.Number("client"); }
 std::string ResponderOf(const TraceEvent& call) { return IsRandom(call) ? "The cluster" : call.Text("node"); }
 
@@ -145,7 +146,8 @@ class ClientNarrator {
     std::optional<std::string> value;
     if (!answer.fields["value"].is_null()) value = answer.Text("value");
     const std::string sentence = absl::StrCat(ResponderOf(call), " answers ", words(value), about);
-    // The expected value is certain only if no write overlaps the read. Random clients also use transactions.
+    // The expected value is certain only if no write overlaps the read. It is never certain in a run with random
+    // clients, because their transactions are not tracked here.
     const Expected& expected = expected_[call.Text("key")];
     const bool certain = expected.open_writes == 0 && expected.changed < call.position && !narration.experiment.swarm;
     if (!certain || value == expected.value) return step.text.Add(sentence + ".");
@@ -178,7 +180,8 @@ class ClientNarrator {
     Expected& expected = expected_[call.Text("key")];
     const std::string verb = call.Text("do");
     expected.only_additions = expected.only_additions && verb == "add";
-    // The order of overlapping writes is unknown. The value stays uncertain after them, unless the order is irrelevant.
+    // The order of overlapping writes is unknown, so such a write stays open, and the value stays uncertain. Additions
+    // are an exception, because their order does not matter.
     if (expected.changed == call.position || expected.only_additions) --expected.open_writes;
     expected.changed = answer.position;
     if (verb == "put") expected.value = call.Text("value");

@@ -9,7 +9,7 @@
 namespace raftly {
 namespace {
 
-// Candidates that start within this time cannot have heard of each other's election in a typical experiment.
+// Campaigns that start within this time count as simultaneous.
 constexpr Duration kSameMoment = std::chrono::milliseconds(5);
 
 bool IsPreVote(const TraceEvent& campaign) { return campaign.Text("role") == ToString(Role::kPreCandidate); }
@@ -116,7 +116,7 @@ class ElectionNarrator {
     const bool pre_vote = IsPreVote(campaign);
     if (!pre_vote) first_candidates_.try_emplace(campaign.Number("term"), campaign.Text("node"));
     const CampaignResult result = ResultOf(narration, campaign);
-    // A pre-vote that nobody hears changes nothing.
+    // Skip successful campaigns. Also skip a failed pre-vote that no node rejected, because it changes nothing.
     if (!result.failed || (pre_vote && result.rejections.empty())) return;
     const auto known = failures_.find(pre_vote);
     const bool still_unheard = known != failures_.end() && known->second.why.empty() && result.rejections.empty() &&
@@ -161,7 +161,7 @@ class ElectionNarrator {
                  "$ start one election after another, without success.");
       }
     }
-    // If several candidates compete, the reason is obvious.
+    // If several candidates compete, the reader need not be told that a node voted for another one.
     if (failures.campaigns.size() > 1 && failures.why == ToString(VoteRejection::kVotedForOther)) return text;
     const std::string why = PlainRejection(failures.why);
     for (const NodeId& node : failures.rejecting) {
@@ -234,7 +234,7 @@ class ElectionNarrator {
     step.text.Add(absl::StrCat(event.Text("node"), " steps down as leader, because ", reason, "."));
   }
 
-  std::map<bool, Failures> failures_;                               // by whether the campaigns are pre-votes
+  std::map<bool, Failures> failures_;                               // key: true for pre-votes
   std::map<uint64_t, NodeId> leaders_;                              // the first leader of each term
   std::map<uint64_t, NodeId> first_candidates_;                     // by term
   std::map<std::pair<uint64_t, NodeId>, NodeId> first_votes_;       // by term and voter

@@ -1,4 +1,4 @@
-// Tells the faults and repairs of an experiment, what happens to processes and disks, and membership changes.
+// Narrates the faults and repairs of an experiment, events of processes and disks, and membership changes.
 #include <algorithm>
 
 #include "absl/strings/match.h"
@@ -79,7 +79,8 @@ void DescribeNetworkAction(Paragraph& text, const Action& action, std::vector<No
   }
 }
 
-// Crashes, restarts and snapshots are missing here. The events that they cause tell what really happened.
+// Describes an action on one node. Crashes, restarts and snapshots are not described here: the story tells them when
+// the trace reports their effects.
 void DescribeNodeAction(Paragraph& text, const Action& action, const NodeId& node) {
   const auto add = [&](const char* singular, const char* plural, const std::string& rest) {
     text.Add(node, absl::StrCat(singular, rest), absl::StrCat(plural, rest));
@@ -125,7 +126,7 @@ void NarrateAction(Narration& narration, const TraceEvent& event) {
   if (event.fields.contains("why")) {
     return step.text.Add(absl::StrCat("The action \"", event.Text("do"), "\" is skipped, because there is no leader."));
   }
-  // A repair that comes with a new fault is not good news.
+  // If a step contains both a repair and a new fault, it does not count as a repair.
   if (step.kind == "repair") step.kind = KindOfAction(action);
   const std::vector<NodeId> nodes = event.Names("nodes");
   if (action.what == Type::kMember) return step.text.Add(MembershipRequest(event));

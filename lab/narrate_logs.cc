@@ -96,7 +96,8 @@ void NarrateRecovery(Narration& narration, const TraceEvent& event) {
   TellConsequence(narration, step, node.id);
 }
 
-// Most commits need no step, because the answer to the client shows them. A write from an earlier term has no client.
+// Adds a step when a leader commits writes from an earlier term. Other commits need no step, because the answer to the
+// client shows them.
 void NarrateCommit(Narration& narration, const TraceEvent& event) {
   const NodeView& node = narration.view.node(event.Text("node"));
   if (!node.leads()) return;

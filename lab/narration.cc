@@ -7,7 +7,7 @@
 namespace raftly {
 namespace {
 
-// Plain words for the violations that no other step can show. The keys are the beginnings of the checkers' reports.
+// Plain sentences for violations that no other step of a story shows. Each key is the start of a checker's report.
 constexpr std::pair<std::string_view, const char*> kPlainViolations[] = {
     {"disjoint quorums", "Two groups with no node in common can now each form a majority."},
     {"exactly once", "The write is applied a second time."},
@@ -53,7 +53,8 @@ NodeChange ApplyToView(ReplayedCluster& view, const TraceEvent& event) {
 }  // namespace
 
 Focus::Focus(const TraceEvents& events, uint64_t op) : op_(op) {
-  // Other clients may send the same command. So each attempt claims only the first new entry with that command.
+  // Find the log entries of the write. Other clients may send the same command, so each attempt is matched only with
+  // the first new entry that has this command.
   std::string awaited;
   std::set<ViewEntry> seen;
   for (const TraceEvent& event : events) {

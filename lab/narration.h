@@ -16,14 +16,14 @@
 
 namespace raftly {
 
-// The words with which a summary counts folded steps, for example "a leader is elected" and "$ leaders are
-// elected".
+// A long story replaces ("folds") several steps with one summary that counts them. These are the words for one step and
+// for many, for example "a leader is elected" and "$ leaders are elected". "$" stands for the count.
 struct Tally {
   const char* one = nullptr;
   const char* many = nullptr;
 };
 
-// The variant of a step that tells a call whose answer comes in a later step.
+// The DraftStep::variant of a client's call that is answered in a later step.
 inline constexpr const char* kOpenCall = "open call";
 
 struct DraftStep {
@@ -35,7 +35,7 @@ struct DraftStep {
   Paragraph text;
   std::string damage;   // the harm that this step does, in one sentence; empty if the step is harmless
   bool action = false;  // the step is caused by a fault or repair in the experiment's list of actions
-  bool pinned = false;  // the step is never folded
+  bool pinned = false;  // the step is not summarized as a repetition of an earlier one
   std::string variant;  // steps of the same kind and variant are repetitions of each other
   Tally tally;
   std::map<NodeId, std::vector<ViewEntry>> removed;

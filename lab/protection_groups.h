@@ -1,4 +1,4 @@
-// Sorts the protections (chaos/sim/protection_names.h) into groups, and explains each in one sentence for learners.
+// Sorts the protections (chaos/sim/protection_names.h) into groups, and explains each in one sentence for beginners.
 #pragma once
 
 #include <string_view>

@@ -161,8 +161,8 @@ std::vector<ViewEntry> ReplayedCluster::Apply(const TraceEvent& event) {
   return {};
 }
 
-// Lets the node's log start after the entry with this index and term. Returns the entries that conflict with that
-// entry.
+// Makes the node's log start after the entry with this index and term, as a snapshot does. Returns the discarded
+// entries that the snapshot does not contain.
 std::vector<ViewEntry> ReplayedCluster::MoveBase(NodeView& node, uint64_t index, uint64_t term) {
   const ViewEntry* last = node.At(index);
   std::vector<ViewEntry> lost;

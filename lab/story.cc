@@ -67,7 +67,7 @@ Drafts Fold(const Drafts& steps, const std::vector<bool>& foldable, const char* 
   return folded;
 }
 
-// Folds the steps that repeat another step since the latest action.
+// Replaces repeated steps with summaries. A step is a repetition if a similar one has occurred since the latest action.
 Drafts FoldRepetitions(const Drafts& steps) {
   std::set<std::tuple<std::string, std::string, bool>> seen;
   std::vector<bool> repeats;
@@ -78,14 +78,14 @@ Drafts FoldRepetitions(const Drafts& steps) {
   return Fold(steps, repeats, "This goes on");
 }
 
-// Folds the oldest steps of a long story, except the evidence.
+// Shortens a long story by replacing its oldest steps with summaries. Keeps the latest steps that contain evidence.
 Drafts LimitLength(const Drafts& steps, const std::set<size_t>& evidence) {
   if (steps.size() <= kMaxStorySteps) return steps;
   std::vector<bool> foldable(steps.size() - kMaxStorySteps / 2, true);
   foldable.resize(steps.size(), false);
   size_t kept = 0;
   for (auto event = evidence.rbegin(); event != evidence.rend(); ++event) {
-    // Each kept step can bring a few unfolded neighbors.
+    // Limit the number of kept steps. Each can keep a few neighbors too, because short sequences are not summarized.
     const size_t step = StepOfEvent(steps, *event);
     if (foldable[step] && ++kept < kMaxStorySteps / 2 / kMinFoldedSteps) foldable[step] = false;
   }
@@ -98,8 +98,8 @@ bool ContainsAny(const DraftStep& step, const std::set<size_t>& events) {
   return std::any_of(step.events.begin(), step.events.end(), [&](size_t event) { return events.contains(event); });
 }
 
-// After the experiment, the lab heals all faults and reads all keys. Keeps only those of these steps that prove the
-// first verdict, or that show damage for the first time.
+// Drops the steps of the final phase, in which the lab heals all faults and reads all keys. A step stays if it proves
+// the first verdict, or if it shows damage and the story showed none before this phase.
 void DropRoutineEnding(Drafts& steps, const std::set<size_t>& evidence) {
   const auto closing =
       std::find_if(steps.begin(), steps.end(), [](const DraftStep& step) { return step.kind == "closing"; });
@@ -162,7 +162,8 @@ ShownNode ShownNodeOf(const ReplayedCluster& view, const NodeView& node, const F
   return shown;
 }
 
-// Each step shows the state once the followers have heard of its effects, but at the latest just before the next step.
+// Turns the drafts into steps, and adds the state of the nodes. The state is taken 1.5 heartbeat intervals after a
+// step, so that followers have seen its effects. If the next step begins earlier, the state is taken just before it.
 std::vector<StoryStep> FinishSteps(const Experiment& experiment, const TraceEvents& events, const Drafts& drafts,
                                    const Focus& focus) {
   std::vector<StoryStep> steps;
@@ -213,7 +214,8 @@ std::vector<size_t> StepsOfEvidence(const Drafts& drafts, const TraceEvents& eve
 // Sets the outcome of a story whose first verdict is a violation, and marks the last step of that verdict's evidence.
 void ConcludeWithDamage(Story& story, const LabResult& result, const Drafts& drafts) {
   StoryVerdict& first = story.verdicts.front();
-  // These checkers report the first broken invariant, or the end of the run. The last damaging step tells more.
+  // These two checkers point to the first broken invariant or to the end of the run. The last step that does damage
+  // explains the failure better, so make that step the main evidence.
   if (first.verdict.checker == kRaftSafety.name || first.verdict.checker == kAgreement.name) {
     const auto is_closing = [](const DraftStep& step) { return step.kind == "closing"; };
     const auto closing = std::make_reverse_iterator(std::find_if(drafts.begin(), drafts.end(), is_closing));
@@ -270,7 +272,8 @@ Story TellStory(const Experiment& experiment, const LabResult& result, const Sto
   Story story;
   story.bad = result.has_violation();
   for (const LabVerdict& verdict : result.verdicts) story.verdicts.push_back({verdict, {}});
-  // Damage that clients see comes before a broken invariant, unless the options say otherwise.
+  // Sort violations first. Among them, the checker in `options` comes first. Raft's internal invariants come last,
+  // because damage that clients see matters more.
   const auto rank = [&](const StoryVerdict& one) {
     const std::string& checker = one.verdict.checker;
     return std::tuple(one.verdict.holds(), checker != options.checker, checker == kRaftSafety.name);

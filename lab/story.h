@@ -64,7 +64,7 @@ struct StoryVerdict {
 
 struct Story {
   std::vector<StoryStep> steps;
-  std::vector<StoryVerdict> verdicts;  // violations first; StoryOptions::checker leads its group
+  std::vector<StoryVerdict> verdicts;  // violations first; within each group, StoryOptions::checker comes first
   std::string outcome;                 // one sentence
   bool bad = false;                    // a guarantee is violated
 };

@@ -233,7 +233,7 @@ void Trace::NoteLog(int node, const Log& log) {
     known.last = std::max(known.last, known.base.index);
     Add("base", {{"node", id(node)}, {"index", known.base.index.value}, {"term", known.base.term.value}});
   }
-  // The core reports no truncation if it discards a log that conflicts with a snapshot.
+  // Add the missing "cut" event: the core reports none when it discards a log that conflicts with a snapshot.
   if (log.last().index < known.last) {
     const Index last = log.last().index;
     Add("cut", {{"node", id(node)}, {"from", last.value + 1}, {"entries", known.last - last}, {"leader", ""}});

@@ -53,8 +53,8 @@ void ExperimentRunner::RecordSafetyViolation() {
   finding_.events = {Add("finding", {{"checker", kRaftSafety.name}, {"text", finding_.text}})};
 }
 
-// A missing protection may already affect the first leader's no-op. A later violation, which involves the experiment's
-// own writes and faults, tells the reader more.
+// Keeps a violation from before the first action only as a fallback. Without a protection, even the first leader's
+// no-op may cause one. A later violation involves the experiment's writes and faults, so it explains more.
 void ExperimentRunner::SetStartupViolationAside() {
   startup_violation_ = std::exchange(finding_, {});
   safety_checker_.ForgetViolation();

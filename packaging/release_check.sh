@@ -37,7 +37,7 @@ step_files() {
 }
 
 step_debian() {
-  # Skip `make package` if the step `files` has run, because it would delete that step's site and checksums.
+  # Skip `make package` if the step `files` has run. It would delete the site and the checksums that `files` created.
   [[ " ${chosen[*]} " == *' files '*'debian '* ]] || make package
   tests/packaging/debian.sh
 }
@@ -47,7 +47,7 @@ last_release() {
   local tag commits
   tag=$(git tag --list 'v*' --merged HEAD --no-contains HEAD --sort=-version:refname | sed -n 1p)
   [[ -z $tag ]] || { echo "$tag"; return; }
-  # Copies of a repository may lack its tags. The commit that dated a heading in the changelog marks a release as well.
+  # A copy of the repository may have no tags. Then use the last commit that added a release date to the changelog.
   commits=$(git log --format=%H --pickaxe-regex -S "$dated_heading" -- CHANGELOG.md)
   grep -vx -m 1 "$(git rev-parse HEAD)" <<<"$commits" || echo "$commits"
 }

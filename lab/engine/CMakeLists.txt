@@ -12,7 +12,7 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 
 add_library(engine_options INTERFACE)
 target_include_directories(engine_options INTERFACE ${root})
-# Without absolute paths, the module is the same in every checkout.
+# Remove absolute paths from the module, so that every checkout builds the same file.
 target_compile_options(engine_options INTERFACE -ffile-prefix-map=${root}/= -ffp-contract=off)
 
 file(GLOB incidents CONFIGURE_DEPENDS ${root}/lab/incidents/*.json)

@@ -190,7 +190,8 @@ std::map<NodeId, PeerReport> NodeReporter::DescribePeers(Time now, const NodeSta
   const std::vector<NodeId>& differing = status.state_differs_from;
   std::map<NodeId, PeerReport> peers;
   for (const PeerStatus& peer : status.peers) {
-    // A new leader needs a moment to learn how long its peers' logs are, so only commits of its own term reveal a lag.
+    // A peer lags if it lacks an entry that was committed kMaxLagMs ago. Check this only if the term has not changed
+    // since then, because a new leader does not know its peers' logs yet.
     peers[peer.id] = {.match_index = peer.match.value,
                       .responding = peer.reachable,
                       .silent_ms = MsSince(peer.last_contact, now),

@@ -266,7 +266,7 @@ absl::Status CompleteIdAndAddresses(Options& options) {
         absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()), " is missing: a node with peers needs it"));
   };
   if (options.peers.empty() && options.http_peers.empty() && !options.join) {
-    // The id names the default data directory. "solo" keeps a single node away from data/node1 of `make cluster`.
+    // The default data directory is named after the id. Avoid "node1", because `make cluster` uses data/node1.
     if (options.id.empty()) options.id = "solo";
     if (options.grpc.port == 0) options.grpc = {"127.0.0.1", 7001};
     if (options.http.port == 0) options.http = {"127.0.0.1", 8001};

@@ -176,7 +176,8 @@ absl::Status CheckNoReceipt(FileSystem& files, const Options& options) {
                    receipt, " and ", marker));
 }
 
-// Returns kNow if the backup has yet to be restored, and an error if it must not be restored.
+// Decides what -restore has to do. Returns kNow if the backup must be restored now, and another value if the directory
+// was restored earlier. Returns an error if a restore is not allowed.
 absl::StatusOr<Restored> PlanRestore(FileSystem& files, const Options& options, uint32_t fingerprint) {
   const auto interrupted = ReadRestoreRecord(files, options.data_dir + kRestoring);
   if (!interrupted.ok()) return interrupted.status();

@@ -12,7 +12,7 @@
 namespace raftly {
 namespace {
 
-// While a fault has a lifetime, one timer checks this often whether a fault has expired.
+// How often a timer looks for expired faults. The timer runs only while some fault has a lifetime.
 constexpr std::chrono::milliseconds kExpiryInterval{50};
 // Limits the number of faults that a node's health report describes, so that the report stays small.
 constexpr size_t kMaxReportedFaults = 8;

@@ -17,10 +17,10 @@ namespace {
 constexpr size_t kDefaultLimit = 20;
 constexpr size_t kMaxLimit = 200;
 
-// How many entries GET /api/log?clock=false searches for entries that are not clock ticks. A cluster with leases ticks
-// once per second, so an idle cluster needs 17 minutes to write that many.
+// GET /api/log?clock=false searches at most this many entries for those that are not clock ticks. A cluster with leases
+// writes one tick per second, so this covers 17 minutes of an idle cluster.
 constexpr size_t kMaxSearchedEntries = 1024;
-// No clock tick is longer than this, so a longer entry need not be decoded to tell that it is no tick.
+// The maximum size of a clock tick. Longer entries cannot be ticks, so IsClockTick does not decode them.
 constexpr size_t kMaxClockTickBytes = 160;
 
 std::string Shown(const std::string& value) { return Abbreviated(value, kMaxShownValue); }

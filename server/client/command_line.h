@@ -66,7 +66,7 @@ struct ClientCommand {
 
   std::optional<uint64_t> lease = {};
   std::chrono::milliseconds ttl{0};  // lifetime of the lease that the `lease grant` command creates
-  bool once = false;                 // for lease keep-alive
+  bool once = false;                 // for `lease keep-alive`: renew the lease once, then exit
 
   // For `member` commands: the id of the node to act on. For the `leader` command: the id of the new leader, or empty
   // to let the current leader choose.

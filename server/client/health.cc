@@ -17,7 +17,7 @@ namespace raftly {
 namespace {
 
 constexpr size_t kColumns = 80;
-// A node answers from memory, so the client waits only this long before it tries the next address.
+// How long to wait for one node before trying the next. It is short, because a node answers from memory.
 constexpr std::chrono::seconds kNextAddressAfter{1};
 
 // Breaks `text` into lines of at most kColumns. The first line begins with `prefix`, and the other lines are indented

@@ -150,8 +150,8 @@ TEST(NodeHealth, NodeOfAnotherVersionIsReported) {
   cluster.Start(1);
   cluster.Start(2);
   const std::string version = AwaitProblems(cluster, 1, {"node_unreachable node3"})["nodes"][0]["version"];
-  // Node 3 runs a copy of the server whose version has another first digit. The compiler may split the version into
-  // pieces of four bytes, so only its first four bytes are searched for.
+  // Node 3 runs a copy of the server binary in which the version begins with 9. Only the first four bytes of the
+  // version are searched for, because the compiler may store it in pieces of four bytes.
   const TemporaryDirectory directory;
   std::vector<std::string> arguments = cluster.Arguments(3);
   arguments[0] = directory.path() + "/raftly-server";
@@ -225,7 +225,7 @@ TEST(NodeHealth, NodeOnAnOldCopyOfItsDirectoryCannotVote) {
   cluster.Kill(3);
   fs::copy(cluster.DataDirectory(3), copy, fs::copy_options::recursive);
   ASSERT_EQ(cluster.Put(1, "key", "value").status, 200);
-  // The leader records in a configuration entry which entries a restarted member holds.
+  // After a member restarts, the leader records how far that member's log reaches. Wait for this configuration entry.
   for (int restart = 0; restart < 2; ++restart) {
     const std::string before = cluster.Ask(1, "GET", "/api/cluster/members").Field("index");
     cluster.Start(3);

@@ -28,7 +28,8 @@ std::set<std::string> PossibleValues(const YAML::Node& schema) {
   return Words(schema[schema["const"] ? "const" : "enum"]);
 }
 
-// Requirements on clients are a single fact, so that a new requirement counts as a change and not as an addition.
+// Returns one fact that lists everything a client must send. With one fact per name, a new requirement would look like
+// a compatible addition.
 std::string Requires(const std::set<std::string>& names) {
   return "requires " + (names.empty() ? "nothing" : absl::StrJoin(names, ", "));
 }

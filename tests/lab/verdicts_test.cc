@@ -24,7 +24,7 @@ Experiment ThreeNodes(const std::string& fields, const std::vector<std::string>&
   return *experiment;
 }
 
-// Returns `actions` and a write to `node` every 200 ms, from 700 ms on.
+// Returns `actions` plus a write to `node` every 200 ms, starting at 700 ms.
 std::vector<std::string> WithSteadyWrites(const char* node, std::vector<std::string> actions) {
   for (int ms = 700; ms < 3800; ms += 200) {
     actions.push_back(absl::StrCat(R"({"at_ms": )", ms, R"(, "do": "put", "key": "k", "timeout_ms": 100, "value": "v)",
@@ -41,7 +41,7 @@ Finding FindingBy(const LabResult& result, const std::string& checker) {
   return {};
 }
 
-// Returns the types of the events that prove a lost write. An event of a process is named by what happened.
+// Returns the types of the events that prove a lost write. Uses an event's field `what` instead if it has one.
 std::vector<std::string> EvidenceOfLoss(const LabResult& result) {
   const nlohmann::json events = nlohmann::json::parse(result.trace).at("events");
   std::vector<std::string> types;

@@ -24,7 +24,7 @@ SHORT_SEED_MS = 8000
 KNOWN_HOLES = [("unnamed-founder-loses-directory", "state_machine_safety"), ("last-write-is-damaged", "log_survives")]
 # Starting TLC takes about as long as checking 5,000 lines, so one run of TLC checks several traces.
 LINES_PER_RUN = 25_000
-# Only the beginning of a longer trace is checked. TLC gets about 4 GB of memory for this many lines.
+# At most this many lines of a trace are checked. TLC gets about 4 GB of memory for them.
 MAX_LINES = 100_000
 
 # A run of the simulator. `source` names an incident or an experiment, or is "seed N". The protections in `waived` are

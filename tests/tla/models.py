@@ -16,7 +16,8 @@ EXHAUSTIVE = [
           {**TWO_SERVERS, "Features": '{"snapshots"}', "MaxWrites": 2, "MaxRestarts": 1}),
 ]
 
-# Each of these models switches off one rule. If TLC found no violation, the rule or an invariant would be worthless.
+# Each of these models switches off one rule, and TLC must find a violation. If it finds none, either the rule is
+# unnecessary or the invariant is too weak.
 BROKEN = [
     Model("without one_vote_per_term", {"Off": '{"one_vote_per_term"}', "MaxTerm": 1}, "ElectionSafety"),
     Model("without sync_before_send", {"Off": '{"sync_before_send"}', "MaxTerm": 1, "MaxLog": 0, "MaxRestarts": 1},

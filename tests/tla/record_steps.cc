@@ -187,7 +187,7 @@ class StepRecorder : public ExperimentRunner {
 
  private:
   struct Process {
-    Line open = {};   // the line of the latest start or step, which still lacks its result
+    Line open = {};   // the output line of the latest start or step; its result is not known yet
     Index last = {};  // the end of the log according to the printed lines
     // How many items of the core's pending output have been printed.
     size_t sent = 0;

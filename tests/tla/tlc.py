@@ -19,7 +19,7 @@ JAR_SHA256 = "fc0a7b69b35076b4aeef54228a62fce9ca035f81a19619f5ed3f023f78c803b3"
 # TLC keeps the syntax tree of a module in memory, and that tree is far larger than the text.
 HEAP_PER_BYTE = 450
 
-# `number` counts the lines of a trace from 1, and `line` is that translate.Line.
+# A line of a trace that the specification rejects. `number` counts from 1, and `line` is the translate.Line itself.
 Rejection = collections.namedtuple("Rejection", "number line rule sentence")
 
 

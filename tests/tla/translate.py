@@ -100,11 +100,11 @@ class Node:
         self.own_incarnations.add(self.incarnation)
         self.calls = {}  # open requests to peers, by call id
         self.requests = {}  # requests from peers, by call id
-        self.read_numbers = {}  # by the id of a client's read or of a follower's call
+        self.read_numbers = {}  # the number of each open read, by the id of the client's or follower's request
         self.leader_contact = None
         self.written = (state["term"], state["vote"])
         self.has_voted_or_changed_term = False  # since the last output
-        self.images = []  # the term of each image that the specification has begun to write since this start
+        self.images = []  # the term of each disk image (Image in Raft.tla) whose write began since this start
         self.synced = 0  # how many of these images are durable
         self.campaigns = {}  # for each term: the number of the image with the node's own vote
         self.writes = collections.deque()

@@ -84,7 +84,8 @@ class Assessment {
     return leader_ != nullptr && leader_->peers.contains(id) ? &leader_->peers.at(id) : nullptr;
   }
 
-  // Returns how long a problem has existed: `known_ms`, or longer if the previous assessment already had the problem.
+  // Returns how long a problem has existed. A problem that the previous assessment already had keeps its start time.
+  // For a new problem, returns `known_ms`.
   int64_t AgeOf(const HealthProblem& problem, int64_t known_ms) const {
     for (const HealthProblem& old : earlier_) {
       if (old.IsSameAs(problem)) return std::max<int64_t>(0, seen_.now_ms - old.since_ms);
@@ -200,8 +201,8 @@ class Assessment {
     return static_cast<int>(std::count_if(health_.nodes.begin(), health_.nodes.end(), counts));
   }
 
-  // Returns by how many voters those with the given property exceed a majority. The result is negative if they are no
-  // majority. During a membership change, both the old and the new voters need a majority (§6).
+  // Counts the voters that have the given property, and subtracts the size of a majority. During a membership change,
+  // the old and the new voters each need a majority (§6), so the lower result counts.
   int Surplus(bool MemberHealth::*property) const {
     const auto surplus = [&](const std::set<NodeId>& voters) {
       return Count(voters, property) - static_cast<int>(QuorumSize(voters.size()));
@@ -214,7 +215,8 @@ class Assessment {
   void CountVoters() {
     health_.voters = static_cast<int>(seen_.configuration.voters.size());
     health_.voters_available = Count(seen_.configuration.voters, &MemberHealth::available);
-    // A leader steps down when it loses its majority. So a leader that sends no report still proves that there is one.
+    // If there is a leader, assume that a majority exists even if the leader sends no report. A leader without a
+    // majority would step down.
     const bool leader_hidden = !health_.leader_id.empty() && leader_ == nullptr;
     health_.failures_tolerated = std::max(Surplus(&MemberHealth::available), leader_hidden ? 0 : -1);
   }
@@ -258,7 +260,8 @@ class Assessment {
       const bool first_request_pending = observation.error.empty() && observation.age_ms < limit_ms_;
       if (!first_request_pending) Add(member.acknowledging ? NoReport(member) : Unreachable(member));
     } else if (!member.acknowledging && !health_.leader_id.empty()) {
-      // FindLocalProblems explains the silence of a node that repairs its log or has lost its right to vote.
+      // A node that is repairing its log or may not vote is expected to be silent. FindLocalProblems reports both
+      // cases.
       if (!observation.report->repairing && !observation.report->lost_vote) Add(NotAcknowledging(member));
     }
     if (progress == nullptr) return;
@@ -415,7 +418,7 @@ class Assessment {
   const int64_t limit_ms_;                       // the result of SilenceLimit, in milliseconds
   std::map<NodeId, const NodeReport*> reports_;  // the reports that are recent enough to be trusted
   const NodeReport* leader_ = nullptr;           // null if there is no leader, or if the leader has sent no report
-  int64_t leaderless_ms_ = 0;                    // how long none of the reporting nodes has known a leader
+  int64_t leaderless_ms_ = 0;                    // time since any reporting node last knew a leader
   ClusterHealth health_;
 };
 

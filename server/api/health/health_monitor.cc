@@ -89,7 +89,7 @@ void HealthMonitor::Refresh() {
   RecordChanges(*Assess());
 }
 
-// A process that was suspended has asked its peers nothing meanwhile, so that time must not count as their silence.
+// If this process was suspended, it sent no requests meanwhile. Subtracts that time from the silence of its peers.
 void HealthMonitor::ExcuseSuspension() {
   const Time now = dependencies_.loop.Now();
   const Duration suspended = std::max(Duration::zero(), now - std::exchange(assessed_at_, now) - kInterval);

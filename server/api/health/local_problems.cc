@@ -14,7 +14,8 @@ namespace {
 
 using Finding = std::optional<HealthProblem>;
 
-// A disk is not nearly full while it has room for two more snapshots and this many bytes, however large the disk is.
+// A disk is nearly full if less than a tenth is free. On a large disk, less suffices: room for two more snapshots plus
+// this many bytes.
 constexpr uint64_t kAmpleDiskBytes = uint64_t{4} << 30;
 constexpr int64_t kSnapshotOverdueMs = int64_t{60} * 60 * 1000;
 constexpr int64_t kCertificateNoticeMs = int64_t{30} * 24 * 60 * 60 * 1000;
@@ -78,8 +79,8 @@ Finding CheckSnapshots(const NodeReport& report, int64_t now_ms) {
       .docs = "docs/operations/disks.md#how-much-space-a-node-needs"};
 }
 
-// Reports the certificate that expires first. Tools that renew certificates do so after about two thirds of the
-// lifetime. So a short-lived certificate is a problem only in the last fifth of its lifetime.
+// Of the certificates that expire soon, reports the first to expire. A short-lived certificate counts only in the last
+// fifth of its lifetime, because tools renew certificates after about two thirds of it.
 Finding CheckCertificates(const NodeReport& report) {
   const CertificateReport* first = nullptr;
   for (const CertificateReport& one : report.certificates) {

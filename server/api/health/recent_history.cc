@@ -108,7 +108,7 @@ NodeSamples ReadHistory(const NodeId& node, const FanOut::Body& body, std::vecto
   return row;
 }
 
-// Each node describes a problem in its own words, so the text is compared only for events that are not about a problem.
+// Events about a problem are compared without their text, because each node may describe the problem differently.
 bool IsSameEvent(const HistoryEvent& a, const HistoryEvent& b) {
   return a.type == b.type && a.node == b.node && a.kind == b.kind && (!a.kind.empty() || a.text == b.text);
 }

@@ -40,7 +40,7 @@ function withoutSharedEnds(names: readonly string[], length: number): string[] {
     Math.min(...names.map((name) => name.length)) - start,
   );
   const after = end > 0 ? "…" : "";
-  // The characters just before the part in which the names differ. They are shown if every name has room for them.
+  // If every name has room, also show the characters just before the part in which the names differ.
   const room = length - (Math.max(...names.map((name) => name.length)) - start - end) - after.length - 1;
   const before = room < CONTEXT ? "" : (names[0] ?? "").slice(Math.max(0, start - room), start);
   const context = before.length === start ? before : `…${before.replace(/^[^-._]*[-._](?=.)/, "")}`;

@@ -82,7 +82,7 @@ export class ScenarioExecution implements ScenarioContext {
         ? new ConditionNotMetError("Other faults are active: heal them first on the Chaos tab")
         : error;
     });
-    // Warnings that do not reduce the majority, such as a certificate that expires soon, do not prevent a run.
+    // All nodes must be up. Other warnings, such as a certificate that expires soon, do not prevent a run.
     return this.waitUntil("a healthy cluster with every node up", (state) => {
       const health = currentHealth(state);
       const { cluster } = state.clusterState;

@@ -5,8 +5,8 @@ import { getEngineFile, getSource, savedPart } from "@/api/engine/files";
 import type { LabDocument } from "@/api/lab";
 import type { Story } from "@/api/story";
 
-// Pages that a native program writes contain the finished story. That program may be newer than the page's engine, for
-// example while a developer is debugging a change.
+// A page that raftly-lab or raftly-sim has saved contains the finished story. The page's engine could compute another
+// story, because it may be older than that program, for example while a developer is debugging a change.
 const saved = JSON.parse(savedPart("data") ?? "{}") as { document?: LabDocument; story?: Story };
 
 export const savedDocument = saved.story?.document ?? saved.document;

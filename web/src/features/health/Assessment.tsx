@@ -10,7 +10,7 @@ import { currentHealth } from "@/state/state";
 
 const NO_CONTACT = "This page has lost contact with its server, so it cannot tell whether the cluster works.";
 
-// The top of the Overview tab: the state of the cluster, its consequence for clients, and the remaining margin.
+// The top of the Overview tab: the cluster's state, what it means for clients, and how many more nodes may fail.
 export function Assessment() {
   const health = useSelector(currentHealth);
   const latest = useSelector((state) => state.clusterState.health);

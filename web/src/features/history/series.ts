@@ -19,7 +19,7 @@ export interface TimeRange {
 const MINUTE_MS = 60_000;
 const NODE_COLORS = 7;
 
-// Returns the server's whole window, or fewer minutes if all nodes have started recently.
+// Returns the period that the server's history covers. It is shorter if all nodes have started recently.
 export function rangeOf({ timestamp, window_ms, sample_interval_ms, nodes }: History): TimeRange {
   const oldest = Math.min(timestamp, ...nodes.map(({ samples }) => samples[0]?.timestamp ?? timestamp));
   const minutes = Math.max(2, Math.ceil((timestamp - oldest) / MINUTE_MS));

@@ -52,7 +52,7 @@ export function Runs({ lab, story, document }: { lab: Lab; story: Story; documen
     setEvidence({ story, run, events });
     setTarget({ run });
   };
-  // The stored step belongs to the incident's own experiment, so an edited experiment has none.
+  // The incident names the step that the TLA+ specification rejects. That step does not apply to an edited experiment.
   const forbidden = place.document ? undefined : lab.incident?.forbidden;
   const showForbidden = (t: number) => {
     look({ view: "diagram", ...selectTime(story, t, "off") });

@@ -13,7 +13,7 @@ import { LAB_PATH } from "@/features/lab/useAddress";
 import type { Lab } from "@/features/lab/useLab";
 import { useTask } from "@/features/lab/useTask";
 
-// React 18 does not know the attributes of popovers, and passes them on only in lower case.
+// React 18 does not know the popover attributes. It passes them to the DOM only if they are written in lower case.
 const MENU = { id: "share-menu", popover: "auto" };
 const OPENER = { popovertarget: MENU.id };
 

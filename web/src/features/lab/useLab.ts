@@ -28,7 +28,7 @@ interface Opened {
 export interface Lab extends Catalogue, Opened, StoryState {
   place: Place;
   title: string;
-  // Identifies what the user has opened. Edits do not change the subject.
+  // Identifies the incident or experiment that the user has opened. It stays the same when the user edits the document.
   subject: string;
   canRedo: boolean;
   navigation: Navigation;

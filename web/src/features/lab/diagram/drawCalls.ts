@@ -21,7 +21,7 @@ interface PlacedCall {
   labelX: number | undefined;
 }
 
-// Distributes the visible calls over rows so that no labels overlap. Calls that come first in `calls` are served first.
+// Distributes the visible calls over rows so that no labels overlap. Earlier elements of `calls` have priority.
 export function placeCalls(calls: Call[], frame: Frame, widthOf: (text: string) => number): PlacedCall[] {
   const taken: [number, number][][] = Array.from({ length: CALL_ROWS }, () => []);
   return calls

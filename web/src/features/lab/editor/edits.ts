@@ -55,7 +55,7 @@ export const withSettings = (document: LabDocument, settings: Partial<Experiment
   experiment: { ...document.experiment, ...settings },
 });
 
-// Switches a protection off for the second run, or switches the protection on again in both runs.
+// If `on` is true, enables the protection in both runs. Otherwise disables it in the second run only.
 export function withProtection(document: LabDocument, name: string, on: boolean): LabDocument {
   const without = (names: string[]) => names.filter((other) => other !== name);
   const compare = on ? without(document.compare) : [...without(document.compare), name];

@@ -19,7 +19,7 @@ interface Block {
   element: ReactElement;
 }
 
-// Breaks a text into lines, because SVG does not wrap text. The estimated width of a character suits wide fonts.
+// Breaks a text into lines, because SVG does not wrap text. Assumes a wide font, so that the lines fit in most fonts.
 function paragraph(text: string, width: number, colour: string, size = 14, bold = false): Block {
   const length = Math.floor(width / (size * (bold ? 0.63 : 0.55)));
   const lines = text.match(new RegExp(`\\S(.{0,${length - 2}}\\S)?(?=\\s|$)|\\S{1,${length}}`, "g")) ?? [];

@@ -9,7 +9,7 @@ export const HEADER_HEIGHT = 13;
 const NAME_WIDTH = 42;
 const GAP = 3;
 const ELLIPSIS_WIDTH = 14;
-// The widths of one character in the monospaced font of the boxes and, at most, in the font of the notes.
+// The width of one character in pixels: exact for the monospaced font of the boxes, an upper estimate for the notes.
 const BOX_CHARACTER = 6.65;
 const NOTE_CHARACTER = 6.3;
 const MAX_CHARACTERS = 18;
@@ -74,7 +74,7 @@ function arrange(step: Step, indexes: number[]): LogsLayout {
       const column = columns.find(({ index }) => index === look.index);
       if (!column) continue;
       if (look.index > previous + 1 && look.state !== "snapshot") ellipses.push((end + column.x - GAP) / 2);
-      // A deleted entry whose place is taken by a new entry stands at the end of the row.
+      // If a new entry has replaced a deleted one in this column, the deleted entry is drawn at the end of the row.
       const place = column.x >= end ? column : { x: end + 2 * GAP, width: boxWidth(look) };
       boxes.push({ ...look, x: place.x, width: place.width });
       [end, previous] = [place.x + place.width + GAP, Math.max(previous, look.index)];
@@ -87,8 +87,8 @@ function arrange(step: Step, indexes: number[]): LogsLayout {
   return { width: Math.ceil(width), height: HEADER_HEIGHT + rows.length * ROW_HEIGHT, columns, rows };
 }
 
-// Leaves out columns until the picture fits into `width`: first the oldest ones, then those in which shorter logs end.
-// The highlighted entry, the first deleted entry and the last column always stay, so the result may still be too wide.
+// Omits columns, oldest first, until the picture fits into `width`. Columns in which a log ends are omitted last. The
+// highlighted entry, each node's first deleted entry and the last column always stay, so the result may be too wide.
 export function layoutLogs(step: Step, width: number): LogsLayout {
   const nodes = presentNodes(step);
   const boxes = nodes.flatMap(boxesOf);

@@ -34,7 +34,7 @@ export function countSharedRows(story: Story): number {
   return first < 0 ? story.rows.length : first;
 }
 
-// Whether a row needs a picture of the logs. A harmless row that changes no node in any run needs none.
+// Whether a row needs a picture of the logs. It does if one of its steps does harm or changes a node, or is the first.
 export function needsPicture(story: Story, row: number): boolean {
   return runNamesOf(story).some((run) => {
     const position = story.rows[row]![run];
