@@ -53,8 +53,9 @@ void ExperimentRunner::RecordSafetyViolation() {
   finding_.events = {Add("finding", {{"checker", kRaftSafety.name}, {"text", finding_.text}})};
 }
 
-// Keeps a violation from before the first action only as a fallback. Without a protection, even the first leader's
-// no-op may cause one. A later violation involves the experiment's writes and faults, so it explains more.
+// Sets aside a violation that occurred before the first action. It is reported only if no other follows. With a
+// protection off, even the first leader's no-op may cause a violation. A later one involves the experiment's writes and
+// faults, so it explains more.
 void ExperimentRunner::SetStartupViolationAside() {
   startup_violation_ = std::exchange(finding_, {});
   safety_checker_.ForgetViolation();

@@ -126,8 +126,8 @@ class SimCluster {
   // The configuration that the node uses as long as its log contains none. It is empty for a node that joins.
   Configuration InitialConfiguration(int node) const;
   // Starts a clone of a running node: a second process that uses `copy` as its data directory. The peers do not know
-  // the clone's address. They can detect the clone only by contacting the original node. So if the original is
-  // unreachable, the simulator stops the clone itself.
+  // the clone's address. They can detect the clone only by contacting the original node. So Raftly offers no protection
+  // while the original is unreachable. In that case, the simulator stops the clone itself.
   void StartClone(int node, const DirectoryCopy& copy);
   // How many clones (second processes of a running node) have stopped because a peer detected the duplicate.
   int clones_stopped() const { return clones_stopped_; }

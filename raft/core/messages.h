@@ -69,8 +69,8 @@ struct VoteReply {
   Term term;  // the voter's current term
   bool granted = false;
   // Tells the candidate that it may have been removed: the configuration at this log index is committed and does not
-  // list it. 0 if there is nothing to report. The candidate ignores the report if it knows a later configuration that
-  // does list it, because it may have joined since.
+  // list it. 0 if there is nothing to report. The report counts only if this configuration is newer than the last one
+  // that lists the candidate. An older one may date from before the candidate joined.
   Index excluded_at = {};
   // Tells a lagging candidate who the voters are, so that it can accept requests from newly added ones. The candidate
   // needs this only until it has a committed admission key, the usual proof of membership (raft/node/admission.h).

@@ -232,8 +232,8 @@ void Progress::Lost(Time now, const PendingCall& call, bool leader_rejected, con
   }
   if (!window_.Contains(call.id)) return;
   PauseUntil(now + (space_ == DiskSpace::kNone ? kFullDiskPause : timings_.heartbeat));
-  // Normally resend from the first unacknowledged entry. While probing, match_ may still be 0, and we would resend the
-  // whole log. In that case, go back only to the start of the failed append.
+  // Normally resend from the first unacknowledged entry. While probing, go back no further than the start of the failed
+  // append. match_ may then still be 0, so we could otherwise resend the whole log.
   if (!snapshot_) next_ = (probing_ ? std::max(match_, call.prev.index) : match_) + 1;
   DiscardInFlight();
 }

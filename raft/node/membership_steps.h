@@ -52,8 +52,8 @@ struct MemberReport {
 std::optional<Members> NextMembershipStep(const Members& current,
                                           const std::function<MemberReport(const NodeId&)>& report_for, bool joint);
 
-// Records in `current` each member's latest restart and how many committed entries it has stored. A member that later
-// has fewer entries may be running on an old copy of its data directory.
+// Returns a copy of `current` that records each member's latest restart and how many committed entries it has stored. A
+// member that later has fewer entries may be running on an old copy of its data directory.
 // Returns nullopt if no update is due. One is due after a restart, or if `periodic` is set and the log has grown.
 // `next_index` is the first unused index of the leader's log.
 std::optional<Members> RecordProgress(const Members& current,

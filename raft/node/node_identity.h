@@ -85,8 +85,9 @@ class NodeIdentity {
 
   MessageHeader HeaderFor(const NodeId& to) const;
   // Checks the sender, receiver and cluster id of a request. Returns the reason to reject it, or nullopt to accept it.
-  // A sender that gives no cluster id must be in the committed member list. Just after a restart, that list may not be
-  // known yet. The sender is then rejected only if `in_log`, the log's newest member list, gives it another directory.
+  // Once this node has a cluster id, a sender that gives none must be in the committed member list, and must use the
+  // data directory recorded there. Just after a restart, that list may not be known yet. Such a sender then fails this
+  // check only if `in_log`, the log's newest member list, records another directory for it.
   std::optional<std::string> CheckHeader(const NodeId& from, const MessageHeader& header,
                                          const std::map<NodeId, Member>& in_log = {}) const;
 

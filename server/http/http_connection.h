@@ -37,9 +37,9 @@ class HttpConnection : public Poller::EventHandler,
     WorkerPool& background_pool;
   };
 
-  // Set `over_limit` if the server already has its maximum number of connections. Such a connection always serves quick
-  // requests, such as health checks. For any other request, the server tries to make room by closing another
-  // connection, and answers 503 if it cannot.
+  // Set `over_limit` if the server already has its maximum number of connections. Such a connection still serves quick
+  // requests, such as health checks. For any other request, the server needs room and may close another connection to
+  // get it. If there is no room, it answers 503.
   // `poller` and `shared` must outlive this connection.
   HttpConnection(std::unique_ptr<ClientSocket> socket, bool over_limit, Poller& poller, ServerState& shared);
 

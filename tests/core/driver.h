@@ -80,7 +80,8 @@ class DrivenNode {
   std::vector<Call> TakeCalls();  // removes the node's outgoing requests from `outbox`, and returns them
   std::vector<Call> TakeCallsTo(const NodeId& peer);
 
-  // If true, the node treats every sender as a member, even one that its log does not list.
+  // If true, every request arrives with proof that its sender is a member. The node then accepts candidates and leaders
+  // that its log does not list.
   bool senders_prove_membership = false;
   std::vector<Message> outbox;
   Entries committed;

@@ -215,8 +215,8 @@ class Assessment {
   void CountVoters() {
     health_.voters = static_cast<int>(seen_.configuration.voters.size());
     health_.voters_available = Count(seen_.configuration.voters, &MemberHealth::available);
-    // If there is a leader, assume that a majority exists even if the leader sends no report. A leader without a
-    // majority would step down.
+    // If a leader is known but sends no report, assume that a majority exists. A leader without a majority would step
+    // down.
     const bool leader_hidden = !health_.leader_id.empty() && leader_ == nullptr;
     health_.failures_tolerated = std::max(Surplus(&MemberHealth::available), leader_hidden ? 0 : -1);
   }
@@ -260,8 +260,8 @@ class Assessment {
       const bool first_request_pending = observation.error.empty() && observation.age_ms < limit_ms_;
       if (!first_request_pending) Add(member.acknowledging ? NoReport(member) : Unreachable(member));
     } else if (!member.acknowledging && !health_.leader_id.empty()) {
-      // A node that is repairing its log or may not vote is expected to be silent. FindLocalProblems reports both
-      // cases.
+      // A node is expected to be silent if it is repairing its log or has lost its right to vote. FindLocalProblems
+      // reports both cases.
       if (!observation.report->repairing && !observation.report->lost_vote) Add(NotAcknowledging(member));
     }
     if (progress == nullptr) return;
