@@ -166,7 +166,7 @@ struct ReadIndexRequest {
   NodeId from;
   // The follower's current term. If it equals the leader's term, the leader treats this ReadIndexRequest like a
   // heartbeat reply: as proof that the follower has seen no newer leader. If leader and follower form a quorum, as in a
-  // cluster of three, the read then needs no heartbeats.
+  // cluster of three, the read then needs no heartbeats. A follower without the right to vote sends 0.
   Term term;
   MessageHeader header = {};
 
