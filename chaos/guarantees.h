@@ -30,8 +30,7 @@ inline constexpr Guarantee kLogMatching{"log-matching", "entries with the same i
 inline constexpr Guarantee kLinearizability{"linearizability",
                                             "one order of the clients' operations explains every response"};
 inline constexpr Guarantee kAgreement{"agreement", "all members agree after all faults are healed"};
-inline constexpr Guarantee kRaftSafety{"raft-safety",
-                                       "the safety properties of Raft hold at every step (Raft, Figure 3)"};
+inline constexpr Guarantee kRaftSafety{"raft-safety", "the safety rules of Raft and of the store hold at every step"};
 
 struct Violation {
   std::string text;

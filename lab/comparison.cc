@@ -56,7 +56,8 @@ size_t RowOfStep(const Comparison& comparison, const ToldRun& run, size_t step) 
                              comparison.rows.begin());
 }
 
-// Finds the step of `screen`, and gives that step and its partner the screen's label. Returns the step's row.
+// Finds the step of `screen`, and gives that step the screen's label. Returns the step's row. The other run's step in
+// that row gets the label too, unless only one of the two steps does damage.
 std::optional<size_t> PlaceScreen(Comparison& comparison, const Screen& screen) {
   if (!screen.with_protections && !comparison.off) return std::nullopt;
   const ToldRun& run = screen.with_protections ? comparison.on : *comparison.off;
@@ -65,8 +66,11 @@ std::optional<size_t> PlaceScreen(Comparison& comparison, const Screen& screen) 
     if ((step.key != screen.step && step.kind != screen.step) || !absl::StrContains(step.text, screen.says)) continue;
     const size_t row = RowOfStep(comparison, run, i);
     if (screen.label.empty()) return row;
-    if (const auto on = comparison.rows[row].on) comparison.on.story.steps[*on].label = screen.label;
-    if (const auto off = comparison.rows[row].off) comparison.off->story.steps[*off].label = screen.label;
+    const auto label = [&](StoryStep& one) {
+      if (one.bad == step.bad) one.label = screen.label;
+    };
+    if (const auto on = comparison.rows[row].on) label(comparison.on.story.steps[*on]);
+    if (const auto off = comparison.rows[row].off) label(comparison.off->story.steps[*off]);
     return row;
   }
   return std::nullopt;

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "chaos/clients.h"
 #include "lab/experiment_runner_impl.h"
+#include "server/kv/outcome.h"
 
 namespace raftly {
 namespace {
@@ -21,6 +22,14 @@ std::string EncodedCommand(const Action& action, int client) {
                         : action.what == Type::kAdd    ? EncodeAdd(action.key, action.number)
                                                        : EncodeDelete(action.key);
   return action.retries == 0 ? command : WithIdempotencyKey(std::move(command), absl::StrCat("action", client));
+}
+
+// Returns OUT_OF_RANGE if the command was an addition that the store could not perform.
+absl::Status StatusOfWrite(const absl::StatusOr<Applied>& applied) {
+  if (!applied.ok()) return applied.status();
+  const absl::StatusOr<WriteOutcome> outcome = DecodeOutcome(applied->result, applied->at.index);
+  if (!outcome.ok() || outcome->kind != WriteOutcome::Kind::kNotNumber) return absl::OkStatus();
+  return absl::OutOfRangeError("the value is not a number, or the sum is too large");
 }
 
 }  // namespace
@@ -73,17 +82,18 @@ void ExperimentRunner::Send(size_t number) {
   }
   cluster_.node(node).Propose(invocation.command, deadline, [this, number, attempt](absl::StatusOr<Applied> applied) {
     if (!Awaited(number, attempt)) return;
-    if (applied.ok()) {
+    const absl::Status status = StatusOfWrite(applied);
+    if (status.ok()) {
       invocations_[number].at = applied->at;
       safety_checker_.OnClientAcknowledged(applied->at, invocations_[number].command);
       OnWriteConfirmed(invocations_[number].node, applied->at, invocations_[number].command);
     }
-    OnReply(number, attempt, applied.status());
+    OnReply(number, attempt, status);
   });
 }
 
 void ExperimentRunner::OnReply(size_t number, int attempt, const absl::Status& status) {
-  const bool retry = !status.ok() && attempt <= invocations_[number].action.retries;
+  const bool retry = !status.ok() && !absl::IsOutOfRange(status) && attempt <= invocations_[number].action.retries;
   RecordAnswer(number, status, retry);
   if (!retry) return;
   ++invocations_[number].attempt;
@@ -102,7 +112,7 @@ void ExperimentRunner::RecordAnswer(size_t number, const absl::Status& status, b
   invocation.answered = !retry;
   operation.returned = scheduler_.now();
   // Reads are classified like writes, so that the trace can tell a refusal from a missing answer.
-  operation.outcome = OutcomeOf(Operation::Kind::kPut, status);
+  operation.outcome = absl::IsOutOfRange(status) ? Outcome::kRejected : OutcomeOf(Operation::Kind::kPut, status);
   Fields fields = AnswerOf(number + 1, operation);
   if (!status.ok()) {
     fields["why"] = std::string(status.message());

@@ -81,7 +81,7 @@ class ClientNarrator {
     step.text.Add(CallSentence(call));
     const NodeId node = call.Text("node");
     const bool needs_majority = step.pinned && !IsRandom(call) && !node.empty() && narration.view.node(node).leads() &&
-                                narration.view.node(node).voters.size() > 1 &&
+                                !narration.view.node(node).paused && narration.view.node(node).voters.size() > 1 &&
                                 ProtectionsOf(narration.experiment).quorum_commit;
     step.text.Add(absl::StrCat(ResponderOf(call), needs_majority ? " does not answer yet: it waits for a majority."
                                                                  : " does not answer yet."));
@@ -132,6 +132,7 @@ class ClientNarrator {
     const std::string why = answer.Text("why");
     // Refusals repeat each other only if their reasons are equal, apart from numbers.
     std::remove_copy_if(why.begin(), why.end(), std::back_inserter(step.variant), absl::ascii_isdigit);
+    if (why == "the node is down") return step.text.Add(absl::StrCat(node, " is down, so the request fails."));
     step.text.Add(node.empty() ? "The request is refused."
                                : absl::StrCat(node, " refuses ", about.empty() ? "it" : RequestOf(call),
                                               why.empty() ? "" : ": ", why, "."));

@@ -55,7 +55,9 @@ class OutageFinder {
       OnWrite(event, view);
     } else if (event.type == "answer") {
       waiting_.erase(event.Number("op"));
-      if (event.Text("outcome") == "ok" && !event.fields.contains("value")) End();
+      // A rejected write was committed too, so the cluster was available.
+      const std::string outcome = event.Text("outcome");
+      if (outcome == "rejected" || (outcome == "ok" && !event.fields.contains("value"))) End();
     } else if (avoidable_only_ && event.type == "health" && event.Names("nodes").empty()) {
       End();
     } else if (avoidable_only_ && event.type == "role" && event.Text("role") == ToString(Role::kLeader)) {

@@ -79,8 +79,8 @@ std::string RunText(const std::string& heading, const Story& story, size_t first
                                   "\n", Wrapped("  Outcome: ", story.outcome));
   for (const auto& [verdict, steps] : story.verdicts) {
     if (verdict.holds()) continue;
-    absl::StrAppend(&text, Wrapped("  Violated: ", verdict.rule));
-    if (verdict.finding.text != story.outcome) text += Wrapped("    ", verdict.finding.text);
+    absl::StrAppend(&text, Wrapped("  Violated: ", absl::StrCat("the guarantee that ", verdict.rule, ".")));
+    if (verdict.finding.text != story.outcome) text += Wrapped("    Details: ", verdict.finding.text);
   }
   return text;
 }
@@ -99,6 +99,9 @@ std::string Show(const Comparison& comparison) {
   std::string text = Wrapped("",
                              "Logs: [2 k=v] is a committed entry of term 2, (2 k=v) is not committed yet, and [2] is "
                              "the empty entry of a new leader. *k=v* is the write to watch, and ! marks damage.");
+  if (const std::string off = ProtectionWords(comparison.document.experiment.off); !off.empty()) {
+    absl::StrAppend(&text, "\n", Wrapped("", absl::StrCat("Protections that are off throughout: ", off, ".")));
+  }
   if (!comparison.off) return text + RunText("The run", comparison.on.story, 0);
   const size_t shared = comparison.first_difference.value_or(comparison.rows.size());
   const std::string words = ProtectionWords(comparison.document.compare);
@@ -113,7 +116,8 @@ std::string Show(const Incident& incident) {
   text += "\n";
   for (const Screen& screen : incident.document.screens)
     text += Wrapped("- ", absl::StrCat(screen.label, " ", screen.text));
-  absl::StrAppend(&text, "\n", Wrapped("The rule: ", incident.rule), "\n");
+  absl::StrAppend(&text, "\n", Wrapped("The rule: ", incident.rule),
+                  Wrapped("          ", absl::StrCat("(", absl::StrJoin(incident.paper, ", "), ")")), "\n");
   if (const auto& forbidden = incident.forbidden) {
     absl::StrAppend(&text, "The first step that Raft does not allow, in the run without the protection:\n",
                     Wrapped(absl::StrFormat("%6d ms ! ", static_cast<int>(forbidden->at_ms)),

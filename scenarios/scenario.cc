@@ -96,7 +96,7 @@ std::string SummaryText(const ScenarioResult& result) {
 std::string AnomaliesText(const std::vector<Anomaly>& anomalies) {
   std::string text;
   for (const Anomaly& anomaly : anomalies) {
-    absl::StrAppend(&text, "Violated: ", anomaly.guarantee.rule, "\n");
+    absl::StrAppend(&text, "Violated: the guarantee that ", anomaly.guarantee.rule, "\n");
     const size_t shown = std::min(anomaly.evidence.size(), kEvidenceShown);
     for (size_t i = 0; i < shown; ++i) absl::StrAppend(&text, "  ", anomaly.evidence[i].text, "\n");
     if (shown < anomaly.evidence.size()) absl::StrAppend(&text, "  and ", anomaly.evidence.size() - shown, " more\n");

@@ -332,9 +332,9 @@ void SafetyChecker::CheckDurableOnQuorum(const Node& node, LogPosition position)
   const auto commits = [holders](const QuorumConfig& quorum_config) { return quorum_config.IsQuorum(holders); };
   if (std::any_of(node.quorum_configs.begin(), node.quorum_configs.end(), commits)) return;
   ReportViolation(absl::StrCat("durable on a quorum: ", node.id, " committed index ", position.index.value, " (term ",
-                               position.term.value, ") with the configuration {", ToString(ConfigurationOf(node)),
-                               "}; durable copies: ", holders == 0 ? "none" : NamesOf(holders),
-                               ", which is not a quorum"));
+                               position.term.value, ") when ", holders == 0 ? "no node" : "only " + NamesOf(holders),
+                               " had that entry on disk; it needs a quorum of {", ToString(ConfigurationOf(node)),
+                               "}"));
 }
 
 bool SafetyChecker::AnyHolds(LogPosition position) const {

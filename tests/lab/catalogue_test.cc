@@ -28,6 +28,7 @@ TEST(Catalogue, EveryFileContainsACompleteIncidentWithTheNameOfTheFile) {
     const LabDocument& document = incident->document;
     EXPECT_FALSE(document.title.empty() || incident->happened.empty() || incident->rule.empty()) << file.name;
     EXPECT_FALSE(incident->sources.empty() || incident->paper.empty() || incident->keywords.empty()) << file.name;
+    EXPECT_EQ(incident->rule.find("section"), std::string::npos) << file.name << " must cite sections under \"paper\"";
     EXPECT_FALSE(document.compare.empty() || document.checker.empty()) << file.name;
     std::set<bool> explained_runs;
     for (const Screen& screen : document.screens) {

@@ -86,6 +86,25 @@ TEST(Story, QuotesACheckerIfNoStepShowsTheDamage) {
   EXPECT_THAT(StepTexts(runs.off->story), Contains(runs.off->story.outcome));
 }
 
+TEST(Story, AnAdditionToATextIsRefusedAndViolatesNothing) {
+  const Comparison runs = ComparedText(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 1000, "actions": [
+      {"at_ms": 600, "do": "put", "node": "L", "key": "k", "value": "text"},
+      {"at_ms": 700, "do": "add", "node": "L", "key": "k", "number": 1, "retries": 2}]})");
+  EXPECT_THAT(runs.on.story.steps.back().text, HasSubstr("refuses it: the value is not a number"));
+  EXPECT_EQ(runs.on.story.outcome, "No guarantee is violated, and clients get an OK for 1 of 2 writes.");
+}
+
+TEST(Story, ANodeThatIsFrozenOrDownNeitherWaitsNorRefuses) {
+  const Comparison runs = ComparedText(R"({"title": "t", "focus": 1, "experiment": {
+      "format": 1, "nodes": 3, "seed": 1, "duration_ms": 1000, "actions": [
+      {"at_ms": 600, "do": "pause", "node": "L"},
+      {"at_ms": 610, "do": "put", "node": "L", "key": "k", "value": "1"},
+      {"at_ms": 620, "do": "crash", "node": "F1"},
+      {"at_ms": 630, "do": "put", "node": "F1", "key": "k", "value": "2"}]}})");
+  EXPECT_THAT(StepTexts(runs.on.story), Contains(HasSubstr("does not answer yet.")));
+  EXPECT_THAT(StepTexts(runs.on.story), Contains(HasSubstr("is down, so the request fails.")));
+}
+
 TEST(Story, OfARandomRunIsLimitedAndHasUniqueKeys) {
   for (const int swarm : {1, 2, 6}) {
     const Comparison runs = ComparedText(absl::StrCat(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 6000,
@@ -120,9 +139,15 @@ TEST(Comparison, AlignsTheRunsAndMarksTheFirstDifferenceAndTheDecisiveMoment) {
 }
 
 TEST(Comparison, MarksTheStepsOfFigure8) {
-  std::string labels;
-  for (const StoryStep& step : Compared("figure-8").on.story.steps) labels += step.label;
-  EXPECT_EQ(labels, "(a)(b)(c)(d)(e)");
+  const auto labels_of = [](const Story& story) {
+    std::string labels;
+    for (const StoryStep& step : story.steps) labels += step.label;
+    return labels;
+  };
+  const Comparison runs = Compared("figure-8");
+  EXPECT_EQ(labels_of(runs.on.story), "(a)(b)(c)(d)(e)");
+  // Step (e) is the safe commit, which the run without the protection never makes.
+  EXPECT_EQ(labels_of(runs.off->story), "(a)(b)(c)(d)");
 }
 
 TEST(Comparison, ASentenceHasNoRowIfAnEditRemovesItsStep) {

@@ -27,10 +27,16 @@ TEST(Terminal, ShowsTheSharedStepsOnceAndThenEachRunWithItsOutcome) {
   ASSERT_LT(without, with);
   EXPECT_THAT(text.substr(0, without), AllOf(HasSubstr("GitHub, 21 October 2018"), HasSubstr("The network cuts")));
   EXPECT_THAT(text.substr(without), Not(HasSubstr("The network cuts")));
-  EXPECT_THAT(text.substr(without, with - without),
-              AllOf(HasSubstr("leader    [1][1 *order-17=paid*]"), HasSubstr("Violated: an acknowledged write"),
-                    HasSubstr("Outcome: The confirmed write order-17=paid is gone.")));
+  EXPECT_THAT(
+      text.substr(without, with - without),
+      AllOf(HasSubstr("leader    [1][1 *order-17=paid*]"), HasSubstr("Violated: the guarantee that an acknowledged"),
+            HasSubstr("Outcome: The confirmed write order-17=paid is gone.")));
   EXPECT_THAT(text.substr(with), AllOf(HasSubstr("leader    [1](1 *order-17=paid*)"), Not(HasSubstr("Violated"))));
+}
+
+TEST(Terminal, NamesTheProtectionsThatAreOffInBothRuns) {
+  EXPECT_THAT(Show(*FindIncident("removed-server")), HasSubstr("off throughout: pre-vote, leader stickiness."));
+  EXPECT_THAT(Show(*FindIncident("bit-rot")), Not(HasSubstr("off throughout")));
 }
 
 TEST(Terminal, ShowsTheFirstForbiddenStepIfTheSpecificationRejectsOne) {

@@ -97,7 +97,7 @@ TEST(Scenarios, ReportsShowTheRunsWithAndWithoutTheProtection) {
   EXPECT_THAT(text,
               HasSubstr("=== TestChaosSplitBrain without quorum_commit ===\nPASS: the expected violation was found\n"));
   EXPECT_THAT(text, HasSubstr("off_in_every_run: check_quorum"));
-  EXPECT_THAT(text, HasSubstr("Violated: an acknowledged write is in every log"));
+  EXPECT_THAT(text, HasSubstr("Violated: the guarantee that an acknowledged write is in every log"));
   EXPECT_THAT(text, HasSubstr("put k1=old-1 was acknowledged by n"));
 }
 
