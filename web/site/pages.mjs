@@ -19,7 +19,7 @@ function incidentPage(incident) {
     description: incident.happened,
     preview: `lab/${incident.name}/preview.png`,
     text: `<h1>${escape(incident.title)}</h1><p>${escape(incident.happened)}</p>${list(sentences.map(escape))}
-      <h2>The rule that prevents it</h2><p>${escape(incident.rule)}</p>
+      <h2>The rule that prevents it</h2><p>${escape(incident.rule)} (${escape(incident.paper.join(", "))})</p>
       <h2>Sources</h2>${list(incident.sources.map(source))}<p><a href="../../">All incidents</a></p>`,
   };
 }

@@ -94,7 +94,7 @@ export const story: Story = {
     steps: [
       election,
       stepWith(30, "n1 answers OK.", [nodeOf("n1", [noOp, write], isolated), follower], "op:1"),
-      deletion,
+      { ...deletion, bad: true },
     ],
   },
   on: {

@@ -22,7 +22,7 @@ export function Article({ lab }: { lab: Lab }) {
       <div>
         {incident && (
           <p className="mb-0.5 text-[0.8125rem] text-muted">
-            {originOf(incident)}
+            A simulation with real Raft nodes, modelled on: {originOf(incident)}
             {changed && (
               <>
                 {" · changed · "}

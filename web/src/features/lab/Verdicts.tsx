@@ -25,13 +25,7 @@ function Violation({ verdict, story, run, onStep, onEvidence }: RunProps & { ver
   const rows = steps.map((step) => story.rows.findIndex((row) => row[run] === step));
   return (
     <li className="border-l-2 border-down pl-3">
-      <p className="font-medium text-down">Violated: {rule}</p>
-      <p
-        className="mt-0.5 max-h-60 overflow-y-auto text-[0.8125rem] wrap-anywhere whitespace-pre-wrap text-muted"
-        tabIndex={(finding?.length ?? 0) > 300 ? 0 : undefined}
-      >
-        {finding}
-      </p>
+      <p className="font-medium text-down">Violated: the guarantee that {rule}.</p>
       {events.length > 0 && (
         <p className="mt-1.5 flex flex-wrap items-center gap-1.5 text-xs text-muted">
           Evidence:
@@ -43,6 +37,15 @@ function Violation({ verdict, story, run, onStep, onEvidence }: RunProps & { ver
           </button>
         </p>
       )}
+      <details className="text-[0.8125rem] text-muted">
+        <summary>Technical details</summary>
+        <p
+          className="mt-0.5 max-h-60 overflow-y-auto wrap-anywhere whitespace-pre-wrap"
+          tabIndex={(finding?.length ?? 0) > 300 ? 0 : undefined}
+        >
+          {finding}
+        </p>
+      </details>
     </li>
   );
 }

@@ -80,6 +80,17 @@ it("a verdict leads to the rows of its evidence, and an unchecked number is not 
   expect(verdicts.getAllByText("Acknowledged writes lost")[0]!.parentElement).toHaveTextContent("unknown");
 });
 
+it("the page says that it simulates, what is off in both runs, and what its words and marks mean", async () => {
+  open("/lab/lost");
+  expect((await region("Summary")).getByText(/off in both runs/)).toHaveTextContent(": leader stickiness.");
+  expect(screen.getByText(/^A simulation/)).toHaveTextContent("modelled on: Somewhere");
+  expect(screen.getByText(/^The boxes show/)).toHaveTextContent("OK: the write is confirmed, or acknowledged");
+  expect(screen.getByText("a step in which something goes wrong")).toBeInTheDocument();
+  const verdicts = await region("Verdicts");
+  expect(verdicts.getByText(/^Violated: the guarantee that /)).toBeVisible();
+  expect(verdicts.getByText(story.off!.verdicts[0]!.finding!)).not.toBeVisible();
+});
+
 it("a running simulation shows its progress, can be stopped, and can run again", async () => {
   runDocument.mockReturnValueOnce(new Promise(() => undefined));
   open("/lab/lost");

@@ -49,6 +49,7 @@ function RunSummary({ story, titles, onStep, run }: Omit<SummaryProps, "protecti
 export function Summary({ protections, ...props }: SummaryProps) {
   const { off, document } = props.story;
   const only = document.compare.length === 1 && protections.find(({ name }) => name === document.compare[0]);
+  const alwaysOff = protections.filter(({ name }) => document.experiment.off.includes(name));
   return (
     <section aria-label="Summary" className="flex flex-col gap-3">
       {only && (
@@ -62,6 +63,12 @@ export function Summary({ protections, ...props }: SummaryProps) {
           <RunSummary key={run} run={run} {...props} />
         ))}
       </div>
+      {alwaysOff.length > 0 && (
+        <p className="text-[0.8125rem] text-muted">
+          Protections that are off {off ? "in both runs" : "in this run"}:{" "}
+          {alwaysOff.map(({ words }) => words).join(", ")}.
+        </p>
+      )}
     </section>
   );
 }
