@@ -21,8 +21,8 @@ namespace raftly {
 // Changes a node's NetworkRules on behalf of the API. Thread-safe.
 class InjectedFaults {
  public:
-  // The arguments must outlive this object. Stop `loop` before destroying this object, because the loop's timers call
-  // it.
+  // The arguments must outlive this object. The timers of `loop` use this object, so stop the loop before destroying
+  // this object.
   InjectedFaults(NetworkRules& rules, EventLoop& loop, RecentHistory& history)
       : rules_(rules), loop_(loop), history_(history) {}
 

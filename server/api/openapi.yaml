@@ -1733,7 +1733,9 @@ components:
     Since:
       name: since
       in: query
-      description: Return only events and samples with a later timestamp (Unix time in milliseconds)
+      description: >-
+        Return only events and samples with a later timestamp (Unix time in milliseconds). An event `problem_began`
+        is dated back to the start of its problem, so polling with the time of the previous request can miss it
       schema: { type: integer, format: int64, minimum: 0 }
       example: 0
     Limit:
@@ -2411,7 +2413,7 @@ components:
         failures_tolerated:
           type: integer
           minimum: -1
-          description: 'how many more voters may fail; -1 if writes through this node fail'
+          description: 'how many more voters may fail; -1 if this node sees no working majority'
         problems:
           type: array
           items: { $ref: '#/components/schemas/Problem' }
@@ -2439,7 +2441,7 @@ components:
         id: { $ref: '#/components/schemas/NodeId' }
         role: { type: string, enum: [voter, learner, leaving] }
         state: { type: string, enum: [healthy, degraded, critical] }
-        reachable: { type: boolean, description: 'the member answers HTTP requests from the node `assessed_by`' }
+        reachable: { type: boolean, description: 'the member has recently sent its report to `assessed_by`' }
         acknowledging: { type: boolean, description: 'the member is the leader, or answers the leader''s messages' }
         available: { type: boolean, description: 'the member can store a new entry without delay' }
         lag: { oneOf: [{ type: integer }, { const: null }], description: committed entries that the member lacks }

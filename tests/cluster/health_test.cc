@@ -167,6 +167,21 @@ TEST(Health, SuspendedNodeIsUnreachableAndStaysInTheHistoryAfterItRecovers) {
   EXPECT_THAT(GetJson(cluster, 1, "/api/cluster/history?since=" + future)["events"], IsEmpty());
 }
 
+TEST(Health, ResumedNodeDoesNotCountItsOwnSuspensionAsTheSilenceOfAPeer) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+  cluster.Signal(2, SIGSTOP);
+  const int64_t suspended_at = AwaitProblems(cluster, 1, {"node_unreachable node2"})["timestamp"];
+  ASSERT_TRUE(Eventually([&] { return HealthOf(cluster, 1)["timestamp"] > suspended_at + 3'000; }));
+
+  cluster.Kill(3);
+  cluster.Signal(2, SIGCONT);
+  const json health = AwaitProblems(cluster, 2, {"node_unreachable node3"});
+  for (const json& problem : health["problems"])
+    EXPECT_TRUE(problem["node"] != "node3" || problem["since"] > suspended_at) << problem;
+}
+
 TEST(Health, NodeThatReachesNobodyReportsNoQuorum) {
   TestCluster cluster(3);
   cluster.StartAll();

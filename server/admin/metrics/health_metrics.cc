@@ -21,7 +21,7 @@ std::vector<prometheus::MetricFamily> HealthMetrics(const ClusterHealth& health)
       GaugeNow("raftly_health_state", "The cluster's health as this node sees it: 0 healthy, 1 degraded, 2 critical",
                static_cast<double>(health.severity)),
       GaugeNow("raftly_health_failures_tolerated",
-               "How many more voters may fail before writes stop; -1 if writes through this node fail",
+               "How many more voters may fail before writes stop; -1 if this node sees no working majority",
                health.failures_tolerated),
       std::move(problems)};
 }

@@ -93,7 +93,9 @@ class Assessment {
   }
 
   void Add(HealthProblem problem) {
-    problem.since_ms = seen_.now_ms - AgeOf(problem, problem.since_ms == 0 ? 0 : seen_.now_ms - problem.since_ms);
+    const int64_t age_ms = AgeOf(problem, problem.since_ms == 0 ? 0 : seen_.now_ms - problem.since_ms);
+    // A faulty peer can report any duration. A problem still must not begin in the future, or before 1970.
+    problem.since_ms = Ago(std::max<int64_t>(0, std::min(age_ms, seen_.now_ms)));
     health_.problems.push_back(std::move(problem));
   }
 
@@ -147,7 +149,8 @@ class Assessment {
     if (report != nullptr && report->leader_id == report->id && report->term == leader_term) leader_ = report;
   }
 
-  // Whether the cluster has been without a leader for longer than an election takes, or has never had one.
+  // Whether the cluster has no leader, and an ordinary election does not explain that. Once a missing leader or
+  // majority has been reported, the cluster counts as leaderless until it has a leader again.
   bool LacksLeader() const {
     if (!health_.leader_id.empty()) return false;
     const bool reported_before = std::any_of(earlier_.begin(), earlier_.end(), [](const HealthProblem& old) {
@@ -214,9 +217,12 @@ class Assessment {
   void CountVoters() {
     health_.voters = static_cast<int>(seen_.configuration.voters.size());
     health_.voters_available = Count(seen_.configuration.voters, &MemberHealth::available);
-    // A leader steps down when it loses its majority. So a leader that sends no report still proves that there is one.
+    // A leader steps down when it loses its majority. So even a leader that sends no report must have a majority.
     const bool leader_hidden = !health_.leader_id.empty() && leader_ == nullptr;
     health_.failures_tolerated = std::max(Surplus(&MemberHealth::available), leader_hidden ? 0 : -1);
+    // Only the leader's report says whether a member that sends no report of its own takes part in replication.
+    tolerance_unknown_ = health_.failures_tolerated == 0 && leader_hidden && ReportOf(health_.leader_id) == nullptr &&
+                         health_.voters_available < health_.voters;
   }
 
   void CheckMajority() {
@@ -256,7 +262,9 @@ class Assessment {
     const PeerReport* progress = ProgressOf(member.id);
     if (!member.reachable) {
       const bool first_request_pending = observation.error.empty() && observation.age_ms < limit_ms_;
-      if (!first_request_pending) Add(member.acknowledging ? NoReport(member) : Unreachable(member));
+      // A member that rejects HTTP requests is running. Only the leader could tell that such a member is cut off.
+      const bool running = member.acknowledging || (observation.rejected && progress == nullptr);
+      if (!first_request_pending) Add(running ? NoReport(member) : Unreachable(member));
     } else if (!member.acknowledging && !health_.leader_id.empty()) {
       // FindLocalProblems explains the silence of a node that repairs its log or has lost its right to vote.
       if (!observation.report->repairing && !observation.report->lost_vote) Add(NotAcknowledging(member));
@@ -270,7 +278,7 @@ class Assessment {
 
   // Completes a sentence about a member that is silent or slow, by adding its lag and the risk for the cluster.
   std::string Consequences(const MemberHealth& member) const {
-    const bool last_chance = health_.failures_tolerated == 0 && member.role != "learner";
+    const bool last_chance = health_.failures_tolerated == 0 && !tolerance_unknown_ && member.role != "learner";
     return absl::StrCat(member.lag > 0U ? " and is " + Counted(*member.lag, "entry", "entries") + " behind" : "",
                         last_chance ? "; one more failure stops all writes." : ".");
   }
@@ -290,14 +298,17 @@ class Assessment {
 
   HealthProblem NoReport(const MemberHealth& member) const {
     const NodeObservation& observation = ObservationOf(member.id);
-    return {.kind = "no_report",
-            .node = member.id,
-            .title = absl::StrCat(seen_.self, " cannot check ", member.id),
-            .evidence = absl::StrCat(member.id, " takes part in replication, but does not answer HTTP requests from ",
-                                     seen_.self, Parenthesized(observation.error), "."),
-            .action = absl::StrCat("Check the HTTP address of ", member.id, " in `raftly-client ADDR member list`, ",
-                                   "and the firewall. Nodes that require tokens also need certificates."),
-            .docs = kNetworkDocs};
+    HealthProblem problem{.kind = "no_report", .node = member.id, .docs = kNetworkDocs};
+    problem.title = absl::StrCat(seen_.self, " cannot check ", member.id);
+    problem.evidence = absl::StrCat(member.id, member.acknowledging ? " takes part in replication" : " is running",
+                                    observation.rejected ? ", but rejects" : ", but does not answer",
+                                    " HTTP requests from ", seen_.self, Parenthesized(observation.error), ".");
+    problem.action = observation.rejected
+                         ? "Nodes with `-tokens` also need `-tls-cert` and `-http-tls-cert`. If the status is 404, "
+                           "compare the versions and addresses in `raftly-client ADDR member list`."
+                         : absl::StrCat("Check the HTTP address of ", member.id, " in `raftly-client ADDR member ",
+                                        "list`, the firewall, and whether all nodes or none use HTTPS.");
+    return problem;
   }
 
   HealthProblem NotAcknowledging(const MemberHealth& member) const {
@@ -407,6 +418,10 @@ class Assessment {
         if (member.id == problem.node) member.severity = std::max(member.severity, problem.severity);
       }
     }
+    if (tolerance_unknown_ && health_.severity != Severity::kCritical) {
+      health_.summary =
+          absl::StrCat("The cluster accepts writes, but ", seen_.self, " cannot tell how many failures it survives.");
+    }
     if (health_.summary.empty()) health_.summary = Headline(health_);
   }
 
@@ -416,6 +431,7 @@ class Assessment {
   std::map<NodeId, const NodeReport*> reports_;  // the reports that are recent enough to be trusted
   const NodeReport* leader_ = nullptr;           // null if there is no leader, or if the leader has sent no report
   int64_t leaderless_ms_ = 0;                    // how long none of the reporting nodes has known a leader
+  bool tolerance_unknown_ = false;               // the cluster may tolerate more failures than the reports prove
   ClusterHealth health_;
 };
 

@@ -20,6 +20,7 @@ struct NodeObservation {
   std::optional<NodeReport> report = {};  // the node's latest report; nullopt if the node has never sent one
   int64_t age_ms = 0;                     // time since the node last sent a report, or since it was first asked
   std::string error = {};                 // why the latest request for a report failed; empty if it did not fail
+  bool rejected = false;                  // the node answered the latest request for a report with an HTTP error
 };
 
 // Everything that one node knows about its cluster at one moment.

@@ -36,7 +36,7 @@ struct MemberHealth {
   NodeId id;
   std::string role = {};                // "voter", "learner" or "leaving"
   Severity severity = Severity::kInfo;  // the highest severity among the member's problems
-  bool reachable = false;               // the member answers HTTP requests from the node that assesses the cluster
+  bool reachable = false;               // the node that assesses the cluster has a recent report of the member
   bool acknowledging = false;           // the member is the leader, or answers the leader's messages
   bool available = false;               // the member can store a new entry without delay
   std::optional<uint64_t> lag = {};     // how many committed entries the member lacks; nullopt: unknown
@@ -52,7 +52,7 @@ struct ClusterHealth {
   uint64_t term = 0;
   int voters = 0;
   int voters_available = 0;
-  int failures_tolerated = 0;  // how many more voters may fail before writes stop; -1 if writes have stopped
+  int failures_tolerated = 0;  // how many more voters may fail before writes stop; -1 if no majority can write
   std::vector<HealthProblem> problems = {};  // critical problems come first, then the oldest
   std::vector<MemberHealth> nodes = {};
   ClientActivity clients = {};

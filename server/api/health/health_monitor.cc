@@ -30,7 +30,7 @@ absl::StatusOr<NodeReport> ReportFrom(const NodeId& node, const PeerResponse& an
 }  // namespace
 
 void HealthMonitor::Start() {
-  assessed_at_ = dependencies_.loop.Now();
+  awake_at_ = dependencies_.loop.Now();
   Assess();
   dependencies_.loop.Post([this] { Poll(); });
 }
@@ -66,6 +66,7 @@ void HealthMonitor::RequestReport(const NodeId& node, Duration timeout) {
 }
 
 void HealthMonitor::OnResponse(const NodeId& node, const PeerResponse& answer) {
+  ExcuseSuspension();
   const auto found = peers_.find(node);
   if (found == peers_.end()) return;
   PolledPeer& peer = found->second;
@@ -78,9 +79,9 @@ void HealthMonitor::OnResponse(const NodeId& node, const PeerResponse& answer) {
   }
   peer.request_in_flight = false;
   peer.error = std::string(report.status().message());
-  // A peer writes each rejected request to its audit log, so ask such a peer less and less often.
-  if (absl::IsPermissionDenied(report.status()))
-    peer.next_request = now + std::min((now - peer.heard_at) / 4, kMaxPauseAfterRejection);
+  peer.rejected = absl::IsPermissionDenied(report.status());
+  // A peer writes rejected requests to its log, so the pause between the requests to such a peer keeps growing.
+  if (peer.rejected) peer.next_request = now + std::min((now - peer.heard_at) / 4, kMaxPauseAfterRejection);
 }
 
 void HealthMonitor::Refresh() {
@@ -89,10 +90,10 @@ void HealthMonitor::Refresh() {
   RecordChanges(*Assess());
 }
 
-// A process that was suspended has asked its peers nothing meanwhile, so that time must not count as their silence.
+// While this process is suspended, it asks its peers nothing. That time must not count as silence of the peers.
 void HealthMonitor::ExcuseSuspension() {
   const Time now = dependencies_.loop.Now();
-  const Duration suspended = std::max(Duration::zero(), now - std::exchange(assessed_at_, now) - kInterval);
+  const Duration suspended = std::max(Duration::zero(), now - std::exchange(awake_at_, now) - kInterval);
   for (auto& [node, peer] : peers_) {
     if (peer.error.empty()) peer.heard_at = std::min(now, peer.heard_at + suspended);
   }
@@ -106,7 +107,8 @@ std::shared_ptr<const ClusterHealth> HealthMonitor::Assess() {
                                  .election_timeout = status.timings.election_timeout,
                                  .configuration = status.members->configuration};
   for (const auto& [node, peer] : peers_)
-    observation.nodes[node] = {peer.report, (now - peer.heard_at) / std::chrono::milliseconds(1), peer.error};
+    observation.nodes[node] = {peer.report, (now - peer.heard_at) / std::chrono::milliseconds(1), peer.error,
+                               peer.rejected};
   observation.nodes[observation.self] = {.report = dependencies_.own_report()};
   const auto earlier = health();
   auto assessed = std::make_shared<const ClusterHealth>(

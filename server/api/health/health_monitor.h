@@ -48,6 +48,7 @@ class HealthMonitor {
     bool request_in_flight = false;
     std::optional<NodeReport> report = {};
     std::string error = {};
+    bool rejected = false;
   };
   struct TrackedProblem {
     HealthProblem problem;
@@ -66,7 +67,7 @@ class HealthMonitor {
   const Dependencies dependencies_;
   // Once the monitor has started, only tasks on its event loop use the next four fields.
   bool collecting_ = false;  // the peers were just asked for reports, and an assessment is scheduled
-  Time assessed_at_;
+  Time awake_at_;            // when the monitor last checked whether the process had been suspended
   std::map<NodeId, PolledPeer> peers_;
   std::vector<TrackedProblem> tracked_;  // the problems of the previous assessment
 

@@ -19,8 +19,11 @@ constexpr uint64_t kAmpleDiskBytes = uint64_t{4} << 30;
 constexpr int64_t kSnapshotOverdueMs = int64_t{60} * 60 * 1000;
 constexpr int64_t kCertificateNoticeMs = int64_t{30} * 24 * 60 * 60 * 1000;
 
+// Reported durations are compared in milliseconds, because a huge one would overflow when converted to a Duration.
+int64_t InMs(Duration duration) { return std::chrono::ceil<std::chrono::milliseconds>(duration).count(); }
+
 bool IsDiskStalled(const DiskReport& disk, Duration election_timeout) {
-  return std::chrono::milliseconds(disk.stalled_ms) >= SilenceLimit(election_timeout);
+  return disk.stalled_ms >= InMs(SilenceLimit(election_timeout));
 }
 
 Finding CheckDiskSpace(const NodeReport& report) {
@@ -40,7 +43,7 @@ Finding CheckDiskSpace(const NodeReport& report) {
 Finding CheckDiskSpeed(const NodeReport& report, Duration election_timeout, int64_t now_ms) {
   const DiskReport& disk = report.disk;
   const bool stalled = IsDiskStalled(disk, election_timeout);
-  if (!stalled && std::chrono::milliseconds(disk.mean_sync_ms) < election_timeout / 2) return std::nullopt;
+  if (!stalled && disk.mean_sync_ms < InMs(election_timeout / 2)) return std::nullopt;
   return HealthProblem{
       .kind = "disk_slow",
       .since_ms = now_ms - disk.stalled_ms,

@@ -102,6 +102,24 @@ TEST_F(Assessing, FollowerWithoutReportsStillKnowsThatItsLeaderHasAMajority) {
   StopAnswering("node3", 5'000);
   EXPECT_THAT(Assess(), UnorderedElementsAre("no_report:node1", "node_unreachable:node3"));
   EXPECT_EQ(health_.failures_tolerated, 0);
+  EXPECT_EQ(health_.summary, "The cluster accepts writes, but node2 cannot tell how many failures it survives.");
+}
+
+TEST_F(Assessing, PeerThatRejectsRequestsIsNotDownUnlessTheLeaderMissesIt) {
+  ReportOf("node1").peers["node3"] = {.match_index = 500, .silent_ms = 5'000};
+  seen_.nodes["node3"] = {.age_ms = 5'000, .error = "HTTP status 404", .rejected = true};
+  EXPECT_THAT(Assess(), ElementsAre("node_unreachable:node3"));
+  seen_.nodes["node1"] = seen_.nodes["node3"];
+  ASSERT_THAT(Assess(), ElementsAre("no_report:node1", "no_report:node3"));
+  EXPECT_EQ(health_.problems[1].evidence, "node3 is running, but rejects HTTP requests from node2 (HTTP status 404).");
+}
+
+TEST_F(Assessing, AbsurdDurationsNeitherOverflowNorGiveAnImpossibleStart) {
+  ReportOf("node1").disk = {.stalled_ms = -5'000, .mean_sync_ms = 10'000'000'000'000};
+  ReportOf("node3").disk.stalled_ms = 10'000'000'000'000;
+  ASSERT_THAT(Assess(), ElementsAre("disk_slow:node3", "disk_slow:node1"));
+  EXPECT_EQ(health_.problems[0].since_ms, 0);
+  EXPECT_EQ(health_.problems[1].since_ms, seen_.now_ms);
 }
 
 TEST_F(Assessing, LostLearnerDoesNotReduceTheFailuresTolerated) {
