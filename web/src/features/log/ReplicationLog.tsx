@@ -14,7 +14,7 @@ export function ReplicationLog() {
   const crowded = nodes.length > 4;
   const names = shortNames(
     nodes.map(({ node }) => node),
-    crowded ? 6 : 8,
+    10,
   );
   return (
     <Panel
@@ -49,7 +49,7 @@ export function ReplicationLog() {
                     scope="col"
                     title={error ? `${node}: ${error}` : node}
                     className={classNames(
-                      "truncate px-0.5 text-center font-normal",
+                      "text-center leading-tight font-normal wrap-anywhere",
                       crowded ? "w-10 text-2xs" : "w-14",
                     )}
                   >
