@@ -46,7 +46,7 @@ it(
   "the overview, opened after the network has cut off a follower",
   { timeout: 300_000 },
   async ({ onTestFinished }) => {
-    const broken = await TestCluster.startBehindRelays(["node1", "node2", "node3"], TIMINGS);
+    const broken = await TestCluster.startBehindRelays();
     const leader = await broken.leader();
     const follower = broken.names.findLast((name) => name !== leader)!;
     const client = setInterval(
@@ -67,6 +67,7 @@ it(
     await waitForSamples(23);
     dashboard = await Dashboard.open(browser, broken.url(leader), "", { viewport: { width: 1280, height: 860 } });
     await dashboard.page.locator("[data-chart]").first().waitFor();
+    await dashboard.waitForNodeStatus(follower, "partitioned");
     await shoot("dashboard");
   },
 );
@@ -74,7 +75,7 @@ it(
 it("the verdict of a scenario", async () => {
   await open("#/scenarios/leader-crash", { viewport: { width: 1280, height: 800 } });
   await dashboard.press("Run");
-  await dashboard.page.locator("[data-outcome]").waitFor();
+  await dashboard.page.locator('[data-outcome="passed"]').waitFor();
   await dashboard.waitForPill("health", "Healthy");
   await shoot("verdict");
 });

@@ -49,7 +49,6 @@ export class Recorder implements Recording {
   }
 
   setIsolatedNode(node: string): void {
-    if (this.stopped) return;
     this.#cutOff = node;
     this.#see(this.#store.get());
   }

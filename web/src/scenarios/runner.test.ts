@@ -128,6 +128,16 @@ describe("verdicts", () => {
     expect(fact(run, "Time without a leader")).toBe("200 ms");
   });
 
+  it("leader crash: measures the election even if it ends before the injection is confirmed", async () => {
+    replaceLeader();
+    const inject = vi.mocked(injectFault).getMockImplementation()!;
+    vi.mocked(injectFault).mockImplementation((...args) => {
+      const result = inject(...args);
+      return new Promise((resolve) => setTimeout(() => resolve(result), 500));
+    });
+    expect(fact(await runToTheEnd("leader-crash"), "Time without a leader")).toBe("200 ms");
+  });
+
   it("leader crash: waits for a commit if this page is served by the isolated node", async () => {
     replaceLeader();
     store.dispatch({ type: "servedBy", node: "node1" });

@@ -144,8 +144,8 @@ export class ScenarioExecution implements ScenarioContext {
       const for_ms = this.state().preferences.autoHealMs;
       // The countdown starts before the request, because the fault may take effect even if injectFault() throws.
       this.#beginFault(for_ms);
-      const failed = await injectFault(fault, for_ms, this.#signal);
       if (fault.kind === "isolate") this.recording.setIsolatedNode(fault.node);
+      const failed = await injectFault(fault, for_ms, this.#signal);
       note(failed.length > 0 ? `${fault.node}; not installed on ${failed.join(", ")}` : fault.node);
       return fault.node;
     });

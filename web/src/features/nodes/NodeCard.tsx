@@ -25,7 +25,7 @@ export function NodeCard({ view: { node, status, label, problems }, name, serves
       data-status={status}
       className={classNames(
         "@container relative min-w-0 rounded-md border px-1.5 py-1 @min-[26.5rem]:px-2",
-        lost ? "border-down bg-down/10" : "border-line bg-panel",
+        lost ? "border-down bg-critical-tint" : "border-line bg-panel",
       )}
     >
       <div className={classNames("flex items-center gap-1", STATUS_COLOR[status])}>
