@@ -160,7 +160,7 @@ TEST(Health, SuspendedNodeIsUnreachableAndStaysInTheHistoryAfterItRecovers) {
   cluster.Signal(1, SIGCONT);
   AwaitProblems(cluster, 2, {});
   EXPECT_EQ(AwaitEvent(cluster, 1, "problem_began", "node1", "node1 has not answered")["severity"], "warning");
-  AwaitEvent(cluster, 1, "problem_ended", "node1", "Ended after");
+  AwaitEvent(cluster, 1, "problem_ended", "node1", "ended after");
   AwaitEvent(cluster, 3, "leader_stepped_down", "node1", "node1 stopped being the leader");
   AwaitEvent(cluster, 3, "node_started", "node2", "node2 started");
   const std::string future = std::to_string(later["timestamp"].get<int64_t>() + 3'600'000);

@@ -30,14 +30,24 @@ Finding CheckDiskSpace(const NodeReport& report) {
   const DiskReport& disk = report.disk;
   const bool nearly_full = disk.free_bytes < std::min(disk.size_bytes / 10, kAmpleDiskBytes + 2 * report.memory.bytes);
   if (!disk.full && !nearly_full) return std::nullopt;
-  return HealthProblem{
-      .kind = disk.full ? "disk_full" : "disk_nearly_full",
-      .severity = disk.full ? Severity::kCritical : Severity::kWarning,
-      .title = absl::StrCat("the disk of ", report.id, disk.full ? " is full" : " is nearly full"),
-      .evidence = absl::StrCat(report.id, " has ", ReadableSize(disk.free_bytes), " of ", ReadableSize(disk.size_bytes),
-                               " free", disk.full ? ", and has no room for new writes." : "."),
-      .action = "Free space on the disk of the data directory, enlarge the disk, or delete keys.",
-      .docs = "docs/operations/disks.md#a-full-disk"};
+  const char* condition = " is nearly full";
+  const char* consequence = ".";
+  if (disk.full) {
+    condition = " is full";
+    consequence = ", and has no room for new writes.";
+  } else if (disk.free_bytes == 0) {
+    condition = " has no free space";
+    consequence = ", and will reject writes when its preallocated log space is used up.";
+  }
+  const bool keys_fill_disk = report.memory.bytes >= disk.size_bytes / 20;
+  return HealthProblem{.kind = disk.full ? "disk_full" : "disk_nearly_full",
+                       .severity = disk.full ? Severity::kCritical : Severity::kWarning,
+                       .title = absl::StrCat("the disk of ", report.id, condition),
+                       .evidence = absl::StrCat(report.id, " has ", ReadableSize(disk.free_bytes), " of ",
+                                                ReadableSize(disk.size_bytes), " free", consequence),
+                       .action = absl::StrCat("Free space on the disk of the data directory, or enlarge the disk.",
+                                              keys_fill_disk ? " Deleting keys also frees space." : ""),
+                       .docs = "docs/operations/disks.md#a-full-disk"};
 }
 
 Finding CheckDiskSpeed(const NodeReport& report, Duration election_timeout, int64_t now_ms) {

@@ -136,6 +136,17 @@ TEST_F(Assessing, JointConfigurationNeedsBothMajorities) {
   EXPECT_EQ(health_.failures_tolerated, 0);
 }
 
+TEST_F(Assessing, DiskAdviceMentionsKeysOnlyIfTheyTakeMuchOfTheDisk) {
+  ReportOf("node3").disk = {.free_bytes = 0, .size_bytes = uint64_t{400} << 20};
+  ReportOf("node3").memory.bytes = uint64_t{10} << 10;
+  ASSERT_THAT(Assess(), ElementsAre("disk_nearly_full:node3"));
+  EXPECT_EQ(health_.problems[0].title, "the disk of node3 has no free space");
+  EXPECT_THAT(health_.problems[0].action, Not(HasSubstr("keys")));
+  ReportOf("node3").memory.bytes = uint64_t{100} << 20;
+  ASSERT_THAT(Assess(), ElementsAre("disk_nearly_full:node3"));
+  EXPECT_THAT(health_.problems[0].action, HasSubstr("keys"));
+}
+
 TEST_F(Assessing, LargeDiskWithLessThanATenthFreeIsNoProblem) {
   ReportOf("node3").disk = {.free_bytes = uint64_t{50} << 30, .size_bytes = uint64_t{1000} << 30};
   EXPECT_THAT(Assess(), IsEmpty());
