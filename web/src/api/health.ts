@@ -1,13 +1,13 @@
-// The server's assessment of the cluster, and its history. The page shows both, and rates nothing itself.
+// The server's assessment of the cluster, and its history. The page never judges the cluster's health itself.
 import { request } from "@/api/request";
 
 export type HealthState = "healthy" | "degraded" | "critical";
 
 export interface Problem {
-  // A name such as "disk_full". Newer servers may add kinds.
+  // The kind of problem, such as "disk_full". A newer server may report kinds that this page does not know.
   kind: string;
   severity: "warning" | "critical";
-  // Empty if the problem concerns the whole cluster.
+  // The id of the affected node; empty if the problem concerns the whole cluster.
   node: string;
   since: number;
   title: string;
@@ -26,7 +26,7 @@ export interface NodeHealth {
   reachable: boolean;
   // Whether the node responds to the leader's appends. True for the leader itself.
   acknowledging: boolean;
-  // Whether the node counts towards a majority.
+  // Whether the node can store a new entry without delay.
   available: boolean;
   // The number of committed entries that the node lacks; null if unknown.
   lag: number | null;
@@ -43,7 +43,7 @@ export interface Health {
   term: number;
   voters: number;
   voters_available: number;
-  // How many more voters may fail before writes stop; -1 if there is no majority.
+  // How many more voters may fail before writes stop; -1 if the assessing node sees no working majority.
   failures_tolerated: number;
   // Critical problems come first.
   problems: Problem[];

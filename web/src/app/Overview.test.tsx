@@ -16,6 +16,19 @@ it("shows the server's assessment, although every node reports that it is fine",
   expect(replicating()).toBe(1);
 });
 
+it("names the first problem in the banner of a degraded cluster", () => {
+  renderWith(<Overview />, storeWith({ cluster: cluster(), health: silentNode3() }));
+  expect(screen.getByRole("region", { name: "Cluster health" })).toHaveTextContent("node3 is ill.");
+});
+
+it("counts the reachable voters if the node has no majority", () => {
+  const lost = { reachable: false };
+  const change = { state: "critical", leader_id: "", voters_available: 0, failures_tolerated: -1 } as const;
+  const alone = health(3, change, { node2: lost, node3: lost });
+  renderWith(<Overview />, storeWith({ cluster: cluster(), health: alone }));
+  expect(document.querySelector("[data-pill=voters]")).toHaveTextContent("Voters reachable1/3a majority is 2");
+});
+
 it("claims nothing about the present while the event stream is lost", () => {
   const { store } = renderWith(<Overview />, storeWith({ cluster: cluster(), health: health() }));
   expect([value("health"), replicating()]).toEqual(["✓ Healthy", 2]);

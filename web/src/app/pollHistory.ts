@@ -2,7 +2,7 @@ import { readHistory } from "@/api/health";
 import { getErrorMessage } from "@/api/request";
 import type { AppStore, State } from "@/state/state";
 
-// The servers take one sample of their measurements in this time.
+// The page reloads the history as often as the servers sample their measurements.
 const INTERVAL_MS = 5_000;
 const MIN_INTERVAL_MS = 1_000;
 

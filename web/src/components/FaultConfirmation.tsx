@@ -6,11 +6,6 @@ import { describeClients, describeConsequence, describeFault } from "@/scenarios
 import { useSelector } from "@/state/hooks";
 import { currentHealth } from "@/state/state";
 
-// Whether the user must confirm a fault. Without a current assessment, the page assumes that the cluster has clients.
-export function useMustConfirm(): boolean {
-  return useSelector((state) => currentHealth(state)?.clients.active ?? true);
-}
-
 interface FaultConfirmationProps {
   fault: Fault;
   forMs: number;

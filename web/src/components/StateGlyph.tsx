@@ -9,7 +9,8 @@ const SHAPES: Record<NodeStatus, string> = {
   leaving: "M-5.5-1.5H.5V-5L6 0 .5 5V1.5h-6Z",
   candidate: "M0-5.5 5.5 4.5H-5.5Z",
   down: "M-5-3.5-3.5-5 0-1.5 3.5-5 5-3.5 1.5 0 5 3.5 3.5 5 0 1.5-3.5 5-5 3.5-1.5 0Z",
-  partitioned: "M-6-5.5h4.5v11H-6ZM1.5-5.5H6v11H1.5Z",
+  partitioned:
+    "M-6.5 0a6.5 6.5 0 1 0 13 0a6.5 6.5 0 1 0-13 0ZM-4.5 0a4.5 4.5 0 1 1 9 0a4.5 4.5 0 1 1-9 0ZM-4.5 3.1-3.1 4.5 4.5-3.1 3.1-4.5Z",
 };
 
 export const STATUS_COLOR: Record<NodeStatus, string> = {

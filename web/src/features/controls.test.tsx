@@ -66,7 +66,7 @@ describe("ScenariosTab", () => {
     expect(run).not.toHaveBeenCalled();
     press("Run");
     press("Inject the fault");
-    expect(run).toHaveBeenCalledOnce();
+    expect(run).toHaveBeenCalledExactlyOnceWith(expect.anything(), { kind: "isolate", node: "node1" });
   });
 
   it("shows the progress of a run, and can cancel it", () => {

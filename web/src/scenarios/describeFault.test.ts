@@ -20,7 +20,7 @@ it.each<[Fault, Health | null, RegExp]>([
   [loss("node2"), health(), /^Writes continue/],
   [loss("node1"), health(), /all writes become slower/],
   [loss("node2"), silentNode3(), /all writes become slower/],
-  [loss("node2"), health(3, { failures_tolerated: -1 }), /Writes fail already/],
+  [loss("node2"), health(3, { failures_tolerated: -1 }), /Writes through node1 fail already/],
   [loss("node2"), null, /unknown/],
 ])("names the consequence of %j (case %#)", (fault, assessment, text) => {
   expect(describeConsequence(fault, assessment)).toMatch(text);

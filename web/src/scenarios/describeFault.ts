@@ -29,7 +29,8 @@ export function describeClients(health: Health | null): string {
 export function describeConsequence(fault: Fault, health: Health | null): string {
   if (!health) return "The state of the cluster is unknown, so this fault may stop all writes.";
   const { leader_id, failures_tolerated } = health;
-  if (failures_tolerated < 0 || !leader_id) return "Writes fail already. This fault may prolong the outage.";
+  if (failures_tolerated < 0 || !leader_id)
+    return `Writes through ${health.assessed_by} fail already. This fault may prolong the outage, or extend it to other nodes.`;
   switch (fault.kind) {
     case "isolate":
       return consequenceOfLosing(fault.node, health);

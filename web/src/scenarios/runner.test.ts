@@ -230,6 +230,23 @@ describe("what a scenario counts", () => {
   });
 });
 
+describe("on a cluster that serves clients, a scenario", () => {
+  const clients = { active: true, requests_last_minute: 1, watchers: 0, leases: 0 };
+
+  it.each([
+    ["injects nothing without a confirmation", undefined, 0],
+    ["injects nothing if the user has confirmed a fault of an earlier leader", { kind: "isolate", node: "node3" }, 0],
+    ["injects the confirmed fault", { kind: "isolate", node: "node1" }, 1],
+  ] as const)("%s", async (_, confirmed, injections) => {
+    const data = health(3, { timestamp: 2_000, clients });
+    store.dispatch({ type: "frame", frame: { type: "health", timestamp: 2_000, data }, at: Date.now() });
+    const done = createRunner(store).run(scenario("leader-crash"), confirmed);
+    await vi.runAllTimersAsync();
+    await done;
+    expect(injectFault).toHaveBeenCalledTimes(injections);
+  });
+});
+
 describe("the keys of a scenario", () => {
   it("are attached to a lease, which is revoked even after an error", async () => {
     vi.mocked(putKey).mockRejectedValueOnce(new RequestError("disk full", 507));

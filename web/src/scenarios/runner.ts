@@ -1,4 +1,5 @@
 // Runs one scenario at a time, and removes its fault and its keys afterwards, even if the run fails or is cancelled.
+import type { Fault } from "@/api/chaos";
 import { getErrorMessage } from "@/api/request";
 import { ScenarioExecution } from "@/scenarios/scenarioExecution";
 import { CancelledError, ConditionNotMetError, type ScenarioResult, type Scenario } from "@/scenarios/scenario";
@@ -8,7 +9,8 @@ import type { AppStore } from "@/state/state";
 
 export interface ScenarioRunner {
   // Runs the scenario, and resolves when its result is known. Does nothing while another scenario is running.
-  run(scenario: Scenario): Promise<void>;
+  // If the cluster serves clients, the scenario may inject only the fault that the user has confirmed.
+  run(scenario: Scenario, confirmed?: Fault): Promise<void>;
   cancel(): void;
 }
 
@@ -17,10 +19,10 @@ export function createRunner(store: AppStore): ScenarioRunner {
 
   return {
     cancel: () => running?.abort(),
-    async run(scenario) {
+    async run(scenario, confirmed) {
       if (running) return;
       const abort = new AbortController();
-      const context = new ScenarioExecution(store, scenario, abort.signal);
+      const context = new ScenarioExecution(store, scenario, abort.signal, confirmed);
       running = abort;
       const { id, title, steps } = scenario;
       store.dispatch({ type: "run_started", scenario: id, steps, at: Date.now() });

@@ -1,13 +1,14 @@
 // Runs the steps of one scenario. The public methods are documented in scenario.ts.
-import { healAll, injectFault } from "@/api/chaos";
+import { healAll, injectFault, type Fault } from "@/api/chaos";
 import { getErrorMessage, type ApiResponse } from "@/api/request";
 import type { Cluster, ClusterNode } from "@/api/types";
+import { describeFault } from "@/scenarios/describeFault";
 import { plannedFault } from "@/scenarios/plannedFault";
 import { Recorder } from "@/scenarios/recorder";
 import { CancelledError, ConditionNotMetError, type ScenarioContext, type Scenario } from "@/scenarios/scenario";
 import { TemporaryKeys } from "@/scenarios/temporaryKeys";
 import { installedRules } from "@/state/links";
-import { currentHealth, type AppStore, type State } from "@/state/state";
+import { currentHealth, mustConfirmFaults, type AppStore, type State } from "@/state/state";
 
 // How long a scenario waits for the cluster before and after its fault.
 const TIMEOUT_MS = 15_000;
@@ -20,16 +21,18 @@ export class ScenarioExecution implements ScenarioContext {
   readonly #store: AppStore;
   readonly #scenario: Scenario;
   readonly #signal: AbortSignal;
+  readonly #confirmed: Fault | undefined;
   readonly #keys: TemporaryKeys;
   #step = -1;
   // The time at which the nodes remove the scenario's fault; null until the scenario has injected a fault.
   #faultEndsAt: number | null = null;
   #faultTimer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(store: AppStore, scenario: Scenario, signal: AbortSignal) {
+  constructor(store: AppStore, scenario: Scenario, signal: AbortSignal, confirmed?: Fault) {
     this.#store = store;
     this.#scenario = scenario;
     this.#signal = signal;
+    this.#confirmed = confirmed;
     this.#keys = new TemporaryKeys(scenario.id, signal);
     this.recording = new Recorder(store);
   }
@@ -82,7 +85,7 @@ export class ScenarioExecution implements ScenarioContext {
         ? new ConditionNotMetError("Other faults are active: heal them first on the Chaos tab")
         : error;
     });
-    // Warnings that do not reduce the majority, such as a certificate that expires soon, do not prevent a run.
+    // A scenario can run despite a warning, such as an expiring certificate, as long as every voter is available.
     return this.waitUntil("a healthy cluster with every node up", (state) => {
       const health = currentHealth(state);
       const { cluster } = state.clusterState;
@@ -141,6 +144,11 @@ export class ScenarioExecution implements ScenarioContext {
     return this.step(async (note) => {
       const fault = plannedFault(this.#scenario, this.state());
       if (!fault) throw new ConditionNotMetError("The cluster lacks a leader or a follower");
+      // Clients may have connected, or the leader may have changed, since the user started the scenario.
+      const confirmed = this.#confirmed && describeFault(this.#confirmed) === describeFault(fault);
+      if (!confirmed && mustConfirmFaults(this.state())) {
+        throw new ConditionNotMetError("The cluster has changed, so no fault was injected. Run the scenario again");
+      }
       const for_ms = this.state().preferences.autoHealMs;
       // The countdown starts before the request, because the fault may take effect even if injectFault() throws.
       this.#beginFault(for_ms);
@@ -170,7 +178,8 @@ export class ScenarioExecution implements ScenarioContext {
     return response;
   }
 
-  // Heals the scenario's fault if it is still active, and deletes the scenario's keys. Returns sentences for the user.
+  // Deletes the scenario's keys. If the scenario's fault is still active, first heals all faults in the cluster,
+  // including those that others have injected. Returns sentences for the user.
   async cleanUp(): Promise<string[]> {
     const active = this.#faultLeftMs > 0;
     this.#endFault();

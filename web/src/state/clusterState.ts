@@ -36,7 +36,7 @@ export const initialClusterState: ClusterState = {
   assessmentOverdue: false,
 };
 
-// The server normally sends an assessment at least every 500 ms.
+// The page stops trusting a health assessment after this time. The server normally sends about two per second.
 const ASSESSMENT_TIMEOUT_MS = 5_000;
 
 // Messages between nodes are animated as pulses. A pulse ends at most this long after its message was reported.

@@ -3,9 +3,9 @@ import type { ChaosState, Cluster, ClusterNode, MemberRole, Members, NodeState }
 import { isPartitioned } from "@/state/links";
 import { roleOf } from "@/state/members";
 
-// Selects how a node is drawn. "down" is a node that responds to nobody. "partitioned" is a running node that an
-// injected fault isolates, or that has lost contact with the leader. "leaving" is a follower that is being removed from
-// the cluster. "candidate" includes pre-candidates.
+// Selects how a node is drawn. "down" is a node that the page's server cannot reach, and that is not known to answer
+// the leader. "partitioned" is a running node that an injected fault isolates, or that has lost contact with the
+// leader. "leaving" is a follower that is being removed from the cluster. "candidate" includes pre-candidates.
 export type NodeStatus = "leader" | "follower" | "learner" | "leaving" | "candidate" | "down" | "partitioned";
 
 export interface NodeView {

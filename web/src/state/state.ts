@@ -46,3 +46,8 @@ export function reduce(state: State, action: Action): State {
 export function currentHealth({ connection, clusterState }: State): Health | null {
   return connection.status === "open" && !clusterState.assessmentOverdue ? clusterState.health : null;
 }
+
+// Whether the user must confirm a fault. Without a current assessment, the page assumes that the cluster has clients.
+export function mustConfirmFaults(state: State): boolean {
+  return currentHealth(state)?.clients.active ?? true;
+}

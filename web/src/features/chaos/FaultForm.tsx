@@ -2,7 +2,7 @@ import { useState, type FormEvent } from "react";
 import { injectFault, type Fault } from "@/api/chaos";
 import { getErrorMessage } from "@/api/request";
 import { Button } from "@/components/Button";
-import { FaultConfirmation, useMustConfirm } from "@/components/FaultConfirmation";
+import { FaultConfirmation } from "@/components/FaultConfirmation";
 import { NodeSelect } from "@/components/NodeSelect";
 import { NumberField } from "@/components/NumberField";
 import {
@@ -17,7 +17,7 @@ import {
 import { LossSlider } from "@/features/chaos/LossSlider";
 import { describeConsequence } from "@/scenarios/describeFault";
 import { useSelector } from "@/state/hooks";
-import { currentHealth } from "@/state/state";
+import { currentHealth, mustConfirmFaults } from "@/state/state";
 
 interface FaultFormProps {
   kind: Fault["kind"];
@@ -34,7 +34,7 @@ const ACTIONS: Record<Fault["kind"], string> = {
 
 export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
   const health = useSelector(currentHealth);
-  const mustConfirm = useMustConfirm();
+  const mustConfirm = useSelector(mustConfirmFaults);
   const [unconfirmed, setUnconfirmed] = useState<Fault>();
   const [draft, setDraft] = useState<Draft>(initialDraft);
   const [busy, setBusy] = useState(false);

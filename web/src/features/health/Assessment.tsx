@@ -5,10 +5,11 @@ import { HEALTH_STYLES } from "@/components/healthStyles";
 import { formatTime } from "@/components/time";
 import { useShortName } from "@/components/useShortName";
 import { WithShortNames } from "@/components/WithShortNames";
+import { bannerText, countVoters } from "@/features/health/wording";
 import { useSelector } from "@/state/hooks";
 import { currentHealth } from "@/state/state";
 
-const NO_CONTACT = "This page has lost contact with its server, so it cannot tell whether the cluster works.";
+const NO_CONTACT = "This page gets no new assessments from its server, so it cannot tell whether the cluster works.";
 
 // The top of the Overview tab: the state of the cluster, its consequence for clients, and the remaining margin.
 export function Assessment() {
@@ -16,6 +17,7 @@ export function Assessment() {
   const latest = useSelector((state) => state.clusterState.health);
   const shortName = useShortName(20);
   const { word, glyph, text, box } = HEALTH_STYLES[health?.state ?? "unknown"];
+  const voters = health && countVoters(health);
   return (
     <section aria-label="Cluster health" className="grid gap-2 xl:grid-cols-2">
       <div className={classNames("rounded-lg border border-l-8 px-4 py-2.5", box)}>
@@ -33,12 +35,14 @@ export function Assessment() {
           )}
         </div>
         <p role="status" className="mt-0.5 text-base text-pretty wrap-anywhere">
-          <WithShortNames text={health?.summary ?? (latest ? NO_CONTACT : "Waiting for the server’s assessment.")} />
+          <WithShortNames
+            text={health ? bannerText(health) : latest ? NO_CONTACT : "Waiting for the server’s assessment."}
+          />
         </p>
       </div>
       <dl className="grid grid-cols-2 gap-2 sm:grid-cols-4">
-        <Stat name="voters" title="Voters available" note={health && votersNote(health)}>
-          {health && `${health.voters_available}/${health.voters}`}
+        <Stat name="voters" title={`Voters ${voters?.adjective ?? "available"}`} note={health && votersNote(health)}>
+          {health && <span className={votersColor(health)}>{voters?.fraction}</span>}
         </Stat>
         <Stat name="margin" title="Can still lose" note={health && marginNote(health)}>
           {health && <span className={marginColor(health)}>{margin(health)}</span>}
@@ -60,9 +64,12 @@ export function Assessment() {
   );
 }
 
-function votersNote({ leader_id, voters, nodes }: Health): string {
-  const running = nodes.filter(({ role, reachable }) => role === "voter" && reachable).length;
-  return leader_id ? `a majority is ${(voters >> 1) + 1}` : `${running} up, but no leader`;
+function votersNote({ voters }: Health): string {
+  return `a majority is ${(voters >> 1) + 1}`;
+}
+
+function votersColor({ voters, voters_available, state }: Health): string | undefined {
+  return voters_available < voters && state !== "healthy" ? HEALTH_STYLES[state].text : undefined;
 }
 
 function margin({ failures_tolerated: count }: Health): string {
@@ -70,7 +77,7 @@ function margin({ failures_tolerated: count }: Health): string {
 }
 
 function marginNote({ failures_tolerated }: Health): string {
-  return failures_tolerated < 0 ? "the majority is lost" : "without an outage";
+  return failures_tolerated < 0 ? "writes fail here" : "without an outage";
 }
 
 function marginColor({ failures_tolerated, state }: Health): string | undefined {

@@ -2,6 +2,7 @@ import { classNames } from "@/components/classNames";
 import { HighlightOnChange } from "@/components/HighlightOnChange";
 import { HEALTH_STYLES } from "@/components/healthStyles";
 import { useShortName } from "@/components/useShortName";
+import { countVoters } from "@/features/health/wording";
 import { useSelector } from "@/state/hooks";
 import { currentHealth } from "@/state/state";
 
@@ -25,7 +26,7 @@ export function HealthStrip() {
         {health?.term ?? "—"}
       </Pill>
       <Pill name="voters" value={undefined} className={plain}>
-        {health ? `${health.voters_available}/${health.voters}` : "—"}
+        {health ? countVoters(health).fraction : "—"}
       </Pill>
     </dl>
   );

@@ -4,6 +4,7 @@ import { SEVERITY_STYLES } from "@/components/healthStyles";
 import { Panel } from "@/components/Panel";
 import { formatDuration, formatTime } from "@/components/time";
 import { WithShortNames } from "@/components/WithShortNames";
+import { headingOf } from "@/features/health/wording";
 import { useSelector } from "@/state/hooks";
 import { currentHealth } from "@/state/state";
 
@@ -24,15 +25,13 @@ export function Problems() {
 }
 
 function ProblemItem({ problem, health }: { problem: Problem; health: Health }) {
-  const { kind, severity, node, since, title, evidence, action, docs } = problem;
-  const startsWithId = health.nodes.some(({ id }) => title.startsWith(`${id} `));
+  const { kind, severity, node, since, evidence, action, docs } = problem;
   const { glyph, text } = SEVERITY_STYLES[severity];
   return (
     <li data-problem={`${kind}/${node}`} className="space-y-1 py-2.5 text-sm wrap-anywhere first:pt-0">
       <div className="flex flex-wrap items-baseline justify-between gap-x-4">
         <h3 className={classNames("text-base font-semibold", text)}>
-          <span aria-hidden="true">{glyph}</span>{" "}
-          <WithShortNames text={startsWithId ? title : title.charAt(0).toUpperCase() + title.slice(1)} />
+          <span aria-hidden="true">{glyph}</span> <WithShortNames text={headingOf(problem, health)} />
         </h3>
         <p className="text-xs text-muted">
           {severity} for {formatDuration(health.timestamp - since)}, since {formatTime(since)}
@@ -43,7 +42,11 @@ function ProblemItem({ problem, health }: { problem: Problem; health: Health }) 
       </p>
       <p className="rounded-md bg-raised px-2.5 py-1.5">
         <strong className="font-semibold">What to do:</strong> <WithCommands text={action} />
-        {docs && <span className="block pt-0.5 text-xs text-muted">See {docs}</span>}
+        {docs && (
+          <span className="block pt-0.5 text-xs text-muted">
+            Details in Raftly’s repository: <code className="font-mono select-all">{docs}</code>
+          </span>
+        )}
       </p>
     </li>
   );

@@ -21,7 +21,7 @@ export function HistoryPanel() {
     );
   }
   const range = rangeOf(history);
-  // The latest sample may still be missing on some nodes, so allow them one second to take it.
+  // By default, the legends show the latest sample that is at least one second old. Some nodes may lack a newer one.
   const shownTime = pointedTime ?? Math.floor((range.to - 1000) / range.step) * range.step;
   const missing = history.nodes.flatMap(({ node, error: why }) => (why ? [node] : []));
   return (

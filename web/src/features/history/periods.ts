@@ -20,7 +20,7 @@ export function problemPeriods(history: History, health: Health): ProblemPeriod[
     const earlier = open.get(key);
     open.delete(key);
     if (earlier) earlier.to = timestamp;
-    // A problem whose end is the only event about it began before the server's window.
+    // If the history has a problem's end but not its beginning, the problem began before the history starts.
     else if (type === "problem_ended") periods.push({ kind, node, severity: "warning", from: 0, to: timestamp });
     if (type === "problem_ended") continue;
     const period: ProblemPeriod = {

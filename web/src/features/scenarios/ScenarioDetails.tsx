@@ -1,7 +1,7 @@
 import { useState } from "react";
 import type { Fault } from "@/api/chaos";
 import { Button } from "@/components/Button";
-import { FaultConfirmation, useMustConfirm } from "@/components/FaultConfirmation";
+import { FaultConfirmation } from "@/components/FaultConfirmation";
 import { StepList } from "@/features/scenarios/StepList";
 import { VerdictBox } from "@/features/scenarios/VerdictBox";
 import { HealCountdown } from "@/features/scenarios/HealCountdown";
@@ -11,6 +11,7 @@ import type { Scenario } from "@/scenarios/scenario";
 import { useSelector, useStore } from "@/state/hooks";
 import { votersOf } from "@/state/members";
 import type { StepState } from "@/state/run";
+import { mustConfirmFaults } from "@/state/state";
 
 export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
   const { id, title, summary, steps } = scenario;
@@ -19,7 +20,7 @@ export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
   const running = useSelector((state) => state.runs.running);
   const forMs = useSelector((state) => state.preferences.autoHealMs);
   const store = useStore();
-  const mustConfirm = useMustConfirm();
+  const mustConfirm = useSelector(mustConfirmFaults);
   const [unconfirmed, setUnconfirmed] = useState<Fault>();
   const start = () => {
     const fault = plannedFault(scenario, store.get());
@@ -28,7 +29,7 @@ export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
   };
   const close = (confirmed: boolean) => {
     setUnconfirmed(undefined);
-    if (confirmed) void runner.run(scenario);
+    if (confirmed) void runner.run(scenario, unconfirmed);
   };
   const disabledReason = useDisabledReason(scenario);
   const shown = run?.steps ?? steps.map((step): StepState => ({ title: step, status: "waiting" }));

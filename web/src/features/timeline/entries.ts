@@ -40,7 +40,8 @@ function fromCluster(event: HistoryEvent, respondingNodes: number): Entry {
     severity === "info" || type === "problem_ended"
       ? (STYLES[type] ?? PLAIN)
       : { glyph: SEVERITY_STYLES[severity].glyph, color: SEVERITY_STYLES[severity].text };
-  // A node that is cut off reports problems that exist only from its point of view, so the entry names its source.
+  // A node that is cut off sees problems that the other nodes do not see. So if at most half of the responding nodes
+  // report a problem, the timeline names those nodes.
   const disputed = isProblem && reported_by.length <= respondingNodes / 2;
   return {
     key: [timestamp, type, node_id, kind, text].join("/"),

@@ -13,7 +13,8 @@ interface PulsesProps {
 
 export function Pulses({ views, points, radius }: PulsesProps) {
   const traffic = useSelector((state) => state.clusterState.traffic);
-  // The nodes report the messages that they send. A message to or from a node that is cut off must not seem to arrive.
+  // The nodes report sent messages, not delivered ones. So the page must not show messages that arrive at, or come
+  // from, a node that is cut off.
   const connected = new Set(views.flatMap((view) => (view.health && !isLost(view) ? [view.node.id] : [])));
   const acknowledging = new Set(views.flatMap(({ node, health }) => (health?.acknowledging ? [node.id] : [])));
   const isShown = ({ kind, from, to }: Pulse) =>

@@ -8,7 +8,7 @@ export interface EdgeView {
   // Selects the line style. A link between the leader and another node is "replication" only if that node
   // acknowledges the leader's appends, and "silent" otherwise. An injected fault takes precedence over both.
   kind: "down" | "partitioned" | "lossy" | "delayed" | "replication" | "silent" | "follower";
-  // The fault of the link, or the progress of a snapshot transfer. Empty if the link has neither.
+  // The text on the line: an injected fault, "no acks", or the progress of a snapshot transfer. Empty otherwise.
   label: string;
   // Set if the label applies to one direction only.
   direction?: { from: string; to: string };
