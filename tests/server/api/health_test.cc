@@ -102,6 +102,24 @@ TEST_F(Assessing, FollowerWithoutReportsStillKnowsThatItsLeaderHasAMajority) {
   StopAnswering("node3", 5'000);
   EXPECT_THAT(Assess(), UnorderedElementsAre("no_report:node1", "node_unreachable:node3"));
   EXPECT_EQ(health_.failures_tolerated, 0);
+  EXPECT_EQ(health_.summary, "The cluster accepts writes, but node2 cannot tell how many failures it survives.");
+}
+
+TEST_F(Assessing, PeerThatRejectsRequestsIsNotDownUnlessTheLeaderMissesIt) {
+  ReportOf("node1").peers["node3"] = {.match_index = 500, .silent_ms = 5'000};
+  seen_.nodes["node3"] = {.age_ms = 5'000, .error = "HTTP status 404", .rejected = true};
+  EXPECT_THAT(Assess(), ElementsAre("node_unreachable:node3"));
+  seen_.nodes["node1"] = seen_.nodes["node3"];
+  ASSERT_THAT(Assess(), ElementsAre("no_report:node1", "no_report:node3"));
+  EXPECT_EQ(health_.problems[1].evidence, "node3 is running, but rejects HTTP requests from node2 (HTTP status 404).");
+}
+
+TEST_F(Assessing, AbsurdDurationsNeitherOverflowNorGiveAnImpossibleStart) {
+  ReportOf("node1").disk = {.stalled_ms = -5'000, .mean_sync_ms = 10'000'000'000'000};
+  ReportOf("node3").disk.stalled_ms = 10'000'000'000'000;
+  ASSERT_THAT(Assess(), ElementsAre("disk_slow:node3", "disk_slow:node1"));
+  EXPECT_EQ(health_.problems[0].since_ms, 0);
+  EXPECT_EQ(health_.problems[1].since_ms, seen_.now_ms);
 }
 
 TEST_F(Assessing, LostLearnerDoesNotReduceTheFailuresTolerated) {
@@ -116,6 +134,17 @@ TEST_F(Assessing, JointConfigurationNeedsBothMajorities) {
   seen_.nodes["node4"] = {.age_ms = 5'000, .error = "cannot connect"};
   Assess();
   EXPECT_EQ(health_.failures_tolerated, 0);
+}
+
+TEST_F(Assessing, DiskAdviceMentionsKeysOnlyIfTheyTakeMuchOfTheDisk) {
+  ReportOf("node3").disk = {.free_bytes = 0, .size_bytes = uint64_t{400} << 20};
+  ReportOf("node3").memory.bytes = uint64_t{10} << 10;
+  ASSERT_THAT(Assess(), ElementsAre("disk_nearly_full:node3"));
+  EXPECT_EQ(health_.problems[0].title, "the disk of node3 has no free space");
+  EXPECT_THAT(health_.problems[0].action, Not(HasSubstr("keys")));
+  ReportOf("node3").memory.bytes = uint64_t{100} << 20;
+  ASSERT_THAT(Assess(), ElementsAre("disk_nearly_full:node3"));
+  EXPECT_THAT(health_.problems[0].action, HasSubstr("keys"));
 }
 
 TEST_F(Assessing, LargeDiskWithLessThanATenthFreeIsNoProblem) {

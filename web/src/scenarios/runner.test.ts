@@ -128,6 +128,16 @@ describe("verdicts", () => {
     expect(fact(run, "Time without a leader")).toBe("200 ms");
   });
 
+  it("leader crash: measures the election even if it ends before the injection is confirmed", async () => {
+    replaceLeader();
+    const inject = vi.mocked(injectFault).getMockImplementation()!;
+    vi.mocked(injectFault).mockImplementation((...args) => {
+      const result = inject(...args);
+      return new Promise((resolve) => setTimeout(() => resolve(result), 500));
+    });
+    expect(fact(await runToTheEnd("leader-crash"), "Time without a leader")).toBe("200 ms");
+  });
+
   it("leader crash: waits for a commit if this page is served by the isolated node", async () => {
     replaceLeader();
     store.dispatch({ type: "servedBy", node: "node1" });
@@ -217,6 +227,23 @@ describe("what a scenario counts", () => {
     vi.mocked(putKey).mockImplementation(() => new Promise((resolve) => setTimeout(resolve, 1_500, response)));
     const run = await runToTheEnd("slow-follower");
     expect(run.verdict).toMatchObject({ outcome: "unexpected", message: expect.stringContaining("The fault ended") });
+  });
+});
+
+describe("on a cluster that serves clients, a scenario", () => {
+  const clients = { active: true, requests_last_minute: 1, watchers: 0, leases: 0 };
+
+  it.each([
+    ["injects nothing without a confirmation", undefined, 0],
+    ["injects nothing if the user has confirmed a fault of an earlier leader", { kind: "isolate", node: "node3" }, 0],
+    ["injects the confirmed fault", { kind: "isolate", node: "node1" }, 1],
+  ] as const)("%s", async (_, confirmed, injections) => {
+    const data = health(3, { timestamp: 2_000, clients });
+    store.dispatch({ type: "frame", frame: { type: "health", timestamp: 2_000, data }, at: Date.now() });
+    const done = createRunner(store).run(scenario("leader-crash"), confirmed);
+    await vi.runAllTimersAsync();
+    await done;
+    expect(injectFault).toHaveBeenCalledTimes(injections);
   });
 });
 
