@@ -160,11 +160,26 @@ TEST(Health, SuspendedNodeIsUnreachableAndStaysInTheHistoryAfterItRecovers) {
   cluster.Signal(1, SIGCONT);
   AwaitProblems(cluster, 2, {});
   EXPECT_EQ(AwaitEvent(cluster, 1, "problem_began", "node1", "node1 has not answered")["severity"], "warning");
-  AwaitEvent(cluster, 1, "problem_ended", "node1", "Ended after");
+  AwaitEvent(cluster, 1, "problem_ended", "node1", "ended after");
   AwaitEvent(cluster, 3, "leader_stepped_down", "node1", "node1 stopped being the leader");
   AwaitEvent(cluster, 3, "node_started", "node2", "node2 started");
   const std::string future = std::to_string(later["timestamp"].get<int64_t>() + 3'600'000);
   EXPECT_THAT(GetJson(cluster, 1, "/api/cluster/history?since=" + future)["events"], IsEmpty());
+}
+
+TEST(Health, ResumedNodeDoesNotCountItsOwnSuspensionAsTheSilenceOfAPeer) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+  cluster.Signal(2, SIGSTOP);
+  const int64_t suspended_at = AwaitProblems(cluster, 1, {"node_unreachable node2"})["timestamp"];
+  ASSERT_TRUE(Eventually([&] { return HealthOf(cluster, 1)["timestamp"] > suspended_at + 3'000; }));
+
+  cluster.Kill(3);
+  cluster.Signal(2, SIGCONT);
+  const json health = AwaitProblems(cluster, 2, {"node_unreachable node3"});
+  for (const json& problem : health["problems"])
+    EXPECT_TRUE(problem["node"] != "node3" || problem["since"] > suspended_at) << problem;
 }
 
 TEST(Health, NodeThatReachesNobodyReportsNoQuorum) {

@@ -2,7 +2,7 @@ import { readHistory } from "@/api/health";
 import { getErrorMessage } from "@/api/request";
 import type { AppStore, State } from "@/state/state";
 
-// How often the history is loaded. The servers add a sample at the same interval.
+// The page reloads the history as often as the servers sample their measurements.
 const INTERVAL_MS = 5_000;
 const MIN_INTERVAL_MS = 1_000;
 
