@@ -95,11 +95,11 @@ it("the dashboard and the lab request nothing outside of the prefix", async () =
 });
 
 it("eight tabs follow the cluster, also after the tab with the event stream is closed", async () => {
-  const dashboard = await logIn();
+  const dashboard = await logIn("#/kv/put");
   const tabs = [dashboard.page];
   while (tabs.length < 8) {
     const tab = await dashboard.page.context().newPage();
-    await tab.goto(`${url}/`);
+    await tab.goto(`${url}/#/kv/put`);
     await tab.locator('[data-stream="open"]').waitFor();
     tabs.push(tab);
   }

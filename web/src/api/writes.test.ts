@@ -21,7 +21,10 @@ it.each<[Write, string, Record<string, string>]>([
   const server = new FakeKeys();
   await write(change, "id").catch(() => undefined);
   const { "Content-Type": _, ...headers } = server.requests[0]!.headers;
-  expect([server.requests[0]!.what, headers]).toEqual([what, { "Raftly-Dashboard": "1", "Idempotency-Key": "id", ...condition }]);
+  expect([server.requests[0]!.what, headers]).toEqual([
+    what,
+    { "Raftly-Dashboard": "1", "Idempotency-Key": "id", ...condition },
+  ]);
 });
 
 it.each([503, 504])("repeats the request after %i, and the server applies it once", async (status) => {

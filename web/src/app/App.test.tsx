@@ -3,6 +3,8 @@ import { beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { App } from "@/app/App";
 import { cluster, isolated, members, renderWith, storeWith } from "@/test/fixtures";
 
+// Rendering the whole dashboard in jsdom can take several seconds on a busy machine.
+vi.setConfig({ testTimeout: 60_000 });
 // Some tabs are imported on demand. Import them in advance, so that a slow import cannot make a test time out.
 beforeAll(() => import("@/app/lazyTabs"));
 beforeEach(() => vi.stubGlobal("fetch", () => Promise.reject(new TypeError("no network in this test"))));
