@@ -17,6 +17,7 @@ validation:
 not_in_nav: |
   /docs/decisions/0*.md
   /*/**/README.md
+  /tests/tla/mutations.md
 
 theme:
   name: material
