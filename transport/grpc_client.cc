@@ -223,6 +223,12 @@ std::string GrpcClient::TargetOf(const NodeId& id) {
   return peer == nullptr ? std::string() : peer->target;
 }
 
+bool GrpcClient::CheckConnection(const NodeId& id) {
+  const PeerPtr peer = Find(id);
+  return peer != nullptr && peer->control != nullptr &&
+         peer->control->channel->GetState(/*try_to_connect=*/true) == GRPC_CHANNEL_READY;
+}
+
 void GrpcClient::ResetConnectBackoff(const NodeId& id) {
   const PeerPtr peer = Find(id);
   if (peer == nullptr || peer->control == nullptr) return;

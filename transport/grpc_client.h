@@ -40,6 +40,8 @@ class GrpcClient {
   // The gRPC target that the peer's address was resolved to; empty if the node is not a peer or its address is not
   // resolved yet.
   std::string TargetOf(const NodeId& id);
+  // See GrpcTransport::CheckConnection.
+  bool CheckConnection(const NodeId& id);
   // Connects to the peer immediately instead of waiting until gRPC's pause between connection attempts is over.
   // Called when there is a sign that the peer is running again.
   void ResetConnectBackoff(const NodeId& id);

@@ -68,6 +68,11 @@ void GrpcTransport::Stop() {
   if (probe_ != nullptr) probe_->Stop();
 }
 
+bool GrpcTransport::CheckConnection(const NodeId& peer) {
+  GrpcClient* const client = started_;
+  return client != nullptr && client->CheckConnection(peer);
+}
+
 int GrpcTransport::bound_port() const { return server_->acceptor().port(); }
 GrpcAcceptorStatus GrpcTransport::acceptor_status() const { return server_->acceptor().status(); }
 

@@ -76,6 +76,9 @@ class GrpcTransport : public Transport {
   int bound_port() const;
   // Thread-safe.
   GrpcAcceptorStatus acceptor_status() const;
+  // Returns whether this node has a connection to `peer`, and starts to connect if it has none. A connection that has
+  // never carried a request is not pinged, so its silent loss goes unnoticed. Thread-safe; does not block.
+  bool CheckConnection(const NodeId& peer);
 
  private:
   const GrpcTransportConfig config_;

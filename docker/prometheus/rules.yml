@@ -106,6 +106,14 @@ groups:
         annotations:
           summary: "{{ $labels.node }} is running, but does not acknowledge the leader's messages"
 
+      - alert: RaftlyRequestsFailing
+        expr: max by (job, node) (raftly:health_problem{kind=~"requests_failing|leader_unreachable"})
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Client requests through {{ $labels.node }} fail"
+          description: "`raftly-client ADDR health` prints the evidence and what to do."
+
       - alert: RaftlyQuorumLost
         expr: >-
           max by (job) (raftly:health_problem{kind="no_quorum"})

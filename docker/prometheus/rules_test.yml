@@ -53,6 +53,7 @@ tests:
       - { eval_time: 15m, alertname: RaftlySnapshotOverdue }
       - { eval_time: 15m, alertname: RaftlySnapshotLoop }
       - { eval_time: 15m, alertname: RaftlyNodeCutOff }
+      - { eval_time: 15m, alertname: RaftlyRequestsFailing }
       - { eval_time: 15m, alertname: RaftlyCertificateExpires }
       - { eval_time: 15m, alertname: RaftlyDegraded }
 
@@ -237,6 +238,8 @@ tests:
       - { series: 'raftly_health_state{job="raftly",node="node1"}', values: '0x4 2x25' }
       - { series: 'raftly_health_failures_tolerated{job="raftly",node="node1"}', values: '1x30' }
       - { series: 'raftly_health_problem{job="raftly",node="node1",kind="not_acknowledging",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="leader_unreachable",member="node2"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="requests_failing",member="node3"}', values: '_x5 1x25' }
       - { series: 'raftly_health_problem{job="raftly",node="node1",kind="lagging",member="node3"}', values: '_x5 1x25' }
       - { series: 'raftly_health_problem{job="raftly",node="node1",kind="disk_slow",member="node3"}', values: '_x5 1x25' }
       - { series: 'raftly_health_problem{job="raftly",node="node1",kind="disk_nearly_full",member="node3"}', values: '_x5 1x25' }
@@ -249,6 +252,18 @@ tests:
       - { series: 'raftly_health_problem{job="raftly",node="node1",kind="frequent_elections"}', values: '_x5 1x25' }
       - { series: 'raftly_health_problem{job="raftly",node="node1",kind="versions_differ"}', values: '_x5 1x25' }
     alert_rule_test:
+      - { eval_time: 5m, alertname: RaftlyRequestsFailing }
+      - eval_time: 11m
+        alertname: RaftlyRequestsFailing
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node2, severity: warning }
+            exp_annotations:
+              summary: "Client requests through node2 fail"
+              description: "`raftly-client ADDR health` prints the evidence and what to do."
+          - exp_labels: { job: raftly, node: node3, severity: warning }
+            exp_annotations:
+              summary: "Client requests through node3 fail"
+              description: "`raftly-client ADDR health` prints the evidence and what to do."
       - { eval_time: 4m, alertname: RaftlyNodeCutOff }
       - eval_time: 11m
         alertname: RaftlyNodeCutOff

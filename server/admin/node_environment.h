@@ -34,6 +34,7 @@ class NodeEnvironment {
   // not slow the node down.
   EventLoop& watch_loop() { return watch_loop_; }
   GrpcAcceptorStatus peer_port() const { return grpc_.acceptor_status(); }
+  bool CheckConnection(const NodeId& peer) { return grpc_.CheckConnection(peer); }
   NetworkRules& rules() { return rules_; }
   const NetworkProxy& network() const { return network_; }
 

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "raft/env/clock.h"
+#include "server/api/health/assessment.h"
 #include "server/api/readable.h"
 
 namespace raftly {
@@ -68,12 +69,14 @@ void NodeReporter::Tally::Add(Duration took) {
 }
 
 NodeReporter::NodeReporter(const Options& options, const Credentials& credentials, KvReplica& replica, Api& api,
-                           std::function<std::string()> peer_port_error)
+                           std::function<std::string()> peer_port_error,
+                           std::function<bool(const NodeId&)> check_connection)
     : options_(options),
       credentials_(credentials),
       replica_(replica),
       api_(api),
       peer_port_error_(std::move(peer_port_error)),
+      check_connection_(std::move(check_connection)),
       leaderless_since_(SteadyNow()),
       sampled_(Read(SteadyNow(), {})),
       sample_timestamp_ms_(CurrentSampleTimestamp()) {
@@ -89,6 +92,10 @@ void NodeReporter::OnRequestCompleted(const CompletedRequest& served) {
   if (served.request->header(kDashboardHeader).empty()) requests_.fetch_add(1, std::memory_order_relaxed);
   if (served.status >= 500) {
     errors_.fetch_add(1, std::memory_order_relaxed);
+    if (SteadyNow() - served.took > excused_at_.load()) {
+      last_error_status_ = static_cast<uint64_t>(served.status);
+      ++unexcused_errors_;
+    }
   } else if (served.method == "GET" || served.method == "HEAD") {
     reads_.fetch_add(1, std::memory_order_relaxed);
   } else {
@@ -96,7 +103,8 @@ void NodeReporter::OnRequestCompleted(const CompletedRequest& served) {
   }
 }
 
-void NodeReporter::OnEvent(Time, const NodeEvent& event) {
+void NodeReporter::OnEvent(Time now, const NodeEvent& event) {
+  if (std::holds_alternative<LeaderChanged>(event)) excused_at_ = now;
   if (const auto* vote = std::get_if<VoteCast>(&event)) unreported_vote_ = vote->term;
   // Only a node that voted in an election records the winner. Any other node may learn of the winner much later.
   if (const auto* change = std::get_if<LeaderChanged>(&event); change && !change->leader.empty()) {
@@ -149,6 +157,7 @@ NodeReporter::Reading NodeReporter::Read(Time now, const NodeStatus& status) con
           .requests = requests_,
           .reads = reads_,
           .errors = errors_,
+          .unexcused_errors = unexcused_errors_,
           .writes = writes_.count,
           .write_us = writes_.microseconds,
           .syncs = syncs_.count,
@@ -200,6 +209,20 @@ std::map<NodeId, PeerReport> NodeReporter::DescribePeers(Time now, const NodeSta
   return peers;
 }
 
+FailedRequests NodeReporter::DescribeFailures(const Reading& current) const {
+  const Time from = std::max(excused_at_.load(), current.at - std::chrono::milliseconds(kFailureWindowMs));
+  FailedRequests failed;
+  const Reading* first = &current;
+  for (auto earlier = readings_.rbegin(); earlier != readings_.rend() && earlier->at >= from; ++earlier) {
+    if (earlier->unexcused_errors != first->unexcused_errors) ++failed.seconds;
+    first = &*earlier;
+  }
+  failed.count = current.unexcused_errors - first->unexcused_errors;
+  failed.answered = failed.count + (current.reads - first->reads) + (current.writes - first->writes);
+  if (failed.count > 0) failed.last_status = last_error_status_;
+  return failed;
+}
+
 NodeReport NodeReporter::Report() {
   const NodeStatus status = replica_.node().status();
   NodeReport report{
@@ -223,6 +246,9 @@ NodeReport NodeReporter::Report() {
     report.disk.free_bytes = space.available;
     report.disk.size_bytes = space.capacity;
   }
+  const bool follows = !status.leader.empty() && status.leader != options_.id;
+  const bool leader_unreachable = follows && !check_connection_(status.leader);
+  const auto health = api_.health();
 
   MutexLock lock(mutex_);
   const Time now = SteadyNow();
@@ -233,6 +259,12 @@ NodeReport NodeReporter::Report() {
   const Reading& minute_ago = ReadingBefore(now, std::chrono::minutes(1));
   report.terms_last_minute = reading.terms - minute_ago.terms;
   report.clients.requests_last_minute = reading.requests - minute_ago.requests;
+
+  if (status.leader.empty() || (health != nullptr && ExplainsFailedRequests(*health, options_.id))) excused_at_ = now;
+  report.failed = DescribeFailures(reading);
+  if (std::exchange(checked_term_, status.term) != status.term) leader_unreachable_since_ = kNever;
+  leader_unreachable_since_ = leader_unreachable ? std::min(leader_unreachable_since_, now) : kNever;
+  report.leader_unreachable_ms = MsSince(leader_unreachable_since_, now);
 
   report.disk.stalled_ms = MsSince(disk_busy_since_, now);
   if (const Reading& before = ReadingBefore(now, kSyncPeriod); reading.syncs - before.syncs >= kMinSyncs) {

@@ -22,9 +22,10 @@ namespace raftly {
 class NodeReporter : public NodeObserver {
  public:
   // Arguments passed by reference must outlive this object. `peer_port_error` returns why the gRPC port accepts no
-  // connections, or an empty string. The caller must add this object to the replica's observers.
+  // connections, or an empty string. `check_connection` returns whether this node is connected to a peer. The caller
+  // must add this object to the replica's observers.
   NodeReporter(const Options& options, const Credentials& credentials, KvReplica& replica, Api& api,
-               std::function<std::string()> peer_port_error);
+               std::function<std::string()> peer_port_error, std::function<bool(const NodeId&)> check_connection);
 
   // Returns the node's current report. A call also adds a sample to the history if one is due, so call this function at
   // least once per second. Thread-safe.
@@ -51,7 +52,7 @@ class NodeReporter : public NodeObserver {
     Time at;
     Term term;
     Index commit;
-    uint64_t terms, requests, reads, errors, writes, write_us, syncs, sync_us;
+    uint64_t terms, requests, reads, errors, unexcused_errors, writes, write_us, syncs, sync_us;
   };
 
   Reading Read(Time now, const NodeStatus& status) const;
@@ -60,6 +61,7 @@ class NodeReporter : public NodeObserver {
   void Store(const Reading& reading) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   std::map<NodeId, PeerReport> DescribePeers(Time now, const NodeStatus& status) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  FailedRequests DescribeFailures(const Reading& current) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Record(HistoryEvent event);
 
   const Options& options_;
@@ -67,11 +69,16 @@ class NodeReporter : public NodeObserver {
   KvReplica& replica_;
   Api& api_;
   const std::function<std::string()> peer_port_error_;
+  const std::function<bool(const NodeId&)> check_connection_;
 
   std::atomic<uint64_t> terms_ = 0;     // how many times this node's term has changed
   std::atomic<uint64_t> requests_ = 0;  // client requests, without those of the dashboard
   std::atomic<uint64_t> reads_ = 0;
   std::atomic<uint64_t> errors_ = 0;
+  // The last moment at which an election or a known problem explained why client requests fail.
+  std::atomic<Time> excused_at_ = Time::min();
+  std::atomic<uint64_t> unexcused_errors_ = 0;  // failed client requests that began after `excused_at_`
+  std::atomic<uint64_t> last_error_status_ = 0;
   Tally writes_;
   Tally syncs_;
   std::atomic<Time> leaderless_since_;          // kNever while this node knows a leader
@@ -88,6 +95,8 @@ class NodeReporter : public NodeObserver {
   std::deque<Reading> readings_ ABSL_GUARDED_BY(mutex_);  // about one reading per second for the last minute
   Reading sampled_ ABSL_GUARDED_BY(mutex_);               // the reading from which the latest sample was computed
   int64_t sample_timestamp_ms_ ABSL_GUARDED_BY(mutex_) = 0;
+  Term checked_term_ ABSL_GUARDED_BY(mutex_);  // the term in which the connection to the leader was last checked
+  Time leader_unreachable_since_ ABSL_GUARDED_BY(mutex_) = kNever;
   Time snapshot_due_since_ ABSL_GUARDED_BY(mutex_) = kNever;
   std::string snapshot_error_ ABSL_GUARDED_BY(mutex_);
 };

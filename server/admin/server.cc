@@ -73,7 +73,9 @@ class Server::Impl {
         replica_(ReplicaConfig(options_), environment_.get(), environment_.watch_loop()),
         api_(WithCallbacks(ApiConfigOf(options_, credentials_)), replica_, environment_.get(), environment_.rules(),
              environment_.network()),
-        reporter_(options_, credentials_, replica_, api_, [this] { return environment_.peer_port().error; }),
+        reporter_(
+            options_, credentials_, replica_, api_, [this] { return environment_.peer_port().error; },
+            [this](const NodeId& peer) { return environment_.CheckConnection(peer); }),
         telemetry_(options_, log, environment_, replica_, api_),
         fatal_(std::move(on_fatal)),
         http_({.listen = options_.http,

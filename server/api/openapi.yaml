@@ -2464,7 +2464,8 @@ components:
       required: [node, version, term, leader_id, leaderless_ms, terms_last_minute, commit_index, lost_vote, removed,
         repairing, state_corrupt, peer_error, disk_full, disk_free_bytes, disk_size_bytes, disk_stalled_ms,
         mean_sync_ms, memory_bytes, memory_limit_bytes, snapshot_due_ms, snapshot_error, certificates, faults,
-        faults_end_in_ms, requests_last_minute, watchers, leases, peers]
+        faults_end_in_ms, requests_last_minute, watchers, leases, failed_requests, answered_requests, failing_seconds,
+        last_failure_status, leader_unreachable_ms, peers]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
         version: { type: string }
@@ -2496,6 +2497,19 @@ components:
         requests_last_minute: { $ref: '#/components/schemas/Count' }
         watchers: { $ref: '#/components/schemas/Count' }
         leases: { $ref: '#/components/schemas/Count' }
+        failed_requests:
+          type: integer
+          minimum: 0
+          description: >-
+            client requests of the last 30 s that got a status of 500 or above; the count starts again after a change
+            of the leader, and after a problem that explains failed requests
+        answered_requests: { type: integer, minimum: 0, description: 'client requests in the same period' }
+        failing_seconds: { type: integer, minimum: 0, description: 'seconds of that period in which a request failed' }
+        last_failure_status: { type: integer, minimum: 0, description: '0 if `failed_requests` is 0' }
+        leader_unreachable_ms:
+          type: integer
+          minimum: 0
+          description: 'how long a follower has been unable to connect to the leader''s gRPC port'
         peers:
           type: array
           items: { $ref: '#/components/schemas/PeerReport' }

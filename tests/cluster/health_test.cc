@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <atomic>
 #include <csignal>
+#include <optional>
 #include <sstream>
 #include <thread>
 
@@ -139,6 +140,78 @@ TEST(Health, SilentProxyAppearsOnEveryNodeInTheApiTheClientAndTheMetrics) {
     std::istringstream lines(client.out);
     for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 80U) << line;
   }
+  AwaitProblems(cluster, 1, {});
+}
+
+// A healthy cluster whose followers reach the gRPC port of the leader, node 1, through a proxy.
+class LeaderBehindProxy : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    const auto port = link_->Start();
+    ASSERT_TRUE(port.ok());
+    for (const int node : {2, 3}) {
+      const int other = 5 - node;
+      cluster_.Start(node, {"-peers", "node1=" + Local(*port) + "," + cluster_.Name(other) + "=" +
+                                          Local(cluster_.grpc_port(other))});
+    }
+    // Node 1 starts after the election, so that the cluster records the proxy as the address of node 1.
+    ASSERT_TRUE(Eventually([&] { return cluster_.Put(2, "key", "value").status == 200; }));
+    cluster_.Start(1);
+    AwaitHealthyUnderNode1(cluster_);
+  }
+
+  // The long election timeout keeps node 1 the leader on an overloaded machine.
+  TestCluster cluster_{3, {"-election-timeout", "1000", "-heartbeat", "100"}};
+  std::optional<SlowLink> link_{std::in_place, SlowLink::Options{.target_port = cluster_.grpc_port(1)}};
+};
+
+TEST_F(LeaderBehindProxy, ClosedPortIsReportedWithoutAnyClient) {
+  link_.reset();
+  const json health = AwaitProblems(cluster_, 1, {"leader_unreachable node2", "leader_unreachable node3"});
+  EXPECT_EQ(health["state"], "degraded");
+  EXPECT_THAT(ProblemField(health, "leader_unreachable", "action"), HasSubstr("gRPC port of node1"));
+}
+
+TEST_F(LeaderBehindProxy, SilentPortIsReportedUntilAnotherNodeLeads) {
+  const std::jthread freezer([&](const std::stop_token& stop) {
+    while (!stop.stop_requested()) {
+      Eventually([&] {
+        link_->Freeze(SlowLink::kToTarget);
+        return stop.stop_requested();
+      });
+    }
+  });
+  const std::jthread writer([&](const std::stop_token& stop) {
+    while (!stop.stop_requested()) cluster_.Put(2, "key", "more");
+  });
+  // The kind of the problem depends on whether new connections complete their handshake before the proxy freezes them.
+  const auto reported = [&] {
+    const std::set<std::string> problems = ProblemsIn(HealthOf(cluster_, 3));
+    return problems.contains("requests_failing node2") || problems.contains("leader_unreachable node2");
+  };
+  ASSERT_TRUE(Eventually(reported, 4 * kTimeout)) << HealthOf(cluster_, 3).dump(2);
+
+  cluster_.Kill(1);
+  AwaitProblems(cluster_, 3, {"node_unreachable node1"});
+}
+
+TEST(Health, FailingRequestsAreReportedAndForgottenAfterAnElection) {
+  TestCluster cluster(3, {"-election-timeout", "1000", "-heartbeat", "100", "-memory-limit-mib", "1"});
+  cluster.StartAll();
+  ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
+  // The second value never fits, although the first one is too small to cause the problem memory_nearly_full.
+  const std::string value(600'000, 'v');
+  ASSERT_EQ(cluster.Put(1, "first", value).status, 200);
+  json health;
+  ASSERT_TRUE(Eventually([&] {
+    cluster.Put(2, "second", value);
+    return ProblemsIn(health = HealthOf(cluster, 2)).contains("requests_failing node2");
+  })) << health.dump(2);
+  EXPECT_THAT(ProblemField(health, "requests_failing", "evidence"), HasSubstr("with status 507"));
+
+  ASSERT_EQ(cluster.Ask(1, "POST", "/api/cluster/leader", R"({"id":"node3"})").status, 200);
+  ASSERT_TRUE(cluster.WaitForAgreement());
+  EXPECT_EQ(GetJson(cluster, 2, "/api/health")["failed_requests"], 0);
   AwaitProblems(cluster, 1, {});
 }
 

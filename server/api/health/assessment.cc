@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <set>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
@@ -17,6 +18,8 @@ namespace {
 // A rolling restart of five nodes needs up to five elections, and should not count as a problem.
 constexpr uint64_t kMaxTermsPerMinute = 5;
 constexpr size_t kMaxFaultsListed = 4;
+// A follower may need this long to connect to a new leader, because gRPC pauses between its attempts.
+constexpr int64_t kConnectToLeaderMs = 5'000;
 
 constexpr char kNetworkDocs[] = "docs/operations/networks.md#find-a-slow-or-broken-link";
 
@@ -68,6 +71,7 @@ class Assessment {
     CheckVoters();
     CheckVersions();
     CheckFaults();
+    for (const auto& [id, report] : reports_) CheckRequests(*report);
     Conclude();
     return std::move(health_);
   }
@@ -269,9 +273,33 @@ class Assessment {
       // FindLocalProblems explains the silence of a node that repairs its log or has lost its right to vote.
       if (!observation.report->repairing && !observation.report->lost_vote) Add(NotAcknowledging(member));
     }
+    if (member.reachable && member.acknowledging) CheckLinkToLeader(*observation.report);
     if (progress == nullptr) return;
     if (member.acknowledging && progress->lagging) Add(Lagging(member));
     if (progress->state_differs) Add(StatesDiffer(member.id));
+  }
+
+  // A follower acknowledges entries on the leader's connections, but forwards requests on connections of its own.
+  void CheckLinkToLeader(const NodeReport& report) {
+    const NodeId& leader = health_.leader_id;
+    if (report.leader_id != leader || report.leader_unreachable_ms < std::max(kConnectToLeaderMs, limit_ms_)) return;
+    Add({.kind = "leader_unreachable",
+         .node = report.id,
+         .since_ms = Ago(report.leader_unreachable_ms),
+         .title = report.id + " cannot connect to the leader",
+         .evidence =
+             absl::StrCat(report.id, " receives messages from ", leader, ", but has been unable to connect to it for ",
+                          ReadableDuration(report.leader_unreachable_ms), ". Writes and linearizable reads through ",
+                          report.id, " fail."),
+         .action = absl::StrCat("Check the firewall and the address of the gRPC port of ", leader,
+                                ". Until then, send requests to ", leader, ", or make another node the leader."),
+         .docs = kNetworkDocs});
+  }
+
+  // Reports a node that keeps failing client requests, unless a problem that was found earlier explains the failures.
+  void CheckRequests(const NodeReport& report) {
+    if (report.leader_id != health_.leader_id || ExplainsFailedRequests(health_, report.id)) return;
+    if (auto problem = FindFailingRequests(report)) Add(*std::move(problem));
   }
 
   int64_t Ago(int64_t ms) const { return seen_.now_ms - ms; }
@@ -439,6 +467,17 @@ class Assessment {
 
 Duration SilenceLimit(Duration election_timeout) {
   return std::max<Duration>(std::chrono::seconds(1), 3 * election_timeout);
+}
+
+bool ExplainsFailedRequests(const ClusterHealth& health, const NodeId& node) {
+  static constexpr std::string_view kCauses[] = {
+      "no_quorum",          "no_leader",          "fault_injected", "removed",   "members_unknown",
+      "not_acknowledging",  "leader_unreachable", "lagging",        "disk_full", "disk_slow",
+      "memory_nearly_full", "state_corrupt",      "repairing"};
+  return std::any_of(health.problems.begin(), health.problems.end(), [&](const HealthProblem& problem) {
+    const bool affects_node = problem.node.empty() || problem.node == node || problem.node == health.leader_id;
+    return affects_node && std::find(std::begin(kCauses), std::end(kCauses), problem.kind) != std::end(kCauses);
+  });
 }
 
 ClusterHealth AssessHealth(const ClusterObservation& observation, const std::vector<HealthProblem>& earlier) {

@@ -36,6 +36,9 @@ struct ClusterObservation {
 // long enough for an ordinary election.
 Duration SilenceLimit(Duration election_timeout);
 
+// Whether `health` contains a problem that explains why client requests to `node` fail.
+bool ExplainsFailedRequests(const ClusterHealth& health, const NodeId& node);
+
 // Assesses the cluster. This function is pure: it reads no clock and keeps no state. Pass the problems of the previous
 // assessment as `earlier`, so that a problem that continues keeps its start time.
 ClusterHealth AssessHealth(const ClusterObservation& observation, const std::vector<HealthProblem>& earlier);

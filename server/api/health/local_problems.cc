@@ -18,6 +18,10 @@ using Finding = std::optional<HealthProblem>;
 constexpr uint64_t kAmpleDiskBytes = uint64_t{4} << 30;
 constexpr int64_t kSnapshotOverdueMs = int64_t{60} * 60 * 1000;
 constexpr int64_t kCertificateNoticeMs = int64_t{30} * 24 * 60 * 60 * 1000;
+// One burst of failed requests is no problem. Requests must fail in at least this many different seconds.
+constexpr uint64_t kMinFailingSeconds = 4;
+// Failed requests are a problem only if at least one request in this many fails.
+constexpr uint64_t kRequestsPerFailure = 10;
 
 // Reported durations are compared in milliseconds, because a huge one would overflow when converted to a Duration.
 int64_t InMs(Duration duration) { return std::chrono::ceil<std::chrono::milliseconds>(duration).count(); }
@@ -154,6 +158,23 @@ std::vector<HealthProblem> FindLocalProblems(const NodeReport& report, Duration 
     problems.push_back(*std::move(finding));
   }
   return problems;
+}
+
+std::optional<HealthProblem> FindFailingRequests(const NodeReport& report) {
+  const FailedRequests& failed = report.failed;
+  if (failed.seconds < kMinFailingSeconds || failed.count < failed.answered / kRequestsPerFailure) return std::nullopt;
+  const bool forwards = !report.leader_id.empty() && report.leader_id != report.id;
+  return HealthProblem{
+      .kind = "requests_failing",
+      .node = report.id,
+      .title = report.id + " keeps failing client requests",
+      .evidence = absl::StrCat(report.id, " has failed ", failed.count, " of ", failed.answered,
+                               " client requests within the last ", ReadableDuration(kFailureWindowMs),
+                               ", most recently with status ", failed.last_status, "."),
+      .action = absl::StrCat(
+          "Send a write to ", report.id, " and read the error. Check the node's log and its load",
+          forwards ? ", and whether it can reach the gRPC port of the leader, " + report.leader_id : "", "."),
+      .docs = "docs/operations/monitor.md#failing-requests"};
 }
 
 bool CanStoreEntries(const NodeReport& report, Duration election_timeout) {

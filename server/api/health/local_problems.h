@@ -1,8 +1,9 @@
-// The part of the health assessment that needs only one node's report: disk, memory, snapshots, certificates and
-// damaged data.
+// The part of the health assessment that needs only one node's report: disk, memory, snapshots, certificates,
+// damaged data and failing requests.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "raft/core/time.h"
@@ -14,6 +15,9 @@ namespace raftly {
 // Returns the problems that the report reveals. A problem's `since_ms` is 0 if the report does not say when the problem
 // began. `now_ms` is the current Unix time.
 std::vector<HealthProblem> FindLocalProblems(const NodeReport& report, Duration election_timeout, int64_t now_ms);
+
+// Returns the problem "requests_failing" if the node keeps failing client requests, whatever the cause.
+std::optional<HealthProblem> FindFailingRequests(const NodeReport& report);
 
 // Whether the node could store and acknowledge a new log entry, if the network delivered one.
 bool CanStoreEntries(const NodeReport& report, Duration election_timeout);

@@ -65,6 +65,11 @@ std::string ToJson(const NodeReport& report) {
       .Number("requests_last_minute", report.clients.requests_last_minute)
       .Number("watchers", report.clients.watchers)
       .Number("leases", report.clients.leases)
+      .Number("failed_requests", report.failed.count)
+      .Number("answered_requests", report.failed.answered)
+      .Number("failing_seconds", report.failed.seconds)
+      .Number("last_failure_status", report.failed.last_status)
+      .Number("leader_unreachable_ms", report.leader_unreachable_ms)
       .List("peers", report.peers, PeerReportJson)
       .Close();
 }
@@ -94,7 +99,10 @@ absl::StatusOr<NodeReport> ParseNodeReport(const std::string& json) {
                     .memory = {.bytes = number("memory_bytes"), .limit = number("memory_limit_bytes")},
                     .snapshot = {.due_ms = ReadMs(object, "snapshot_due_ms"), .error = text("snapshot_error")},
                     .faults = {object.Get<std::vector<std::string>>("faults"), ReadMs(object, "faults_end_in_ms")},
-                    .clients = {number("requests_last_minute"), number("watchers"), number("leases")}};
+                    .clients = {number("requests_last_minute"), number("watchers"), number("leases")},
+                    .failed = {number("failed_requests"), number("answered_requests"), number("failing_seconds"),
+                               number("last_failure_status")},
+                    .leader_unreachable_ms = ReadMs(object, "leader_unreachable_ms")};
   for (const JsonObject& one : object.Get<std::vector<JsonObject>>("certificates")) {
     report.certificates.push_back(
         {one.Get<std::string>("flag"), ReadMs(one, "lifetime_ms"), ReadMs(one, "expires_in_ms")});

@@ -15,6 +15,9 @@ namespace raftly {
 // A follower is lagging if it lacks an entry that the leader committed this many milliseconds ago.
 inline constexpr int64_t kMaxLagMs = 5'000;
 
+// A node reports the client requests that have failed within this many milliseconds.
+inline constexpr int64_t kFailureWindowMs = 30'000;
+
 // A leader's knowledge about one of its peers.
 struct PeerReport {
   uint64_t match_index = 0;
@@ -68,6 +71,17 @@ struct ClientActivity {
   bool operator==(const ClientActivity&) const = default;
 };
 
+// The client requests that a node has recently answered with an HTTP status of 500 or above. The counts start again
+// after a change of the leader, and after a problem that explains failed requests.
+struct FailedRequests {
+  uint64_t count = 0;
+  uint64_t answered = 0;  // how many client requests the node answered in the same period, including the failed ones
+  uint64_t seconds = 0;   // the number of one-second intervals in which a request failed
+  uint64_t last_status = 0;
+
+  bool operator==(const FailedRequests&) const = default;
+};
+
 // A report contains durations instead of timestamps, so that the nodes' clocks need not agree.
 struct NodeReport {
   NodeId id;
@@ -89,6 +103,8 @@ struct NodeReport {
   FaultReport faults = {};
   ClientActivity clients = {};
   std::map<NodeId, PeerReport> peers = {};  // empty unless the node is the leader
+  FailedRequests failed = {};
+  int64_t leader_unreachable_ms = 0;  // how long a follower has been unable to connect to the leader's gRPC port
 
   bool operator==(const NodeReport&) const = default;
 };

@@ -166,6 +166,48 @@ TEST_F(Assessing, SnapshotWithoutAnErrorIsOverdueAfterAnHour) {
   EXPECT_THAT(Assess(), ElementsAre("snapshot_overdue:node3"));
 }
 
+TEST_F(Assessing, NodeThatKeepsFailingRequestsIsReportedWithEvidenceAndAdvice) {
+  ReportOf("node3").failed = {.count = 40, .answered = 50, .seconds = 4, .last_status = 504};
+  ASSERT_THAT(Assess(), ElementsAre("requests_failing:node3"));
+  EXPECT_EQ(health_.problems[0].evidence,
+            "node3 has failed 40 of 50 client requests within the last 30 s, most recently with status 504.");
+  EXPECT_THAT(health_.problems[0].action, HasSubstr("gRPC port of the leader, node1."));
+}
+
+TEST_F(Assessing, BurstOfFailuresAndRareFailuresAreNoProblem) {
+  ReportOf("node1").failed = {.count = 1, .answered = 1, .seconds = 1};
+  ReportOf("node2").failed = {.count = 900, .answered = 900, .seconds = 3};
+  ReportOf("node3").failed = {.count = 99, .answered = 1'000, .seconds = 30};
+  EXPECT_THAT(Assess(), IsEmpty());
+}
+
+TEST_F(Assessing, FailedRequestsAreExplainedOnlyByAProblemThatCanCauseThem) {
+  ReportOf("node3").failed = {.count = 40, .answered = 40, .seconds = 10};
+  ReportOf("node2").disk.full = true;
+  ReportOf("node3").snapshot.due_ms = 3'600'000;
+  EXPECT_THAT(Assess(), UnorderedElementsAre("disk_full:node2", "snapshot_overdue:node3", "requests_failing:node3"));
+  ReportOf("node2").disk.full = false;
+  ReportOf("node1").disk.full = true;
+  EXPECT_THAT(Assess(), UnorderedElementsAre("disk_full:node1", "snapshot_overdue:node3"));
+}
+
+TEST_F(Assessing, FollowerThatCannotConnectToTheLeaderIsReportedAfterFiveSeconds) {
+  ReportOf("node3").leader_unreachable_ms = 4'999;
+  EXPECT_THAT(Assess(), IsEmpty());
+  ReportOf("node3").leader_unreachable_ms = 5'000;
+  ReportOf("node3").failed = {.count = 40, .answered = 40, .seconds = 5};
+  ASSERT_THAT(Assess(), ElementsAre("leader_unreachable:node3"));
+  EXPECT_EQ(health_.problems[0].since_ms, seen_.now_ms - 5'000);
+}
+
+TEST_F(Assessing, FailuresUnderAnEarlierLeaderAreNoProblem) {
+  ReportOf("node3").term = 3;
+  ReportOf("node3").leader_id = "node2";
+  ReportOf("node3").leader_unreachable_ms = 9'000;
+  ReportOf("node3").failed = {.count = 40, .answered = 40, .seconds = 9};
+  EXPECT_THAT(Assess(), IsEmpty());
+}
+
 TEST(NodeReportJson, RoundTripKeepsEveryField) {
   const NodeReport report{"node1",
                           "1.2",
@@ -185,7 +227,9 @@ TEST(NodeReportJson, RoundTripKeepsEveryField) {
                           {{"tls-cert", 14, -15}},
                           {{"fault"}, 16},
                           {17, 18, 19},
-                          {{"node2", {20, true, 21, true, true}}}};
+                          {{"node2", {20, true, 21, true, true}}},
+                          {22, 23, 24, 25},
+                          26};
   EXPECT_EQ(*ParseNodeReport(ToJson(report)), report);
   EXPECT_FALSE(ParseNodeReport("{}").ok());
 }
