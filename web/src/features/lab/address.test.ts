@@ -11,6 +11,10 @@ describe("an address", () => {
     const address: Address = { incident: "lost", document: labDocument, view: "diagram", row: 3 };
     expect(await parse(await formatAddress(address, labPath), labPath)).toEqual(address);
   });
+  it("stays in the lab if the incident's name is a path", async () => {
+    expect(await formatAddress({ incident: "../api/x", view: "story" }, "/lab")).toBe("/lab#incident=..%2Fapi%2Fx");
+  });
+
   it("of an unchanged incident is short, and counts steps from 1", async () => {
     expect(await formatAddress({ incident: "lost", view: "story" }, "/lab")).toBe("/lab/lost");
     expect(await formatAddress({ incident: "lost", view: "embed", row: 0 }, "/lab")).toBe(

@@ -45,11 +45,13 @@ export async function parseAddress(url: URL, labPath: string | undefined): Promi
 export async function formatAddress(address: Address, labPath: string | undefined): Promise<string> {
   const { incident, document, view, row } = address;
   const parameters = new URLSearchParams();
-  if (incident && labPath === undefined) parameters.set("incident", incident);
+  // Only a plain name goes into the path. A name such as "../api/x" from a crafted link would lead out of the lab.
+  const inPath = labPath !== undefined && /^[\w-]+$/.test(incident ?? "");
+  if (incident && !inPath) parameters.set("incident", incident);
   if (view !== "story") parameters.set("view", view);
   if (row !== undefined) parameters.set("step", String(row + 1));
   if (document) parameters.set("doc", await compress(JSON.stringify(document)));
   const fragment = parameters.toString();
   if (labPath === undefined) return `#${fragment}`;
-  return labPath + (incident ? `/${incident}` : "") + (fragment && `#${fragment}`);
+  return labPath + (inPath ? `/${incident}` : "") + (fragment && `#${fragment}`);
 }
