@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { firefox, type Browser, type Page } from "playwright-core";
 import { expect, onTestFinished } from "vitest";
@@ -11,10 +11,13 @@ import { eventually } from "../support/eventually";
 
 const FIREFOX = ["/usr/bin/firefox-esr", "/usr/bin/firefox"].find(existsSync) ?? "/usr/bin/firefox-esr";
 
+// Firefox refuses to run as root if HOME belongs to another user, as it does in the containers of GitHub Actions.
+const env = { ...process.env, HOME: userInfo().homedir };
+
 export const BROWSERS = [
   { name: "Chromium", start: () => launch() },
   // The channel "moz-firefox" makes Playwright control an unmodified Firefox, through WebDriver BiDi.
-  { name: "Firefox", start: () => firefox.launch({ channel: "moz-firefox", executablePath: FIREFOX }) },
+  { name: "Firefox", start: () => firefox.launch({ channel: "moz-firefox", executablePath: FIREFOX, env }) },
 ];
 
 // Opens a page with an empty cache. The current test fails if the page throws an error.
