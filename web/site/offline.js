@@ -4,7 +4,7 @@
 // Several releases of the site can share one origin, so the name of each cache begins with the address of its site.
 const SITE = self.registration.scope;
 const CACHE = `${SITE} ${VERSION}`;
-// Each of these pages can show every incident. Their links are relative, so there is one page for each folder depth.
+// Every page of the lab can show every incident. Links are relative, so the cache needs one page per folder depth.
 const LAB_PAGES = ["./", "lab/", "lab/free/"];
 
 self.addEventListener("install", (event) => {
