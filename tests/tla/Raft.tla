@@ -36,6 +36,7 @@ Blank(disk, initial) ==
    votes     |-> {},         \* not empty only during a candidacy
    takeover  |-> 0,          \* the last term in which this server campaigned because its leader asked it to
    match     |-> [j \in Server |-> 0],  \* for a leader: the length of the log that each peer has acknowledged
+   stored    |-> [j \in Server |-> 0],  \* the same, but only from acknowledgements that count; see CountAck
    confirmed |-> [j \in Server |-> 0],  \* for a leader: the number of reads for which each peer has confirmed it
    reads     |-> <<>>]       \* all reads that have arrived; see ReceiveRead
 
@@ -61,8 +62,8 @@ ConfigAt(s, index) == LET k == LastChange(s.log, index) IN IF k = 0 THEN s.initi
 Config(s) == ConfigAt(s, Len(s.log))
 
 AsFollower(s) ==
-  [s EXCEPT !.role = "follower", !.preVotes = {}, !.votes = {},
-            !.match = [j \in Server |-> 0], !.confirmed = [j \in Server |-> 0]]
+  [s EXCEPT !.role = "follower", !.preVotes = {}, !.votes = {}, !.match = [j \in Server |-> 0],
+            !.stored = [j \in Server |-> 0], !.confirmed = [j \in Server |-> 0]]
 \* Section 5.1: a server that sees a higher term adopts that term. BecomeFollower.
 InTerm(s, term) ==
   IF term > s.term THEN [AsFollower(s) EXCEPT !.term = term, !.vote = Nobody, !.leader = Nobody] ELSE s
@@ -218,7 +219,8 @@ Propose(i, entry) ==
   /\ Rule("leader_appends", "Only a leader creates entries, and only in its own term.",
           s.role = "leader" /\ entry.term = s.term)
   /\ IsChange(entry) => MayChangeTo(s, entry.config)
-  /\ Step(i, [s EXCEPT !.log = Append(@, entry), !.match = OfMembers(@), !.confirmed = OfMembers(@)])
+  /\ Step(i, [s EXCEPT !.log = Append(@, entry), !.match = OfMembers(@), !.stored = OfMembers(@),
+                       !.confirmed = OfMembers(@)])
 
 Following(s, m) == [AsFollower(InTerm(s, m.term)) EXCEPT !.leader = m.from]
 
@@ -247,22 +249,26 @@ AcceptEntries(i, m, commit) ==
 
 \* HandleAppendReply, HandleInstallSnapshotReply. An acknowledgement repeats the `incarnation` and `round` of its
 \* request, because the code matches each reply with its call. A rejected append acknowledges the position Start.
+\* A server without the right to vote may have forgotten a later term, so its acknowledgements count for no quorum.
 CountAck(i, m) ==
-  LET s == server[i] IN
+  LET s == server[i]
+      Counted(old, new) == IF m.mayVote THEN Max(old, new) ELSE old
+  IN
   /\ Rule("current_ack", "A leader counts only acknowledgements of its own term.", s.role = "leader" /\ m.term = s.term)
   /\ Rule("ack_of_member", "A leader counts only acknowledgements from the incarnations of its members.",
           LET config == Config(s)
           IN  m.from \in Members(config) /\ m.incarnation \in {Unknown, IncarnationOf(config, m.from)})
-  /\ Step(i, [s EXCEPT !.match[m.from] = Max(@, m.last.index), !.confirmed[m.from] = Max(@, m.round)])
+  /\ Step(i, [s EXCEPT !.match[m.from] = Max(@, m.last.index), !.stored[m.from] = Counted(@, m.last.index),
+                       !.confirmed[m.from] = Counted(@, m.round)])
 
 \* AdvanceCommit. A leader sends entries while it writes them (thesis 10.2.1), so its own copy counts only once durable.
 Commit(i, index) ==
   LET s == server[i]
-      stored == {j \in Server : IF j = i THEN Holds(s.disk.log, At(s.log, index)) ELSE s.match[j] >= index}
+      copies == {j \in Server : IF j = i THEN Holds(s.disk.log, At(s.log, index)) ELSE s.stored[j] >= index}
   IN
   /\ Rule("leader_commits", "Only a leader commits entries by itself, and only new entries of its own log.",
           s.role = "leader" /\ index \in (s.commit + 1)..Len(s.log))
-  /\ Rule("quorum_commit", "A leader commits an entry only after a quorum has it on disk.", IsQuorum(stored, Config(s)))
+  /\ Rule("quorum_commit", "A leader commits an entry only after a quorum has it on disk.", IsQuorum(copies, Config(s)))
   /\ Rule("current_term_commit", "A leader counts copies only for entries of its own term.", s.log[index].term = s.term)
   /\ StepAndCommit(i, [s EXCEPT !.commit = index])
 
@@ -342,6 +348,8 @@ MaySendAck(s, m) ==
           \E image \in Images(s) : image.term = m.term /\ Holds(image.log, m.last))
   /\ Rule("sync_before_send", "A follower acknowledges entries only after they and its term are durable.",
           s.disk.term = m.term /\ Holds(s.disk.log, m.last))
+  /\ Rule("only_voters_confirm", "A follower without the right to vote says so in its acknowledgements.",
+          m.mayVote => \E image \in Images(s) : image.mayVote)
 
 \* The conditions under which the sender may send m. The replies to pre-votes and reads have actions of their own.
 MaySend(m) ==
@@ -362,7 +370,9 @@ MaySend(m) ==
          /\ Rule("snapshot_is_committed", "A leader sends only snapshots of its committed log.",
                  m.last.index <= s.commit /\ Holds(s.log, m.last))
     [] m.kind = "ack" -> MaySendAck(s, m)
-    [] m.kind = "read" -> Rule("honest_reader", "A follower asks for a read index with its own term.", m.term = s.term)
+    [] m.kind = "read" ->
+         Rule("only_voters_confirm", "A request for a read index has a term only if its sender has the right to vote.",
+              m.term = 0 \/ (m.term = s.term /\ s.mayVote))
     [] m.kind = "timeout_now" ->
          /\ leads
          /\ Rule("transfer_after_catch_up", "A leader transfers leadership only to a voter that has its whole log.",

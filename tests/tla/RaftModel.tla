@@ -8,6 +8,7 @@ CONSTANTS Founders,           \* the first voters; the other servers can join
           NamedFromTheStart,  \* whether the first configuration names the incarnations of the founders
           Features,           \* a subset of {"pre_vote", "transfer", "snapshots", "members"}
           Off,                \* the names of the rules that are switched off
+          WipeAfter,          \* a server loses its data directory only after a commit in this term
           Rarity,             \* 1 for an exhaustive search; see Rarely
           MaxTerm, MaxLog, MaxWrites, MaxReads, MaxRestarts, MaxWipes
 VARIABLES sent, restarts, wipes
@@ -41,18 +42,19 @@ Requests(i) ==
           UNION {To(Members(config), m) : m \in Appends \cup If("snapshots" \in Features, Snapshots)})
   \cup If(s.role = "leader" /\ "transfer" \in Features, To(Voters(config), [kind |-> "timeout_now", term |-> s.term]))
   \cup If(s.role = "follower" /\ s.leader # Nobody /\ s.reads # <<>>,
-          To({s.leader}, [kind |-> "read", term |-> s.term, round |-> Len(s.reads)]))
+          To({s.leader}, [kind |-> "read", term |-> IF s.mayVote THEN s.term ELSE 0, round |-> Len(s.reads)]))
 
 Replies(m) ==
   LET s == server[m.to]
       Reply(kind) == [kind |-> kind, from |-> m.to, to |-> m.from, term |-> m.term]
-      Ack(last) == Reply("ack") @@ [last |-> last, round |-> m.round, incarnation |-> m.incarnation]
+      Ack(last, mayVote) ==
+        Reply("ack") @@ [last |-> last, round |-> m.round, incarnation |-> m.incarnation, mayVote |-> mayVote]
       Allowed(replies) == IF IsAddressee(s, m) THEN {reply \in replies : MaySend(reply)} ELSE {}
   IN
   CASE m.kind = "pre_vote" -> IF WouldVote(s, m, FALSE) THEN {Reply("pre_granted")} ELSE {}
     [] m.kind = "vote"     -> IF s.vote = m.from \/ s.disk.vote = m.from THEN Allowed({Reply("granted")}) ELSE {}
-    [] m.kind = "append"   -> Allowed({Ack(Reach(m))})
-    [] m.kind = "snapshot" -> Allowed({Ack(m.last)})
+    [] m.kind = "append"   -> Allowed({Ack(Reach(m), s.mayVote \/ "only_voters_confirm" \in Off)})
+    [] m.kind = "snapshot" -> Allowed({Ack(m.last, FALSE)})
     [] OTHER               -> {}
 
 \* A message that can have no more effect is dropped, so that states which differ only in such messages are equal.
@@ -61,8 +63,9 @@ IsObsolete(m) ==
   LET s == server[m.to] IN
   CASE m.kind = "granted"  -> s.votes = {} \/ s.term # m.term \/ m.from \in s.votes
     [] m.kind = "ack"      -> \/ s.role # "leader" \/ s.term # m.term
-                              \/ s.match[m.from] >= m.last.index /\ s.confirmed[m.from] >= m.round
-    [] m.kind = "readable" -> FALSE
+                              \/ /\ s.match[m.from] >= m.last.index
+                                 /\ m.mayVote => s.stored[m.from] >= m.last.index /\ s.confirmed[m.from] >= m.round
+    [] m.kind \in {"read", "readable"} -> FALSE
     [] OTHER               -> m.term < s.disk.term /\ wipes = MaxWipes
 
 \* The network after a step of server i.
@@ -150,7 +153,8 @@ Next ==
     \/ Rarity > 1 /\ UNCHANGED <<vars, sent, restarts, wipes>>  \* a walk waits here for a rare step
     \/ /\ \/ Work(i) /\ vars' # vars /\ UNCHANGED <<restarts, wipes>>
           \/ restarts < MaxRestarts /\ Rarely(Crash(i)) /\ restarts' = restarts + 1 /\ UNCHANGED wipes
-          \/ wipes < MaxWipes /\ Rarely(Wipe(i)) /\ wipes' = wipes + 1 /\ UNCHANGED restarts
+          \/ /\ wipes < MaxWipes /\ End(history.committed).term >= WipeAfter
+             /\ Rarely(Wipe(i)) /\ wipes' = wipes + 1 /\ UNCHANGED restarts
        /\ Len(server'[i].writes) <= MaxWrites
        /\ \E old \in {sent} : sent' = Network(old, i)'
     \/ \E n \in DOMAIN server[i].reads : AnswerRead(i, n) /\ UNCHANGED <<restarts, wipes>>

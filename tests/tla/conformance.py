@@ -21,7 +21,9 @@ INCIDENTS = ROOT / "lab" / "incidents"
 SHORT_SEEDS = range(1, 9)
 SHORT_SEED_MS = 8000
 # Runs that the specification rejects although all protections are on: (run, rule). docs/conformance.md explains them.
-KNOWN_HOLES = [("unnamed-founder-loses-directory", "state_machine_safety"), ("last-write-is-damaged", "log_survives")]
+KNOWN_HOLES = [("last-write-is-damaged", "log_survives")]
+# Runs that showed a hole which has been closed since.
+CLOSED_HOLES = ["unnamed-founder-loses-directory"]
 # Starting TLC takes about as long as checking 5,000 lines, so one run of TLC checks several traces.
 LINES_PER_RUN = 25_000
 # Only the beginning of a longer trace is checked. TLC gets about 4 GB of memory for this many lines.
@@ -170,8 +172,8 @@ def expect_rejected(run, action, rule, results):
 
 def quick(options, pool, report):
     rejected, excused = mutations()
-    seeds = [Run(f"seed {seed}", until_ms=SHORT_SEED_MS) for seed in SHORT_SEEDS]
-    runs = [run for _, *both in incidents() for run in both] + seeds + [Run(source) for source, _ in KNOWN_HOLES]
+    others = [*map(Run, CLOSED_HOLES), *(Run(f"seed {seed}", until_ms=SHORT_SEED_MS) for seed in SHORT_SEEDS)]
+    runs = [run for _, *both in incidents() for run in both] + others + [Run(source) for source, _ in KNOWN_HOLES]
     runs = list(dict.fromkeys(runs + [run._replace(off=off) for run, _, _ in rejected for off in (run.off, ())]))
     results = {}
     for part in pool.map(check, [runs[job::options.jobs] for job in range(options.jobs)]):
@@ -185,7 +187,7 @@ def quick(options, pool, report):
     for source, rule in KNOWN_HOLES:
         found = results[Run(source)][1]
         report.add(bool(found) and found.rule == rule, f"known hole {source}: {outcome(results[Run(source)])}")
-    for run in seeds:
+    for run in others:
         report.add(*expect_accepted(run.source, results[run]))
 
 

@@ -8,9 +8,12 @@ import tlc
 Model = collections.namedtuple("Model", "name constants violates", defaults=[None])
 
 TWO_SERVERS = {"Server": "{a, b}", "Founders": "{a, b}"}
+# A founder loses its data directory before the leader of term 1 knows its incarnation.
+UNNAMED = {"NamedFromTheStart": "FALSE", "MaxWipes": 1, "WipeAfter": 2}
 
 EXHAUSTIVE = [
     Model("3 servers, 2 terms, 1 entry", {}),
+    Model("3 servers, 2 terms, 1 entry, 1 lost directory", UNNAMED),
     Model("3 servers, 1 term, 1 entry, 1 restart", {"MaxTerm": 1, "MaxWrites": 2, "MaxRestarts": 1}),
     Model("2 servers, 2 terms, 1 entry, 1 restart, snapshots",
           {**TWO_SERVERS, "Features": '{"snapshots"}', "MaxWrites": 2, "MaxRestarts": 1}),
@@ -23,6 +26,7 @@ BROKEN = [
           "ElectionSafety"),
     Model("without quorum_commit", {**TWO_SERVERS, "Off": '{"quorum_commit"}', "MaxRestarts": 1}, "LeaderCompleteness"),
     Model("without election_restriction", {"Off": '{"election_restriction"}'}, "LeaderCompleteness"),
+    Model("without only_voters_confirm", {**UNNAMED, "Off": '{"only_voters_confirm"}'}, "StateMachineSafety"),
     Model("without no_op_before_read", {**TWO_SERVERS, "Off": '{"no_op_before_read"}', "MaxReads": 1}, "NoStaleRead"),
 ]
 

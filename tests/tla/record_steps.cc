@@ -65,7 +65,9 @@ struct Describer {
   Line operator()(const TimeoutNowRequest& m) const { return {{"kind", "timeout_now"}, {"term", m.term.value}}; }
 
   Line operator()(const VoteReply& m) const { return {{"term", m.term.value}, {"ok", m.granted}}; }
-  Line operator()(const AppendReply& m) const { return {{"term", m.term.value}, {"ok", m.success}}; }
+  Line operator()(const AppendReply& m) const {
+    return {{"term", m.term.value}, {"ok", m.success}, {"may_vote", m.may_vote}};
+  }
   Line operator()(const InstallSnapshotReply& m) const { return {{"term", m.term.value}, {"ok", m.installed}}; }
   Line operator()(const TimeoutNowReply& m) const { return {{"term", m.term.value}, {"ok", m.campaigns}}; }
   Line operator()(const ReadIndexReply& m) const {

@@ -107,6 +107,7 @@ class Node:
         self.images = []  # the term of each image that the specification has begun to write since this start
         self.synced = 0  # how many of these images are durable
         self.campaigns = {}  # for each term: the number of the image with the node's own vote
+        self.answered_after = {}  # for each append, by call id: the number of the image with its entries
         self.writes = collections.deque()
         action = "RestoreOldCopy" if record["old_copy"] else "Reincarnate" if is_new else "Restart"
         self.emit(action, state["term"], state["vote"], state["may_vote"], self.incarnation, Position(*record["base"]),
@@ -122,13 +123,21 @@ class Node:
     def on_output(self, record):
         self.on_step(record)
         if write := record.get("write"):
-            self.writes.append((write["id"], len(self.images), [self.outgoing(item) for item in write["send"]]))
+            messages = [(self.outgoing(item), self.image_for(item)) for item in write["send"]]
+            self.writes.append((write["id"], len(self.images), messages))
             self.written = tuple(write.get("vote", self.written))
         if self.has_voted_or_changed_term:
             self.emit("HasWritten", *self.written)
             self.has_voted_or_changed_term = False
         if record["applied"]:
             self.emit("Applies", record["applied_from"], self.run.entries(record["applied"]))
+
+    def image_for(self, item):
+        """The number of the image that was the latest when the core created the message `item`."""
+        if "request" in item:
+            return self.campaigns[item["request"]["term"]]
+        last_of_term = bisect.bisect_right(self.images, item["reply"]["term"]) if item["reply"] else 0
+        return self.answered_after.get(item["call"], last_of_term)
 
     def on_step(self, record):
         step = Step(record, self.state, record["state"], {event["is"]: event for event in record["events"]})
@@ -146,6 +155,8 @@ class Node:
         if "campaign" in step.events:
             self.campaigns[step.new["term"]] = len(self.images)
         self.observe_log(step)
+        if step.input and step.input["is"] == "request" and (step.input["request"] or {}).get("kind") == "append":
+            self.answered_after[step.input["call"]] = len(self.images)
         self.explain_output(step)
         # A leader can commit entries and serve reads in the very step in which it steps down.
         if step.changes("role") and step.new["role"] == "Follower":
@@ -196,7 +207,8 @@ class Node:
         elif asked["kind"] in ("append", "snapshot"):
             last = reach(asked) if reply["ok"] else START
             # The core does not know which incarnation a request was for. The action Addresses checks that.
-            self.emit("CountAck", Message(m, last=last, round=asked["round"], incarnation=UNKNOWN))
+            m.update(last=last, round=asked["round"], incarnation=UNKNOWN, mayVote=reply.get("may_vote", False))
+            self.emit("CountAck", m)
         elif asked["kind"] == "pre_vote" and reply["ok"] and step.old["role"] == "PreCandidate":
             self.emit("CountPreVote", m)
         elif asked["kind"] == "vote" and reply["ok"] and asked["term"] == step.old["term"]:
@@ -206,10 +218,10 @@ class Node:
         """One write can combine several images. Its messages leave as if the images had been written one by one."""
         while self.writes and self.writes[0][0] <= given["id"]:
             _, last_image, messages = self.writes.popleft()
-            for m in filter(None, messages):
-                last_of_term = bisect.bisect_right(self.images, m["term"], hi=last_image)
-                self.sync(self.campaigns.get(m["term"], 0) if m["kind"] == "vote" else last_of_term)
-                self.emit("Send", m)
+            for m, image in messages:
+                if m:
+                    self.sync(image)
+                    self.emit("Send", m)
             self.sync(last_image)
 
     def sync(self, image):
@@ -296,7 +308,8 @@ class Node:
             return None
         m = Message({"from": self.name, "to": asked["from"], "term": asked["term"]})
         if asked["kind"] in ("append", "snapshot") and reply["term"] <= asked["term"]:
-            return Message(m, kind="ack", last=reach(asked) if reply["ok"] else START)
+            last = reach(asked) if reply["ok"] else START
+            return Message(m, kind="ack", last=last, mayVote=reply.get("may_vote", False))
         if asked["kind"] == "vote" and reply["ok"]:
             return Message(m, kind="granted")
         if asked["kind"] == "pre_vote" and reply["ok"]:
