@@ -123,7 +123,8 @@ TEST_F(DeposedLeaderAndNewDirectory, TheLeaderServesNoRead) {
 TEST_F(DeposedLeaderAndNewDirectory, TheNewDirectoryServesNoRead) {
   cluster.Wait(100ms);
   ASSERT_EQ(cluster["c"].core().leader(), "a");
-  cluster.Read("c");
+  cluster["c"].Read(/*ask_leader=*/true);
+  cluster.Collect();
   cluster.RunUntilIdle();
   EXPECT_THAT(cluster.trace, testing::Each(testing::Not(testing::HasSubstr("is safe at"))));
 }
@@ -133,7 +134,8 @@ TEST(NewDirectory, ServesReadsThatOtherVotersHaveConfirmed) {
   cluster.Elect("a");
   cluster.LoseDirectory("c", /*joins=*/true);
   cluster.Wait(1s);
-  cluster.Read("c");
+  cluster["c"].Read(/*ask_leader=*/true);
+  cluster.Collect();
   cluster.Wait(100ms);
   EXPECT_THAT(cluster.trace, testing::Contains("c: read 1 is safe at 1"));
 }

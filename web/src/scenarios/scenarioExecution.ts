@@ -12,8 +12,7 @@ import { currentHealth, mustConfirmFaults, type AppStore, type State } from "@/s
 
 // How long a scenario waits for the cluster before and after its fault.
 const TIMEOUT_MS = 15_000;
-// A scenario can start only when no faults are active, and waits at most this long for that. The wait is needed because
-// the page may still list a fault that was healed a moment ago.
+// How long a scenario waits for other faults to end. The page may still list a fault that was healed a moment ago.
 const FAULTS_CLEARED_TIMEOUT_MS = 3000;
 
 export class ScenarioExecution implements ScenarioContext {
