@@ -33,7 +33,7 @@ describe.each(["light", "dark"] as const)("in the %s theme, axe finds no problem
   beforeAll(async () => {
     cluster = await TestCluster.start(NAMES);
     await cluster.send("PUT", "/keys/greeting", { value: "hello" });
-    // A lease counts as a client for as long as it exists, so the page always asks before it injects a fault.
+    // The page asks for confirmation of a fault if the cluster has clients. A lease counts as a client until it ends.
     await cluster.post("/api/leases", { ttl_ms: 3_600_000 });
     dashboard = await Dashboard.open(browser, cluster.url(), "", { colorScheme, reducedMotion: "reduce" });
   });

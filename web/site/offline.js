@@ -4,7 +4,8 @@
 // Several releases of the site can share one origin, so the name of each cache begins with the address of its site.
 const SITE = self.registration.scope;
 const CACHE = `${SITE} ${VERSION}`;
-// Every page of the lab can show every incident. Links are relative, so the cache needs one page per folder depth.
+// Offline, any cached HTML file of the lab can show any incident. These files load their assets by relative paths, so
+// the cache needs one file for each folder depth.
 const LAB_PAGES = ["./", "lab/", "lab/free/"];
 
 self.addEventListener("install", (event) => {

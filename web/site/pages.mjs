@@ -1,5 +1,5 @@
-// Writes the HTML of the static site. Every page is the lab's page plus plain text and Open Graph tags, for search
-// engines and chat programs, which run no scripts. The lab replaces the plain text when it starts.
+// Writes the HTML of the static site. Search engines and link previews in chats may not run scripts, so each HTML file
+// also has a plain-text description and Open Graph tags. In a browser, the lab's script replaces that description.
 
 export const PREVIEW = { width: 1200, height: 630 };
 

@@ -55,7 +55,7 @@ export async function serveFolder(folder: string) {
 export const waitForStory = (page: Page, text: string | RegExp = "") =>
   page.locator("[data-story]", { hasText: text }).waitFor();
 
-// Switches off a second protection and adds a write to the open incident. Waits until the story shows both changes.
+// Edits the open incident: switches off pre-vote and adds a write of `value`. Waits until the page shows both changes.
 export async function changeExperiment(page: Page, value: string): Promise<void> {
   const show = (part: string) =>
     page.getByRole("navigation", { name: "Parts of the lab" }).getByRole("button", { name: part }).click();

@@ -1,4 +1,4 @@
-// Checks that every build of the lab prints exactly what raftly-lab prints, which is built with g++.
+// Checks that the clang and WebAssembly builds of the lab print exactly the same as raftly-lab, which g++ builds.
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
@@ -14,7 +14,7 @@ const hashed = ({ output, ...rest }: CommandResult) => ({
   output: createHash("sha256").update(output).digest("hex"),
 });
 
-// Runs a command with every build, and returns the result of g++.
+// Runs a lab command in the g++, clang and WebAssembly builds, and expects identical results. Returns that result.
 async function expectSameResults(args: string[], input = ""): Promise<CommandResult> {
   const result = raftlyLab(args, input);
   const expected = hashed(result);

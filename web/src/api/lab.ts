@@ -60,11 +60,11 @@ export interface Experiment {
 export interface Question {
   text: string;
   choices: string[];
-  // The position of the right choice.
+  // The index of the correct answer in `choices`.
   answer: number;
 }
 
-// A sentence about one step of a run.
+// An explanatory sentence that the author of an experiment has attached to one step of the simulation.
 export interface Screen {
   run: RunName;
   // The key or the kind of the step, such as "op:1" or "election".
@@ -75,7 +75,8 @@ export interface Screen {
   question?: Question;
 }
 
-// The run "on" has the protections that a document compares, and the run "off" lacks them.
+// An experiment can be simulated twice, to show the effect of protections (rules that keep Raft correct). The
+// protections in `LabDocument.compare` are enabled in the run "on" and disabled in the run "off".
 export type RunName = "on" | "off";
 
 // An experiment with its title and its explanation. Incidents, links and saved pages all contain such a document.
@@ -102,7 +103,8 @@ export interface Incident {
   paper: string[];
   keywords: string[];
   document: LabDocument;
-  // The first step of the unprotected run that the TLA+ specification rejects, and the rule that this step breaks.
+  // With its protection switched off, the incident violates Raft's TLA+ specification. This field describes the first
+  // violation: when it happens, what happens, and which rule is broken.
   forbidden?: { at_ms: number; step: string; rule: string };
 }
 

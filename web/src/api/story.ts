@@ -1,4 +1,5 @@
-// The story that the lab's engine derives from a document: the steps of both runs, aligned in rows.
+// A story is the result of simulating an experiment, told as a list of steps such as an election or a crash. If the
+// experiment runs both with and without a protection, a table aligns the steps of the two runs in rows.
 import type { LabDocument, RunName, Trace } from "@/api/lab";
 
 export interface StepEntry {
@@ -6,7 +7,7 @@ export interface StepEntry {
   term: number;
   // The entry's command in a few characters. The text of a no-op is empty.
   text: string;
-  // Whether the entry holds the write that the story is about.
+  // Whether the entry holds the client write that the experiment highlights.
   focus?: boolean;
 }
 
@@ -26,7 +27,7 @@ export interface StepNode {
   commit: number;
   durable: number;
   last: number;
-  // The node's last entries, and the highlighted entry. The indexes may have a gap.
+  // The last entries of the node's log, plus the entry of the highlighted write. The indexes may have a gap.
   log: StepEntry[];
   // The entries that the node has deleted or lost in this step.
   removed?: StepEntry[];
@@ -52,7 +53,7 @@ export interface Verdict {
   rule: string;
   holds: boolean;
   finding?: string;
-  // The evidence for a violation, as positions in the run's trace and in the run's steps.
+  // The evidence for a violation, as indexes into the run's `trace.events` and `steps`.
   events?: number[];
   steps?: number[];
 }
@@ -64,7 +65,8 @@ export interface Run {
   steps: Step[];
 }
 
-// A row holds the position of at most one step from each run. `same` says whether both steps have the same text.
+// A row of the table that compares the runs with and without the protection. For each run that has a step in this row,
+// it holds the index of that step. `same` says whether both steps have the same text.
 export type Row = Partial<Record<RunName, number>> & { same: boolean };
 
 export interface Story {
@@ -72,10 +74,12 @@ export interface Story {
   on: Run;
   off?: Run;
   rows: Row[];
-  // The first row in which the runs differ.
+  // The index in `rows` at which the runs with and without the protection first differ.
   first_difference?: number;
-  // The moment that decides the outcome, and the period that a diagram should show around that moment.
+  // The most important moment: the step that proves a violation, or else the first difference between the runs, or else
+  // the last step. `from` and `to` are the period that a diagram should show around that moment.
   decisive?: { row: number; t: number; from: number; to: number };
-  // The row of each of the document's sentences. A sentence has no row if its step did not occur.
+  // For each explanatory sentence in `document.screens`, the index in `rows` of the step that the sentence describes.
+  // `row` is missing if that step did not occur.
   screens: { run: RunName; text: string; row?: number }[];
 }

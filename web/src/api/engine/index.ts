@@ -33,7 +33,7 @@ export const getIncidents = async () => (await call<Incident[]>(["catalogue"]))[
 
 export const getProtections = async () => (await call<Protection[]>(["protections"]))[0];
 
-// Validates a document or a bare experiment, and returns it as a document with all default values.
+// Validates the JSON of an experiment, with or without its title and explanations. Fills in the default values.
 export const parseDocument = async (text: string) => (await call<LabDocument>(["check"], text))[0];
 
 export async function runDocument(document: LabDocument, options?: RunOptions): Promise<Story> {

@@ -5,8 +5,8 @@ import { getEngineFile, getSource, savedPart } from "@/api/engine/files";
 import type { LabDocument } from "@/api/lab";
 import type { Story } from "@/api/story";
 
-// A page that raftly-lab or raftly-sim has saved contains the finished story. The page's engine could compute another
-// story, because it may be older than that program, for example while a developer is debugging a change.
+// An HTML file from raftly-lab or raftly-sim also contains the simulation's result (`story`). Simulating again could
+// give another result, because the embedded engine may be older than those programs, for example during development.
 const saved = JSON.parse(savedPart("data") ?? "{}") as { document?: LabDocument; story?: Story };
 
 export const savedDocument = saved.story?.document ?? saved.document;
@@ -16,7 +16,7 @@ const sortFields = (_: string, value: unknown) =>
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
     : value;
 
-// Returns the finished story that the current page contains, if that story belongs to `document`.
+// Returns the simulation result that is stored in this HTML file, if that result was computed from `document`.
 export function findSavedStory(document: LabDocument): Story | undefined {
   const same = JSON.stringify(saved.story?.document, sortFields) === JSON.stringify(document, sortFields);
   return same ? saved.story : undefined;

@@ -5,8 +5,8 @@ export function headingOf({ title }: Problem, { nodes }: Health): string {
   return nodes.some(({ id }) => title.startsWith(`${id} `)) ? title : title.charAt(0).toUpperCase() + title.slice(1);
 }
 
-// Returns the text of the health banner. The server's summary of a degraded cluster only says that writes work, so the
-// banner names the first problem before that summary.
+// Returns the text of the health banner. For a degraded cluster, the server's summary only says that writes work. The
+// banner then begins with the title of the first problem.
 export function bannerText(health: Health): string {
   const [first, ...others] = health.problems;
   if (!first || health.state !== "degraded") return health.summary;

@@ -1,4 +1,4 @@
-// Shows the story as slides without the rest of the page: for a lecture, or embedded in another page.
+// Shows only the steps of a simulation, as slides: for a lecture, or embedded in another web page.
 import { useEffect, useState } from "react";
 import { formatAddress } from "@/features/lab/address";
 import { cursorOf, selectRow } from "@/features/lab/cursor";
@@ -30,7 +30,7 @@ export function Presentation({ lab }: { lab: Lab }) {
       </main>
     );
   }
-  // Unless the address names a step, a lecture begins at the first step, and an embedded story at the decisive step.
+  // Unless the URL names a step, a lecture starts at step 1, and an embedded view starts at the most important step.
   const isLecture = place.view === "lecture";
   const row = isLecture && place.row === undefined ? 0 : (cursorOf(story, place).row ?? 0);
   const onRow = (next: number) => navigation.look(selectRow(story, next));

@@ -1,4 +1,4 @@
-// Explains why the page has no current story: the link is damaged, or the experiment is running, stopped or invalid.
+// Explains why the page has no current result: the link is damaged, or the experiment is running, stopped or invalid.
 import { Button } from "@/components/Button";
 import { Problem, TaskStatus } from "@/features/lab/TaskStatus";
 import type { Lab } from "@/features/lab/useLab";

@@ -1,4 +1,4 @@
-// Shows the runs of the open experiment: their summary, then the story or the diagrams, and then the verdicts.
+// Shows the result of the open experiment: a summary, then the steps or the diagrams, and then the checkers' verdicts.
 import { useCallback, useEffect, useRef, useState } from "react";
 import type { LabDocument, RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
@@ -52,7 +52,7 @@ export function Runs({ lab, story, document }: { lab: Lab; story: Story; documen
     setEvidence({ story, run, events });
     setTarget({ run });
   };
-  // The incident names the step that the TLA+ specification rejects. That step does not apply to an edited experiment.
+  // The violation of the TLA+ specification was recorded for the original incident, so it is hidden after an edit.
   const forbidden = place.document ? undefined : lab.incident?.forbidden;
   const showForbidden = (t: number) => {
     look({ view: "diagram", ...selectTime(story, t, "off") });

@@ -1,4 +1,4 @@
-// The panes beside the story: the catalogue of incidents, the editor, and the protections.
+// The lab's sidebar: the list of incidents, the editor for the experiment, and the switches for the protections.
 import { FREE } from "@/features/lab/address";
 import { Catalogue } from "@/features/lab/catalogue/Catalogue";
 import { randomDocument } from "@/features/lab/document";

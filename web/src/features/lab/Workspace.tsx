@@ -1,4 +1,4 @@
-// The layout of the lab: a sidebar and the story side by side. A narrow window shows only one of them at a time.
+// The layout of the lab: a sidebar next to the simulation's result. A narrow window shows only one of them at a time.
 import { useState } from "react";
 import { classNames } from "@/components/classNames";
 import { Tabs } from "@/components/Tabs";

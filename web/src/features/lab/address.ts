@@ -1,6 +1,6 @@
-// Converts between the state of the lab's page and its URL, for example /lab/figure-8#view=diagram&step=4.
-// The fragment's parameter `doc` holds a changed document. A saved file has no paths, so it uses the parameter
-// `incident` to name an incident.
+// Converts between the state of the lab's page and its URL, for example /lab/figure-8#view=diagram&step=4. The
+// parameter `doc` holds an experiment that the user has edited. The path normally names the incident. A lab that was
+// saved as an HTML file cannot change its path, so it uses the parameter `incident` instead.
 import type { LabDocument } from "@/api/lab";
 import { asDocument } from "@/features/lab/document";
 import { compress, decompress } from "@/features/lab/link";
@@ -8,17 +8,17 @@ import { compress, decompress } from "@/features/lab/link";
 const VIEWS = ["story", "diagram", "lecture", "embed"] as const;
 export type ViewName = (typeof VIEWS)[number];
 
-// The name that stands for an experiment without an incident.
+// Takes the place of an incident's name in the URL when users build their own experiment.
 export const FREE = "free";
 
 export interface Address {
   incident?: string | undefined;
-  // A document that replaces the incident's own document.
+  // An edited or custom experiment. If set, the lab runs it instead of the incident's original experiment.
   document?: LabDocument | undefined;
-  // Whether the URL contains a document that cannot be read.
+  // Whether the URL contains an experiment that cannot be decoded.
   damaged?: boolean;
   view: ViewName;
-  // The selected row of the story. The URL counts rows from 1, and this field counts them from 0.
+  // The selected step, as an index into `Story.rows`. The URL counts steps from 1, and this field counts them from 0.
   row?: number | undefined;
 }
 

@@ -1,4 +1,5 @@
-// The selection that the story and the diagram share: a row of the story, a run, and a time.
+// The selection that the list of steps and the diagrams share: a step, a time, and the run (with or without the
+// protection) to which they belong.
 import type { RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { rowAt, runNamesOf, stepOf } from "@/features/lab/story/rows";
@@ -12,7 +13,8 @@ export interface Cursor {
 
 type Selection = Pick<Place, "row" | "moment">;
 
-// Selects a row of the story. The cursor goes to the step of the `preferred` run if that run has a step in the row.
+// Selects a row of the table that compares the runs with and without the protection. The cursor moves to the end of the
+// step that the `preferred` run has in that row. If there is no such step, the other run's step is used.
 export function selectRow(story: Story, row: number, preferred: RunName = "off"): Required<Selection> {
   const run = [preferred, ...runNamesOf(story)].find((name) => stepOf(story, row, name));
   return run ? { row, moment: { run, t: stepOf(story, row, run)!.until } } : { row: undefined, moment: undefined };
@@ -23,7 +25,7 @@ export const selectTime = (story: Story, t: number, run: RunName): Selection => 
   moment: { t, run },
 });
 
-// Returns the cursor for a selection. If the user has selected nothing, the cursor stands at the decisive moment.
+// Returns the cursor for a selection. By default, the cursor is at the most important moment, such as a violation.
 export function cursorOf(story: Story, selection: Selection): Cursor {
   const row = selection.row !== undefined && selection.row < story.rows.length ? selection.row : undefined;
   const moment = selection.moment ?? (row === undefined ? undefined : selectRow(story, row).moment);

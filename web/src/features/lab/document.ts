@@ -1,4 +1,4 @@
-// Creates the documents of the lab's page, and checks the shape of documents that come from links.
+// Creates, checks and formats lab documents. A document is an experiment together with its title and explanations.
 import type { LabDocument } from "@/api/lab";
 
 export const FREE_LAB: LabDocument = {
@@ -6,7 +6,7 @@ export const FREE_LAB: LabDocument = {
   experiment: { format: 1, nodes: 3, seed: 1, duration_ms: 3000, off: [], actions: [] },
 };
 
-// Returns a document whose clients and faults the simulator generates from the seed `swarm`.
+// Returns an experiment with random clients and faults, which the simulator generates from the seed `swarm`.
 export const randomDocument = (swarm: number): LabDocument => ({
   compare: [],
   experiment: { ...FREE_LAB.experiment, duration_ms: 5000, swarm },
@@ -23,8 +23,8 @@ const isScreen = (value: unknown) =>
   isText(value["step"]) &&
   (!("question" in value) || isQuestion(value["question"]));
 
-// Returns `value` with default values filled in, or throws if the page could not display `value` as a document. Only
-// the engine checks whether the experiment is valid.
+// Checks that JSON from a link has the field types that the page relies on, and throws otherwise. Fills in default
+// values. The engine checks later whether the experiment itself is valid.
 export function asDocument(value: unknown): LabDocument {
   if (!isObject(value) || !isObject(value["experiment"])) throw new Error("the document has no experiment");
   const experiment: Record<string, unknown> = { off: [], ...value["experiment"] };
@@ -42,7 +42,7 @@ export function asDocument(value: unknown): LabDocument {
 export const titleOf = ({ title, experiment: { swarm } }: LabDocument): string =>
   title || (swarm === undefined ? "Your own experiment" : `Random faults from seed ${swarm}`);
 
-// Formats a document as JSON with one action or sentence per line.
+// Formats a document as JSON. Each action and each explanatory sentence gets one line.
 export function formatDocument(document: LabDocument): string {
   const format = (value: unknown, indent: string): string => {
     const inner = `${indent}  `;

@@ -1,7 +1,7 @@
 // Encodes text for a URL: compressed in the zlib format, then in URL-safe base64. The checksum of the zlib format
 // reveals links that were cut off or changed.
 
-// The engine rejects larger documents. The limit also stops a short link from filling the browser's memory.
+// The engine rejects larger input. The limit also stops a short link from expanding until it fills the memory.
 const MAX_BYTES = 4 << 20;
 
 export async function compress(text: string): Promise<string> {

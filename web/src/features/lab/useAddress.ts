@@ -9,7 +9,7 @@ import { formatAddress, parseAddress, type Address } from "@/features/lab/addres
 export const LAB_PATH = host === "file" ? undefined : `${PATH_PREFIX}/lab`;
 
 export interface Place extends Address {
-  // The time and the run that the user has selected. The URL keeps only the row.
+  // The selected time, and the run (with or without the protection) in which it was selected. Not stored in the URL.
   moment?: { t: number; run: RunName } | undefined;
   // The number of edits that Undo can revert.
   edits: number;
@@ -17,7 +17,7 @@ export interface Place extends Address {
 
 export interface Navigation {
   open: (incident: string, document?: LabDocument) => void;
-  // Replaces the document. Passing undefined restores the incident's own document.
+  // Replaces the open experiment. Passing undefined restores the incident's original experiment.
   edit: (document: LabDocument | undefined) => void;
   // Changes the view or the selection without adding an entry to the browser's history.
   look: (change: Partial<Pick<Place, "view" | "row" | "moment">>) => void;
@@ -25,11 +25,12 @@ export interface Navigation {
   redo: () => void;
 }
 
-// Compressing and decompressing a document are asynchronous. This queue keeps changes of the history in order.
+// Reading and writing the URL are asynchronous, because the experiment in the URL is compressed. This queue keeps the
+// operations on the browser's history in order.
 let queue: Promise<unknown> = Promise.resolve();
 const enqueue = (task: () => unknown) => void (queue = queue.then(task).catch(console.error));
 
-// The place is undefined until the URL has been read.
+// `place` is undefined until the URL has been read.
 export function useAddress(): { place: Place | undefined; canRedo: boolean; navigation: Navigation } {
   const [place, setPlace] = useState<Place>();
   const [newestEdit, setNewestEdit] = useState(0);

@@ -1,4 +1,4 @@
-// The state of the lab's page: the catalogue, the open document, and the story of that document.
+// The state of the lab's page: the list of incidents, the open experiment, and the result of simulating it.
 import { useEffect, useState } from "react";
 import { getIncidents, getProtections, savedDocument } from "@/api/engine";
 import type { Incident, LabDocument, Protection } from "@/api/lab";
@@ -28,7 +28,7 @@ interface Opened {
 export interface Lab extends Catalogue, Opened, StoryState {
   place: Place;
   title: string;
-  // Identifies the incident or experiment that the user has opened. It stays the same when the user edits the document.
+  // Identifies the incident or experiment that the user has opened. Editing the experiment does not change this value.
   subject: string;
   canRedo: boolean;
   navigation: Navigation;

@@ -1,4 +1,4 @@
-// Runs a document whenever it changes, and returns its story.
+// Simulates the open experiment whenever it changes, and returns the result as a story (a list of steps).
 import { useCallback, useEffect, useState } from "react";
 import { runDocument } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";
@@ -11,7 +11,8 @@ export interface StoryState {
   rerun: () => void;
 }
 
-// `subject` names the incident. While a changed document runs, the previous story of the same subject stays visible.
+// `subject` identifies the open incident. After an edit, the previous result stays visible until the new one is ready.
+// After a change of `subject`, the previous result is hidden at once.
 export function useStory(document: LabDocument | undefined, subject: string): StoryState {
   const [result, setResult] = useState<{ story: Story; subject: string }>();
   const task = useTask();

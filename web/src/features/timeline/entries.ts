@@ -40,8 +40,8 @@ function fromCluster(event: HistoryEvent, respondingNodes: number): Entry {
     severity === "info" || type === "problem_ended"
       ? (STYLES[type] ?? PLAIN)
       : { glyph: SEVERITY_STYLES[severity].glyph, color: SEVERITY_STYLES[severity].text };
-  // A node that is cut off sees problems that the other nodes do not see. So if at most half of the responding nodes
-  // report a problem, the timeline names those nodes.
+  // A node that is cut off sees problems that the others do not see. So unless most of the responding nodes report a
+  // problem, the timeline says which nodes reported it.
   const disputed = isProblem && reported_by.length <= respondingNodes / 2;
   return {
     key: [timestamp, type, node_id, kind, text].join("/"),

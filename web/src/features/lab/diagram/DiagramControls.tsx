@@ -6,7 +6,7 @@ import { SPEEDS, usePlay } from "@/features/lab/diagram/usePlay";
 interface DiagramControlsProps {
   cursor: Cursor;
   end: number;
-  // The number of rows in the story.
+  // The number of steps that the buttons "Previous step" and "Next step" move through.
   rows: number;
   onTime: (t: number) => void;
   onRow: (row: number) => void;

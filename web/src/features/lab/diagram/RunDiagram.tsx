@@ -1,4 +1,4 @@
-// The diagram of one run, below the run's title and the text of the step at the cursor.
+// Shows one simulated run: its title, its space-time diagram, and the text of the step at the time cursor.
 import { useMemo, type ComponentProps } from "react";
 import type { RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
@@ -11,7 +11,7 @@ interface RunDiagramProps extends Omit<ComponentProps<typeof Diagram>, "steps" |
   story: Story;
   run: RunName;
   selectedRow: number | undefined;
-  // The events to highlight. Without evidence, the diagram highlights the events of the step at the cursor.
+  // The trace events that prove a violation. If undefined, the diagram highlights the events of the step at the cursor.
   evidence: number[] | undefined;
 }
 

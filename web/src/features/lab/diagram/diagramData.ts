@@ -34,7 +34,7 @@ export interface RoleInterval {
   nonVoterRole?: string | undefined;
 }
 
-// One attempt of a client. `node` is -1 if the client found no leader.
+// One attempt of a client to perform an operation. `node` is -1 if the client found no leader.
 export interface Call {
   op: number;
   node: number;

@@ -119,7 +119,7 @@ function drawActions(ctx: CanvasRenderingContext2D, scene: Scene): void {
   }
 }
 
-// Draws the numbers of the story's steps above the time axis. Where numbers would overlap, harmful steps have priority.
+// Draws the step numbers above the time axis. Omits numbers that would overlap, but draws those of `bad` steps first.
 function drawSteps(ctx: CanvasRenderingContext2D, scene: Scene): void {
   const y = scene.height - BOTTOM_MARGIN + STEP_RADIUS;
   const taken: number[] = [];

@@ -7,7 +7,7 @@ export interface Scene extends Frame {
   diagram: DiagramData;
   palette: Palette;
   steps: StepMark[];
-  // The positions in the trace of the events that the diagram highlights.
+  // The events to highlight, as indexes into the trace.
   highlighted: ReadonlySet<number>;
   // The number of the message that the user has selected.
   chosenMessage: number | undefined;

@@ -1,4 +1,4 @@
-// Shows a document as JSON, which the user can copy or replace. The engine checks a new text before the page uses it.
+// Shows the open experiment as JSON, which the user can copy or edit. The engine validates edited JSON before it runs.
 import { useMemo, useRef } from "react";
 import { parseDocument } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";

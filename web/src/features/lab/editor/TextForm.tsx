@@ -1,4 +1,4 @@
-// A form for the title of a document, and for the sentence and the question that belong to the selected step.
+// A form for the experiment's title, and for the explanation and the quiz question of the selected step.
 import { useState, type FormEvent } from "react";
 import type { LabDocument, Question } from "@/api/lab";
 import type { Story } from "@/api/story";
@@ -16,7 +16,7 @@ interface TextFormProps {
 
 const AREA = `${INPUT} block h-auto py-1`;
 
-// The form lists the choices of a question one per line, with a star before the right choice.
+// `choices` holds the possible answers to a quiz question, one per line. The correct answer begins with "*".
 function parseQuestion(text: string, choices: string): Question {
   const lines = choices
     .split("\n")

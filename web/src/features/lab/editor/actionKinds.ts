@@ -135,7 +135,7 @@ export function createAction(kind: string, like: Pick<Action, "at_ms"> & Partial
   return { at_ms: like.at_ms, do: kind, ...Object.fromEntries(values.filter(([, value]) => value !== undefined)) };
 }
 
-// The words around the value of a field, where "_" stands for the value. Other fields appear with their own names.
+// Templates that describe the fields of an action; "_" stands for the value. The default is the name, then the value.
 const PHRASES: Record<string, string> = {
   node: "on _",
   nodes: "one side: _",

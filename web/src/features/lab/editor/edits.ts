@@ -1,4 +1,4 @@
-// Functions that return a changed copy of a document.
+// The editor's operations. They return a changed copy of a document (an experiment with its title and explanations).
 import type { Action, Experiment, LabDocument, Screen } from "@/api/lab";
 import { ACTION_KINDS } from "@/features/lab/editor/actionKinds";
 
@@ -17,8 +17,9 @@ export const nodeNamesOf = ({ nodes, non_members = 0, spares = 0 }: Experiment):
 
 const clientsOf = (actions: Action[]) => actions.filter((action) => ACTION_KINDS.get(action.do)?.group === "Clients");
 
-// Replaces the actions of a document. Sentences and the highlight refer to actions and clients by their numbers, so
-// this function renumbers those references. `before` holds the old actions, with any edited action already replaced.
+// Replaces the experiment's actions with `after`. Explanations (`screens`) and the highlighted write (`focus`) refer to
+// actions and clients by number, so they are renumbered. `before` holds the actions in their old order, with any edited
+// action already replaced.
 function withActions({ focus, ...document }: LabDocument, before: Action[], after: Action[]): LabDocument {
   const actions = after.toSorted((a, b) => a.at_ms - b.at_ms);
   const oldActions = document.experiment.actions;
@@ -42,7 +43,7 @@ function withActions({ focus, ...document }: LabDocument, before: Action[], afte
 export const withoutAction = (document: LabDocument, index: number): LabDocument =>
   withActions(document, document.experiment.actions, document.experiment.actions.toSpliced(index, 1));
 
-// Adds an action, or replaces the action at `index`. A membership change also makes the experiment allow such changes.
+// Adds an action, or replaces the action at `index`. Sets `members_change` if the action needs that setting.
 export function withAction(document: LabDocument, action: Action, index = Infinity): LabDocument {
   const actions = document.experiment.actions.toSpliced(index, 1, action);
   const changed = withActions(document, actions, actions);
@@ -55,20 +56,20 @@ export const withSettings = (document: LabDocument, settings: Partial<Experiment
   experiment: { ...document.experiment, ...settings },
 });
 
-// If `on` is true, enables the protection in both runs. Otherwise disables it in the second run only.
+// Switches the protection `name` on or off. Switching it off makes the lab compare a run with it to a run without it.
 export function withProtection(document: LabDocument, name: string, on: boolean): LabDocument {
   const without = (names: string[]) => names.filter((other) => other !== name);
   const compare = on ? without(document.compare) : [...without(document.compare), name];
   return { ...withSettings(document, { off: without(document.experiment.off) }), compare };
 }
 
-// Returns the experiment of the run without the compared protections.
+// Returns the experiment with the protections in `compare` switched off as well.
 export const unprotected = ({ experiment, compare }: LabDocument): Experiment => ({
   ...experiment,
   off: [...experiment.off, ...compare],
 });
 
-// Puts a shrunk experiment into a document. The document's sentences are dropped, because they describe other actions.
+// Replaces the experiment with its minimized version. Drops the explanations, because they describe the old actions.
 export const withShrunk = (
   { focus: _, screens: _screens, ...document }: LabDocument,
   shrunk: Experiment,

@@ -1,4 +1,4 @@
-// Shows the first step of an incident that the TLA+ specification rejects.
+// Shows where an incident first violates Raft's TLA+ specification when its protection is switched off.
 import type { Incident } from "@/api/lab";
 
 interface ForbiddenStepProps {

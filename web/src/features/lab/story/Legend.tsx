@@ -1,4 +1,4 @@
-// Explains the words, steps and log boxes of a story. The legend lists only the kinds of boxes that the story contains.
+// The legend for the steps of a simulation and their pictures of the logs. It omits kinds of boxes that do not occur.
 import type { Story } from "@/api/story";
 import { EntryBox } from "@/features/lab/story/EntryBox";
 import { BOX_HEIGHT, boxesOf, boxWidth, type BoxLook } from "@/features/lab/story/layoutLogs";

@@ -1,4 +1,4 @@
-// One sentence of a document, and the question that belongs to the sentence.
+// Shows a sentence that explains one step of a simulation, and its quiz question if it has one.
 import { useState, type ReactNode } from "react";
 import type { Question, Screen } from "@/api/lab";
 import { Button } from "@/components/Button";

@@ -10,7 +10,7 @@ import { formatTime, sentencesOf, stepsOf } from "@/features/lab/story/rows";
 import { Sentence } from "@/features/lab/story/Sentence";
 import { StepText } from "@/features/lab/story/StepText";
 
-// A slide magnifies the logs as far as possible, but always leaves room for a picture of this width.
+// Limits how much a slide magnifies the logs: the slide must still fit a picture of this width before magnification.
 const MIN_PICTURE_WIDTH = 370;
 
 export function SlideRun({ story, run, title, row }: { story: Story; run: RunName; title: string; row: number }) {

@@ -1,5 +1,5 @@
-// Shows a story one row at a time, with both runs side by side. Text and logs grow with the window, so that a slide
-// fills a projector's screen and also fits into a small frame.
+// Shows one step per slide, with the runs with and without the protection side by side. Text and logs grow with the
+// window, so that a slide fills a projector's screen and also fits into a small frame.
 import { useEffect, type ReactNode } from "react";
 import type { Story } from "@/api/story";
 import { Button } from "@/components/Button";

@@ -9,7 +9,7 @@ import { StepText } from "@/features/lab/story/StepText";
 interface StepItemProps {
   step: Step;
   row: number;
-  // The row of the surrounding grid, which aligns the steps of two runs. A step without one spans the whole page.
+  // The CSS grid row, which aligns this step with the other run's step. If undefined, the step takes the full width.
   gridRow?: number;
   withPicture: boolean;
   selected: boolean;

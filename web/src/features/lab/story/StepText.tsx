@@ -1,6 +1,6 @@
 import type { Step } from "@/api/story";
 
-// Matches the words that a reader looks for in a step: a write such as "k=v", and the answer "OK".
+// Matches the words to emphasize in the text of a step: a write such as "k=v", and the response "OK" to a client.
 const KEY_WORDS = /([\w.-]+=[\w.-]*\w|\bOK\b)/;
 
 export function StepText({ step }: { step: Step }) {

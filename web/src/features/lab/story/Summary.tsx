@@ -1,4 +1,5 @@
-// Sums up each run of a story: the document's sentences, each with a link to the step that proves it, and the outcome.
+// Summarizes the runs with and without the protection. Each summary shows the explanations that the experiment's author
+// wrote, with links to the steps that they describe, and then the outcome.
 import type { Protection, RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { classNames } from "@/components/classNames";

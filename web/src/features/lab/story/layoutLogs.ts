@@ -31,7 +31,7 @@ export interface LogsLayout {
   width: number;
   height: number;
   columns: { index: number; x: number; width: number }[];
-  // `ellipses` holds the positions at which the picture leaves out entries of the node.
+  // One row per node. `ellipses` holds the x coordinates of the "…" marks that stand for omitted entries.
   rows: { node: StepNode; notes: string; boxes: Box[]; ellipses: number[] }[];
 }
 

@@ -1,32 +1,32 @@
-// Looks up steps in the rows of a story.
+// Looks up steps in `Story.rows`, the table that aligns the steps of the runs with and without the protection.
 import type { Protection, RunName, Screen } from "@/api/lab";
 import type { Step, Story } from "@/api/story";
 import { describeNodes } from "@/features/lab/story/describeNodes";
 
-// Returns the runs of a story in reading order: the failure comes before the remedy.
+// Returns the runs in reading order: the run without the protection ("off") comes first, if there is one.
 export const runNamesOf = (story: Story): RunName[] => (story.off ? ["off", "on"] : ["on"]);
 
 export const stepOf = (story: Story, row: number, run: RunName): Step | undefined =>
   story[run]?.steps[story.rows[row]?.[run] ?? -1];
 
-// Returns the steps of a run together with their rows.
+// Returns the steps of a run, each with its index in `story.rows`.
 export const stepsOf = (story: Story, run: RunName): { row: number; step: Step }[] =>
   story.rows.flatMap((_, row) => {
     const step = stepOf(story, row, run);
     return step ? [{ row, step }] : [];
   });
 
-// Returns the document's sentences about a run. If a story has only one run, all sentences belong to that run.
+// Returns the explanations that the experiment's author wrote for `run`. If there is only one run, returns them all.
 export const sentencesOf = (story: Story, run: RunName): { screen: Screen; row: number | undefined }[] =>
   story.screens.flatMap(({ run: about, row }, index) =>
     about === run || !story.off ? [{ screen: story.document.screens![index]!, row }] : [],
   );
 
-// Returns the row of the last step that a run has begun at the time `t`.
+// Returns the index in `story.rows` of the run's last step that begins at or before the time `t`.
 export const rowAt = (story: Story, run: RunName, t: number): number | undefined =>
   stepsOf(story, run).findLast(({ step }) => step.t <= t)?.row;
 
-// Returns the number of rows at the beginning in which both runs have the same text and the same logs.
+// Counts the initial steps that have the same text and the same logs with and without the protection.
 export function countSharedRows(story: Story): number {
   if (!story.off) return story.rows.length;
   const logs = (row: number, run: RunName) => describeNodes(stepOf(story, row, run)!);
@@ -34,7 +34,8 @@ export function countSharedRows(story: Story): number {
   return first < 0 ? story.rows.length : first;
 }
 
-// Whether a row needs a picture of the logs. It does if one of its steps does harm or changes a node, or is the first.
+// Whether the steps in `story.rows[row]` need a picture of the logs. They do if one of them is marked `bad`, changes
+// the state of a node, or is the first step of its run.
 export function needsPicture(story: Story, row: number): boolean {
   return runNamesOf(story).some((run) => {
     const position = story.rows[row]![run];
