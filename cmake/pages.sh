@@ -16,7 +16,7 @@ rm -rf "${folder:?}/$tag"
 cp -r "$site" "$folder/$tag"
 cd "$folder"
 
-# A pre-release such as v0.2.0-rc1 gets the front page only while no other kind of release exists.
+# The front page forwards to a pre-release such as v0.2.0-rc1 only if there is no final release yet.
 tags=$(printf '%s\n' v[0-9]* | sort --version-sort)
 newest=$({ grep -v -e - <<<"$tags" || echo "$tags"; } | tail -n 1)
 cat >index.html <<HTML

@@ -16,8 +16,9 @@
 
 namespace raftly {
 
-// The first step of an incident's unprotected run that the TLA+ specification rejects (docs/conformance.md).
-// `make conformance` checks this result, and `make conformance UPDATE=1` stores it in the incident's file.
+// The first thing that a node does against the TLA+ specification when an incident runs without its protections
+// (docs/conformance.md). `make conformance` checks this result, and `make conformance UPDATE=1` stores it in the
+// incident's file.
 struct ForbiddenStep {
   double at_ms = 0;
   std::string step;  // a sentence that says what a node does

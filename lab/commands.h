@@ -24,7 +24,8 @@ void ExitWhenMemoryRunsOut();
 // Reads an experiment from a file, or from standard input if `path` is "-". Prints an error and returns nullopt if the
 // file cannot be read or is invalid.
 std::optional<Experiment> ReadExperimentFile(const std::string& path);
-// Returns the document of the incident with this name, or else reads a document like ReadExperimentFile.
+// Returns the LabDocument of the incident with this name. If there is no such incident, reads the file at this path, or
+// standard input for "-".
 std::optional<LabDocument> FindDocument(const std::string& name_or_path);
 
 void PrintOutput(std::string_view text);

@@ -10,7 +10,7 @@ namespace {
 
 using Steps = std::vector<StoryStep>;
 
-// Returns a score for putting `a` and `b` into one row. Actions and the first attempts of clients get by far the
+// Rates how well two steps of different runs match. Scripted actions and the first attempts of clients get by far the
 // highest score, because they happen at the same time in both runs.
 size_t MatchValue(const StoryStep& a, const StoryStep& b) {
   const auto is_anchor = [](const StoryStep& step) {
@@ -56,8 +56,9 @@ size_t RowOfStep(const Comparison& comparison, const ToldRun& run, size_t step) 
                              comparison.rows.begin());
 }
 
-// Finds the step of `screen`, and gives that step the screen's label. Returns the step's row. The other run's step in
-// that row gets the label too, unless only one of the two steps does damage.
+// Finds the step that the sentence `screen` describes, and returns its row in the table that compares both runs. Copies
+// `screen.label` to that step. The other run's step in the row gets the label too, if both steps are harmful or both
+// are harmless.
 std::optional<size_t> PlaceScreen(Comparison& comparison, const Screen& screen) {
   if (!screen.with_protections && !comparison.off) return std::nullopt;
   const ToldRun& run = screen.with_protections ? comparison.on : *comparison.off;

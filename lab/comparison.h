@@ -1,4 +1,5 @@
-// Runs a document with and without its protections, tells both stories, and aligns their steps in rows.
+// Runs an experiment twice: with and without some safety mechanisms (protections). Describes each run as a list of
+// steps (lab/story.h), and puts both lists side by side in a table.
 //
 //   const Comparison comparison = CompareRuns(FindIncident("ack-before-quorum")->document);
 //   std::puts(comparison.off->story.outcome.c_str());  // The confirmed write order-17=paid is gone.
@@ -18,14 +19,15 @@ struct ToldRun {
   Story story;
 };
 
-// One step of each run, or a step that only one run has. The values are indexes into Story::steps.
+// A row of the table that compares both runs. `on` and `off` are indexes into Story::steps of the runs with and without
+// the protections. One of them is nullopt if only the other run has this step.
 struct ComparisonRow {
   std::optional<size_t> on;
   std::optional<size_t> off;
   bool same = false;  // both runs have this step with the same text, or there is only one run
 };
 
-// The row in which the damage happens, and the period from the first evidence to that row.
+// The row of the table that shows the violation, and a period of the run that includes the evidence for it.
 struct DecisiveMoment {
   size_t row = 0;
   Duration time{};
@@ -39,9 +41,10 @@ struct Comparison {
   std::optional<ToldRun> off;  // nullopt if the document compares no protections
   std::vector<ComparisonRow> rows;
   std::optional<size_t> first_difference;  // index into `rows`
-  // Without a violation, the decisive row is the first difference, or else the last row. Nullopt if there are no rows.
+  // The table's most important row: the one that shows a violation, or else the first in which the runs differ, or else
+  // the last. Nullopt if the table is empty.
   std::optional<DecisiveMoment> decisive;
-  // For each of the document's screens, the row of the step that proves it. Nullopt if that step did not occur.
+  // For each sentence in `document.screens`, the row that shows what it describes. Nullopt if that did not happen.
   std::vector<std::optional<size_t>> screen_rows;
 
   bool has_violation() const { return on.story.bad || (off && off->story.bad); }

@@ -22,7 +22,7 @@ struct Question {
   uint64_t answer = 0;  // index into `choices`
 };
 
-// A sentence for the reader, and the step that proves it (lab/story.h).
+// A sentence that explains a run to the reader. It points to the step of the run's story (lab/story.h) that proves it.
 struct Screen {
   std::string text;
   bool with_protections = false;  // `run` in JSON: "on" or "off"
@@ -45,12 +45,13 @@ struct LabDocument {
   Experiment experiment;
 };
 
-// Parses a document or a bare experiment. Errors are InvalidArgument and name the line and the field.
+// Parses a LabDocument, or just an experiment, from JSON. Errors are InvalidArgument and name the line and the field.
 absl::StatusOr<LabDocument> ParseLabDocument(std::string_view text);
 // Reads the fields of a document from `object`, which may have further fields. Reports errors through object.Fail().
 LabDocument ReadLabDocument(const JsonObject& object);
-// Returns a document that runs `experiment` with and without the protections that it disables. If the experiment names
-// an incident, only that incident's protections are compared, and the others stay off in both runs.
+// Returns a LabDocument that compares two runs of `experiment`: one with the protections in `experiment.off` enabled,
+// and one without them. If the experiment names an incident, only that incident's protections are compared, and the
+// others stay off in both runs.
 LabDocument DocumentOf(const Experiment& experiment);
 nlohmann::ordered_json ToJson(const LabDocument& document);
 

@@ -33,7 +33,8 @@ std::string CallSentence(const TraceEvent& call) {
                       node, ".");
 }
 
-// Returns the reason to distrust the OK for `entry`, or an empty string if a majority has stored the entry.
+// Explains why it was too early to confirm the write `entry` to its client, for example "no disk has stored this
+// write". Returns "" if the write is on a disk, and on several nodes unless the cluster has only one voter.
 std::string DoubtAbout(const ReplayedCluster& view, const NodeView& node, const ViewEntry& entry) {
   const std::vector<NodeId> holders = view.Holders(entry);
   if (holders.empty()) return "no node has this write";
@@ -130,7 +131,7 @@ class ClientNarrator {
     }
     step.tally = {"a request is refused", "$ requests are refused"};
     const std::string why = answer.Text("why");
-    // Refusals repeat each other only if their reasons are equal, apart from numbers.
+    // A summary may merge refused requests only if their reasons are equal, apart from numbers.
     std::remove_copy_if(why.begin(), why.end(), std::back_inserter(step.variant), absl::ascii_isdigit);
     if (why == "the node is down") return step.text.Add(absl::StrCat(node, " is down, so the request fails."));
     step.text.Add(node.empty() ? "The request is refused."
@@ -181,8 +182,8 @@ class ClientNarrator {
     Expected& expected = expected_[call.Text("key")];
     const std::string verb = call.Text("do");
     expected.only_additions = expected.only_additions && verb == "add";
-    // The order of overlapping writes is unknown, so such a write stays open, and the value stays uncertain. Additions
-    // are an exception, because their order does not matter.
+    // If this write overlapped another, their order and so the key's value are unknown. To record that, leave the write
+    // in `open_writes`. Additions are an exception, because their order does not matter.
     if (expected.changed == call.position || expected.only_additions) --expected.open_writes;
     expected.changed = answer.position;
     if (verb == "put") expected.value = call.Text("value");

@@ -102,7 +102,7 @@ class ElectionNarrator {
   }
 
  private:
-  // The failed elections, or the failed pre-votes, since the latest action. One step tells all of them.
+  // The failed elections, or the failed pre-votes, since the latest scripted action. The story tells them in one step.
   struct Failures {
     size_t step = 0;
     size_t actions = 0;  // Narration::actions at the first failure
@@ -218,7 +218,7 @@ class ElectionNarrator {
 
   void OnStepDown(Narration& narration, const TraceEvent& event) {
     const std::string why = event.Text("why");
-    // The start of the transfer is a step already.
+    // The story has already said that the leader transfers leadership.
     if (why == ToString(RoleReason::kLeadershipTransfer)) return;
     const uint64_t term = event.Number("term");
     std::string reason = PlainReason(why);

@@ -126,7 +126,7 @@ void NarrateAction(Narration& narration, const TraceEvent& event) {
   if (event.fields.contains("why")) {
     return step.text.Add(absl::StrCat("The action \"", event.Text("do"), "\" is skipped, because there is no leader."));
   }
-  // If a step contains both a repair and a new fault, it does not count as a repair.
+  // Simultaneous actions share one step of the story. That step is a repair only if all its actions are repairs.
   if (step.kind == "repair") step.kind = KindOfAction(action);
   const std::vector<NodeId> nodes = event.Names("nodes");
   if (action.what == Type::kMember) return step.text.Add(MembershipRequest(event));
@@ -188,7 +188,7 @@ void NarrateMembers(Narration& narration, const TraceEvent& event) {
 
 void NarrateFaults(Narration& narration, const TraceEvent& event) {
   const bool may_start = event.type == "process" || event.type == "recovered" || event.type == "repair";
-  // The start of the initial members is not a step.
+  // The story does not mention that the initial members start.
   const bool booting = narration.steps.empty() && event.time == Duration();
   if (may_start && !booting && !narration.change.was_up && narration.view.node(event.Text("node")).up) {
     narration.Continue("restart", event).text.Add(event.Text("node"), "$ starts.", "$ start.");

@@ -35,7 +35,7 @@ void TellConsequence(Narration& narration, DraftStep& step, const NodeId& node) 
   }
 }
 
-// Whether a client is about to get an OK for an entry that `truncation` has removed.
+// Whether a client is about to be told that its write succeeded, although `truncation` has removed the write's entry.
 bool IsConfirmedSoon(const Narration& narration, const TraceEvent& truncation) {
   const std::vector<ViewEntry>& lost = narration.change.lost;
   for (const TraceEvent& event : narration.After(truncation)) {
@@ -120,7 +120,7 @@ void NarrateCommit(Narration& narration, const TraceEvent& event) {
   step.text.Add(step.damage);
 }
 
-// Tells when a follower receives the story's write long after the client sent it.
+// Adds a step when a leader of a later term copies the highlighted write, still uncommitted, to a follower.
 void NarrateCopy(Narration& narration, const TraceEvent& event) {
   const NodeView* leader = narration.view.leader();
   if (leader == nullptr || leader->id == event.Text("node")) return;

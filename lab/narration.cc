@@ -7,7 +7,7 @@
 namespace raftly {
 namespace {
 
-// Plain sentences for violations that no other step of a story shows. Each key is the start of a checker's report.
+// Maps the start of a checker's report to a plain sentence, for violations that the story would otherwise not show.
 constexpr std::pair<std::string_view, const char*> kPlainViolations[] = {
     {"disjoint quorums", "Two groups with no node in common can now each form a majority."},
     {"exactly once", "The write is applied a second time."},

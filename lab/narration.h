@@ -1,6 +1,6 @@
-// Turns the events of a run into draft steps. TellStory (lab/story.h) then shortens the drafts and adds the state of
-// the nodes. There is one narrator for each topic: narrate_clients.cc, narrate_elections.cc, narrate_faults.cc and
-// narrate_logs.cc.
+// Turns the events of a run into the first draft of its story: a list of steps, each a few plain sentences. TellStory
+// (lab/story.h) then shortens the list and adds the state of the nodes. Each topic has its own file:
+// narrate_clients.cc, narrate_elections.cc, narrate_faults.cc and narrate_logs.cc.
 #pragma once
 
 #include <deque>
@@ -16,14 +16,14 @@
 
 namespace raftly {
 
-// A long story replaces ("folds") several steps with one summary that counts them. These are the words for one step and
-// for many, for example "a leader is elected" and "$ leaders are elected". "$" stands for the count.
+// The words with which a summary counts similar steps of a story, such as "a leader is elected" (`one`) and "$ leaders
+// are elected" (`many`). "$" stands for the count.
 struct Tally {
   const char* one = nullptr;
   const char* many = nullptr;
 };
 
-// The DraftStep::variant of a client's call that is answered in a later step.
+// Marks a step in which a client sends a request whose answer comes in a later step. A value of DraftStep::variant.
 inline constexpr const char* kOpenCall = "open call";
 
 struct DraftStep {
@@ -35,7 +35,7 @@ struct DraftStep {
   Paragraph text;
   std::string damage;   // the harm that this step does, in one sentence; empty if the step is harmless
   bool action = false;  // the step is caused by a fault or repair in the experiment's list of actions
-  bool pinned = false;  // the step is not summarized as a repetition of an earlier one
+  bool pinned = false;  // show this step even if it repeats an earlier one
   std::string variant;  // steps of the same kind and variant are repetitions of each other
   Tally tally;
   std::map<NodeId, std::vector<ViewEntry>> removed;
@@ -46,7 +46,7 @@ struct DraftStep {
   }
 };
 
-// The write that a story is about.
+// The client's write that the story highlights in the nodes' logs.
 class Focus {
  public:
   // `op` is the number of the client operation, or 0 if the story has no focus.
@@ -76,18 +76,18 @@ struct Narration {
   const Experiment& experiment;
   const TraceEvents& events;
   const Focus& focus;
-  ReplayedCluster view;  // includes the current event
+  ReplayedCluster view;  // the cluster's state after the current event
   NodeChange change = {};
   std::deque<DraftStep> steps = {};
-  // The writes that must never be lost: those that a leader has committed. The value says whether a client got an OK.
+  // The writes that a leader has committed, which must never be lost. True if the write was confirmed to its client.
   std::map<ViewEntry, bool> committed = {};
-  size_t actions = 0;          // the number of action steps so far
+  size_t actions = 0;          // how many steps so far describe scripted faults or repairs
   bool snapshot_told = false;  // a step since the latest action says that a node has taken a snapshot
 
   DraftStep& Begin(const std::string& kind, const TraceEvent& event);
   DraftStep& BeginAction(const std::string& kind, const std::string& key, const TraceEvent& event);
-  // Returns the latest step if `event` is its immediate consequence or another event of the same kind. Otherwise begins
-  // a new step.
+  // Returns the step that should describe `event`. That is the latest step if it is an action at the same time, or a
+  // recent step of this `kind`. Otherwise it is a new step.
   DraftStep& Continue(const std::string& kind, const TraceEvent& event);
   // Returns the events that follow `event`, which must be an element of `events`.
   std::span<const TraceEvent> After(const TraceEvent& event) const;

@@ -10,7 +10,7 @@
 
 namespace raftly {
 
-// Runs the document, and returns a page that opens with the finished story.
+// Runs the experiment in `document`, and returns an HTML page that shows the results as soon as it is opened.
 std::string RenderPage(const LabDocument& document);
 
 struct PageTemplate {

@@ -28,8 +28,8 @@ void SetTerm(NodeView& node, uint64_t term) {
   if (std::exchange(node.term, term) != term) node.vote.clear();
 }
 
-// Replaces the node's log with the one from its disk. Returns the entries of the old log, and those of `lost`, that are
-// missing or changed afterwards.
+// Replaces the node's log with the one that it found on its disk at a restart. Returns the entries that the restart has
+// lost: those of the old log and of `lost` that the node no longer holds.
 std::vector<ViewEntry> ApplyRecovery(NodeView& node, const TraceEvent& event, std::vector<ViewEntry> lost) {
   lost.insert(lost.end(), node.log.begin(), node.log.end());
   node.log = EntriesOf(event);

@@ -1,5 +1,6 @@
-// Checks for damage that violates no safety property, such as an outage. They read the events of a run up to the end of
-// its experiment, and do not know which protections are off. Each returns an empty Finding if its guarantee held.
+// Finds failures that are not safety violations, such as outages. The checks read the events of a simulation, except
+// its final phase in which all faults are healed. They do not know which safety mechanisms are disabled. Each check
+// returns an empty Finding if it finds nothing.
 #pragma once
 
 #include "chaos/guarantees.h"

@@ -85,7 +85,7 @@ Drafts LimitLength(const Drafts& steps, const std::set<size_t>& evidence) {
   foldable.resize(steps.size(), false);
   size_t kept = 0;
   for (auto event = evidence.rbegin(); event != evidence.rend(); ++event) {
-    // Limit the number of kept steps. Each can keep a few neighbors too, because short sequences are not summarized.
+    // Keep few evidence steps: each may also keep its neighbors, if they are too few to be summarized.
     const size_t step = StepOfEvent(steps, *event);
     if (foldable[step] && ++kept < kMaxStorySteps / 2 / kMinFoldedSteps) foldable[step] = false;
   }
@@ -98,8 +98,8 @@ bool ContainsAny(const DraftStep& step, const std::set<size_t>& events) {
   return std::any_of(step.events.begin(), step.events.end(), [&](size_t event) { return events.contains(event); });
 }
 
-// Drops the steps of the final phase, in which the lab heals all faults and reads all keys. A step stays if it proves
-// the first verdict, or if it shows damage and the story showed none before this phase.
+// Removes the final phase, in which the lab heals all faults and reads all keys, from the story. A step of that phase
+// stays if it contains an event of `evidence`, or if it shows damage while no step before the phase does.
 void DropRoutineEnding(Drafts& steps, const std::set<size_t>& evidence) {
   const auto closing =
       std::find_if(steps.begin(), steps.end(), [](const DraftStep& step) { return step.kind == "closing"; });
@@ -211,10 +211,10 @@ std::vector<size_t> StepsOfEvidence(const Drafts& drafts, const TraceEvents& eve
   return steps;
 }
 
-// Sets the outcome of a story whose first verdict is a violation, and marks the last step of that verdict's evidence.
+// Writes the sentence that sums up a run with a violation, and marks the step that best shows the main violation.
 void ConcludeWithDamage(Story& story, const LabResult& result, const Drafts& drafts) {
   StoryVerdict& first = story.verdicts.front();
-  // These two checkers point to the first broken invariant or to the end of the run. The last step that does damage
+  // The evidence of these two checkers is only the first broken invariant or the end of the run. The last harmful step
   // explains the failure better, so make that step the main evidence.
   if (first.verdict.checker == kRaftSafety.name || first.verdict.checker == kAgreement.name) {
     const auto is_closing = [](const DraftStep& step) { return step.kind == "closing"; };

@@ -20,7 +20,7 @@ struct ShownEntry {
   uint64_t index = 0;
   uint64_t term = 0;
   std::string text;    // such as "k=v"; empty for a no-op
-  bool focus = false;  // the story is about this entry
+  bool focus = false;  // the entry holds the write that the story highlights
 };
 
 struct ShownNode {
@@ -36,7 +36,7 @@ struct ShownNode {
   uint64_t commit = 0;
   uint64_t durable = 0;
   uint64_t last = 0;
-  std::vector<ShownEntry> log;      // the last entries, and the one that the story is about; indexes may have a gap
+  std::vector<ShownEntry> log;      // the last entries and the highlighted write; indexes may have a gap
   std::vector<ShownEntry> removed;  // the entries that the node loses in this step
 };
 
@@ -52,7 +52,7 @@ struct StoryStep {
   Duration until{};
   std::string text;
   bool bad = false;              // the step does harm, or proves a violation
-  std::string label;             // such as "(a)"; taken from a Screen
+  std::string label;             // marks the step, for example as part "(a)" of a figure
   std::vector<size_t> events;    // positions in the trace
   std::vector<ShownNode> nodes;  // the state after the step
 };

@@ -37,7 +37,7 @@ step_files() {
 }
 
 step_debian() {
-  # Skip `make package` if the step `files` has run. It would delete the site and the checksums that `files` created.
+  # Skip `make package` if the step `files` has run, because packaging again would delete the site and the checksums.
   [[ " ${chosen[*]} " == *' files '*'debian '* ]] || make package
   tests/packaging/debian.sh
 }

@@ -279,9 +279,9 @@ void Search::Undo(const Choice& choice) {
   ++remaining_;
 }
 
-// Returns whether the current search state is worth exploring, and if so, records this visit. An earlier visit makes
-// this one pointless if the writes of unknown outcome that it had used are a subset of those used now. That visit had
-// at least the same options.
+// Returns whether the search should explore its current state, and if so, records this visit. Each write of unknown
+// outcome can be used only once. So skip the state if an earlier visit reached it with a subset of the writes that are
+// used now: that visit had every option that this one has.
 bool Search::IsNew() {
   std::vector<Seen>& alike = seen_[done_hash_ ^ HashOf(state_)];
   const auto same = [this](const Seen& seen) { return seen.done == done_ && seen.state == state_; };

@@ -239,8 +239,8 @@ void SimCluster::Tap::Call(const NodeId& to, Request request, Duration timeout, 
   }
   if (vote != nullptr && vote->header.wants_peer_info) {
     done = [this, peer = cluster_.IndexOf(to), inner = std::move(done)](absl::StatusOr<Reply>&& reply) mutable {
-      // A clone is an extra process that runs on a copy of a node's data. Raftly can detect a clone only while the
-      // original node answers, and guarantees no safety otherwise. So if `peer` does not answer, stop its clones.
+      // If `peer` does not answer, stop its clones, which are extra processes that run on copies of its data. Raftly
+      // detects a clone only while the original node answers, so it cannot guarantee safety otherwise.
       const auto* answer = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
       if (run_.alive && (answer == nullptr || !answer->peer_info)) cluster_.EndClones(peer);
       inner(std::move(reply));

@@ -80,7 +80,8 @@ uint32_t Crc32(uint32_t before, std::string_view data) { return Crc<kCrc32Polyno
 
 uint64_t Crc64(uint64_t before, std::string_view data) { return Crc<kCrc64Polynomial>(before, data); }
 
-// Appending n bytes to a string multiplies the contribution of that string to the CRC by x^(8n).
+// CRCs are polynomials. If B has n bytes, then crc(A followed by B) = crc(A) * x^(8n) + crc(B), modulo the CRC
+// polynomial. The loop computes the power by repeated squaring.
 uint32_t CombineCrc32(uint32_t first, uint32_t second, uint64_t second_bytes) {
   constexpr uint32_t kXToThe8 = 1u << 23;
   for (uint32_t factor = kXToThe8; second_bytes != 0; second_bytes >>= 1, factor = Multiply(factor, factor)) {

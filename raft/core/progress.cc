@@ -163,7 +163,7 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
   }
   if (space_ != DiskSpace::kNone && reply.space == DiskSpace::kNone) PauseUntil(now + kFullDiskPause);
   if (space_ == DiskSpace::kNone && reply.space != DiskSpace::kNone) {
-    // The peer has disk space again, so end the pause. It no longer needs a snapshot to free space.
+    // The peer's disk is no longer full. Resume sending, and drop the plan to free its space with a snapshot.
     paused_until_ = Time::min();
     skip_through_ = {};
   }

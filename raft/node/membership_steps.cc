@@ -144,7 +144,7 @@ absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old,
   }
   const bool is_voter = current.configuration.voters.contains(old);
   member.promote = is_voter || old_member->second.promote;
-  // `old` may itself be a learner that was added to replace some voter. The new node then replaces that voter.
+  // If `old` is a learner that was meant to replace a voter, the new node takes over that task.
   member.replaces = old_member->second.replaces;
   if (node != old && is_voter) {
     member.replaces = old;

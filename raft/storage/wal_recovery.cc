@@ -98,9 +98,9 @@ class Reader {
     return absl::OkStatus();
   }
 
-  // Moves the read position to `offset`. If that is exactly the offset saved in the file raft.end, also restores values
-  // that corrupt records may have held: the term, the vote and the last entry's position. raft.end has a copy of these
-  // values as they were at that offset.
+  // Moves the read position to `offset`. The file raft.end stores one offset of the log, with the term, the vote and
+  // the last entry's position at that offset. If we reach that offset after a corrupt range, restores these values from
+  // raft.end, because the corrupt records may have changed them.
   void MoveTo(uint64_t offset) {
     offset_ = offset;
     if (known_end_ == nullptr || offset_ != known_end_->offset || contents_.corrupt_ranges.empty()) return;

@@ -250,9 +250,9 @@ HttpResponse MembersApi::Change(const HttpRequest& request,
     const auto done = dependencies_.change([this, asked_at, &change](const Members& now) -> absl::StatusOr<Members> {
       auto next = change(now);
       if (!next.ok()) return next;
-      // Allow the change only if a majority of the resulting voters is reachable. A peer that has just died still looks
-      // reachable for a while. So if the set of voters changes, count only peers that we have heard from since the
-      // client asked for the change.
+      // Allow the change only if a majority of the new voters is reachable. If the voters change, a peer counts only if
+      // it has responded since the client's request arrived, because a peer that has just died still looks reachable
+      // for a while.
       const Time since = next->configuration.voters == now.configuration.voters ? Time::min() : asked_at;
       if (absl::Status reachable = CheckMajorityReachable(*next, dependencies_.status(), since); !reachable.ok())
         return reachable;

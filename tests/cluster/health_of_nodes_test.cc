@@ -171,7 +171,7 @@ TEST(NodeHealth, EntryThatChangedInTheLeadersMemoryMakesStatesDiffer) {
   cluster.Kill(3);
   ASSERT_EQ(cluster.Put(1, "key", kMarker).status, 200);
   ASSERT_TRUE(Eventually([&] { return cluster.GetStale(2, "key").status == 200; }));
-  // Either of the two running nodes may be the leader when node 3 returns, so both get the changed entry.
+  // Corrupt the entry on both running nodes, because either may be the leader that sends it to node 3.
   for (const int node : {1, 2}) {
     if (CorruptMemory(cluster.process(node)) == 0) GTEST_SKIP() << "cannot change the memory of a server here";
   }

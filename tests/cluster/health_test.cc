@@ -199,7 +199,7 @@ TEST(Health, FailingRequestsAreReportedAndForgottenAfterAnElection) {
   TestCluster cluster(3, {"-election-timeout", "1000", "-heartbeat", "100", "-memory-limit-mib", "1"});
   cluster.StartAll();
   ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
-  // The second value never fits, although the first one is too small to cause the problem memory_nearly_full.
+  // One such value fits into the memory limit without causing the problem memory_nearly_full. A second does not fit.
   const std::string value(600'000, 'v');
   ASSERT_EQ(cluster.Put(1, "first", value).status, 200);
   json health;

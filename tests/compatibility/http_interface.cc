@@ -28,8 +28,8 @@ std::set<std::string> PossibleValues(const YAML::Node& schema) {
   return Words(schema[schema["const"] ? "const" : "enum"]);
 }
 
-// Returns one fact that lists everything a client must send. With one fact per name, a new requirement would look like
-// a compatible addition.
+// Returns a single line that lists everything a client must send. Added lines count as compatible changes, so with one
+// line per name, a new requirement would go unnoticed.
 std::string Requires(const std::set<std::string>& names) {
   return "requires " + (names.empty() ? "nothing" : absl::StrJoin(names, ", "));
 }

@@ -1,4 +1,4 @@
-// Runs a scripted conversation of a small cluster. The script contains commands, each followed by its output.
+// Runs a test script on a small cluster of Raft cores. In the script, each command is followed by its expected output.
 //
 //   > timeout a
 //   a: campaigns for term 1 (pre-vote)

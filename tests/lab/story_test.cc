@@ -146,7 +146,7 @@ TEST(Comparison, MarksTheStepsOfFigure8) {
   };
   const Comparison runs = Compared("figure-8");
   EXPECT_EQ(labels_of(runs.on.story), "(a)(b)(c)(d)(e)");
-  // Step (e) is the safe commit, which the run without the protection never makes.
+  // In part (e) of the Raft paper's Figure 8, the leader commits safely. That never happens with the protection off.
   EXPECT_EQ(labels_of(runs.off->story), "(a)(b)(c)(d)");
 }
 

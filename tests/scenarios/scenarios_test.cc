@@ -101,7 +101,7 @@ TEST(Scenarios, ReportsShowTheRunsWithAndWithoutTheProtection) {
   EXPECT_THAT(text, HasSubstr("put k1=old-1 was acknowledged by n"));
 }
 
-// If disabling a safety mechanism does no harm in a scenario, the scenario proves nothing and must fail.
+// A scenario must show that a safety mechanism is needed. So it fails if the cluster stays safe without that mechanism.
 TEST(Scenarios, AScenarioFailsIfTheRunWithoutTheProtectionViolatesNothing) {
   Scenario harmless = *FindScenario("split-brain-2011");
   harmless.script = [](raftly::Run& run) { run.Assemble(); };

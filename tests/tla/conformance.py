@@ -22,7 +22,7 @@ SHORT_SEEDS = range(1, 9)
 SHORT_SEED_MS = 8000
 # Runs that the specification rejects although all protections are on: (run, rule). docs/conformance.md explains them.
 KNOWN_HOLES = [("last-write-is-damaged", "log_survives")]
-# Runs that showed a hole which has been closed since.
+# Runs that the specification used to reject, until the flaw in Raftly was fixed.
 CLOSED_HOLES = ["unnamed-founder-loses-directory"]
 # Starting TLC takes about as long as checking 5,000 lines, so one run of TLC checks several traces.
 LINES_PER_RUN = 25_000

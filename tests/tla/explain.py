@@ -4,7 +4,7 @@ import textwrap
 import tlc
 import translate
 
-# The arguments of a line are available as {0}, {1}, and so on. Other actions are described by their names.
+# Plain words for TLA+ actions; {0}, {1}, ... are the action's arguments. Other actions are described by their names.
 STEPS = {
     "Campaign": "starts an election",
     "GrantPreVote": "grants {0[from]} a pre-vote for term {0[term]}",

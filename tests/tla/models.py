@@ -8,7 +8,7 @@ import tlc
 Model = collections.namedtuple("Model", "name constants violates", defaults=[None])
 
 TWO_SERVERS = {"Server": "{a, b}", "Founders": "{a, b}"}
-# A founder loses its data directory before the leader of term 1 knows its incarnation.
+# An initial member loses its data directory before the leader of term 1 knows its incarnation.
 UNNAMED = {"NamedFromTheStart": "FALSE", "MaxWipes": 1, "WipeAfter": 2}
 
 EXHAUSTIVE = [

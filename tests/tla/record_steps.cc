@@ -197,7 +197,7 @@ class StepRecorder : public ExperimentRunner {
     size_t outcomes = 0;
   };
 
-  // Completes and prints the node's open line, if there is one.
+  // Completes and prints the line of JSON for the node's latest start or step, unless that has been done already.
   void Finish(int node, const Output& output, const RaftCore& core) {
     Process& process = processes_[node];
     Line line = std::exchange(process.open, {});

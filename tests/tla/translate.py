@@ -104,10 +104,10 @@ class Node:
         self.leader_contact = None
         self.written = (state["term"], state["vote"])
         self.has_voted_or_changed_term = False  # since the last output
-        self.images = []  # the term of each disk image (Image in Raft.tla) whose write began since this start
-        self.synced = 0  # how many of these images are durable
-        self.campaigns = {}  # for each term: the number of the image with the node's own vote
-        self.answered_after = {}  # for each append, by call id: the number of the image with its entries
+        self.images = []  # the term of each version of the persistent state (Image in Raft.tla) since this start
+        self.synced = 0  # how many entries of `images` are durable
+        self.campaigns = {}  # by term: how many of `images` must be durable before the node requests votes
+        self.answered_after = {}  # by call id of an append: how many of `images` must be durable before the reply
         self.writes = collections.deque()
         action = "RestoreOldCopy" if record["old_copy"] else "Reincarnate" if is_new else "Restart"
         self.emit(action, state["term"], state["vote"], state["may_vote"], self.incarnation, Position(*record["base"]),
@@ -206,7 +206,7 @@ class Node:
             return
         elif asked["kind"] in ("append", "snapshot"):
             last = reach(asked) if reply["ok"] else START
-            # The core does not know which incarnation a request was for. The action Addresses checks that.
+            # The core does not know which incarnation of the peer it asked. The TLA+ action Addresses checks that.
             m.update(last=last, round=asked["round"], incarnation=UNKNOWN, mayVote=reply.get("may_vote", False))
             self.emit("CountAck", m)
         elif asked["kind"] == "pre_vote" and reply["ok"] and step.old["role"] == "PreCandidate":

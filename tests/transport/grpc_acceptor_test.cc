@@ -37,8 +37,8 @@ class PeerPort : public ::testing::Test {
         GrpcTransportConfig{.listen_address = "127.0.0.1:0", .peers = {{"server", absl::StrCat(host, ":", port())}}});
     ASSERT_TRUE(client_->Start([](const Request&, ReplyFn) {}).ok());
   }
-  // Sends a pre-vote request, and retries until the server answers. The client has two connections to the server. An
-  // accepted request authenticates only the connection that carried it, so the other one stays unauthenticated.
+  // Sends a pre-vote request, and retries until the server answers. If the server accepts the request, that
+  // authenticates only one of the client's two connections: the one that carried the request.
   absl::Status PreVote(const NodeId& from, Term term = {1}) {
     absl::Status status;
     EXPECT_TRUE(Await([&] {

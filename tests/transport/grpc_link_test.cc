@@ -144,8 +144,8 @@ TEST_F(GrpcLinkTest, RequestIsNotOvertakenWhileAnotherThreadHandlesIt) {
   std::vector<Arrived> held;
   before_arrival_ = [&](const Request& request) {
     if (request != Chunk(kLimit, 0)) return;
-    // Check that the next request waits until this handler returns. The receiver's limit on unanswered requests could
-    // also make it wait. To rule that out, first finish two earlier requests.
+    // Finish two earlier requests, so that the receiver is below its limit of unanswered requests. Then only this
+    // running handler can hold back the next request.
     held[1].reply(InstallSnapshotReply{});
     held[2].reply = nullptr;
     EXPECT_FALSE(arrived_.Take(50ms));

@@ -104,7 +104,8 @@ class Assessment {
     health_.problems.push_back(std::move(problem));
   }
 
-  // Ends the assessment of a node that has no current knowledge of the cluster, and so can only describe itself.
+  // Returns the result for a node that was removed or does not know the members. Such a node cannot assess the cluster,
+  // so the result lists only the node's own `problems`.
   ClusterHealth AsOutsider(std::vector<HealthProblem> problems) {
     for (HealthProblem& problem : problems) Add(std::move(problem));
     health_.failures_tolerated = -1;
@@ -225,7 +226,7 @@ class Assessment {
     // A leader steps down when it loses its majority. So even a leader that sends no report must have a majority.
     const bool leader_hidden = !health_.leader_id.empty() && leader_ == nullptr;
     health_.failures_tolerated = std::max(Surplus(&MemberHealth::available), leader_hidden ? 0 : -1);
-    // Only the leader's report says whether a member that sends no report of its own takes part in replication.
+    // Without the leader's report, we cannot tell whether an unreachable member still replicates the log.
     tolerance_unknown_ = health_.failures_tolerated == 0 && leader_hidden && ReportOf(health_.leader_id) == nullptr &&
                          health_.voters_available < health_.voters;
   }
@@ -267,7 +268,7 @@ class Assessment {
     const PeerReport* progress = ProgressOf(member.id);
     if (!member.reachable) {
       const bool first_request_pending = observation.error.empty() && observation.age_ms < limit_ms_;
-      // A member that rejects HTTP requests is running. Only the leader could tell that such a member is cut off.
+      // An HTTP error proves that the member runs. But the leader's report on the member, if any, takes precedence.
       const bool running = member.acknowledging || (observation.rejected && progress == nullptr);
       if (!first_request_pending) Add(running ? NoReport(member) : Unreachable(member));
     } else if (!member.acknowledging && !health_.leader_id.empty()) {
@@ -281,7 +282,8 @@ class Assessment {
     if (progress->state_differs) Add(StatesDiffer(member.id));
   }
 
-  // A follower acknowledges entries on the leader's connections, but forwards requests on connections of its own.
+  // Reports a follower that cannot connect to the leader, and so cannot forward requests. Such a follower can still
+  // acknowledge entries, because it does that on connections that the leader has opened.
   void CheckLinkToLeader(const NodeReport& report) {
     const NodeId& leader = health_.leader_id;
     if (report.leader_id != leader || report.leader_unreachable_ms < std::max(kConnectToLeaderMs, limit_ms_)) return;

@@ -80,7 +80,7 @@ void HealthMonitor::OnResponse(const NodeId& node, const PeerResponse& answer) {
   peer.request_in_flight = false;
   peer.error = std::string(report.status().message());
   peer.rejected = absl::IsPermissionDenied(report.status());
-  // A peer writes rejected requests to its log, so the pause between the requests to such a peer keeps growing.
+  // A peer logs each request that it rejects. Ask such a peer less and less often, to avoid flooding its log.
   if (peer.rejected) peer.next_request = now + std::min((now - peer.heard_at) / 4, kMaxPauseAfterRejection);
 }
 

@@ -14,8 +14,7 @@ namespace {
 
 using Finding = std::optional<HealthProblem>;
 
-// A disk is nearly full if less than a tenth is free. But it never counts as nearly full while it has room for two more
-// snapshots plus this many bytes.
+// A disk is nearly full if its free space is below both a tenth of its size and this many bytes plus two snapshots.
 constexpr uint64_t kAmpleDiskBytes = uint64_t{4} << 30;
 constexpr int64_t kSnapshotOverdueMs = int64_t{60} * 60 * 1000;
 constexpr int64_t kCertificateNoticeMs = int64_t{30} * 24 * 60 * 60 * 1000;
