@@ -27,7 +27,7 @@ struct ComparisonRow {
   bool same = false;  // both runs have this step with the same text, or there is only one run
 };
 
-// The row of the table that shows the violation, and a period of the run that includes the evidence for it.
+// The table's most important row, and a period around it. For a violation, the period starts before the first evidence.
 struct DecisiveMoment {
   size_t row = 0;
   Duration time{};

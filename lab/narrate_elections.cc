@@ -102,7 +102,7 @@ class ElectionNarrator {
   }
 
  private:
-  // The failed elections, or the failed pre-votes, since the latest scripted action. The story tells them in one step.
+  // The failed elections, or the failed pre-votes, since the latest fault or repair. The story tells them in one step.
   struct Failures {
     size_t step = 0;
     size_t actions = 0;  // Narration::actions at the first failure

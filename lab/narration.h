@@ -79,9 +79,9 @@ struct Narration {
   ReplayedCluster view;  // the cluster's state after the current event
   NodeChange change = {};
   std::deque<DraftStep> steps = {};
-  // The writes that a leader has committed, which must never be lost. True if the write was confirmed to its client.
+  // The writes that must never be lost, because they were committed or confirmed to a client. True means confirmed.
   std::map<ViewEntry, bool> committed = {};
-  size_t actions = 0;          // how many steps so far describe scripted faults or repairs
+  size_t actions = 0;          // how many steps so far are faults or repairs, whether scripted or random
   bool snapshot_told = false;  // a step since the latest action says that a node has taken a snapshot
 
   DraftStep& Begin(const std::string& kind, const TraceEvent& event);

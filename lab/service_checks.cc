@@ -55,7 +55,7 @@ class OutageFinder {
       OnWrite(event, view);
     } else if (event.type == "answer") {
       waiting_.erase(event.Number("op"));
-      // "rejected" means that the write was committed but its condition failed, so the cluster was available.
+      // "rejected" means that the write was committed but had no effect, so the cluster was available.
       const std::string outcome = event.Text("outcome");
       if (outcome == "rejected" || (outcome == "ok" && !event.fields.contains("value"))) End();
     } else if (avoidable_only_ && event.type == "health" && event.Names("nodes").empty()) {

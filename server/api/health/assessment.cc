@@ -268,7 +268,7 @@ class Assessment {
     const PeerReport* progress = ProgressOf(member.id);
     if (!member.reachable) {
       const bool first_request_pending = observation.error.empty() && observation.age_ms < limit_ms_;
-      // An HTTP error proves that the member runs. But the leader's report on the member, if any, takes precedence.
+      // A member that denies us access is running. But the leader's report on the member, if any, takes precedence.
       const bool running = member.acknowledging || (observation.rejected && progress == nullptr);
       if (!first_request_pending) Add(running ? NoReport(member) : Unreachable(member));
     } else if (!member.acknowledging && !health_.leader_id.empty()) {

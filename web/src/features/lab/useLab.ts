@@ -28,7 +28,7 @@ interface Opened {
 export interface Lab extends Catalogue, Opened, StoryState {
   place: Place;
   title: string;
-  // Identifies the incident or experiment that the user has opened. Editing the experiment does not change this value.
+  // Identifies the open incident or experiment. An edit changes it only by changing the fields `incident` or `swarm`.
   subject: string;
   canRedo: boolean;
   navigation: Navigation;
