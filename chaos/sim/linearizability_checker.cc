@@ -87,8 +87,7 @@ class Search {
   struct Seen {
     Bits done;  // bit i is set if operations_[i] was linearized
     State state;
-    // For each recorded visit to this state, the writes of unknown outcome that had been used. Each visit appends a
-    // copy of guessed_.
+    // The writes of unknown outcome that each earlier visit had used: one copy of guessed_ per visit.
     Bits rows;
   };
 
@@ -120,8 +119,7 @@ class Search {
   uint64_t done_hash_ = 0;
   std::unordered_map<uint64_t, std::vector<Seen>> seen_;  // visited search states, grouped by hash
   size_t remaining_ = 0;  // number of elements of operations_ that are not linearized yet
-  // The known log indexes of the writes that are not linearized yet. A write may come next only if no other has a lower
-  // index.
+  // The known log indexes of the writes that are not linearized yet. Writes are linearized in the order of the log.
   std::multiset<uint64_t> pending_versions_;
 
   Operations best_;  // the longest valid order of operations found so far
@@ -258,8 +256,7 @@ bool Search::TryGuess(size_t guess, Event* blocked) {
   return true;
 }
 
-// Undoes choices, newest first, until it has undone one that is not read-only or none is left. Returns the choice that
-// it undid last.
+// Undoes the newest choices, until it has undone one that changed the state or none is left. Returns the last of them.
 Search::Choice Search::Backtrack() {
   while (true) {
     Choice choice = std::move(choices_.back());
@@ -279,9 +276,8 @@ void Search::Undo(const Choice& choice) {
   ++remaining_;
 }
 
-// Returns whether the search should explore its current state, and if so, records this visit. Each write of unknown
-// outcome can be used only once. So skip the state if an earlier visit reached it with a subset of the writes that are
-// used now: that visit had every option that this one has.
+// Returns whether the search should explore its current state, and if so, records this visit. The search can skip the
+// state if an earlier visit had every option that is left now, that is, every unused write of unknown outcome.
 bool Search::IsNew() {
   std::vector<Seen>& alike = seen_[done_hash_ ^ HashOf(state_)];
   const auto same = [this](const Seen& seen) { return seen.done == done_ && seen.state == state_; };
@@ -397,9 +393,8 @@ void LeaveOutUnread(Operations& operations) {
     if (operation->kind == Kind::kAppend && !operation->value->empty())
       append_first_chars.insert(operation->value->front());
   }
-  // A value that a client read is a concatenation of the texts of a put and of appends. ends() tells whether one of
-  // these texts can end at offset `at`. It can at the end of the value, or before a character with which some append
-  // begins.
+  // A value consists of the text of a put and the texts of appends. Such a text can end only at the end of the value,
+  // or before a character with which some append begins.
   const auto ends = [&](const std::string& read, size_t at) {
     return at == read.size() || append_first_chars.contains(read[at]);
   };

@@ -99,7 +99,10 @@ TEST(LoseDirectory, RestartsARunningNodeButNotAStoppedOne) {
       RunExperiment(Parsed(R"("nodes": 3)", R"({"at_ms": 500, "do": "put", "node": "L", "key": "k", "value": "v"},
              {"at_ms": 600, "do": "lose_directory", "node": "F1"},
              {"at_ms": 1500, "do": "crash", "node": "F2"}, {"at_ms": 1510, "do": "lose_directory", "node": "F2"})"));
-  EXPECT_FALSE(result.has_violation());
+  // Two of three nodes have lost their data, so the cluster must stop. It must not violate any other guarantee.
+  for (const LabVerdict& verdict : result.verdicts) {
+    EXPECT_EQ(verdict.holds(), verdict.checker != "agreement") << verdict.checker;
+  }
   const json lost = json::parse(result.trace).at("events");
   std::vector<std::string> what;
   for (const json& event : lost) {
