@@ -1587,7 +1587,7 @@ components:
       in: query
       description: With `false`, the entries that only advance the cluster's clock are left out of the last 1,024 entries
       schema: { type: boolean, default: true }
-      example: 'false'
+      example: false
     Since:
       name: since
       in: query

@@ -89,7 +89,7 @@ it("the dashboard and the lab request nothing outside of the prefix", async () =
   await page.goto(`${url}/lab/stale-read`);
   await page.getByRole("heading", { name: "A deposed leader answers reads" }).waitFor();
   await page.locator("[data-story]").waitFor();
-  await expect.poll(() => page.getByRole("link", { name: "Dashboard" }).getAttribute("href")).toBe("/raftly/");
+  await expect.poll(() => page.getByRole("link", { name: "Home" }).getAttribute("href")).toBe("/raftly/");
   expect(dashboard.pageErrors).toEqual([]);
   await dashboard.close();
 });
