@@ -27,7 +27,8 @@ Index ProgressTracker::QuorumMatch(Index ours) const {
 Time ProgressTracker::LastQuorumContact(Time now) const {
   return QuorumValue(electorate_, Time::min(), [=](const Progress* peer) {
     if (!peer) return now;
-    return peer->may_vote() ? peer->last_contact() : Time::min();
+    // The result becomes the deadline of a timer, and Time::min() would overflow in the timer's arithmetic.
+    return peer->may_vote() ? peer->last_contact() : Time{};
   });
 }
 

@@ -33,6 +33,13 @@ TEST_F(ProgressTrackerTest, ADelayedReplyOfALostDirectoryDoesNotMakeTheNewDirect
   EXPECT_EQ(tracker.QuorumConfirmed(), CallId{2});
 }
 
+TEST_F(ProgressTrackerTest, AReplyWithoutTheRightToVoteIsNoContactWithAQuorum) {
+  Configure({.voters = {"a", "b"}});
+  const Time now = Time{} + std::chrono::seconds(5);
+  tracker.at("b").Accepted(now, {.id = CallId{1}}, {.may_vote = false}, Log());
+  EXPECT_EQ(tracker.LastQuorumContact(now), Time{});
+}
+
 TEST_F(ProgressTrackerTest, AJointConfigurationNeedsBothMajorities) {
   Configure({.voters = {"d"}, .outgoing = {"a", "b", "c"}});
   Acknowledge("b", 7);
