@@ -33,7 +33,8 @@ constexpr const char* kUsage = R"(usage: raftly-lab COMMAND
                              print the steps and traces of both runs as JSON
   run [--progress] [FILE]    run an experiment and print its trace
   run --perfetto [FILE]      print the trace in the format of ui.perfetto.dev
-  shrink [--progress] [FILE] print the smallest experiment that still violates
+  shrink [--progress] [FILE]
+                             print the smallest experiment that still violates
                              the same guarantee
   check [FILE]               validate a document, and print it with defaults
   catalogue [NAME]           print all incidents, or one, as JSON
