@@ -91,7 +91,8 @@ upgrade_keeps_data_and_configuration() {
 node_with_a_lost_disk_refuses_to_start() {
   systemctl stop raftly@node3
   rm -r /var/lib/raftly/node3
-  systemctl start raftly@node3
+  # Do not wait for the start: whether systemctl reports an error depends on how soon the server exits.
+  systemctl start --no-block raftly@node3
   eventually logged node3 'contains no data, although the cluster exists'
   systemctl stop raftly@node3
   echo 'ok: a node that has lost its data refuses to start'

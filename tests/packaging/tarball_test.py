@@ -33,7 +33,8 @@ class TarballTest(unittest.TestCase):
         self.assertTrue((self.root / "data/node1/identity").exists())
 
     def test_lab_replays_an_incident(self):
-        self.assertIn("quorum_commit", run(*self.in_root("raftly-lab"), "show", "ack-before-quorum"))
+        story = run(*self.in_root("raftly-lab"), "show", "ack-before-quorum")
+        self.assertIn("The confirmed write order-17=paid is gone.", story)
 
     def test_program_runs_through_a_symbolic_link(self):
         link = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "server")
