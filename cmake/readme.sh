@@ -127,7 +127,7 @@ END
 status=$?
 touch "$home/ran"
 ran=$(wc -l <"$home/ran")
-if ((status != 0 || ran + not_run == 0)); then
+if ((status != 0 || ran == 0)); then
   echo "$page: a block failed, $ran ran before it" >&2
   exit 1
 fi
