@@ -24,7 +24,7 @@ const nestedLabPage: Plugin = {
 const here = (path: string) => new URL(path, import.meta.url).pathname;
 
 // The dashboard and the lab are built separately (`--mode lab`), so that dashboard users do not download the lab's
-// code. Some dashboard tabs go into a further script, which is loaded lazily.
+// code. Some dashboard tabs and some pages of the lab go into further scripts, which are loaded lazily.
 export default defineConfig(({ mode }) => ({
   // Links are relative, so that a reverse proxy can serve the pages under a path prefix.
   base: "./",
@@ -45,9 +45,11 @@ export default defineConfig(({ mode }) => ({
             ? "assets/engine-[hash].wasm.gz"
             : `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash][extname]`,
         hashCharacters: "hex",
-        chunkFileNames: "assets/dashboard-tabs-[hash].js",
+        // lab/page.cc takes the only script with the prefix "lab-" for a saved page, so lazy scripts need another one.
+        chunkFileNames: mode === "lab" ? "assets/page-[name]-[hash].js" : "assets/dashboard-tabs-[hash].js",
       },
     },
+    cssCodeSplit: mode !== "lab",
     modulePreload: false,
     target: "es2022",
   },

@@ -17,8 +17,13 @@ function write(path, content) {
   writeFileSync(join(site, path), content);
 }
 
+async function importSource(path) {
+  const alias = { "@": inRepository("web/src"), "@lab": inRepository("lab") };
+  return (await runnerImport(inRepository(`web/src/${path}`), { resolve: { alias } })).module;
+}
+
 async function readCatalogue(engine) {
-  const { module: wasi } = await runnerImport(inRepository("web/src/api/engine/wasi.ts"));
+  const wasi = await importSource("api/engine/wasi.ts");
   const module = await wasi.compileEngine(readFileSync(join(dist, engine)));
   return JSON.parse((await wasi.runCommand(module, { args: ["catalogue"], input: "" })).output);
 }
@@ -44,12 +49,13 @@ if (siteUrl && !/^https?:\/\//.test(siteUrl)) {
   process.exit(2);
 }
 
-const assets = readdirSync(join(dist, "assets")).filter((name) => /^(lab|engine)-/.test(name));
+const assets = readdirSync(join(dist, "assets")).filter((name) => /^(lab|page|engine)-/.test(name));
 const files = ["favicon.svg", ...assets.map((name) => `assets/${name}`)];
 const engine = files.find((name) => name.endsWith(".wasm.gz"));
 const labHtml = readFileSync(join(dist, "lab.html"), "utf8");
 const incidents = await readCatalogue(engine);
-const pages = describePages(incidents);
+const { PAGES } = await importSource("features/lab/pages.ts");
+const pages = describePages(incidents, PAGES);
 
 rmSync(site, { recursive: true, force: true });
 cpSync(inRepository("build/docs"), join(site, "manual"), { recursive: true });

@@ -25,7 +25,7 @@ function incidentPage(incident) {
 }
 
 // Returns the path, title, description, preview picture and plain text of each page of the lab.
-export function describePages(incidents) {
+export function describePages(incidents, otherPages) {
   const preview = `lab/${FIRST_INCIDENT}/preview.png`;
   const general = { title: "Raftly lab", description: SUMMARY, preview };
   const heading = `<h1>Raftly lab</h1><p>${SUMMARY}</p>`;
@@ -34,6 +34,13 @@ export function describePages(incidents) {
     { ...general, path: "", text: `${heading}${links}<p><a href="manual/">Documentation</a></p>` },
     { ...general, path: "lab/", text: heading },
     { ...general, path: "lab/free/", text: heading },
+    ...otherPages.map(({ name, title, description }) => ({
+      path: `lab/${name}/`,
+      title: `${title} – Raftly lab`,
+      description,
+      preview,
+      text: `<h1>${escape(title)}</h1><p>${escape(description)}</p>`,
+    })),
     ...incidents.map(incidentPage),
   ];
 }

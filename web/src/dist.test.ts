@@ -13,9 +13,11 @@ const PAGES = [
   { page: "lab", html: "lab.html" },
 ];
 
-// The "lazy script" holds the dashboard tabs that are loaded after the rest of the page (app/lazyTabs.ts).
+// The "lazy script" holds the dashboard tabs that are loaded after the rest of the page (app/lazyTabs.ts). The
+// scripts page-*.js hold the lab's lazily loaded pages (features/lab/pages.ts).
 it("has one script and one style sheet per page, one lazy script and the lab's engine, all named by their content", () => {
-  expect(assets.map((name) => name.replace(/[0-9a-f]{8}/, "#")).sort()).toEqual([
+  const names = assets.map((name) => name.replace(/[0-9a-f]{8}/, "#"));
+  expect(names.filter((name) => !/^page-\w+-#\.js$/.test(name)).sort()).toEqual([
     "dashboard-#.css",
     "dashboard-#.js",
     "dashboard-tabs-#.js",

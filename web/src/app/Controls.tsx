@@ -1,6 +1,6 @@
 import { Suspense } from "react";
 import { Spinner } from "@/components/Spinner";
-import { lazyWithFallback } from "@/app/lazyWithFallback";
+import { lazyWithFallback } from "@/components/lazyWithFallback";
 import { go, TABS, type Route } from "@/app/route";
 import { ChaosTab } from "@/features/chaos/ChaosTab";
 import { ScenariosTab } from "@/features/scenarios/ScenariosTab";

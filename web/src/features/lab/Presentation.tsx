@@ -2,11 +2,12 @@
 import { useEffect, useState } from "react";
 import { formatAddress } from "@/features/lab/address";
 import { cursorOf, selectRow } from "@/features/lab/cursor";
+import { LAB_PATH } from "@/features/lab/paths";
 import { RunStatus } from "@/features/lab/RunStatus";
 import { Lecture } from "@/features/lab/story/Lecture";
 import { runTitlesOf } from "@/features/lab/story/rows";
 import { Slides } from "@/features/lab/story/Slides";
-import { LAB_PATH, type Place } from "@/features/lab/useAddress";
+import type { Place } from "@/features/lab/useAddress";
 import type { Lab } from "@/features/lab/useLab";
 
 function LinkToLab({ place }: { place: Place }) {

@@ -6,10 +6,10 @@ import { Button } from "@/components/Button";
 import { formatAddress, type ViewName } from "@/features/lab/address";
 import { CopyButton } from "@/features/lab/CopyButton";
 import { download } from "@/features/lab/download";
+import { LAB_PATH } from "@/features/lab/paths";
 import { exportSvg } from "@/features/lab/story/exportSvg";
 import { runTitlesOf } from "@/features/lab/story/rows";
 import { TaskStatus } from "@/features/lab/TaskStatus";
-import { LAB_PATH } from "@/features/lab/useAddress";
 import type { Lab } from "@/features/lab/useLab";
 import { useTask } from "@/features/lab/useTask";
 

@@ -22,13 +22,17 @@ export interface Address {
   row?: number | undefined;
 }
 
-// `labPath` is the path of the lab's main page, or undefined in a saved file.
+// Returns NAME for the path /lab/NAME. `labPath` is the path of the lab's main page, or undefined in a saved file.
+export function nameInPath(url: URL, labPath: string | undefined): string | undefined {
+  const name = labPath === undefined ? undefined : url.pathname.slice(labPath.length).split("/")[1];
+  return name?.replace(/^index\.html$/, "") || undefined;
+}
+
 export async function parseAddress(url: URL, labPath: string | undefined): Promise<Address> {
   const parameters = new URLSearchParams(url.hash.slice(1));
-  const inPath = labPath === undefined ? undefined : url.pathname.slice(labPath.length).split("/")[1];
   const step = Number(parameters.get("step"));
   const address: Address = {
-    incident: parameters.get("incident") || inPath?.replace(/^index\.html$/, "") || undefined,
+    incident: parameters.get("incident") || nameInPath(url, labPath),
     view: VIEWS.find((view) => view === parameters.get("view")) ?? "story",
     row: Number.isInteger(step) && step > 0 ? step - 1 : undefined,
   };

@@ -1,12 +1,9 @@
 // Keeps the state of the lab's page in the URL. Every edit is an entry of the browser's history, so edits survive a
 // reload, and Undo is the same as the Back button.
 import { useCallback, useEffect, useRef, useState } from "react";
-import { host } from "@/api/engine";
 import type { LabDocument, RunName } from "@/api/lab";
-import { PATH_PREFIX } from "@/api/pathPrefix";
 import { formatAddress, parseAddress, type Address } from "@/features/lab/address";
-
-export const LAB_PATH = host === "file" ? undefined : `${PATH_PREFIX}/lab`;
+import { LAB_PATH } from "@/features/lab/paths";
 
 export interface Place extends Address {
   // The selected time, and the run (with or without the protection) in which it was selected. Not stored in the URL.

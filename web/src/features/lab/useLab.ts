@@ -4,11 +4,11 @@ import { getIncidents, getProtections, savedDocument } from "@/api/engine";
 import type { Incident, LabDocument, Protection } from "@/api/lab";
 import { FREE } from "@/features/lab/address";
 import { FREE_LAB, titleOf } from "@/features/lab/document";
+import { FIRST_INCIDENT } from "@/features/lab/paths";
 import { useAddress, type Navigation, type Place } from "@/features/lab/useAddress";
 import { useStory, type StoryState } from "@/features/lab/useStory";
 import { messageOf } from "@/features/lab/useTask";
 
-const FIRST_INCIDENT = "ack-before-quorum";
 const DAMAGED_LINK =
   "This link is damaged. A mail or chat program may have cut it off. " +
   "Ask the sender for the whole link, or for the experiment as JSON.";

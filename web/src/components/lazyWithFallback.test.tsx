@@ -1,7 +1,7 @@
 import { screen } from "@testing-library/react";
 import { Suspense } from "react";
 import { expect, it } from "vitest";
-import { lazyWithFallback } from "@/app/lazyWithFallback";
+import { lazyWithFallback } from "@/components/lazyWithFallback";
 import { renderWith } from "@/test/fixtures";
 
 it("renders the component once it has loaded", async () => {

@@ -1,0 +1,56 @@
+// The bar at the top of every page of the lab, with links to the other pages.
+import type { ReactNode } from "react";
+import { host } from "@/api/engine";
+import { PATH_PREFIX } from "@/api/pathPrefix";
+import { classNames } from "@/components/classNames";
+import { PAGES } from "@/features/lab/pages";
+import { FIRST_INCIDENT, pathOf } from "@/features/lab/paths";
+
+export const INCIDENTS = { name: FIRST_INCIDENT, title: "Incidents" };
+
+const LINKS = [...PAGES.slice(0, 1), INCIDENTS, ...PAGES.slice(1)];
+
+function Links({ current }: { current: string }) {
+  return (
+    <nav aria-label="Pages of the lab" className="flex max-wide:order-last max-wide:w-full wide:ml-4">
+      {LINKS.map(({ name, title }) => (
+        <a
+          key={name}
+          href={pathOf(name)}
+          aria-current={name === current ? "page" : undefined}
+          className={classNames(
+            "-mb-px flex h-9 items-center justify-center border-b-2 px-2 text-sm font-medium whitespace-nowrap -outline-offset-2 max-wide:flex-auto wide:h-12 wide:px-3",
+            name === current ? "border-accent" : "border-transparent text-muted hover:text-ink",
+          )}
+        >
+          {title}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+// `current` is the name of the open page. `children` are that page's own buttons.
+export function TopBar({ current, children }: { current: string; children?: ReactNode }) {
+  return (
+    <header className="flex shrink-0 flex-wrap items-center gap-x-2 border-b border-line bg-panel px-3">
+      {host !== "file" && (
+        <a href={`${PATH_PREFIX}/`} title="Home" className="shrink-0">
+          <img src={`${PATH_PREFIX}/favicon.svg`} alt="Home" className="size-6" />
+        </a>
+      )}
+      <p className="text-base leading-[2.9375rem] font-bold whitespace-nowrap">
+        Raftly <span className="font-normal text-muted">lab</span>
+      </p>
+      {host !== "file" && <Links current={current} />}
+      <div className="ml-auto flex items-center gap-2">
+        {host === "site" && (
+          <a href={`${PATH_PREFIX}/manual/`} className="px-2 text-muted hover:text-ink hover:underline max-sm:hidden">
+            Documentation
+          </a>
+        )}
+        {children}
+      </div>
+    </header>
+  );
+}
