@@ -114,10 +114,10 @@ std::string RunAsJsonText(const ToldRun& run) {
 
 }  // namespace
 
-Comparison CompareRuns(const LabDocument& document, const OnProgress& on_progress) {
+Comparison CompareRuns(const LabDocument& document, const OnProgress& on_progress, const RunFunction& run_experiment) {
   const int runs = document.compare.empty() ? 1 : 2;
   const auto run = [&](const Experiment& experiment, int finished_runs) {
-    return RunExperiment(experiment, [&](int percent) {
+    return run_experiment(experiment, [&](int percent) {
       if (on_progress && percent % runs == 0) on_progress((100 * finished_runs + percent) / runs);
     });
   };

@@ -50,7 +50,8 @@ struct Comparison {
   bool has_violation() const { return on.story.bad || (off && off->story.bad); }
 };
 
-Comparison CompareRuns(const LabDocument& document, const OnProgress& on_progress = {});
+Comparison CompareRuns(const LabDocument& document, const OnProgress& on_progress = {},
+                       const RunFunction& run_experiment = RunExperiment);
 // Returns the comparison, with the complete traces, as the JSON document that `raftly-lab story` prints.
 std::string ToJsonText(const Comparison& comparison);
 

@@ -15,43 +15,6 @@ using namespace std::chrono_literals;
 using Type = Action::Type;
 using Fields = Trace::Fields;
 
-// Returns the settings for an experiment that replays a random simulation. Most are derived from that simulation's
-// seed, `experiment.swarm`. A few, such as the number of nodes, come from the experiment itself.
-Settings SwarmOf(const Experiment& experiment) {
-  Settings settings = raftly::SettingsOf(*experiment.swarm, experiment.members, experiment.bandwidth);
-  settings.nodes = experiment.nodes;
-  settings.protections = ProtectionsOf(experiment);
-  settings.skipped_faults.insert(experiment.skipped_faults.begin(), experiment.skipped_faults.end());
-  return settings;
-}
-
-Settings SettingsOf(const Experiment& experiment) {
-  if (experiment.swarm) return SwarmOf(experiment);
-  Settings settings;
-  settings.nodes = experiment.nodes;
-  settings.non_members = experiment.non_members;
-  settings.spares = experiment.spares;
-  settings.members_may_change = experiment.members_change;
-  settings.timings = experiment.timings;
-  settings.bandwidth = {experiment.link_bytes_per_second};
-  settings.disks.throughput = {experiment.disk_bytes_per_second};
-  settings.ordered_connections = experiment.ordered_connections;
-  settings.protections = ProtectionsOf(experiment);
-  settings.limits.entries_per_append = experiment.entries_per_append;
-  settings.limits.appends_in_flight = experiment.appends_in_flight;
-  settings.drop_in_flight_on_cut = true;
-  // Turn off random disturbances, so that only the experiment's actions cause failures. No sync is unusually slow, all
-  // clocks start equal, and a power failure always loses all unsynced data.
-  settings.disks.lost_permille = 1000;
-  settings.disks.slow_permille = 0;
-  settings.clock_offset = {};
-  settings.snapshots.log_bytes = experiment.snapshot_bytes;
-  settings.snapshots.keep_bytes = experiment.keep_bytes;
-  settings.scrub_interval = experiment.scrub_interval;
-  if (experiment.snapshot_bytes > 0) settings.segment_bytes = std::max<uint64_t>(experiment.snapshot_bytes / 2, 200);
-  return settings;
-}
-
 void CorruptData(SimCluster& cluster, const Action& action, int node) {
   if (action.what == Type::kFlipMemory) {
     cluster.FlipMemoryBit(node, action.key);
@@ -67,11 +30,6 @@ uint64_t ClusterSeedOf(const Experiment& experiment) {
 }
 
 }  // namespace
-
-std::vector<NodeId> IdsOf(const Experiment& experiment) {
-  const int spares = experiment.swarm ? SwarmOf(experiment).spares : experiment.spares;
-  return SimCluster::Ids(experiment.nodes + experiment.non_members + spares);
-}
 
 ExperimentRunner::ExperimentRunner(const Experiment& experiment, SimScheduler& scheduler)
     : Trace(scheduler, IdsOf(experiment)),
@@ -115,7 +73,9 @@ LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
   }
   Close();
   over_ = true;
-  result_.trace = Document();
+  Fields cast = Fields::object();
+  for (const auto& [alias, node] : node_aliases_) cast[alias] = cluster_.id(node);
+  result_.trace = TraceDocument(experiment_, *this, result_, cast);
   result_.events = notable_events();
   return std::move(result_);
 }
@@ -293,10 +253,6 @@ void ExperimentRunner::Heal(int node) {
   for (int i = 0; i < cluster_.size(); ++i) {
     cluster_.link(node, i) = cluster_.link(i, node) = LinkSettings{};
   }
-}
-
-bool LabResult::has_violation() const {
-  return std::any_of(verdicts.begin(), verdicts.end(), [](const LabVerdict& verdict) { return !verdict.holds(); });
 }
 
 LabResult RunExperiment(const Experiment& experiment, const OnProgress& on_progress) {

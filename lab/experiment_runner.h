@@ -40,6 +40,11 @@ struct LabResult {
   bool has_violation() const;
 };
 
+// Returns the JSON document that lab/trace.h describes. `cast` maps aliases such as "L" to the ids of nodes.
+std::string TraceDocument(const Experiment& experiment, const Trace& trace, const LabResult& result,
+                          const Trace::Fields& cast = Trace::Fields::object());
+
+Settings SettingsOf(const Experiment& experiment);
 // Returns the ids of all nodes: first the initial members, then Experiment::non_members, then Experiment::spares.
 std::vector<NodeId> IdsOf(const Experiment& experiment);
 
@@ -47,5 +52,7 @@ std::vector<NodeId> IdsOf(const Experiment& experiment);
 using OnProgress = std::function<void(int percent)>;
 
 LabResult RunExperiment(const Experiment& experiment, const OnProgress& on_progress = {});
+// Runs an experiment with one particular application. RunExperiment() is the RunFunction of the key-value store.
+using RunFunction = std::function<LabResult(const Experiment&, const OnProgress&)>;
 
 }  // namespace raftly

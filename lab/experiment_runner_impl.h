@@ -137,7 +137,6 @@ class ExperimentRunner : public Trace {
   void CheckService();
   void CheckRaftSafety();
   void CheckLogs(const NodeLogs& logs);
-  std::string Document() const;
 
   const Experiment& experiment_;
   SimScheduler& scheduler_;

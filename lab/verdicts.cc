@@ -1,5 +1,4 @@
-// Ends the run of an experiment: heals all faults, reads all keys again, checks the guarantees and builds the trace
-// document.
+// Ends the run of an experiment: heals all faults, reads all keys again, and checks the guarantees.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -239,49 +238,6 @@ void ExperimentRunner::CheckService() {
   Check(kStableLeader, FindDisruptedLeaders(experiment_, events));
   Check(kStalledLeader, FindStalledLeader(experiment_, events));
   Check(kFullDisk, FindFullDiskAborts(experiment_, events));
-}
-
-nlohmann::ordered_json ToJson(const LabVerdict& verdict) {
-  nlohmann::ordered_json json = {{"checker", verdict.checker}, {"rule", verdict.rule}, {"holds", verdict.holds()}};
-  if (verdict.holds()) return json;
-  json["finding"] = verdict.finding.text;
-  json["events"] = verdict.finding.events;
-  return json;
-}
-
-std::string ExperimentRunner::Document() const {
-  Fields verdicts = Fields::array();
-  for (const LabVerdict& verdict : result_.verdicts) verdicts.push_back(ToJson(verdict));
-  Fields cast = Fields::object();
-  for (const auto& [alias, node] : node_aliases_) cast[alias] = cluster_.id(node);
-  const TraceSummary& s = result_.summary;
-  const auto milliseconds = [](Duration d) { return d / 1ms; };
-  const int64_t duration = std::max<int64_t>(experiment_.duration / 1ms, 1);
-  const auto tenths = [&](uint64_t count, uint64_t per) {
-    const uint64_t whole = count * per * 10 / static_cast<uint64_t>(duration);
-    return static_cast<double>(whole) / 10;
-  };
-  const Fields summary = {{"damage", result_.has_violation()},
-                          {"committed", s.committed},
-                          {"acknowledged", s.acknowledged},
-                          {"failed", s.failed},
-                          {"unknown", s.unknown},
-                          {"lost", s.lost ? Fields(*s.lost) : Fields(nullptr)},
-                          {"acknowledged_per_second", tenths(s.acknowledged, 1000)},
-                          {"elections", s.elections},
-                          {"leader_changes", s.leader_changes},
-                          {"leader_changes_per_minute", tenths(s.leader_changes, 60'000)},
-                          {"highest_term", s.highest_term},
-                          {"without_write_ms", milliseconds(s.without_write)},
-                          {"messages", s.messages},
-                          {"messages_lost", s.messages_lost},
-                          {"snapshots_sent", s.snapshots_sent},
-                          {"aborted", s.aborted},
-                          {"full", full()}};
-  return absl::StrCat("{\"format\":1,\n\"experiment\":", ToJson(experiment_).dump(),
-                      ",\n\"nodes\":", Fields(IdsOf(experiment_)).dump(), ",\n\"cast\":", cast.dump(),
-                      ",\n\"events\":[\n", events(), "\n],\n\"verdicts\":", verdicts.dump(),
-                      ",\n\"summary\":", summary.dump(), "}\n");
 }
 
 }  // namespace raftly

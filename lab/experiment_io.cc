@@ -1,0 +1,106 @@
+// Converts an experiment to the simulator's settings, and the result of its run to JSON. This file does not depend on
+// the key-value store, because the runs of other applications use it too.
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "chaos/sim/sim_cluster.h"
+#include "lab/experiment_runner.h"
+
+namespace raftly {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Returns the settings for an experiment that replays a random simulation. Most are derived from that simulation's
+// seed, `experiment.swarm`. A few, such as the number of nodes, come from the experiment itself.
+Settings SwarmOf(const Experiment& experiment) {
+  Settings settings = raftly::SettingsOf(*experiment.swarm, experiment.members, experiment.bandwidth);
+  settings.nodes = experiment.nodes;
+  settings.protections = ProtectionsOf(experiment);
+  settings.skipped_faults.insert(experiment.skipped_faults.begin(), experiment.skipped_faults.end());
+  return settings;
+}
+
+}  // namespace
+
+Settings SettingsOf(const Experiment& experiment) {
+  if (experiment.swarm) return SwarmOf(experiment);
+  Settings settings;
+  settings.nodes = experiment.nodes;
+  settings.non_members = experiment.non_members;
+  settings.spares = experiment.spares;
+  settings.members_may_change = experiment.members_change;
+  settings.timings = experiment.timings;
+  settings.bandwidth = {experiment.link_bytes_per_second};
+  settings.disks.throughput = {experiment.disk_bytes_per_second};
+  settings.ordered_connections = experiment.ordered_connections;
+  settings.protections = ProtectionsOf(experiment);
+  settings.limits.entries_per_append = experiment.entries_per_append;
+  settings.limits.appends_in_flight = experiment.appends_in_flight;
+  settings.drop_in_flight_on_cut = true;
+  // Turn off random disturbances, so that only the experiment's actions cause failures. No sync is unusually slow, all
+  // clocks start equal, and a power failure always loses all unsynced data.
+  settings.disks.lost_permille = 1000;
+  settings.disks.slow_permille = 0;
+  settings.clock_offset = {};
+  settings.snapshots.log_bytes = experiment.snapshot_bytes;
+  settings.snapshots.keep_bytes = experiment.keep_bytes;
+  settings.scrub_interval = experiment.scrub_interval;
+  if (experiment.snapshot_bytes > 0) settings.segment_bytes = std::max<uint64_t>(experiment.snapshot_bytes / 2, 200);
+  return settings;
+}
+
+std::vector<NodeId> IdsOf(const Experiment& experiment) {
+  const int spares = experiment.swarm ? SwarmOf(experiment).spares : experiment.spares;
+  return SimCluster::Ids(experiment.nodes + experiment.non_members + spares);
+}
+
+bool LabResult::has_violation() const {
+  return std::any_of(verdicts.begin(), verdicts.end(), [](const LabVerdict& verdict) { return !verdict.holds(); });
+}
+
+nlohmann::ordered_json ToJson(const LabVerdict& verdict) {
+  nlohmann::ordered_json json = {{"checker", verdict.checker}, {"rule", verdict.rule}, {"holds", verdict.holds()}};
+  if (verdict.holds()) return json;
+  json["finding"] = verdict.finding.text;
+  json["events"] = verdict.finding.events;
+  return json;
+}
+
+std::string TraceDocument(const Experiment& experiment, const Trace& trace, const LabResult& result,
+                          const Trace::Fields& cast) {
+  using Fields = Trace::Fields;
+  Fields verdicts = Fields::array();
+  for (const LabVerdict& verdict : result.verdicts) verdicts.push_back(ToJson(verdict));
+  const TraceSummary& s = result.summary;
+  const auto milliseconds = [](Duration d) { return d / 1ms; };
+  const int64_t duration = std::max<int64_t>(experiment.duration / 1ms, 1);
+  const auto tenths = [&](uint64_t count, uint64_t per) {
+    const uint64_t whole = count * per * 10 / static_cast<uint64_t>(duration);
+    return static_cast<double>(whole) / 10;
+  };
+  const Fields summary = {{"damage", result.has_violation()},
+                          {"committed", s.committed},
+                          {"acknowledged", s.acknowledged},
+                          {"failed", s.failed},
+                          {"unknown", s.unknown},
+                          {"lost", s.lost ? Fields(*s.lost) : Fields(nullptr)},
+                          {"acknowledged_per_second", tenths(s.acknowledged, 1000)},
+                          {"elections", s.elections},
+                          {"leader_changes", s.leader_changes},
+                          {"leader_changes_per_minute", tenths(s.leader_changes, 60'000)},
+                          {"highest_term", s.highest_term},
+                          {"without_write_ms", milliseconds(s.without_write)},
+                          {"messages", s.messages},
+                          {"messages_lost", s.messages_lost},
+                          {"snapshots_sent", s.snapshots_sent},
+                          {"aborted", s.aborted},
+                          {"full", trace.full()}};
+  return absl::StrCat("{\"format\":1,\n\"experiment\":", ToJson(experiment).dump(),
+                      ",\n\"nodes\":", Fields(IdsOf(experiment)).dump(), ",\n\"cast\":", cast.dump(),
+                      ",\n\"events\":[\n", trace.events(),
+                      "\n],\n\"verdicts\":", verdicts.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
+                      ",\n\"summary\":", summary.dump(), "}\n");
+}
+
+}  // namespace raftly
