@@ -33,7 +33,7 @@ done
 home=$(mktemp -d)
 trap 'rm -rf "$home"' EXIT
 mkdir "$home/blocks" "$home/raftly"
-ln -s "$PWD/bin" "$PWD/build" "$home/raftly/"
+ln -s "$PWD/bin" "$PWD/build" "$PWD/lab" "$home/raftly/"
 cp -r Makefile cmake "$home/raftly/"
 printf '%s\n' silent show-error fail-with-body 'max-time = 30' >"$home/.curlrc"
 

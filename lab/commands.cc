@@ -7,9 +7,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "lab/catalogue.h"
 #include "lab/comparison.h"
 #include "lab/experiment_runner.h"
+#include "lab/grading.h"
 
 namespace raftly {
 namespace {
@@ -76,10 +78,23 @@ int PrintCatalogue(const std::string& name) {
   return PrintJson(all);
 }
 
+int PrintGradeAsJson(const std::string& path, const std::string& exercise_name, const Attempt& attempt) {
+  const std::optional<Lesson> lesson = ReadLessonFile(path);
+  const Exercise* exercise = lesson ? FindExercise(*lesson, exercise_name) : nullptr;
+  if (exercise == nullptr) return kExitBadDocument;
+  const absl::StatusOr<Grade> grade = GradeAttempt(*exercise, attempt);
+  if (!grade.ok()) return PrintError(std::string(grade.status().message()));
+  PrintOutput(ToJson(*grade).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
+  return grade->solved ? kExitOk : kExitNotSolved;
+}
+
 }  // namespace
 
 std::optional<int> RunPortableCommand(std::vector<std::string> arguments) {
   const OnProgress on_progress = std::erase(arguments, "--progress") > 0 ? PrintPercent : OnProgress();
+  if (arguments.size() >= 4 && arguments[0] == "grade" && arguments[1] == "--json") {
+    return PrintGradeAsJson(arguments[2], arguments[3], {arguments.begin() + 4, arguments.end()});
+  }
   if (arguments.empty() || arguments.size() > 2) return std::nullopt;
   const std::string& verb = arguments[0];
   const std::string operand = arguments.size() == 2 ? arguments[1] : "";
@@ -110,6 +125,18 @@ std::optional<Experiment> ReadExperimentFile(const std::string& path) { return P
 std::optional<LabDocument> FindDocument(const std::string& name_or_path) {
   const Incident* incident = FindIncident(name_or_path);
   return incident != nullptr ? incident->document : ParseFile(name_or_path, ParseLabDocument);
+}
+
+std::optional<Lesson> ReadLessonFile(const std::string& path) { return ParseFile(path, ParseLesson); }
+
+const Exercise* FindExercise(const Lesson& lesson, const std::string& name) {
+  std::vector<std::string> names;
+  for (const Exercise& exercise : lesson.exercises) {
+    if (exercise.name == name) return &exercise;
+    names.push_back(exercise.name);
+  }
+  PrintError(absl::StrCat("the lesson has no exercise \"", name, "\"; choose ", absl::StrJoin(names, ", ")));
+  return nullptr;
 }
 
 void PrintOutput(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }

@@ -17,7 +17,11 @@ bool Lists(const std::vector<std::string>& names, const std::string& name) {
 Question ReadQuestion(const JsonObject& object) {
   Question question{.text = object.Get<std::string>("text"),
                     .choices = object.Get<std::vector<std::string>>("choices"),
-                    .answer = object.Get<uint64_t>("answer")};
+                    .answer = object.Get<uint64_t>("answer"),
+                    .feedback = object.Get<std::vector<std::string>>("feedback", {})};
+  if (!question.feedback.empty() && question.feedback.size() != question.choices.size()) {
+    object.Fail("feedback", "must have one text for each choice");
+  }
   if (question.answer >= question.choices.size()) object.Fail("answer", "must be the index of a choice");
   object.RejectUnknownFields();
   return question;
@@ -44,6 +48,7 @@ nlohmann::ordered_json ScreenAsJson(const Screen& screen) {
   json["text"] = screen.text;
   if (const auto& question = screen.question) {
     json["question"] = {{"text", question->text}, {"choices", question->choices}, {"answer", question->answer}};
+    if (!question->feedback.empty()) json["question"]["feedback"] = question->feedback;
   }
   return json;
 }

@@ -19,7 +19,8 @@ namespace raftly {
 struct Question {
   std::string text;
   std::vector<std::string> choices;
-  uint64_t answer = 0;  // index into `choices`
+  uint64_t answer = 0;                // index into `choices`
+  std::vector<std::string> feedback;  // explains for each choice why it is right or wrong; may be empty
 };
 
 // A sentence that explains a run to the reader. It points to the step of the run's story (lab/story.h) that proves it.

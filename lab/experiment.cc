@@ -117,7 +117,12 @@ std::string ReadWord(const JsonObject& object, std::string_view field) {
 
 class ExperimentReader {
  public:
+  ExperimentReader() = default;
+  // Creates a reader for further actions of `experiment`, in which kNodePlaceholders are valid nodes.
+  explicit ExperimentReader(Experiment experiment) : experiment_(std::move(experiment)), accepts_placeholders_(true) {}
+
   Experiment Read(const JsonObject& object);
+  Action ReadAction(const JsonObject& object) const;
 
  private:
   void CheckNode(const JsonObject& object, std::string_view field, const std::string& name) const;
@@ -128,13 +133,14 @@ class ExperimentReader {
   void ReadSpeeds(const JsonObject& object);
   void ReadSwarm(const JsonObject& object);
   void ReadMemberChanging(const JsonObject& object);
-  Action ReadAction(const JsonObject& object) const;
 
   Experiment experiment_;
+  bool accepts_placeholders_ = false;
 };
 
 void ExperimentReader::CheckNode(const JsonObject& object, std::string_view field, const std::string& name) const {
   if (name == "leader" || name == "L") return;
+  if (accepts_placeholders_ && std::count(kNodePlaceholders.begin(), kNodePlaceholders.end(), name) > 0) return;
   const int all = experiment_.nodes + experiment_.non_members + experiment_.spares;
   for (int i = 1; i <= all; ++i) {
     if (name == absl::StrCat("n", i) || (i < experiment_.nodes && name == absl::StrCat("F", i))) return;
@@ -308,6 +314,14 @@ bool IsClientOperation(Type what) {
          what == Type::kGet;
 }
 
+std::vector<std::string*> NodeFieldsOf(Action& action) {
+  std::vector<std::string*> fields = {&action.node, &action.from, &action.to, &action.replace};
+  for (std::vector<std::string>* list : {&action.nodes, &action.learn, &action.vote, &action.leave}) {
+    for (std::string& node : *list) fields.push_back(&node);
+  }
+  return fields;
+}
+
 absl::StatusOr<Experiment> ParseExperiment(std::string_view text) {
   if (text.size() > kMaxExperimentBytes) {
     return absl::InvalidArgumentError(absl::StrCat("an experiment has at most ", kMaxExperimentBytes >> 20, " MiB"));
@@ -319,6 +333,10 @@ absl::StatusOr<Experiment> ParseExperiment(std::string_view text) {
 }
 
 Experiment ReadExperiment(const JsonObject& object) { return ExperimentReader().Read(object); }
+
+Action ReadActionWithPlaceholders(const JsonObject& object, const Experiment& experiment) {
+  return ExperimentReader(experiment).ReadAction(object);
+}
 
 ordered_json ToJson(const Action& action) {
   const unsigned fields = KindOf(action.what).fields;

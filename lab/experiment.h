@@ -9,6 +9,7 @@
 // members in the order of their ids. An alias then always means the same node.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -98,6 +99,8 @@ struct Action {
 std::string_view NameOf(Action::Type what);
 // Whether actions of this type are reads or writes of a client.
 bool IsClientOperation(Action::Type what);
+// Returns pointers to all strings in `action` that can name a node. Unused strings are empty.
+std::vector<std::string*> NodeFieldsOf(Action& action);
 
 struct Experiment {
   std::string incident;  // name of the incident (see lab/incidents) that this experiment reproduces, if any
@@ -142,6 +145,10 @@ struct Experiment {
 absl::StatusOr<Experiment> ParseExperiment(std::string_view text);
 // Reads an experiment that is nested in a larger JSON document. Reports errors through object.Fail().
 Experiment ReadExperiment(const JsonObject& object);
+// In the faults that an exercise allows (lab/lesson.h), these names stand for the nodes that the learner chooses.
+inline constexpr std::array<const char*, 2> kNodePlaceholders = {"{node}", "{other}"};
+// Reads an action for `experiment`, and accepts kNodePlaceholders as nodes. Reports errors through object.Fail().
+Action ReadActionWithPlaceholders(const JsonObject& object, const Experiment& experiment);
 // Returns a document that ParseExperiment accepts. Equal experiments give equal documents.
 nlohmann::ordered_json ToJson(const Experiment& experiment);
 nlohmann::ordered_json ToJson(const Action& action);

@@ -12,6 +12,7 @@
 #include "lab/catalogue.h"
 #include "lab/commands.h"
 #include "lab/experiment_runner.h"
+#include "lab/grading.h"
 #include "lab/page.h"
 #include "lab/perfetto.h"
 #include "lab/serve.h"
@@ -39,12 +40,15 @@ constexpr const char* kUsage = R"(usage: raftly-lab COMMAND
   check [FILE]               validate a document, and print it with defaults
   catalogue [NAME]           print all incidents, or one, as JSON
   protections                print the protections as JSON
+  grade LESSON [EXERCISE]    show the exercises of a lesson file, or one of them
+  grade [--json] LESSON EXERCISE CHOICE...
+                             run an attempt at an exercise, and grade it
 
 Without FILE, or with -, the experiment is read from standard input.
 --progress prints to standard error how much of the work is done.
 
 exit code: 0 no violation, 1 violation found, 2 invalid document or bad usage,
-3 out of memory
+3 out of memory; for an attempt: 0 solved, 1 not solved, 2 not allowed
 )";
 
 int PrintPerfetto(const std::string& path) {
@@ -67,6 +71,26 @@ int ShowOne(const std::string& name) {
   if (!document) return kExitBadDocument;
   PrintOutput(Show(CompareRuns(*document)));
   return kExitOk;
+}
+
+// `operands` are the path of a lesson, optionally the name of an exercise, and optionally the choices of an attempt.
+int PrintExercisesOrGrade(const std::vector<std::string>& operands) {
+  const std::optional<Lesson> lesson = ReadLessonFile(operands[0]);
+  if (!lesson) return kExitBadDocument;
+  if (operands.size() == 1) {
+    for (const Exercise& exercise : lesson->exercises) PrintOutput(Show(exercise) + "\n");
+    return kExitOk;
+  }
+  const Exercise* exercise = FindExercise(*lesson, operands[1]);
+  if (exercise == nullptr) return kExitBadDocument;
+  if (operands.size() == 2) {
+    PrintOutput(Show(*exercise));
+    return kExitOk;
+  }
+  const absl::StatusOr<Grade> grade = GradeAttempt(*exercise, {operands.begin() + 2, operands.end()});
+  if (!grade.ok()) return PrintError(std::string(grade.status().message()));
+  PrintOutput(Show(*grade));
+  return grade->solved ? kExitOk : kExitNotSolved;
 }
 
 int PrintPage(const std::string& name, bool shrink) {
@@ -112,7 +136,7 @@ std::vector<std::string> CommandNames() {
 }
 
 int Main(const std::vector<std::string>& arguments) {
-  const std::vector<std::string> flags = {"--shrink", "--progress", "--perfetto", "--help"};
+  const std::vector<std::string> flags = {"--shrink", "--progress", "--perfetto", "--json", "--help"};
   for (const std::string& word : arguments) {
     if (word == "--help" || word == "-h") {
       PrintOutput(kUsage);
@@ -129,6 +153,9 @@ int Main(const std::vector<std::string>& arguments) {
   if (verb == "show" && arguments.size() == 2) return ShowOne(arguments[1]);
   if (verb == "page" && arguments.size() == 2) return PrintPage(arguments[1], false);
   if (verb == "page" && arguments.size() == 3 && arguments[1] == "--shrink") return PrintPage(arguments[2], true);
+  if (verb == "grade" && arguments.size() >= 2 && std::ranges::count(arguments, "--json") == 0) {
+    return PrintExercisesOrGrade({arguments.begin() + 1, arguments.end()});
+  }
   if (verb == "serve" && arguments.size() <= 2) return Serve(arguments.size() == 2 ? arguments[1] : "localhost:8000");
   if (verb == "list" && arguments.size() == 1) {
     std::printf("%s", List().c_str());

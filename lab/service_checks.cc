@@ -15,7 +15,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr int kOutageTimeouts = 10;
 // Clients that send no write for this many election timeouts are no longer waiting for the cluster.
 constexpr int kPauseTimeouts = 4;
 constexpr size_t kMinDisruptions = 3;

@@ -8,6 +8,9 @@
 
 namespace raftly {
 
+// An outage is a period of at least this many election timeouts in which clients try to write and none succeeds.
+inline constexpr int kOutageTimeouts = 10;
+
 inline constexpr Guarantee kAvailability{"availability", "writes succeed as long as a healthy majority exists"};
 inline constexpr Guarantee kStableLeader{"stable-leader", "a leader that reaches a healthy majority stays in office"};
 inline constexpr Guarantee kStalledLeader{"stalled-leader", "a leader whose disk has stalled gives up leadership"};

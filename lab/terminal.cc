@@ -93,12 +93,27 @@ std::string ProtectionWords(const std::vector<std::string>& names) {
   return absl::StrJoin(words, ", ");
 }
 
+std::string LogLegend() {
+  return Wrapped("",
+                 "Logs: [2 k=v] is a committed entry of term 2, (2 k=v) is not committed yet, and [2] is the empty "
+                 "entry of a new leader. *k=v* is the write to watch, and ! marks damage.");
+}
+
+template <class Item>
+std::string MenuText(const std::string& heading, const std::vector<Item>& menu) {
+  size_t longest = 0;
+  for (const Item& item : menu) longest = std::max(longest, item.name.size());
+  std::string text = absl::StrCat("\n", Wrapped("", heading));
+  for (const Item& item : menu) {
+    text += Wrapped(absl::StrFormat("  %-*s  ", static_cast<int>(longest), item.name), item.text);
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string Show(const Comparison& comparison) {
-  std::string text = Wrapped("",
-                             "Logs: [2 k=v] is a committed entry of term 2, (2 k=v) is not committed yet, and [2] is "
-                             "the empty entry of a new leader. *k=v* is the write to watch, and ! marks damage.");
+  std::string text = LogLegend();
   if (const std::string off = ProtectionWords(comparison.document.experiment.off); !off.empty()) {
     absl::StrAppend(&text, "\n", Wrapped("", absl::StrCat("Protections that are off throughout: ", off, ".")));
   }
@@ -125,6 +140,23 @@ std::string Show(const Incident& incident) {
                     "\n");
   }
   return text + Show(CompareRuns(incident.document));
+}
+
+std::string Show(const Exercise& exercise) {
+  const std::string text = absl::StrCat(Wrapped("==== ", absl::StrCat(exercise.name, ": ", exercise.start.title)), "\n",
+                                        Wrapped("", exercise.task));
+  if (!exercise.protections.empty()) return text + MenuText("Choose one protection:", exercise.protections);
+  const AllowedFaults& allow = exercise.allow;
+  const std::string count = allow.count == 1 ? "one fault" : absl::StrCat("up to ", allow.count, " faults");
+  return absl::StrCat(text, "\nChoose ", count, ". Write a fault as FAULT[:NODE[,OTHER]]@MOMENT.\n",
+                      MenuText("FAULT", allow.faults), MenuText("NODE, OTHER", allow.nodes),
+                      MenuText("MOMENT", allow.moments));
+}
+
+std::string Show(const Grade& grade) {
+  const Comparison comparison = CompareRuns(grade.document);
+  const Story& story = grade.with_protections ? comparison.on.story : comparison.off->story;
+  return absl::StrCat(LogLegend(), "\n", StepsText(story, 0, story.steps.size()), "\n", Wrapped("", grade.text));
 }
 
 std::string List() {

@@ -1,10 +1,11 @@
-// Renders incidents and their stories as text for a terminal of 80 columns.
+// Renders incidents, exercises and their stories as text for a terminal of 80 columns.
 #pragma once
 
 #include <string>
 
 #include "lab/catalogue.h"
 #include "lab/comparison.h"
+#include "lab/grading.h"
 
 namespace raftly {
 
@@ -12,6 +13,10 @@ namespace raftly {
 std::string Show(const Comparison& comparison);
 // Returns the incident's description and the story of its runs.
 std::string Show(const Incident& incident);
+// Returns the exercise's task, and the choices from which an attempt can be built.
+std::string Show(const Exercise& exercise);
+// Returns the steps of the graded run, followed by the grade.
+std::string Show(const Grade& grade);
 // Returns a list of all incidents in lab/incidents, one per line.
 std::string List();
 

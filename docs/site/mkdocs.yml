@@ -42,6 +42,7 @@ nav:
   - Learn:
       - Tutorial: docs/tutorial.md
       - The lab: docs/lab.md
+      - Teach with the lab: docs/teaching.md
   - Write an application:
       - docs/api.md
       - docs/clients.md

@@ -1,0 +1,28 @@
+// Loads the lessons in lab/lessons for tests.
+#pragma once
+
+#include <algorithm>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "lab/lesson.h"
+#include "tests/support/process.h"
+
+namespace raftly::test {
+
+inline std::filesystem::path RepositoryRoot() { return std::filesystem::path(RAFTLY_TEST_SOURCE_DIR) / "../.."; }
+
+// Returns the paths of all lessons, in the order in which learners take them.
+inline std::vector<std::filesystem::path> LessonPaths() {
+  std::vector<std::filesystem::path> paths;
+  for (const auto& file : std::filesystem::directory_iterator(RepositoryRoot() / "lab/lessons")) {
+    if (file.path().extension() == ".json") paths.push_back(file.path());
+  }
+  std::sort(paths.begin(), paths.end());
+  return paths;
+}
+
+inline absl::StatusOr<Lesson> LoadLesson(const std::filesystem::path& path) { return ParseLesson(ReadFile(path)); }
+
+}  // namespace raftly::test
