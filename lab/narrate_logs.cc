@@ -124,6 +124,8 @@ void NarrateCommit(Narration& narration, const TraceEvent& event) {
 void NarrateCopy(Narration& narration, const TraceEvent& event) {
   const NodeView* leader = narration.view.leader();
   if (leader == nullptr || leader->id == event.Text("node")) return;
+  // A node in an older term gets its entries from a deposed leader, or is that deposed leader.
+  if (narration.view.node(event.Text("node")).term < leader->term) return;
   for (const ViewEntry& entry : EntriesOf(event)) {
     if (!narration.focus.Covers(entry) || entry.term == leader->term || narration.committed.contains(entry)) continue;
     DraftStep& step = narration.Continue("copy", event);

@@ -105,6 +105,15 @@ TEST(Story, ANodeThatIsFrozenOrDownNeitherWaitsNorRefuses) {
   EXPECT_THAT(StepTexts(runs.on.story), Contains(HasSubstr("is down, so the request fails.")));
 }
 
+TEST(Story, DoesNotAttributeTheCopiesOfADeposedLeaderToTheNewOne) {
+  const Comparison runs = ComparedText(R"({"title": "t", "focus": 1, "experiment": {
+      "format": 1, "nodes": 5, "seed": 1, "duration_ms": 1600, "off": ["check_quorum"], "actions": [
+      {"at_ms": 600, "do": "partition", "nodes": ["L", "F1"]},
+      {"at_ms": 1400, "do": "put", "node": "L", "key": "k", "value": "1"}]}})");
+  EXPECT_THAT(StepTexts(runs.on.story), Contains(HasSubstr("still believes that it leads")));
+  EXPECT_THAT(StepTexts(runs.on.story), Not(Contains(HasSubstr("copies"))));
+}
+
 TEST(Story, OfARandomRunIsLimitedAndHasUniqueKeys) {
   for (const int swarm : {1, 2, 6}) {
     const Comparison runs = ComparedText(absl::StrCat(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 6000,
