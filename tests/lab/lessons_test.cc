@@ -113,6 +113,19 @@ TEST_P(EveryLesson, EachQuestionQuotesTheStepThatProvesItsAnswerAndExplainsEvery
   }
 }
 
+// A choice such as "Paid", including the quotes, predicts the answer to a read.
+TEST_P(EveryLesson, AChoiceThatPredictsAValueIsRightExactlyIfItsStepReadsThatValue) {
+  for (const LabDocument& part : lesson_.parts) {
+    for (const Screen& screen : part.screens) {
+      for (size_t i = 0; screen.question && i < screen.question->choices.size(); ++i) {
+        const std::string choice = absl::AsciiStrToLower(screen.question->choices[i]);
+        if (!choice.starts_with('"') || !choice.ends_with('"')) continue;
+        EXPECT_EQ(screen.says == "answers " + choice, i == screen.question->answer) << screen.question->text;
+      }
+    }
+  }
+}
+
 TEST_P(EveryLesson, NeitherPositionNorLengthRevealsTheRightAnswers) {
   std::set<uint64_t> positions;
   std::set<bool> is_longest;
