@@ -13,7 +13,7 @@
 
 #include "absl/status/status.h"
 #include "chaos/cluster_harness.h"
-#include "chaos/sim/history.h"
+#include "chaos/kv/history.h"
 
 namespace raftly {
 

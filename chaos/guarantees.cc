@@ -5,9 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "chaos/sim/kv_machine.h"
-#include "chaos/sim/linearizability_checker.h"
-#include "server/kv/command_text.h"
+#include "chaos/kv/kv_linearizability.h"
+#include "chaos/kv/kv_machine.h"
+#include "chaos/kv/requests.h"
 
 namespace raftly {
 namespace {
@@ -114,28 +114,6 @@ std::string CommandText(const Entry& entry) {
   return entry.type == EntryType::kConfig ? "a cluster configuration" : CommandText(entry.data.view());
 }
 
-std::string CommandText(std::string_view data) {
-  const Command command = DecodeCommand(data);
-  std::string text = ToString(command);
-  if (command.op == Command::Op::kDelete) text = "delete " + command.key;
-  if (command.op == Command::Op::kTransaction) text = ToString(*command.transaction);
-  if (command.op == Command::Op::kNoOp) text = data.empty() ? "a no-op" : data;
-  if (command.if_version.one_of) text += " if @" + absl::StrJoin(*command.if_version.one_of, ",");
-  return Printable(text);
-}
-
-std::string Printable(std::string_view text) {
-  static constexpr std::string_view kHex = "0123456789abcdef";
-  std::string printable;
-  for (const char byte : text) {
-    const auto code = static_cast<unsigned char>(byte);
-    if ((code >= 0x20 && code < 0x7f) || byte == '\n') {
-      printable += byte;
-    } else {
-      printable.append("\\x").append(1, kHex[code >> 4]).append(1, kHex[code & 15]);
-    }
-  }
-  return printable;
-}
+std::string CommandText(std::string_view data) { return Printable(EncodedCommandText(data)); }
 
 }  // namespace raftly

@@ -8,7 +8,8 @@
 #include <vector>
 
 #include "chaos/clients.h"
-#include "chaos/sim/history.h"
+#include "chaos/kv/history.h"
+#include "chaos/sim/operation_text.h"
 #include "raft/core/types.h"
 #include "raft/node/node_status.h"
 
@@ -53,6 +54,5 @@ std::vector<Violation> FindLinearizabilityViolations(const History& history);
 // Describes the entry's command, for example `put k=v`. Unprintable bytes are escaped.
 std::string CommandText(const Entry& entry);
 std::string CommandText(std::string_view data);
-std::string Printable(std::string_view text);
 
 }  // namespace raftly

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/random.h"
 #include "raft/storage/segments.h"
+#include "simulator/random.h"
 
 namespace raftly {
 namespace {

@@ -4,8 +4,8 @@
 #include <memory>
 
 #include "chaos/cluster_harness.h"
+#include "chaos/kv/kv_simulation.h"
 #include "chaos/sim/safety_checker.h"
-#include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/sim_scheduler.h"
 
 namespace raftly {
@@ -52,7 +52,7 @@ class SimHarness : public ClusterHarness {
   // this dummy instead of `scheduler_`.
   SimScheduler checker_scheduler_;
   SafetyChecker safety_checker_;
-  SimCluster cluster_;
+  KvCluster cluster_;
 };
 
 }  // namespace raftly

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/kv_machine.h"
+#include "chaos/kv/kv_machine.h"
 #include "chaos/sim/sim_node.h"
 #include "raft/core/check.h"
 #include "raft/env/mutex.h"

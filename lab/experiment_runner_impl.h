@@ -15,12 +15,12 @@
 
 #include "absl/functional/function_ref.h"
 #include "chaos/guarantees.h"
-#include "chaos/sim/history.h"
+#include "chaos/kv/history.h"
+#include "chaos/kv/kv_simulation.h"
 #include "chaos/sim/liveness_checker.h"
 #include "chaos/sim/membership_nemesis.h"
 #include "chaos/sim/nemesis.h"
 #include "chaos/sim/safety_checker.h"
-#include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/workload.h"
 #include "lab/experiment_runner.h"
 
@@ -32,13 +32,13 @@ class ExperimentRunner : public Trace {
 
   LabResult Run(const OnProgress& on_progress);
 
-  void OnCall(int node, const Operation& operation) override;
-  void OnAnswer(const Operation& operation) override;
+  void OnCall(int node, const sim::Operation& operation) override;
+  void OnAnswer(int node, const sim::Operation& operation) override;
   void OnStep(int node, const RaftCore& core) override {
     Trace::OnStep(node, core);
     RecordSafetyViolation();
   }
-  void OnApplied(int node, const Entry& entry, const KvMachine& machine) override {
+  void OnApplied(int node, const Entry& entry, const StateMachine& machine) override {
     Trace::OnApplied(node, entry, machine);
     RecordSafetyViolation();
   }
@@ -50,7 +50,7 @@ class ExperimentRunner : public Trace {
   // The simulator's random clients and faults. Used only if the experiment names a simulator seed (Experiment::swarm).
   struct Swarm {
     explicit Swarm(ExperimentRunner& lab)
-        : workload(lab.scheduler_, lab.cluster_, lab.settings_, *lab.experiment_.swarm),
+        : workload(lab.scheduler_, lab.cluster_, lab.settings_),
           nemesis(lab.scheduler_, lab.cluster_, lab.settings_, *lab.experiment_.swarm),
           progress(lab.scheduler_, lab.cluster_, lab.settings_,
                    [&lab](const std::string& finding) { lab.RecordLivenessViolation(finding); }) {}
@@ -147,7 +147,7 @@ class ExperimentRunner : public Trace {
   std::vector<Invocation> invocations_;
   bool over_ = false;  // the run has ended; later responses are ignored
   const Settings settings_;
-  SimCluster cluster_;
+  KvCluster cluster_;
   MembershipNemesis operator_;
   LivenessChecker health_;  // used only for HealthyMajorities(); never started
   Fields cut_links_ = Fields::array();

@@ -137,8 +137,8 @@ History ExperimentRunner::history() const {
   History history;
   for (const Invocation& invocation : invocations_) history.push_back(invocation.operation);
   if (!swarm_) return history;
-  const History others = swarm_->workload.history();
-  history.insert(history.end(), others.begin(), others.end());
+  for (const sim::Operation& operation : swarm_->workload.history())
+    history.push_back(cluster_.kv_application().OperationOf(operation));
   return history;
 }
 
@@ -146,11 +146,13 @@ History ExperimentRunner::history() const {
 // the numbers in the trace unique, this offset is added to those of the random clients.
 constexpr uint64_t kFirstOfTheSwarm = 1'000'000;
 
-void ExperimentRunner::OnCall(int node, const Operation& operation) {
+void ExperimentRunner::OnCall(int node, const sim::Operation& call) {
+  const Operation operation = cluster_.kv_application().OperationOf(call);
   swarm_->events[operation.number].first = Add("call", CallOf(kFirstOfTheSwarm + operation.number, 1, node, operation));
 }
 
-void ExperimentRunner::OnAnswer(const Operation& operation) {
+void ExperimentRunner::OnAnswer(int /*node*/, const sim::Operation& answer) {
+  const Operation operation = cluster_.kv_application().OperationOf(answer);
   swarm_->events[operation.number].second = Add("answer", AnswerOf(kFirstOfTheSwarm + operation.number, operation));
 }
 

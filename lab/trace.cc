@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "chaos/clients.h"
+#include "chaos/kv/kv_machine.h"
 #include "chaos/sim/sim_node.h"
 #include "lab/trace_fields.h"
 #include "server/kv/command.h"
@@ -288,11 +289,11 @@ Entries Trace::CompleteLog(int node, Entries tail) const {
   return log;
 }
 
-void Trace::OnApplied(int node, const Entry& entry, const KvMachine& machine) {
+void Trace::OnApplied(int node, const Entry& entry, const StateMachine& machine) {
   const Fields fields = {{"node", id(node)}, {"index", entry.index.value}, {"term", entry.term.value}};
   const std::set<std::string> keys = KeysOf(entry);
   for (const std::string& key : keys) {
-    const auto value = machine.Get(key);
+    const auto value = AsKvMachine(machine).Get(key);
     Fields changed = fields;
     changed["key"] = key;
     changed["value"] = value ? Fields(Abbreviated(*value)) : Fields(nullptr);
@@ -301,9 +302,9 @@ void Trace::OnApplied(int node, const Entry& entry, const KvMachine& machine) {
   if (keys.empty()) Add("apply", fields);
 }
 
-void Trace::OnStateLoaded(int node, LogPosition at, const KvMachine& machine) {
+void Trace::OnStateLoaded(int node, LogPosition at, const StateMachine& machine) {
   Fields state = Fields::object();
-  for (const auto& [key, value] : machine.all()) state[key] = Abbreviated(value);
+  for (const auto& [key, value] : AsKvMachine(machine).all()) state[key] = Abbreviated(value);
   Add("loaded", {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", state}});
 }
 

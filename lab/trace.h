@@ -53,6 +53,7 @@
 #include <string_view>
 #include <vector>
 
+#include "chaos/kv/history.h"
 #include "chaos/sim/sim_observer.h"
 #include "chaos/sim/sim_scheduler.h"
 #include "lab/experiment.h"
@@ -110,8 +111,8 @@ class Trace : public SimObserver {
   void OnRecovered(int node, const Wal::OpenResult& opened) override;
   void OnNodeEvent(int node, const NodeEvent& event) override;
   void OnStep(int node, const RaftCore& core) override;
-  void OnApplied(int node, const Entry& entry, const KvMachine& machine) override;
-  void OnStateLoaded(int node, LogPosition at, const KvMachine& machine) override;
+  void OnApplied(int node, const Entry& entry, const StateMachine& machine) override;
+  void OnStateLoaded(int node, LogPosition at, const StateMachine& machine) override;
   void OnSnapshotTaken(int node, LogPosition at) override;
   void OnCorruption(int node, const Corruption& corruption) override;
   void OnRepair(int node, const RepairEvent& event) override;

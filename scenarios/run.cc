@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "chaos/sim/kv_machine.h"
+#include "chaos/kv/kv_machine.h"
 
 namespace raftly {
 namespace {

@@ -73,12 +73,12 @@ class SimCluster::Clone : public NodeObserver, public Transport {
         name_("a clone of " + cluster.id(original)),
         disk_({}, seed),
         loop_(cluster.scheduler_, NodeRun::ActorOf(original, 0), cluster.settings_.wakeup_latency, {}),
-        machine_(cluster.settings_.protections),
+        machine_(cluster.application_.NewStateMachine()),
         transport_(cluster.endpoints_, cluster.id(original), loop_),
         proxy_(transport_, cluster.id(original), cluster.rules(original), loop_, seed) {
     FillDisk(disk_, copy);
     node_ = std::make_unique<RaftNode>(cluster.ConfigOf(original),
-                                       Environment{loop_, loop_, loop_, loop_, disk_, *this, seed}, machine_, this);
+                                       Environment{loop_, loop_, loop_, loop_, disk_, *this, seed}, *machine_, this);
   }
 
   void Run() {
@@ -119,7 +119,7 @@ class SimCluster::Clone : public NodeObserver, public Transport {
   const std::string name_;
   SimDisk disk_;
   SimExecutor loop_;
-  KvMachine machine_;
+  const std::unique_ptr<StateMachine> machine_;
   InMemTransport transport_;
   NetworkProxy proxy_;
   std::unique_ptr<RaftNode> node_;  // null once the process has ended

@@ -24,15 +24,15 @@ void SimCluster::NodeRun::ToggleFlippedBit() {
   if (!flipped_value.empty()) const_cast<char&>(flipped_value.view().back()) ^= 1;
 }
 
-bool SimCluster::FlipMemoryBit(int node, const std::string& key) {
+bool SimCluster::FlipMemoryBit(int node, const std::string& name) {
   if (!up(node)) return false;
   NodeRun& run = *machines_[node]->run;
-  const auto found = run.machine.Find(key);
-  if (!found || found->value.empty() || !run.flipped_value.empty()) return false;
-  run.flipped_value = found->value;
+  const Bytes value = application_.MemoryToCorrupt(*run.machine, name);
+  if (value.empty() || !run.flipped_value.empty()) return false;
+  run.flipped_value = value;
   run.memory_was_flipped = true;
   run.ToggleFlippedBit();
-  LogTrace(absl::StrCat("a bit of ", key, " flips in the memory of ", ids_[node]));
+  LogTrace(absl::StrCat("a bit of ", name, " flips in the memory of ", ids_[node]));
   return true;
 }
 

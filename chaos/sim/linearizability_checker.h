@@ -1,23 +1,25 @@
 // Checks whether a client history is linearizable: whether there is an order of the operations that agrees with their
 // times and explains every response.
 //
-//   const LinearizabilityVerdict verdict = CheckLinearizable(history);
+//   const LinearizabilityVerdict verdict = CheckLinearizable(application, history);
 //   if (verdict.result == Linearizability::kViolated) std::cerr << verdict.explanation;
 //
 // The algorithm is the search of Wing and Gong with Lowe's memoization of visited states. It checks each key
-// separately, because a map is linearizable exactly if each of its keys is (Herlihy and Wing, locality). Keys that
-// occur in the same transaction are checked together. A write of unknown outcome may take effect at any time after its
-// call, or never. A read of unknown outcome is ignored.
+// separately, because a system is linearizable exactly if each of its objects is (Herlihy and Wing, locality). Keys
+// that occur in the same operation are checked together. A write of unknown outcome may take effect at any time after
+// its call, or never. A read of unknown outcome is ignored.
 //
 // The search for each group of keys gives up after `steps_per_part` steps. There is no time limit, so equal histories
 // always give equal verdicts. Concurrent writes and unknown outcomes can make the number of steps grow exponentially.
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "chaos/sim/history.h"
+#include "simulator/any_application.h"
 
 namespace raftly {
 
@@ -36,6 +38,16 @@ struct LinearizabilityVerdict {
 
 inline constexpr uint64_t kDefaultCheckerSteps = 5'000'000;
 
-LinearizabilityVerdict CheckLinearizable(const History& history, uint64_t steps_per_part = kDefaultCheckerSteps);
+// The parts of an application that the search needs. simulator/application.h explains the methods with similar names.
+struct Specification {
+  std::function<std::unique_ptr<sim::Model>()> new_model;
+  std::function<std::vector<std::string>(const sim::Operation&)> keys_of;
+  std::function<std::string(const sim::Operation&)> describe;
+};
+
+LinearizabilityVerdict CheckLinearizable(const Specification& specification, const sim::History& history,
+                                         uint64_t steps_per_part = kDefaultCheckerSteps);
+// Every history counts as linearizable if the application has no model.
+LinearizabilityVerdict CheckLinearizable(sim::AnyApplication& application, const sim::History& history);
 
 }  // namespace raftly

@@ -15,9 +15,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "chaos/kv/kv_simulation.h"
 #include "chaos/sim/protection_names.h"
 #include "chaos/sim/sim_options.h"
-#include "chaos/sim/simulation.h"
 #include "lab/page.h"
 #include "lab/shrink.h"
 

@@ -354,13 +354,15 @@ void Nemesis::SetBackLater(int node, SimCluster::DirectoryCopy copy) {
 
 // ---- Memory ---------------------------------------------------------------------------------------------------------
 
-// Simulates corrupt memory: writes a key, and later flips a bit of its value on `node`. No client may read this key.
-// Even a correct node serves the corrupt value until its next integrity check, so a read would cause a false alarm.
+// Simulates corrupt memory: writes a value that no client reads, and later flips a bit of that value on `node`. Even a
+// correct node serves a corrupt value until its next integrity check, so a read would cause a false alarm.
 void Nemesis::FlipMemoryBit(int node) {
   if (cluster_.leader() < 0) return;
-  const std::string key = absl::StrCat("unread", faults_);
-  cluster_.Propose(cluster_.leader(), PutCommand(key, "value"), 1s, [](const absl::StatusOr<WriteOutcome>&) {});
-  Later(RandomFaultDuration(), [this, node, key] { cluster_.FlipMemoryBit(node, key); });
+  const std::string name = absl::StrCat("unread", faults_);
+  const std::optional<std::string> command = cluster_.application().WriteToCorrupt(name);
+  if (!command) return;
+  cluster_.Propose(cluster_.leader(), *command, 1s, [](const absl::StatusOr<Applied>&) {});
+  Later(RandomFaultDuration(), [this, node, name] { cluster_.FlipMemoryBit(node, name); });
 }
 
 // ---- Disks ---------------------------------------------------------------------------------------------------------

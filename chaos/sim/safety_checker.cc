@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/kv_machine.h"
 #include "raft/core/membership.h"
 
 namespace raftly {
@@ -396,6 +395,13 @@ void SafetyChecker::OnStateLoaded(int node_index, LogPosition at, uint64_t state
   }
   node.applied = at.index;
   node.commit = std::max(node.commit, at.index);
+}
+
+uint64_t SafetyChecker::HashOfCommandsAndStates() const {
+  uint64_t hash = 0;
+  for (const Committed& entry : committed_) hash = Mix64(hash ^ entry.data);
+  for (const uint64_t state_hash : state_hashes_) hash = Mix64(hash ^ state_hash);
+  return hash;
 }
 
 void SafetyChecker::OnClientAcknowledged(LogPosition at, const std::string& command) {

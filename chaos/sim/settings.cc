@@ -125,38 +125,21 @@ void ChooseMemory(Settings& settings, Random& random) {
   settings.limits.bytes_per_read = random.Chance(500) ? 700 : size_t{1} << 20;
 }
 
-// Turns some client writes into appends or counter increments. These reveal a write that is applied twice, because they
-// are not idempotent.
-//
-// This function has its own random generator, so that editing it does not change the other settings drawn from a seed.
-void ChooseWriteKinds(Settings& settings, Random random) {
-  if (!random.Chance(250)) return;
-  settings.append_permille = static_cast<uint32_t>(random.Between(int64_t{200}, int64_t{900}));
-  settings.add_permille = static_cast<uint32_t>(random.Below(100));
+void ChooseRetries(Settings& settings, Random random) {
+  // Clients do not repeat writes on very slow disks, where the attempts would pile up.
+  settings.retries = random.Chance(250) && settings.disks.sync_low < 50ms;
 }
 
-void ChooseSessions(Settings& settings, Random random) {
-  // `sessions` makes clients retry unanswered writes. Leave it off on very slow disks, where retries would pile up.
-  settings.sessions = random.Chance(250) && settings.disks.sync_low < 50ms;
+void ChooseComplexClients(Settings& settings, Random random, bool small) {
+  if (random.Chance(400) && !small && settings.disks.sync_low < 50ms)
+    settings.complex_clients = static_cast<int>(random.Between(int64_t{1}, int64_t{settings.clients}));
+  settings.application_random = random;
 }
 
-void ChooseFullApiClients(Settings& settings, Random random) {
-  if (!random.Chance(400) || settings.disks.sync_low >= 50ms) return;
-  settings.full_api_clients = static_cast<int>(random.Between(int64_t{1}, int64_t{settings.clients}));
-  settings.condition_permille = static_cast<uint32_t>(random.Between(int64_t{100}, int64_t{500}));
-  settings.transaction_permille = static_cast<uint32_t>(random.Between(int64_t{50}, int64_t{400}));
-  if (!random.Chance(700)) return;
-  settings.clock_every = random.Between(500ms, 5s);
-  // The state machine stores responses to answer retried writes. Set its limits so high that no response is evicted
-  // while the client may still retry.
-  settings.answers.keys = static_cast<uint64_t>(random.Between(int64_t{1000}, int64_t{3000}));
-  settings.answers.ttl_ms = static_cast<uint64_t>((settings.client_timeout + random.Between(2s, 5s)) / 1ms);
-}
-
-// Raises the snapshot threshold and chunk sizes if clients use idempotency keys. Snapshots are much larger then,
+// Raises the snapshot threshold and chunk sizes if clients repeat writes. Snapshots are much larger then,
 // because they include the responses that are kept for answering retries.
 void WidenSnapshots(Settings& settings) {
-  if (!settings.sessions && settings.full_api_clients == 0) return;
+  if (!settings.retries && settings.complex_clients == 0) return;
   settings.snapshots.log_bytes *= 3;
   settings.snapshots.slice_bytes *= 20;
   settings.snapshots.chunk_bytes *= 20;
@@ -239,7 +222,6 @@ void FitTimesToBandwidth(Settings& settings) {
   const Duration longer = 3 * TransferTime(settings, settings.large_value_bytes);
   const Duration allowance = CatchUpAllowance(settings);
   settings.client_timeout += longer;
-  settings.answers.ttl_ms += static_cast<uint64_t>((longer + allowance) / 1ms);
   settings.quiet_duration += 2 * allowance;
   if (settings.disks.throughput.limited()) settings.limits.disk_timeout += allowance;
 }
@@ -282,6 +264,7 @@ std::string ToString(Fault fault) { return std::string(kFaultNames[static_cast<s
 Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode bandwidth) {
   Random random(Mix64(seed ^ 0x5e771465));
   Settings settings;
+  settings.seed = seed;
   settings.nodes = kSizes[random.Below(kSizes.size())];
   const bool small = Random(Mix64(seed ^ 0x53a11)).Chance(kSmallSeedPermille);
   if (small) {
@@ -297,9 +280,8 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   settings.members_may_change = settings.has_cluster_id = true;
   ChooseSnapshots(settings, random);
   ChooseMemory(settings, random);
-  ChooseWriteKinds(settings, Random(Mix64(seed ^ 0xadd0a99e)));
-  ChooseSessions(settings, Random(Mix64(seed ^ 0x5e5510)));
-  if (!small) ChooseFullApiClients(settings, Random(Mix64(seed ^ 0xb011de5)));
+  ChooseRetries(settings, Random(Mix64(seed ^ 0x5e5510)));
+  ChooseComplexClients(settings, Random(Mix64(seed ^ 0xb011de5)), small);
   WidenSnapshots(settings);
   ChooseDiskTimeout(settings, Random(Mix64(seed ^ 0xd15cfa7)));
   ChooseFalsePeerFailures(settings, Random(Mix64(seed ^ 0xfa15e)));
@@ -311,6 +293,16 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   ChooseMembers(settings, Random(Mix64(seed ^ 0x3e3be25)), changing);
   ChooseBandwidth(settings, Random(Mix64(seed ^ 0xba2d71d)), bandwidth);
   return settings;
+}
+
+sim::Profile ProfileOf(const Settings& settings) {
+  return {.seed = settings.seed,
+          .keys = settings.keys,
+          .read_permille = settings.read_permille,
+          .retries = settings.retries,
+          .complex_clients = settings.complex_clients,
+          .retry_window = settings.client_timeout + CatchUpAllowance(settings),
+          .random = settings.application_random};
 }
 
 std::string ToString(const Settings& settings) {
@@ -332,18 +324,10 @@ std::string ToString(const Settings& settings) {
           ? absl::StrCat(settings.limits.bytes_in_memory, " bytes of log in memory, ")
           : std::string(),
       settings.clients, " clients on ", settings.keys, " keys, ",
-      settings.append_permille > 0
-          ? absl::StrCat(settings.append_permille, " appends and ", settings.add_permille, " adds of 1000 writes, ")
+      settings.forward ? "followers forward requests, " : "", settings.retries ? "clients may repeat writes, " : "",
+      settings.complex_clients > 0
+          ? absl::StrCat(settings.complex_clients, " of the clients may use complex requests, ")
           : std::string(),
-      settings.forward ? "followers forward requests, " : "", settings.sessions ? "with Idempotency-Keys, " : "",
-      settings.full_api_clients > 0
-          ? absl::StrCat(settings.full_api_clients, " of the clients use the whole API, with ",
-                         settings.condition_permille, " conditions and ", settings.transaction_permille,
-                         " transactions of 1000 writes, ")
-          : std::string(),
-      settings.clock_every > Duration(0) ? absl::StrCat("the cluster clock advances every ", ms(settings.clock_every),
-                                                        ", responses are kept for ", settings.answers.ttl_ms, "ms, ")
-                                         : std::string(),
       "disk timeout ", ms(settings.limits.disk_timeout), ", ", "faults for ", ms(settings.chaos_duration),
       ", a fault every ", ms(settings.fault_interval),
       settings.cut_leader_inbound ? ", then a leader that receives no messages:" : ":");

@@ -13,7 +13,7 @@
 #include "chaos/sim/sim_scheduler.h"
 #include "raft/core/config.h"
 #include "raft/node/snapshot_policy.h"
-#include "server/kv/command.h"
+#include "simulator/application.h"
 
 namespace raftly {
 
@@ -69,6 +69,7 @@ inline constexpr int kFaultKinds = static_cast<int>(Fault::kCutDataChannel) + 1;
 std::string ToString(Fault fault);
 
 struct Settings {
+  uint64_t seed = 0;  // the seed from which these settings were drawn
   int nodes = 3;
   int non_members = 0;  // extra nodes that list the members as their peers but are not in the cluster configuration
   int spares = 0;       // extra nodes that may join later; a value above 0 enables random membership changes
@@ -97,30 +98,17 @@ struct Settings {
   Duration scrub_interval{};  // see NodeConfig::scrub_interval
 
   int clients = 3;
-  int keys = 3;
   Duration think = std::chrono::milliseconds(60);
   Duration client_timeout = std::chrono::seconds(1);
   // If not 0, an extra client writes values of this size to put load on links and disks.
   uint64_t large_value_bytes = 0;
+  bool forward = false;  // if true, followers serve clients by contacting the leader; if false, they reject requests
+  // The next five fields are suggestions for the application's workload. See sim::Profile.
+  int keys = 3;
   uint32_t read_permille = 450;
-  uint32_t delete_permille = 50;
-  uint32_t append_permille = 0;  // share of client puts that append to a value instead of overwriting it
-  // Share of client puts that become counter increments. Ignored if append_permille is 0.
-  uint32_t add_permille = 0;
-  bool forward = false;   // if true, followers serve clients by contacting the leader; if false, they reject requests
-  bool sessions = false;  // writes have an Idempotency-Key, and clients retry them if they get no response
-  // How many of the clients use the whole API, including conditional writes and transactions. Their writes always carry
-  // an Idempotency-Key, so that a retry is not applied twice.
-  int full_api_clients = 0;
-  // How many of 1000 writes are conditional on the key's version. Applies only to the `full_api_clients`.
-  uint32_t condition_permille = 0;
-  // How many of 1000 writes are transactions. Applies only to the `full_api_clients`.
-  uint32_t transaction_permille = 0;
-  // How often the leader advances the state machine's clock; 0 means never. This clock decides when the responses saved
-  // for retried writes expire.
-  Duration clock_every{};
-  // Limits how many responses the state machine keeps for answering retried writes, and for how long.
-  IdempotencyLimits answers;
+  bool retries = false;
+  int complex_clients = 0;
+  Random application_random{0};
 
   std::vector<Fault> faults;          // kinds of faults that may occur, each with the same probability
   std::set<uint64_t> skipped_faults;  // sequence numbers of random faults to skip, for minimizing a failing run
@@ -142,6 +130,7 @@ enum class BandwidthMode { kBySeed, kLimited, kUnlimited };
 
 Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipChangeMode::kBySeed,
                     BandwidthMode bandwidth = BandwidthMode::kBySeed);
+sim::Profile ProfileOf(const Settings& settings);
 // Returns how long it takes to send `bytes` over a link and then write them to disk. Latencies are not included.
 Duration TransferTime(const Settings& settings, uint64_t bytes);
 // Returns how much to extend timeouts so that a lagging node can receive a snapshot despite limited link and disk

@@ -5,9 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "chaos/sim/early_conditions.h"
 #include "chaos/sim/sim_node.h"
-#include "server/kv/command.h"
 
 namespace raftly {
 namespace {
@@ -22,12 +20,11 @@ std::vector<NodeId> SimCluster::Ids(int nodes) {
   return ids;
 }
 
-SimCluster::SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, const Settings& settings, uint64_t seed,
-                       Trace trace)
+SimCluster::SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, sim::AnyApplication& application,
+                       const Settings& settings, uint64_t seed, Trace trace)
     : scheduler_(scheduler),
       safety_checker_(safety_checker),
-      exactly_once_checker_([this](std::string violation) { safety_checker_.ReportViolation(std::move(violation)); }),
-      watches_([this](std::string violation) { safety_checker_.ReportViolation(std::move(violation)); }),
+      application_(application),
       settings_(settings),
       seed_(seed),
       trace_(std::move(trace)),
@@ -392,47 +389,42 @@ void SimCluster::Carry(const InMemEnvelope& envelope, Task deliver) {
 
 // ---- Clients -------------------------------------------------------------------------------------------------------
 
-void SimCluster::Propose(int node, const std::string& requested, Duration timeout, ProposeCallback done) {
+void SimCluster::Propose(int node, const std::string& command, Duration timeout, ProposeCallback done) {
   NodeRun& run = *machines_[node]->run;
-  std::string command = requested;
-  if (!settings_.protections.evaluate_conditions_on_apply) {
-    const auto decided = DecideNow(requested, run.machine);
-    if (const auto* outcome = std::get_if<WriteOutcome>(&decided)) return done(*outcome);
-    command = std::get<std::string>(decided);
-  }
   auto on_response = [this, &run, command, done = std::move(done)](absl::StatusOr<Applied> applied) mutable {
     if (!run.alive) return;
     if (!applied.ok()) return done(applied.status());
     safety_checker_.OnClientAcknowledged(applied->at, command);
     if (observer_ != nullptr) observer_->OnWriteConfirmed(run.index, applied->at, command);
-    const auto outcome = DecodeOutcome(applied->result, applied->at.index);
-    if (!outcome.ok())
-      return safety_checker_.ReportViolation(absl::StrCat("responses: ", std::string(outcome.status().message())));
-    exactly_once_checker_.OnResponse(command, *outcome);
-    done(*outcome);
+    Require(application_.OnResponse(command, applied->at.index, applied->result));
+    done(std::move(applied));
   };
   run.node->Propose(command, run.loop.Now() + timeout, std::move(on_response));
 }
 
-void SimCluster::Get(int node, const std::string& key, Duration timeout, ReadCallback done) {
+void SimCluster::Read(int node, const std::string& query, Duration timeout, ReadCallback done) {
   NodeRun& run = *machines_[node]->run;
-  run.node->Read(run.loop.Now() + timeout, [&run, key, done = std::move(done)](absl::Status status) mutable {
+  run.node->Read(run.loop.Now() + timeout, [this, &run, query, done = std::move(done)](absl::Status status) mutable {
     if (!run.alive) return;
     if (!status.ok()) return done(std::move(status));
-    done(run.machine.Find(key));
+    done(application_.Read(*run.machine, query));
   });
 }
 
-void SimCluster::CheckCounter(const History& history, const std::string& key) {
+void SimCluster::Require(const absl::Status& status) {
+  if (!status.ok()) ReportViolation(status.message().empty() ? status.ToString() : std::string(status.message()));
+}
+
+void SimCluster::CheckFinalState(const sim::History& history) {
   for (int node = 0; node < size(); ++node) {
     if (!up(node) || status(node).last_applied != safety_checker_.highest_commit()) continue;
-    return exactly_once_checker_.CheckCounter(history, key, machine(node).Get(key).value_or("0"));
+    return Require(application_.CheckFinalState(machine(node), history));
   }
 }
 
 NodeStatus SimCluster::status(int node) const { return machines_[node]->run->node->status(); }
 RaftNode& SimCluster::node(int node) { return *machines_[node]->run->node; }
-const KvMachine& SimCluster::machine(int node) const { return machines_[node]->run->machine; }
+const StateMachine& SimCluster::machine(int node) const { return *machines_[node]->run->machine; }
 
 int SimCluster::leader() const {
   int leader = -1;

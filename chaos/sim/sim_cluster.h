@@ -3,7 +3,7 @@
 //
 //   SimScheduler scheduler(seed);
 //   SafetyChecker safety_checker(scheduler, SimCluster::Ids(3));
-//   SimCluster cluster(scheduler, safety_checker, settings, seed, /*trace=*/nullptr);
+//   SimCluster cluster(scheduler, safety_checker, application, settings, seed, /*trace=*/nullptr);
 //   for (int i = 0; i < 3; ++i) cluster.Start(i);
 //   scheduler.RunUntil(Time(5s));
 //   cluster.Crash(0, SimDisk::Crash::kPower);
@@ -20,18 +20,15 @@
 #include <string>
 #include <vector>
 
-#include "chaos/sim/exactly_once_checker.h"
-#include "chaos/sim/kv_machine.h"
 #include "chaos/sim/safety_checker.h"
 #include "chaos/sim/settings.h"
 #include "chaos/sim/sim_disk.h"
 #include "chaos/sim/sim_network.h"
 #include "chaos/sim/sim_observer.h"
 #include "chaos/sim/sim_scheduler.h"
-#include "chaos/sim/watch_checker.h"
 #include "raft/node/node_status.h"
 #include "raft/node/raft_node.h"
-#include "server/kv/outcome.h"
+#include "simulator/any_application.h"
 #include "transport/inmem_transport.h"
 #include "transport/network_rules.h"
 
@@ -40,13 +37,13 @@ namespace raftly {
 class SimCluster {
  public:
   using Trace = std::function<void(std::string)>;
-  using ProposeCallback = absl::AnyInvocable<void(absl::StatusOr<WriteOutcome>)>;
+  using ProposeCallback = absl::AnyInvocable<void(absl::StatusOr<Applied>)>;
   using Changed = std::function<void(const absl::StatusOr<Applied>&)>;
-  using ReadCallback = absl::AnyInvocable<void(absl::StatusOr<std::optional<VersionedValue>>)>;
+  using ReadCallback = absl::AnyInvocable<void(absl::StatusOr<std::string>)>;
 
-  // `trace` receives a line of text for each notable event. It may be null.
-  SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, const Settings& settings, uint64_t seed,
-             Trace trace);
+  // `trace` receives a line of text for each notable event. It may be null. `application` must outlive the cluster.
+  SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, sim::AnyApplication& application,
+             const Settings& settings, uint64_t seed, Trace trace);
   ~SimCluster();
 
   static std::vector<NodeId> Ids(int nodes);
@@ -166,9 +163,9 @@ class SimCluster {
   void DropMessage(uint64_t number) { to_drop_.insert(number); }
 
   // ---- Damage that a node does not notice until it reads the data (latent_damage.cc)
-  // Flips a bit of the value of `key` in the node's memory. Returns false if the node has no such value, or if its
-  // memory is already corrupt.
-  bool FlipMemoryBit(int node, const std::string& key);
+  // Flips a bit in the memory that Application::MemoryToCorrupt returns for `name`. Returns false if the node has no
+  // such value, or if its memory is already corrupt.
+  bool FlipMemoryBit(int node, const std::string& name);
   // Finds `text` in the node's log or snapshots, and makes the disk sector there unreadable. Returns false if `text` is
   // not found.
   bool BreakSectorWith(int node, const std::string& text);
@@ -186,22 +183,25 @@ class SimCluster {
 
   // ---- Clients. `done` does not run if the node dies first.
 
-  // Proposes an encoded key-value command at `node`. `done` receives the state machine's result, even if the command
-  // changed nothing.
   void Propose(int node, const std::string& command, Duration timeout, ProposeCallback done);
-  void Get(int node, const std::string& key, Duration timeout, ReadCallback done);
+  // Performs a linearizable read. `done` receives the result of Application::Read.
+  void Read(int node, const std::string& query, Duration timeout, ReadCallback done);
 
-  // Checks that the counter stored under `key` matches the amounts that clients added to it according to `history`.
-  // Reads the counter from a node that has applied all committed entries.
-  void CheckCounter(const History& history, const std::string& key);
-  // Fails the run with a safety violation. Clients call this when they receive a malformed response.
+  // ---- Checks
+
+  // Runs Application::CheckFinalState on a node that has applied all committed entries, if there is such a node.
+  void CheckFinalState(const sim::History& history);
+  // Fails the run with a safety violation.
   void ReportViolation(std::string violation) { safety_checker_.ReportViolation(std::move(violation)); }
+  // Fails the run with the status's message, unless the status is OK.
+  void Require(const absl::Status& status);
 
+  sim::AnyApplication& application() const { return application_; }
   // The node must be running.
   NodeStatus status(int node) const;
   uint64_t repaired() const { return repaired_; }
   RaftNode& node(int node);
-  const KvMachine& machine(int node) const;
+  const StateMachine& machine(int node) const;
   // The leader with the highest term, or -1 if there is no leader.
   int leader() const;
 
@@ -253,8 +253,7 @@ class SimCluster {
 
   SimScheduler& scheduler_;
   SafetyChecker& safety_checker_;
-  ExactlyOnceChecker exactly_once_checker_;
-  WatchChecker watches_;
+  sim::AnyApplication& application_;
   const Settings settings_;
   const uint64_t seed_;
   const Trace trace_;

@@ -21,8 +21,8 @@
 #include <vector>
 
 #include "chaos/sim/byte_rate.h"
-#include "chaos/sim/random.h"
 #include "raft/env/files.h"
+#include "simulator/random.h"
 
 namespace raftly {
 

@@ -126,18 +126,26 @@ void SimCluster::Observer::OnApplied(const Entry& entry) {
   // The simulator may have flipped a bit in this node's memory. That is not a bug in the node, so undo the flip while
   // the checkers run. They still notice if the node spreads the corruption, for example into a snapshot.
   run_.ToggleFlippedBit();
-  cluster_.safety_checker_.OnApplied(run_.index, entry, run_.machine.hash());
-  cluster_.exactly_once_checker_.OnApplied(entry, run_.machine);
-  cluster_.watches_.OnApplied(run_.index, entry, run_.machine);
+  cluster_.safety_checker_.OnApplied(run_.index, entry, cluster_.application_.Digest(*run_.machine));
+  CheckInvariants("after index", entry.index);
+  cluster_.Require(cluster_.application_.OnApplied(run_.index, entry, *run_.machine));
   run_.ToggleFlippedBit();
-  if (cluster_.observer_ != nullptr) cluster_.observer_->OnApplied(run_.index, entry, run_.machine);
+  if (cluster_.observer_ != nullptr) cluster_.observer_->OnApplied(run_.index, entry, *run_.machine);
 }
 
 void SimCluster::Observer::OnStateLoaded(LogPosition at) {
   if (!run_.alive) return;
   run_.flipped_value = {};
-  if (cluster_.observer_ != nullptr) cluster_.observer_->OnStateLoaded(run_.index, at, run_.machine);
-  cluster_.safety_checker_.OnStateLoaded(run_.index, at, run_.machine.hash());
+  cluster_.safety_checker_.OnStateLoaded(run_.index, at, cluster_.application_.Digest(*run_.machine));
+  CheckInvariants("after loading the snapshot at index", at.index);
+  if (cluster_.observer_ != nullptr) cluster_.observer_->OnStateLoaded(run_.index, at, *run_.machine);
+}
+
+void SimCluster::Observer::CheckInvariants(const char* when, Index index) {
+  const absl::Status status = cluster_.application_.CheckInvariants(*run_.machine);
+  if (status.ok()) return;
+  cluster_.ReportViolation(
+      absl::StrCat("invariant: on ", cluster_.id(run_.index), " ", when, " ", index.value, ": ", status.message()));
 }
 
 void SimCluster::Observer::OnSnapshotTaken(LogPosition at, uint64_t, Duration, const absl::Status& status) {
@@ -275,7 +283,13 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
                 ServiceTimeOf(cluster, node_index)),
       apply(cluster.scheduler_, ActorOf(node_index, 3), cluster.settings_.wakeup_latency, {}),
       files(cluster.machines_[node_index]->disk.OpenForProcess()),
-      machine(cluster.settings_.protections),
+      machine(cluster.application_.NewStateMachine()),
+      checked_machine(*machine, cluster.id(node_index),
+                      [this, &cluster](std::string violation) {
+                        // Without its protections, Raft itself can give the state machine a corrupt snapshot.
+                        if (alive && cluster.settings_.protections == Protections{})
+                          cluster.ReportViolation(std::move(violation));
+                      }),
       observer(cluster, *this),
       transport(cluster.endpoints_, cluster.id(node_index), loop),
       proxy(transport, cluster.id(node_index), cluster.machines_[node_index]->rules, loop,
@@ -289,17 +303,11 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
                                                   .files = *files,
                                                   .transport = tap,
                                                   .seed = Mix64(cluster.seed_ + number)},
-                                      machine, &observer)) {
-  const Settings& settings = cluster.settings_;
-  if (settings.clock_every == Duration(0)) return;
-  consensus = std::make_unique<RaftConsensus>(*node, loop);
-  clock = std::make_unique<ClusterClock>(*consensus, machine.store(), loop, settings.answers,
-                                         TickIntervals{settings.clock_every, settings.clock_every});
-  clock->Start();
-}
+                                      checked_machine, &observer)),
+      background_work(cluster.application_.StartBackgroundWork(*machine, *node, loop)) {}
 
 void SimCluster::NodeRun::TearDown() {
-  clock = nullptr;
+  background_work = nullptr;
   node->Stop([] {});
   bool busy = true;
   while (busy) {

@@ -6,9 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "chaos/sim/checked_machine.h"
 #include "chaos/sim/sim_cluster.h"
-#include "server/kv/cluster_clock.h"
-#include "server/kv/consensus.h"
 #include "transport/network_proxy.h"
 
 namespace raftly {
@@ -38,6 +37,8 @@ class SimCluster::Observer : public NodeObserver {
   void OnFatal(const absl::Status& why) override;
 
  private:
+  void CheckInvariants(const char* when, Index index);
+
   SimCluster& cluster_;
   NodeRun& run_;
 };
@@ -98,16 +99,14 @@ struct SimCluster::NodeRun {
   SimExecutor snapshots;
   SimExecutor apply;
   const std::unique_ptr<FileSystem> files;
-  KvMachine machine;
+  const std::unique_ptr<StateMachine> machine;
+  CheckedMachine checked_machine;
   Observer observer;
   InMemTransport transport;
   NetworkProxy proxy;
   Tap tap;
   std::unique_ptr<RaftNode> node;
-  // `clock` advances the cluster's replicated time by proposing log entries. `consensus` passes these proposals to
-  // `node`. Both are null if Settings::clock_every is 0.
-  std::unique_ptr<RaftConsensus> consensus;
-  std::unique_ptr<ClusterClock> clock;
+  std::shared_ptr<void> background_work;  // the result of Application::StartBackgroundWork
 };
 
 }  // namespace raftly

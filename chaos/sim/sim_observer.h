@@ -9,13 +9,13 @@
 #include <variant>
 
 #include "absl/status/statusor.h"
-#include "chaos/sim/history.h"
-#include "chaos/sim/kv_machine.h"
 #include "chaos/sim/sim_disk.h"
 #include "raft/core/node_event.h"
 #include "raft/core/raft_core.h"
+#include "raft/env/state_machine.h"
 #include "raft/node/observer.h"
 #include "raft/storage/wal.h"
+#include "simulator/operation.h"
 
 namespace raftly {
 
@@ -54,8 +54,8 @@ class SimObserver {
   virtual void OnWriteConfirmed(int /*node*/, LogPosition /*at*/, const std::string& /*command*/) {}
   virtual void OnNodeEvent(int /*node*/, const NodeEvent&) {}
   virtual void OnStep(int /*node*/, const RaftCore&) {}
-  virtual void OnApplied(int /*node*/, const Entry&, const KvMachine&) {}
-  virtual void OnStateLoaded(int /*node*/, LogPosition, const KvMachine&) {}
+  virtual void OnApplied(int /*node*/, const Entry&, const StateMachine&) {}
+  virtual void OnStateLoaded(int /*node*/, LogPosition, const StateMachine&) {}
   virtual void OnSnapshotTaken(int /*node*/, LogPosition) {}
   virtual void OnCorruption(int /*node*/, const Corruption&) {}
   virtual void OnRepair(int /*node*/, const RepairEvent&) {}
@@ -64,8 +64,9 @@ class SimObserver {
 
   // ---- Random clients (Workload) and faults (Nemesis)
 
-  virtual void OnCall(int /*node*/, const Operation&) {}
-  virtual void OnAnswer(const Operation&) {}
+  virtual void OnCall(int /*node*/, const sim::Operation&) {}
+  // `node` is the node to which the client sent its last attempt.
+  virtual void OnAnswer(int /*node*/, const sim::Operation&) {}
   // Reports an event of an injected fault, described by the text `what`. When a fault begins, `number` is its nonzero
   // id. For other events, such as the end of a fault, `number` is 0.
   virtual void OnFault(uint64_t /*number*/, const std::string& /*what*/) {}

@@ -12,8 +12,8 @@
 #include <functional>
 #include <vector>
 
-#include "chaos/sim/random.h"
 #include "raft/env/executor.h"
+#include "simulator/random.h"
 
 namespace raftly {
 

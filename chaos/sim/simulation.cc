@@ -24,18 +24,21 @@ constexpr int kRounds = 1000;
 
 class SimulationRun {
  public:
-  SimulationRun(const SimulationOptions& options, const Settings& settings)
+  SimulationRun(sim::AnyApplication& application, const SimulationOptions& options, const Settings& settings)
       : settings_(settings),
         scheduler_(Mix64(options.seed)),
         safety_checker_(scheduler_, SimCluster::Ids(settings.nodes + settings.spares),
                         static_cast<size_t>(settings.nodes)),
-        cluster_(scheduler_, safety_checker_, settings, ClusterSeedOf(options.seed), Tracer(options.trace)),
-        workload_(scheduler_, cluster_, settings, options.seed),
+        cluster_(scheduler_, safety_checker_, application, settings, ClusterSeedOf(options.seed),
+                 Tracer(options.trace)),
+        workload_(scheduler_, cluster_, settings),
         nemesis_(scheduler_, cluster_, settings, options.seed),
         progress_(scheduler_, cluster_, settings, [this](std::string violation) {
           Fail(Verdict::kLiveness, std::move(violation) + DescribeNodes());
           scheduler_.Stop();
-        }) {}
+        }) {
+    if (options.observer != nullptr) cluster_.SetObserver(options.observer);
+  }
 
   SimulationResult Go() {
     for (int i = 0; i < cluster_.members(); ++i) cluster_.Start(i);
@@ -47,6 +50,8 @@ class SimulationRun {
     if (safety_checker_.violation().empty()) CheckHistory();
     result_.simulated = scheduler_.now().time_since_epoch();
     result_.hash = scheduler_.hash();
+    result_.state_hash = safety_checker_.HashOfCommandsAndStates();
+    result_.faults = nemesis_.faults();
     result_.events = scheduler_.events();
     result_.member_changes = safety_checker_.members().committed_changes();
     if (!safety_checker_.violation().empty()) Fail(Verdict::kSafety, safety_checker_.violation());
@@ -187,13 +192,14 @@ class SimulationRun {
   }
 
   void CheckHistory() {
-    const History history = workload_.history();
+    const sim::History history = workload_.history();
     result_.operations = history.size();
-    cluster_.CheckCounter(history, "sum");
-    const LinearizabilityVerdict verdict = CheckLinearizable(history);
+    cluster_.CheckFinalState(history);
+    const LinearizabilityVerdict verdict = CheckLinearizable(cluster_.application(), history);
     result_.undecided = verdict.result == Linearizability::kUnknown;
-    if (verdict.result == Linearizability::kViolated)
-      safety_checker_.ReportViolation("linearizability: " + verdict.explanation);
+    if (verdict.result != Linearizability::kViolated || !safety_checker_.violation().empty()) return;
+    safety_checker_.ReportViolation("linearizability: " + verdict.explanation);
+    for (const size_t position : verdict.operations) result_.contradicting.push_back(history[position].number);
   }
 
   const Settings settings_;
@@ -207,18 +213,64 @@ class SimulationRun {
   int cut_node_ = -1;
 };
 
+// Returns a violation if the application cannot be simulated at all, and otherwise an empty string.
+std::string FindMisuse(sim::AnyApplication* application) {
+  if (application == nullptr) return "application: the factory returned no application";
+  const std::unique_ptr<StateMachine> first = application->NewStateMachine();
+  const std::unique_ptr<StateMachine> second = application->NewStateMachine();
+  if (first == nullptr || second == nullptr) return "application: NewStateMachine returned no state machine";
+  if (application->Digest(*first) != application->Digest(*second)) {
+    return "application: two new state machines have different digests; Digest and the initial state must not depend "
+           "on addresses, clocks or random numbers";
+  }
+  const absl::Status invariants = application->CheckInvariants(*first);
+  return invariants.ok() ? "" : absl::StrCat("invariant: in the initial state: ", invariants.message());
+}
+
+std::string AdviceFor(std::string_view violation) {
+  if (violation.starts_with("equal states: after")) {
+    return "Two nodes applied the same entries and got different digests. Check that Apply and Digest use no clock, "
+           "random number, address or order of a hash table. If the node has loaded a snapshot, also check that "
+           "snapshots and Digest cover all state that Apply uses.";
+  }
+  if (violation.starts_with("equal states: the snapshot")) {
+    return "Check that the exporter writes all state as it was when Save was called, although Apply continues "
+           "between the calls of Read. Check that the importer replaces all of the old state.";
+  }
+  if (violation.starts_with("snapshot: on ")) {
+    return "The importer must accept whatever the exporter writes. Write may receive the data split at any byte.";
+  }
+  if (violation.starts_with("linearizability: ")) {
+    return "The state machine and the model disagree, and either one may be wrong. Also check that KeysOf names every "
+           "key that a request uses, and that a write with Request::retry takes effect only once.";
+  }
+  return "";
+}
+
 }  // namespace
 
 uint64_t ClusterSeedOf(uint64_t seed) { return Mix64(seed ^ 0xc1u); }
 
-SimulationResult RunSimulation(const SimulationOptions& options) {
-  return RunSimulation(options, SettingsOf(options.seed, options.members, options.bandwidth));
+SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const SimulationOptions& options) {
+  return RunSimulation(factory, options, SettingsOf(options.seed, options.members, options.bandwidth));
 }
 
-SimulationResult RunSimulation(const SimulationOptions& options, const Settings& settings) {
+SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const SimulationOptions& options,
+                               const Settings& settings) {
   Settings chosen = settings;
   chosen.protections = options.protections;
-  return SimulationRun(options, chosen).Go();
+  chosen.seed = options.seed;
+  const std::unique_ptr<sim::AnyApplication> application = factory ? factory(ProfileOf(chosen)) : nullptr;
+  SimulationResult result;
+  result.violation = FindMisuse(application.get());
+  if (!result.violation.empty()) {
+    result.verdict = Verdict::kSafety;
+    return result;
+  }
+  result = SimulationRun(*application, options, chosen).Go();
+  // Without its protections, Raft itself is the likely cause of a violation.
+  if (options.protections == Protections{}) result.advice = AdviceFor(result.violation);
+  return result;
 }
 
 }  // namespace raftly

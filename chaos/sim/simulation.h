@@ -1,6 +1,6 @@
 // Runs one seed of the simulator: a cluster with random clients and faults. The verdict says whether the run passed.
 //
-//   const SimulationResult result = RunSimulation({.seed = 17});
+//   const SimulationResult result = RunSimulation(sim::FactoryOf<BankTest>(), {.seed = 17});
 //   if (result.verdict != Verdict::kPassed) std::cerr << result.violation;
 //
 // Deterministic: equal options give equal results, including the hash, on every machine. Thread-safe; several
@@ -13,8 +13,11 @@
 
 #include "chaos/sim/settings.h"
 #include "raft/core/config.h"
+#include "simulator/any_application.h"
 
 namespace raftly {
+
+class SimObserver;
 
 struct SimulationOptions {
   uint64_t seed = 1;
@@ -23,6 +26,7 @@ struct SimulationOptions {
   bool trace = false;
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
   BandwidthMode bandwidth = BandwidthMode::kBySeed;
+  SimObserver* observer = nullptr;  // receives every event of the run
 };
 
 enum class Verdict {
@@ -34,7 +38,14 @@ enum class Verdict {
 struct SimulationResult {
   Verdict verdict = Verdict::kPassed;
   std::string violation;  // a description of the violation; empty if the run passed
-  uint64_t hash = 0;      // hash of all events
+  // Tells the author of the application where to look. Empty if the violation has no typical cause in applications.
+  std::string advice;
+  // For a history that is not linearizable: the numbers of the operations that the violation names. The last one is the
+  // operation that did not fit.
+  std::vector<uint64_t> contradicting;
+  uint64_t state_hash = 0;  // hash of all committed commands and of the digest after each of them
+  uint64_t faults = 0;      // see Nemesis::faults
+  uint64_t hash = 0;        // hash of all events
   uint64_t events = 0;
   Duration simulated{};
   size_t operations = 0;
@@ -46,9 +57,10 @@ struct SimulationResult {
 // Returns the seed that RunSimulation uses for its SimCluster.
 uint64_t ClusterSeedOf(uint64_t seed);
 
-SimulationResult RunSimulation(const SimulationOptions& options);
+SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const SimulationOptions& options);
 // Like the overload above, but uses `settings` instead of deriving them from the seed. `options.protections` overrides
 // `settings.protections`.
-SimulationResult RunSimulation(const SimulationOptions& options, const Settings& settings);
+SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const SimulationOptions& options,
+                               const Settings& settings);
 
 }  // namespace raftly

@@ -1,36 +1,35 @@
 #include "chaos/sim/workload.h"
 
+#include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
-#include "chaos/sim/operation_generator.h"
-#include "chaos/sim/requests.h"
+#include "chaos/sim/operation_text.h"
 #include "raft/node/errors.h"
 
 namespace raftly {
 namespace {
 
 using namespace std::chrono_literals;
-using Kind = Operation::Kind;
+using Outcome = sim::Operation::Outcome;
 
-// Clients stop sending increments (Kind::kAdd) once this many have ended with an unknown outcome. Each such increment
-// can double the work of the linearizability checker.
-constexpr int kUnknownAdds = 6;
+// The client that only writes asks the application this often for a write before it gives up.
+constexpr int kMaxReadsInARow = 10'000;
 
 }  // namespace
 
 // A client that runs one operation at a time. It retries an operation until it gets a response or its timeout expires.
-// A write of unknown outcome is retried only if it has an Idempotency-Key.
+// A write of unknown outcome is retried only if its request allows that.
 class Workload::Client {
  public:
-  Client(Workload& workload, int number, uint64_t seed)
-      : workload_(workload), number_(number), operations_(workload.settings_, Mix64(seed ^ 0x31511e5) + number) {}
+  Client(Workload& workload, int number) : workload_(workload), number_(number) {}
 
   void Think() {
     const Duration think = workload_.settings_.think;
     After(random().Between(think / 5, think * 9 / 5), [this] { StartOperation(); });
   }
-  const Operation* open() const { return in_progress_ ? &operation_ : nullptr; }
+  const sim::Operation* open() const { return in_progress_ ? &operation_ : nullptr; }
 
  private:
   Random& random() { return workload_.scheduler_.random(); }
@@ -41,29 +40,24 @@ class Workload::Client {
   void Travel(Task task) { After(random().Between(50us, 1ms), std::move(task)); }
 
   void StartOperation();
-  void ChooseWrite();
-  bool uses_full_api() const { return number_ < workload_.settings_.full_api_clients; }
-  // Whether this client retries writes of unknown outcome. If so, it gives each write an Idempotency-Key, so that the
-  // write is not applied twice.
-  bool retries_writes() const { return workload_.settings_.sessions || uses_full_api(); }
+  std::optional<sim::Request> NextRequest();
+  bool retries() const { return operation_.request.retry; }
   Duration Timeout() const;
   void Try();
   void Arrive(uint64_t attempt);
-  void OnProposed(uint64_t attempt, const absl::StatusOr<WriteOutcome>& outcome);
-  void OnRead(uint64_t attempt, const absl::StatusOr<std::optional<VersionedValue>>& found);
+  void Propose(uint64_t attempt);
+  void OnProposed(uint64_t attempt, const absl::StatusOr<Applied>& applied);
+  void OnRead(uint64_t attempt, const absl::StatusOr<std::string>& response);
   void OnTimeout(uint64_t attempt);
   void Uncertain();
   void TryElsewhere(const NodeId& hint);
-  void Finish(Operation::Outcome outcome);
+  void Finish(Outcome outcome);
 
   static constexpr Actor kActor = 5000;
 
   Workload& workload_;
   const int number_;
-  OperationGenerator operations_;
-  Operation operation_;
-  std::string command_;  // the current write, encoded as a state machine command
-  uint64_t operation_count_ = 0;
+  sim::Operation operation_;
   bool uncertain_ = false;
   bool in_progress_ = false;
   int node_ = 0;
@@ -73,58 +67,43 @@ class Workload::Client {
 
 void Workload::Client::StartOperation() {
   if (workload_.ending_) return;
-  const Settings& settings = workload_.settings_;
-  operation_ = {.client = number_, .key = {}, .value = {}, .invoked = now()};
-  operation_.key = absl::StrCat("k", random().Below(static_cast<uint64_t>(settings.keys)));
-  // One client only writes. The simulator checks that the cluster keeps committing, and that needs a supply of writes.
-  const bool only_writes = number_ == settings.clients;
-  const uint64_t dice = only_writes ? 1000 : random().Below(1000);
-  if (dice < settings.read_permille) {
-    operation_.kind = Kind::kGet;
-    if (settings.add_permille > 0 && random().Chance(200)) operation_.key = "sum";
-  } else if (dice < settings.read_permille + settings.delete_permille) {
-    operation_.kind = Kind::kDelete;
-  } else {
-    ChooseWrite();
-  }
-  if (uses_full_api()) {
-    operations_.Change(operation_, ++workload_.values_, workload_.unknown_adds_ < kUnknownAdds);
-  }
-  ++operation_count_;
-  const std::string idempotency_key =
-      retries_writes() ? absl::StrCat("c", number_, ".", operation_count_) : std::string();
-  if (operation_.kind != Kind::kGet) command_ = CommandOf(operation_, idempotency_key);
+  std::optional<sim::Request> request = NextRequest();
+  if (!request) return;
+  operation_ = {
+      .number = ++workload_.operation_count_, .client = number_, .request = *std::move(request), .invoked = now()};
   uncertain_ = false;
-  operation_.number = ++workload_.operation_count_;
   in_progress_ = true;
-  deadline_ = now() + settings.client_timeout;
+  deadline_ = now() + workload_.settings_.client_timeout;
   // Sometimes switch to a random node, so that deposed leaders also receive requests.
   if (random().Chance(150)) node_ = static_cast<int>(random().Below(static_cast<uint64_t>(cluster().size())));
   if (SimObserver* observer = cluster().observer()) observer->OnCall(node_, operation_);
   Try();
 }
 
-void Workload::Client::ChooseWrite() {
-  const Settings& settings = workload_.settings_;
-  operation_.kind = Kind::kPut;
-  operation_.value = absl::StrCat("v", ++workload_.values_);
-  if (settings.append_permille == 0) return;
-  const uint64_t dice = random().Below(1000);
-  if (dice < settings.append_permille) {
-    operation_.kind = Kind::kAppend;
-    operation_.value->insert(0, ",");
+// Asks the application for a request. Fails the run and returns nullopt if the application supplies no usable request.
+std::optional<sim::Request> Workload::Client::NextRequest() {
+  // One client only writes. The simulator checks that the cluster keeps committing, and that needs a supply of writes.
+  const sim::Client client{.id = number_,
+                           .operation = workload_.operation_count_ + 1,
+                           .only_writes = number_ == workload_.settings_.clients};
+  for (int reads = 0; reads < kMaxReadsInARow; ++reads) {
+    sim::Request request = cluster().application().NextRequest(random(), client);
+    if (request.is_read && client.only_writes) continue;
+    if (request.is_read || !request.command.empty()) return request;
+    cluster().ReportViolation(
+        "application: NextRequest returned an empty command, which Raft reserves for no-op entries");
+    return std::nullopt;
   }
-  if (dice < 1000 - settings.add_permille || workload_.unknown_adds_ >= kUnknownAdds) return;
-  operation_.kind = Kind::kAdd;
-  operation_.key = "sum";
-  operation_.value = absl::StrCat(workload_.values_);
+  cluster().ReportViolation(
+      "application: NextRequest returns only reads, but the simulator needs writes to check progress");
+  return std::nullopt;
 }
 
 // Returns how long the client waits for the response to one attempt.
 Duration Workload::Client::Timeout() const {
   const Duration left = deadline_ - now();
   const Settings& settings = workload_.settings_;
-  return std::max(retries_writes() ? std::min(left, settings.client_timeout / 3) : left, Duration(1ms));
+  return std::max(retries() ? std::min(left, settings.client_timeout / 3) : left, Duration(1ms));
 }
 
 void Workload::Client::Try() {
@@ -136,54 +115,54 @@ void Workload::Client::Try() {
 void Workload::Client::Arrive(uint64_t attempt) {
   if (attempt != attempt_ || !in_progress_) return;
   if (!cluster().up(node_)) return Travel([this, attempt] { OnProposed(attempt, NotLeaderError("")); });
-  const Duration left = Timeout();
-  if (operation_.kind == Kind::kGet) {
-    return cluster().Get(node_, operation_.key, left, [this, attempt](auto found) {
-      Travel([this, attempt, found = std::move(found)] { OnRead(attempt, found); });
-    });
-  }
-  auto on_response = [this, attempt](absl::StatusOr<WriteOutcome> outcome) {
-    Travel([this, attempt, outcome = std::move(outcome)] { OnProposed(attempt, outcome); });
-  };
-  cluster().Propose(node_, command_, left, std::move(on_response));
+  if (!operation_.request.is_read) return Propose(attempt);
+  cluster().Read(node_, operation_.request.command, Timeout(), [this, attempt](absl::StatusOr<std::string> response) {
+    Travel([this, attempt, response = std::move(response)] { OnRead(attempt, response); });
+  });
 }
 
-void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<WriteOutcome>& outcome) {
+void Workload::Client::Propose(uint64_t attempt) {
+  const auto respond = [this, attempt](absl::StatusOr<Applied> applied) {
+    Travel([this, attempt, applied = std::move(applied)] { OnProposed(attempt, applied); });
+  };
+  const std::string& requested = operation_.request.command;
+  const sim::Proposal proposal = cluster().application().BeforePropose(cluster().machine(node_), requested);
+  if (proposal.response) return respond(Applied{.at = {}, .result = *proposal.response});
+  if (proposal.command != requested) workload_.commands_changed_ = true;
+  cluster().Propose(node_, proposal.command, Timeout(), respond);
+}
+
+void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<Applied>& applied) {
   if (attempt != attempt_ || !in_progress_) return;
-  if (outcome.ok()) {
-    if (const absl::Status parsed = TakeAnswer(*outcome, operation_); !parsed.ok()) {
-      return cluster().ReportViolation(absl::StrCat("responses: ", std::string(parsed.message())));
-    }
-    return Finish(operation_.outcome);
+  if (applied.ok()) {
+    operation_.response = applied->result;
+    if (applied->at.index) operation_.index = applied->at.index;
+    return Finish(Outcome::kOk);
   }
-  const absl::Status& status = outcome.status();
+  const absl::Status& status = applied.status();
   const bool certainly_not = absl::IsFailedPrecondition(status) || absl::IsAborted(status) ||
                              absl::IsResourceExhausted(status) || absl::IsUnimplemented(status);
-  if (certainly_not || operation_.kind == Kind::kGet) return TryElsewhere(LeaderHint(status));
+  if (certainly_not || operation_.request.is_read) return TryElsewhere(LeaderHint(status));
   // The write's outcome is unknown. The linearizability checker can handle only a limited number of such writes, and a
   // broken connection would produce many in a short time. So let the client wait for this write's timeout before it
   // continues.
-  if (workload_.settings_.ordered_connections && !retries_writes()) return;
+  if (workload_.settings_.ordered_connections && !retries()) return;
   Uncertain();
 }
 
-// Handles an attempt that may or may not have taken effect. Only a write with an Idempotency-Key is retried, because
+// Handles an attempt that may or may not have taken effect. Only a request with Request::retry is repeated, because
 // any other write could be applied twice.
 void Workload::Client::Uncertain() {
   uncertain_ = true;
-  if (retries_writes() && now() < deadline_) return TryElsewhere({});
-  Finish(Operation::Outcome::kUnknown);
+  if (retries() && now() < deadline_) return TryElsewhere({});
+  Finish(Outcome::kUnknown);
 }
 
-void Workload::Client::OnRead(uint64_t attempt, const absl::StatusOr<std::optional<VersionedValue>>& found) {
+void Workload::Client::OnRead(uint64_t attempt, const absl::StatusOr<std::string>& response) {
   if (attempt != attempt_ || !in_progress_) return;
-  if (!found.ok()) return TryElsewhere(LeaderHint(found.status()));
-  operation_.version = 0;
-  if (found->has_value()) {
-    operation_.value = std::string((*found)->value.view());
-    operation_.version = (*found)->version.value;
-  }
-  Finish(Operation::Outcome::kOk);
+  if (!response.ok()) return TryElsewhere(LeaderHint(response.status()));
+  operation_.response = *response;
+  Finish(Outcome::kOk);
 }
 
 void Workload::Client::OnTimeout(uint64_t attempt) {
@@ -198,28 +177,26 @@ void Workload::Client::TryElsewhere(const NodeId& hint) {
   const uint64_t attempt = ++attempt_;
   After(random().Between(2ms, 60ms), [this, attempt] {
     if (attempt != attempt_ || !in_progress_) return;
-    if (now() >= deadline_) return Finish(uncertain_ ? Operation::Outcome::kUnknown : Operation::Outcome::kFailed);
+    if (now() >= deadline_) return Finish(uncertain_ ? Outcome::kUnknown : Outcome::kFailed);
     Try();
   });
 }
 
-void Workload::Client::Finish(Operation::Outcome outcome) {
+void Workload::Client::Finish(Outcome outcome) {
   in_progress_ = false;
   operation_.outcome = outcome;
   operation_.returned = now();
-  operations_.Learn(operation_);
-  const bool may_add = operation_.kind == Kind::kAdd || operation_.kind == Kind::kTransaction;
-  if (outcome == Operation::Outcome::kUnknown && may_add) ++workload_.unknown_adds_;
-  if ((outcome == Operation::Outcome::kOk || outcome == Operation::Outcome::kRejected) && workload_.cluster_.tracing())
-    workload_.cluster_.LogTrace(ToString(operation_));
-  if (SimObserver* observer = cluster().observer()) observer->OnAnswer(operation_);
+  cluster().Require(cluster().application().OnCompleted(operation_));
+  if (outcome == Outcome::kOk && cluster().tracing())
+    cluster().LogTrace(OperationText(cluster().application(), operation_));
+  if (SimObserver* observer = cluster().observer()) observer->OnAnswer(node_, operation_);
   workload_.history_.push_back(operation_);
   Think();
 }
 
-Workload::Workload(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings, uint64_t seed)
+Workload::Workload(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings)
     : scheduler_(scheduler), cluster_(cluster), settings_(settings) {
-  for (int i = 0; i <= settings.clients; ++i) clients_.push_back(std::make_unique<Client>(*this, i, seed));
+  for (int i = 0; i <= settings.clients; ++i) clients_.push_back(std::make_unique<Client>(*this, i));
 }
 Workload::~Workload() = default;
 
@@ -229,7 +206,7 @@ void Workload::Begin() {
 }
 
 // Schedules the next write of a large value. On average, these writes use at most an eighth of the network bandwidth.
-// They are not recorded for the linearizability check, because no client reads their key.
+// They are not recorded for the linearizability check, because no client reads what they write.
 void Workload::ScheduleLargeValue() {
   // Estimate the time to replicate one large value. Allow one extra disk access per node, because the leader may have
   // to reread the value from its log.
@@ -239,30 +216,55 @@ void Workload::ScheduleLargeValue() {
   scheduler_.At(scheduler_.now() + scheduler_.random().Between(Duration(0), 2 * interval), kEnvironment, [this] {
     if (ending_) return;
     if (const int leader = cluster_.leader(); leader >= 0) {
-      std::string value = absl::StrCat("v", ++values_);
-      value.resize(settings_.large_value_bytes, '.');
-      cluster_.Propose(leader, PutCommand("large", value), settings_.client_timeout, [](const auto&) {});
+      const std::optional<std::string> command = cluster_.application().LargeWrite(settings_.large_value_bytes);
+      if (command) cluster_.Propose(leader, *command, settings_.client_timeout, [](const auto&) {});
     }
     ScheduleLargeValue();
   });
 }
 
-History Workload::history() const {
-  History history = history_;
+sim::History Workload::history() const {
+  sim::History history = history_;
   for (const auto& client : clients_) {
-    if (client->open() == nullptr) continue;
-    history.push_back(*client->open());
-    history.back().outcome = Operation::Outcome::kUnknown;
+    if (client->open() != nullptr) history.push_back(*client->open());
   }
+  if (!commands_changed_) FindUnknownWritesInLog(history);
   return history;
+}
+
+// Sets Operation::index for the writes of unknown outcome. Otherwise the linearizability checker would have to try
+// every subset of these writes. Among equal commands, the write that began first gets the first entry that no client
+// has claimed. That choice is always safe, because a write of unknown outcome has no end time.
+void Workload::FindUnknownWritesInLog(sim::History& history) const {
+  std::set<Index> claimed;
+  std::map<std::pair<Time, uint64_t>, sim::Operation*> unknown;  // sorted by the time of the call
+  for (sim::Operation& operation : history) {
+    if (operation.index) claimed.insert(*operation.index);
+    if (operation.outcome == Outcome::kUnknown && !operation.request.is_read)
+      unknown[{operation.invoked, operation.number}] = &operation;
+  }
+  const SafetyChecker& log = cluster_.safety_checker();
+  std::set<std::pair<uint64_t, Index>> unclaimed;  // the hash of each entry's command, and the entry's index
+  for (Index index{1}; index <= log.highest_commit(); ++index) {
+    if (!claimed.contains(index)) unclaimed.emplace(log.CommittedHash(index), index);
+  }
+  for (const auto& [call, operation] : unknown) {
+    const uint64_t hash = HashOf(operation->request.command);
+    const auto entry = unclaimed.lower_bound({hash, Index{0}});
+    if (entry == unclaimed.end() || entry->first != hash) {
+      operation->index = Index{0};
+    } else if (!operation->request.retry) {
+      operation->index = entry->second;
+      unclaimed.erase(entry);
+    }
+  }
 }
 
 int Workload::AcknowledgedSince(Time since) const {
   int count = 0;
   for (auto operation = history_.rbegin(); operation != history_.rend(); ++operation) {
     if (operation->returned < since) break;
-    if (operation->invoked >= since && operation->kind != Kind::kGet && operation->outcome == Operation::Outcome::kOk)
-      ++count;
+    if (operation->invoked >= since && !operation->request.is_read && operation->outcome == Outcome::kOk) ++count;
   }
   return count;
 }

@@ -1,19 +1,18 @@
-// Simulated clients that send random reads and writes to a simulated cluster. They record all operations and responses
-// for the linearizability check.
+// Simulated clients that send an application's reads and writes to a simulated cluster. They record all operations and
+// responses for the linearizability check.
 #pragma once
 
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "chaos/sim/history.h"
 #include "chaos/sim/sim_cluster.h"
 
 namespace raftly {
 
 class Workload {
  public:
-  Workload(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings, uint64_t seed);
+  Workload(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings);
   ~Workload();
 
   // Begin() starts the clients. After End(), they complete their current operations but start no new ones.
@@ -21,7 +20,7 @@ class Workload {
   void End() { ending_ = true; }
 
   // All operations so far. Operations without a response have an unknown outcome.
-  History history() const;
+  sim::History history() const;
   // The number of writes that were both requested and acknowledged after `since`.
   int AcknowledgedSince(Time since) const;
 
@@ -30,15 +29,15 @@ class Workload {
   friend class Client;
 
   void ScheduleLargeValue();
+  void FindUnknownWritesInLog(sim::History& history) const;
 
   SimScheduler& scheduler_;
   SimCluster& cluster_;
   const Settings settings_;
   std::vector<std::unique_ptr<Client>> clients_;
-  History history_;
-  uint64_t values_ = 0;
+  sim::History history_;
   uint64_t operation_count_ = 0;
-  int unknown_adds_ = 0;
+  bool commands_changed_ = false;  // whether Application::BeforePropose has changed any command
   bool ending_ = false;
 };
 

@@ -36,6 +36,7 @@ endfunction()
 
 engine_part(lab lab/*.cc EXCEPT main.cc page.cc perfetto.cc serve.cc terminal.cc)
 engine_part(checkers chaos/clients.cc chaos/guarantees.cc)
+engine_part(kv_application chaos/kv/*.cc)
 engine_part(simulator chaos/sim/*.cc EXCEPT main.cc sim_options.cc)
 engine_part(kv server/kv/*.cc EXCEPT fingerprint.cc kv_replica.cc kv_service.cc leader_tracker.cc watch_hub.cc)
 engine_part(transport transport/inmem_transport.cc transport/network_*.cc transport/open_calls.cc)

@@ -1,9 +1,9 @@
 // Tests that the linearizability checker accepts linearizable histories and rejects all others.
-#include "chaos/sim/linearizability_checker.h"
+#include "chaos/kv/kv_linearizability.h"
 
 #include <gmock/gmock.h>
 
-#include "chaos/sim/random.h"
+#include "simulator/random.h"
 #include "tests/chaos/histories.h"
 
 namespace raftly {

@@ -1,8 +1,8 @@
 // Tests conditional writes in a simulated cluster: if two concurrent writes expect the same version, only one succeeds.
 #include <gtest/gtest.h>
 
-#include "chaos/sim/requests.h"
-#include "chaos/sim/sim_cluster.h"
+#include "chaos/kv/kv_simulation.h"
+#include "chaos/kv/requests.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {
@@ -27,11 +27,17 @@ class Conditions : public ::testing::Test {
     for (size_t i = 0; i < operations.size(); ++i) {
       Operation& operation = operations[i];
       operation.outcome = Operation::Outcome::kUnknown;
-      cluster_.Propose(cluster_.leader(), CommandOf(operation, absl::StrCat("once", ++asked_)), 5s,
-                       [&operation](const absl::StatusOr<WriteOutcome>& outcome) {
-                         ASSERT_TRUE(outcome.ok()) << outcome.status();
-                         ASSERT_TRUE(TakeAnswer(*outcome, operation).ok());
-                       });
+      const auto take = [&operation](const absl::StatusOr<Applied>& applied) {
+        ASSERT_TRUE(applied.ok()) << applied.status();
+        ASSERT_TRUE(TakeAnswer(DecodeOutcome(applied->result, applied->at.index).value(), operation).ok());
+      };
+      const std::string command = CommandOf(operation, absl::StrCat("once", ++asked_));
+      const sim::Proposal proposal = cluster_.application().BeforePropose(cluster_.machine(cluster_.leader()), command);
+      if (proposal.response) {
+        take(Applied{.at = {}, .result = *proposal.response});
+      } else {
+        cluster_.Propose(cluster_.leader(), proposal.command, 5s, take);
+      }
     }
     scheduler_.RunUntil(scheduler_.now() + 1s);
     EXPECT_EQ(safety_checker_.violation(), "");
@@ -43,7 +49,7 @@ class Conditions : public ::testing::Test {
 
   SimScheduler scheduler_{1};
   SafetyChecker safety_checker_{scheduler_, SimCluster::Ids(3)};
-  SimCluster cluster_{scheduler_, safety_checker_, SettingsForTest(), 1, nullptr};
+  KvCluster cluster_{scheduler_, safety_checker_, SettingsForTest(), 1, nullptr};
   int asked_ = 0;
 };
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "chaos/sim/sim_cluster.h"
+#include "chaos/kv/kv_simulation.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {
@@ -38,7 +38,7 @@ class Copies : public ::testing::Test {
   void Put(const std::string& key) {
     ASSERT_GE(cluster_.leader(), 0);
     cluster_.Propose(cluster_.leader(), PutCommand(key, "v"), 1s,
-                     [](const absl::StatusOr<WriteOutcome>& outcome) { EXPECT_TRUE(outcome.ok()); });
+                     [](const absl::StatusOr<Applied>& outcome) { EXPECT_TRUE(outcome.ok()); });
     RunFor(1s);
   }
   void SetBack() {
@@ -80,7 +80,7 @@ class Copies : public ::testing::Test {
 
   SimScheduler scheduler_{1};
   SafetyChecker safety_checker_{scheduler_, SimCluster::Ids(3)};
-  SimCluster cluster_{scheduler_, safety_checker_, CopySettings(), 1, nullptr};
+  KvCluster cluster_{scheduler_, safety_checker_, CopySettings(), 1, nullptr};
   int leader_ = 0, copied_ = 0, other_ = 0;
   SimCluster::DirectoryCopy copy_;
 };

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "chaos/kv/kv_simulation.h"
 #include "chaos/sim/sim_cluster.h"
-#include "chaos/sim/simulation.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/segments.h"
 #include "server/kv/command.h"
@@ -27,7 +27,7 @@ class DiskFaults : public ::testing::Test {
   void TearDown() override { EXPECT_EQ(safety_checker_.violation(), ""); }
 
   void Start() {
-    cluster_ = std::make_unique<SimCluster>(scheduler_, safety_checker_, settings_, 1, nullptr);
+    cluster_ = std::make_unique<KvCluster>(scheduler_, safety_checker_, settings_, 1, nullptr);
     cluster_->HealAll();
     RunFor(2s);
     leader_ = cluster_->leader();
@@ -103,7 +103,7 @@ class DiskFaults : public ::testing::Test {
   Settings settings_;
   SimScheduler scheduler_{1};
   SafetyChecker safety_checker_{scheduler_, SimCluster::Ids(3)};
-  std::unique_ptr<SimCluster> cluster_;
+  std::unique_ptr<KvCluster> cluster_;
   int leader_ = 0, follower_ = 0, other_ = 0;
 };
 

@@ -1,5 +1,5 @@
 // Tests that ExactlyOnceChecker reports retried writes that are applied twice, and accepts correct clusters.
-#include "chaos/sim/exactly_once_checker.h"
+#include "chaos/kv/exactly_once_checker.h"
 
 #include <gmock/gmock.h>
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "chaos/sim/linearizability_checker.h"
+#include "chaos/kv/kv_linearizability.h"
 
 namespace raftly {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "chaos/sim/sim_cluster.h"
+#include "chaos/kv/kv_simulation.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {
@@ -33,8 +33,8 @@ class Integrity : public ::testing::Test {
   // Starts the cluster and writes "100" to the keys k0 to k19.
   void Start() {
     checker_ = std::make_unique<SafetyChecker>(unused_scheduler_, SimCluster::Ids(settings_.nodes));
-    cluster_ = std::make_unique<SimCluster>(scheduler_, *checker_, settings_, 1,
-                                            [this](std::string line) { trace_.push_back(std::move(line)); });
+    cluster_ = std::make_unique<KvCluster>(scheduler_, *checker_, settings_, 1,
+                                           [this](std::string line) { trace_.push_back(std::move(line)); });
     for (int node = 0; node < settings_.nodes; ++node) cluster_->Start(node);
     RunFor(1s);
     leader_ = cluster_->leader();
@@ -46,7 +46,7 @@ class Integrity : public ::testing::Test {
     RunFor(200ms);
   }
   void Propose(const std::string& command) {
-    cluster_->Propose(cluster_->leader(), command, 1s, [](const absl::StatusOr<WriteOutcome>&) {});
+    cluster_->Propose(cluster_->leader(), command, 1s, [](const absl::StatusOr<Applied>&) {});
     RunFor(15ms);
   }
   absl::Status TakeSnapshot(int node) {
@@ -59,8 +59,8 @@ class Integrity : public ::testing::Test {
   // Returns the result of a linearizable read: the value or the error message.
   std::string Read(int node, const std::string& key) {
     auto result = std::make_shared<std::string>();
-    cluster_->Get(node, key, 100ms, [result](const absl::StatusOr<std::optional<VersionedValue>>& found) {
-      *result = !found.ok() ? found.status().ToString() : *found ? std::string((*found)->value.view()) : "absent";
+    cluster_->Read(node, key, 100ms, [result](const absl::StatusOr<std::string>& response) {
+      *result = response.ok() ? DecodeOutcome(*response, Index{})->value : response.status().ToString();
     });
     RunFor(200ms);
     return *result;
@@ -84,7 +84,7 @@ class Integrity : public ::testing::Test {
   SimScheduler unused_scheduler_{0};
   std::vector<std::string> trace_;
   std::unique_ptr<SafetyChecker> checker_;
-  std::unique_ptr<SimCluster> cluster_;
+  std::unique_ptr<KvCluster> cluster_;
   std::string expected_violation_;
   int expected_aborts_ = 0;
   int leader_ = 0;

@@ -1,5 +1,5 @@
 // Tests the simulator's state machine: deduplication of retries, snapshots, and the hash of the complete state.
-#include "chaos/sim/kv_machine.h"
+#include "chaos/kv/kv_machine.h"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 // Tests the simulator as a whole: runs are repeatable, and a correct cluster passes. The tests in tests/mutations check
 // the opposite case: that the simulator detects deliberate bugs.
-#include "chaos/sim/simulation.h"
+#include "chaos/kv/kv_simulation.h"
 
 #include <gtest/gtest.h>
 
@@ -71,7 +71,7 @@ struct Idle {
   std::string Verdict(const std::function<void(SimCluster&)>& inject_fault) {
     SimScheduler scheduler(1);
     SafetyChecker checkers(scheduler, SimCluster::Ids(3));
-    SimCluster cluster(scheduler, checkers, settings, 1, nullptr);
+    KvCluster cluster(scheduler, checkers, settings, 1, nullptr);
     std::string reported;
     LivenessChecker progress(scheduler, cluster, settings,
                              [&](std::string violation) { reported = std::move(violation); });

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "chaos/sim/sim_cluster.h"
+#include "chaos/kv/kv_simulation.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {
@@ -44,7 +44,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
   }
 
   void Start() {
-    cluster_ = std::make_unique<SimCluster>(scheduler_, safety_checker_, settings_, 1, nullptr);
+    cluster_ = std::make_unique<KvCluster>(scheduler_, safety_checker_, settings_, 1, nullptr);
     cluster_->SetObserver(this);
     for (int node = 0; node < 3; ++node) cluster_->Start(node);
     EXPECT_TRUE(RunUntil(1min, [&] { return safety_checker_.highest_commit() > Index{}; }));
@@ -66,7 +66,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
   void Put(
       uint64_t key, uint64_t bytes, Task then = [] {}) {
     cluster_->Propose(leader_, PutCommand(std::to_string(key), std::string(bytes, 'x')), 1min,
-                      [this, then = std::move(then)](const absl::StatusOr<WriteOutcome>& outcome) mutable {
+                      [this, then = std::move(then)](const absl::StatusOr<Applied>& outcome) mutable {
                         if (!outcome.ok()) return;
                         ++acknowledged_;
                         scheduler_.At(scheduler_.now(), kEnvironment, std::move(then));
@@ -174,7 +174,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
   int installed_snapshots_ = 0;  // number of snapshots that the follower has installed
   SimScheduler scheduler_{1};
   SafetyChecker safety_checker_{scheduler_, SimCluster::Ids(3)};
-  std::unique_ptr<SimCluster> cluster_;
+  std::unique_ptr<KvCluster> cluster_;
 
  private:
   void OnNodeEvent(int node, const NodeEvent& event) override {

@@ -1,5 +1,5 @@
 // Tests that WatchChecker reports nodes that disagree about the changes to keys, and accepts correct clusters.
-#include "chaos/sim/watch_checker.h"
+#include "chaos/kv/watch_checker.h"
 
 #include <gmock/gmock.h>
 

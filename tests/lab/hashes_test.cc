@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 #include <isa-l/crc64.h>
 
-#include "chaos/sim/random.h"
 #include "raft/storage/checksum.h"
 #include "server/kv/fingerprint.h"
+#include "simulator/random.h"
 
 namespace raftly {
 namespace {

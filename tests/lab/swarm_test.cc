@@ -9,7 +9,7 @@
 #include <iterator>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/simulation.h"
+#include "chaos/kv/kv_simulation.h"
 #include "lab/experiment_runner.h"
 #include "tests/support/process.h"
 

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "chaos/sim/kv_machine.h"
+#include "chaos/kv/kv_machine.h"
 
 namespace raftly {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "chaos/sim/kv_machine.h"
+#include "chaos/kv/kv_machine.h"
 #include "chaos/sim_harness.h"
 #include "chaos/thread_harness.h"
 #include "scenarios/run.h"

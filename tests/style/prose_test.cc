@@ -47,9 +47,9 @@ TEST(Prose, CodeIsNotChecked) {
 TEST(Prose, AllCommentsAndDocumentsFollowTheRules) {
   const fs::path root = fs::canonical(fs::path(RAFTLY_TEST_SOURCE_DIR) / "../..");
   size_t files = 0;
-  for (const char* folder :
-       {"cli", "raft", "transport", "proto", "server", "chaos", "scenarios", "lab", "bench", "tests", "web/src",
-        "web/e2e", "web/scripts", "cmake", "docker", "docs", "examples", "packaging", ""}) {
+  for (const char* folder : {"cli",       "raft",   "transport", "proto",    "server",    "chaos",   "simulator",
+                             "scenarios", "lab",    "bench",     "tests",    "web/src",   "web/e2e", "web/scripts",
+                             "cmake",     "docker", "docs",      "examples", "packaging", ""}) {
     const bool top_level = *folder == '\0';
     for (fs::recursive_directory_iterator file(root / folder), end; file != end; ++file) {
       if (file->is_directory()) {

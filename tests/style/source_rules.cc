@@ -16,17 +16,34 @@ struct Layer {
 
 // Assigns each path prefix to an architectural layer. The longest matching prefix wins, so a program's main file can be
 // in a higher layer than its folder.
-constexpr std::array kLayers = {Layer{"raft/core/", 0},     Layer{"cli/", 1},
-                                Layer{"raft/env/", 1},      Layer{"raft/json/", 1},
-                                Layer{"raft/storage/", 1},  Layer{"raft/node/", 2},
-                                Layer{"transport/", 3},     Layer{"server/http/", 4},
-                                Layer{"server/kv/", 4},     Layer{"server/api/", 5},
-                                Layer{"server/client/", 5}, Layer{"server/admin/", 6},
-                                Layer{"chaos/", 4},         Layer{"chaos/sim/main.cc", 6},
-                                Layer{"scenarios/", 5},     Layer{"scenarios/main.cc", 6},
-                                Layer{"lab/", 5},           Layer{"lab/main.cc", 6},
-                                Layer{"lab/page", 6},       Layer{"lab/serve", 6},
-                                Layer{"bench/", 6},         Layer{"tests/", 6}};
+constexpr std::array kLayers = {Layer{"raft/core/", 0},
+                                Layer{"cli/", 1},
+                                Layer{"raft/env/", 1},
+                                Layer{"raft/json/", 1},
+                                Layer{"raft/storage/", 1},
+                                Layer{"raft/node/", 2},
+                                Layer{"transport/", 3},
+                                Layer{"server/http/", 4},
+                                Layer{"server/kv/", 4},
+                                Layer{"server/api/", 5},
+                                Layer{"server/client/", 5},
+                                Layer{"server/admin/", 6},
+                                Layer{"chaos/", 4},
+                                Layer{"chaos/sim/main.cc", 6},
+                                Layer{"scenarios/", 5},
+                                Layer{"scenarios/main.cc", 6},
+                                Layer{"lab/", 5},
+                                Layer{"lab/main.cc", 6},
+                                Layer{"lab/page", 6},
+                                Layer{"lab/serve", 6},
+                                Layer{"simulator/", 6},
+                                Layer{"simulator/any_application.h", 3},
+                                Layer{"simulator/application.h", 3},
+                                Layer{"simulator/model.h", 3},
+                                Layer{"simulator/operation.h", 3},
+                                Layer{"simulator/random.h", 3},
+                                Layer{"bench/", 6},
+                                Layer{"tests/", 6}};
 
 // For each folder of the server: the folders and files of this project that it may include. See server/README.md.
 const std::map<std::string_view, std::vector<std::string_view>>& ServerParts() {
@@ -134,6 +151,10 @@ std::string BrokenInclude(std::string_view path, std::string_view included) {
   }
   if (StartsWith(path, "transport/") && StartsWith(included, "raft/node/"))
     return quoted + "transport/ must not depend on raft/node/";
+  const bool knows_key_values =
+      StartsWith(included, "server/") || (StartsWith(included, "chaos/") && !StartsWith(included, "chaos/sim/"));
+  if (StartsWith(path, "chaos/sim/") && own < 6 && knows_key_values)
+    return quoted + "the simulator must know applications only through simulator/application.h";
   const bool generated = included.find(".pb.h") != std::string_view::npos;
   if (generated && !StartsWith(included, "google/") && !StartsWith(path, "transport/") &&
       !StartsWith(path, "tests/transport/")) {

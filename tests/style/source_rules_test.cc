@@ -55,6 +55,14 @@ TEST(Layers, TheCoreIncludesTheStandardLibraryOnly) {
   EXPECT_THAT(WhatIsWrong("raft/core/log.cc", "#include <unistd.h>\n"), ElementsAre(HasSubstr("standard library")));
 }
 
+TEST(Layers, TheSimulatorDoesNotKnowTheKeyValueServer) {
+  EXPECT_THAT(Including("chaos/sim/workload.cc", "server/kv/command.h"), ElementsAre(HasSubstr("applications only")));
+  EXPECT_THAT(Including("chaos/sim/workload.cc", "chaos/kv/history.h"), ElementsAre(HasSubstr("applications only")));
+  EXPECT_THAT(Including("chaos/sim/workload.cc", "simulator/application.h"), IsEmpty());
+  EXPECT_THAT(Including("simulator/application.h", "chaos/sim/settings.h"),
+              ::testing::Contains(HasSubstr("above layer 3")));
+}
+
 TEST(Layers, RulesForSingleFoldersAndLibrariesAreChecked) {
   EXPECT_THAT(Including("server/api/chaos_api.cc", "chaos/fault_injector.h"),
               ElementsAre(HasSubstr("must not include")));

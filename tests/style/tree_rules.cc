@@ -82,7 +82,7 @@ void CheckTypeNames(const std::map<std::string, std::vector<TypeDefinition>>& ty
 // ---- Random draws --------------------------------------------------------------------------------------------------
 
 // Finds expressions such as F(random(), random()), whose result depends on the compiler's order of evaluation. In this
-// class, a "draw" is a call that generates a random number, with Random (chaos/sim/random.h) or a standard engine.
+// class, a "draw" is a call that generates a random number, with Random (simulator/random.h) or a standard engine.
 // Calling a function that contains a draw is a draw, too.
 class DrawFinder {
  public:

@@ -14,7 +14,8 @@ namespace fs = std::filesystem;
 
 std::vector<Source> Sources(const fs::path& root) {
   std::vector<Source> sources;
-  for (const char* folder : {"cli", "raft", "transport", "server", "chaos", "scenarios", "lab", "bench", "tests"}) {
+  for (const char* folder :
+       {"cli", "raft", "transport", "server", "chaos", "simulator", "scenarios", "lab", "bench", "tests"}) {
     if (!fs::exists(root / folder)) continue;
     for (const auto& file : fs::recursive_directory_iterator(root / folder)) {
       const fs::path extension = file.path().extension();

@@ -3,9 +3,10 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "absl/status/status.h"
-#include "chaos/sim/history.h"
+#include "chaos/kv/history.h"
 #include "server/kv/outcome.h"
 
 namespace raftly {
@@ -14,5 +15,7 @@ namespace raftly {
 std::string CommandOf(const Operation& operation, const std::string& idempotency_key);
 // Copies the outcome, version and values of a response to `operation`. Returns DataLoss if the response is invalid.
 absl::Status TakeAnswer(const WriteOutcome& answer, Operation& operation);
+// Describes an encoded command in a few words, such as "delete k if @7".
+std::string EncodedCommandText(std::string_view data);
 
 }  // namespace raftly

@@ -9,15 +9,20 @@
 #include <memory>
 #include <string>
 
-#include "chaos/sim/history.h"
-#include "chaos/sim/random.h"
-#include "chaos/sim/settings.h"
+#include "chaos/kv/history.h"
+#include "simulator/random.h"
 
 namespace raftly {
 
 class OperationGenerator {
  public:
-  OperationGenerator(const Settings& settings, uint64_t seed) : settings_(settings), random_(seed) {}
+  // How many of 1000 writes are of each kind.
+  struct Shares {
+    uint32_t condition_permille = 0;
+    uint32_t transaction_permille = 0;
+  };
+
+  OperationGenerator(Shares shares, uint64_t seed) : shares_(shares), random_(seed) {}
 
   // Varies `operation` at random. It may get another key, and a write may become a conditional write, a transaction or
   // an append. If `adds` is true, a write may also become a numeric addition.
@@ -32,7 +37,7 @@ class OperationGenerator {
   Transaction::Step SomeStep(const std::string& word, bool adds);
   std::shared_ptr<const Transaction> SomeTransaction(uint64_t number, bool adds);
 
-  const Settings& settings_;
+  const Shares shares_;
   Random random_;
   std::map<std::string, uint64_t> versions_;
 };

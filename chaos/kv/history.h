@@ -32,7 +32,7 @@ struct Operation {
     std::optional<std::string> value;  // nullopt if the key is absent or the response has no value
   };
 
-  uint64_t number = 0;  // unique id of an operation that Workload generated; 0 for all other operations
+  uint64_t number = 0;  // unique id of an operation of the simulator's random clients; 0 for all other operations
   int client = 0;
   Kind kind = Kind::kGet;
   std::string key;

@@ -1,6 +1,6 @@
-#include "chaos/sim/kv_machine.h"
+#include "chaos/kv/kv_machine.h"
 
-#include "chaos/sim/random.h"
+#include "simulator/random.h"
 
 namespace raftly {
 
@@ -10,7 +10,7 @@ std::map<std::string, std::string> KvMachine::all() const {
   return all;
 }
 
-uint64_t KvMachine::hash() {
+uint64_t KvMachine::hash() const {
   uint64_t hash = store_.digest().hash;
   size_t key_index = 0;
   store_.ForEach([&](std::string_view key, const VersionedValue& found) {

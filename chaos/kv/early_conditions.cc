@@ -1,9 +1,9 @@
-#include "chaos/sim/early_conditions.h"
+#include "chaos/kv/early_conditions.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "chaos/sim/requests.h"
+#include "chaos/kv/requests.h"
 #include "server/kv/command.h"
 
 namespace raftly {

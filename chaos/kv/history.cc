@@ -1,4 +1,4 @@
-#include "chaos/sim/history.h"
+#include "chaos/kv/history.h"
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"

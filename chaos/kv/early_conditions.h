@@ -6,7 +6,7 @@
 #include <string>
 #include <variant>
 
-#include "chaos/sim/kv_machine.h"
+#include "chaos/kv/kv_machine.h"
 #include "server/kv/outcome.h"
 
 namespace raftly {

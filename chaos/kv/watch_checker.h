@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-#include "chaos/sim/kv_machine.h"
+#include "chaos/kv/kv_machine.h"
 #include "raft/core/types.h"
 #include "server/kv/change_log.h"
 

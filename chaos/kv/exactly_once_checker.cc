@@ -1,8 +1,8 @@
-#include "chaos/sim/exactly_once_checker.h"
+#include "chaos/kv/exactly_once_checker.h"
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/random.h"
 #include "server/kv/command.h"
+#include "simulator/random.h"
 
 namespace raftly {
 

@@ -1,11 +1,13 @@
-#include "chaos/sim/requests.h"
+#include "chaos/kv/requests.h"
 
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/kv_machine.h"
+#include "absl/strings/str_join.h"
+#include "chaos/kv/kv_machine.h"
 #include "raft/json/json.h"
 #include "server/kv/command.h"
+#include "server/kv/command_text.h"
 
 namespace raftly {
 namespace {
@@ -63,6 +65,16 @@ absl::Status TakeAnswer(const WriteOutcome& answer, Operation& operation) {
   const bool returns_value = operation.kind == Kind::kAdd || operation.kind == Kind::kAppend;
   if (returns_value && operation.outcome == Operation::Outcome::kOk) operation.found = answer.value;
   return absl::OkStatus();
+}
+
+std::string EncodedCommandText(std::string_view data) {
+  const Command command = DecodeCommand(data);
+  std::string text = ToString(command);
+  if (command.op == Command::Op::kDelete) text = "delete " + command.key;
+  if (command.op == Command::Op::kTransaction) text = ToString(*command.transaction);
+  if (command.op == Command::Op::kNoOp) text = data.empty() ? "a no-op" : data;
+  if (command.if_version.one_of) text += " if @" + absl::StrJoin(*command.if_version.one_of, ",");
+  return text;
 }
 
 }  // namespace raftly

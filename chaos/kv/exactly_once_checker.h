@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "chaos/sim/history.h"
-#include "chaos/sim/kv_machine.h"
+#include "chaos/kv/history.h"
+#include "chaos/kv/kv_machine.h"
 #include "raft/core/types.h"
 #include "server/kv/outcome.h"
 

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "chaos/sim/history.h"
+#include "chaos/kv/history.h"
 
 namespace raftly {
 

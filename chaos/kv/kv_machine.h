@@ -35,7 +35,7 @@ class KvMachine : public StateMachine {
   const KvStore& store() const { return store_; }
   // Returns a hash of all replicated state, not only of keys and values, so that nodes can be compared. Reuses the
   // hashes of unchanged keys where possible.
-  uint64_t hash();
+  uint64_t hash() const;
 
  private:
   // The cached hash of one key-value pair. To detect a change cheaply, hash() compares the value's memory address and
@@ -48,8 +48,11 @@ class KvMachine : public StateMachine {
   };
 
   KvStore store_;
-  std::vector<CachedHash> cached_hashes_;  // one element per key, sorted by key, from the last call of hash()
+  mutable std::vector<CachedHash> cached_hashes_;  // one element per key, sorted by key, from the last call of hash()
 };
+
+// Requires that `machine` is a KvMachine.
+inline const KvMachine& AsKvMachine(const StateMachine& machine) { return static_cast<const KvMachine&>(machine); }
 
 // Shorthands for the encoders in server/kv/command.h. They return an empty string instead of an error, so use them only
 // with keys and values that are known to be valid.

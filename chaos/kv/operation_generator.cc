@@ -1,4 +1,4 @@
-#include "chaos/sim/operation_generator.h"
+#include "chaos/kv/operation_generator.h"
 
 #include <array>
 
@@ -30,12 +30,12 @@ void OperationGenerator::Change(Operation& operation, uint64_t number, bool adds
   const uint64_t dice = random_.Below(1000);
   if (operation.kind == Kind::kGet) return;
   const std::string word = absl::StrCat("v", number);
-  if (dice < settings_.transaction_permille) {
+  if (dice < shares_.transaction_permille) {
     operation.kind = Kind::kTransaction;
     operation.key.clear();
     operation.value.reset();
     operation.transaction = SomeTransaction(number, adds);
-  } else if (dice < settings_.transaction_permille + settings_.condition_permille) {
+  } else if (dice < shares_.transaction_permille + shares_.condition_permille) {
     operation.kind = random_.Chance(250) ? Kind::kDelete : Kind::kPut;
     operation.value.reset();
     if (operation.kind == Kind::kPut) operation.value = word;

@@ -1,4 +1,4 @@
-#include "chaos/sim/map_model.h"
+#include "chaos/kv/map_model.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,4 +1,4 @@
-#include "chaos/sim/watch_checker.h"
+#include "chaos/kv/watch_checker.h"
 
 #include "absl/strings/str_cat.h"
 

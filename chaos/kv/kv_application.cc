@@ -1,0 +1,162 @@
+#include "chaos/kv/kv_application.h"
+
+#include <chrono>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+#include "chaos/kv/early_conditions.h"
+#include "chaos/kv/kv_linearizability.h"
+#include "chaos/kv/requests.h"
+#include "server/kv/cluster_clock.h"
+#include "server/kv/consensus.h"
+#include "server/kv/outcome.h"
+
+namespace raftly {
+namespace {
+
+using namespace std::chrono_literals;
+
+absl::Status MalformedResponse(const absl::Status& why) {
+  return absl::DataLossError(absl::StrCat("responses: ", why.message()));
+}
+
+}  // namespace
+
+KvApplication::KvApplication(const sim::Profile& profile, const Protections& protections)
+    : protections_(protections),
+      features_(ChooseFeatures(profile)),
+      workload_(profile, features_.shares),
+      exactly_once_([this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }),
+      watches_([this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }) {}
+
+KvApplication::Features KvApplication::ChooseFeatures(const sim::Profile& profile) {
+  Features features;
+  if (profile.complex_clients == 0) return features;
+  Random random = profile.random;
+  features.shares.condition_permille = static_cast<uint32_t>(random.Between(int64_t{100}, int64_t{500}));
+  features.shares.transaction_permille = static_cast<uint32_t>(random.Between(int64_t{50}, int64_t{400}));
+  if (!random.Chance(700)) return features;
+  features.clock_every = random.Between(500ms, 5s);
+  // The limits are so high that no saved response is evicted while its client may still retry.
+  features.saved_responses.keys = static_cast<uint64_t>(random.Between(int64_t{1000}, int64_t{3000}));
+  features.saved_responses.ttl_ms = static_cast<uint64_t>((profile.retry_window + random.Between(2s, 5s)) / 1ms);
+  return features;
+}
+
+// ---- Clients -------------------------------------------------------------------------------------------------------
+
+sim::Request KvApplication::NextRequest(Random& random, const sim::Client& client) {
+  const Operation& operation = operations_.emplace_back(workload_.Next(random, client));
+  const std::string idempotency_key = workload_.NextIdempotencyKey(client.id);
+  const bool is_read = operation.kind == Operation::Kind::kGet;
+  return {.command = is_read ? operation.key : CommandOf(operation, idempotency_key),
+          .is_read = is_read,
+          .retry = !idempotency_key.empty()};
+}
+
+std::string KvApplication::Read(const KvMachine& machine, std::string_view query) {
+  const std::optional<VersionedValue> found = machine.Find(query);
+  if (!found) return EncodeOutcome({});
+  return EncodeOutcome({.version = found->version, .value = std::string(found->value.view())});
+}
+
+absl::Status KvApplication::OnCompleted(const sim::Operation& completed) {
+  Operation& operation = operations_[completed.number - 1];
+  if (completed.outcome == sim::Operation::Outcome::kFailed) operation.outcome = Operation::Outcome::kFailed;
+  if (completed.outcome == sim::Operation::Outcome::kOk) {
+    const absl::StatusOr<WriteOutcome> answer = DecodeOutcome(completed.response, completed.index.value_or(Index{}));
+    const absl::Status taken = answer.ok() ? TakeAnswer(*answer, operation) : answer.status();
+    if (!taken.ok()) return MalformedResponse(taken);
+    if (completed.request.is_read && answer->version) operation.value = answer->value;
+  }
+  workload_.OnCompleted(operation);
+  return absl::OkStatus();
+}
+
+Operation KvApplication::OperationOf(const sim::Operation& operation) const {
+  Operation details = operations_[operation.number - 1];
+  details.invoked = operation.invoked;
+  details.returned = operation.returned;
+  return details;
+}
+
+std::string KvApplication::DescribeRequest(const sim::Request& request) {
+  return request.is_read ? "get " + request.command : EncodedCommandText(request.command);
+}
+
+std::string KvApplication::DescribeResponse(const sim::Request& request, std::string_view response) {
+  if (response.empty()) return "OK";
+  const absl::StatusOr<WriteOutcome> answer = DecodeOutcome(response, Index{});
+  if (!answer.ok()) return std::string(response);
+  if (request.is_read && !answer->version) return "nothing";
+  const std::string text = answer->kind != WriteOutcome::Kind::kDone ? "rejected"
+                           : answer->value.empty()                   ? "OK"
+                                                                     : answer->value;
+  return absl::StrCat(text, " @", answer->version.value);
+}
+
+// ---- Checks --------------------------------------------------------------------------------------------------------
+
+std::unique_ptr<sim::Model> KvApplication::NewModel() { return NewMapModel(operations_); }
+
+std::vector<std::string> KvApplication::KeysOf(const sim::Operation& operation) {
+  return raftly::KeysOf(operations_[operation.number - 1]);
+}
+
+absl::Status KvApplication::OnApplied(int node, const Entry& entry, const KvMachine& machine) {
+  exactly_once_.OnApplied(entry, machine);
+  watches_.OnApplied(node, entry, machine);
+  return std::exchange(violation_, absl::OkStatus());
+}
+
+absl::Status KvApplication::OnResponse(std::string_view command, Index index, std::string_view response) {
+  const absl::StatusOr<WriteOutcome> outcome = DecodeOutcome(response, index);
+  if (!outcome.ok()) return MalformedResponse(outcome.status());
+  exactly_once_.OnResponse(std::string(command), *outcome);
+  return std::exchange(violation_, absl::OkStatus());
+}
+
+absl::Status KvApplication::CheckFinalState(const KvMachine& machine, const sim::History&) {
+  exactly_once_.CheckCounter(operations_, kCounterKey, machine.Get(kCounterKey).value_or("0"));
+  return std::exchange(violation_, absl::OkStatus());
+}
+
+// ---- The server around the state machine ---------------------------------------------------------------------------
+
+sim::Proposal KvApplication::BeforePropose(const KvMachine& machine, std::string command) {
+  if (protections_.evaluate_conditions_on_apply) return {std::move(command)};
+  const auto decided = DecideNow(command, machine);
+  if (const auto* outcome = std::get_if<WriteOutcome>(&decided))
+    return {.command = {}, .response = EncodeOutcome(*outcome)};
+  return {std::get<std::string>(decided)};
+}
+
+std::shared_ptr<void> KvApplication::StartBackgroundWork(KvMachine& machine, RaftNode& node, EventLoop& loop) {
+  struct RunningClock {
+    RunningClock(const KvStore& store, RaftNode& raft, EventLoop& timers, const Features& features)
+        : consensus(raft, timers),
+          clock(consensus, store, timers, features.saved_responses, {features.clock_every, features.clock_every}) {
+      clock.Start();
+    }
+    RaftConsensus consensus;
+    ClusterClock clock;
+  };
+  if (features_.clock_every == Duration(0)) return nullptr;
+  return std::make_shared<RunningClock>(machine.store(), node, loop, features_);
+}
+
+// ---- Faults --------------------------------------------------------------------------------------------------------
+
+std::optional<std::string> KvApplication::LargeWrite(size_t bytes) {
+  std::string value = workload_.NextValue();
+  value.resize(bytes, '.');
+  return PutCommand("large", value);
+}
+
+Bytes KvApplication::MemoryToCorrupt(const KvMachine& machine, std::string_view name) {
+  const std::optional<VersionedValue> found = machine.Find(name);
+  return found ? found->value : Bytes();
+}
+
+}  // namespace raftly

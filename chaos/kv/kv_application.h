@@ -1,0 +1,72 @@
+// Describes the key-value server to the simulator, through the interface that all applications use.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "chaos/kv/exactly_once_checker.h"
+#include "chaos/kv/history.h"
+#include "chaos/kv/kv_machine.h"
+#include "chaos/kv/kv_workload.h"
+#include "chaos/kv/watch_checker.h"
+#include "simulator/application.h"
+
+namespace raftly {
+
+class KvApplication final : public sim::Application<KvMachine> {
+ public:
+  // Some of the `protections` are rules of the key-value server. Tests switch them off to plant a bug.
+  KvApplication(const sim::Profile& profile, const Protections& protections);
+
+  // Returns the key-value form of an operation whose request came from NextRequest.
+  Operation OperationOf(const sim::Operation& operation) const;
+
+  std::unique_ptr<KvMachine> NewStateMachine() override { return std::make_unique<KvMachine>(protections_); }
+  uint64_t Digest(const KvMachine& machine) override { return machine.hash(); }
+  sim::Request NextRequest(Random& random, const sim::Client& client) override;
+  // The query is a key. The response is an encoded WriteOutcome, whose version is 0 if the key is absent.
+  std::string Read(const KvMachine& machine, std::string_view query) override;
+
+  std::unique_ptr<sim::Model> NewModel() override;
+  std::vector<std::string> KeysOf(const sim::Operation& operation) override;
+
+  std::string DescribeRequest(const sim::Request& request) override;
+  std::string DescribeResponse(const sim::Request& request, std::string_view response) override;
+  std::map<std::string, std::string> DescribeState(const KvMachine& machine) override { return machine.all(); }
+
+  absl::Status OnApplied(int node, const Entry& entry, const KvMachine& machine) override;
+  absl::Status OnResponse(std::string_view command, Index index, std::string_view response) override;
+  absl::Status OnCompleted(const sim::Operation& completed) override;
+  absl::Status CheckFinalState(const KvMachine& machine, const sim::History& history) override;
+
+  sim::Proposal BeforePropose(const KvMachine& machine, std::string command) override;
+  std::shared_ptr<void> StartBackgroundWork(KvMachine& machine, RaftNode& node, EventLoop& loop) override;
+
+  std::optional<std::string> LargeWrite(size_t bytes) override;
+  std::optional<std::string> WriteToCorrupt(std::string_view name) override { return PutCommand(name, "value"); }
+  Bytes MemoryToCorrupt(const KvMachine& machine, std::string_view name) override;
+
+ private:
+  // The settings that only runs with complex clients use.
+  struct Features {
+    OperationGenerator::Shares shares;
+    // How often the leader advances the replicated clock, which decides when saved responses expire. 0 means never.
+    Duration clock_every{};
+    IdempotencyLimits saved_responses;
+  };
+  static Features ChooseFeatures(const sim::Profile& profile);
+
+  const Protections protections_;
+  const Features features_;
+  KvWorkload workload_;
+  History operations_;      // The operation with the number n is at position n - 1.
+  absl::Status violation_;  // the first violation that a checker has reported since the last call of a check
+  ExactlyOnceChecker exactly_once_;
+  WatchChecker watches_;
+};
+
+}  // namespace raftly

@@ -1,0 +1,207 @@
+#include "chaos/kv/kv_linearizability.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "chaos/kv/map_model.h"
+#include "simulator/random.h"
+
+namespace raftly {
+namespace {
+
+using Kind = Operation::Kind;
+using Operations = std::vector<const Operation*>;
+
+// The log index of each write of unknown outcome, if another operation's response revealed it.
+using Versions = std::map<const Operation*, uint64_t>;
+
+// Speeds up the search: drops each put or append whose outcome is unknown and whose value no client ever read.
+// Drops nothing if a client could have noticed such a write indirectly, for example through a transaction.
+void LeaveOutUnread(Operations& operations) {
+  std::set<std::string> reads;
+  std::set<char> append_first_chars;
+  std::set<uint64_t> known{0};  // versions that successful operations reported; 0 stands for an absent key
+  for (const Operation* operation : operations) {
+    if (operation->outcome == Operation::Outcome::kOk && operation->version) known.insert(*operation->version);
+  }
+  for (const Operation* operation : operations) {
+    if (operation->transaction || operation->kind == Kind::kAdd) return;
+    const bool rejected = operation->outcome == Operation::Outcome::kRejected;
+    if (rejected && (!operation->version || !known.contains(*operation->version))) return;
+    const auto& value = operation->kind == Kind::kGet ? operation->value : operation->found;
+    if (value) reads.insert(*value);
+    if (operation->kind == Kind::kAppend && !operation->value->empty())
+      append_first_chars.insert(operation->value->front());
+  }
+  // A value consists of the text of a put and the texts of appends. Such a text can end only at the end of the value,
+  // or before a character with which some append begins.
+  const auto ends = [&](const std::string& read, size_t at) {
+    return at == read.size() || append_first_chars.contains(read[at]);
+  };
+  const auto holds = [&](const std::string& read, const std::string& word, bool at_the_beginning) {
+    if (at_the_beginning) return read.starts_with(word) && ends(read, word.size());
+    for (size_t at = read.find(word); at != read.npos; at = read.find(word, at + 1)) {
+      if (ends(read, at + word.size())) return true;
+    }
+    return false;
+  };
+  std::erase_if(operations, [&](const Operation* operation) {
+    const bool puts = operation->kind == Kind::kPut;
+    if (operation->outcome != Operation::Outcome::kUnknown || (!puts && operation->kind != Kind::kAppend)) return false;
+    const std::string word = operation->value.value_or("");
+    return std::none_of(reads.begin(), reads.end(), [&](const std::string& read) { return holds(read, word, puts); });
+  });
+}
+
+// The value and version of a key that a response reported.
+struct ReportedValue {
+  std::string key;
+  std::string value;
+  uint64_t version;
+  auto operator<=>(const ReportedValue&) const = default;
+};
+
+std::set<ReportedValue> ReportedValues(const Operations& operations) {
+  std::set<ReportedValue> reported_values;
+  for (const Operation* operation : operations) {
+    const auto& value = operation->kind == Kind::kGet ? operation->value : operation->found;
+    if (operation->outcome == Operation::Outcome::kOk && value && operation->version) {
+      reported_values.insert({operation->key, *value, *operation->version});
+    }
+    for (const auto& result : operation->results) {
+      if (result.value) reported_values.insert({result.key, *result.value, result.version});
+    }
+  }
+  return reported_values;
+}
+
+// Whether `operation` could have written `reported`, a value that a client saw in a response.
+bool MayHaveWritten(const Operation& operation, const ReportedValue& reported) {
+  const auto made = [&](bool put, bool append, const std::string& word) {
+    return (put && reported.value == word) || (append && reported.value.ends_with(word));
+  };
+  if (operation.transaction == nullptr) {
+    return operation.key == reported.key &&
+           (operation.kind == Kind::kAdd ||
+            made(operation.kind == Kind::kPut, operation.kind == Kind::kAppend, operation.value.value_or("")));
+  }
+  using Op = Transaction::Step::Op;
+  for (const auto* steps : {&operation.transaction->then, &operation.transaction->otherwise}) {
+    for (const auto& step : *steps) {
+      if (step.key != reported.key) continue;
+      if (step.op == Op::kAdd || made(step.op == Op::kPut, step.op == Op::kAppend, step.value)) return true;
+    }
+  }
+  return false;
+}
+
+// Infers the versions (log indexes) of writes of unknown outcome. Suppose that a client read "v7" at version 12, and
+// only one write can have produced "v7". Then that write has version 12.
+Versions SeenVersions(const Operations& operations) {
+  Versions versions;
+  for (const ReportedValue& reported : ReportedValues(operations)) {
+    const Operation* writer = nullptr;
+    int writers = 0;
+    for (const Operation* operation : operations) {
+      if (operation->kind == Kind::kGet || !MayHaveWritten(*operation, reported)) continue;
+      writer = operation;
+      ++writers;
+    }
+    if (writers == 1 && writer->outcome == Operation::Outcome::kUnknown) versions.emplace(writer, reported.version);
+  }
+  return versions;
+}
+
+// One state of a MapModel, in the form that the search needs.
+class MapState final : public sim::Model {
+ public:
+  explicit MapState(const History& history) : history_(history) {}
+
+  // A transaction of unknown outcome gets two steps: variant 0 runs its `then` branch, and variant 1 its `else` branch.
+  std::vector<sim::Step> Plan(const std::vector<const sim::Operation*>& partition) override {
+    Operations operations;
+    for (const sim::Operation* operation : partition) operations.push_back(&Details(*operation));
+    LeaveOutUnread(operations);
+    const Versions seen = SeenVersions(operations);
+    model_ = std::make_shared<MapModel>(operations);
+    state_ = model_->Empty();
+
+    std::vector<sim::Step> steps;
+    const std::set<const Operation*> kept(operations.begin(), operations.end());
+    for (const sim::Operation* operation : partition) {
+      const Operation& details = Details(*operation);
+      if (!kept.contains(&details)) continue;
+      sim::Step step{operation, details.kind == Kind::kGet || details.outcome == Operation::Outcome::kRejected};
+      if (const auto version = seen.find(&details); version != seen.end()) step.index = Index{version->second};
+      if (!step.read_only && details.version) step.index = Index{*details.version};
+      steps.push_back(step);
+      step.variant = 1;
+      if (details.kind == Kind::kTransaction && details.outcome == Operation::Outcome::kUnknown) steps.push_back(step);
+    }
+    return steps;
+  }
+
+  bool Take(const sim::Step& step) override {
+    MapModel::Move move{.operation = &Details(*step.operation), .otherwise = step.variant == 1};
+    if (step.index) move.version = step.index->value;
+    return model_->Happen(move, state_);
+  }
+  std::unique_ptr<sim::Model> Clone() const override { return std::make_unique<MapState>(*this); }
+  bool Equals(const sim::Model& other) const override { return state_ == static_cast<const MapState&>(other).state_; }
+  uint64_t Hash() const override {
+    uint64_t hash = state_.last;
+    for (const auto& key : state_.keys)
+      hash = Mix64(hash ^ key.value ^ (key.version << 20) ^ (key.version_known ? 1 : 0) << 19);
+    return hash;
+  }
+
+ private:
+  const Operation& Details(const sim::Operation& operation) const { return history_[operation.number - 1]; }
+
+  const History& history_;
+  std::shared_ptr<MapModel> model_;
+  MapModel::State state_;
+};
+
+sim::Operation::Outcome GenericOutcomeOf(const Operation& operation) {
+  // A transaction without keys cannot affect any other operation.
+  if (operation.outcome == Operation::Outcome::kFailed || KeysOf(operation).empty())
+    return sim::Operation::Outcome::kFailed;
+  return operation.outcome == Operation::Outcome::kUnknown ? sim::Operation::Outcome::kUnknown
+                                                           : sim::Operation::Outcome::kOk;
+}
+
+}  // namespace
+
+std::vector<std::string> KeysOf(const Operation& operation) {
+  if (operation.transaction == nullptr) return {operation.key};
+  std::set<std::string> keys;
+  for (const auto& check : operation.transaction->checks) keys.insert(check.key);
+  for (const auto* steps : {&operation.transaction->then, &operation.transaction->otherwise}) {
+    for (const auto& step : *steps) keys.insert(step.key);
+  }
+  return {keys.begin(), keys.end()};
+}
+
+std::unique_ptr<sim::Model> NewMapModel(const History& history) { return std::make_unique<MapState>(history); }
+
+LinearizabilityVerdict CheckLinearizable(const History& history, uint64_t steps_per_part) {
+  sim::History generic;
+  for (const Operation& operation : history) {
+    generic.push_back({.number = generic.size() + 1,
+                       .request = {.command = {}, .is_read = operation.kind == Kind::kGet},
+                       .outcome = GenericOutcomeOf(operation),
+                       .invoked = operation.invoked,
+                       .returned = operation.returned});
+  }
+  const Specification map{
+      .new_model = [&] { return NewMapModel(history); },
+      .keys_of = [&](const sim::Operation& operation) { return KeysOf(history[operation.number - 1]); },
+      .describe = [&](const sim::Operation& operation) { return ToString(history[operation.number - 1]); }};
+  return CheckLinearizable(map, generic, steps_per_part);
+}
+
+}  // namespace raftly
