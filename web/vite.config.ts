@@ -29,7 +29,7 @@ export default defineConfig(({ mode }) => ({
   // Links are relative, so that a reverse proxy can serve the pages under a path prefix.
   base: "./",
   plugins: [react(), tailwindcss(), nestedLabPage],
-  resolve: { alias: { "@": here("src"), "@lab": here("../lab") } },
+  resolve: { alias: { "@": here("src"), "@lab": here("../lab"), "@docs": here("../docs") } },
   // server/api/assets.cc and lab/page.cc recognize the lab's worker and its module by the prefix "engine-".
   worker: { rollupOptions: { output: { entryFileNames: "assets/engine-[hash].js", hashCharacters: "hex" } } },
   build: {
@@ -40,10 +40,11 @@ export default defineConfig(({ mode }) => ({
       output: {
         // File names contain a content hash, because the server lets browsers cache assets/ forever.
         entryFileNames: `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash].js`,
-        assetFileNames: ({ names }) =>
-          names.includes("lab.wasm.gz")
-            ? "assets/engine-[hash].wasm.gz"
-            : `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash][extname]`,
+        assetFileNames: ({ names }) => {
+          if (names.includes("lab.wasm.gz")) return "assets/engine-[hash].wasm.gz";
+          if (names.includes("teaching.md")) return "assets/teaching-[hash].md";
+          return `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash][extname]`;
+        },
         hashCharacters: "hex",
         // lab/page.cc takes the only script with the prefix "lab-" for a saved page, so lazy scripts need another one.
         chunkFileNames: mode === "lab" ? "assets/page-[name]-[hash].js" : "assets/dashboard-tabs-[hash].js",
@@ -54,7 +55,7 @@ export default defineConfig(({ mode }) => ({
     target: "es2022",
   },
   server: {
-    fs: { allow: [here("."), here("../lab")] },
+    fs: { allow: [here("."), here("../lab"), here("../docs")] },
     proxy: Object.fromEntries(["/api", "/keys", "/status"].map((path) => [path, server])),
   },
   test: {

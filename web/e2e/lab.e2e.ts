@@ -45,7 +45,7 @@ const scrollsSideways = () =>
 describe("the story", () => {
   it("of every incident has the steps and outcomes that raftly-lab derives", { timeout: 600_000 }, async () => {
     expect(INCIDENTS.length).toBeGreaterThan(20);
-    await open("/lab");
+    await open("/lab#view=story");
     for (const { name, title, document } of INCIDENTS) {
       await page.locator("aside").getByText(title, { exact: true }).click();
       await page.getByRole("heading", { name: title, level: 1 }).waitFor();

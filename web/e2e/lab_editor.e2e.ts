@@ -166,9 +166,9 @@ describe("a link", () => {
     await lab.close();
     await open(link.slice(server.url.length));
     await page.getByRole("heading", { name: "Lecture 7" }).waitFor();
-    await lab.region("Summary").getByText("All is well so far. step 1").waitFor();
     await page.getByRole("group", { name: "Who leads?" }).getByRole("button", { name: "one node" }).click();
     await page.getByText("Right.").waitFor();
+    await lab.region("Summary").getByText("All is well so far. step 1").waitFor();
     await lab.region("Summary").getByText(INCIDENT.document.screens![0]!.text).waitFor();
     await page.locator('[aria-current="step"][aria-label="Step 1"]').waitFor();
   });

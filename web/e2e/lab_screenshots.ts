@@ -19,12 +19,14 @@ async function shoot(
   prepare?: (lab: LabPage) => Promise<void>,
 ) {
   const lab = await LabPage.open(browser, server.url + path, options);
-  await lab.waitForStory();
   await prepare?.(lab);
-  await lab.page.getByRole("img").or(lab.page.getByRole("slider")).first().waitFor();
+  await lab.page.locator("main").getByRole("img").or(lab.page.getByRole("slider")).first().waitFor();
   await lab.page.screenshot({ path: inRepository(`docs/${name}.png`) });
   await lab.close();
 }
+
+it("a lesson", () =>
+  shoot("lesson", "/lab/lesson-majority#screen=7", { viewport: { width: 1280, height: 660 }, reducedMotion: "reduce" }));
 
 it("the story", () => shoot("lab", "/lab/ack-before-quorum", { viewport: { width: 1440, height: 1200 } }));
 

@@ -28,18 +28,18 @@ async function readCatalogue(engine) {
   return JSON.parse((await wasi.runCommand(module, { args: ["catalogue"], input: "" })).output);
 }
 
-// The preview picture of an incident is a screenshot of its embedded view.
-async function takePreviews(incidents) {
+// A preview picture is a screenshot of its page, opened with the fragment `previewAt`.
+async function takePreviews(pages) {
   const server = await preview({ configFile: false, build: { outDir: site }, preview: { host: "127.0.0.1", port: 0 } });
   const browser = await chromium.launch({ executablePath: process.env.RAFTLY_CHROMIUM });
-  const page = await browser.newPage({ viewport: PREVIEW, serviceWorkers: "block" });
+  const page = await browser.newPage({ viewport: PREVIEW, serviceWorkers: "block", reducedMotion: "reduce" });
   page.setDefaultTimeout(120_000);
-  for (const { name } of incidents) {
-    await page.goto(`${server.resolvedUrls.local[0]}lab/${name}/#view=embed`);
-    await page.locator("[data-story], [role=alert]").waitFor();
+  for (const { path, previewAt } of pages.filter(({ previewAt }) => previewAt)) {
+    await page.goto(server.resolvedUrls.local[0] + path + previewAt);
+    await page.locator("[data-story], main [role=img], [role=alert]").first().waitFor();
     const [problem] = await page.getByRole("alert").allTextContents();
-    if (problem) throw new Error(`The lab cannot show the incident ${name}: ${problem}`);
-    await page.screenshot({ path: join(site, "lab", name, "preview.png") });
+    if (problem) throw new Error(`The lab cannot show the page ${path}: ${problem}`);
+    await page.screenshot({ path: join(site, path, "preview.png") });
   }
   await Promise.all([browser.close(), server.close()]);
 }
@@ -55,7 +55,8 @@ const engine = files.find((name) => name.endsWith(".wasm.gz"));
 const labHtml = readFileSync(join(dist, "lab.html"), "utf8");
 const incidents = await readCatalogue(engine);
 const { PAGES } = await importSource("features/lab/pages.ts");
-const pages = describePages(incidents, PAGES);
+const { LESSONS } = await importSource("features/lab/lessons/lessons.ts");
+const pages = describePages(incidents, LESSONS, PAGES);
 
 rmSync(site, { recursive: true, force: true });
 cpSync(inRepository("build/docs"), join(site, "manual"), { recursive: true });
@@ -67,6 +68,6 @@ const version = createHash("sha256").update(files.join()).digest("hex").slice(0,
 const constants = `const VERSION = "${version}";\nconst ASSETS = ${JSON.stringify(files)};\n\n`;
 write("offline.js", constants + readFileSync(inRepository("web/site/offline.js"), "utf8"));
 
-await takePreviews(incidents);
+await takePreviews(pages);
 console.log("The site is in build/site. To open it at http://localhost:8080/, run:");
 console.log("  python3 -m http.server --bind 127.0.0.1 --directory build/site 8080");

@@ -4,7 +4,7 @@
 // Several releases of the site can share one origin, so the name of each cache begins with the address of its site.
 const SITE = self.registration.scope;
 const CACHE = `${SITE} ${VERSION}`;
-// Offline, any cached HTML file of the lab can show any incident. These files load their assets by relative paths, so
+// Offline, any cached HTML file of the lab can show any page of the lab. These files load their assets by relative paths, so
 // the cache needs one file for each folder depth.
 const LAB_PAGES = ["./", "lab/", "lab/free/"];
 

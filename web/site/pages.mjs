@@ -3,9 +3,8 @@
 
 export const PREVIEW = { width: 1200, height: 630 };
 
-const FIRST_INCIDENT = "ack-before-quorum";
 const SUMMARY =
-  "Replay real failures of consensus systems step by step, and change them. Real Raft nodes run in your browser.";
+  "Learn Raft in short lessons, and replay real failures of consensus systems. Real Raft nodes run in your browser.";
 
 const escape = (text) => text.replace(/[&<>"]/g, (letter) => `&#${letter.charCodeAt(0)};`);
 const list = (items) => `<ul>${items.map((item) => `<li>${item}</li>`).join("")}</ul>`;
@@ -18,18 +17,37 @@ function incidentPage(incident) {
     title: `${incident.title} – Raftly lab`,
     description: incident.happened,
     preview: `lab/${incident.name}/preview.png`,
+    previewAt: "#view=embed",
     text: `<h1>${escape(incident.title)}</h1><p>${escape(incident.happened)}</p>${list(sentences.map(escape))}
       <h2>The rule that prevents it</h2><p>${escape(incident.rule)} (${escape(incident.paper.join(", "))})</p>
       <h2>Sources</h2>${list(incident.sources.map(source))}<p><a href="../../">All incidents</a></p>`,
   };
 }
 
+// The plain text and the preview picture of a lesson give away no answers. The picture shows the first question.
+function lessonPage({ name, title, summary, minutes, parts, exercises }) {
+  const firstQuestion = parts.flatMap(({ screens }) => screens).findIndex(({ question }) => question);
+  const tasks = exercises.map(({ title }) => escape(title));
+  return {
+    path: `lab/lesson-${name}/`,
+    title: `${title} – Raftly lab`,
+    description: summary,
+    preview: `lab/lesson-${name}/preview.png`,
+    previewAt: `#screen=${Math.max(firstQuestion, 0) + 1}&answers=covered`,
+    text: `<h1>${escape(title)}</h1><p>${escape(summary)}</p><p>This lesson on Raft takes ${minutes} minutes.</p>
+      <h2>Exercises</h2>${list(tasks)}<p><a href="../../">All lessons</a></p>`,
+  };
+}
+
 // Returns the path, title, description, preview picture and plain text of each page of the lab.
-export function describePages(incidents, otherPages) {
-  const preview = `lab/${FIRST_INCIDENT}/preview.png`;
+export function describePages(incidents, lessons, otherPages) {
+  const lessonPages = lessons.map(lessonPage);
+  const { preview } = lessonPages[0];
   const general = { title: "Raftly lab", description: SUMMARY, preview };
   const heading = `<h1>Raftly lab</h1><p>${SUMMARY}</p>`;
-  const links = list(incidents.map(({ name, title }) => `<a href="lab/${name}/">${escape(title)}</a>`));
+  const link = (name, title) => `<a href="lab/${name}/">${escape(title)}</a>`;
+  const links = `<h2>Lessons</h2>${list(lessons.map(({ name, title }) => link(`lesson-${name}`, title)))}
+    <h2>Incidents</h2>${list(incidents.map(({ name, title }) => link(name, title)))}`;
   return [
     { ...general, path: "", text: `${heading}${links}<p><a href="manual/">Documentation</a></p>` },
     { ...general, path: "lab/", text: heading },
@@ -41,6 +59,7 @@ export function describePages(incidents, otherPages) {
       preview,
       text: `<h1>${escape(title)}</h1><p>${escape(description)}</p>`,
     })),
+    ...lessonPages,
     ...incidents.map(incidentPage),
   ];
 }

@@ -52,7 +52,7 @@ describe("in Chromium", () => {
     const server = await serveLab();
     onTestFinished(server.stop);
     const served = await newPhone(browser);
-    await served.goto(server.url);
+    await served.goto(`${server.url}/lab/ack-before-quorum`);
     await waitForStory(served);
     const file = await save(served);
     const first = await openOffline(browser, file);

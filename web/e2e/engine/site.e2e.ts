@@ -6,7 +6,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { launch } from "../support/dashboard";
 import { BROWSERS, changeExperiment, newPhone, serveFolder, temporaryFolder, waitForStory } from "./browsers";
-import { INCIDENTS, inRepository } from "./programs";
+import { INCIDENTS, inRepository, LESSONS } from "./programs";
 
 const SITE = inRepository("build/site");
 const HEADER_BYTES = 300;
@@ -34,21 +34,23 @@ describe.each(BROWSERS)("in $name", ({ start }) => {
   beforeAll(async () => void (browser = await start()));
   afterAll(() => browser?.close());
 
-  it("a first visit transfers at most 1 MB, and then every incident opens offline", async () => {
+  it("a first visit transfers at most 1 MB, and then incidents and lessons open offline", async () => {
     const server = await serveFolder(SITE);
     const page = await newPhone(browser);
     await page.goto(server.url);
-    await waitForIncident(page, "ack-before-quorum");
+    await page.getByRole("link", { name: "Start lesson 1" }).waitFor();
     await waitUntilStoredOffline(page);
     await server.stop();
     expect(server.log()).toContain(".wasm.gz");
     expect(server.log()).not.toContain('" 404');
     expect(bytesSent(server.log())).toBeLessThanOrEqual(1_000_000);
 
+    await page.getByRole("link", { name: LESSONS.at(-1)!.title, exact: true }).click();
+    await page.getByRole("img", { name: /n1/ }).waitFor();
     for (const [path, incident] of [
       ["lab/figure-8/", "figure-8"],
       ["lab/stale-read", "stale-read"],
-      ["lab", "ack-before-quorum"],
+      ["lab#step=1", "ack-before-quorum"],
     ] as const) {
       await page.goto(server.url + path);
       await waitForIncident(page, incident);
@@ -64,6 +66,7 @@ describe.each(BROWSERS)("in $name", ({ start }) => {
     const server = await serveFolder(releases);
     const author = await newPhone(browser);
     await author.goto(server.url);
+    await author.getByRole("navigation").getByRole("link", { name: "Incidents" }).click();
     await waitForIncident(author, "ack-before-quorum");
     await changeExperiment(author, "shared");
     await expect.poll(() => author.evaluate(() => history.state as unknown)).toMatchObject({ edits: 2 });
@@ -88,16 +91,22 @@ it("works over plain HTTP, where browsers offer no service workers", async () =>
   await page.setViewportSize({ width: 1280, height: 720 });
   await page.getByRole("link", { name: "Documentation" }).click();
   await page.getByRole("heading", { name: "Quick start" }).waitFor();
+  await page.goto(`${server.url}lab/lessons/`);
+  await page.getByRole("link", { name: "notes for lecturers" }).click();
+  await page.locator("#licence").waitFor();
 });
 
-it.each(INCIDENTS)("$name has a page with title, text and picture that needs no scripts", (incident) => {
-  const folder = join(SITE, "lab", incident.name);
+it.each([
+  ...INCIDENTS.map(({ name, title, happened }) => ({ name, title, summary: happened })),
+  ...LESSONS.map(({ name, title, summary }) => ({ name: `lesson-${name}`, title, summary })),
+])("$name has a page with title, text and picture that needs no scripts", ({ name, title, summary }) => {
+  const folder = join(SITE, "lab", name);
   const html = readFileSync(join(folder, "index.html"), "utf8");
   const text = html.replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)));
-  expect(text).toContain(`<meta property="og:title" content="${incident.title}`);
-  expect(text).toContain(`<h1>${incident.title}</h1><p>${incident.happened}</p>`);
+  expect(text).toContain(`<meta property="og:title" content="${title}`);
+  expect(text).toContain(`<h1>${title}</h1><p>${summary}</p>`);
   const picture = /"og:image" content="[^"]*?(lab\/[\w-]+\/preview\.png)"/.exec(html)![1]!;
-  expect(picture).toContain(incident.name);
+  expect(picture).toContain(name);
   // A PNG file stores its width and height at the offsets 16 and 20.
   const png = readFileSync(join(SITE, picture));
   expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([1200, 630]);

@@ -62,6 +62,8 @@ export interface Question {
   choices: string[];
   // The index of the correct answer in `choices`.
   answer: number;
+  // For each choice, why that choice is right or wrong.
+  feedback?: string[];
 }
 
 // An explanatory sentence that the author of an experiment has attached to one step of the simulation.
@@ -146,6 +148,7 @@ export interface TraceEvent {
   bytes?: number;
   op?: number;
   client?: number;
+  attempt?: number;
   do?: string;
   outcome?: string;
   text?: string;

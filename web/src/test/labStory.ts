@@ -11,7 +11,6 @@ export const labDocument: LabDocument = {
       run: "off",
       step: "op:1",
       text: "The isolated leader confirms the write.",
-      question: { text: "Is the write safe?", choices: ["Yes", "No"], answer: 1 },
     },
     { run: "off", step: "action:2", text: "The network is repaired." },
   ],
@@ -28,6 +27,14 @@ export const labDocument: LabDocument = {
       { at_ms: 60, do: "heal" },
     ],
   },
+};
+
+export const documentWithQuestion: LabDocument = {
+  ...labDocument,
+  screens: labDocument.screens!.with(0, {
+    ...labDocument.screens![0]!,
+    question: { text: "What does n1 say?", choices: ["OK", "Nothing"], answer: 0, feedback: ["Too early.", "It should."] },
+  }),
 };
 
 export const incident: Incident = {

@@ -18,7 +18,7 @@ const BAD_DOCUMENT = 2;
 const OUT_OF_MEMORY = 3;
 
 // Runs a command of raftly-lab. Returns the JSON that it prints, and the lines that it writes to standard error.
-async function call<Output>(args: string[], input = "", options?: RunOptions): Promise<[Output, string[]]> {
+export async function call<Output>(args: string[], input = "", options?: RunOptions): Promise<[Output, string[]]> {
   const { exitCode, output, errors } = await enqueue({ args, input }, options);
   const message = errors.replace(/^raftly-lab: /, "").trim();
   if (exitCode === OUT_OF_MEMORY) {

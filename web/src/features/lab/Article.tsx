@@ -3,6 +3,9 @@ import { Background } from "@/features/lab/Background";
 import { originOf } from "@/features/lab/catalogue/Catalogue";
 import { Runs } from "@/features/lab/Runs";
 import { RunStatus } from "@/features/lab/RunStatus";
+import { isOpen } from "@/features/lab/story/questions";
+import { QuestionList } from "@/features/lab/story/QuestionList";
+import { runTitlesOf } from "@/features/lab/story/rows";
 import type { Lab } from "@/features/lab/useLab";
 
 const HINTS = {
@@ -12,7 +15,9 @@ const HINTS = {
 };
 
 export function Article({ lab }: { lab: Lab }) {
-  const { incident, document, story, place, title } = lab;
+  const { incident, document, story, place, title, questions } = lab;
+  // The summary, the verdicts and the background would give away the answer to an open question.
+  const revealed = story && !questions.some(isOpen);
   const changed = incident && place.document;
   const random = document?.experiment.swarm !== undefined;
   const hint =
@@ -43,8 +48,9 @@ export function Article({ lab }: { lab: Lab }) {
       </div>
       {hint && <p className="max-w-[52rem] text-[0.9375rem]">{hint}</p>}
       <RunStatus lab={lab} />
-      {story && document && <Runs lab={lab} story={story} document={document} />}
-      {incident && story && (
+      {story && <QuestionList story={story} questions={questions} titles={runTitlesOf(story, lab.protections)} />}
+      {revealed && document && <Runs lab={lab} story={story} document={document} />}
+      {incident && revealed && (
         <div className="mt-5">
           <Background incident={incident} />
         </div>

@@ -1,15 +1,15 @@
 // Shows the page of the lab that the URL names. Any name that is not in the list of pages is taken for an incident.
-import { Suspense, useEffect, useState } from "react";
+import { Suspense, useLayoutEffect, useState, useSyncExternalStore } from "react";
 import { lazyWithFallback } from "@/components/lazyWithFallback";
-import { nameInPath } from "@/features/lab/address";
+import { nameInPath, onFragmentChange } from "@/features/lab/address";
 import { LabPage } from "@/features/lab/LabPage";
-import { PAGES, type Page } from "@/features/lab/pages";
+import { LESSON_PREFIX, PAGES, type Page } from "@/features/lab/pages";
 import { LAB_PATH } from "@/features/lab/paths";
 import { TopBar } from "@/features/lab/TopBar";
 
 function LazyPage({ page }: { page: Page }) {
   const [Content] = useState(() => lazyWithFallback(page.load));
-  useEffect(() => void (document.title = `${page.title} · Raftly lab`), [page]);
+  useLayoutEffect(() => void (document.title = `${page.title} · Raftly lab`), [page]);
   return (
     <div className="flex h-dvh flex-col">
       <TopBar current={page.name} />
@@ -22,8 +22,15 @@ function LazyPage({ page }: { page: Page }) {
   );
 }
 
-export function LabRoot() {
+function currentPage(): Page | undefined {
+  if (LAB_PATH === undefined) return undefined;
   const name = nameInPath(new URL(location.href), LAB_PATH);
-  const page = PAGES.find((page) => page.name === name);
+  // The lessons are the front page. With parameters in the fragment, the same path shows an experiment.
+  const isFront = name === undefined && !location.hash.includes("=");
+  return PAGES.find((page) => page.name === (isFront || name?.startsWith(LESSON_PREFIX) ? "lessons" : name));
+}
+
+export function LabRoot() {
+  const page = useSyncExternalStore(onFragmentChange, currentPage);
   return page ? <LazyPage page={page} /> : <LabPage />;
 }

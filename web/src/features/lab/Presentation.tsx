@@ -21,7 +21,7 @@ function LinkToLab({ place }: { place: Place }) {
 }
 
 export function Presentation({ lab }: { lab: Lab }) {
-  const { story, place, title, navigation } = lab;
+  const { story, place, title, questions, navigation } = lab;
   if (!story) {
     return (
       <main className="flex h-dvh flex-col gap-3 bg-panel p-4">
@@ -31,11 +31,13 @@ export function Presentation({ lab }: { lab: Lab }) {
       </main>
     );
   }
-  // Unless the URL names a step, a lecture starts at step 1, and an embedded view starts at the most important step.
+  // Unless the URL names a step, a lecture starts at step 1. An embedded view starts at the first question, or else at
+  // the most important step.
   const isLecture = place.view === "lecture";
-  const row = isLecture && place.row === undefined ? 0 : (cursorOf(story, place).row ?? 0);
+  const start = isLecture ? 0 : questions[0]?.row;
+  const row = (place.row === undefined ? start : undefined) ?? cursorOf(story, place).row ?? 0;
   const onRow = (next: number) => navigation.look(selectRow(story, next));
-  const slides = { story, title, titles: runTitlesOf(story, lab.protections), row, onRow };
+  const slides = { story, title, titles: runTitlesOf(story, lab.protections), questions, row, onRow };
   if (isLecture) return <Lecture {...slides} onLeave={() => navigation.look({ view: "story" })} />;
   return (
     <Slides {...slides}>

@@ -1,28 +1,17 @@
 // A menu with the ways to pass a run on: a link, a frame for another page, a file that works offline, and a picture.
-import type { ReactNode } from "react";
 import { savePage } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";
 import { Button } from "@/components/Button";
 import { formatAddress, type ViewName } from "@/features/lab/address";
 import { CopyButton } from "@/features/lab/CopyButton";
 import { download } from "@/features/lab/download";
+import { Menu, MenuItem } from "@/features/lab/Menu";
 import { LAB_PATH } from "@/features/lab/paths";
 import { exportSvg } from "@/features/lab/story/exportSvg";
 import { runTitlesOf } from "@/features/lab/story/rows";
 import { TaskStatus } from "@/features/lab/TaskStatus";
 import type { Lab } from "@/features/lab/useLab";
 import { useTask } from "@/features/lab/useTask";
-
-// React 18 does not know the popover attributes. It passes them to the DOM only if they are written in lower case.
-const MENU = { id: "share-menu", popover: "auto" };
-const OPENER = { popovertarget: MENU.id };
-
-const Item = ({ words, children }: { words: string; children: ReactNode }) => (
-  <li className="grid grid-cols-[8.5rem_1fr] items-center gap-3">
-    {children}
-    <span className="text-xs text-muted">{words}</span>
-  </li>
-);
 
 export function Share({ lab, document }: { lab: Lab; document: LabDocument }) {
   const { place, story, title } = lab;
@@ -41,34 +30,28 @@ export function Share({ lab, document }: { lab: Lab; document: LabDocument }) {
     );
   const draw = () => story && download(`${fileName}.svg`, exportSvg(story, title, runTitlesOf(story, lab.protections)));
   return (
-    <>
-      <Button {...OPENER}>Share</Button>
-      <div
-        {...MENU}
-        className="inset-auto top-12 right-2 w-[min(24rem,100vw-1rem)] rounded-lg border border-line bg-panel p-3 text-ink shadow-lg"
-      >
-        <ul className="flex flex-col gap-2.5 not-last:mb-2.5">
-          {LAB_PATH !== undefined && (
-            <Item words="Includes your changes and the selected step.">
-              <CopyButton text={() => link(place.view)}>Copy the link</CopyButton>
-            </Item>
-          )}
-          {LAB_PATH !== undefined && (
-            <Item words="HTML that shows the selected step in another page.">
-              <CopyButton text={frame}>Copy an iframe</CopyButton>
-            </Item>
-          )}
-          <Item words="One HTML file that runs experiments offline.">
-            <Button onClick={save}>Save the page</Button>
-          </Item>
-          <Item words="All steps as one picture, for slides and papers.">
-            <Button disabled={!story} onClick={draw}>
-              Export as SVG
-            </Button>
-          </Item>
-        </ul>
-        <TaskStatus task={saving} failure="The page cannot be saved" />
-      </div>
-    </>
+    <Menu title="Share">
+      <ul className="flex flex-col gap-2.5 not-last:mb-2.5">
+        {LAB_PATH !== undefined && (
+          <MenuItem words="Includes your changes and the selected step.">
+            <CopyButton text={() => link(place.view)}>Copy the link</CopyButton>
+          </MenuItem>
+        )}
+        {LAB_PATH !== undefined && (
+          <MenuItem words="HTML that shows the selected step in another page.">
+            <CopyButton text={frame}>Copy an iframe</CopyButton>
+          </MenuItem>
+        )}
+        <MenuItem words="One HTML file that runs experiments offline.">
+          <Button onClick={save}>Save the page</Button>
+        </MenuItem>
+        <MenuItem words="All steps as one picture, for slides and papers.">
+          <Button disabled={!story} onClick={draw}>
+            Export as SVG
+          </Button>
+        </MenuItem>
+      </ul>
+      <TaskStatus task={saving} failure="The page cannot be saved" />
+    </Menu>
   );
 }

@@ -6,14 +6,18 @@ import { classNames } from "@/components/classNames";
 import { PAGES } from "@/features/lab/pages";
 import { FIRST_INCIDENT, pathOf } from "@/features/lab/paths";
 
-export const INCIDENTS = { name: FIRST_INCIDENT, title: "Incidents" };
+export const INCIDENTS = {
+  name: FIRST_INCIDENT,
+  title: "Incidents",
+  description: "Replay failures of real systems, with and without the rule that prevents them.",
+};
 
-const LINKS = [...PAGES.slice(0, 1), INCIDENTS, ...PAGES.slice(1)];
+export const DESTINATIONS = [...PAGES.slice(0, 1), INCIDENTS, ...PAGES.slice(1)];
 
 function Links({ current }: { current: string }) {
   return (
     <nav aria-label="Pages of the lab" className="flex max-wide:order-last max-wide:w-full wide:ml-4">
-      {LINKS.map(({ name, title }) => (
+      {DESTINATIONS.map(({ name, title }) => (
         <a
           key={name}
           href={pathOf(name)}

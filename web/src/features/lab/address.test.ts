@@ -2,19 +2,22 @@ import { describe, expect, it } from "vitest";
 import { formatAddress, parseAddress, type Address } from "@/features/lab/address";
 import { formatDocument } from "@/features/lab/document";
 import { compress } from "@/features/lab/link";
-import { labDocument } from "@/test/labStory";
+import { documentWithQuestion, labDocument } from "@/test/labStory";
 
 const parse = (text: string, labPath?: string) => parseAddress(new URL(text, "http://host/file.html"), labPath);
 
 describe("an address", () => {
   it.each(["/prefix/lab", undefined])("below %s keeps title, sentences, question, view and step", async (labPath) => {
-    const address: Address = { incident: "lost", document: labDocument, view: "diagram", row: 3 };
+    const address: Address = { incident: "lost", document: documentWithQuestion, view: "diagram", row: 3 };
     expect(await parse(await formatAddress(address, labPath), labPath)).toEqual(address);
   });
   it("stays in the lab if the incident's name is a path", async () => {
     expect(await formatAddress({ incident: "../api/x", view: "story" }, "/lab")).toBe("/lab#incident=..%2Fapi%2Fx");
   });
 
+  it("of the first incident differs from that of the front page", async () => {
+    expect(await formatAddress({ view: "story" }, "/lab")).toBe("/lab#view=story");
+  });
   it("of an unchanged incident is short, and counts steps from 1", async () => {
     expect(await formatAddress({ incident: "lost", view: "story" }, "/lab")).toBe("/lab/lost");
     expect(await formatAddress({ incident: "lost", view: "embed", row: 0 }, "/lab")).toBe(

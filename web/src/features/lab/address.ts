@@ -22,6 +22,12 @@ export interface Address {
   row?: number | undefined;
 }
 
+// Calls `notify` whenever the fragment of the URL changes. Returns a function that ends these calls.
+export function onFragmentChange(notify: () => void): () => void {
+  addEventListener("hashchange", notify);
+  return () => removeEventListener("hashchange", notify);
+}
+
 // Returns NAME for the path /lab/NAME. `labPath` is the path of the lab's main page, or undefined in a saved file.
 export function nameInPath(url: URL, labPath: string | undefined): string | undefined {
   const name = labPath === undefined ? undefined : url.pathname.slice(labPath.length).split("/")[1];
@@ -52,7 +58,8 @@ export async function formatAddress(address: Address, labPath: string | undefine
   // Only a plain name goes into the path. A name such as "../api/x" from a crafted link would lead out of the lab.
   const inPath = labPath !== undefined && /^[\w-]+$/.test(incident ?? "");
   if (incident && !inPath) parameters.set("incident", incident);
-  if (view !== "story") parameters.set("view", view);
+  // A URL with neither a name nor a parameter would open the lab's front page.
+  if (view !== "story" || (!incident && !document)) parameters.set("view", view);
   if (row !== undefined) parameters.set("step", String(row + 1));
   if (document) parameters.set("doc", await compress(JSON.stringify(document)));
   const fragment = parameters.toString();

@@ -16,7 +16,11 @@ const isObject = (value: unknown): value is Record<string, unknown> => typeof va
 const isText = (value: unknown) => typeof value === "string";
 const isListOf = (value: unknown, isItem: (item: unknown) => boolean) => Array.isArray(value) && value.every(isItem);
 
-const isQuestion = (value: unknown) => isObject(value) && isText(value["text"]) && isListOf(value["choices"], isText);
+const isQuestion = (value: unknown) =>
+  isObject(value) &&
+  isText(value["text"]) &&
+  isListOf(value["choices"], isText) &&
+  isListOf(value["feedback"] ?? [], isText);
 const isScreen = (value: unknown) =>
   isObject(value) &&
   isText(value["text"]) &&

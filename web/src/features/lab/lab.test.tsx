@@ -5,7 +5,7 @@ import * as engine from "@/api/engine";
 import type { Action } from "@/api/lab";
 import { ActionForm } from "@/features/lab/editor/ActionForm";
 import { LabPage } from "@/features/lab/LabPage";
-import { incident, labDocument, protections, story } from "@/test/labStory";
+import { documentWithQuestion, incident, labDocument, protections, story } from "@/test/labStory";
 
 vi.mock("@/api/engine", () => ({
   host: "server",
@@ -147,14 +147,19 @@ it("only those sources of an incident that are URLs become links", async () => {
   expect((await region("Background")).getByRole("link")).toHaveAttribute("href", "https://example.org/report");
 });
 
-it("a question says whether the chosen answer is right", async () => {
-  open("/lab/lost");
-  const question = within(await screen.findByRole("group", { name: "Is the write safe?" }));
-  click("Yes");
-  expect(question.getByRole("status")).toHaveTextContent("Not quite.");
-  click("No");
-  expect(question.getByRole("status")).toHaveTextContent("Right.");
-});
+it.each(["", "#view=diagram", "#view=embed", "#view=lecture&step=2"])(
+  "at /lab/lost%s, a question hides its step and all that follows until the reader has chosen",
+  async (fragment) => {
+    runDocument.mockResolvedValue({ ...story, document: documentWithQuestion });
+    open(`/lab/lost${fragment}`);
+    const question = within(await screen.findByRole("group", { name: "What does n1 say?" }));
+    const spoilers = /answers|stays silent|confirms the write|k=v of term|is gone|Violated|it was lost|diagram of|difference/;
+    expect(document.querySelector("main")!.innerHTML).not.toMatch(spoilers);
+    click("Nothing");
+    expect(question.getByRole("status")).toHaveTextContent("Not quite. The answer is: OK It should.");
+    expect(document.body).toHaveTextContent(/n1 answers OK\..*The isolated leader confirms the write\./);
+  },
+);
 
 it("an unknown incident is an error", async () => {
   open("/lab/misspelt");

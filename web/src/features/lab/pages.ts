@@ -10,8 +10,16 @@ export interface Page {
   load: () => Promise<ComponentType>;
 }
 
+// The page "lessons" also shows each single lesson, at /lab/lesson-NAME.
+export const LESSON_PREFIX = "lesson-";
+
 export const PAGES: Page[] = [
-  // Lessons
+  {
+    name: "lessons",
+    title: "Lessons",
+    description: "Learn how Raft works: watch real servers, predict what happens, and try to break them.",
+    load: async () => (await import("@/features/lab/lessons/LessonsPage")).LessonsPage,
+  },
   // Sandbox
   // Find a bug
 ];

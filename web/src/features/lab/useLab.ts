@@ -5,6 +5,7 @@ import type { Incident, LabDocument, Protection } from "@/api/lab";
 import { FREE } from "@/features/lab/address";
 import { FREE_LAB, titleOf } from "@/features/lab/document";
 import { FIRST_INCIDENT } from "@/features/lab/paths";
+import { useQuestions, type Asked } from "@/features/lab/story/questions";
 import { useAddress, type Navigation, type Place } from "@/features/lab/useAddress";
 import { useStory, type StoryState } from "@/features/lab/useStory";
 import { messageOf } from "@/features/lab/useTask";
@@ -30,6 +31,7 @@ export interface Lab extends Catalogue, Opened, StoryState {
   title: string;
   // Identifies the open incident or experiment. An edit changes it only by changing the fields `incident` or `swarm`.
   subject: string;
+  questions: Asked[];
   canRedo: boolean;
   navigation: Navigation;
 }
@@ -62,7 +64,20 @@ export function useLab(): Lab | undefined {
   const { incident, document } = opened;
   const subject = incident?.name ?? `${FREE} ${document?.experiment.swarm ?? ""}`;
   const storyState = useStory(document, subject);
+  const questions = useQuestions(storyState.story);
   const title = document?.title || incident?.title || (document ? titleOf(document) : "");
   const empty = { incidents: [], protections: [] };
-  return place && { ...(catalogue ?? empty), ...opened, ...storyState, place, title, subject, canRedo, navigation };
+  return (
+    place && {
+      ...(catalogue ?? empty),
+      ...opened,
+      ...storyState,
+      place,
+      title,
+      subject,
+      questions,
+      canRedo,
+      navigation,
+    }
+  );
 }

@@ -5,7 +5,6 @@ import type { Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
 import { Outcome } from "@/features/lab/story/Outcome";
 import { runNamesOf, sentencesOf, type RunTitles } from "@/features/lab/story/rows";
-import { Sentence } from "@/features/lab/story/Sentence";
 import { StepLink } from "@/features/lab/story/StepLink";
 
 interface SummaryProps {
@@ -33,9 +32,9 @@ function RunSummary({ story, titles, onStep, run }: Omit<SummaryProps, "protecti
                 <s>{screen.text}</s> This does not happen in the changed run.
               </span>
             ) : (
-              <Sentence screen={screen}>
-                <StepLink row={row} onClick={() => onStep(row, run)} />
-              </Sentence>
+              <>
+                {screen.text} <StepLink row={row} onClick={() => onStep(row, run)} />
+              </>
             )}
           </li>
         ))}

@@ -1,0 +1,141 @@
+// The front page of the lab: where to begin, the lessons with the learner's progress, and the lab's other pages.
+import { useEffect, useState } from "react";
+import type { Lesson } from "@/api/lessons";
+import { Button } from "@/components/Button";
+import { classNames } from "@/components/classNames";
+import { placesOf } from "@/features/lab/lessons/course";
+import { TeachingNotes } from "@/features/lab/lessons/Lecturers";
+import { linkTo } from "@/features/lab/lessons/place";
+import { loadProgress, NO_PROGRESS, saveProgress, type Progress } from "@/features/lab/lessons/progress";
+import { PRIMARY, TextLink } from "@/features/lab/lessons/Stage";
+import { Teaser } from "@/features/lab/lessons/Teaser";
+import { pathOf } from "@/features/lab/paths";
+import { Problem } from "@/features/lab/TaskStatus";
+import { DESTINATIONS } from "@/features/lab/TopBar";
+
+interface Item {
+  lesson: Lesson;
+  number: number;
+  progress: Progress;
+}
+
+const CARD = "relative rounded-xl border border-line p-4 hover:border-accent";
+// A link with this style covers its whole card.
+const CARD_LINK = "after:absolute after:inset-0";
+
+const resumePlace = ({ lesson, progress }: Item) =>
+  progress.read ? undefined : placesOf(lesson).find((place) => place === progress.place);
+
+function LessonCard(item: Item) {
+  const { lesson, number, progress } = item;
+  const resume = resumePlace(item);
+  return (
+    <li className={classNames(CARD, "flex gap-4")}>
+      <span
+        aria-hidden="true"
+        className={classNames(
+          "grid size-10 shrink-0 place-items-center rounded-full text-lg font-bold",
+          progress.read ? "bg-leader text-panel" : "bg-accent/10 text-accent",
+        )}
+      >
+        {progress.read ? "✔" : number}
+      </span>
+      <div className="flex min-w-0 flex-col gap-1">
+        <h3 className="text-lg leading-snug font-semibold">
+          <a href={linkTo(lesson, resume)} className={CARD_LINK}>
+            {lesson.title}
+          </a>
+        </h3>
+        <p>{lesson.summary}</p>
+        <p className="text-sm text-muted">
+          {lesson.minutes} minutes{progress.read ? " · finished" : resume && " · begun"}
+        </p>
+        <ul aria-label="Exercises" className="flex flex-col text-sm empty:hidden">
+          {lesson.exercises.map(({ name, title }) => (
+            <li key={name} className="py-0.5">
+              {progress.solved.includes(name) ? <b className="text-leader">Solved: </b> : "Exercise: "}
+              <TextLink href={linkTo(lesson, `exercise=${name}`)} className="relative">
+                {title}
+              </TextLink>
+            </li>
+          ))}
+        </ul>
+      </div>
+    </li>
+  );
+}
+
+export function LessonList({ lessons, problem }: { lessons: Lesson[]; problem?: string }) {
+  const load = () =>
+    lessons.map((lesson, index): Item => ({ lesson, number: index + 1, progress: loadProgress(lesson.name) }));
+  const [items, setItems] = useState(load);
+  // The browser's Back button may restore this page from a cache, with the progress of an earlier time.
+  useEffect(() => {
+    const refresh = () => setItems(load);
+    addEventListener("pageshow", refresh);
+    return () => removeEventListener("pageshow", refresh);
+  }, []);
+  const reset = () => {
+    if (!confirm("Forget your answers and your progress in all lessons?")) return;
+    for (const { name } of lessons) saveProgress(name, NO_PROGRESS);
+    setItems(load);
+  };
+  const next = items.find(({ progress }) => !progress.read) ?? items[0]!;
+  return (
+    <div className="mx-auto flex max-w-[68rem] flex-col gap-8 px-4 pt-6 pb-12 text-[0.9375rem] leading-normal wide:px-8">
+      {problem && <Problem>{problem}</Problem>}
+      <div className="grid items-center gap-x-12 gap-y-6 wide:grid-cols-2">
+        <div className="flex flex-col items-start gap-4">
+          <h1 className="text-3xl leading-tight font-bold tracking-tight wide:text-4xl">
+            How do servers agree when some of them fail?
+          </h1>
+          <p className="text-lg">
+            Many databases rely on a method called Raft. Watch it work, predict what happens next, and then try to break
+            it. You need no prior knowledge.
+          </p>
+          <a href={linkTo(next.lesson, resumePlace(next))} className={PRIMARY}>
+            {resumePlace(next) ? "Continue" : "Start"} lesson {next.number}
+          </a>
+          <p className="text-sm text-muted">Every picture comes from real Raft code that runs in your browser.</p>
+        </div>
+        <Teaser />
+      </div>
+      <section aria-labelledby="lessons">
+        <h2 id="lessons" className="mb-3 text-xl font-bold">
+          Lessons
+        </h2>
+        <ol className="grid gap-3 wide:grid-cols-2">
+          {items.map((item) => (
+            <LessonCard key={item.number} {...item} />
+          ))}
+        </ol>
+        <p className="mt-3 flex flex-wrap items-center gap-3 text-sm text-muted">
+          Your progress stays in this browser.
+          {items.some(({ progress }) => progress !== NO_PROGRESS) && <Button onClick={reset}>Reset my progress</Button>}
+        </p>
+      </section>
+      <section aria-labelledby="more">
+        <h2 id="more" className="mb-3 text-xl font-bold">
+          If you know Raft already
+        </h2>
+        <ul className="grid gap-3 wide:auto-cols-fr wide:grid-flow-col">
+          {DESTINATIONS.slice(1).map(({ name, title, description }) => (
+            <li key={name} className={CARD}>
+              <a href={pathOf(name)} className={classNames(CARD_LINK, "text-lg font-semibold")}>
+                {title}
+              </a>
+              <p>{description}</p>
+            </li>
+          ))}
+        </ul>
+      </section>
+      <section aria-labelledby="lecturers">
+        <h2 id="lecturers" className="mb-3 text-xl font-bold">
+          If you teach
+        </h2>
+        <TeachingNotes />
+        <p>In a lesson, “Share” copies a link to the current screen or exercise, also with the answers covered.</p>
+      </section>
+    </div>
+  );
+}

@@ -1,0 +1,21 @@
+// Shows the lesson that the URL names, or else the list of lessons.
+import { nameInPath } from "@/features/lab/address";
+import { placesOf } from "@/features/lab/lessons/course";
+import { LessonList } from "@/features/lab/lessons/LessonList";
+import { LESSONS } from "@/features/lab/lessons/lessons";
+import { usePlace } from "@/features/lab/lessons/place";
+import { Player } from "@/features/lab/lessons/Player";
+import { LESSON_PREFIX } from "@/features/lab/pages";
+import { LAB_PATH } from "@/features/lab/paths";
+
+export function LessonsPage() {
+  const { place, covered } = usePlace();
+  const name = nameInPath(new URL(location.href), LAB_PATH);
+  if (!name?.startsWith(LESSON_PREFIX)) return <LessonList lessons={LESSONS} />;
+  const lesson = LESSONS.find((lesson) => LESSON_PREFIX + lesson.name === name);
+  if (!lesson || !placesOf(lesson).includes(place)) {
+    const problem = `This link leads to a ${lesson ? "screen or exercise" : "lesson"} that does not exist. Choose a lesson below.`;
+    return <LessonList lessons={LESSONS} problem={problem} />;
+  }
+  return <Player key={String(covered)} lessons={LESSONS} lesson={lesson} place={place} covered={covered} />;
+}

@@ -1,0 +1,134 @@
+// The form in which the learner composes an attempt: either faults, or one protection.
+import { useId, useState, type FormEvent } from "react";
+import type { AllowedFaults, Exercise, Option } from "@/api/lessons";
+import { Button } from "@/components/Button";
+import { formatFault, newFault, parseFault, serverMenusOf, type Fault } from "@/features/lab/lessons/exercise/choices";
+import { PRIMARY } from "@/features/lab/lessons/Stage";
+
+interface SelectProps {
+  label: string;
+  options: Option[];
+  value: string;
+  onChange: (value: string) => void;
+}
+
+function Select({ label, options, value, onChange }: SelectProps) {
+  const id = useId();
+  return (
+    <div className="grid grid-cols-[6.5rem_minmax(0,1fr)] items-center gap-2">
+      <label htmlFor={id} className="text-sm text-muted">
+        {label}
+      </label>
+      <select
+        id={id}
+        required
+        value={value}
+        onChange={(event) => onChange(event.target.value)}
+        className="h-10 rounded-lg border border-muted bg-panel px-2"
+      >
+        {options.length > 1 && <option value="">Choose…</option>}
+        {options.map(({ name, text }) => (
+          <option key={name} value={name}>
+            {text.replace("{node}", "a server").replace("{other}", "another server")}
+          </option>
+        ))}
+      </select>
+    </div>
+  );
+}
+
+function FaultMenus({ allow, fault, onChange }: { allow: AllowedFaults; fault: Fault; onChange: (to: Fault) => void }) {
+  const menu = (field: keyof Fault, label: string, options: Option[] = []) => (
+    <Select
+      key={field}
+      label={label}
+      options={options}
+      value={fault[field]}
+      onChange={(to) => onChange({ ...fault, [field]: to })}
+    />
+  );
+  return (
+    <>
+      {menu("fault", "What happens", allow.faults)}
+      {serverMenusOf(allow, fault).map((field) =>
+        menu(field, field === "node" ? "Which server" : "Other server", allow.nodes),
+      )}
+      {allow.moments.length > 1 && menu("moment", "When", allow.moments)}
+    </>
+  );
+}
+
+function Faults({
+  allow,
+  faults,
+  onChange,
+}: {
+  allow: AllowedFaults;
+  faults: Fault[];
+  onChange: (to: Fault[]) => void;
+}) {
+  return (
+    <>
+      {faults.map((fault, index) => (
+        <fieldset key={index} className="flex min-w-0 flex-col gap-2">
+          <legend className="mb-1 font-semibold">
+            {allow.count === 1 ? "Your fault" : `Fault ${index + 1} of at most ${allow.count}`}
+          </legend>
+          <FaultMenus allow={allow} fault={fault} onChange={(to) => onChange(faults.with(index, to))} />
+        </fieldset>
+      ))}
+      <div className="flex gap-2 text-sm empty:hidden">
+        {faults.length < allow.count && (
+          <Button onClick={() => onChange([...faults, newFault(allow)])}>Add another fault</Button>
+        )}
+        {faults.length > 1 && <Button onClick={() => onChange(faults.slice(0, -1))}>Remove the last fault</Button>}
+      </div>
+    </>
+  );
+}
+
+interface AttemptFormProps {
+  exercise: Exercise;
+  // The choices with which the form starts.
+  initial: string[];
+  onRun: (choices: string[]) => void;
+}
+
+export function AttemptForm({ exercise: { allow, protections }, initial, onRun }: AttemptFormProps) {
+  const [faults, setFaults] = useState(allow && initial.length === 0 ? [newFault(allow)] : initial.map(parseFault));
+  const [protection, setProtection] = useState(initial[0] ?? "");
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    onRun(allow ? faults.map((fault) => formatFault(allow, fault)) : [protection]);
+  };
+  return (
+    <form
+      aria-label="Your attempt"
+      onSubmit={submit}
+      className="flex flex-col gap-3 rounded-xl bg-raised p-3 text-base leading-snug"
+    >
+      {allow && <Faults allow={allow} faults={faults} onChange={setFaults} />}
+      {protections && (
+        <fieldset className="flex flex-col gap-1">
+          <legend className="mb-1 font-semibold">Switch on one protection</legend>
+          {protections.map(({ name, text }) => (
+            <label key={name} className="flex cursor-pointer gap-2.5 py-1">
+              <input
+                type="radio"
+                name="protection"
+                required
+                checked={name === protection}
+                onChange={() => setProtection(name)}
+                className="mt-0.5 size-4.5 shrink-0 accent-accent"
+              />
+              {text}
+            </label>
+          ))}
+        </fieldset>
+      )}
+      <button type="submit" className={PRIMARY}>
+        Run it
+      </button>
+    </form>
+  );
+}

@@ -1,0 +1,32 @@
+// Describes the picture of a lesson in words, for screen readers.
+import type { Entry, Scene, Server } from "@/features/lab/lessons/scene/scene";
+import type { Exchange } from "@/features/lab/lessons/scene/shop";
+
+const STATES: Record<Entry["state"], string> = {
+  stored: "",
+  snapshot: "",
+  committed: " (committed)",
+  uncommitted: " (not committed)",
+  removed: " (just deleted)",
+};
+
+function describeServer({ id, title, notes, entries }: Server): string {
+  const about = [title, ...notes].filter(Boolean).join(", ");
+  const writes = entries.map(({ text, term, state }) => text + (term ? ` from term ${term}` : "") + STATES[state]);
+  return `${id}${about && ` (${about})`} has ${writes.join(", ") || "stored nothing"}.`;
+}
+
+const describeExchange = ({ server, request, answer }: Exchange) =>
+  `The shop's request${server ? ` to ${server}` : ""}: “${request}”. Result: ${answer}.`;
+
+export function describeScene({ servers, links, exchange, receipts }: Scene): string {
+  const cut = links.filter(({ cut }) => cut).map(({ from, to }) => `${servers[from]!.id} and ${servers[to]!.id}`);
+  return [
+    ...servers.map(describeServer),
+    cut.length > 0 && `The network is cut between ${cut.join(", and between ")}.`,
+    exchange && describeExchange(exchange),
+    receipts.length > 0 && `The shop has an OK for ${receipts.join(", ")}.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
+}

@@ -1,0 +1,126 @@
+// Derives what the picture of a lesson shows from one step of a run: the servers, their links, and the shop (a client).
+import type { TraceEvent } from "@/api/lab";
+import type { Run, Step, StepNode } from "@/api/story";
+import type { Vocabulary } from "@/features/lab/lessons/course";
+import { exchangeOf, receiptsOf, type Exchange } from "@/features/lab/lessons/scene/shop";
+import { isRunning, presentNodes } from "@/features/lab/story/describeNodes";
+import { boxesOf, type BoxLook } from "@/features/lab/story/layoutLogs";
+
+export interface Entry extends Omit<BoxLook, "state"> {
+  index: number;
+  // An entry is "stored" if the learner does not know yet what "committed" means.
+  state: Exclude<BoxLook["state"], "unsynced"> | "stored";
+}
+
+export interface Server {
+  id: string;
+  role: StepNode["role"];
+  // The role in the learner's words. The title of a follower is empty until the learner knows that word.
+  title: string;
+  notes: string[];
+  entries: Entry[];
+}
+
+export interface Link {
+  // The positions of the two servers in `Scene.servers`.
+  from: number;
+  to: number;
+  cut: boolean;
+}
+
+export interface Scene {
+  time: number;
+  servers: Server[];
+  links: Link[];
+  // The messages that servers send during the step. A message whose link is cut gets lost.
+  messages: Link[];
+  exchange: Exchange | undefined;
+  // The writes for which the shop has received an OK.
+  receipts: string[];
+}
+
+// The requests that cause a step, such as those for votes, are sent up to this long before the step begins.
+const CAUSES_MS = 10;
+// The picture includes the messages of this period after a step, which is long enough for a heartbeat.
+const EFFECTS_MS = 75;
+
+const MEMBER_NOTES = { voter: "", learner: "has no vote yet", none: "not a member" };
+
+function serverOf(node: StepNode, step: Step, knows: Vocabulary): Server {
+  const titles = {
+    leader: "leader",
+    candidate: knows.candidate ? "candidate" : "wants to lead",
+    follower: knows.follower ? "follower" : "",
+    down: "down",
+    paused: "frozen",
+    absent: "",
+  };
+  const showsVote = knows.votes && node.vote && ["election", "campaign", "vote"].includes(step.kind);
+  const notes = [
+    knows.terms && `term ${node.term}`,
+    showsVote && `voted for ${node.vote === node.id ? "itself" : node.vote}`,
+    MEMBER_NOTES[node.member],
+  ];
+  // The picture does not show which entries are on disk, because a server whose disk lies does not know that.
+  const entries = boxesOf({ ...node, durable: Infinity })
+    .filter(({ text }) => text)
+    .map(({ term, state, ...box }): Entry => {
+      const plain = !knows.committed && (state === "committed" || state === "uncommitted");
+      return {
+        ...box,
+        ...(knows.terms && term !== undefined && { term }),
+        state: plain || state === "unsynced" ? "stored" : state,
+      };
+    });
+  const shown = [...(isRunning(node) ? notes : []), ...node.faults].filter((note): note is string => Boolean(note));
+  const role = node.role === "leader" && !knows.leader ? "follower" : node.role;
+  return { id: node.id, role, title: titles[role], notes: shown, entries };
+}
+
+function linksOf(nodes: StepNode[]): Link[] {
+  return nodes.flatMap((a, from) =>
+    nodes.flatMap((b, to) => (from < to ? [{ from, to, cut: a.cut.includes(b.id) || b.cut.includes(a.id) }] : [])),
+  );
+}
+
+function messagesOf({ trace, steps }: Run, position: number, nodes: StepNode[]): Link[] {
+  const step = steps[position]!;
+  const begin = step.t - (step.kind === "election" ? CAUSES_MS : 0);
+  const end = Math.min(step.until + EFFECTS_MS, steps[position + 1]?.t ?? Infinity);
+  const isRequest = ({ e, t, answers }: TraceEvent) => e === "sent" && answers === undefined && t >= begin && t < end;
+  const requests = trace.events.filter(isRequest);
+  return nodes.flatMap((sender, from) =>
+    nodes.flatMap(({ id }, to) =>
+      requests.some((sent) => sent.from === sender.id && sent.to === id)
+        ? [{ from, to, cut: sender.cut.includes(id) }]
+        : [],
+    ),
+  );
+}
+
+// Returns the picture after the step `run.steps[position]`.
+export function sceneAfter(run: Run, position: number, knows: Vocabulary): Scene {
+  const step = run.steps[position]!;
+  const nodes = presentNodes(step);
+  const past = run.trace.events.slice(0, Math.max(...step.events) + 1);
+  const exchange = exchangeOf(past);
+  return {
+    time: step.t,
+    servers: nodes.map((node) => serverOf(node, step, knows)),
+    links: linksOf(nodes),
+    messages: messagesOf(run, position, nodes),
+    exchange: step.kind === "client" || exchange?.outcome === "waiting" ? exchange : undefined,
+    receipts: receiptsOf(past),
+  };
+}
+
+// Returns the picture for a question about the step at `position`. That is the picture of the earlier step at `known`,
+// plus the request that the shop sends in the step in question, without an answer.
+export function sceneOfQuestion(run: Run, known: number, position: number, knows: Vocabulary): Scene {
+  const scene = { ...sceneAfter(run, known, knows), messages: [] };
+  const call = run.trace.events[run.steps[position]!.events[0]!];
+  if (position <= known || call?.e !== "call" || call.attempt !== 1) return scene;
+  // If steps are skipped, the server that gets the request could reveal the result of those steps.
+  const server = position === known + 1 ? call.node : undefined;
+  return { ...scene, exchange: { ...exchangeOf([call])!, server, answer: "?" } };
+}

@@ -1,0 +1,16 @@
+import { useEffect } from "react";
+
+// Calls `actions[key]` when the user presses that key. Leaves keys alone that a form field or the browser needs.
+export function useKeys(actions: Record<string, () => void>): void {
+  useEffect(() => {
+    const onKey = (event: KeyboardEvent) => {
+      const action = actions[event.key];
+      const inField = event.target instanceof Element && event.target.matches("input, select, textarea");
+      if (!action || inField || event.altKey || event.metaKey) return;
+      event.preventDefault();
+      action();
+    };
+    addEventListener("keydown", onKey);
+    return () => removeEventListener("keydown", onKey);
+  });
+}
