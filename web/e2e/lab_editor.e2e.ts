@@ -38,7 +38,7 @@ const actionCount = () => lab.region("Actions").getByRole("listitem").count();
 const json = () => page.getByLabel("The experiment as JSON");
 
 it("finds incidents by their keywords, and groups them by system", async () => {
-  await open("/lab", "Incidents");
+  await open(PATH, "Incidents");
   const sidebar = page.locator("aside");
   for (const [query, name] of [
     ["split brain", "forgotten-vote"],
@@ -54,7 +54,7 @@ it("finds incidents by their keywords, and groups them by system", async () => {
 });
 
 it("runs random faults, and keeps their seed after a reload", async () => {
-  await open("/lab", "Incidents");
+  await open(PATH, "Incidents");
   await page.evaluate(() => void (Math.random = () => 3.5e-6));
   await lab.press("Random faults");
   await page.waitForURL(/doc=/);

@@ -1,7 +1,7 @@
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { PATH_PREFIX } from "@/api/pathPrefix";
-import "@/app/theme.css";
+import "@/lab.css";
 import { LabRoot } from "@/features/lab/LabRoot";
 
 // Give the icon an absolute path. A relative one would break when the page's URL changes between /lab and /lab/NAME.

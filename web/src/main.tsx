@@ -3,7 +3,7 @@ import { createRoot } from "react-dom/client";
 import { App } from "@/app/App";
 import { connect } from "@/app/connect";
 import { SessionGate } from "@/app/SessionGate";
-import "@/app/theme.css";
+import "@/main.css";
 import { RunnerContext } from "@/scenarios/hooks";
 import { createRunner } from "@/scenarios/runner";
 import { StoreContext } from "@/state/hooks";
