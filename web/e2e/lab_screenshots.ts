@@ -26,7 +26,10 @@ async function shoot(
 }
 
 it("a lesson", () =>
-  shoot("lesson", "/lab/lesson-majority#screen=7", { viewport: { width: 1280, height: 660 }, reducedMotion: "reduce" }));
+  shoot("lesson", "/lab/lesson-majority#screen=7", {
+    viewport: { width: 1280, height: 660 },
+    reducedMotion: "reduce",
+  }));
 
 it("the story", () => shoot("lab", "/lab/ack-before-quorum", { viewport: { width: 1440, height: 1200 } }));
 

@@ -52,46 +52,60 @@ async function attempt({ allow, protections }: Exercise, choices: string[]): Pro
     }
     if (index > 0) await lab.press("Add another fault");
     // The menu for the moment is left out if the exercise offers only one moment.
-    const values = choice.split(/[:,@]/).slice(0, allow!.moments.length > 1 ? undefined : -1);
-    const menus = page.locator("fieldset").nth(index).getByRole("combobox");
-    for (const [position, value] of values.entries()) await menus.nth(position).selectOption(value);
+    const [fault, ...values] = choice.split(/[:,@]/).slice(0, allow!.moments.length > 1 ? undefined : -1);
+    const menus = page.locator("[data-fault]").nth(index);
+    await menus.locator(`[type=radio][value="${fault}"]`).check();
+    for (const [position, value] of values.entries())
+      await menus.getByRole("combobox").nth(position).selectOption(value);
   }
   await lab.press("Run it");
 }
 
-it.each(LESSONS)("the lesson $name can be read to its end, and its exercises can be solved", { timeout: 300_000 }, async (lesson) => {
-  await open(`/lab/lesson-${lesson.name}`);
-  for (const [index, { text, question }] of screensOf(lesson).entries()) {
-    await lab.region(`Screen ${index + 1} of`).getByRole("img").waitFor();
-    if (question) {
-      await shows(question.text);
-      for (const spoiler of [text, ...question.feedback!]) {
-        await expect.poll(() => page.locator("main").textContent()).not.toContain(plain(spoiler));
+it.each(LESSONS)(
+  "the lesson $name can be read to its end, and its exercises can be solved",
+  { timeout: 300_000 },
+  async (lesson) => {
+    await open(`/lab/lesson-${lesson.name}`);
+    for (const [index, { text, question }] of screensOf(lesson).entries()) {
+      await lab
+        .region(`Screen ${index + 1} of`)
+        .getByRole("img")
+        .waitFor();
+      if (question) {
+        await shows(question.text);
+        for (const spoiler of [text, ...question.feedback!]) {
+          await expect.poll(() => page.locator("main").textContent()).not.toContain(plain(spoiler));
+        }
+        const choice = index % question.choices.length;
+        await page.getByRole("button", { name: question.choices[choice]!, exact: true }).press("Enter");
+        await shows(choice === question.answer ? "Right." : "Not quite.");
+        await shows(question.feedback![choice]!);
       }
-      const choice = index % question.choices.length;
-      await page.getByRole("button", { name: question.choices[choice]!, exact: true }).press("Enter");
-      await shows(choice === question.answer ? "Right." : "Not quite.");
-      await shows(question.feedback![choice]!);
+      await shows(text);
+      await page.keyboard.press("ArrowRight");
     }
-    await shows(text);
-    await page.keyboard.press("ArrowRight");
-  }
-  await shows(lesson.recap[0]!);
-  for (const exercise of lesson.exercises) {
-    await lab.press(/^(Your turn|Next exercise)$/);
-    await shows(exercise.task);
-    await lab.region(/^The start/).getByRole("img").waitFor();
-    await attempt(exercise, exercise.solution);
-    await page.locator("[data-grade=solved]").waitFor();
-    await shows(exercise.explanation);
-  }
-});
+    await shows(lesson.recap[0]!);
+    for (const exercise of lesson.exercises) {
+      await lab.press(/^(Your turn|Next exercise)$/);
+      await shows(exercise.task);
+      await lab
+        .region(/^The start/)
+        .getByRole("img")
+        .waitFor();
+      await attempt(exercise, exercise.solution);
+      await page.locator("[data-grade=solved]").waitFor();
+      await shows(exercise.explanation);
+    }
+  },
+);
 
 it("an open question shows the shop's request, but neither its answer nor the steps that lead to the answer", async () => {
   const screens = screensOf(COMMIT);
   const index = screens.findIndex(({ question, says }) => question && says === 'answers "not found"');
   await open(`/lab/lesson-commit#screen=${index + 1}`);
-  await expect.poll(described).toMatch(/n2 \(follower.*n3 \(leader.*cut off\) has order-\d+=paid.*“What is order-\d+\?”/);
+  await expect
+    .poll(described)
+    .toMatch(/n2 \(follower.*n3 \(leader.*cut off\) has order-\d+=paid.*“What is order-\d+\?”/);
   await expect.poll(described).not.toMatch(/Not found|to n2/);
   await page.keyboard.press("ArrowRight");
   await shows("Choose an answer to go on");
@@ -109,7 +123,10 @@ describe("an exercise", () => {
     await open(EXERCISE_PATH);
     await attempt(LOSE_A_WRITE, wrong);
     await page.locator("[data-grade=unsolved]").getByText(grade.text).waitFor();
-    await lab.region(/^Your run/).getByRole("button", { name: /cuts n1 off/ }).click();
+    await lab
+      .region(/^Your run/)
+      .getByRole("button", { name: /cuts n1 off/ })
+      .click();
     await expect.poll(described).toContain("The network is cut between n1 and n2, and between n1 and n3.");
     await lab.press("Give me a hint");
     await shows(LOSE_A_WRITE.hints[0]!);
@@ -198,7 +215,10 @@ it.each([
   [900, 700, "dark"],
   [390, 844, "light"],
 ] as const)("every view fits into %i by %i and passes axe in the %s theme", async (width, height, colorScheme) => {
-  const scrollsSideways = () => page.locator("html, main, main [role=region]").evaluateAll((all) => all.some((box) => box.scrollWidth > box.clientWidth));
+  const scrollsSideways = () =>
+    page
+      .locator("html, main, main [role=region]")
+      .evaluateAll((all) => all.some((box) => box.scrollWidth > box.clientWidth));
   const check = async () => {
     await expect.poll(scrollsSideways).toBe(false);
     await expect.poll(() => violations(page)).toEqual([]);

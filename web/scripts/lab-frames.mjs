@@ -29,7 +29,7 @@ const busy = (duration_ms, every_ms) => ({
 
 {
   const page = await browser.newPage({ viewport: { width: 1280, height: 720 } });
-  await page.goto(`${url}/lab`);
+  await page.goto(`${url}/lab/ack-before-quorum`);
   await page.locator("[data-story]").waitFor();
   const times = await page.evaluate(async () => {
     // Resolves after the browser has painted the next frame.

@@ -1,4 +1,4 @@
-// The files in lab/lessons, and the engine's grade for an attempt at an exercise.
+// The files in lab/lessons, and the engine's grade for an attempt at an exercise. lab/lessons/README.md describes them.
 import type { Experiment, LabDocument, RunName, Screen } from "@/api/lab";
 
 // An item of a menu: `name` is for the engine, and `text` is for the learner.
@@ -23,7 +23,7 @@ export interface Exercise {
   title: string;
   task: string;
   allow?: AllowedFaults;
-  protections?: (Option & { feedback?: string })[];
+  protections?: Option[];
   compare?: string[];
   hints: string[];
   solution: string[];

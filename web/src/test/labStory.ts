@@ -33,7 +33,12 @@ export const documentWithQuestion: LabDocument = {
   ...labDocument,
   screens: labDocument.screens!.with(0, {
     ...labDocument.screens![0]!,
-    question: { text: "What does n1 say?", choices: ["OK", "Nothing"], answer: 0, feedback: ["Too early.", "It should."] },
+    question: {
+      text: "What does n1 say?",
+      choices: ["OK", "Nothing"],
+      answer: 0,
+      feedback: ["Too early.", "It should."],
+    },
   }),
 };
 

@@ -3,9 +3,9 @@ import { Suspense, useLayoutEffect, useState, useSyncExternalStore } from "react
 import { lazyWithFallback } from "@/components/lazyWithFallback";
 import { nameInPath, onFragmentChange } from "@/features/lab/address";
 import { LabPage } from "@/features/lab/LabPage";
-import { LESSON_PREFIX, PAGES, type Page } from "@/features/lab/pages";
-import { LAB_PATH } from "@/features/lab/paths";
-import { TopBar } from "@/features/lab/TopBar";
+import { PAGES, type Page } from "@/features/lab/pages";
+import { LAB_PATH, LESSON_PREFIX } from "@/features/lab/paths";
+import { DESTINATIONS, TopBar } from "@/features/lab/TopBar";
 
 function LazyPage({ page }: { page: Page }) {
   const [Content] = useState(() => lazyWithFallback(page.load));
@@ -15,7 +15,7 @@ function LazyPage({ page }: { page: Page }) {
       <TopBar current={page.name} />
       <main className="relative min-h-0 flex-1 overflow-y-auto bg-panel">
         <Suspense fallback={<p className="appears-late p-4 text-muted">Loading…</p>}>
-          <Content />
+          <Content otherPages={DESTINATIONS.filter((other) => other !== page)} />
         </Suspense>
       </main>
     </div>

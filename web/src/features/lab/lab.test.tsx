@@ -153,7 +153,8 @@ it.each(["", "#view=diagram", "#view=embed", "#view=lecture&step=2"])(
     runDocument.mockResolvedValue({ ...story, document: documentWithQuestion });
     open(`/lab/lost${fragment}`);
     const question = within(await screen.findByRole("group", { name: "What does n1 say?" }));
-    const spoilers = /answers|stays silent|confirms the write|k=v of term|is gone|Violated|it was lost|diagram of|difference/;
+    const spoilers =
+      /answers|stays silent|confirms the write|k=v of term|is gone|Violated|it was lost|diagram of|difference/;
     expect(document.querySelector("main")!.innerHTML).not.toMatch(spoilers);
     click("Nothing");
     expect(question.getByRole("status")).toHaveTextContent("Not quite. The answer is: OK It should.");

@@ -1,17 +1,11 @@
 // The pages of the lab other than the incidents. Each page has the address /lab/NAME and is loaded on first use. The
 // navigation bar and the static site (web/site) are both generated from this list.
 import type { ComponentType } from "react";
+import type { Destination, PageProps } from "@/features/lab/paths";
 
-export interface Page {
-  name: string;
-  title: string;
-  // One sentence for newcomers, search engines and link previews.
-  description: string;
-  load: () => Promise<ComponentType>;
+export interface Page extends Destination {
+  load: () => Promise<ComponentType<PageProps>>;
 }
-
-// The page "lessons" also shows each single lesson, at /lab/lesson-NAME.
-export const LESSON_PREFIX = "lesson-";
 
 export const PAGES: Page[] = [
   {

@@ -9,6 +9,21 @@ export const LAB_PATH = host === "file" ? undefined : `${PATH_PREFIX}/lab`;
 
 export const FIRST_INCIDENT = "ack-before-quorum";
 
+// The page "lessons" also shows each single lesson, at /lab/lesson-NAME.
+export const LESSON_PREFIX = "lesson-";
+
+// An entry of the lab's navigation.
+export interface Destination {
+  name: string;
+  title: string;
+  // One sentence for newcomers, search engines and link previews.
+  description: string;
+}
+
+export interface PageProps {
+  otherPages: Destination[];
+}
+
 // Returns the path of a page or an incident. The static site has a folder for each, so its paths end with a slash.
 export const pathOf = (name: string): string => `${LAB_PATH}/${name}${host === "site" ? "/" : ""}`;
 

@@ -1,8 +1,8 @@
-import { useEffect } from "react";
+import { useLayoutEffect } from "react";
 
 // Calls `actions[key]` when the user presses that key. Leaves keys alone that a form field or the browser needs.
 export function useKeys(actions: Record<string, () => void>): void {
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const action = actions[event.key];
       const inField = event.target instanceof Element && event.target.matches("input, select, textarea");

@@ -9,9 +9,8 @@ import { linkTo } from "@/features/lab/lessons/place";
 import { loadProgress, NO_PROGRESS, saveProgress, type Progress } from "@/features/lab/lessons/progress";
 import { PRIMARY, TextLink } from "@/features/lab/lessons/Stage";
 import { Teaser } from "@/features/lab/lessons/Teaser";
-import { pathOf } from "@/features/lab/paths";
+import { pathOf, type PageProps } from "@/features/lab/paths";
 import { Problem } from "@/features/lab/TaskStatus";
-import { DESTINATIONS } from "@/features/lab/TopBar";
 
 interface Item {
   lesson: Lesson;
@@ -65,7 +64,7 @@ function LessonCard(item: Item) {
   );
 }
 
-export function LessonList({ lessons, problem }: { lessons: Lesson[]; problem?: string }) {
+export function LessonList({ lessons, otherPages, problem }: PageProps & { lessons: Lesson[]; problem?: string }) {
   const load = () =>
     lessons.map((lesson, index): Item => ({ lesson, number: index + 1, progress: loadProgress(lesson.name) }));
   const [items, setItems] = useState(load);
@@ -119,7 +118,7 @@ export function LessonList({ lessons, problem }: { lessons: Lesson[]; problem?: 
           If you know Raft already
         </h2>
         <ul className="grid gap-3 wide:auto-cols-fr wide:grid-flow-col">
-          {DESTINATIONS.slice(1).map(({ name, title, description }) => (
+          {otherPages.map(({ name, title, description }) => (
             <li key={name} className={CARD}>
               <a href={pathOf(name)} className={classNames(CARD_LINK, "text-lg font-semibold")}>
                 {title}

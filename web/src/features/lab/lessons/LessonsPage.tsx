@@ -5,17 +5,16 @@ import { LessonList } from "@/features/lab/lessons/LessonList";
 import { LESSONS } from "@/features/lab/lessons/lessons";
 import { usePlace } from "@/features/lab/lessons/place";
 import { Player } from "@/features/lab/lessons/Player";
-import { LESSON_PREFIX } from "@/features/lab/pages";
-import { LAB_PATH } from "@/features/lab/paths";
+import { LAB_PATH, LESSON_PREFIX, type PageProps } from "@/features/lab/paths";
 
-export function LessonsPage() {
+export function LessonsPage({ otherPages }: PageProps) {
   const { place, covered } = usePlace();
   const name = nameInPath(new URL(location.href), LAB_PATH);
-  if (!name?.startsWith(LESSON_PREFIX)) return <LessonList lessons={LESSONS} />;
+  if (!name?.startsWith(LESSON_PREFIX)) return <LessonList lessons={LESSONS} otherPages={otherPages} />;
   const lesson = LESSONS.find((lesson) => LESSON_PREFIX + lesson.name === name);
   if (!lesson || !placesOf(lesson).includes(place)) {
     const problem = `This link leads to a ${lesson ? "screen or exercise" : "lesson"} that does not exist. Choose a lesson below.`;
-    return <LessonList lessons={LESSONS} problem={problem} />;
+    return <LessonList lessons={LESSONS} otherPages={otherPages} problem={problem} />;
   }
   return <Player key={String(covered)} lessons={LESSONS} lesson={lesson} place={place} covered={covered} />;
 }

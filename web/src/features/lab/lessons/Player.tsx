@@ -108,7 +108,7 @@ export function Player({ lessons, lesson, place, covered }: PlayerProps) {
         <button type="button" aria-disabled={!previous} onClick={back} className={SECONDARY}>
           Back
         </button>
-        <p aria-live="polite" className="flex-1 text-center text-sm text-muted">
+        <p aria-live="polite" className="flex-1 text-center text-xs text-muted wide:text-sm">
           {open ? "Choose an answer to go on" : where}
         </p>
         <button type="button" aria-disabled={open} onClick={next} className={exercise && !solved ? SECONDARY : PRIMARY}>

@@ -2,8 +2,7 @@
 import { useSyncExternalStore } from "react";
 import type { Lesson } from "@/api/lessons";
 import { onFragmentChange } from "@/features/lab/address";
-import { LESSON_PREFIX } from "@/features/lab/pages";
-import { pathOf } from "@/features/lab/paths";
+import { LESSON_PREFIX, pathOf } from "@/features/lab/paths";
 
 // A screen (counted from 1), the recap or an exercise, as the URL's fragment names it.
 export type Place = `screen=${string}` | `exercise=${string}`;

@@ -50,13 +50,11 @@ export function Prediction({ question, chosen, onChoose }: PredictionProps) {
             onClick={() => open && onChoose(index)}
             className={classNames(
               "rounded-xl border-2 px-[0.9em] py-[0.4em] text-left",
-              
+
               lookOf(index),
             )}
           >
-            {!open && (
-              <span aria-hidden="true">{index === question.answer ? "✔ " : "✖ "}</span>
-            )}
+            {!open && <span aria-hidden="true">{index === question.answer ? "✔ " : "✖ "}</span>}
             {choice}
           </button>
         ))}

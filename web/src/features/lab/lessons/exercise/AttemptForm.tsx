@@ -5,14 +5,14 @@ import { Button } from "@/components/Button";
 import { formatFault, newFault, parseFault, serverMenusOf, type Fault } from "@/features/lab/lessons/exercise/choices";
 import { PRIMARY } from "@/features/lab/lessons/Stage";
 
-interface SelectProps {
+interface ChoiceProps {
   label: string;
   options: Option[];
   value: string;
   onChange: (value: string) => void;
 }
 
-function Select({ label, options, value, onChange }: SelectProps) {
+function Select({ label, options, value, onChange }: ChoiceProps) {
   const id = useId();
   return (
     <div className="grid grid-cols-[6.5rem_minmax(0,1fr)] items-center gap-2">
@@ -29,7 +29,7 @@ function Select({ label, options, value, onChange }: SelectProps) {
         {options.length > 1 && <option value="">Choose…</option>}
         {options.map(({ name, text }) => (
           <option key={name} value={name}>
-            {text.replace("{node}", "a server").replace("{other}", "another server")}
+            {text}
           </option>
         ))}
       </select>
@@ -37,24 +37,55 @@ function Select({ label, options, value, onChange }: SelectProps) {
   );
 }
 
-function FaultMenus({ allow, fault, onChange }: { allow: AllowedFaults; fault: Fault; onChange: (to: Fault) => void }) {
-  const menu = (field: keyof Fault, label: string, options: Option[] = []) => (
-    <Select
-      key={field}
-      label={label}
-      options={options}
-      value={fault[field]}
-      onChange={(to) => onChange({ ...fault, [field]: to })}
-    />
-  );
+function Radios({ label, options, value, onChange }: ChoiceProps) {
+  const group = useId();
   return (
-    <>
-      {menu("fault", "What happens", allow.faults)}
-      {serverMenusOf(allow, fault).map((field) =>
-        menu(field, field === "node" ? "Which server" : "Other server", allow.nodes),
+    <fieldset className="flex min-w-0 flex-col">
+      <legend className="mb-1 font-semibold">{label}</legend>
+      {options.map(({ name, text }) => (
+        <label key={name} className="flex cursor-pointer gap-2.5 py-1">
+          <input
+            type="radio"
+            name={group}
+            value={name}
+            required
+            checked={name === value}
+            onChange={() => onChange(name)}
+            className="mt-0.5 size-4.5 shrink-0 accent-accent"
+          />
+          {text}
+        </label>
+      ))}
+    </fieldset>
+  );
+}
+
+interface FaultMenusProps {
+  label: string;
+  allow: AllowedFaults;
+  fault: Fault;
+  onChange: (fault: Fault) => void;
+}
+
+function FaultMenus({ label, allow, fault, onChange }: FaultMenusProps) {
+  const bind = (field: keyof Fault) => ({
+    value: fault[field],
+    onChange: (to: string) => onChange({ ...fault, [field]: to }),
+  });
+  const faults = allow.faults.map(({ name, text }) => ({
+    name,
+    text: text.replace("{node}", text.includes("{other}") ? "A" : "one server").replace("{other}", "B"),
+  }));
+  const [servers, nodes = []] = [serverMenusOf(allow, fault), allow.nodes];
+  return (
+    <div data-fault className="flex flex-col gap-2">
+      <Radios label={label} options={faults} {...bind("fault")} />
+      {servers.includes("node") && (
+        <Select label={servers.length > 1 ? "Server A" : "Which server"} options={nodes} {...bind("node")} />
       )}
-      {allow.moments.length > 1 && menu("moment", "When", allow.moments)}
-    </>
+      {servers.includes("other") && <Select label="Server B" options={nodes} {...bind("other")} />}
+      {allow.moments.length > 1 && <Select label="When" options={allow.moments} {...bind("moment")} />}
+    </div>
   );
 }
 
@@ -70,12 +101,13 @@ function Faults({
   return (
     <>
       {faults.map((fault, index) => (
-        <fieldset key={index} className="flex min-w-0 flex-col gap-2">
-          <legend className="mb-1 font-semibold">
-            {allow.count === 1 ? "Your fault" : `Fault ${index + 1} of at most ${allow.count}`}
-          </legend>
-          <FaultMenus allow={allow} fault={fault} onChange={(to) => onChange(faults.with(index, to))} />
-        </fieldset>
+        <FaultMenus
+          key={index}
+          label={allow.count === 1 ? "Choose one fault" : `Fault ${index + 1} of at most ${allow.count}`}
+          allow={allow}
+          fault={fault}
+          onChange={(to) => onChange(faults.with(index, to))}
+        />
       ))}
       <div className="flex gap-2 text-sm empty:hidden">
         {faults.length < allow.count && (
@@ -109,22 +141,7 @@ export function AttemptForm({ exercise: { allow, protections }, initial, onRun }
     >
       {allow && <Faults allow={allow} faults={faults} onChange={setFaults} />}
       {protections && (
-        <fieldset className="flex flex-col gap-1">
-          <legend className="mb-1 font-semibold">Switch on one protection</legend>
-          {protections.map(({ name, text }) => (
-            <label key={name} className="flex cursor-pointer gap-2.5 py-1">
-              <input
-                type="radio"
-                name="protection"
-                required
-                checked={name === protection}
-                onChange={() => setProtection(name)}
-                className="mt-0.5 size-4.5 shrink-0 accent-accent"
-              />
-              {text}
-            </label>
-          ))}
-        </fieldset>
+        <Radios label="Switch on one protection" options={protections} value={protection} onChange={setProtection} />
       )}
       <button type="submit" className={PRIMARY}>
         Run it

@@ -16,16 +16,14 @@ import { RichText } from "@/features/lab/story/RichText";
 import { TaskStatus } from "@/features/lab/TaskStatus";
 import { useTask } from "@/features/lab/useTask";
 
-const TITLES = { start: "The start: what happens if you do nothing.", attempt: "Your run.", solution: "The solution." };
+const TITLES = { start: "The start, before you act", attempt: "Your run", solution: "The solution" };
 
 interface Result extends Grade {
   kind: keyof typeof TITLES;
-  choices: string[];
   story: Story;
 }
 
-function GradeBox({ exercise, result: { kind, solved, text, choices } }: { exercise: Exercise; result: Result }) {
-  const feedback = exercise.protections?.find(({ name }) => name === choices[0])?.feedback;
+function GradeBox({ exercise, result: { kind, solved, text } }: { exercise: Exercise; result: Result }) {
   return (
     <div
       data-grade={solved ? "solved" : "unsolved"}
@@ -35,13 +33,10 @@ function GradeBox({ exercise, result: { kind, solved, text, choices } }: { exerc
       )}
     >
       <p className="font-semibold">{kind === "solution" ? "The form above now shows the solution." : text}</p>
-      {[feedback, solved && exercise.explanation].map(
-        (paragraph) =>
-          paragraph && (
-            <p key={paragraph}>
-              <RichText text={paragraph} />
-            </p>
-          ),
+      {solved && (
+        <p>
+          <RichText text={exercise.explanation} />
+        </p>
       )}
     </div>
   );
@@ -65,7 +60,7 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
       "Simulating",
       async (options): Promise<Result> => {
         const graded = await grade(lesson, exercise, choices, options);
-        return { ...graded, kind, choices, story: await runDocument(graded.document, options) };
+        return { ...graded, kind, story: await runDocument(graded.document, options) };
       },
       (next) => {
         setResult(next);
@@ -85,7 +80,7 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
 
   const shown = result?.story[protectionOn ? "on" : result.run];
   const offersProtection = result?.run === "off" && (protectionOn || result.solved);
-  const title = result ? TITLES[result.kind] + (protectionOn ? " The protection is on." : "") : "";
+  const title = result ? TITLES[result.kind] + (protectionOn ? ", with the protection on" : "") : "";
   return (
     <Stage textFirst picture={shown && <Replay title={title} run={shown} knows={knows} />}>
       <h2 className="-mb-2 text-xl leading-snug font-bold">

@@ -1,6 +1,7 @@
 // Shows a run as a picture with a list of the run's steps. Selecting a step shows the picture after that step.
 import { useState } from "react";
 import type { Run } from "@/api/story";
+import { Button } from "@/components/Button";
 import { classNames } from "@/components/classNames";
 import type { Vocabulary } from "@/features/lab/lessons/course";
 import { plainWords } from "@/features/lab/lessons/exercise/plainWords";
@@ -13,15 +14,38 @@ export function Replay({ title, run, knows }: { title: string; run: Run; knows: 
   // A run opens at its last harmful step. A run without harm opens at its end.
   const harm = run.steps.findLastIndex(({ bad }) => bad);
   const position = selection?.run === run ? selection.position : harm >= 0 ? harm : run.steps.length - 1;
+  const textOf = (index: number) => (
+    <StepText step={{ ...run.steps[index]!, text: plainWords(run.steps[index]!.text, knows) }} />
+  );
+  const stepper = (label: string, arrow: string, to: number) => (
+    <Button
+      aria-label={label}
+      aria-disabled={!run.steps[to]}
+      className="aria-disabled:opacity-40"
+      onClick={() => run.steps[to] && setSelection({ run, position: to })}
+    >
+      {arrow}
+    </Button>
+  );
+  if (position < 0) return null;
   return (
-    <section aria-label={title} className="flex flex-col gap-2">
-      <h3 className="text-base font-semibold">
-        {title} <span className="text-sm font-normal text-muted">Select a step to see its picture.</span>
-      </h3>
-      <div className="mx-auto w-full max-w-[30rem]">
-        {position >= 0 && <Picture scene={sceneAfter(run, position, knows)} />}
+    <section aria-label={title} className="flex flex-col gap-2 text-[0.9375rem] leading-snug">
+      <div className="flex items-center gap-2">
+        <h3 className="mr-auto text-base font-semibold">{title}</h3>
+        {stepper("Previous step", "←", position - 1)}
+        <span className="text-sm whitespace-nowrap text-muted">
+          Step {position + 1} of {run.steps.length}
+        </span>
+        {stepper("Next step", "→", position + 1)}
       </div>
-      <ol className="text-[0.9375rem] leading-snug">
+      <p aria-live="polite" className="min-h-[2lh]">
+        {textOf(position)}
+      </p>
+      <div className="mx-auto w-full max-w-[34rem]">
+        <Picture scene={sceneAfter(run, position, knows)} />
+      </div>
+      <h4 className="font-semibold">All steps</h4>
+      <ol>
         {run.steps.map((step, index) => (
           <li key={index}>
             <button
@@ -38,7 +62,7 @@ export function Replay({ title, run, knows }: { title: string; run: Run; knows: 
               >
                 {index + 1}
               </span>
-              <StepText step={{ ...step, text: plainWords(step.text, knows) }} />
+              {textOf(index)}
             </button>
           </li>
         ))}

@@ -57,9 +57,18 @@ export function Network({ scene, width }: { scene: Scene; width: number }) {
   const asked = servers.findIndex(({ id }) => id === exchange?.server);
   const tip = ROW - radius - 0.25;
   return (
-    <svg viewBox={`0 0 ${width} ${HEIGHT}`} className="block w-full" fill="none" strokeLinecap="round">
+    <svg
+      aria-hidden="true"
+      viewBox={`0 0 ${width} ${HEIGHT}`}
+      className="block w-full"
+      fill="none"
+      strokeLinecap="round"
+    >
       {links.map((link) => (
-        <g key={`${link.from} ${link.to}`} data-cut={link.cut || undefined}>
+        <g
+          key={`${link.from} ${link.to}`}
+          opacity={[link.from, link.to].some((end) => servers[end]!.role === "down") ? 0.25 : 1}
+        >
           <path
             d={pathOf(link)}
             stroke={link.cut ? "var(--down)" : "var(--idle)"}

@@ -43,6 +43,7 @@ function Shop({ scene: { exchange, receipts } }: { scene: Scene }) {
         )}
         <div className="col-start-2 flex flex-col items-center font-semibold">
           <svg
+            aria-hidden="true"
             viewBox="0 0 24 22"
             className="w-[2.8em]"
             fill="none"
@@ -76,18 +77,23 @@ function Column({ server: { role, title, notes, entries } }: { server: Server })
         <b className={classNames("block", role === "leader" ? "text-leader" : "font-medium")}>{title}</b>
         <span className="text-[0.85em] text-muted">{notes.join(" · ")}</span>
       </p>
-      <div className="mx-auto flex min-h-[5.2em] w-full max-w-[11.5em] flex-col gap-[0.3em] rounded-[0.7em] bg-raised p-[0.3em]">
+      <div className="mx-auto flex min-h-[5.2em] w-full max-w-[11.5em] flex-col gap-[0.4em] rounded-[0.7em] bg-raised p-[0.35em]">
         {entries.length === 0 && <p className="m-auto text-[0.85em] text-muted">nothing stored</p>}
         {entries.map(({ index, term, text, state }) => (
           <p
             key={`${index} ${text} ${state === "removed"}`}
             data-entry={state}
             className={classNames(
-              "drops-in rounded-[0.5em] border-2 px-[0.2em] py-[0.25em] text-[0.9em] leading-tight font-medium wrap-anywhere transition-colors duration-500",
+              "drops-in relative rounded-[0.5em] border-2 px-[0.2em] py-[0.25em] text-[0.9em] leading-tight font-medium wrap-anywhere transition-colors duration-500",
               LOOKS[state].style,
             )}
           >
-            {LOOKS[state].mark} {spaced(text)}
+            {LOOKS[state].mark && (
+              <span className="absolute -top-[0.5em] -right-[0.4em] grid size-[1.35em] place-items-center rounded-full bg-leader text-[0.85em] text-panel">
+                {LOOKS[state].mark}
+              </span>
+            )}
+            {spaced(text)}
             {term !== undefined && <span className="block text-[0.85em] font-normal">from term {term}</span>}
           </p>
         ))}

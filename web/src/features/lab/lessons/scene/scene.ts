@@ -109,7 +109,7 @@ export function sceneAfter(run: Run, position: number, knows: Vocabulary): Scene
     servers: nodes.map((node) => serverOf(node, step, knows)),
     links: linksOf(nodes),
     messages: messagesOf(run, position, nodes),
-    exchange: step.kind === "client" || exchange?.outcome === "waiting" ? exchange : undefined,
+    exchange: ["call", "answer"].includes(past.at(-1)!.e) || exchange?.outcome === "waiting" ? exchange : undefined,
     receipts: receiptsOf(past),
   };
 }
