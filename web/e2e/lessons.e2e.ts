@@ -203,9 +203,10 @@ describe("progress", () => {
 it("links lead to the notes and to the incidents, and a wrong link leads to the list of lessons", async () => {
   await open(`/lab/lesson-${FIRST.name}#screen=999`);
   await page.getByRole("alert").getByText("does not exist").waitFor();
-  await follow("notes for lecturers");
-  await page.getByText("## Licence").waitFor();
-  await page.goBack();
+  const notes = await eventually("the link", () => page.getByRole("link", { name: "notes for" }).getAttribute("href"));
+  const response = await fetch(new URL(notes, server.url));
+  expect(response.headers.get("content-type")).toContain("text/plain");
+  await expect(response.text()).resolves.toContain("## Licence");
   await follow("Incidents");
   await lab.waitForStory();
 });
