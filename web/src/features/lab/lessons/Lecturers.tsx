@@ -1,4 +1,4 @@
-// What lecturers need: links to the current screen, the teaching notes, and the licence.
+// Links for lecturers: to the current screen, to the teaching notes, and to the licence.
 import notes from "@docs/teaching.md?url&no-inline";
 import { host } from "@/api/engine";
 import type { Lesson } from "@/api/lessons";

@@ -20,7 +20,7 @@ export const placesOf = (lesson: Lesson): Place[] => [
   ...lesson.exercises.map(({ name }): Place => `exercise=${name}`),
 ];
 
-// What a picture may show without confusing the learner.
+// The concepts that the learner knows. The picture of a lesson shows only known concepts.
 export interface Vocabulary {
   leader: boolean;
   committed: boolean;

@@ -33,7 +33,7 @@ export function QuestionList({ story, questions, titles }: { story: Story; quest
   if (questions.length === 0) return null;
   const firstOpen = questions.findIndex(isOpen);
   return (
-    <section aria-label="Questions" className="flex flex-col gap-3">
+    <section aria-label="Questions" data-story={firstOpen >= 0 || undefined} className="flex flex-col gap-3">
       {(firstOpen < 0 ? questions : questions.slice(0, firstOpen + 1)).map((asked, index) => (
         <QuestionItem key={index} story={story} asked={asked} title={titles[asked.run]} />
       ))}

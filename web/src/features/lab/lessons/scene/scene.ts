@@ -44,7 +44,7 @@ const CAUSES_MS = 10;
 // The picture includes the messages of this period after a step, which is long enough for a heartbeat.
 const EFFECTS_MS = 75;
 
-const MEMBER_NOTES = { voter: "", learner: "has no vote yet", none: "not a member" };
+const MEMBER_NOTES = { voter: "", learner: "no vote", none: "no vote" };
 
 function serverOf(node: StepNode, step: Step, knows: Vocabulary): Server {
   const titles = {
@@ -63,7 +63,7 @@ function serverOf(node: StepNode, step: Step, knows: Vocabulary): Server {
   ];
   // The picture does not show which entries are on disk, because a server whose disk lies does not know that.
   const entries = boxesOf({ ...node, durable: Infinity })
-    .filter(({ text }) => text)
+    .filter(({ text }) => text !== "" && text !== "members")
     .map(({ term, state, ...box }): Entry => {
       const plain = !knows.committed && (state === "committed" || state === "uncommitted");
       return {
