@@ -181,6 +181,9 @@ describe("progress", () => {
     await shows("Not quite.");
     await lab.press("Next");
     await page.waitForURL(/answers=covered/);
+    await shows(`Screen ${QUESTION_INDEX + 2} of`);
+    await lab.press("Back");
+    await shows("Choose an answer to go on");
     await page.goto(server.url + QUESTION_PATH);
     await shows("Right.");
   });

@@ -1,5 +1,5 @@
 // Leads through one lesson: its screens, its recap and its exercises.
-import { useEffect, useRef } from "react";
+import { useEffect, useLayoutEffect, useRef } from "react";
 import type { Lesson } from "@/api/lessons";
 import { placesOf, screensOf, vocabularyOf } from "@/features/lab/lessons/course";
 import { ExerciseView } from "@/features/lab/lessons/exercise/ExerciseView";
@@ -36,8 +36,9 @@ export function Player({ lessons, lesson, place, covered }: PlayerProps) {
   const choose = (choice: number) => update(({ answers }) => ({ answers: { ...answers, [key]: choice } }));
 
   const content = useRef<HTMLDivElement>(null);
-  useEffect(() => {
-    update(({ read }) => ({ place, read: read || place === "screen=recap" }));
+  useLayoutEffect(() => {
+    // If the answers are covered, a question is open again each time that its screen appears.
+    update(({ read }) => ({ place, read: read || place === "screen=recap", ...(covered && { answers: {} }) }));
     content.current!.scrollTop = 0;
   }, [place]);
   useEffect(() => void (document.title = `${lesson.title} · Raftly lab`), [lesson]);

@@ -76,7 +76,7 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
 
   const graded = task.state.status === "idle" && result?.kind !== "start" ? result : undefined;
   const status = useRef<HTMLDivElement>(null);
-  useEffect(() => graded && status.current?.scrollIntoView({ block: "nearest" }), [graded]);
+  useEffect(() => void (graded && status.current?.scrollIntoView({ block: "nearest" })), [graded]);
 
   const shown = result?.story[protectionOn ? "on" : result.run];
   const offersProtection = result?.run === "off" && (protectionOn || result.solved);

@@ -103,7 +103,7 @@ function Column({ server: { role, title, notes, entries } }: { server: Server })
 }
 
 // Explains only what the picture contains at the moment.
-function Legend({ scene: { servers, links } }: { scene: Scene }) {
+function Legend({ scene: { servers, links, messages } }: { scene: Scene }) {
   const states = new Set(servers.flatMap(({ entries }) => entries.map(({ state }) => state)));
   const looks = Object.entries(LOOKS).filter(([state, { legend }]) => legend && states.has(state as Entry["state"]));
   return (
@@ -116,6 +116,7 @@ function Legend({ scene: { servers, links } }: { scene: Scene }) {
           {legend}
         </p>
       ))}
+      {messages.length > 0 && <p className="motion-reduce:hidden">● a moving dot is a message</p>}
       {links.some(({ cut }) => cut) && (
         <p>
           <b className="text-down">✕</b> the network is cut here

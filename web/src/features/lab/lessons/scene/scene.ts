@@ -102,14 +102,15 @@ function messagesOf({ trace, steps }: Run, position: number, nodes: StepNode[]):
 export function sceneAfter(run: Run, position: number, knows: Vocabulary): Scene {
   const step = run.steps[position]!;
   const nodes = presentNodes(step);
-  const past = run.trace.events.slice(0, Math.max(...step.events) + 1);
+  const past = run.trace.events.slice(0, Math.max(-1, ...step.events) + 1);
   const exchange = exchangeOf(past);
   return {
     time: step.t,
     servers: nodes.map((node) => serverOf(node, step, knows)),
     links: linksOf(nodes),
     messages: messagesOf(run, position, nodes),
-    exchange: ["call", "answer"].includes(past.at(-1)!.e) || exchange?.outcome === "waiting" ? exchange : undefined,
+    exchange:
+      ["call", "answer"].includes(past.at(-1)?.e ?? "") || exchange?.outcome === "waiting" ? exchange : undefined,
     receipts: receiptsOf(past),
   };
 }
