@@ -7,7 +7,8 @@ add_library(raftly_lab STATIC
   ${CMAKE_CURRENT_BINARY_DIR}/incident_files.cc catalogue.cc experiment.cc lab_clients.cc lab_members.cc experiment_runner.cc perfetto.cc shrink.cc terminal.cc trace.cc verdicts.cc
   replayed_cluster.cc comparison.cc document.cc protection_groups.cc service_checks.cc
   narrate_clients.cc narrate_elections.cc narrate_faults.cc narrate_logs.cc narration.cc story.cc trace_fields.cc wording.cc experiment_io.cc
-  grading.cc lesson.cc run_report.cc)
+  grading.cc lesson.cc run_report.cc
+  plain_findings.cc shortening.cc simplifications.cc)
 target_link_libraries(raftly_lab PUBLIC raftly_chaos nlohmann_json::nlohmann_json PRIVATE absl::strings absl::str_format)
 
 # Serves the lab's web page without a cluster, and exports the page as a standalone HTML file.

@@ -6,8 +6,12 @@
 #include <new>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "chaos/kv/kv_simulation.h"
+#include "chaos/sim/protection_names.h"
 #include "lab/catalogue.h"
 #include "lab/comparison.h"
 #include "lab/experiment_runner.h"
@@ -52,8 +56,21 @@ int PrintStory(const LabDocument& document, const OnProgress& on_progress) {
   return comparison.has_violation() ? kExitViolation : kExitOk;
 }
 
-int PrintShrunk(const Experiment& experiment, const OnProgress& on_progress) {
-  const auto shrunk = Shrink(experiment, {}, on_progress);
+nlohmann::ordered_json SizeAsJson(const RunSize& size) {
+  return {{"nodes", size.nodes},
+          {"faults", size.faults},
+          {"operations", size.operations},
+          {"ms", size.time / std::chrono::milliseconds(1)}};
+}
+
+void PrintShrinkProgress(int percent, const Shrunk& so_far) {
+  const nlohmann::ordered_json details = {
+      {"runs", so_far.runs}, {"before", SizeAsJson(so_far.before)}, {"after", SizeAsJson(so_far.after)}};
+  std::fprintf(stderr, "progress: %d%% %s\n", percent, details.dump().c_str());
+}
+
+int PrintShrunk(const Experiment& experiment, bool with_progress) {
+  const auto shrunk = Shrink(experiment, {}, with_progress ? PrintShrinkProgress : OnShrinkProgress());
   if (!shrunk.ok()) {
     PrintError(std::string(shrunk.status().message()));
     return kExitOk;
@@ -66,6 +83,45 @@ int PrintShrunk(const Experiment& experiment, const OnProgress& on_progress) {
 int PrintJson(const nlohmann::ordered_json& json) {
   PrintOutput(json.dump() + "\n");
   return kExitOk;
+}
+
+// Runs one seed, prints its result as a line of JSON, and returns whether the seed has passed.
+bool RunSeed(const SimulationOptions& options) {
+  const SimulationResult result = RunSimulation(options);
+  const bool passed = result.verdict == Verdict::kPassed;
+  nlohmann::ordered_json json = {{"seed", options.seed},
+                                 {"passed", passed},
+                                 {"ms", result.simulated / std::chrono::milliseconds(1)},
+                                 {"faults", result.faults},
+                                 {"operations", result.operations},
+                                 {"events", result.events},
+                                 {"hash", absl::StrCat(absl::Hex(result.hash, absl::kZeroPad16))}};
+  if (result.undecided) json["undecided"] = true;
+  if (!passed) {
+    json["violation"] = Printable(result.violation);
+    json["experiment"] = ToJson(ExperimentOf(options, result.simulated));
+  }
+  PrintJson(json);
+  std::fflush(stdout);
+  return passed;
+}
+
+int RunSeeds(const std::string& range, const std::string& without) {
+  constexpr uint64_t kMaxSeed = uint64_t{1} << 53;
+  const std::vector<std::string> ends = absl::StrSplit(range, '-');
+  SimulationOptions options;
+  uint64_t last = 0;
+  if (ends.size() > 2 || !absl::SimpleAtoi(ends.front(), &options.seed) || !absl::SimpleAtoi(ends.back(), &last) ||
+      last < options.seed || last > kMaxSeed) {
+    return PrintError("\"" + range + "\" is neither a seed, such as 17, nor a range of seeds, such as 1-100");
+  }
+  for (const std::string& name : std::vector<std::string>(absl::StrSplit(without, ',', absl::SkipEmpty()))) {
+    if (!DisableProtection(name, options.protections))
+      return PrintError("there is no protection \"" + name + "\"; `raftly-lab protections` lists them");
+  }
+  bool all_passed = true;
+  for (; options.seed <= last; ++options.seed) all_passed = RunSeed(options) && all_passed;
+  return all_passed ? kExitOk : kExitViolation;
 }
 
 int PrintCatalogue(const std::string& name) {
@@ -95,6 +151,8 @@ std::optional<int> RunPortableCommand(std::vector<std::string> arguments) {
   if (arguments.size() >= 4 && arguments[0] == "grade" && arguments[1] == "--json") {
     return PrintGradeAsJson(arguments[2], arguments[3], {arguments.begin() + 4, arguments.end()});
   }
+  if ((arguments.size() == 2 || arguments.size() == 3) && arguments[0] == "seeds")
+    return RunSeeds(arguments[1], arguments.size() == 3 ? arguments[2] : "");
   if (arguments.empty() || arguments.size() > 2) return std::nullopt;
   const std::string& verb = arguments[0];
   const std::string operand = arguments.size() == 2 ? arguments[1] : "";
@@ -110,7 +168,7 @@ std::optional<int> RunPortableCommand(std::vector<std::string> arguments) {
   if (verb != "run" && verb != "shrink") return std::nullopt;
   const std::optional<Experiment> experiment = ReadExperimentFile(source);
   if (!experiment) return kExitBadDocument;
-  return verb == "run" ? PrintTrace(*experiment, on_progress) : PrintShrunk(*experiment, on_progress);
+  return verb == "run" ? PrintTrace(*experiment, on_progress) : PrintShrunk(*experiment, on_progress != nullptr);
 }
 
 void ExitWhenMemoryRunsOut() {
@@ -149,8 +207,13 @@ int PrintError(const std::string& what) {
 void PrintRemoved(const Shrunk& shrunk, const Experiment& before) {
   std::string report;
   for (const std::string& part : shrunk.dropped) absl::StrAppend(&report, "removed: ", part, "\n");
-  absl::StrAppend(&report, shrunk.experiment.actions.size(), " of ", before.actions.size(), " actions remain after ",
-                  shrunk.runs, " runs; ", shrunk.checker, " is still violated\n");
+  if (before.swarm) {
+    absl::StrAppend(&report, shrunk.after.faults, " of ", shrunk.before.faults, " faults and ", shrunk.after.operations,
+                    " of ", shrunk.before.operations, " operations");
+  } else {
+    absl::StrAppend(&report, shrunk.experiment.actions.size(), " of ", before.actions.size(), " actions");
+  }
+  absl::StrAppend(&report, " remain after ", shrunk.runs, " runs; ", shrunk.checker, " is still violated\n");
   std::fputs(report.c_str(), stderr);
 }
 

@@ -16,8 +16,8 @@ namespace raftly {
 inline constexpr int kExitOk = 0, kExitViolation = 1, kExitBadDocument = 2, kExitOutOfMemory = 3;
 inline constexpr int kExitNotSolved = 1;
 
-// Runs the command `story`, `run`, `shrink`, `check`, `catalogue`, `protections` or `grade --json`, and returns its
-// exit code. Returns nullopt if `arguments` do not form one of these commands.
+// Runs the command `story`, `run`, `shrink`, `seeds`, `check`, `catalogue`, `protections` or `grade --json`, and
+// returns its exit code. Returns nullopt if `arguments` do not form one of these commands.
 std::optional<int> RunPortableCommand(std::vector<std::string> arguments);
 
 // Makes the process print an error and exit with kExitOutOfMemory when an allocation fails.

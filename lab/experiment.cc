@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "chaos/sim/protection_names.h"
+#include "lab/simplifications.h"
 #include "raft/json/json.h"
 
 namespace raftly {
@@ -132,6 +133,7 @@ class ExperimentReader {
   void ReadTimings(const JsonObject& object);
   void ReadSpeeds(const JsonObject& object);
   void ReadSwarm(const JsonObject& object);
+  void ReadShrunkSwarm(const JsonObject& object);
   void ReadMemberChanging(const JsonObject& object);
 
   Experiment experiment_;
@@ -256,8 +258,29 @@ void ExperimentReader::ReadSwarm(const JsonObject& object) {
     }
   }
   ReadMemberChanging(object);
+  if (object.Has("faults_end_ms")) experiment_.faults_end = ReadMs(object, "faults_end_ms", 0ms, experiment_.duration);
+  ReadShrunkSwarm(object);
+  for (const char* field : {"faults_end_ms", "skipped_faults", "simplified", "operations", "variant"}) {
+    if (object.Has(field) && !experiment_.swarm) object.Fail(field, "needs a swarm");
+  }
+}
+
+void ExperimentReader::ReadShrunkSwarm(const JsonObject& object) {
   experiment_.skipped_faults = object.Get<std::vector<uint64_t>>("skipped_faults", {});
-  if (object.Has("skipped_faults") && !experiment_.swarm) object.Fail("skipped_faults", "needs a swarm");
+  experiment_.variant = object.GetInRange<uint64_t>("variant", 0, UINT32_MAX, 0);
+  experiment_.simplified = object.Get<std::vector<std::string>>("simplified", {});
+  for (const std::string& name : experiment_.simplified) {
+    if (FindSimplification(name) == nullptr)
+      object.Fail("simplified", absl::StrCat("names no simplification: \"", name, "\""));
+  }
+  const auto operations = object.Find<std::vector<JsonObject>>("operations");
+  if (!operations) return;
+  std::vector<PlannedOperation>& plan = experiment_.operations.emplace();
+  for (const JsonObject& one : *operations) {
+    const Duration earliest = plan.empty() ? Duration() : plan.back().at;
+    plan.push_back({ReadMs(one, "at_ms", earliest, kMaxExperimentDuration), one.GetInRange<int>("client", 0, 100)});
+    one.RejectUnknownFields();
+  }
 }
 
 void ExperimentReader::ReadMemberChanging(const JsonObject& object) {
@@ -395,6 +418,14 @@ ordered_json ToJson(const Experiment& experiment) {
   if (experiment.bandwidth != BandwidthMode::kBySeed) {
     json["bandwidth"] = experiment.bandwidth == BandwidthMode::kLimited ? "limited" : "unlimited";
   }
+  if (experiment.faults_end) json["faults_end_ms"] = Milliseconds(*experiment.faults_end);
+  if (!experiment.simplified.empty()) json["simplified"] = experiment.simplified;
+  if (experiment.operations) {
+    json["operations"] = ordered_json::array();
+    for (const auto& [at, client] : *experiment.operations)
+      json["operations"].push_back({{"at_ms", Milliseconds(at)}, {"client", client}});
+  }
+  if (experiment.variant > 0) json["variant"] = experiment.variant;
   json["off"] = experiment.off;
   json["actions"] = ordered_json::array();
   for (const Action& action : experiment.actions) json["actions"].push_back(ToJson(action));

@@ -136,6 +136,17 @@ struct Experiment {
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
   // Whether the links have limited bandwidth. Only used when replaying a simulator seed (`swarm`).
   BandwidthMode bandwidth = BandwidthMode::kBySeed;
+  // `faults_end_ms`: the random faults end at this time, and the clients go on, as in the simulator's quiet phase.
+  // Requires `swarm`.
+  std::optional<Duration> faults_end;
+  // The names of the simplifications (lab/simplifications.h) that apply to the seed's settings. Requires `swarm`.
+  std::vector<std::string> simplified;
+  // The only operations that the random clients perform, each as {"at_ms": 700, "client": 0}. Requires `swarm`.
+  std::optional<std::vector<PlannedOperation>> operations;
+  uint64_t variant = 0;  // chooses other latencies and election timeouts for the same seed; requires `swarm`
+  // Allows a random run to record only faults, operations, findings and the logs of leaders, which is much faster. This
+  // field is not part of the JSON document.
+  bool brief = false;
   std::vector<std::string> off;
   std::vector<Action> actions;  // sorted by time; actions at the same time keep their order
 

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/sim/protection_names.h"
 #include "chaos/sim/sim_cluster.h"
 #include "lab/experiment_runner.h"
+#include "lab/simplifications.h"
 
 namespace raftly {
 namespace {
@@ -18,6 +20,9 @@ Settings SwarmOf(const Experiment& experiment) {
   settings.nodes = experiment.nodes;
   settings.protections = ProtectionsOf(experiment);
   settings.skipped_faults.insert(experiment.skipped_faults.begin(), experiment.skipped_faults.end());
+  for (const std::string& name : experiment.simplified) FindSimplification(name)->apply(settings);
+  settings.operations = experiment.operations;
+  settings.variant = experiment.variant;
   return settings;
 }
 
@@ -48,6 +53,24 @@ Settings SettingsOf(const Experiment& experiment) {
   settings.scrub_interval = experiment.scrub_interval;
   if (experiment.snapshot_bytes > 0) settings.segment_bytes = std::max<uint64_t>(experiment.snapshot_bytes / 2, 200);
   return settings;
+}
+
+Experiment ExperimentOf(const SimulationOptions& options, Duration simulated) {
+  const Settings settings = SettingsOf(options.seed, options.members, options.bandwidth);
+  Experiment experiment;
+  experiment.nodes = settings.nodes;
+  experiment.duration = settings.chaos_duration;
+  experiment.swarm = options.seed;
+  experiment.members = options.members;
+  experiment.bandwidth = options.bandwidth;
+  for (const NamedProtection& protection : AllProtections()) {
+    if (!(options.protections.*(protection.is_on))) experiment.off.emplace_back(protection.name);
+  }
+  if (simulated > settings.chaos_duration) {
+    experiment.faults_end = settings.chaos_duration;
+    experiment.duration = std::min<Duration>(simulated / 1ms * 1ms + 1ms, kMaxExperimentDuration);
+  }
+  return experiment;
 }
 
 std::vector<NodeId> IdsOf(const Experiment& experiment) {

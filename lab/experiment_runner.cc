@@ -42,7 +42,7 @@ ExperimentRunner::ExperimentRunner(const Experiment& experiment, SimScheduler& s
       cluster_(scheduler, safety_checker_, settings_, ClusterSeedOf(experiment), nullptr),
       operator_(scheduler, cluster_, settings_, ClusterSeedOf(experiment)),
       health_(scheduler, cluster_, settings_, nullptr) {
-  cluster_.SetObserver(this);
+  cluster_.SetObserver(experiment.brief ? static_cast<SimObserver*>(&brief_observer_) : this);
   if (experiment.swarm) swarm_ = std::make_unique<Swarm>(*this);
 }
 
@@ -51,7 +51,7 @@ LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
     BeginStep();
     cluster_.Start(i);
   }
-  if (swarm_) swarm_->Begin();
+  if (swarm_) BeginSwarm();
   for (size_t i = 0; i < experiment_.actions.size(); ++i) {
     RunUntil(Time(experiment_.actions[i].at), on_progress);
     if (scheduler_.stopped()) break;
@@ -73,11 +73,28 @@ LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
   }
   Close();
   over_ = true;
+  result_.simulator_events = scheduler_.events();
   Fields cast = Fields::object();
   for (const auto& [alias, node] : node_aliases_) cast[alias] = cluster_.id(node);
   result_.trace = TraceDocument(experiment_, *this, result_, cast);
   result_.events = notable_events();
   return std::move(result_);
+}
+
+void ExperimentRunner::BeginSwarm() {
+  swarm_->workload.Begin();
+  swarm_->nemesis.Begin();
+  // Clients that follow a plan are mostly idle, so a healthy cluster may have nothing to commit.
+  if (!experiment_.operations) swarm_->progress.Begin();
+  if (!experiment_.faults_end) return;
+  const Time end(*experiment_.faults_end);
+  scheduler_.At(end, kEnvironment, [this] {
+    OnFault(0, "the period of random faults ends");
+    swarm_->nemesis.Stop();
+  });
+  scheduler_.At(end + settings_.quiet_duration / 4, kEnvironment, [this] {
+    if (scheduler_.now() < Time(experiment_.duration)) swarm_->nemesis.CutLeaderInbound();
+  });
 }
 
 // Uses a loop instead of a timer, because a timer would add events to the simulator and could change the run.
@@ -94,15 +111,26 @@ void ExperimentRunner::RunUntil(Time time, const OnProgress& on_progress) {
   scheduler_.RunUntil(time);
 }
 
-void ExperimentRunner::NoteEnvironment() {
+void ExperimentRunner::NoteLinks() {
+  // The simulator's random faults cut a link with a rule at one of its ends.
+  std::set<std::pair<NodeId, NodeId>> ruled_out;
+  for (int node = 0; node < cluster_.size(); ++node) {
+    for (const Rule& rule : cluster_.rules(node).List())
+      ruled_out.emplace(rule.from_node.value_or(""), rule.to_node.value_or(""));
+  }
   Fields cut = Fields::array();
   for (int from = 0; from < cluster_.size(); ++from) {
     for (int to = 0; to < cluster_.size(); ++to) {
-      if (cluster_.link(from, to).cut) cut.push_back(Fields::array({cluster_.id(from), cluster_.id(to)}));
+      if (cluster_.link(from, to).cut || ruled_out.contains({cluster_.id(from), cluster_.id(to)}))
+        cut.push_back(Fields::array({cluster_.id(from), cluster_.id(to)}));
     }
   }
   if (std::exchange(cut_links_, cut) != cut) Add("links", {{"cut", cut}});
+}
 
+void ExperimentRunner::NoteEnvironment() {
+  if (experiment_.brief) return;
+  NoteLinks();
   std::set<NodeId> healthy;
   for (const std::vector<int>& majority : health_.HealthyMajorities()) {
     // A majority is not healthy if a round trip can exceed the election timeout, because its leader could not last.

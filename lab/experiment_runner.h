@@ -10,10 +10,15 @@
 #include <string>
 #include <vector>
 
+#include "chaos/guarantees.h"
+#include "chaos/sim/simulation.h"
 #include "lab/experiment.h"
 #include "lab/trace.h"
 
 namespace raftly {
+
+// The guarantee that replaces the checks of availability in runs with random faults.
+inline constexpr Guarantee kProgress{"progress", "a majority of healthy, connected nodes keeps committing"};
 
 struct Finding {
   std::string text;            // describes a violation; empty if there is none
@@ -36,6 +41,7 @@ struct LabResult {
   std::vector<LabVerdict> verdicts;
   TraceSummary summary;
   uint64_t faults = 0;  // number of random faults, including skipped ones; 0 unless Experiment::swarm is set
+  uint64_t simulator_events = 0;
 
   bool has_violation() const;
 };
@@ -45,6 +51,9 @@ std::string TraceDocument(const Experiment& experiment, const Trace& trace, cons
                           const Trace::Fields& cast = Trace::Fields::object());
 
 Settings SettingsOf(const Experiment& experiment);
+// Returns the experiment that replays a seed of the simulator until its random faults end. If the simulator ran for
+// longer than that (`simulated`), the experiment also covers the quiet phase.
+Experiment ExperimentOf(const SimulationOptions& options, Duration simulated = {});
 // Returns the ids of all nodes: first the initial members, then Experiment::non_members, then Experiment::spares.
 std::vector<NodeId> IdsOf(const Experiment& experiment);
 

@@ -34,6 +34,10 @@ class ExperimentRunner : public Trace {
 
   void OnCall(int node, const sim::Operation& operation) override;
   void OnAnswer(int node, const sim::Operation& operation) override;
+  void OnFault(uint64_t number, const std::string& what) override {
+    Trace::OnFault(number, what);
+    NoteLinks();
+  }
   void OnStep(int node, const RaftCore& core) override {
     Trace::OnStep(node, core);
     RecordSafetyViolation();
@@ -54,11 +58,6 @@ class ExperimentRunner : public Trace {
           nemesis(lab.scheduler_, lab.cluster_, lab.settings_, *lab.experiment_.swarm),
           progress(lab.scheduler_, lab.cluster_, lab.settings_,
                    [&lab](const std::string& finding) { lab.RecordLivenessViolation(finding); }) {}
-    void Begin() {
-      workload.Begin();
-      nemesis.Begin();
-      progress.Begin();
-    }
     void End() {
       progress.End();
       nemesis.Stop();
@@ -70,6 +69,18 @@ class ExperimentRunner : public Trace {
     LivenessChecker progress;
     // Maps Operation::number to the positions of the operation's request and response events in the trace.
     std::map<uint64_t, std::pair<size_t, size_t>> events;
+  };
+  // Passes on only the events that Experiment::brief asks for.
+  struct BriefObserver : SimObserver {
+    explicit BriefObserver(ExperimentRunner& runner) : lab(runner) {}
+    void OnCall(int node, const sim::Operation& operation) override { lab.OnCall(node, operation); }
+    void OnAnswer(int node, const sim::Operation& operation) override { lab.OnAnswer(node, operation); }
+    void OnFault(uint64_t number, const std::string& what) override { lab.Trace::OnFault(number, what); }
+    void OnStep(int node, const RaftCore& core) override {
+      if (core.role() == Role::kLeader) lab.NoteLog(node, core.log());
+    }
+
+    ExperimentRunner& lab;
   };
   struct Invocation {
     Action action;
@@ -90,6 +101,8 @@ class ExperimentRunner : public Trace {
   void RunUntil(Time time, const OnProgress& on_progress);
   // Adds the events "links" and "health" to the trace if the cut links or the healthy majorities have changed.
   void NoteEnvironment();
+  void NoteLinks();
+  void BeginSwarm();
   void Perform(size_t number);
   // Converts node names to node indexes. Returns nullopt if an alias such as "leader" cannot be resolved because the
   // cluster has no leader.
@@ -134,6 +147,7 @@ class ExperimentRunner : public Trace {
   void Check(const Guarantee& guarantee, Finding finding);
   Finding FindingOf(const std::vector<Violation>& found) const;
   void CheckDurability(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs);
+  void CountLostWritesInTrace();
   void CheckService();
   void CheckRaftSafety();
   void CheckLogs(const NodeLogs& logs);
@@ -147,6 +161,7 @@ class ExperimentRunner : public Trace {
   std::vector<Invocation> invocations_;
   bool over_ = false;  // the run has ended; later responses are ignored
   const Settings settings_;
+  BriefObserver brief_observer_{*this};
   KvCluster cluster_;
   MembershipNemesis operator_;
   LivenessChecker health_;  // used only for HealthyMajorities(); never started

@@ -151,9 +151,12 @@ void ExperimentRunner::OnCall(int node, const sim::Operation& call) {
   swarm_->events[operation.number].first = Add("call", CallOf(kFirstOfTheSwarm + operation.number, 1, node, operation));
 }
 
-void ExperimentRunner::OnAnswer(int /*node*/, const sim::Operation& answer) {
+void ExperimentRunner::OnAnswer(int node, const sim::Operation& answer) {
   const Operation operation = cluster_.kv_application().OperationOf(answer);
-  swarm_->events[operation.number].second = Add("answer", AnswerOf(kFirstOfTheSwarm + operation.number, operation));
+  Fields fields = AnswerOf(kFirstOfTheSwarm + operation.number, operation);
+  fields["by"] = cluster_.id(node);
+  if (operation.version) fields["version"] = *operation.version;
+  swarm_->events[operation.number].second = Add("answer", fields);
 }
 
 }  // namespace raftly

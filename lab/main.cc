@@ -22,8 +22,6 @@
 namespace raftly {
 namespace {
 
-constexpr ShrinkLimits kForAPage = {.time = std::chrono::seconds(10)};
-
 constexpr const char* kUsage = R"(usage: raftly-lab COMMAND
 
   list                       list the incidents
@@ -37,6 +35,9 @@ constexpr const char* kUsage = R"(usage: raftly-lab COMMAND
   shrink [--progress] [FILE]
                              print the smallest experiment that still violates
                              the same guarantee
+  seeds FIRST[-LAST] [PROTECTION,...]
+                             run seeds of the simulator without these
+                             protections; print one line of JSON for each seed
   check [FILE]               validate a document, and print it with defaults
   catalogue [NAME]           print all incidents, or one, as JSON
   protections                print the protections as JSON
@@ -98,7 +99,7 @@ int PrintPage(const std::string& name, bool shrink) {
   if (!document) return kExitBadDocument;
   if (shrink) {
     const Experiment experiment = Unprotected(*document);
-    const auto shrunk = Shrink(experiment, kForAPage);
+    const auto shrunk = Shrink(experiment);
     if (shrunk.ok()) PrintRemoved(*shrunk, experiment);
     if (!shrunk.ok()) PrintError(std::string(shrunk.status().message()));
     if (shrunk.ok()) document = DocumentOf(shrunk->experiment);

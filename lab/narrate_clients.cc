@@ -13,38 +13,43 @@ namespace {
 bool IsRead(const TraceEvent& call) { return call.Text("do") == "get"; }
 std::string ClientOf(const TraceEvent& call) { return absl::StrCat("Client ", call.Number("client")); }
 
-// Returns the request in a few words, such as "the write k=v".
-std::string RequestOf(const TraceEvent& call) {
-  if (IsRead(call)) return absl::StrCat("the read of ", call.Text("key"));
-  return call.Text("do") == "delete" ? absl::StrCat("the deletion of ", call.Text("key"))
-                                     : absl::StrCat("the write ", EntryLabel(call.Text("text")));
+// A random client follows redirects within one call, so it talks to the cluster as a whole.
+std::string ResponderOf(const TraceEvent& call) { return IsRandomCall(call) ? "The cluster" : call.Text("node"); }
+std::string ResponderOf(const TraceEvent& call, const TraceEvent& answer) {
+  return answer.fields.contains("by") ? answer.Text("by") : ResponderOf(call);
 }
 
-// Whether one of the simulator's random clients made this call. Such a client follows redirects within one call, so the
-// trace does not say which node answers.
-bool IsRandom(const TraceEvent& call) { return call.Number("op") != call.Number("client"); }
-std::string ResponderOf(const TraceEvent& call) { return IsRandom(call) ? "The cluster" : call.Text("node"); }
+std::string ConditionOf(const TraceEvent& call) {
+  if (!call.fields.contains("if_version")) return "";
+  const uint64_t version = call.Number("if_version");
+  return absl::StrCat(" (only if ", call.Text("key"),
+                      version == 0 ? " does not exist" : absl::StrCat(" still has version ", version), ")");
+}
 
 std::string CallSentence(const TraceEvent& call) {
-  const std::string node = IsRandom(call) ? "the cluster" : call.Text("node");
+  const std::string node = IsRandomCall(call) ? "the cluster" : call.Text("node");
   if (node.empty()) return absl::StrCat(ClientOf(call), " finds no leader for ", RequestOf(call), ".");
   if (IsRead(call)) return absl::StrCat(ClientOf(call), " asks ", node, " for ", call.Text("key"), ".");
-  return absl::StrCat(ClientOf(call), " sends ", RequestOf(call), call.Number("attempt") > 1 ? " again, to " : " to ",
-                      node, ".");
+  return absl::StrCat(ClientOf(call), " sends ", RequestOf(call), ConditionOf(call),
+                      call.Number("attempt") > 1 ? " again, to " : " to ", node, ".");
 }
 
 // Explains why it was too early to confirm the write `entry` to its client, for example "no disk has stored this
-// write". Returns "" if the write is on a disk, and on several nodes unless the cluster has only one voter.
+// write". Returns "" if a majority of the voters has the write on disk.
 std::string DoubtAbout(const ReplayedCluster& view, const NodeView& node, const ViewEntry& entry) {
-  const std::vector<NodeId> holders = view.Holders(entry);
+  std::vector<NodeId> holders = view.Holders(entry);
   if (holders.empty()) return "no node has this write";
-  if (holders.size() == 1 && node.voters.size() > 1) {
-    return absl::StrCat("only ", holders.front(), " has this write: 1 of ", node.voters.size(), " nodes");
-  }
-  const auto synced = [&](const NodeId& id) {
-    return std::max(view.node(id).synced, view.node(id).base) >= entry.index;
+  const auto minority = [&](const std::vector<NodeId>& ids, const char* what) -> std::string {
+    const auto voters = static_cast<size_t>(
+        std::ranges::count_if(ids, [&](const NodeId& id) { return std::ranges::count(node.voters, id) > 0; }));
+    if (2 * voters > node.voters.size()) return "";
+    return absl::StrCat("only ", JoinWithAnd(ids), ids.size() == 1 ? " has " : " have ", what, ": ", voters, " of ",
+                        node.voters.size(), voters == ids.size() ? " nodes" : " voters");
   };
-  return std::any_of(holders.begin(), holders.end(), synced) ? "" : "no disk has stored this write";
+  if (std::string doubt = minority(holders, "this write"); !doubt.empty()) return doubt;
+  std::erase_if(holders,
+                [&](const NodeId& id) { return std::max(view.node(id).synced, view.node(id).base) < entry.index; });
+  return holders.empty() ? "no disk has stored this write" : minority(holders, "this write on disk");
 }
 
 class ClientNarrator {
@@ -81,8 +86,9 @@ class ClientNarrator {
     step.pinned = call.Number("op") == narration.focus.op() && call.Number("attempt") == 1;
     step.text.Add(CallSentence(call));
     const NodeId node = call.Text("node");
-    const bool needs_majority = step.pinned && !IsRandom(call) && !node.empty() && narration.view.node(node).leads() &&
-                                !narration.view.node(node).paused && narration.view.node(node).voters.size() > 1 &&
+    const bool needs_majority = step.pinned && !IsRandomCall(call) && !node.empty() &&
+                                narration.view.node(node).leads() && !narration.view.node(node).paused &&
+                                narration.view.node(node).voters.size() > 1 &&
                                 ProtectionsOf(narration.experiment).quorum_commit;
     step.text.Add(absl::StrCat(ResponderOf(call), needs_majority ? " does not answer yet: it waits for a majority."
                                                                  : " does not answer yet."));
@@ -130,6 +136,10 @@ class ClientNarrator {
       return;
     }
     step.tally = {"a request is refused", "$ requests are refused"};
+    if (answer.Text("outcome") == "rejected" && call.fields.contains("if_version")) {
+      return step.text.Add(absl::StrCat(ResponderOf(call, answer), " rejects ", about.empty() ? "it" : RequestOf(call),
+                                        ", because its condition does not hold."));
+    }
     const std::string why = answer.Text("why");
     // A summary may merge refused requests only if their reasons are equal, apart from numbers.
     std::remove_copy_if(why.begin(), why.end(), std::back_inserter(step.variant), absl::ascii_isdigit);
@@ -147,7 +157,7 @@ class ClientNarrator {
     };
     std::optional<std::string> value;
     if (!answer.fields["value"].is_null()) value = answer.Text("value");
-    const std::string sentence = absl::StrCat(ResponderOf(call), " answers ", words(value), about);
+    const std::string sentence = absl::StrCat(ResponderOf(call, answer), " answers ", words(value), about);
     // The expected value is certain only if no write overlaps the read. It is never certain in a run with random
     // clients, because their transactions are not tracked here.
     const Expected& expected = expected_[call.Text("key")];
@@ -168,13 +178,21 @@ class ClientNarrator {
     const std::string doubt = entry.index == 0 ? "" : DoubtAbout(narration.view, node, entry);
     const size_t copies = narration.view.Holders(entry).size();
     if (copies > 0) narration.committed[entry] = true;
-    const std::string sentence = absl::StrCat(ResponderOf(call), " answers OK", about);
+    if (IsRandomCall(call)) ConfirmLatest(narration, entry.command);
+    const std::string sentence = absl::StrCat(ResponderOf(call, answer), " answers OK", about);
     if (doubt.empty()) {
       const bool explain = step.pinned && node.voters.size() > 1 && 2 * copies > node.voters.size();
       return step.text.Add(sentence + (explain ? " once a majority has stored it." : "."));
     }
     step.text.Add(absl::StrCat(sentence, ", although ", doubt, "."));
     step.damage = absl::StrCat(ClientOf(call), " gets an OK, although ", doubt, ".");
+  }
+
+  // The answer to a random client names no log entry, so this function takes the latest one with the same command.
+  static void ConfirmLatest(Narration& narration, const std::string& command) {
+    const auto latest = std::find_if(narration.committed.rbegin(), narration.committed.rend(),
+                                     [&](const auto& committed) { return committed.first.command == command; });
+    if (latest != narration.committed.rend()) latest->second = true;
   }
 
   // Applies a confirmed write to the expected value of its key.
@@ -202,6 +220,13 @@ class ClientNarrator {
 };
 
 }  // namespace
+
+std::string RequestOf(const TraceEvent& call) {
+  if (IsRead(call)) return absl::StrCat("the read of ", call.Text("key"));
+  if (call.Text("do") == "txn") return "a transaction";
+  return call.Text("do") == "delete" ? absl::StrCat("the deletion of ", call.Text("key"))
+                                     : absl::StrCat("the write ", EntryLabel(call.Text("text")));
+}
 
 Narrator NewClientNarrator() { return ClientNarrator(); }
 

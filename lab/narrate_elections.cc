@@ -93,11 +93,16 @@ class ElectionNarrator {
     } else if (event.type == "role" && narration.change.was_leader) {
       OnStepDown(narration, event);
     } else if (event.type == "transfer") {
-      DraftStep& step = narration.Begin("step_down", event);
+      const bool was_asked =
+          narration.experiment.swarm && event.Text("why") == ToString(RoleReason::kLeadershipTransfer);
+      const bool follows_request =
+          was_asked && !narration.steps.empty() && narration.steps.back().key.starts_with("random:");
+      DraftStep& step = follows_request ? narration.steps.back() : narration.Begin("step_down", event);
+      if (follows_request) step.Include(event);
       step.variant = "transfer";
       step.tally = {"leadership is transferred", "leadership is transferred $ times"};
-      step.text.Add(absl::StrCat(event.Text("node"), " asks ", event.Text("to"), " to take over as leader, because ",
-                                 PlainReason(event.Text("why")), "."));
+      step.text.Add(absl::StrCat(event.Text("node"), " asks ", event.Text("to"), " to take over as leader",
+                                 follows_request ? "" : ", because " + PlainReason(event.Text("why")), "."));
     }
   }
 

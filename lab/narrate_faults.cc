@@ -136,7 +136,8 @@ void NarrateAction(Narration& narration, const TraceEvent& event) {
 
 std::string PlainAbortReason(const std::string& why) {
   if (absl::StrContains(why, "space")) return "the disk is full";
-  if (absl::StrContains(why, ": sync: ")) return "the disk has reported an error";
+  if (absl::StrContains(why, ": sync: ") || absl::StrContains(why, "Input/output error"))
+    return "the disk has reported an error";
   return absl::StrContains(why, "corrupt") ? "the data is corrupt, and no other node can replace it" : why;
 }
 
@@ -146,7 +147,9 @@ void NarrateProcess(Narration& narration, const TraceEvent& event) {
   const auto tell = [&](const char* kind, const char* singular, const char* plural, const std::string& rest) {
     narration.Continue(kind, event).text.Add(event.Text("node"), singular + rest, plural + rest);
   };
-  if (what == "killed" && narration.change.was_up) tell("crash", "$ crashes", "$ crash", ".");
+  if (what == "killed" && narration.change.was_up) {
+    why == "shutdown" ? tell("crash", "$ is", "$ are", " shut down.") : tell("crash", "$ crashes", "$ crash", ".");
+  }
   if (what == "power_lost" && narration.change.was_up) {
     tell("crash", "$ loses power", "$ lose power", why.empty() ? "." : absl::StrCat(" ", why, "."));
   }
@@ -184,6 +187,23 @@ void NarrateMembers(Narration& narration, const TraceEvent& event) {
   }
 }
 
+// The event with the fault's number only begins a step. The following events say what the fault does. A fault that does
+// nothing leaves its step empty, and the story omits empty steps.
+void NarrateRandomFault(Narration& narration, const TraceEvent& event) {
+  const std::string what = event.Text("what");
+  if (event.fields.contains("number")) {
+    narration.BeginAction("fault", absl::StrCat("random:", event.Number("number")), event);
+    return;
+  }
+  const DraftStep* last = narration.steps.empty() ? nullptr : &narration.steps.back();
+  if (last != nullptr && last->time == event.time && (last->action || last->kind == "crash")) {
+    narration.steps.back().Include(event);
+  } else {
+    narration.BeginAction(what.ends_with(" ends") ? "repair" : "fault", "", event);
+  }
+  narration.steps.back().text.Add(AsSentence(what));
+}
+
 }  // namespace
 
 void NarrateFaults(Narration& narration, const TraceEvent& event) {
@@ -201,9 +221,8 @@ void NarrateFaults(Narration& narration, const TraceEvent& event) {
     NarrateRepair(narration, event);
   } else if (event.type == "members" || event.type == "change") {
     NarrateMembers(narration, event);
-  } else if (event.type == "fault" && event.fields.contains("number")) {
-    DraftStep& step = narration.BeginAction("fault", absl::StrCat("random:", event.Number("number")), event);
-    step.text.Add(absl::StrCat("A random fault begins: ", event.Text("what"), "."));
+  } else if (event.type == "fault") {
+    NarrateRandomFault(narration, event);
   } else if (event.type == "closing") {
     narration.BeginAction("closing", "closing", event).text.Add("The experiment ends, and all faults are healed.");
   }

@@ -1,7 +1,6 @@
 // Tells what happens to log entries: copies, commits, truncations, snapshots, and losses in a crash.
 #include <algorithm>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "lab/narration.h"
 
@@ -27,8 +26,7 @@ void TellConsequence(Narration& narration, DraftStep& step, const NodeId& node) 
     step.pinned = step.pinned || narration.focus.Covers(entry);
     if (!narration.committed.contains(entry) || !narration.view.Holders(entry).empty()) continue;
     if (!std::exchange(told, true)) {
-      step.damage = absl::StrCat(narration.NameOfCommitted(entry), " is gone.");
-      step.damage[0] = absl::ascii_toupper(static_cast<unsigned char>(step.damage[0]));
+      step.damage = AsSentence(narration.NameOfCommitted(entry) + " is gone");
       step.text.Add(step.damage);
     }
     narration.committed.erase(entry);
@@ -57,8 +55,11 @@ void NarrateTruncation(Narration& narration, const TraceEvent& event) {
   const std::string why = leader.empty() ? "the leader's snapshot" : absl::StrCat("the log of the leader ", leader);
   step.text.Add(node, absl::StrCat("$ deletes ", writes, ", because its log must match ", why, "."),
                 absl::StrCat("$ delete ", writes, ", because their logs must match ", why, "."));
+  // In a random run, the violation that follows may prove that the deletion did harm.
+  const bool fails_later =
+      narration.experiment.swarm && std::ranges::count(narration.After(event), "finding", &TraceEvent::type) > 0;
   const auto is_committed = [&](const ViewEntry& entry) { return narration.committed.contains(entry); };
-  if (std::none_of(lost.begin(), lost.end(), is_committed) && !IsConfirmedSoon(narration, event)) {
+  if (std::none_of(lost.begin(), lost.end(), is_committed) && !IsConfirmedSoon(narration, event) && !fails_later) {
     step.text.Add("That is harmless, because the deleted data was never confirmed.");
   }
   TellConsequence(narration, step, node);
@@ -81,8 +82,9 @@ void NarrateRecovery(Narration& narration, const TraceEvent& event) {
       missing.push_back(entry);
       continue;
     }
-    step.damage = absl::StrCat(node.id, " reads ", EntryLabel(now->command), " from its disk instead of ",
-                               EntryLabel(entry.command), ", and notices nothing.");
+    const std::string read = now->command.starts_with('{') ? "garbled data" : EntryLabel(now->command);
+    step.damage = absl::StrCat(node.id, " reads ", read, " from its disk instead of ", EntryLabel(entry.command),
+                               ", and notices nothing.");
     step.text.Add(step.damage);
   }
   if (const std::string writes = NamesOfWrites(missing); !writes.empty()) {
@@ -135,9 +137,22 @@ void NarrateCopy(Narration& narration, const TraceEvent& event) {
   }
 }
 
-// Nodes take snapshots all the time. Only the first snapshot after each action is told.
+// Whether the node sends this snapshot to a peer, or restarts with it, before it takes another one.
+bool IsUsedLater(const Narration& narration, const TraceEvent& snapshot) {
+  for (const TraceEvent& later : narration.After(snapshot)) {
+    if ((later.type != "snapshot" && later.type != "process") || later.Text("node") != snapshot.Text("node")) continue;
+    const std::string what = later.Text("what");
+    if (what == "taken" || what == "installed") return false;
+    if (what == "sends" || what == "started" || what == "refused_to_start") return true;
+  }
+  return false;
+}
+
+// Nodes take snapshots all the time. The story of a script tells the first snapshot after each action. The story of a
+// random run tells the snapshots that are used later.
 void NarrateTakenSnapshot(Narration& narration, const TraceEvent& event) {
-  if (std::exchange(narration.snapshot_told, true)) return;
+  if (narration.experiment.swarm ? !IsUsedLater(narration, event) : std::exchange(narration.snapshot_told, true))
+    return;
   const bool repairs = !narration.steps.empty() && narration.steps.back().kind == "repair";
   DraftStep& step = narration.Continue(repairs ? "repair" : "snapshot", event);
   step.text.Add(event.Text("node"), "$ saves its data in a snapshot.", "$ save their data in a snapshot.");

@@ -108,14 +108,14 @@ std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& 
   const std::vector<Narrator> narrators = {NarrateFaults, NarrateLogs, NewElectionNarrator(), NewClientNarrator()};
   for (const TraceEvent& event : events) {
     narration.change = ApplyToView(narration.view, event);
-    if (event.type == "finding") NarrateFinding(narration, event);
+    if (event.type == "finding" && !experiment.swarm) NarrateFinding(narration, event);
     for (const Narrator& narrator : narrators) narrator(narration, event);
   }
   std::vector<DraftStep> steps;
   for (DraftStep& step : narration.steps) {
     if (!step.text.empty()) steps.push_back(std::move(step));
   }
-  QuoteFindings(steps, events);
+  if (!experiment.swarm) QuoteFindings(steps, events);
   return steps;
 }
 

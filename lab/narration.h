@@ -38,6 +38,7 @@ struct DraftStep {
   bool pinned = false;  // show this step even if it repeats an earlier one
   std::string variant;  // steps of the same kind and variant are repetitions of each other
   Tally tally;
+  std::vector<std::pair<Tally, int>> counts;  // in a summary: how many steps of each tally it replaces
   std::map<NodeId, std::vector<ViewEntry>> removed;
 
   void Include(const TraceEvent& event) {
@@ -99,6 +100,8 @@ struct Narration {
 using Narrator = std::function<void(Narration&, const TraceEvent&)>;
 Narrator NewClientNarrator();
 Narrator NewElectionNarrator();
+// Returns the request of a "call" event in a few words, such as "the write k=v".
+std::string RequestOf(const TraceEvent& call);
 void NarrateFaults(Narration& narration, const TraceEvent& event);
 void NarrateLogs(Narration& narration, const TraceEvent& event);
 

@@ -1,193 +1,347 @@
 #include "lab/shrink.h"
 
 #include <algorithm>
-#include <array>
+#include <optional>
+#include <span>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "lab/experiment_runner.h"
-#include "raft/env/clock.h"
+#include "chaos/guarantees.h"
+#include "lab/plain_findings.h"
+#include "lab/simplifications.h"
+#include "lab/wording.h"
 
 namespace raftly {
 namespace {
 
 using namespace std::chrono_literals;
 
+constexpr uint64_t kTraceBytesPerWork = 20;
+constexpr int kUsualNodes = 3;
+// A random run goes on for this long after its violation. Another timing may delay the violation, and the run with the
+// protections needs time to show what happens instead.
+constexpr Duration kTimeAfterViolation = 1s;
+// Any change to a random run also changes the timing of everything that follows, and can hide the violation by chance.
+// So a change is tried with several timings (Experiment::variant). Changes that remove much get more attempts.
+constexpr int kFewTimings = 3;
+constexpr int kManyTimings = 16;
+
+// The facts that shrinking needs about a run with a violation.
+struct Failure {
+  std::string property;        // in a random run: the start of the checker's report, such as "leader completeness"
+  bool names_a_write = false;  // the report is about a log entry that holds a client's write
+  bool before_end = false;     // the violation occurs before the lab heals all faults
+  RunSize size;
+  std::vector<uint64_t> faults;  // the numbers of the random faults
+  std::vector<PlannedOperation> operations;
+};
+
+std::vector<uint64_t> RandomFaultsOf(const TraceEvents& events) {
+  std::vector<uint64_t> numbers;
+  for (const TraceEvent& event : events) {
+    if (event.type == "fault" && event.Number("number") > 0) numbers.push_back(event.Number("number"));
+  }
+  return numbers;
+}
+
+// Returns nullopt if `checker` reports no violation.
+std::optional<Failure> FailureOf(const Experiment& experiment, const LabResult& result, const std::string& checker) {
+  const auto verdict = std::ranges::find(result.verdicts, checker, &LabVerdict::checker);
+  if (verdict == result.verdicts.end() || verdict->holds()) return std::nullopt;
+  const Finding& finding = verdict->finding;
+  Failure failure;
+  failure.faults = RandomFaultsOf(result.events);
+  failure.size = {.nodes = experiment.nodes, .time = experiment.duration};
+  const size_t last = finding.events.empty() ? SIZE_MAX : *std::ranges::max_element(finding.events);
+  for (const TraceEvent& event : result.events) {
+    if (IsRandomCall(event)) failure.operations.push_back({event.time / 1ms * 1ms, event.Get<int>("client")});
+    if (event.position > last) continue;
+    if (event.position == last) failure.size.time = event.time;
+    if (event.type == "call" && event.Number("attempt") == 1) ++failure.size.operations;
+    if (event.type == "fault" && event.Number("number") > 0) ++failure.size.faults;
+    if (event.type == "action" && !IsClientOperation(experiment.actions[event.Get<size_t>("action")].what))
+      ++failure.size.faults;
+  }
+  if (!experiment.swarm) return failure;
+  if (checker == kRaftSafety.name) failure.property = finding.text.substr(0, finding.text.find(':'));
+  const std::optional<ViewEntry> entry = EntryNamedBy(finding, result.events);
+  failure.names_a_write = entry && IsClientCommand(entry->command);
+  failure.before_end = failure.size.time < experiment.duration;
+  return failure;
+}
+
+// Whether `smaller` shows the same violation as `failure`, and shows it at least as clearly.
+bool ShowsTheSame(const Failure& smaller, const Failure& failure) {
+  return smaller.property == failure.property && (smaller.names_a_write || !failure.names_a_write) &&
+         (smaller.before_end || !failure.before_end);
+}
+
+// Offers half of the items to `take` at once, then smaller groups, and finally single items. `take` gets a group and
+// the items that would remain without it. If `take` returns true, the group is gone.
+template <class T, class Take>
+void OfferInGroups(std::vector<T> items, Take take) {
+  for (size_t size = std::max<size_t>(items.size() / 2, 1); size > 0; size /= 2) {
+    for (size_t at = 0; at < items.size();) {
+      const std::span<const T> group = std::span(items).subspan(at, std::min(size, items.size() - at));
+      std::vector<T> rest = items;
+      const auto first = rest.begin() + static_cast<std::ptrdiff_t>(at);
+      rest.erase(first, first + static_cast<std::ptrdiff_t>(group.size()));
+      if (take(group, rest)) {
+        items = std::move(rest);
+      } else {
+        at += size;
+      }
+    }
+  }
+}
+
+std::string MillisecondsText(Duration time) { return absl::StrCat(time / 1us / 1000.0, " ms"); }
+
 class Shrinker {
  public:
-  Shrinker(Shrunk& shrunk, uint64_t faults, const ShrinkLimits& limits)
-      : shrunk_(shrunk), faults_(faults), limits_(limits) {}
+  Shrinker(const ShrinkLimits& limits, const OnShrinkProgress& on_progress, const RunFunction& run)
+      : limits_(limits), on_progress_(on_progress), run_(run) {}
 
-  void Run(const OnProgress& on_progress) {
-    // If the run has random faults, shorten it first. LeaveOutFaults() then has fewer faults to try.
-    if (now().swarm) HalveTime();
-    // Faults and actions are tried twice, because the passes in between can make more of them unnecessary.
-    const std::array passes = {&Shrinker::LeaveOutFaults,
-                               &Shrinker::RemoveActions,
-                               &Shrinker::LeaveOutSwitches,
-                               &Shrinker::LeaveOutNodes,
-                               now().swarm ? &Shrinker::HalveTime : &Shrinker::Shorten,
-                               &Shrinker::LeaveOutFaults,
-                               &Shrinker::RemoveActions,
-                               &Shrinker::TrySeed};
+  absl::StatusOr<Shrunk> Run(const Experiment& experiment) {
+    const LabResult result = Simulate(experiment);
+    // Violations that clients can see take priority over violations of Raft's internal invariants.
+    for (const LabVerdict& verdict : result.verdicts) {
+      if (!verdict.holds() && (shrunk_.checker.empty() || shrunk_.checker == kRaftSafety.name))
+        shrunk_.checker = verdict.checker;
+    }
+    if (shrunk_.checker.empty())
+      return absl::FailedPreconditionError("the experiment violates no guarantee, so there is nothing to shrink");
+    now() = experiment;
+    failure_ = *FailureOf(experiment, result, shrunk_.checker);
+    shrunk_.before = shrunk_.after = failure_.size;
+    experiment.swarm ? ShrinkRandomRun() : ShrinkScript();
+    if (now().duration < experiment.duration)
+      Note("time: ", MillisecondsText(now().duration), " instead of ", MillisecondsText(experiment.duration));
+    if (now().operations != experiment.operations) Note("all but ", now().operations->size(), " random operations");
+    return std::move(shrunk_);
+  }
+
+ private:
+  using Pass = void (Shrinker::*)();
+
+  // Some passes occur twice, because the passes in between can make more parts unnecessary.
+  void ShrinkScript() {
+    RunPasses({&Shrinker::RemoveActions, &Shrinker::RestoreProtections, &Shrinker::RemoveNodes,
+               &Shrinker::EndAfterLastAction, &Shrinker::RemoveActions, &Shrinker::TryFirstSeed});
+  }
+
+  // The first passes make each further run cheaper.
+  void ShrinkRandomRun() {
+    RunPasses({&Shrinker::RemoveQuietPhase, &Shrinker::SimplifyEverything, &Shrinker::EndAfterViolation,
+               &Shrinker::RemoveNodes, &Shrinker::Simplify, &Shrinker::EndAfterViolation, &Shrinker::SkipFaults,
+               &Shrinker::EndAfterViolation, &Shrinker::RemoveOperations, &Shrinker::RemoveActions,
+               &Shrinker::SkipFaults, &Shrinker::RemoveNodes, &Shrinker::Simplify, &Shrinker::RemoveOperations,
+               &Shrinker::SkipFaults, &Shrinker::RestoreProtections, &Shrinker::EndAfterViolation,
+               &Shrinker::SkipFaultsOfProtectedRun});
+  }
+
+  void RunPasses(const std::vector<Pass>& passes) {
     for (size_t i = 0; i < passes.size(); ++i) {
-      if (on_progress) on_progress(static_cast<int>(100 * (i + 1) / (passes.size() + 1)));
+      passes_percent_ = 100 * i / passes.size();
+      // In a random run, a single pass could use up all work, and keep the later passes from running.
+      pass_work_limit_ = now().swarm ? std::min(work_ + limits_.work / 5, limits_.work) : limits_.work;
       (this->*passes[i])();
     }
   }
 
- private:
   Experiment& now() { return shrunk_.experiment; }
-  std::string Milliseconds(Duration time) const { return absl::StrCat(time / 1us / 1000.0, " ms"); }
+  template <class... Parts>
+  void Note(const Parts&... parts) {
+    shrunk_.dropped.push_back(absl::StrCat(parts...));
+  }
+  bool HasReachedLimit() const { return shrunk_.runs >= limits_.runs || work_ >= pass_work_limit_; }
 
-  bool OutOfTime() const { return shrunk_.runs >= limits_.runs || SteadyNow() - begun_ >= limits_.time; }
-
-  // Runs the experiment `smaller`. If it still violates the same guarantee, it replaces the current experiment.
-  bool Take(Experiment smaller) {
-    if (OutOfTime()) return false;
+  LabResult Simulate(Experiment experiment) {
+    experiment.brief = experiment.swarm && experiment.actions.empty();
+    LabResult result = run_(experiment, {});
     ++shrunk_.runs;
-    const LabResult result = RunExperiment(smaller);
-    const bool shows = std::any_of(result.verdicts.begin(), result.verdicts.end(), [&](const LabVerdict& verdict) {
-      return !verdict.holds() && verdict.checker == shrunk_.checker;
-    });
-    if (shows) now() = std::move(smaller);
-    if (shows) faults_ = result.faults;
-    return shows;
+    work_ += result.simulator_events + result.trace.size() / kTraceBytesPerWork;
+    return result;
   }
 
-  // Tries to remove half of the random faults at once, then smaller groups, and finally single faults.
-  void LeaveOutFaults() {
-    std::vector<uint64_t> remaining;
-    for (uint64_t number = 1; number <= faults_; ++number) {
-      const std::vector<uint64_t>& skipped_faults = now().skipped_faults;
-      if (std::find(skipped_faults.begin(), skipped_faults.end(), number) == skipped_faults.end())
-        remaining.push_back(number);
-    }
-    for (size_t chunk = std::max<size_t>(remaining.size() / 2, 1); !remaining.empty(); chunk /= 2) {
-      for (size_t at = 0; at < remaining.size();) {
-        const auto begin = remaining.begin() + static_cast<std::ptrdiff_t>(at);
-        const auto end = remaining.begin() + static_cast<std::ptrdiff_t>(std::min(at + chunk, remaining.size()));
-        Experiment smaller = now();
-        smaller.skipped_faults.insert(smaller.skipped_faults.end(), begin, end);
-        std::sort(smaller.skipped_faults.begin(), smaller.skipped_faults.end());
-        if (!Take(std::move(smaller))) {
-          at += chunk;
-          continue;
-        }
-        shrunk_.dropped.push_back(absl::StrCat("faults ", absl::StrJoin(begin, end, ", ")));
-        remaining.erase(begin, end);
+  // Runs `smaller`, with up to `timings` timings if it is a random run. If it still shows the violation, it replaces
+  // the current experiment.
+  bool Take(Experiment smaller, int timings = kFewTimings) {
+    for (int attempt = 0; attempt < (smaller.swarm ? timings : 1) && !HasReachedLimit(); ++attempt) {
+      if (attempt > 0) smaller.variant = shrunk_.runs;
+      std::optional<Failure> failure = FailureOf(smaller, Simulate(smaller), shrunk_.checker);
+      const bool shows = failure && ShowsTheSame(*failure, failure_);
+      if (shows) {
+        now() = smaller;
+        failure_ = *std::move(failure);
+        shrunk_.after = failure_.size;
       }
-      if (chunk <= 1) return;
+      const uint64_t percent = std::max(passes_percent_, 100 * work_ / std::max<uint64_t>(limits_.work, 1));
+      if (on_progress_) on_progress_(static_cast<int>(std::min<uint64_t>(percent, 99)), shrunk_);
+      if (shows) return true;
     }
+    return false;
   }
 
-  void HalveTime() {
-    const Duration before = now().duration;
-    for (Duration step = before / 2; step >= 10ms && !OutOfTime(); step /= 2) {
-      Experiment smaller = now();
-      const Duration last = smaller.actions.empty() ? Duration(0) : smaller.actions.back().at;
-      smaller.duration -= step;
-      if (smaller.duration > last) Take(std::move(smaller));
-    }
-    if (now().duration < before) {
-      shrunk_.dropped.push_back(
-          absl::StrCat("time: ", Milliseconds(now().duration), " instead of ", Milliseconds(before)));
-    }
-  }
-
-  // Tries to remove half of the actions at once, then smaller groups, and finally single actions.
-  void RemoveActions() {
-    for (size_t chunk = std::max<size_t>(now().actions.size() / 2, 1);; chunk /= 2) {
-      for (size_t at = 0; at < now().actions.size();) {
-        const auto begin = now().actions.begin() + static_cast<std::ptrdiff_t>(at);
-        const auto end =
-            now().actions.begin() + static_cast<std::ptrdiff_t>(std::min(at + chunk, now().actions.size()));
-        const std::vector<Action> gone(begin, end);
-        Experiment smaller = now();
-        smaller.actions.erase(smaller.actions.begin() + static_cast<std::ptrdiff_t>(at),
-                              smaller.actions.begin() + static_cast<std::ptrdiff_t>(at + gone.size()));
-        if (!Take(std::move(smaller))) {
-          at += chunk;
-          continue;
-        }
-        for (const Action& action : gone) shrunk_.dropped.push_back(absl::StrCat("action ", ToJson(action).dump()));
-      }
-      if (chunk <= 1) return;
-    }
-  }
-
-  void LeaveOutSwitches() {
-    for (size_t at = 0; at < now().off.size();) {
-      const std::string name = now().off[at];
-      Experiment smaller = now();
-      smaller.off.erase(smaller.off.begin() + static_cast<std::ptrdiff_t>(at));
-      if (Take(std::move(smaller))) {
-        shrunk_.dropped.push_back(absl::StrCat("switch ", name, ": the violation also occurs with this protection on"));
-      } else {
-        ++at;
-      }
-    }
-  }
-
-  // Removes nodes from the experiment one by one, as long as it stays valid and still fails.
-  void LeaveOutNodes() {
-    while (now().spares > 0 && TakeWithoutOneOf(&Experiment::spares)) shrunk_.dropped.emplace_back("a spare");
-    while (now().nodes > 1 && TakeWithoutOneOf(&Experiment::nodes)) {
-      shrunk_.dropped.push_back(absl::StrCat("node n", now().nodes + 1));
-    }
-  }
-
-  bool TakeWithoutOneOf(int Experiment::*nodes) {
+  // Like Take(), for the current experiment with one change.
+  bool TakeChanged(absl::FunctionRef<void(Experiment&)> change, int timings = kFewTimings) {
+    if (HasReachedLimit()) return false;
     Experiment smaller = now();
-    --(smaller.*nodes);
-    return ParseExperiment(ToJson(smaller).dump()).ok() && Take(std::move(smaller));
+    change(smaller);
+    return Take(std::move(smaller), timings);
   }
 
-  // Tries to shorten the experiment, so that it ends soon after its last scripted action.
-  void Shorten() {
-    const Duration before = now().duration;
+  // ---- Passes for all experiments
+
+  void RemoveActions() {
+    OfferInGroups(now().actions, [&](std::span<const Action> group, const std::vector<Action>& rest) {
+      if (!TakeChanged([&](Experiment& smaller) { smaller.actions = rest; })) return false;
+      for (const Action& action : group) Note("action ", ToJson(action).dump());
+      return true;
+    });
+  }
+
+  void RestoreProtections() {
+    for (const std::string& name : std::vector(now().off)) {
+      if (TakeChanged([&](Experiment& smaller) { std::erase(smaller.off, name); }, 1))
+        Note("switch ", name, ": the violation also occurs with this protection on");
+    }
+  }
+
+  // A random run keeps three nodes, because smaller clusters have no majority that differs from all nodes.
+  void RemoveNodes() {
+    const auto take = [&](int Experiment::*nodes, int count) {
+      Experiment smaller = now();
+      smaller.*nodes = count;
+      return ParseExperiment(ToJson(smaller).dump()).ok() && Take(std::move(smaller), kManyTimings / 2);
+    };
+    const int before = now().nodes;
+    while (now().spares > 0 && take(&Experiment::spares, now().spares - 1)) Note("a spare");
+    if (now().swarm && now().nodes > kUsualNodes + 1) take(&Experiment::nodes, kUsualNodes);
+    while (now().nodes > (now().swarm ? kUsualNodes : 1) && take(&Experiment::nodes, now().nodes - 1)) {
+    }
+    for (int node = before; node > now().nodes; --node) Note("node n", node);
+  }
+
+  // ---- Passes for scripted experiments
+
+  void EndAfterLastAction() {
     const Duration last = now().actions.empty() ? Duration(1ms) : now().actions.back().at;
     for (const Duration more : {Duration(0), Duration(10ms), Duration(100ms), Duration(1s)}) {
-      Experiment smaller = now();
-      smaller.duration = std::max(last + more, Duration(1ms));
-      if (smaller.duration >= before || !Take(std::move(smaller))) continue;
-      shrunk_.dropped.push_back(
-          absl::StrCat("time: ", Milliseconds(now().duration), " instead of ", Milliseconds(before)));
-      return;
+      const Duration end = std::max(last + more, Duration(1ms));
+      if (end < now().duration && TakeChanged([&](Experiment& smaller) { smaller.duration = end; })) return;
     }
   }
 
-  void TrySeed() {
-    if (now().seed == 1 || now().swarm) return;
-    Experiment smaller = now();
-    smaller.seed = 1;
+  void TryFirstSeed() {
     const uint64_t before = now().seed;
-    if (Take(std::move(smaller)))
-      shrunk_.dropped.push_back(absl::StrCat("seed ", before, ": seed 1 shows the same violation"));
+    if (before != 1 && TakeChanged([](Experiment& smaller) { smaller.seed = 1; }))
+      Note("seed ", before, ": seed 1 shows the same violation");
   }
 
-  Shrunk& shrunk_;
-  uint64_t faults_;  // number of random faults in the smallest failing run so far
+  // ---- Passes for random runs
+
+  static void EndAt(Experiment& experiment, Duration end) {
+    if (!experiment.actions.empty()) end = std::max(end, experiment.actions.back().at);
+    experiment.duration = end;
+    if (experiment.faults_end >= end) experiment.faults_end.reset();
+    if (experiment.operations) std::erase_if(*experiment.operations, [&](const auto& one) { return one.at > end; });
+  }
+
+  void RemoveQuietPhase() {
+    if (now().faults_end) TakeChanged([](Experiment& smaller) { EndAt(smaller, *smaller.faults_end); }, 1);
+  }
+
+  void EndAfterViolation() {
+    const Duration end = failure_.size.time / 1ms * 1ms + kTimeAfterViolation;
+    if (end < now().duration) TakeChanged([&](Experiment& smaller) { EndAt(smaller, end); }, 1);
+  }
+
+  // Returns the names of the simplifications that would still change the current experiment.
+  std::vector<std::string> OpenSimplifications() {
+    const Settings settings = SettingsOf(now());
+    std::vector<std::string> names;
+    for (const Simplification& simplification : AllSimplifications()) {
+      if (Settings copy = settings; simplification.apply(copy)) names.emplace_back(simplification.name);
+    }
+    return names;
+  }
+
+  bool TakeSimplified(std::span<const std::string> names, int timings) {
+    const auto simplify = [&](Experiment& smaller) {
+      smaller.simplified.insert(smaller.simplified.end(), names.begin(), names.end());
+    };
+    if (names.empty() || !TakeChanged(simplify, timings)) return false;
+    Note("features of the seed: now ", absl::StrJoin(names, ", "));
+    return true;
+  }
+
+  void SimplifyEverything() { TakeSimplified(OpenSimplifications(), kManyTimings / 2); }
+
+  void Simplify() {
+    OfferInGroups(OpenSimplifications(),
+                  [&](std::span<const std::string> group, const auto&) { return TakeSimplified(group, kFewTimings); });
+  }
+
+  static void Skip(Experiment& experiment, std::span<const uint64_t> faults) {
+    experiment.skipped_faults.insert(experiment.skipped_faults.end(), faults.begin(), faults.end());
+    std::sort(experiment.skipped_faults.begin(), experiment.skipped_faults.end());
+  }
+
+  void SkipFaults() {
+    OfferInGroups(failure_.faults, [&](std::span<const uint64_t> group, const auto&) {
+      if (!TakeChanged([&](Experiment& smaller) { Skip(smaller, group); }, TimingsForPart())) return false;
+      Note("faults ", absl::StrJoin(group, ", "));
+      return true;
+    });
+  }
+
+  // Runs with few operations are cheap, so they can have more attempts.
+  int TimingsForPart() const { return failure_.operations.size() <= 20 ? kManyTimings / 2 : kFewTimings; }
+
+  // Replaces the clients' random pauses with a plan of operations, and removes operations from that plan.
+  void RemoveOperations() {
+    // A cluster can only fail to make progress while its clients keep writing.
+    if (shrunk_.checker == kProgress.name) return;
+    const auto take = [&](const std::vector<PlannedOperation>& plan, int timings) {
+      return TakeChanged([&](Experiment& smaller) { smaller.operations = plan; }, timings);
+    };
+    if (failure_.operations.empty() || take({}, kFewTimings)) return;
+    const std::vector<PlannedOperation> plan(
+        failure_.operations.begin(),
+        failure_.operations.begin() + static_cast<std::ptrdiff_t>(std::min(failure_.operations.size(), kMaxActions)));
+    if (now().operations != plan && !take(plan, kManyTimings)) return;
+    OfferInGroups(plan, [&](auto, const std::vector<PlannedOperation>& rest) { return take(rest, TimingsForPart()); });
+  }
+
+  // The run with the protections goes on after the moment of the violation. Removes the faults that only that run
+  // meets.
+  void SkipFaultsOfProtectedRun() {
+    if (now().off.empty() || HasReachedLimit()) return;
+    Experiment safe = now();
+    safe.off.clear();
+    std::vector<uint64_t> extra = RandomFaultsOf(Simulate(safe).events);
+    std::erase_if(extra, [&](uint64_t number) { return std::ranges::count(failure_.faults, number) > 0; });
+    if (!extra.empty()) TakeChanged([&](Experiment& smaller) { Skip(smaller, extra); }, 1);
+  }
+
   const ShrinkLimits limits_;
-  const Time begun_ = SteadyNow();
+  const OnShrinkProgress& on_progress_;
+  const RunFunction& run_;
+  Shrunk shrunk_;
+  Failure failure_;  // of the smallest failing run so far
+  uint64_t work_ = 0;
+  uint64_t pass_work_limit_ = 0;  // the current pass ends when `work_` reaches this value
+  uint64_t passes_percent_ = 0;
 };
 
 }  // namespace
 
-absl::StatusOr<Shrunk> Shrink(const Experiment& experiment, const ShrinkLimits& limits, const OnProgress& on_progress) {
-  const LabResult result = RunExperiment(experiment);
-  // Choose the violation that the shrunk experiment must still show. Violations that clients can see take priority over
-  // violations of Raft's internal invariants.
-  const LabVerdict* broken = nullptr;
-  for (const LabVerdict& verdict : result.verdicts) {
-    if (!verdict.holds() && (broken == nullptr || broken->checker == "raft-safety")) broken = &verdict;
-  }
-  if (broken == nullptr)
-    return absl::FailedPreconditionError("the experiment violates no guarantee, so there is nothing to shrink");
-  Shrunk shrunk{.experiment = experiment, .checker = broken->checker, .dropped = {}, .runs = 1};
-  Shrinker(shrunk, result.faults, limits).Run(on_progress);
-  return shrunk;
+absl::StatusOr<Shrunk> Shrink(const Experiment& experiment, const ShrinkLimits& limits,
+                              const OnShrinkProgress& on_progress, const RunFunction& run) {
+  return Shrinker(limits, on_progress, run).Run(experiment);
 }
 
 }  // namespace raftly

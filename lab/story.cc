@@ -1,123 +1,17 @@
 #include "lab/story.h"
 
 #include <algorithm>
-#include <set>
+#include <map>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
 #include "chaos/guarantees.h"
 #include "lab/narration.h"
+#include "lab/plain_findings.h"
+#include "lab/service_checks.h"
+#include "lab/shortening.h"
 
 namespace raftly {
 namespace {
-
-using Drafts = std::vector<DraftStep>;
-
-constexpr size_t kMinFoldedSteps = 3;
-
-// ---- Shortening ----------------------------------------------------------------------------------------------------
-
-// Returns the step that contains the event at `position`, or else the last step that begins before that event.
-size_t StepOfEvent(const Drafts& steps, size_t position) {
-  size_t found = 0;
-  for (size_t i = 0; i < steps.size() && steps[i].events.front() <= position; ++i) found = i;
-  for (size_t i = 0; i < found; ++i) {
-    if (std::count(steps[i].events.begin(), steps[i].events.end(), position) > 0) return i;
-  }
-  return found;
-}
-
-DraftStep SummaryOf(Drafts::const_iterator begin, Drafts::const_iterator end, const char* introduction) {
-  const bool has_answers =
-      std::any_of(begin, end, [](const DraftStep& step) { return step.key.starts_with("answer:"); });
-  std::vector<std::pair<Tally, int>> counts;
-  for (auto step = begin; step != end; ++step) {
-    // A request that is sent and answered within the summary must not be counted twice.
-    if (step->tally.one == nullptr || (step->variant == kOpenCall && has_answers)) continue;
-    const auto same = [&](const auto& count) { return std::string_view(count.first.one) == step->tally.one; };
-    const auto count = std::find_if(counts.begin(), counts.end(), same);
-    ++(count == counts.end() ? counts.emplace_back(step->tally, 0) : *count).second;
-  }
-  std::vector<std::string> parts;
-  for (const auto& [tally, count] : counts) {
-    parts.push_back(count == 1 ? tally.one : absl::StrReplaceAll(tally.many, {{"$", absl::StrCat(count)}}));
-  }
-  DraftStep summary;
-  summary.kind = "summary";
-  summary.time = begin->time;
-  summary.until = (end - 1)->until;
-  summary.events = {begin->events.front(), (end - 1)->events.back()};
-  summary.text.Add(absl::StrCat(introduction, parts.empty() ? "" : ": ", JoinWithAnd(parts), "."));
-  return summary;
-}
-
-// Replaces each sequence of at least kMinFoldedSteps steps that are marked in `foldable` with one summary.
-Drafts Fold(const Drafts& steps, const std::vector<bool>& foldable, const char* introduction) {
-  Drafts folded;
-  for (size_t begin = 0, end = 0; begin < steps.size(); begin = end) {
-    for (end = begin + 1; end < steps.size() && foldable[begin] && foldable[end];) ++end;
-    const auto first = steps.begin() + static_cast<std::ptrdiff_t>(begin);
-    const auto last = steps.begin() + static_cast<std::ptrdiff_t>(end);
-    if (end - begin >= kMinFoldedSteps) {
-      folded.push_back(SummaryOf(first, last, introduction));
-    } else {
-      folded.insert(folded.end(), first, last);
-    }
-  }
-  return folded;
-}
-
-// Replaces repeated steps with summaries. A step is a repetition if a similar one has occurred since the latest action.
-Drafts FoldRepetitions(const Drafts& steps) {
-  std::set<std::tuple<std::string, std::string, bool>> seen;
-  std::vector<bool> repeats;
-  for (const DraftStep& step : steps) {
-    if (step.action) seen.clear();
-    repeats.push_back(!seen.emplace(step.kind, step.variant, step.damage.empty()).second && !step.pinned);
-  }
-  return Fold(steps, repeats, "This goes on");
-}
-
-// Shortens a long story by replacing its oldest steps with summaries. Keeps the latest steps that contain evidence.
-Drafts LimitLength(const Drafts& steps, const std::set<size_t>& evidence) {
-  if (steps.size() <= kMaxStorySteps) return steps;
-  std::vector<bool> foldable(steps.size() - kMaxStorySteps / 2, true);
-  foldable.resize(steps.size(), false);
-  size_t kept = 0;
-  for (auto event = evidence.rbegin(); event != evidence.rend(); ++event) {
-    // Keep few evidence steps: each may also keep its neighbors, if they are too few to be summarized.
-    const size_t step = StepOfEvent(steps, *event);
-    if (foldable[step] && ++kept < kMaxStorySteps / 2 / kMinFoldedSteps) foldable[step] = false;
-  }
-  return Fold(steps, foldable, "Many steps are left out");
-}
-
-bool IsDamaging(const DraftStep& step) { return !step.damage.empty(); }
-
-bool ContainsAny(const DraftStep& step, const std::set<size_t>& events) {
-  return std::any_of(step.events.begin(), step.events.end(), [&](size_t event) { return events.contains(event); });
-}
-
-// Removes the final phase, in which the lab heals all faults and reads all keys, from the story. A step of that phase
-// stays if it contains an event of `evidence`, or if it shows damage while no step before the phase does.
-void DropRoutineEnding(Drafts& steps, const std::set<size_t>& evidence) {
-  const auto closing =
-      std::find_if(steps.begin(), steps.end(), [](const DraftStep& step) { return step.kind == "closing"; });
-  if (closing == steps.end()) return;
-  const bool damage_shown = std::any_of(steps.begin(), closing, IsDamaging);
-  const auto is_routine = [&](const DraftStep& step) {
-    return !ContainsAny(step, evidence) && (damage_shown || !IsDamaging(step));
-  };
-  steps.erase(std::remove_if(closing + 1, steps.end(), is_routine), steps.end());
-  if (steps.back().kind == "closing" && !IsDamaging(steps.back())) steps.pop_back();
-}
-
-// `evidence` lists the events that prove the first verdict.
-Drafts Shorten(Drafts steps, const std::set<size_t>& evidence) {
-  DropRoutineEnding(steps, evidence);
-  for (DraftStep& step : steps) step.pinned = step.pinned || ContainsAny(step, evidence);
-  return LimitLength(FoldRepetitions(steps), evidence);
-}
 
 // ---- The state of the nodes ----------------------------------------------------------------------------------------
 
@@ -172,10 +66,12 @@ std::vector<StoryStep> FinishSteps(const Experiment& experiment, const TraceEven
   auto event = events.begin();
   for (size_t i = 0; i < drafts.size(); ++i) {
     const DraftStep& draft = drafts[i];
-    const size_t next = i + 1 < drafts.size() ? drafts[i + 1].events.front() : SIZE_MAX;
+    size_t next = i + 1 < drafts.size() ? drafts[i + 1].events.front() : SIZE_MAX;
+    // A violation may share its event with the step that causes the violation.
+    if (next != SIZE_MAX && drafts[i + 1].kind == "violation") next = std::max(next, draft.events.back() + 1);
     const Duration settled = draft.until + experiment.timings.heartbeat * 3 / 2;
     for (; event != events.end() && event->position < next && event->time <= settled; ++event) {
-      if (event->type == "closing" && event->position > draft.events.back()) break;
+      if (event->type == "closing" && draft.kind != "closing" && event->position >= draft.events.back()) break;
       view.Apply(*event);
     }
     StoryStep& step = steps.emplace_back();
@@ -271,7 +167,10 @@ nlohmann::ordered_json EntriesAsJson(const std::vector<ShownEntry>& entries) {
 Story TellStory(const Experiment& experiment, const LabResult& result, const StoryOptions& options) {
   Story story;
   story.bad = result.has_violation();
-  for (const LabVerdict& verdict : result.verdicts) story.verdicts.push_back({verdict, {}});
+  for (const LabVerdict& verdict : result.verdicts) {
+    story.verdicts.push_back({verdict, {}});
+    if (experiment.swarm) story.verdicts.back().verdict.finding = Explained(verdict, result.events);
+  }
   // Sort violations first. Among them, the checker in `options` comes first. Raft's internal invariants come last,
   // because damage that clients see matters more.
   const auto rank = [&](const StoryVerdict& one) {
@@ -282,25 +181,30 @@ Story TellStory(const Experiment& experiment, const LabResult& result, const Sto
                    [&](const StoryVerdict& a, const StoryVerdict& b) { return rank(a) < rank(b); });
 
   const Focus focus(result.events, options.focus);
-  const std::vector<size_t>& evidence = story.verdicts.front().verdict.finding.events;
-  const Drafts drafts = Shorten(Narrate(experiment, result.events, focus), {evidence.begin(), evidence.end()});
+  const LabVerdict& first = story.verdicts.front().verdict;
+  Drafts drafts = Narrate(experiment, result.events, focus);
+  drafts = experiment.swarm ? ShortenRandomRun(std::move(drafts), experiment, result.events, first.finding)
+                            : Shorten(std::move(drafts), first.finding);
+  // Clients notice nothing of a stalled leader, so no other step can show this violation.
+  if (first.checker == kStalledLeader.name) EndWithViolation(drafts, result.events, first.finding);
   story.steps = FinishSteps(experiment, result.events, drafts, focus);
   for (StoryVerdict& one : story.verdicts)
     one.steps = StepsOfEvidence(drafts, result.events, one.verdict.finding.events);
   if (story.bad) {
     ConcludeWithDamage(story, result, drafts);
   } else {
-    story.outcome = GoodOutcome(result, options.focus);
+    story.outcome = GoodOutcome(result, experiment.swarm ? 0 : options.focus);
   }
   return story;
 }
 
 uint64_t FocusOf(const LabResult& result) {
   for (const LabVerdict& verdict : result.verdicts) {
-    if (verdict.checker != kDurability.name && verdict.checker != kLinearizability.name) continue;
+    const bool is_random = std::ranges::any_of(result.events, IsRandomCall);
+    if (verdict.checker != kDurability.name && verdict.checker != kLinearizability.name && !is_random) continue;
+    const std::vector<size_t> evidence = (is_random ? Explained(verdict, result.events) : verdict.finding).events;
     uint64_t focus = 0;
     for (const TraceEvent& event : result.events) {
-      const std::vector<size_t>& evidence = verdict.finding.events;
       const bool is_write = event.type == "call" && event.Text("do") != "get";
       if (is_write && std::count(evidence.begin(), evidence.end(), event.position) > 0) focus = event.Number("op");
     }

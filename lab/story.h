@@ -14,7 +14,8 @@
 namespace raftly {
 
 inline constexpr size_t kMaxStorySteps = 80;
-inline constexpr size_t kMaxShownEntries = 6;  // per node and step
+inline constexpr size_t kMaxShrunkStorySteps = 20;  // for a random run that was shrunk
+inline constexpr size_t kMaxShownEntries = 6;       // per node and step
 
 struct ShownEntry {
   uint64_t index = 0;

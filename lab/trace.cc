@@ -347,6 +347,10 @@ Trace::Fields Trace::CallOf(uint64_t op, int attempt, int node, const Operation&
     fields["value"] = *operation.value;
     absl::StrAppend(&text, operation.kind == Operation::Kind::kPut ? "=" : "+=", *operation.value);
   }
+  if (operation.if_version) {
+    fields["if_version"] = *operation.if_version;
+    absl::StrAppend(&text, " if @", *operation.if_version);
+  }
   fields["text"] = Abbreviated(text);
   return fields;
 }

@@ -36,9 +36,10 @@
 //   change     action, node, outcome, index, term, why: the response to a requested membership change
 //   note       node, text: any other event of a node
 //   call       op: the operation's number, client, attempt, node (absent if the client found no leader), do, key,
-//              value, text
+//              value, text; if_version: the condition of a write
 //   answer     op, outcome: ok, refused (no effect), rejected (a condition failed), unknown; text, value, index, term,
 //              why; retry: another attempt follows. An answer belongs to the latest call of its operation.
+//              For random clients, by: the node that received the last attempt; version: of the key
 //   fault      number, what: a random fault; without number: details or the end of a fault
 //   finding    checker, text: a checker reported a violation
 //   closing    the experiment's time is over: all faults are healed, and all keys are read again
@@ -122,6 +123,7 @@ class Trace : public SimObserver {
  protected:
   // Gives the following events a new step number. Needed for actions, which happen between the scheduler's events.
   void BeginStep() { scheduler_events_.reset(); }
+  void NoteLog(int node, const Log& log);
   // Returns the node's log from index 1. Entries before `tail`, which the node may have compacted, come from the trace.
   Entries CompleteLog(int node, Entries tail) const;
   // `node` is -1 if the client found no leader.
@@ -148,7 +150,6 @@ class Trace : public SimObserver {
 
   const NodeId& id(int node) const { return ids_[static_cast<size_t>(node)]; }
   Node& of(int node) { return nodes_[static_cast<size_t>(node)]; }
-  void NoteLog(int node, const Log& log);
   void NoteDurable(int node, const RaftCore& core);
   void NoteConfiguration(int node, const RaftCore& core);
 

@@ -29,4 +29,10 @@ struct TraceEvent {
 
 using TraceEvents = std::vector<TraceEvent>;
 
+// Whether the event is a call of one of the simulator's random clients. A scripted operation has the same number as its
+// client.
+inline bool IsRandomCall(const TraceEvent& event) {
+  return event.type == "call" && event.Number("op") != event.Number("client");
+}
+
 }  // namespace raftly

@@ -23,8 +23,6 @@ constexpr Duration kPollInterval = 5ms;    // how often Await evaluates its cond
 constexpr Duration kReadTimeout = 5s;
 constexpr size_t kMaxReportedViolations = 3;  // per guarantee
 
-constexpr Guarantee kProgress{"progress", "a majority of healthy, connected nodes keeps committing"};
-
 // Returns the events that removed the last copy of the write `command` at `index`: a truncation, a snapshot, the loss
 // of a data directory, or a crash and the restart that reveals the loss. If copies remain, returns the latest removal.
 std::vector<size_t> RemovalOf(const Experiment& experiment, const TraceEvents& events, Index index,
@@ -70,7 +68,8 @@ void ExperimentRunner::Close() {
   if (converged_) logs = Logs();
   AbandonOpenOperations();
   CheckRaftSafety();
-  if (converged_) CheckLogs(logs);
+  if (converged_ && !experiment_.brief) CheckLogs(logs);
+  if (!converged_ && !swarm_) CountLostWritesInTrace();
   Check(kLinearizability, FindingOf(FindLinearizabilityViolations(history())));
   CheckService();
 }
@@ -227,6 +226,20 @@ void ExperimentRunner::CheckDurability(const std::vector<AcknowledgedWrite>& wri
                                           : absl::StrCat(gone.size(), " confirmed writes are gone.");
   }
   Check(kDurability, std::move(finding));
+}
+
+// Counts the lost writes of a cluster whose nodes do not agree. The count stays unknown if a node is down, because the
+// trace does not show what is on the disk of such a node.
+void ExperimentRunner::CountLostWritesInTrace() {
+  ReplayedCluster view(experiment_);
+  for (const TraceEvent& event : notable_events()) view.Apply(event);
+  for (int node = 0; node < cluster_.size(); ++node) {
+    if (full() || (cluster_.is_deployed(node) && !cluster_.up(node))) return;
+  }
+  result_.summary.lost = std::ranges::count_if(invocations_, [&](const Invocation& one) {
+    return !one.command.empty() && one.operation.outcome == Operation::Outcome::kOk &&
+           view.Holders({one.at.index.value, one.at.term.value, CommandText(one.command)}).empty();
+  });
 }
 
 void ExperimentRunner::CheckService() {

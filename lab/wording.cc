@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
@@ -19,15 +20,22 @@ std::string Shortened(const std::string& text) {
 }
 
 bool IsClientCommand(const std::string& command) {
-  return command != "a no-op" && command != "the configuration" && !command.starts_with("members ");
+  return command != "a no-op" && command != "the configuration" && !command.starts_with("members ") &&
+         !command.starts_with("clock +");
+}
+
+std::string AsSentence(std::string clause) {
+  const bool begins_with_node = clause.size() > 1 && absl::ascii_isdigit(static_cast<unsigned char>(clause[1]));
+  if (!clause.empty() && !begins_with_node) clause[0] = absl::ascii_toupper(static_cast<unsigned char>(clause[0]));
+  return clause + ".";
 }
 
 std::string EntryLabel(const std::string& command) {
   if (command == "a no-op") return "";
-  if (!IsClientCommand(command)) return "members";
+  if (!IsClientCommand(command)) return command.starts_with("clock +") ? "clock" : "members";
   for (const std::string verb : {"put ", "append ", "add "}) {
     if (!command.starts_with(verb)) continue;
-    std::string label = command.substr(verb.size());
+    std::string label = command.substr(verb.size(), command.find(" if @") - verb.size());
     const size_t value = label.find('=') + 1;
     if (Shortened(label) != label) label = absl::StrCat(Shortened(label.substr(0, value)), "<long value>");
     return label;

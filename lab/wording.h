@@ -10,6 +10,8 @@ namespace raftly {
 std::string JoinWithAnd(const std::vector<std::string>& words);
 // Cuts `text` to a length that suits a sentence.
 std::string Shortened(const std::string& text);
+// Adds a capital letter and a full stop. The name of a node, such as "n1", keeps its small letter.
+std::string AsSentence(std::string clause);
 // Whether `command`, the text of a log entry in a trace, is a client's write and not an entry of Raft itself.
 bool IsClientCommand(const std::string& command);
 // Returns the short name of a log entry, such as "k=v" for the command "put k=v". The name of a no-op is empty.

@@ -44,6 +44,9 @@ struct Client {
   // One client sends only writes, so that the cluster always has something to commit. If that client gets a read, it
   // asks again.
   bool only_writes = false;
+  // True while the simulator removes requests from a failing run. Removal works best if a request then depends only on
+  // the generator that NextRequest receives.
+  bool is_planned = false;
 };
 
 // Suggestions for the workload, which differ from seed to seed. Runs that differ find more bugs than runs that all do

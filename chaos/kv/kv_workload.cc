@@ -40,8 +40,10 @@ Operation KvWorkload::Next(Random& random, const sim::Client& client) {
   } else {
     ChooseWrite(random, operation);
   }
-  if (client.id < profile_.complex_clients)
-    StateOf(client.id).generator.Change(operation, ++values_, unknown_adds_ < kUnknownAdds);
+  if (client.id >= profile_.complex_clients) return operation;
+  OperationGenerator& generator = StateOf(client.id).generator;
+  if (client.is_planned) generator.Reseed(random.Next());
+  generator.Change(operation, ++values_, unknown_adds_ < kUnknownAdds);
   return operation;
 }
 

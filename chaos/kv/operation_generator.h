@@ -28,6 +28,7 @@ class OperationGenerator {
   // an append. If `adds` is true, a write may also become a numeric addition.
   // Written values are derived from `number`. Pass a different one in each call to keep them unique.
   void Change(Operation& operation, uint64_t number, bool adds);
+  void Reseed(uint64_t seed) { random_ = Random(seed); }
   // Remembers the key versions in the operation's response. Later conditional writes use them as expected versions.
   void Learn(const Operation& operation);
 

@@ -56,7 +56,6 @@ bool SimCluster::CorruptLog(int node) {
   const int bit = static_cast<int>(scheduler_.random().Below(8));
   machine.disk.FlipBit(path, scheduler_.random().Below(provable), bit);
   machine.damaged = true;
-  LogTrace(absl::StrCat("a bit flips on the disk of ", ids_[node]));
   return true;
 }
 
@@ -87,7 +86,6 @@ bool SimCluster::CorruptEntry(int node, Index index) {
     if (entry.index != index || entry.type != EntryType::kNormal) continue;
     std::string record;
     wal::AppendEntry(record, entry);
-    LogTrace(absl::StrCat("a bit flips in entry ", index.value, " on the disk of ", ids_[node]));
     return CorruptText(node, record);
   }
   return false;
@@ -126,7 +124,6 @@ bool SimCluster::LoseLogTail(int node) {
     machine.disk.Shorten(last.path, scheduler_.random().Below(limit));
   }
   machine.damaged = true;
-  LogTrace(absl::StrCat(ids_[node], " loses the end of its log"));
   return true;
 }
 

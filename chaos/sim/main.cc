@@ -27,28 +27,13 @@ namespace {
 using RealClock = std::chrono::steady_clock;
 
 constexpr size_t kLinesOfAFailure = 40;
-constexpr std::chrono::seconds kShrinkTimeout{10};
 
 enum ExitCode { kPassed = 0, kSafety = 1, kLiveness = 2, kNotDeterministic = 3, kUsage = 64 };
 
-Experiment ExperimentOf(uint64_t seed, const SimOptions& options) {
-  const Settings settings = SettingsOf(seed, options.members, options.bandwidth);
-  Experiment experiment{.nodes = settings.nodes,
-                        .duration = settings.chaos_duration,
-                        .swarm = seed,
-                        .members = options.members,
-                        .bandwidth = options.bandwidth};
-  for (const NamedProtection& protection : AllProtections()) {
-    if (!(options.protections.*(protection.is_on))) experiment.off.emplace_back(protection.name);
-  }
-  return experiment;
-}
-
 // Writes an HTML report of the failing run with this seed, after trying to reduce it to a smaller run that still fails.
 // Returns the path of the report, or an empty string if it cannot be written.
-std::string MakePage(const std::string& directory, uint64_t seed, const SimOptions& options) {
-  Experiment experiment = ExperimentOf(seed, options);
-  if (const auto shrunk = Shrink(experiment, {.time = kShrinkTimeout}); shrunk.ok()) experiment = shrunk->experiment;
+std::string MakePage(const std::string& directory, uint64_t seed, Experiment experiment) {
+  if (const auto shrunk = Shrink(experiment); shrunk.ok()) experiment = shrunk->experiment;
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   const std::string path = absl::StrCat(directory, "/seed-", seed, ".html");
@@ -128,7 +113,7 @@ class SeedRunner {
         Print(RunSimulation(OptionsOf(seed, true)).trace, kLinesOfAFailure);
       }
       if (!options_.pages.empty()) {
-        const std::string page = MakePage(options_.pages, seed, options_);
+        const std::string page = MakePage(options_.pages, seed, ExperimentOf(OptionsOf(seed, false), result.simulated));
         std::printf("  page: %s\n", page.empty() ? "could not be written" : page.c_str());
       }
       ++failed_;
@@ -206,7 +191,11 @@ int Main(const std::vector<std::string>& arguments) {
     return kPassed;
   }
   if (options->experiment) {
-    std::printf("%s\n", ToJson(ExperimentOf(options->first_seed, *options)).dump(1).c_str());
+    const SimulationOptions seed = {.seed = options->first_seed,
+                                    .protections = options->protections,
+                                    .members = options->members,
+                                    .bandwidth = options->bandwidth};
+    std::printf("%s\n", ToJson(ExperimentOf(seed)).dump(1).c_str());
     return kPassed;
   }
   return SeedRunner(*options).Run();

@@ -31,7 +31,8 @@ void SimCluster::LoseDirectory(int node) {
 
 void SimCluster::Retire(int node) {
   Machine& machine = *machines_[node];
-  if (up(node)) Crash(node, SimDisk::Crash::kProcess);
+  if (up(node)) machine.run->stopping = true;
+  Crash(node, SimDisk::Crash::kProcess);
   LogTrace(absl::StrCat(ids_[node], " is shut down permanently"));
   machine.disk.Wipe();
   machine.old_copy.reset();

@@ -17,6 +17,16 @@ constexpr Duration kTimeout = 2s;
 
 std::vector<NodeId> ListOf(const std::set<NodeId>& nodes) { return {nodes.begin(), nodes.end()}; }
 
+std::string RequestWords(const MembershipChangePlan& plan) {
+  std::vector<std::string> parts;
+  if (!plan.learn.empty())
+    parts.push_back(absl::StrCat("to add ", absl::StrJoin(plan.learn, " and "), " without a vote"));
+  if (plan.promote) parts.emplace_back("to give a vote to new members that have caught up");
+  if (!plan.vote.empty()) parts.push_back(absl::StrCat("to give a vote to ", absl::StrJoin(plan.vote, " and ")));
+  if (!plan.leave.empty()) parts.push_back(absl::StrCat("to remove ", absl::StrJoin(plan.leave, " and ")));
+  return parts.empty() ? "to keep the members as they are" : absl::StrJoin(parts, ", and ");
+}
+
 // Whether `node` is repairing a corrupt log but knows none of the other current members. It then has no peer to ask for
 // the missing data, and an operator has to replace it.
 bool RepairsWithoutKnownMembers(const SimCluster& cluster, int node) {
@@ -102,12 +112,12 @@ void MembershipNemesis::Change() {
   const int leader = cluster_.leader();
   if (leader < 0 || cluster_.paused(leader) || cluster_.CountNodesWithoutVote() > 0) return;
   const MembershipChangePlan plan = Draw(cluster_.status(leader).members->configuration, cluster_.id(leader));
-  const std::string what =
-      absl::StrCat(cluster_.id(leader), " receives a request to change the members: add learners ",
-                   absl::StrJoin(plan.learn, ","), plan.promote ? " and promote them once they have caught up" : "",
-                   "; add voters ", absl::StrJoin(plan.vote, ","), "; remove ", absl::StrJoin(plan.leave, ","));
+  const std::string what = absl::StrCat("an operator asks ", cluster_.id(leader), " ", RequestWords(plan));
   cluster_.LogTrace(what);
-  if (SimObserver* observer = cluster_.observer()) observer->OnFault(kFirst + changes_, what);
+  if (SimObserver* observer = cluster_.observer()) {
+    observer->OnFault(kFirst + changes_, "change-members");
+    observer->OnFault(0, what);
+  }
   for (const std::set<NodeId>* added : {&plan.learn, &plan.vote}) {
     for (const NodeId& id : *added) {
       // Start 70% of the added nodes right away. The others are added while down, and Reconcile() starts them later.

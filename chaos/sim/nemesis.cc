@@ -1,9 +1,11 @@
 #include "chaos/sim/nemesis.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 
 namespace raftly {
 namespace {
@@ -13,6 +15,8 @@ using namespace std::chrono_literals;
 // Faults and leadership transfers are numbered separately, but Settings::skipped_faults can list both. This offset is
 // added to the number of a transfer, to keep the two apart.
 constexpr uint64_t kTransfers = 1'000'000;
+
+constexpr const char* kBadSector = "a sector becomes unreadable on the disk of ";
 
 }  // namespace
 
@@ -94,6 +98,17 @@ void Nemesis::Stop() {
   cluster_.HealAll();
 }
 
+int Nemesis::CutLeaderInbound() {
+  const Configuration* members = cluster_.StableConfiguration();
+  const int size = members == nullptr ? 0 : static_cast<int>(members->voters.size());
+  const bool others_form_majority = size - cluster_.CountNodesWithoutVote() - 1 > size / 2;
+  const int leader = cluster_.leader();
+  if (!settings_.cut_leader_inbound || !others_form_majority || leader < 0) return -1;
+  for (int i = 0; i < cluster_.size(); ++i) cluster_.link(i, leader).loss_permille = 1000;
+  Report(absl::StrCat(cluster_.id(leader), " can still send messages, but receives no more"));
+  return leader;
+}
+
 void Nemesis::Inject(Fault fault) {
   switch (fault) {
     case Fault::kIsolate:
@@ -107,7 +122,7 @@ void Nemesis::Inject(Fault fault) {
     case Fault::kFlap: {
       const int times = static_cast<int>(random().Between(int64_t{3}, int64_t{20}));
       const int to = AnyNode();
-      return Flap(LeaderOrAny(), to, times);
+      return BeginFlapping(LeaderOrAny(), to, times);
     }
     case Fault::kBadLinks:
       return DegradeLinks();
@@ -131,9 +146,10 @@ void Nemesis::Inject(Fault fault) {
     case Fault::kCorruptLog:
       return CorruptLog(AnyNode());
     case Fault::kUnreadableSector:
-      return DamageWhileDown(AnyNode(), &SimCluster::BreakSector);
+      return DamageWhileDown(AnyNode(), &SimCluster::BreakSector, kBadSector);
     case Fault::kLostLogTail:
-      return DamageWhileDown(random().Chance(500) ? LeaderOrAny() : AnyNode(), &SimCluster::LoseLogTail);
+      return DamageWhileDown(random().Chance(500) ? LeaderOrAny() : AnyNode(), &SimCluster::LoseLogTail,
+                             "the end of the log disappears from the disk of ");
     case Fault::kCorruptEveryLog:
       return CorruptEveryLog();
     case Fault::kFalsePeerFailure:
@@ -146,7 +162,8 @@ void Nemesis::Inject(Fault fault) {
     case Fault::kMemoryFlip:
       return FlipMemoryBit(random().Chance(500) ? LeaderOrAny() : AnyNode());
     case Fault::kLatentBadSector:
-      if (const int node = AnyNode(); cluster_.up(node) && MayDamage(node)) cluster_.BreakSector(node);
+      if (const int node = AnyNode(); cluster_.up(node) && MayDamage(node) && cluster_.BreakSector(node))
+        Report(kBadSector + cluster_.id(node));
       return;
     case Fault::kCutDataChannel:
       return CutDataChannel(LeaderOrAny());
@@ -187,10 +204,10 @@ void Nemesis::Isolate(int node) {
     Cut(node, i, ids);
     Cut(i, node, ids);
   }
-  Report(absl::StrCat(cluster_.id(node), " is isolated"));
+  Report(absl::StrCat("the network cuts ", cluster_.id(node), " off from the other nodes"));
   Later(RandomFaultDuration(), [this, node, ids] {
-    Report(absl::StrCat(cluster_.id(node), " is connected again"));
     Heal(ids);
+    Report(absl::StrCat("the isolation of ", cluster_.id(node), " ends"));
   });
 }
 
@@ -201,7 +218,8 @@ void Nemesis::CutDataChannel(int node) {
   if (data_channel_is_cut_) return;
   const auto set_cut = [this, node](bool cut) {
     data_channel_is_cut_ = cut;
-    Report(absl::StrCat("the data channels of ", cluster_.id(node), cut ? " are cut" : " work again"));
+    Report(cut ? absl::StrCat("the links of ", cluster_.id(node), " now carry heartbeats and votes, but no entries")
+               : absl::StrCat("the loss of entries on the links of ", cluster_.id(node), " ends"));
     cluster_.Disturb(node);
     for (int i = 0; i < cluster_.size(); ++i) cluster_.link(node, i).data_cut = cluster_.link(i, node).data_cut = cut;
   };
@@ -212,10 +230,10 @@ void Nemesis::CutDataChannel(int node) {
 
 void Nemesis::Partition() {
   std::vector<bool> side;
-  std::string names;
+  std::array<std::vector<NodeId>, 2> groups;
   for (int i = 0; i < cluster_.size(); ++i) {
     side.push_back(random().Chance(500));
-    if (side.back()) absl::StrAppend(&names, names.empty() ? "" : ", ", cluster_.id(i));
+    if (cluster_.is_deployed(i)) groups[side.back() ? 0 : 1].push_back(cluster_.id(i));
   }
   std::vector<std::string> ids;
   for (int i = 0; i < cluster_.size(); ++i) {
@@ -223,10 +241,14 @@ void Nemesis::Partition() {
       if (side[i] != side[j]) Cut(i, j, ids);
     }
   }
-  Report(absl::StrCat("partition begins: ", names.empty() ? "no node" : names, " on one side"));
-  Later(RandomFaultDuration(), [this, ids] {
-    Report("partition ends");
+  const bool splits = !groups[0].empty() && !groups[1].empty();
+  if (splits) {
+    Report(absl::StrCat("a partition splits the network into two groups: (", absl::StrJoin(groups[0], ", "), ") and (",
+                        absl::StrJoin(groups[1], ", "), ")"));
+  }
+  Later(RandomFaultDuration(), [this, ids, splits] {
     Heal(ids);
+    if (splits) Report("the partition ends");
   });
 }
 
@@ -240,12 +262,22 @@ void Nemesis::CutOneWay() {
     if (!all_links && i != other) continue;
     Cut(inbound ? i : node, inbound ? node : i, ids);
   }
-  Report(absl::StrCat(cluster_.id(node), inbound ? " receives messages from " : " can send messages to ",
-                      all_links ? "no node" : absl::StrCat("all nodes except ", cluster_.id(other))));
-  Later(RandomFaultDuration(), [this, node, ids] {
-    Report(absl::StrCat(cluster_.id(node), ": one-way partition ends"));
+  const std::string peers = all_links ? "the other nodes" : cluster_.id(other);
+  const std::string way =
+      absl::StrCat("from ", inbound ? peers : cluster_.id(node), " to ", inbound ? cluster_.id(node) : peers);
+  if (!ids.empty()) Report("the network now loses all messages " + way);
+  Later(RandomFaultDuration(), [this, way, ids] {
     Heal(ids);
+    if (!ids.empty()) Report(absl::StrCat("the loss of messages ", way, " ends"));
   });
+}
+
+void Nemesis::BeginFlapping(int from, int to, int times) {
+  if (from != to) {
+    Report(absl::StrCat("the link between ", cluster_.id(from), " and ", cluster_.id(to),
+                        " begins to fail and recover, ", times, " times in a row"));
+  }
+  Flap(from, to, times);
 }
 
 void Nemesis::Flap(int from, int to, int times) {
@@ -276,7 +308,7 @@ void Nemesis::DegradeLinks() {
     }
   }
   Later(RandomFaultDuration(), [this, links] {
-    Report("the degraded links recover");
+    Report("the fault of the unreliable links ends");
     for (const auto& [i, j] : links) cluster_.link(i, j) = settings_.links;
   });
 }
@@ -298,7 +330,7 @@ void Nemesis::CrashNode(int node) {
 // Tells some peers that `node` seems to have died, although it has not. In reality, this happens when a network device
 // briefly breaks connections and refuses new ones.
 void Nemesis::InjectFalsePeerFailure(int node) {
-  Report(absl::StrCat(cluster_.id(node), " is wrongly suspected to have failed"));
+  Report(absl::StrCat("other nodes may now suspect wrongly that ", cluster_.id(node), " has crashed"));
   for (int i = 0; i < cluster_.size(); ++i) {
     if (i == node || !random().Chance(400)) continue;
     cluster_.Disturb(i);
@@ -341,7 +373,9 @@ void Nemesis::CopyDirectory(Fault fault, int node) {
   auto copy = cluster_.CopyDirectory(node);
   if (!copy || copy->configuration.voters.size() < 3) return;
   if (fault == Fault::kOldCopy) return SetBackLater(node, *std::move(copy));
-  if (IsSettled(copy->configuration)) cluster_.StartClone(node, *copy);
+  if (!IsSettled(copy->configuration)) return;
+  Report(absl::StrCat("an operator starts a second process with a copy of the data of ", cluster_.id(node)));
+  cluster_.StartClone(node, *copy);
 }
 
 void Nemesis::SetBackLater(int node, SimCluster::DirectoryCopy copy) {
@@ -349,6 +383,7 @@ void Nemesis::SetBackLater(int node, SimCluster::DirectoryCopy copy) {
     if (!IsSettled(old.configuration) || !cluster_.IsRecognizablyOld(node, old)) return SetBackLater(node, old);
     CrashNode(node);
     cluster_.RestoreCopy(node, old);
+    Report(absl::StrCat("an operator replaces the data of ", cluster_.id(node), " with an older copy"));
   });
 }
 
@@ -362,32 +397,45 @@ void Nemesis::FlipMemoryBit(int node) {
   const std::optional<std::string> command = cluster_.application().WriteToCorrupt(name);
   if (!command) return;
   cluster_.Propose(cluster_.leader(), *command, 1s, [](const absl::StatusOr<Applied>&) {});
-  Later(RandomFaultDuration(), [this, node, name] { cluster_.FlipMemoryBit(node, name); });
+  Later(RandomFaultDuration(), [this, node, name] {
+    if (cluster_.FlipMemoryBit(node, name)) Report("a bit flips in the memory of " + cluster_.id(node));
+  });
 }
 
 // ---- Disks ---------------------------------------------------------------------------------------------------------
 
 void Nemesis::DiskFault(Fault fault, int node) {
-  Report(absl::StrCat(ToString(fault), " on ", cluster_.id(node)));
+  const std::string name = "the disk of " + cluster_.id(node);
   SimDisk& disk = cluster_.disk(node);
   cluster_.Disturb(node);
   switch (fault) {
     case Fault::kSlowDisk:
+      Report(name + " becomes slow");
       disk.SetExtraLatency(random().Between(2ms, 100ms));
-      return Later(RandomFaultDuration(), [&disk] { disk.SetExtraLatency(Duration(0)); });
-    case Fault::kStalledDisk:
-      return disk.StallUntil(scheduler_.now() + RandomFaultDuration());
+      return Later(RandomFaultDuration(), [this, &disk, name] {
+        disk.SetExtraLatency(Duration(0));
+        Report(absl::StrCat("the slow period of ", name, " ends"));
+      });
+    case Fault::kStalledDisk: {
+      const Duration stall = RandomFaultDuration();
+      Report(absl::StrCat(name, " stalls for ", stall / 1ms, " ms"));
+      return disk.StallUntil(scheduler_.now() + stall);
+    }
     case Fault::kWriteError:
+      Report(name + " will reject the next write");
       return disk.FailNextWrite();
     case Fault::kSyncError:
+      Report(name + " will accept the next write, but fail to store it");
       return disk.FailNextSync();
     default:
+      Report(name + " is full");
       // Make the disk full. In half of the cases, the node can make room by deleting files. In the other half, the disk
       // stays full, as if another program took all freed space.
       random().Chance(500) ? disk.SetCapacity(disk.UsedBytes()) : disk.SetFull(true);
-      return Later(RandomFaultDuration(), [&disk] {
+      return Later(RandomFaultDuration(), [this, &disk, name] {
         disk.SetFull(false);
         disk.SetCapacity(UINT64_MAX);
+        Report(absl::StrCat("the lack of space on ", name, " ends"));
       });
   }
 }
@@ -405,14 +453,16 @@ bool Nemesis::MayDamage(int node) const {
 }
 
 void Nemesis::CorruptLog(int node) {
-  if (cluster_.up(node) && MayDamage(node) && cluster_.CorruptLog(node)) CrashNode(node);
+  if (!cluster_.up(node) || !MayDamage(node) || !cluster_.CorruptLog(node)) return;
+  Report("a bit flips on the disk of " + cluster_.id(node));
+  CrashNode(node);
 }
 
 // Ends the node's process, by a proper shutdown or a crash, and damages its files before it starts again.
-void Nemesis::DamageWhileDown(int node, bool (SimCluster::*damage)(int)) {
+void Nemesis::DamageWhileDown(int node, bool (SimCluster::*damage)(int), const char* what) {
   if (!cluster_.up(node) || !MayDamage(node)) return;
-  const auto when_down = [this, node, damage, down_for = RandomFaultDuration()] {
-    if (MayDamage(node)) (cluster_.*damage)(node);
+  const auto when_down = [this, node, damage, what, down_for = RandomFaultDuration()] {
+    if (MayDamage(node) && (cluster_.*damage)(node)) Report(what + cluster_.id(node));
     Restart(node, stopped_ ? Duration(0) : down_for);
   };
   if (random().Chance(700)) return cluster_.Stop(node, when_down);
@@ -435,7 +485,8 @@ void Nemesis::CorruptEveryLog() {
   for (const int node : voters) {
     index = index - std::min(index.value, 1 + random().Below(3));
     cluster_.Stop(node, [this, node, index, down_for = RandomFaultDuration()] {
-      cluster_.CorruptEntry(node, index);
+      if (cluster_.CorruptEntry(node, index))
+        Report(absl::StrCat("a bit flips in entry ", index.value, " on the disk of ", cluster_.id(node)));
       Restart(node, stopped_ ? Duration(0) : down_for);
     });
   }

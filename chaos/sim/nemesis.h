@@ -24,6 +24,9 @@ class Nemesis {
   uint64_t faults() const { return faults_; }
   // Stops injecting faults, heals the network and the disks, and starts all nodes that are down.
   void Stop();
+  // Blocks all messages to the leader for good, if Settings::cut_leader_inbound is set and the other nodes are enough
+  // to elect a new leader. Returns that leader, or -1 if nothing was blocked.
+  int CutLeaderInbound();
 
  private:
   void ScheduleNext();
@@ -31,6 +34,8 @@ class Nemesis {
   void TransferLeadership();
   void Next();
   void Inject(Fault fault);
+  // Tells the trace and the observer what a fault does. The lab's stories use `what` as a sentence. They take a text
+  // whose last word is "ends" for a repair.
   void Report(const std::string& what);
   // Runs `action` after `delay`, unless Stop was called before.
   void Later(Duration delay, std::function<void()> action);
@@ -39,6 +44,7 @@ class Nemesis {
   void Partition();
   void CutOneWay();
   void CutDataChannel(int node);
+  void BeginFlapping(int from, int to, int times);
   void Flap(int from, int to, int times);
   void DegradeLinks();
   void CrashNode(int node);
@@ -48,7 +54,7 @@ class Nemesis {
   void DiskFault(Fault fault, int node);
   bool MayDamage(int node) const;
   void CorruptLog(int node);
-  void DamageWhileDown(int node, bool (SimCluster::*damage)(int));
+  void DamageWhileDown(int node, bool (SimCluster::*damage)(int), const char* what);
   void CorruptEveryLog();
   bool IsSettled(const Configuration& configuration) const;
   void SetBackLater(int node, SimCluster::DirectoryCopy copy);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -68,6 +69,14 @@ enum class Fault {
 inline constexpr int kFaultKinds = static_cast<int>(Fault::kCutDataChannel) + 1;
 std::string ToString(Fault fault);
 
+// The moment at which a client begins an operation. The moment and the client also determine what the operation does.
+struct PlannedOperation {
+  Duration at{};
+  int client = 0;
+
+  bool operator==(const PlannedOperation&) const = default;
+};
+
 struct Settings {
   uint64_t seed = 0;  // the seed from which these settings were drawn
   int nodes = 3;
@@ -109,6 +118,11 @@ struct Settings {
   bool retries = false;
   int complex_clients = 0;
   Random application_random{0};
+  // If set, the clients perform only these operations, which are sorted by time. A client skips the operations that are
+  // due while it waits for a response.
+  std::optional<std::vector<PlannedOperation>> operations;
+  // Runs with different variants have the same plan of faults, but different latencies and election timeouts.
+  uint64_t variant = 0;
 
   std::vector<Fault> faults;          // kinds of faults that may occur, each with the same probability
   std::set<uint64_t> skipped_faults;  // sequence numbers of random faults to skip, for minimizing a failing run

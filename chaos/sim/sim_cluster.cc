@@ -26,13 +26,14 @@ SimCluster::SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, s
       safety_checker_(safety_checker),
       application_(application),
       settings_(settings),
-      seed_(seed),
+      seed_(seed + (settings.variant << 32)),
       trace_(std::move(trace)),
       failure_report_random_(Mix64(seed ^ 0xe71de7ce)),
       ids_(Ids(settings.nodes + settings.non_members + settings.spares)),
       links_(ids_.size() * ids_.size(), settings.links),
       network_(scheduler, settings.bandwidth, settings.ordered_connections),
       endpoints_([this](const InMemEnvelope& envelope, Task deliver) { Carry(envelope, std::move(deliver)); }) {
+  if (settings.variant > 0) scheduler_.random() = Random(seed_);
   for (size_t i = 0; i < ids_.size(); ++i) {
     machines_.push_back(std::make_unique<Machine>(ids_[i], settings.disks, Mix64(seed_ + 100 + i)));
     machines_.back()->clock = {scheduler_.random().Between(Duration(0), settings.clock_offset),
@@ -141,7 +142,8 @@ void SimCluster::Start(int node) {
 void SimCluster::Crash(int node, SimDisk::Crash crash) {
   if (!up(node)) return;
   const bool power = crash == SimDisk::Crash::kPower;
-  NotifyProcessEvent(node, power ? SimObserver::Process::kPowerLost : SimObserver::Process::kKilled);
+  NotifyProcessEvent(node, power ? SimObserver::Process::kPowerLost : SimObserver::Process::kKilled,
+                     !power && machines_[node]->run->stopping ? "shutdown" : "");
   LogTrace(absl::StrCat(ids_[node], power ? " loses power" : " is killed"));
   EndRun(node, crash);
 }

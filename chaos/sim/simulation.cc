@@ -49,6 +49,7 @@ class SimulationRun {
     if (!scheduler_.stopped()) RunQuietPhase();
     if (safety_checker_.violation().empty()) CheckHistory();
     result_.simulated = scheduler_.now().time_since_epoch();
+    result_.operations = workload_.history().size();
     result_.hash = scheduler_.hash();
     result_.state_hash = safety_checker_.HashOfCommandsAndStates();
     result_.faults = nemesis_.faults();
@@ -77,13 +78,7 @@ class SimulationRun {
     if (!AwaitScrubbing()) return;
     const Time half = scheduler_.now() + settings_.quiet_duration / 2;
     scheduler_.RunUntil(scheduler_.now() + settings_.quiet_duration / 4);
-    // If settings_.cut_leader_inbound is set, block all messages to the leader. Skip this fault if the other nodes are
-    // too few to elect a new leader.
-    const Configuration* members = cluster_.StableConfiguration();
-    const int size = members == nullptr ? 0 : static_cast<int>(members->voters.size());
-    const bool others_form_majority = size - cluster_.CountNodesWithoutVote() - 1 > size / 2;
-    if (settings_.cut_leader_inbound && others_form_majority && cluster_.leader() >= 0)
-      CutInboundLinks(cluster_.leader());
+    cut_node_ = nemesis_.CutLeaderInbound();
     scheduler_.RunUntil(half);
     const size_t leaderships = safety_checker_.leaderships();
     scheduler_.RunUntil(half + settings_.quiet_duration / 2);
@@ -121,12 +116,6 @@ class SimulationRun {
       }
     }
     return true;
-  }
-
-  void CutInboundLinks(int node) {
-    cut_node_ = node;
-    cluster_.LogTrace(absl::StrCat(cluster_.id(node), " receives no more messages"));
-    for (int i = 0; i < cluster_.size(); ++i) cluster_.link(i, node).loss_permille = 1000;
   }
 
   // Returns the nodes that must catch up by the end of the run: all members of the last committed configuration, except
@@ -193,7 +182,6 @@ class SimulationRun {
 
   void CheckHistory() {
     const sim::History history = workload_.history();
-    result_.operations = history.size();
     cluster_.CheckFinalState(history);
     const LinearizabilityVerdict verdict = CheckLinearizable(cluster_.application(), history);
     result_.undecided = verdict.result == Linearizability::kUnknown;

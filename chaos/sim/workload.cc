@@ -25,14 +25,13 @@ class Workload::Client {
  public:
   Client(Workload& workload, int number) : workload_(workload), number_(number) {}
 
-  void Think() {
-    const Duration think = workload_.settings_.think;
-    After(random().Between(think / 5, think * 9 / 5), [this] { StartOperation(); });
-  }
+  void Think();
   const sim::Operation* open() const { return in_progress_ ? &operation_ : nullptr; }
 
  private:
   Random& random() { return workload_.scheduler_.random(); }
+  // A planned operation has a generator of its own, so that removing other operations from the plan does not change it.
+  Random& choices() { return planned_random_ ? *planned_random_ : random(); }
   SimCluster& cluster() { return workload_.cluster_; }
   Time now() const { return workload_.scheduler_.now(); }
   void After(Duration delay, Task task) { workload_.scheduler_.At(now() + delay, kActor + number_, std::move(task)); }
@@ -57,6 +56,8 @@ class Workload::Client {
 
   Workload& workload_;
   const int number_;
+  size_t next_planned_ = 0;  // an index into Settings::operations
+  std::optional<Random> planned_random_;
   sim::Operation operation_;
   bool uncertain_ = false;
   bool in_progress_ = false;
@@ -64,6 +65,19 @@ class Workload::Client {
   Time deadline_{};
   uint64_t attempt_ = 0;  // number of the current attempt; responses to earlier attempts are ignored
 };
+
+void Workload::Client::Think() {
+  const Settings& settings = workload_.settings_;
+  if (!settings.operations) {
+    return After(random().Between(settings.think / 5, settings.think * 9 / 5), [this] { StartOperation(); });
+  }
+  while (next_planned_ < settings.operations->size()) {
+    const PlannedOperation& planned = (*settings.operations)[next_planned_++];
+    if (planned.client != number_ || Time(planned.at) < now()) continue;
+    planned_random_.emplace(Mix64(static_cast<uint64_t>(planned.at.count() + number_)));
+    return After(Time(planned.at) - now(), [this] { StartOperation(); });
+  }
+}
 
 void Workload::Client::StartOperation() {
   if (workload_.ending_) return;
@@ -75,7 +89,8 @@ void Workload::Client::StartOperation() {
   in_progress_ = true;
   deadline_ = now() + workload_.settings_.client_timeout;
   // Sometimes switch to a random node, so that deposed leaders also receive requests.
-  if (random().Chance(150)) node_ = static_cast<int>(random().Below(static_cast<uint64_t>(cluster().size())));
+  if (planned_random_ || random().Chance(150))
+    node_ = static_cast<int>(choices().Below(static_cast<uint64_t>(cluster().size())));
   if (SimObserver* observer = cluster().observer()) observer->OnCall(node_, operation_);
   Try();
 }
@@ -85,9 +100,10 @@ std::optional<sim::Request> Workload::Client::NextRequest() {
   // One client only writes. The simulator checks that the cluster keeps committing, and that needs a supply of writes.
   const sim::Client client{.id = number_,
                            .operation = workload_.operation_count_ + 1,
-                           .only_writes = number_ == workload_.settings_.clients};
+                           .only_writes = number_ == workload_.settings_.clients,
+                           .is_planned = planned_random_.has_value()};
   for (int reads = 0; reads < kMaxReadsInARow; ++reads) {
-    sim::Request request = cluster().application().NextRequest(random(), client);
+    sim::Request request = cluster().application().NextRequest(choices(), client);
     if (request.is_read && client.only_writes) continue;
     if (request.is_read || !request.command.empty()) return request;
     cluster().ReportViolation(

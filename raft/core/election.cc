@@ -141,7 +141,8 @@ void RaftCore::OnOwnVoteDurable() {
 }
 
 void RaftCore::BecomeLeader() {
-  RAFTLY_CHECK(voted_for() == config_.self && candidacy_.votes.contains(config_.self),
+  RAFTLY_CHECK((voted_for() == config_.self || !config_.protections.one_vote_per_term) &&
+                   candidacy_.votes.contains(config_.self),
                "a node would become leader without its own vote");
   ChangeRole(Role::kLeader, RoleReason::kElectionWon);
   calls_.clear();

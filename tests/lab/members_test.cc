@@ -181,7 +181,7 @@ TEST(MemberIncidents, ARemovedNodeDoesNotDeposeTheLeader) {
 TEST(MemberIncidents, ShrinkToFewerActionsWithTheSameViolation) {
   for (const char* name : {"single-server-change", "amnesiac-voter"}) {
     const Experiment experiment = Unprotected(FindIncident(name)->document);
-    const auto shrunk = Shrink(experiment, {.time = std::chrono::minutes(1)});
+    const auto shrunk = Shrink(experiment);
     ASSERT_TRUE(shrunk.ok()) << shrunk.status();
     EXPECT_EQ(shrunk->checker, "durability") << name;
     EXPECT_LT(shrunk->experiment.actions.size(), experiment.actions.size()) << name;

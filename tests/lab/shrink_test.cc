@@ -14,8 +14,6 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::UnorderedElementsAre;
 
-constexpr ShrinkLimits kNoHurry = {.time = std::chrono::minutes(10)};
-
 // Returns a failing experiment with padding for Shrink() to remove: extra reads, extra nodes, extra time, and a safety
 // rule that is disabled needlessly.
 Experiment Inflated() {
@@ -32,7 +30,7 @@ Experiment Inflated() {
 }
 
 TEST(Shrink, RemovesEverythingThatTheViolationDoesNotNeed) {
-  const auto shrunk = Shrink(Inflated(), kNoHurry);
+  const auto shrunk = Shrink(Inflated());
   ASSERT_TRUE(shrunk.ok()) << shrunk.status();
   EXPECT_EQ(shrunk->checker, "durability");
   EXPECT_LE(shrunk->experiment.actions.size(), 3u) << ToJson(shrunk->experiment).dump();
@@ -47,13 +45,20 @@ TEST(Shrink, RemovesEverythingThatTheViolationDoesNotNeed) {
 }
 
 TEST(Shrink, EqualExperimentsGiveEqualResults) {
-  EXPECT_EQ(Shrink(Inflated(), kNoHurry)->experiment, Shrink(Inflated(), kNoHurry)->experiment);
+  EXPECT_EQ(Shrink(Inflated())->experiment, Shrink(Inflated())->experiment);
 }
 
 TEST(Shrink, StopsAtTheMaximumNumberOfRuns) {
   const auto shrunk = Shrink(Inflated(), {.runs = 3});
   ASSERT_TRUE(shrunk.ok());
   EXPECT_LE(shrunk->runs, 3u);
+}
+
+TEST(Shrink, StopsWhenItsWorkIsUsedUp) {
+  const auto shrunk = Shrink(Inflated(), {.work = 1});
+  ASSERT_TRUE(shrunk.ok());
+  EXPECT_EQ(shrunk->runs, 1u);
+  EXPECT_EQ(shrunk->experiment, Inflated());
 }
 
 TEST(Shrink, FailsIfTheExperimentViolatesNoGuarantee) {

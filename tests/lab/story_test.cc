@@ -114,6 +114,47 @@ TEST(Story, DoesNotAttributeTheCopiesOfADeposedLeaderToTheNewOne) {
   EXPECT_THAT(StepTexts(runs.on.story), Not(Contains(HasSubstr("copies"))));
 }
 
+TEST(Story, DoubtsAWriteThatTwoOfFiveNodesHave) {
+  const Comparison runs = ComparedText(R"({"format": 1, "nodes": 5, "seed": 1, "duration_ms": 1000,
+      "off": ["quorum_commit"], "actions": [
+      {"at_ms": 600, "do": "partition", "nodes": ["L", "F1"]},
+      {"at_ms": 610, "do": "put", "node": "L", "key": "k", "value": "1"}]})");
+  LabResult result = runs.off->result;
+  // Without the protection, the leader answers before any follower has the write. Delay the answer until one has it.
+  const auto answer = std::ranges::find(result.events, "answer", &TraceEvent::type);
+  const auto copy = std::ranges::find(answer, result.events.end(), "log", &TraceEvent::type);
+  std::rotate(answer, answer + 1, copy + 1);
+  EXPECT_THAT(StepTexts(TellStory(runs.document.experiment, result)),
+              Contains(HasSubstr("have this write: 2 of 5 nodes.")));
+}
+
+TEST(Story, OfAStalledLeaderBlamesNoConfirmedWrite) {
+  const Story story = Compared("dead-disk-leader").off->story;
+  for (const StoryStep& step : story.steps) EXPECT_EQ(step.bad, &step == &story.steps.back()) << step.text;
+  EXPECT_THAT(story.steps.back().text, HasSubstr("stayed leader although its disk wrote nothing"));
+}
+
+TEST(Story, ASummaryCountsTheStepsOfTheSummariesInIt) {
+  std::string actions = R"({"at_ms": 500, "do": "heal"})";
+  constexpr int kRounds = 60, kWritesPerRound = 5;
+  for (int i = 0; i < kRounds * kWritesPerRound; ++i) {
+    if (i % kWritesPerRound == 0) absl::StrAppend(&actions, R"(, {"do": "heal", "at_ms": )", 600 + 20 * i, "}");
+    absl::StrAppend(&actions, R"(, {"do": "put", "node": "L", "key": "k", "value": "v", "at_ms": )", 601 + 20 * i, "}");
+  }
+  const Story story =
+      ComparedText(
+          absl::StrCat(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 7000, "actions": [)", actions, "]}"))
+          .on.story;
+  EXPECT_THAT(story.steps.front().text, HasSubstr("Some steps are left out"));
+  int writes = 0;
+  for (const std::string& text : StepTexts(story)) {
+    const size_t count_end = text.find(" writes are confirmed");
+    if (count_end != std::string::npos) writes += std::stoi(text.substr(text.rfind(' ', count_end - 1)));
+    if (text.ends_with("answers OK.")) ++writes;
+  }
+  EXPECT_EQ(writes, kRounds * kWritesPerRound);
+}
+
 TEST(Story, OfARandomRunIsLimitedAndHasUniqueKeys) {
   for (const int swarm : {1, 2, 6}) {
     const Comparison runs = ComparedText(absl::StrCat(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 6000,

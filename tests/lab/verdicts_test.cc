@@ -51,6 +51,12 @@ std::vector<std::string> EvidenceOfLoss(const LabResult& result) {
   return types;
 }
 
+TEST(Verdicts, LostWritesAreCountedEvenIfTheNodesNeverAgree) {
+  const LabResult result = RunExperiment(WithoutProtection("latent-sector-error"));
+  EXPECT_THAT(FindingBy(result, "agreement").text, HasSubstr("did not agree"));
+  EXPECT_EQ(result.summary.lost, 1u);
+}
+
 TEST(Verdicts, AnOutageIsDamageIfAHealthyMajorityExisted) {
   const LabResult result = RunExperiment(WithoutProtection("deaf-leader"));
   EXPECT_EQ(result.summary.acknowledged, 1u);
