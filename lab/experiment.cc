@@ -51,7 +51,7 @@ struct Kind {
   unsigned fields;
 };
 
-constexpr std::array<Kind, 30> kKinds = {{
+constexpr std::array<Kind, 31> kKinds = {{
     {Type::kCrash, "crash", kNode},
     {Type::kStop, "stop", kNode},
     {Type::kStart, "start", kNodeOrNone},
@@ -80,6 +80,7 @@ constexpr std::array<Kind, 30> kKinds = {{
     {Type::kHeal, "heal", kNodeOrNone},
     {Type::kSnapshot, "snapshot", kNode},
     {Type::kSetTimeout, "set_election_timeout", kNode | kMs},
+    {Type::kTimeOut, "time_out", kNode},
     {Type::kMember, "member", kNode | kMembershipChange | kTimeout},
     {Type::kLoseDirectory, "lose_directory", kNode},
 }};
@@ -237,6 +238,7 @@ void ExperimentReader::ReadTimings(const JsonObject& object) {
 }
 
 void ExperimentReader::ReadSpeeds(const JsonObject& object) {
+  experiment_.latency = ReadMs(object, "latency_ms", 0ms, 10s, 0ms);
   experiment_.link_bytes_per_second = object.GetInRange<uint64_t>("link_bytes_per_second", 0, kMaxValueBytes, 0);
   experiment_.disk_bytes_per_second = object.GetInRange<uint64_t>("disk_bytes_per_second", 0, kMaxValueBytes, 0);
   experiment_.ordered_connections = object.Get<bool>("ordered_connections", false);
@@ -252,8 +254,8 @@ void ExperimentReader::ReadSwarm(const JsonObject& object) {
   if (object.Has("swarm")) {
     experiment_.swarm = object.GetInRange<uint64_t>("swarm", 0, kMaxExactInteger);
     if (experiment_.non_members > 0) object.Fail("non_members", "cannot be combined with a swarm");
-    for (const char* field :
-         {"spares", "members_change", "link_bytes_per_second", "disk_bytes_per_second", "ordered_connections"}) {
+    for (const char* field : {"spares", "members_change", "latency_ms", "link_bytes_per_second",
+                              "disk_bytes_per_second", "ordered_connections"}) {
       if (object.Has(field)) object.Fail(field, "cannot be combined with a swarm, whose seed decides it");
     }
   }
@@ -314,6 +316,7 @@ Experiment ExperimentReader::Read(const JsonObject& object) {
       object.GetInRange<uint64_t>("appends_in_flight", 1, kMaxInFlight, usual.appends_in_flight);
   ReadSpeeds(object);
   ReadSwarm(object);
+  experiment_.trace_cores = object.Get<bool>("trace_cores", false);
   experiment_.off = object.Get<std::vector<std::string>>("off", {});
   Protections protections;
   for (const std::string& name : experiment_.off) {
@@ -407,6 +410,7 @@ ordered_json ToJson(const Experiment& experiment) {
   if (experiment.entries_per_append != usual.entries_per_append)
     json["entries_per_append"] = experiment.entries_per_append;
   if (experiment.appends_in_flight != usual.appends_in_flight) json["appends_in_flight"] = experiment.appends_in_flight;
+  if (experiment.latency > 0ms) json["latency_ms"] = Milliseconds(experiment.latency);
   if (experiment.link_bytes_per_second > 0) json["link_bytes_per_second"] = experiment.link_bytes_per_second;
   if (experiment.disk_bytes_per_second > 0) json["disk_bytes_per_second"] = experiment.disk_bytes_per_second;
   if (experiment.ordered_connections) json["ordered_connections"] = true;
@@ -426,6 +430,7 @@ ordered_json ToJson(const Experiment& experiment) {
       json["operations"].push_back({{"at_ms", Milliseconds(at)}, {"client", client}});
   }
   if (experiment.variant > 0) json["variant"] = experiment.variant;
+  if (experiment.trace_cores) json["trace_cores"] = true;
   json["off"] = experiment.off;
   json["actions"] = ordered_json::array();
   for (const Action& action : experiment.actions) json["actions"].push_back(ToJson(action));

@@ -48,7 +48,7 @@ struct Action {
     kDelay,        // delays messages that `from` sends to `to` by `ms` milliseconds
     kLoss,         // loses a share (`percent`) of the messages that `from` sends to `to`
     kDuplicate,    // duplicates a share (`percent`) of the messages that `from` sends to `to`
-    kDropMessage,  // drops one message, identified by its `number` in the trace
+    kDropMessage,  // drops the message with this `number` in the trace, even if it is already in flight
     kPause,        // pauses the process of `node`
     kResume,       // resumes the paused process of `node`
     kClockSkew,    // changes the clock speed of `node` by `ppm` parts per million
@@ -68,6 +68,7 @@ struct Action {
     kHeal,        // restores the links of `node`, or all links if `node` is omitted
     kSnapshot,    // makes `node` take a snapshot
     kSetTimeout,  // sets the election timeout of `node` to `ms` milliseconds
+    kTimeOut,     // makes the election timer of `node` run out now; has no effect on a leader
     // Asks `node` for the membership change that the fields `learn`, `promote`, `vote`, `leave` or `replace` describe.
     kMember,
     kLoseDirectory,  // deletes the data directory of `node`, and restarts the node if it was running
@@ -121,6 +122,7 @@ struct Experiment {
   Duration scrub_interval{};    // `scrub_ms`: pause between two checks for corrupt data; 0: no checks
   size_t entries_per_append = Limits().entries_per_append;
   size_t appends_in_flight = Limits().appends_in_flight;
+  Duration latency{};                  // `latency_ms`: extra time that every message takes to arrive
   uint64_t link_bytes_per_second = 0;  // bandwidth of each link in each direction; 0: unlimited
   uint64_t disk_bytes_per_second = 0;  // how fast each disk writes; 0: unlimited
   // Makes connections behave like streams: messages arrive in order, and a randomly lost message fails all pending
@@ -147,6 +149,8 @@ struct Experiment {
   // Allows a random run to record only faults, operations, findings and the logs of leaders, which is much faster. This
   // field is not part of the JSON document.
   bool brief = false;
+  // Adds events of the type "core" to the trace, which show election timers, nextIndex and matchIndex (lab/trace.h).
+  bool trace_cores = false;
   std::vector<std::string> off;
   std::vector<Action> actions;  // sorted by time; actions at the same time keep their order
 

@@ -36,6 +36,8 @@ Settings SettingsOf(const Experiment& experiment) {
   settings.spares = experiment.spares;
   settings.members_may_change = experiment.members_change;
   settings.timings = experiment.timings;
+  settings.links.latency_low += experiment.latency;
+  settings.links.latency_high += experiment.latency;
   settings.bandwidth = {experiment.link_bytes_per_second};
   settings.disks.throughput = {experiment.disk_bytes_per_second};
   settings.ordered_connections = experiment.ordered_connections;

@@ -15,6 +15,9 @@ using namespace std::chrono_literals;
 using Type = Action::Type;
 using Fields = Trace::Fields;
 
+// With these timings, a node's election timer runs out as soon as it has started.
+constexpr Timings kInstantTimeout{.election_timeout = 2ns, .heartbeat = 1ns};
+
 void CorruptData(SimCluster& cluster, const Action& action, int node) {
   if (action.what == Type::kFlipMemory) {
     cluster.FlipMemoryBit(node, action.key);
@@ -226,7 +229,7 @@ void ExperimentRunner::Execute(const Action& action, const std::vector<int>& nod
       return Cut(nodes[0], nodes[1]);
     case Type::kDelay: {
       LinkSettings& link = cluster_.link(nodes[0], nodes[1]);
-      const LinkSettings usual;
+      const LinkSettings usual = HealthyLink();
       link.latency_low = usual.latency_low + action.time;
       link.latency_high = usual.latency_high + action.time;
       return;
@@ -264,6 +267,8 @@ void ExperimentRunner::Execute(const Action& action, const std::vector<int>& nod
       if (!cluster_.up(node)) return;
       return cluster_.node(node).SetTimings(
           {.election_timeout = action.time, .heartbeat = std::min(experiment_.timings.heartbeat, action.time / 2)});
+    case Type::kTimeOut:
+      return TimeOut(node);
     case Type::kLoseDirectory:
       return LoseDirectory(node);
     case Type::kMember:
@@ -279,8 +284,21 @@ void ExperimentRunner::Execute(const Action& action, const std::vector<int>& nod
 
 void ExperimentRunner::Heal(int node) {
   for (int i = 0; i < cluster_.size(); ++i) {
-    cluster_.link(node, i) = cluster_.link(i, node) = LinkSettings{};
+    cluster_.link(node, i) = cluster_.link(i, node) = HealthyLink();
   }
+}
+
+// A RaftNode has no call that fires its election timer. TimeOut therefore shortens the node's election timeout to
+// almost zero, and OnInput restores the timeout when the timer fires.
+void ExperimentRunner::TimeOut(int node) {
+  if (!cluster_.up(node) || cluster_.status(node).role == Role::kLeader) return;
+  if (const Timings usual = cluster_.status(node).timings; usual != kInstantTimeout) timings_to_restore_[node] = usual;
+  cluster_.node(node).SetTimings(kInstantTimeout);
+}
+
+void ExperimentRunner::OnInput(int node, Time, const Input& input, const RaftCore& core) {
+  if (!std::holds_alternative<TimePassed>(input) || core.timings() != kInstantTimeout) return;
+  if (const auto saved = timings_to_restore_.extract(node)) cluster_.node(node).SetTimings(saved.mapped());
 }
 
 LabResult RunExperiment(const Experiment& experiment, const OnProgress& on_progress) {

@@ -38,8 +38,10 @@ class ExperimentRunner : public Trace {
     Trace::OnFault(number, what);
     NoteLinks();
   }
+  void OnInput(int node, Time node_time, const Input& input, const RaftCore& core) override;
   void OnStep(int node, const RaftCore& core) override {
     Trace::OnStep(node, core);
+    if (experiment_.trace_cores) NoteCore(node, core);
     RecordSafetyViolation();
   }
   void OnApplied(int node, const Entry& entry, const StateMachine& machine) override {
@@ -110,7 +112,9 @@ class ExperimentRunner : public Trace {
   int IndexOf(const std::string& name);
   void Execute(const Action& action, const std::vector<int>& nodes);
   void Cut(int from, int to, bool cut = true) { cluster_.link(from, to).cut = cut; }
+  LinkSettings HealthyLink() const { return experiment_.swarm ? LinkSettings{} : settings_.links; }
   void Heal(int node);
+  void TimeOut(int node);
   // ---- Membership (lab_members.cc)
 
   // Returns the membership change that `action` requests, or an empty plan if it requests none. Returns nullopt if the
@@ -169,7 +173,8 @@ class ExperimentRunner : public Trace {
   std::set<NodeId> healthy_nodes_;
   std::unique_ptr<Swarm> swarm_;  // random clients and faults; null unless Experiment::swarm is set
   std::map<std::string, int> node_aliases_;
-  Finding finding_;             // the first violation of Raft's safety properties
+  std::map<int, Timings> timings_to_restore_;  // the usual timings of each node whose timer TimeOut() has shortened
+  Finding finding_;                            // the first violation of Raft's safety properties
   Finding startup_violation_;   // a violation before the first action; reported only if `finding_` stays empty
   Finding liveness_violation_;  // set if the cluster stopped committing although a majority was healthy
   bool converged_ = false;

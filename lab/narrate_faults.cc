@@ -102,6 +102,8 @@ void DescribeNodeAction(Paragraph& text, const Action& action, const NodeId& nod
       return add("The disk of $ has", "The disks of $ have", " free space again.");
     case Type::kFailSync:
       return add("The disk of $", "The disks of $", " will fail to store the next write.");
+    case Type::kTimeOut:
+      return add("The election timer of $ runs", "The election timers of $ run", " out early.");
     case Type::kFlipBit:
       return add("A bit flips on the disk of $", "Bits flip on the disks of $", ".");
     case Type::kFlipMemory:
@@ -117,6 +119,10 @@ void NarrateAction(Narration& narration, const TraceEvent& event) {
   const Action& action = narration.experiment.actions[event.Get<size_t>("action")];
   // Experiments set election timeouts only to choose the next candidate. The election itself will be a step.
   if (IsClientOperation(action.what) || action.what == Type::kSetTimeout) return;
+  if (action.what == Type::kTimeOut && !event.fields.contains("why")) {
+    const NodeView& node = narration.view.node(event.Names("nodes").front());
+    if (!node.up || node.leads()) return;
+  }
   if (narration.steps.empty() || !narration.steps.back().action || narration.steps.back().time != event.time) {
     narration.BeginAction(KindOfAction(action), absl::StrCat("action:", event.Number("action")), event);
   } else {

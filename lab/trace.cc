@@ -116,7 +116,7 @@ size_t Trace::Add(std::string_view what, const Fields& fields) {
   if (size_ > 0) events_.append(",\n");
   events_.append(line);
   const bool routine_message = what == "arrived" || what == "lost" || (what == "sent" && !fields.contains("why"));
-  if (!routine_message && what != "apply") {
+  if (!routine_message && what != "apply" && what != "core") {
     notable_events_.push_back({.position = size_, .time = now, .type = std::string(what), .fields = fields});
   }
   return size_++;
@@ -150,6 +150,7 @@ void Trace::OnProcess(int node, Process what, const std::string& why) {
 
 void Trace::OnRecovered(int node, const Wal::OpenResult& opened) {
   Node& known = of(node);
+  known.core = nullptr;
   known.base = opened.base;
   known.last = known.durable = opened.entries.empty() ? opened.base.index : opened.entries.back().index;
   known.term = known.durable_term = opened.hard_state.term;
@@ -263,6 +264,18 @@ void Trace::NoteDurable(int node, const RaftCore& core) {
                   {"index", known.durable.value},
                   {"term", known.durable_term.value},
                   {"voted_for", known.durable_vote}});
+}
+
+void Trace::NoteCore(int node, const RaftCore& core) {
+  Fields fields = {{"node", id(node)}, {"voted_for", core.voted_for()}};
+  // Except on a leader and during a leadership transfer, a core's next deadline is that of its election timer.
+  if (core.role() != Role::kLeader && !core.transferring_leadership() && core.next_deadline() != kNever) {
+    fields["deadline"] = static_cast<double>(core.next_deadline().time_since_epoch().count()) / 1e6;
+  }
+  for (const auto& [peer, progress] : core.progress()) {
+    fields["progress"][peer] = {progress.next().value, progress.match().value};
+  }
+  if (std::exchange(of(node).core, fields) != fields) Add("core", fields);
 }
 
 void Trace::OnStep(int node, const RaftCore& core) {

@@ -26,6 +26,8 @@
 //   cut        node, from, entries, leader: the node truncated its log
 //   base       node, index, term: the log now starts after this entry: it was compacted or replaced by a snapshot
 //   durable    node, index, term, voted_for: how much of its log, and which term and vote, the node has synced
+//   core       node, voted_for; deadline: when the election timer runs out, by the node's clock; progress: a leader's
+//              [nextIndex, matchIndex] for each peer. Only experiments with `trace_cores` have this event.
 //   commit     node, index
 //   apply      node, index, term, key, value: one event for each key of a transaction
 //   loaded     node, index, term, state: the node loaded a snapshot
@@ -97,7 +99,7 @@ class Trace : public SimObserver {
   size_t size() const { return size_; }
   bool full() const { return full_; }
   const std::string& events() const { return events_; }
-  // Returns all events except the most frequent ones: applied entries, and messages other than error replies.
+  // Returns all events except the most frequent ones: "apply", "core", and messages other than error replies.
   const TraceEvents& notable_events() const { return notable_events_; }
 
   // Stops updating summary(). The statistics must not include the final phase of a run, in which all faults are healed
@@ -124,6 +126,8 @@ class Trace : public SimObserver {
   // Gives the following events a new step number. Needed for actions, which happen between the scheduler's events.
   void BeginStep() { scheduler_events_.reset(); }
   void NoteLog(int node, const Log& log);
+  // Adds a "core" event if the node's vote, election deadline or replication progress has changed.
+  void NoteCore(int node, const RaftCore& core);
   // Returns the node's log from index 1. Entries before `tail`, which the node may have compacted, come from the trace.
   Entries CompleteLog(int node, Entries tail) const;
   // `node` is -1 if the client found no leader.
@@ -141,6 +145,7 @@ class Trace : public SimObserver {
     Term durable_term;
     NodeId durable_vote;
     std::optional<Configuration> members;  // the node's cluster configuration; nullopt until the node first starts
+    Fields core;                           // the fields of the node's latest "core" event
   };
 
   struct KnownEntry {

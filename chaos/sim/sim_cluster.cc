@@ -373,7 +373,8 @@ void SimCluster::Carry(const InMemEnvelope& envelope, Task deliver) {
     return lose(SimObserver::Lost::kChance);
   }
   if (settings_.drop_in_flight_on_cut) {
-    deliver = [&way, lose, deliver = std::move(deliver)]() mutable {
+    deliver = [this, &way, lose, number = messages_, deliver = std::move(deliver)]() mutable {
+      if (to_drop_.contains(number)) return lose(SimObserver::Lost::kDropped);
       way.cut ? lose(SimObserver::Lost::kCut) : deliver();
     };
   }

@@ -92,6 +92,7 @@ TEST(ExperimentDocument, WritingAndParsingGivesTheSameActionForEveryType) {
                                       R"("do": "heal", "node": "n1")",
                                       R"("do": "snapshot", "node": "L")",
                                       R"("do": "set_election_timeout", "node": "n1", "ms": 400)",
+                                      R"("do": "time_out", "node": "n1")",
                                       R"("do": "member", "node": "L", "learn": ["n6"], "promote": true)",
                                       R"("do": "member", "node": "L", "vote": ["n6", "n7"], "leave": ["L"])",
                                       R"("do": "member", "node": "n1", "replace": "F1", "timeout_ms": 50)",

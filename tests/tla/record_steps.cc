@@ -156,6 +156,7 @@ class StepRecorder : public ExperimentRunner {
   }
 
   void OnInput(int node, Time now, const Input& input, const RaftCore& core) override {
+    ExperimentRunner::OnInput(node, now, input, core);
     Finish(node, core.pending_output(), core);
     processes_[node].open = {
         {"e", "step"}, {"now", now.time_since_epoch().count()}, {"input", std::visit(Describer(), input)}};

@@ -95,6 +95,7 @@ const GROUPS: Record<string, Record<string, [label: string, ...fields: Field[]]>
     resume: ["Resume a process", node],
     clock_skew: ["Change a clock's speed", node, integer("ppm", "Parts per million", 100_000, -500_000, 500_000)],
     set_election_timeout: ["Set the election timeout", node, ms("Timeout", 300, 10)],
+    time_out: ["Make an election timer run out", { ...node, initial: "F1" }],
     flip_memory: ["Flip a bit in memory", node, key],
   },
   Disks: {
