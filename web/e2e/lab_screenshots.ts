@@ -3,7 +3,7 @@ import type { Browser, BrowserContextOptions } from "playwright-core";
 import { afterAll, beforeAll, it } from "vitest";
 import { inRepository } from "./engine/programs";
 import { launch } from "./support/dashboard";
-import { LabPage, serveLab, type LabServer } from "./support/lab";
+import { LabPage, sandboxPath, serveLab, type LabServer } from "./support/lab";
 
 let server: LabServer;
 let browser: Browser;
@@ -49,3 +49,20 @@ it("a lecture", () =>
     viewport: { width: 1280, height: 720 },
     colorScheme: "dark",
   }));
+
+it("the sandbox", async () => {
+  const write = (at_ms: number, value: string) => ({ at_ms, do: "put", node: "leader", key: "x", value });
+  const actions = [
+    write(300, "1"),
+    { at_ms: 400, do: "power_loss", node: "n1" },
+    write(900, "2"),
+    { at_ms: 950, do: "isolate", node: "n5" },
+    write(960, "3"),
+    write(1020, "4"),
+  ];
+  const path = sandboxPath(1026, { nodes: 5, actions });
+  const lab = await LabPage.open(browser, server.url + path, { viewport: { width: 1280, height: 900 } });
+  await lab.page.getByRole("timer").waitFor();
+  await lab.page.screenshot({ path: inRepository("docs/lab-sandbox.png") });
+  await lab.close();
+});

@@ -1,6 +1,7 @@
 // Serves the lab with raftly-lab, and controls the lab's page in a real browser.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { deflateSync } from "node:zlib";
 import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { inRepository } from "../engine/programs";
 import { freePorts } from "./cluster";
@@ -18,6 +19,12 @@ export async function serveLab(): Promise<LabServer> {
   });
   await once(server.stdout, "data");
   return { url: `http://${address}`, stop: () => void server.kill() };
+}
+
+// Returns the path of the sandbox, paused at the time `t`. `setup` overrides the fields of a cluster with three nodes.
+export function sandboxPath(t: number, setup: object): string {
+  const json = JSON.stringify({ nodes: 3, seed: 8, off: [], actions: [], ...setup });
+  return `/lab/sandbox#t=${t}&setup=${deflateSync(json).toString("base64url")}`;
 }
 
 export class LabPage {

@@ -43,6 +43,10 @@ export interface Experiment {
   seed: number;
   duration_ms: number;
   timings?: { election_timeout_ms: number; heartbeat_ms: number };
+  // Extra time that every message takes to arrive.
+  latency_ms?: number;
+  // Whether the trace reports election timers, nextIndex and matchIndex.
+  trace_cores?: boolean;
   snapshot_bytes?: number;
   keep_bytes?: number;
   scrub_ms?: number;
@@ -142,6 +146,11 @@ export interface TraceEvent {
   prev?: [number, number];
   last?: [number, number];
   commit?: number;
+  deadline?: number;
+  progress?: Record<string, [next: number, match: number]>;
+  cut?: [from: string, to: string][];
+  pre_vote?: boolean;
+  checker?: string;
   key?: string;
   value?: string | null;
   state?: Record<string, string>;

@@ -15,5 +15,11 @@ export const PAGES: Page[] = [
     load: async () => (await import("@/features/lab/lessons/LessonsPage")).LessonsPage,
   },
   // Sandbox
+  {
+    name: "sandbox",
+    title: "Sandbox",
+    description: "Watch a cluster in slow motion, and crash its nodes with a click.",
+    load: async () => (await import("@/features/lab/sandbox/SandboxPage")).SandboxPage,
+  },
   // Find a bug
 ];

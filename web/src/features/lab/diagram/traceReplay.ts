@@ -19,6 +19,10 @@ export interface ReplayedNode {
   registers: Record<string, string>;
   // The cluster's members as this node sees them; undefined until the trace reports them.
   members?: Configuration;
+  // When the node's election timer runs out. Only an experiment with `trace_cores` reports this time.
+  deadline?: TraceEvent["deadline"];
+  // A leader's nextIndex and matchIndex for each peer. Only an experiment with `trace_cores` reports these indexes.
+  progress?: TraceEvent["progress"];
 }
 
 const createNode = (id: string): ReplayedNode => ({
@@ -48,6 +52,8 @@ function applyEvent(node: ReplayedNode, event: TraceEvent): void {
         vote: event.voted_for,
         base: event.base![0],
         log: event.entries,
+        deadline: undefined,
+        progress: undefined,
         members: node.members === EMPTY_CONFIGURATION ? EMPTY_CONFIGURATION : undefined,
       });
       node.durable = last(node);
@@ -77,6 +83,11 @@ function applyEvent(node: ReplayedNode, event: TraceEvent): void {
     case "vote":
       node.vote = event.for!;
       node.term = event.term!;
+      break;
+    case "core":
+      node.vote = event.voted_for!;
+      node.deadline = event.deadline;
+      node.progress = event.progress;
       break;
     case "log":
       node.log = [...node.log, ...(event.entries as LogEntry[])];

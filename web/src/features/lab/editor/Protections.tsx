@@ -3,7 +3,16 @@ import { useId, useState } from "react";
 import type { LabDocument, Protection } from "@/api/lab";
 import { classNames } from "@/components/classNames";
 import { Disclosure } from "@/features/lab/editor/Disclosure";
-import { unprotected, withProtection } from "@/features/lab/editor/edits";
+import { withProtection } from "@/features/lab/editor/edits";
+
+interface SwitchesProps {
+  protections: Protection[];
+  // Returns the sentence to show beside a protection that is off, or false if the protection is on.
+  noteOf: (name: string) => string | false;
+  onSwitch: (name: string, on: boolean) => void;
+  // The groups that contain one of these protections are open at first.
+  openFor?: string[];
+}
 
 interface ProtectionsProps {
   protections: Protection[];
@@ -11,16 +20,10 @@ interface ProtectionsProps {
   onChange: (document: LabDocument) => void;
 }
 
-function Switch({
-  protection,
-  document,
-  onChange,
-}: Omit<ProtectionsProps, "protections"> & { protection: Protection }) {
+function Switch({ protection, noteOf, onSwitch }: Omit<SwitchesProps, "protections"> & { protection: Protection }) {
   const id = useId();
   const { name, words, explanation } = protection;
-  const note = document.compare.includes(name)
-    ? "Off in one run."
-    : document.experiment.off.includes(name) && "Off in every run.";
+  const note = noteOf(name);
   return (
     <li className="grid grid-cols-[auto_1fr] gap-x-2 py-1.5">
       <input
@@ -30,7 +33,7 @@ function Switch({
         aria-describedby={`${id}-explanation`}
         className="mt-0.5 size-4 accent-leader"
         checked={!note}
-        onChange={(event) => onChange(withProtection(document, name, event.target.checked))}
+        onChange={(event) => onSwitch(name, event.target.checked)}
       />
       <label
         htmlFor={id}
@@ -45,28 +48,38 @@ function Switch({
   );
 }
 
+export function ProtectionSwitches({ protections, openFor = [], ...props }: SwitchesProps) {
+  const [openAtFirst] = useState(openFor);
+  return [...new Set(protections.map(({ group }) => group))].map((group) => {
+    const members = protections.filter((protection) => protection.group === group);
+    const count = members.filter(({ name }) => props.noteOf(name)).length;
+    const open = members.some(({ name }) => openAtFirst.includes(name));
+    return (
+      <Disclosure key={group} title={group} note={count > 0 ? `${count} off` : ""} open={open}>
+        <ul>
+          {members.map((protection) => (
+            <Switch key={protection.name} protection={protection} {...props} />
+          ))}
+        </ul>
+      </Disclosure>
+    );
+  });
+}
+
 export function Protections({ protections, document, onChange }: ProtectionsProps) {
-  const [comparedAtFirst] = useState(document.compare);
-  const { off } = unprotected(document);
+  const noteOf = (name: string) =>
+    document.compare.includes(name) ? "Off in one run." : document.experiment.off.includes(name) && "Off in every run.";
   return (
     <div className="p-3">
       <p className="mb-3 text-xs text-muted">
         A protection is a rule that keeps Raft correct. Switch one off to compare a run without it to a run with it.
       </p>
-      {[...new Set(protections.map(({ group }) => group))].map((group) => {
-        const members = protections.filter((protection) => protection.group === group);
-        const count = members.filter(({ name }) => off.includes(name)).length;
-        const open = members.some(({ name }) => comparedAtFirst.includes(name));
-        return (
-          <Disclosure key={group} title={group} note={count > 0 ? `${count} off` : ""} open={open}>
-            <ul>
-              {members.map((protection) => (
-                <Switch key={protection.name} protection={protection} document={document} onChange={onChange} />
-              ))}
-            </ul>
-          </Disclosure>
-        );
-      })}
+      <ProtectionSwitches
+        protections={protections}
+        noteOf={noteOf}
+        onSwitch={(name, on) => onChange(withProtection(document, name, on))}
+        openFor={document.compare}
+      />
     </div>
   );
 }

@@ -1,0 +1,116 @@
+// The interactive part of the sandbox: the ring of nodes with its tools, and the tables beside the ring.
+import { useMemo, useState } from "react";
+import { Button } from "@/components/Button";
+import { classNames } from "@/components/classNames";
+import { SegmentedControl } from "@/components/SegmentedControl";
+import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
+import { Journal, MessageDetails, Messages, Verdict } from "@/features/lab/sandbox/Events";
+import { LogTable } from "@/features/lab/sandbox/LogTable";
+import type { Recording } from "@/features/lab/sandbox/recording";
+import { Ring } from "@/features/lab/sandbox/Ring";
+import { END_MS, type UntimedAction } from "@/features/lab/sandbox/setup";
+import { StateTable } from "@/features/lab/sandbox/StateTable";
+import { clickOn, nextWrite, TOOLS, type Tool } from "@/features/lab/sandbox/tools";
+import type { Sandbox } from "@/features/lab/sandbox/useSandbox";
+
+const THE_END = "The sandbox ends after 60 s of simulated time. Go back on the timeline, or start over.";
+
+interface ClusterProps {
+  sandbox: Sandbox;
+  recording: Recording;
+  onProtections: () => void;
+}
+
+export function Cluster({ sandbox, recording, onProtections }: ClusterProps) {
+  const { t, setup, playing } = sandbox;
+  const [tool, setTool] = useState<Tool>("crash");
+  const [firstEnd, setFirstEnd] = useState<string>();
+  const [refusal, setRefusal] = useState<string>();
+  const [selectedMessage, setSelectedMessage] = useState<number>();
+  const scene = useMemo(() => recording.sceneAt(t), [recording, recording.count(t)]);
+  const flights = recording.flightsAt(t);
+  const inFlight = playing ? undefined : flights.filter(({ lost }) => !lost);
+  const inspected = inFlight?.find(({ event }) => event.n === selectedMessage);
+  const leader = scene.leaders[0];
+  const ended = t >= END_MS;
+
+  const act = (...actions: UntimedAction[]) => actions.length > 0 && !ended && sandbox.act(actions);
+  const drop = (number: number) => act({ do: "drop_message", number });
+  const write = (node: string) => nextWrite(setup, t, node);
+  const context = { tool, scene, write, firstEnd };
+  const onNode = (node: ReplayedNode) => {
+    const click = clickOn(node, context);
+    setFirstEnd(tool === "cut" && firstEnd === undefined ? node.id : undefined);
+    setRefusal(click.refusal);
+    act(...click.actions);
+  };
+  const onTool = (next: Tool) => {
+    setTool(next);
+    setFirstEnd(undefined);
+    setRefusal(undefined);
+  };
+  const onMessage = (number: number) => {
+    sandbox.setPlaying(false);
+    setSelectedMessage(number === inspected?.event.n ? undefined : number);
+  };
+
+  return (
+    <div className="grid grid-cols-1 gap-3 wide:grid-cols-2">
+      <section
+        aria-label="Cluster"
+        className="flex flex-col gap-2 self-start rounded-lg border border-line bg-panel p-3"
+      >
+        <div className="max-sm:text-xs max-sm:[&_label]:px-1 max-sm:[&_label]:py-2">
+          <SegmentedControl label="What a click on a node does" options={TOOLS} selected={tool} onSelect={onTool} />
+        </div>
+        <p
+          role="status"
+          className={classNames(
+            "text-center text-balance max-sm:min-h-[2lh]",
+            ended || refusal ? "text-down" : "text-muted",
+          )}
+        >
+          {ended ? THE_END : (refusal ?? TOOLS.find(({ id }) => id === tool)!.hint)}
+        </p>
+        <div className="mx-auto w-full max-w-[max(22rem,100dvh-19rem)]">
+          <Ring
+            scene={scene}
+            flights={flights}
+            t={t}
+            selectedNode={firstEnd}
+            selectedMessage={inspected?.event.n}
+            labelOf={(node) => clickOn(node, context).label}
+            onNode={onNode}
+            onMessage={onMessage}
+          />
+        </div>
+        <div className="relative flex flex-wrap justify-center gap-2">
+          <Button disabled={!leader || ended} onClick={() => act(write(leader!.id))}>
+            Write to the leader
+          </Button>
+          <Button disabled={!scene.anyCut || ended} onClick={() => act({ do: "heal" })}>
+            Repair the network
+          </Button>
+          <Button variant={setup.off.length > 0 ? "danger" : "plain"} onClick={onProtections}>
+            Protections: {setup.off.length > 0 ? `${setup.off.length} off` : "all on"}
+          </Button>
+          {inspected && (
+            <section
+              aria-label="Selected message"
+              className="-bottom-2.5 w-full rounded-lg border border-accent bg-panel px-3 shadow-md wide:absolute"
+            >
+              <MessageDetails flight={inspected} onDrop={drop} />
+            </section>
+          )}
+        </div>
+      </section>
+      <div className="flex flex-col gap-3">
+        <Verdict violations={recording.violationsAt(t)} />
+        <LogTable scene={scene} />
+        <StateTable scene={scene} t={t} />
+        <Journal lines={scene.journal} />
+      </div>
+      <Messages flights={inFlight} onDrop={drop} />
+    </div>
+  );
+}

@@ -1,0 +1,108 @@
+// The sandbox shows a simulated cluster in slow motion, and lets the user disturb the cluster at any moment. Each
+// disturbance becomes an action of an experiment, which the engine then simulates again from the start.
+import { useCallback, useEffect, useRef, useState } from "react";
+import { Button } from "@/components/Button";
+import { SegmentedControl } from "@/components/SegmentedControl";
+import { CopyButton } from "@/features/lab/CopyButton";
+import { linkToExperiment } from "@/features/lab/paths";
+import { Cluster } from "@/features/lab/sandbox/Cluster";
+import { Legend } from "@/features/lab/sandbox/Legend";
+import { Player } from "@/features/lab/sandbox/Player";
+import { Rules } from "@/features/lab/sandbox/Rules";
+import { FIRST_SETUP, formatFragment, parseFragment, storyOf, type Setup } from "@/features/lab/sandbox/setup";
+import { prefersReducedMotion, useSandbox } from "@/features/lab/sandbox/useSandbox";
+import { Problem, TaskStatus } from "@/features/lab/TaskStatus";
+
+const SIZES = ["3", "5"].map((id) => ({ id, title: `${id} nodes` }));
+const DAMAGED_LINK = "This link is damaged, so the sandbox starts empty. Ask the sender for the whole link.";
+
+interface Start {
+  setup: Setup;
+  t: number;
+  damaged?: boolean;
+}
+
+function Sandbox({ start }: { start: Start }) {
+  const sandbox = useSandbox(start);
+  const { setup, t, reached, recording, task, change } = sandbox;
+  const rules = useRef<HTMLDivElement>(null);
+  const latest = useRef(sandbox);
+  latest.current = sandbox;
+  const switchOff = useCallback(
+    (off: string[]) => change({ ...latest.current.setup, off }, latest.current.t),
+    [change],
+  );
+  const startOver = (changes: Partial<Setup>) => {
+    change({ ...setup, actions: [], ...changes }, 0);
+    sandbox.setPlaying(!prefersReducedMotion());
+  };
+  const openStory = async () => {
+    // With the current time in the URL, the browser's Back button returns to this moment.
+    history.replaceState(null, "", await formatFragment(setup, t));
+    location.assign(await linkToExperiment(storyOf(setup, reached)));
+  };
+  const failed = task.state.status === "failed";
+  return (
+    <div data-busy={sandbox.busy || undefined} className="relative flex h-full flex-col">
+      <div className="relative min-h-0 flex-1 overflow-y-auto bg-page">
+        <div className="mx-auto grid max-w-7xl grid-cols-1 gap-3 p-3">
+          <div className="flex flex-wrap items-center gap-2">
+            <h1 className="text-lg font-bold max-sm:mr-auto">Sandbox</h1>
+            <p className="mr-auto text-muted max-sm:hidden">The real code of Raftly, in slow motion.</p>
+            <SegmentedControl
+              label="Size of the cluster"
+              options={SIZES}
+              selected={String(setup.nodes)}
+              onSelect={(size) => startOver({ nodes: Number(size) })}
+            />
+            <Button onClick={() => startOver(failed ? FIRST_SETUP : { seed: setup.seed + 1 })}>Start over</Button>
+            <CopyButton text={async () => new URL(await formatFragment(setup, t), location.href).href}>
+              Copy the link
+            </CopyButton>
+            <Button onClick={() => void openStory()}>Open as a story</Button>
+          </div>
+          {start.damaged && setup === start.setup && <Problem>{DAMAGED_LINK}</Problem>}
+          {recording && (
+            <Cluster
+              key={recording.diagram.nodes.length}
+              sandbox={sandbox}
+              recording={recording}
+              onProtections={() => rules.current?.focus()}
+            />
+          )}
+          {recording && (
+            <div className="grid grid-cols-1 items-start gap-3 wide:grid-cols-2">
+              <Legend />
+              <div ref={rules} tabIndex={-1} className="scroll-my-3 rounded-lg">
+                <Rules off={setup.off} onChange={switchOff} />
+              </div>
+            </div>
+          )}
+        </div>
+      </div>
+      <div className="absolute inset-x-3 bottom-24 mx-auto max-w-md rounded-lg bg-panel text-center">
+        {(sandbox.busy || failed) && <TaskStatus task={task} failure="The sandbox cannot run" />}
+        {(failed || task.state.status === "stopped") && (
+          <Button className="m-2" onClick={sandbox.simulate}>
+            Simulate again
+          </Button>
+        )}
+      </div>
+      {recording && <Player sandbox={sandbox} recording={recording} />}
+    </div>
+  );
+}
+
+export function SandboxPage() {
+  const [start, setStart] = useState<Start & { visit: number }>();
+  useEffect(() => {
+    const read = async () => {
+      const linked = await parseFragment(location.hash).catch(() => ({ damaged: true }));
+      setStart((old) => ({ setup: FIRST_SETUP, t: 0, ...linked, visit: (old?.visit ?? 0) + 1 }));
+    };
+    void read();
+    addEventListener("hashchange", read);
+    return () => removeEventListener("hashchange", read);
+  }, []);
+  return start ? <Sandbox key={start.visit} start={start} /> : null;
+}

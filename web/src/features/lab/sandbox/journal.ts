@@ -1,0 +1,78 @@
+// Describes the notable events of a trace, each in one sentence. Unlike a story, a sentence never mentions the future.
+import type { TraceEvent } from "@/api/lab";
+
+export interface JournalLine {
+  t: number;
+  text: string;
+  // The position of the event in the trace.
+  event: number;
+  byUser: boolean;
+}
+
+export const commandText = (command: string): string => command.replace(/^put /, "").replace(/^a no-op$/, "no-op");
+
+function describeAction({ do: kind, nodes = [], number }: TraceEvent): string | undefined {
+  const [node, other] = nodes;
+  return {
+    power_loss: `${node} crashes.`,
+    start: `${node} restarts.`,
+    isolate: `The network cuts ${node} off.`,
+    cut: `The network now loses messages from ${node} to ${other}.`,
+    heal: node ? `The links of ${node} are repaired.` : "The network is repaired.",
+    drop_message: `The network drops message ${number}.`,
+  }[kind!];
+}
+
+function describeAnswer({ outcome, text, why }: TraceEvent, call: TraceEvent): string {
+  const request = call.do === "get" ? `the read of ${call.key}` : `the write ${commandText(call.text!)}`;
+  if (outcome === "unknown") return `The client does not learn the result of ${request}: ${why}.`;
+  if (outcome !== "ok") return `${call.node ?? "The cluster"} refuses ${request}: ${why}.`;
+  return call.do === "get" ? `${call.node} answers ${request}: ${text}.` : `${call.node} confirms ${request}.`;
+}
+
+export function journalOf(events: TraceEvent[]): JournalLine[] {
+  const calls = new Map<number | undefined, TraceEvent>();
+  const roles = new Map<string | undefined, string | undefined>();
+  const describe = (event: TraceEvent): string | false | undefined => {
+    const { node, term, why } = event;
+    switch (event.e) {
+      case "action":
+        return describeAction(event);
+      case "recovered":
+        roles.delete(node);
+        return undefined;
+      case "campaign":
+        return event.role === "Candidate"
+          ? `${node} starts an election for term ${term}.`
+          : `The timer of ${node} runs out. ${node} asks whether it could win an election.`;
+      case "role": {
+        const wasLeader = roles.get(node) === "Leader";
+        roles.set(node, event.role);
+        if (event.role === "Leader") return `${node} becomes the leader of term ${term}.`;
+        return wasLeader && `${node} steps down: ${why}.`;
+      }
+      case "vote":
+        return `${node} votes for ${event.for} in term ${term}.`;
+      case "no_vote":
+        return `${node} denies ${event.for} ${event.pre_vote ? "a pre-vote" : "its vote"}: ${why}.`;
+      case "commit":
+        return roles.get(node) === "Leader" && `${node} commits its log up to index ${event.index}.`;
+      case "cut":
+        return `${node} deletes its entries from index ${event.from} on.`;
+      case "call":
+        calls.set(event.op, event);
+        return event.do === "get"
+          ? `A client asks ${node} for ${event.key}.`
+          : `A client sends the write ${commandText(event.text!)} to ${node}.`;
+      case "answer":
+        return describeAnswer(event, calls.get(event.op)!);
+      case "process":
+        return event.what === "aborted" && `${node} stops because of an error: ${why}.`;
+    }
+    return undefined;
+  };
+  return events.flatMap((event, index) => {
+    const text = describe(event);
+    return text ? { t: event.t, text, event: index, byUser: event.e === "action" || event.e === "call" } : [];
+  });
+}

@@ -1,0 +1,66 @@
+// The selected tool decides what a click on a node does.
+import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
+import type { Scene } from "@/features/lab/sandbox/recording";
+import type { Setup, UntimedAction } from "@/features/lab/sandbox/setup";
+
+export const TOOLS = [
+  { id: "crash", title: "Crash", hint: "Click a node to crash it. Click it again to restart it." },
+  { id: "write", title: "Write", hint: "Click a node to send it a write. Only a leader accepts writes." },
+  { id: "read", title: "Read", hint: "Click a node to ask it for the value of x." },
+  { id: "timeout", title: "Time out", hint: "Click a node to make its election timer run out." },
+  { id: "isolate", title: "Isolate", hint: "Click a node to cut all its links. Click it again to repair them." },
+  { id: "cut", title: "Cut", hint: "Click two nodes to cut the link between them." },
+] as const;
+export type Tool = (typeof TOOLS)[number]["id"];
+
+export interface Click {
+  label: string;
+  actions: UntimedAction[];
+  // The reason why the click has no effect.
+  refusal?: string;
+}
+
+// Each write sets the key x to the next number, so that all entries in the logs differ.
+export function nextWrite({ actions }: Setup, t: number, node: string): UntimedAction {
+  const earlier = actions.filter((action) => action.do === "put" && action.at_ms <= t);
+  return { do: "put", node, key: "x", value: String(earlier.length + 1) };
+}
+
+export interface ClickContext {
+  tool: Tool;
+  scene: Scene;
+  write: (node: string) => UntimedAction;
+  // The node that the user has chosen as the first end of a link to cut.
+  firstEnd: string | undefined;
+}
+
+export function clickOn({ id: node, up, role }: ReplayedNode, { tool, scene, write, firstEnd }: ClickContext): Click {
+  const click = (label: string, ...actions: UntimedAction[]) => ({ label, actions });
+  switch (tool) {
+    case "crash":
+      // A power loss is silent. After the action "crash", the peers may notice at once, and not wait for their timers.
+      return up ? click(`Crash ${node}`, { do: "power_loss", node }) : click(`Restart ${node}`, { do: "start", node });
+    case "write":
+      return click(`Write to ${node}`, write(node));
+    case "read":
+      return click(`Read from ${node}`, { do: "get", node, key: "x" });
+    case "timeout":
+      if (up && role !== "Leader") return click(`Time out ${node}`, { do: "time_out", node });
+      return {
+        ...click(`Time out ${node}`),
+        refusal: `${node} has no election timer: it ${up ? "leads" : "is down"}.`,
+      };
+    case "isolate":
+      return scene.nodes.every(({ id }) => id === node || scene.isCut(node, id))
+        ? click(`Reconnect ${node}`, { do: "heal", node })
+        : click(`Isolate ${node}`, { do: "isolate", node });
+    case "cut":
+      if (firstEnd === undefined) return click(`Cut a link of ${node}`);
+      if (firstEnd === node) return click(`Deselect ${node}`);
+      return click(
+        `Cut the link between ${firstEnd} and ${node}`,
+        { do: "cut", from: firstEnd, to: node },
+        { do: "cut", from: node, to: firstEnd },
+      );
+  }
+}

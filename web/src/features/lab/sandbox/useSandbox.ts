@@ -1,0 +1,91 @@
+// The state of the sandbox: the user's setup, the simulated run of that setup, and the clock that plays the run.
+import { useCallback, useEffect, useState } from "react";
+import { call } from "@/api/engine";
+import { Recording, type CheckedTrace } from "@/features/lab/sandbox/recording";
+import {
+  durationFor,
+  END_MS,
+  experimentOf,
+  formatFragment,
+  lastActionTime,
+  REACTION_MS,
+  withActionsAt,
+  type Setup,
+  type UntimedAction,
+} from "@/features/lab/sandbox/setup";
+import { useTask } from "@/features/lab/useTask";
+
+// A longer pause between two frames counts only this long, so that no events are skipped while the tab is hidden.
+const MAX_FRAME_MS = 100;
+
+export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches;
+
+interface Session {
+  setup: Setup;
+  t: number;
+  // The end of the timeline: the latest time that the user has seen, or the time of the last action.
+  reached: number;
+}
+
+const sessionOf = (setup: Setup, t: number): Session => ({ setup, t, reached: Math.max(t, lastActionTime(setup)) });
+
+function movedTo(session: Session, time: number): Session {
+  const t = Math.max(0, Math.min(END_MS, time));
+  return { ...session, t, reached: Math.max(session.reached, t) };
+}
+
+export function useSandbox(start: { setup: Setup; t: number }) {
+  const [session, setSession] = useState(() => sessionOf(start.setup, start.t));
+  const [wantsToPlay, setPlaying] = useState(() => start.t === 0 && !prefersReducedMotion());
+  const [slowdown, setSlowdown] = useState(40);
+  const [run, setRun] = useState<{ setup: Setup; recording: Recording }>();
+  const { setup, t, reached } = session;
+
+  const task = useTask();
+  const duration = durationFor(reached);
+  const simulate = useCallback(() => {
+    const input = JSON.stringify({ ...experimentOf(setup, duration), trace_cores: true });
+    task.start(
+      "Simulating",
+      async (options) => new Recording((await call<CheckedTrace>(["run"], input, options))[0]),
+      (recording) => setRun({ setup, recording }),
+    );
+  }, [setup, duration, task.start]);
+  useEffect(simulate, [simulate]);
+
+  // The clock waits for the engine, so that the page never shows events that the latest action has made obsolete.
+  const simulatedUntil = run?.setup === setup ? run.recording.diagram.duration - 1 : -1;
+  const playing = wantsToPlay && t < END_MS;
+  const advancing = playing && t < simulatedUntil;
+  useEffect(() => {
+    if (!advancing) return;
+    let previous: number | undefined;
+    let frame = requestAnimationFrame(function advance(now) {
+      const elapsed = Math.min(now - (previous ?? now), MAX_FRAME_MS) / slowdown;
+      previous = now;
+      setSession((old) => (old.setup === setup ? movedTo(old, Math.min(old.t + elapsed, simulatedUntil)) : old));
+      frame = requestAnimationFrame(advance);
+    });
+    return () => cancelAnimationFrame(frame);
+  }, [advancing, slowdown, setup, simulatedUntil]);
+
+  // Replaces the setup, and saves the new setup in the URL, so that the run survives a reload.
+  const change = useCallback((next: Setup, time: number) => {
+    setSession(movedTo(sessionOf(next, 0), time));
+    void formatFragment(next, time).then((fragment) => history.replaceState(null, "", fragment));
+  }, []);
+
+  const act = (actions: UntimedAction[]) => {
+    const next = withActionsAt(setup, t, actions);
+    change(next, lastActionTime(next) + REACTION_MS);
+  };
+  const seek = (time: number) => {
+    setPlaying(false);
+    setSession((old) => movedTo(old, time));
+  };
+  const busy = t > simulatedUntil;
+  const recording = run?.recording;
+  return { ...session, recording, task, busy, playing, slowdown, simulate, setPlaying, setSlowdown, change, act, seek };
+}
+
+export type Sandbox = ReturnType<typeof useSandbox>;
