@@ -39,6 +39,7 @@ class ErasedApplication final : public AnyApplication {
   std::map<std::string, std::string> DescribeState(const StateMachine& machine) override {
     return typed_->DescribeState(Cast(machine));
   }
+  size_t ExpectedSnapshotBytes() override { return typed_->ExpectedSnapshotBytes(); }
   absl::Status OnApplied(int node, const Entry& entry, const StateMachine& machine) override {
     return typed_->OnApplied(node, entry, Cast(machine));
   }

@@ -105,7 +105,14 @@ class Application {
   // Returns the state as named values, such as the balance of each account.
   virtual std::map<std::string, std::string> DescribeState(const Machine&) { return {}; }
 
-  // ---- Checks that follow a whole run. Few applications need the methods from here on.
+  // ---- Large states. Few applications need the methods from here on.
+
+  // Returns roughly how large a snapshot becomes in a run of about 1000 writes. The simulator fits its snapshot chunks
+  // and deadlines to this size, or to the size of the initial state if that is larger. States of a few KiB need no
+  // hint.
+  virtual size_t ExpectedSnapshotBytes() { return 0; }
+
+  // ---- Checks that follow a whole run
 
   // Runs after the node with the number `node` has applied `entry`. Nodes are numbered from 0.
   virtual absl::Status OnApplied(int /*node*/, const Entry&, const Machine&) { return absl::OkStatus(); }

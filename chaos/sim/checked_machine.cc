@@ -14,9 +14,8 @@ class CheckedMachine::Exporter : public StateExporter {
   bool Read(size_t bytes, std::string& out) override {
     if (inner_ == nullptr) return false;
     if (++reads_ <= kMaxReads) return inner_->Read(bytes, out);
-    owner_.report_violation_(absl::StrCat("application: a snapshot of ", owner_.node_, " is not complete after ",
-                                          kMaxReads,
-                                          " calls; StateExporter::Read must return false after the last part"));
+    owner_.report_violation_(
+        absl::StrCat("application: a snapshot is not complete after ", kMaxReads, " calls of StateExporter::Read"));
     return false;
   }
   absl::Status Verify() const override { return inner_ == nullptr ? absl::OkStatus() : inner_->Verify(); }
@@ -61,6 +60,15 @@ class CheckedMachine::Importer : public StateImporter {
   const std::unique_ptr<StateImporter> inner_;
   const Index at_;
 };
+
+uint64_t CheckedMachine::MeasureSnapshot() {
+  constexpr size_t kSliceBytes = 4096;
+  Exporter exporter(*this);
+  std::string snapshot;
+  while (exporter.Read(kSliceBytes, snapshot)) {
+  }
+  return snapshot.size();
+}
 
 std::unique_ptr<StateExporter> CheckedMachine::Save() { return std::make_unique<Exporter>(*this); }
 

@@ -25,6 +25,9 @@ class CheckedMachine : public StateMachine {
   std::unique_ptr<StateExporter> Save() override;
   std::unique_ptr<StateImporter> Load(uint32_t version, Index at) override;
 
+  // Exports the current state, and returns its size in bytes.
+  uint64_t MeasureSnapshot();
+
  private:
   class Exporter;
   class Importer;

@@ -256,7 +256,7 @@ Duration TransferTime(const Settings& settings, uint64_t bytes) {
 // snapshot's size is estimated as one large value plus the responses that are stored for client retries.
 Duration CatchUpAllowance(const Settings& settings) {
   constexpr uint64_t kResponseBytes = 128 << 10;
-  return 2 * TransferTime(settings, settings.large_value_bytes + kResponseBytes);
+  return 2 * TransferTime(settings, settings.large_value_bytes + settings.large_snapshot_bytes + kResponseBytes);
 }
 
 std::string ToString(Fault fault) { return std::string(kFaultNames[static_cast<size_t>(fault)]); }
@@ -293,6 +293,16 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   ChooseMembers(settings, Random(Mix64(seed ^ 0x3e3be25)), changing);
   ChooseBandwidth(settings, Random(Mix64(seed ^ 0xba2d71d)), bandwidth);
   return settings;
+}
+
+void FitToSnapshotSize(Settings& settings, uint64_t bytes) {
+  constexpr uint64_t kSmallSnapshotBytes = 1024;
+  constexpr uint64_t kParts = 16;
+  if (bytes <= kSmallSnapshotBytes) return;
+  settings.large_snapshot_bytes = bytes;
+  settings.snapshots.slice_bytes += static_cast<size_t>(bytes / kParts);
+  settings.snapshots.chunk_bytes += bytes / kParts;
+  settings.quiet_duration += 4 * TransferTime(settings, bytes);
 }
 
 sim::Profile ProfileOf(const Settings& settings) {

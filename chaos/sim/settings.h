@@ -103,8 +103,9 @@ struct Settings {
   Duration clock_offset = std::chrono::hours(1);
   int64_t clock_drift_ppm = 0;  // each node's clock runs fast or slow by up to this many parts per million
   uint64_t segment_bytes = 1 << 20;
-  SnapshotPolicy snapshots;   // by default, nodes take no snapshots
-  Duration scrub_interval{};  // see NodeConfig::scrub_interval
+  SnapshotPolicy snapshots;           // by default, nodes take no snapshots
+  uint64_t large_snapshot_bytes = 0;  // set by FitToSnapshotSize
+  Duration scrub_interval{};          // see NodeConfig::scrub_interval
 
   int clients = 3;
   Duration think = std::chrono::milliseconds(60);
@@ -144,6 +145,8 @@ enum class BandwidthMode { kBySeed, kLimited, kUnlimited };
 
 Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipChangeMode::kBySeed,
                     BandwidthMode bandwidth = BandwidthMode::kBySeed);
+// Enlarges snapshot chunks and deadlines, so that a correct cluster can take and send snapshots of this size in time.
+void FitToSnapshotSize(Settings& settings, uint64_t bytes);
 sim::Profile ProfileOf(const Settings& settings);
 // Returns how long it takes to send `bytes` over a link and then write them to disk. Latencies are not included.
 Duration TransferTime(const Settings& settings, uint64_t bytes);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/sim/checked_machine.h"
 #include "chaos/sim/linearizability_checker.h"
 #include "chaos/sim/liveness_checker.h"
 #include "chaos/sim/nemesis.h"
@@ -201,8 +202,9 @@ class SimulationRun {
   int cut_node_ = -1;
 };
 
-// Returns a violation if the application cannot be simulated at all, and otherwise an empty string.
-std::string FindMisuse(sim::AnyApplication* application) {
+// Checks the application's initial state, and fits `settings` to the size of its snapshots. Returns a violation if the
+// application cannot be simulated at all, and otherwise an empty string.
+std::string PrepareFor(sim::AnyApplication* application, Settings& settings) {
   if (application == nullptr) return "application: the factory returned no application";
   const std::unique_ptr<StateMachine> first = application->NewStateMachine();
   const std::unique_ptr<StateMachine> second = application->NewStateMachine();
@@ -212,7 +214,11 @@ std::string FindMisuse(sim::AnyApplication* application) {
            "on addresses, clocks or random numbers";
   }
   const absl::Status invariants = application->CheckInvariants(*first);
-  return invariants.ok() ? "" : absl::StrCat("invariant: in the initial state: ", invariants.message());
+  if (!invariants.ok()) return absl::StrCat("invariant: in the initial state: ", invariants.message());
+  std::string violation;
+  CheckedMachine checked(*first, "a new node", [&](std::string found) { violation = std::move(found); });
+  FitToSnapshotSize(settings, std::max<uint64_t>(checked.MeasureSnapshot(), application->ExpectedSnapshotBytes()));
+  return violation;
 }
 
 std::string AdviceFor(std::string_view violation) {
@@ -227,6 +233,14 @@ std::string AdviceFor(std::string_view violation) {
   }
   if (violation.starts_with("snapshot: on ")) {
     return "The importer must accept whatever the exporter writes. Write may receive the data split at any byte.";
+  }
+  if (violation.starts_with("application: a snapshot is not complete")) {
+    return "Read must return false after the last part. If the state is just large, let Read append about as many "
+           "bytes as it is asked for, and override Application::ExpectedSnapshotBytes.";
+  }
+  if (violation.starts_with("liveness: ")) {
+    return "If the state grows beyond a few KiB, the simulator may just be sending snapshots too slowly. In that case, "
+           "override Application::ExpectedSnapshotBytes.";
   }
   if (violation.starts_with("linearizability: ")) {
     return "The state machine and the model disagree, and either one may be wrong. Also check that KeysOf names every "
@@ -250,12 +264,9 @@ SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const Sim
   chosen.seed = options.seed;
   const std::unique_ptr<sim::AnyApplication> application = factory ? factory(ProfileOf(chosen)) : nullptr;
   SimulationResult result;
-  result.violation = FindMisuse(application.get());
-  if (!result.violation.empty()) {
-    result.verdict = Verdict::kSafety;
-    return result;
-  }
-  result = SimulationRun(*application, options, chosen).Go();
+  result.violation = PrepareFor(application.get(), chosen);
+  result.verdict = Verdict::kSafety;
+  if (result.violation.empty()) result = SimulationRun(*application, options, chosen).Go();
   // Without its protections, Raft itself is the likely cause of a violation.
   if (options.protections == Protections{}) result.advice = AdviceFor(result.violation);
   return result;

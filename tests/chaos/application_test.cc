@@ -6,6 +6,7 @@
 #include "chaos/sim/linearizability_checker.h"
 #include "chaos/sim/sim_observer.h"
 #include "chaos/sim/simulation.h"
+#include "tests/chaos/journal_application.h"
 #include "tests/chaos/tally_application.h"
 
 namespace raftly {
@@ -54,6 +55,28 @@ TEST(Application, ACorrectOnePassesUnderAllKindsOfFaults) {
   EXPECT_GT(counts.repairs, 0);
   EXPECT_GT(counts.torn_writes, 0);
   EXPECT_GT(counts.unknown_outcomes, 100);
+}
+
+TEST(Application, ClientsMayRepeatWritesThatTheStateMachineRecognizes) {
+  EXPECT_EQ(FirstFailure<test::JournalApplication>(size_t{0}, size_t{0}).violation, "");
+}
+
+TEST(Application, ALargeOrGrowingStateIsSentInSnapshotsInTime) {
+  struct Counts : SimObserver {
+    void OnNodeEvent(int, const NodeEvent& event) override {
+      installed += std::holds_alternative<SnapshotInstalled>(event) ? 1 : 0;
+    }
+    int installed = 0;
+  };
+  using Paddings = std::pair<size_t, size_t>;
+  for (const auto& [snapshot_padding, command_padding] : {Paddings{100'000, 0}, Paddings{0, 200}}) {
+    Counts counts;
+    const auto factory = sim::FactoryOf<test::JournalApplication>(snapshot_padding, command_padding);
+    for (uint64_t seed = 1; seed <= 6; ++seed)
+      EXPECT_EQ(RunSimulation(factory, {.seed = seed, .protections = {}, .observer = &counts}).violation, "")
+          << "seed " << seed;
+    EXPECT_GT(counts.installed, 0);
+  }
 }
 
 TEST(Application, TheSameSeedGivesTheSameCommandsAndStates) {
@@ -119,7 +142,7 @@ TEST(Application, AnImporterThatRejectsAnIntactSnapshotIsReported) {
 }
 
 TEST(Application, AnExporterThatNeverEndsIsReported) {
-  EXPECT_THAT(FirstFailure(TallyBug::kExporterNeverEnds).violation, HasSubstr("Read must return false"));
+  EXPECT_THAT(FirstFailure(TallyBug::kExporterNeverEnds).advice, HasSubstr("Read must return false"));
 }
 
 TEST(Application, MissingSnapshotCodeIsReported) {
