@@ -13,7 +13,7 @@ export interface AllowedFaults {
   // The text of a fault may contain "{node}" and "{other}". The learner chooses one of `nodes` for each of the two.
   faults: Option[];
   nodes?: Option[];
-  moments: Option[];
+  moments: (Option & { at_ms: number })[];
 }
 
 // In an exercise, the learner either causes damage with the faults in `allow`, or prevents damage with one of

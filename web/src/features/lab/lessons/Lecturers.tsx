@@ -9,7 +9,7 @@ import { TextLink } from "@/features/lab/lessons/Stage";
 import { Menu, MenuItem } from "@/features/lab/Menu";
 
 // Only the static site contains the documentation. A server offers the notes as plain text.
-const NOTES = host === "site" ? `${PATH_PREFIX}/manual/teaching.html` : notes;
+const NOTES = host === "site" ? `${PATH_PREFIX}/manual/docs/teaching.html` : notes;
 
 export function TeachingNotes() {
   return (

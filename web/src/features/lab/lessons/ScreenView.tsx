@@ -42,7 +42,14 @@ export function ScreenView({ current: { screen, part, index }, knows, chosen, on
   };
 
   const picture = scene ? (
-    <Picture scene={scene} />
+    <>
+      <Picture scene={scene} />
+      {open && (
+        <p className="mt-1 text-center text-sm font-medium">
+          The picture shows the moment before. It moves on when you answer.
+        </p>
+      )}
+    </>
   ) : (
     <div className="grid min-h-80 place-items-center">
       <TaskStatus task={task} failure="The lesson cannot run" />

@@ -16,7 +16,11 @@ import { RichText } from "@/features/lab/story/RichText";
 import { TaskStatus } from "@/features/lab/TaskStatus";
 import { useTask } from "@/features/lab/useTask";
 
-const TITLES = { start: "The start, before you act", attempt: "Your run", solution: "The solution" };
+const TITLES = {
+  start: "The start: what happens if you change nothing",
+  attempt: "Your run, again from the beginning",
+  solution: "The solution, again from the beginning",
+};
 
 interface Result extends Grade {
   kind: keyof typeof TITLES;
@@ -80,9 +84,11 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
 
   const shown = result?.story[protectionOn ? "on" : result.run];
   const offersProtection = result?.run === "off" && (protectionOn || result.solved);
-  const title = result ? TITLES[result.kind] + (protectionOn ? ", with the protection on" : "") : "";
+  const moments = result?.kind === "start" ? exercise.allow?.moments : undefined;
+  const firstMoment = moments && Math.min(...moments.map(({ at_ms }) => at_ms));
+  const title = result ? TITLES[result.kind] + (protectionOn ? " (protection on)" : "") : "";
   return (
-    <Stage textFirst picture={shown && <Replay title={title} run={shown} knows={knows} />}>
+    <Stage textFirst picture={shown && <Replay title={title} run={shown} knows={knows} opensBefore={firstMoment} />}>
       <h2 className="-mb-2 text-xl leading-snug font-bold">
         {exercise.title} {solvedBefore && <span className="text-sm whitespace-nowrap text-leader">✔ solved</span>}
       </h2>

@@ -39,7 +39,6 @@ export function Details({ exercise, document }: { exercise: Exercise; document: 
   const off = protections?.filter(({ name }) => names.includes(name));
   return (
     <div className="flex flex-col gap-2 text-sm text-muted">
-      {off?.length === 0 && <p>All protections are on in this exercise.</p>}
       {off && off.length > 0 && (
         <details>
           <summary>Technical details: the protections that are off</summary>

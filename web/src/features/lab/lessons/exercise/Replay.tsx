@@ -9,11 +9,20 @@ import { Picture } from "@/features/lab/lessons/scene/Picture";
 import { sceneAfter } from "@/features/lab/lessons/scene/scene";
 import { StepText } from "@/features/lab/story/StepText";
 
-export function Replay({ title, run, knows }: { title: string; run: Run; knows: Vocabulary }) {
+interface ReplayProps {
+  title: string;
+  run: Run;
+  knows: Vocabulary;
+  // If set, the replay opens at the last step before this time, in milliseconds.
+  opensBefore: number | undefined;
+}
+
+export function Replay({ title, run, knows, opensBefore }: ReplayProps) {
   const [selection, setSelection] = useState<{ run: Run; position: number }>();
-  // A run opens at its last harmful step. A run without harm opens at its end.
-  const harm = run.steps.findLastIndex(({ bad }) => bad);
-  const position = selection?.run === run ? selection.position : harm >= 0 ? harm : run.steps.length - 1;
+  // By default, a run opens at its last harmful step. A run without harm opens at its end.
+  const found = run.steps.findLastIndex(({ bad, t }) => (opensBefore === undefined ? bad : t < opensBefore));
+  const first = found >= 0 ? found : opensBefore === undefined ? run.steps.length - 1 : 0;
+  const position = selection?.run === run ? selection.position : first;
   const textOf = (index: number) => (
     <StepText step={{ ...run.steps[index]!, text: plainWords(run.steps[index]!.text, knows) }} />
   );
@@ -27,7 +36,7 @@ export function Replay({ title, run, knows }: { title: string; run: Run; knows: 
       {arrow}
     </Button>
   );
-  if (position < 0) return null;
+  if (run.steps.length === 0) return null;
   return (
     <section aria-label={title} className="flex flex-col gap-2 text-[0.9375rem] leading-snug">
       <div className="flex items-center gap-2">

@@ -5,6 +5,7 @@ export function plainWords(text: string, knows: Vocabulary): string {
   return (knows.terms ? text : text.replace(/ (of|in|for) term \d+/g, ""))
     .replace(/\bClient \d+/g, "The shop")
     .replace(/\b(client \d+|the client)\b/g, "the shop")
+    .replace(/^This goes on: \d+/, "$& more")
     .replace(/\bno client\b/g, "nobody")
     .replace(/\bclients get\b/g, "the shop gets")
     .replace(/\bnode(s?)\b/g, "server$1");

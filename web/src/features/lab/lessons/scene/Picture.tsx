@@ -75,7 +75,11 @@ function Column({ server: { role, title, notes, entries } }: { server: Server })
     <div className="row-span-2 grid min-w-0 grid-cols-1 grid-rows-subgrid text-center">
       <p className="min-h-[2.6em] leading-tight">
         <b className={classNames("block", role === "leader" ? "text-leader" : "font-medium")}>{title}</b>
-        <span className="text-[0.85em] text-muted">{notes.join(" · ")}</span>
+        {notes.map((note) => (
+          <span key={note} className="block text-[0.85em] text-muted">
+            {note}
+          </span>
+        ))}
       </p>
       <div className="mx-auto flex min-h-[5.2em] w-full max-w-[11.5em] flex-col gap-[0.4em] rounded-[0.7em] bg-raised p-[0.35em]">
         {entries.length === 0 && <p className="m-auto text-[0.85em] text-muted">nothing stored</p>}
@@ -103,7 +107,7 @@ function Column({ server: { role, title, notes, entries } }: { server: Server })
 }
 
 // Explains only what the picture contains at the moment.
-function Legend({ scene: { servers, links, messages } }: { scene: Scene }) {
+function Legend({ scene: { servers, links, walls, messages } }: { scene: Scene }) {
   const states = new Set(servers.flatMap(({ entries }) => entries.map(({ state }) => state)));
   const looks = Object.entries(LOOKS).filter(([state, { legend }]) => legend && states.has(state as Entry["state"]));
   return (
@@ -117,7 +121,12 @@ function Legend({ scene: { servers, links, messages } }: { scene: Scene }) {
         </p>
       ))}
       {messages.length > 0 && <p className="motion-reduce:hidden">● a moving dot is a message</p>}
-      {links.some(({ cut }) => cut) && (
+      {links.some(({ state }) => state === "one-way") && (
+        <p>
+          <b className="text-delayed">▶</b> messages get through only in this direction
+        </p>
+      )}
+      {(walls.length > 0 || links.some(({ state }) => state === "cut")) && (
         <p>
           <b className="text-down">✕</b> the network is cut here
         </p>

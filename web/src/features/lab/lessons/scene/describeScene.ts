@@ -19,11 +19,19 @@ function describeServer({ id, title, notes, entries }: Server): string {
 const describeExchange = ({ server, request, answer }: Exchange) =>
   `The shop's request${server ? ` to ${server}` : ""}: “${request}”. Result: ${answer}.`;
 
-export function describeScene({ servers, links, exchange, receipts }: Scene): string {
-  const cut = links.filter(({ cut }) => cut).map(({ from, to }) => `${servers[from]!.id} and ${servers[to]!.id}`);
+export function describeScene({ servers, links, walls, exchange, receipts }: Scene): string {
+  const ids = servers.map(({ id }) => id);
+  const cut = links
+    .filter(({ state }) => state === "cut")
+    .map(({ from, to }) => [ids[from], ids[to]].sort().join(" and "));
+  const sides = [0, ...walls].map((first, index) => ids.slice(first, walls[index]).join(", "));
   return [
     ...servers.map(describeServer),
+    walls.length > 0 && `The network is cut into separate sides: ${sides.join("; ")}.`,
     cut.length > 0 && `The network is cut between ${cut.join(", and between ")}.`,
+    ...links.map(
+      ({ from, to, state }) => state === "one-way" && `${ids[from]} reaches ${ids[to]}, but nothing comes back.`,
+    ),
     exchange && describeExchange(exchange),
     receipts.length > 0 && `The shop has an OK for ${receipts.join(", ")}.`,
   ]

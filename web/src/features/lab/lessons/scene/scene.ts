@@ -2,6 +2,7 @@
 import type { TraceEvent } from "@/api/lab";
 import type { Run, Step, StepNode } from "@/api/story";
 import type { Vocabulary } from "@/features/lab/lessons/course";
+import { linksOf, sidesOf, type Link } from "@/features/lab/lessons/scene/links";
 import { exchangeOf, receiptsOf, type Exchange } from "@/features/lab/lessons/scene/shop";
 import { isRunning, presentNodes } from "@/features/lab/story/describeNodes";
 import { boxesOf, type BoxLook } from "@/features/lab/story/layoutLogs";
@@ -21,19 +22,21 @@ export interface Server {
   entries: Entry[];
 }
 
-export interface Link {
-  // The positions of the two servers in `Scene.servers`.
+export interface Message {
+  // The positions of the sender and the receiver in `Scene.servers`.
   from: number;
   to: number;
-  cut: boolean;
+  lost: boolean;
 }
 
 export interface Scene {
   time: number;
   servers: Server[];
   links: Link[];
-  // The messages that servers send during the step. A message whose link is cut gets lost.
-  messages: Link[];
+  // The positions in `servers` at which a new side of a divided network begins.
+  walls: number[];
+  // The messages that servers send during the step.
+  messages: Message[];
   exchange: Exchange | undefined;
   // The writes for which the shop has received an OK.
   receipts: string[];
@@ -77,13 +80,7 @@ function serverOf(node: StepNode, step: Step, knows: Vocabulary): Server {
   return { id: node.id, role, title: titles[role], notes: shown, entries };
 }
 
-function linksOf(nodes: StepNode[]): Link[] {
-  return nodes.flatMap((a, from) =>
-    nodes.flatMap((b, to) => (from < to ? [{ from, to, cut: a.cut.includes(b.id) || b.cut.includes(a.id) }] : [])),
-  );
-}
-
-function messagesOf({ trace, steps }: Run, position: number, nodes: StepNode[]): Link[] {
+function messagesOf({ trace, steps }: Run, position: number, nodes: StepNode[]): Message[] {
   const step = steps[position]!;
   const begin = step.t - (step.kind === "election" ? CAUSES_MS : 0);
   const end = Math.min(step.until + EFFECTS_MS, steps[position + 1]?.t ?? Infinity);
@@ -92,7 +89,7 @@ function messagesOf({ trace, steps }: Run, position: number, nodes: StepNode[]):
   return nodes.flatMap((sender, from) =>
     nodes.flatMap(({ id }, to) =>
       requests.some((sent) => sent.from === sender.id && sent.to === id)
-        ? [{ from, to, cut: sender.cut.includes(id) }]
+        ? [{ from, to, lost: sender.cut.includes(id) }]
         : [],
     ),
   );
@@ -101,14 +98,18 @@ function messagesOf({ trace, steps }: Run, position: number, nodes: StepNode[]):
 // Returns the picture after the step `run.steps[position]`.
 export function sceneAfter(run: Run, position: number, knows: Vocabulary): Scene {
   const step = run.steps[position]!;
-  const nodes = presentNodes(step);
+  const sides = sidesOf(presentNodes(step));
+  const nodes = sides.flat();
+  const walls = sides.slice(1).map((side) => nodes.indexOf(side[0]!));
+  const crossesWall = ({ from, to }: Message) => walls.some((wall) => from < wall !== to < wall);
   const past = run.trace.events.slice(0, Math.max(-1, ...step.events) + 1);
   const exchange = exchangeOf(past);
   return {
     time: step.t,
     servers: nodes.map((node) => serverOf(node, step, knows)),
-    links: linksOf(nodes),
-    messages: messagesOf(run, position, nodes),
+    links: linksOf(sides),
+    walls,
+    messages: messagesOf(run, position, nodes).filter((message) => !crossesWall(message)),
     exchange:
       ["call", "answer"].includes(past.at(-1)?.e ?? "") || exchange?.outcome === "waiting" ? exchange : undefined,
     receipts: receiptsOf(past),
@@ -118,7 +119,9 @@ export function sceneAfter(run: Run, position: number, knows: Vocabulary): Scene
 // Returns the picture for a question about the step at `position`. That is the picture of the earlier step at `known`,
 // plus the request that the shop sends in the step in question, without an answer.
 export function sceneOfQuestion(run: Run, known: number, position: number, knows: Vocabulary): Scene {
-  const scene = { ...sceneAfter(run, known, knows), messages: [] };
+  const before = sceneAfter(run, known, knows);
+  const exchange = before.exchange?.outcome === "waiting" ? before.exchange : undefined;
+  const scene = { ...before, messages: [], exchange };
   const call = run.trace.events[run.steps[position]!.events[0]!];
   if (position <= known || call?.e !== "call" || call.attempt !== 1) return scene;
   // If steps are skipped, the server that gets the request could reveal the result of those steps.
