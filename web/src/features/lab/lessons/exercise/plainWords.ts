@@ -6,6 +6,7 @@ export function plainWords(text: string, knows: Vocabulary): string {
     .replace(/\bClient \d+/g, "The shop")
     .replace(/\b(client \d+|the client)\b/g, "the shop")
     .replace(/^This goes on: \d+/, "$& more")
+    .replace("No guarantee is violated", "Nothing goes wrong")
     .replace(/\bno client\b/g, "nobody")
     .replace(/\bclients get\b/g, "the shop gets")
     .replace(/\bnode(s?)\b/g, "server$1");
