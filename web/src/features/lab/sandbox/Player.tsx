@@ -1,5 +1,5 @@
 // The controls for the sandbox's time: play, step, speed, and a timeline with leaders, actions and violations.
-import { useEffect } from "react";
+import { useLayoutEffect } from "react";
 import { Button } from "@/components/Button";
 import { termColour } from "@/features/lab/sandbox/LogTable";
 import type { Recording } from "@/features/lab/sandbox/recording";
@@ -29,7 +29,7 @@ function IconButton({ name, onClick }: { name: keyof typeof ICONS; onClick: () =
 export function Player({ sandbox, recording }: { sandbox: Sandbox; recording: Recording }) {
   const { t, reached, playing, setPlaying, seek } = sandbox;
   const step = (direction: 1 | -1) => seek(recording.stepFrom(t, direction));
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const focusIsOn = (selector: string) => (event.target as Element).matches(selector);
       const direction = ARROWS[event.key];

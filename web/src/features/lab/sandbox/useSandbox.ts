@@ -1,5 +1,5 @@
 // The state of the sandbox: the user's setup, the simulated run of that setup, and the clock that plays the run.
-import { useCallback, useEffect, useState } from "react";
+import { useCallback, useLayoutEffect, useState } from "react";
 import { call } from "@/api/engine";
 import { Recording, type CheckedTrace } from "@/features/lab/sandbox/recording";
 import {
@@ -51,13 +51,13 @@ export function useSandbox(start: { setup: Setup; t: number }) {
       (recording) => setRun({ setup, recording }),
     );
   }, [setup, duration, task.start]);
-  useEffect(simulate, [simulate]);
+  useLayoutEffect(simulate, [simulate]);
 
   // The clock waits for the engine, so that the page never shows events that the latest action has made obsolete.
   const simulatedUntil = run?.setup === setup ? run.recording.diagram.duration - 1 : -1;
   const playing = wantsToPlay && t < END_MS;
   const advancing = playing && t < simulatedUntil;
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!advancing) return;
     let previous: number | undefined;
     let frame = requestAnimationFrame(function advance(now) {
