@@ -36,6 +36,9 @@ abseil_part(base base/internal/raw_logging base/internal/spinlock base/internal/
             base/internal/throw_delegate base/internal/cycleclock base/internal/strerror numeric/int128)
 engine_part(replacements lab/engine/hashes.cc lab/engine/wasi/replacements.cc)
 
+# The lab's own code mostly handles text and JSON, so size matters more there than speed.
+target_compile_options(lab PRIVATE -Oz)
+
 # The module's memory can grow to 512 MiB. The stack comes first, so that an overflow traps and overwrites no data.
 math(EXPR max_memory "512 << 20")
 math(EXPR stack_size "1 << 20")
