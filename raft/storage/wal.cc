@@ -358,7 +358,9 @@ absl::StatusOr<std::unique_ptr<File>> OpenForAppend(FileSystem& files, const std
                                                     const wal::SegmentEnd& found) {
   absl::StatusOr<std::unique_ptr<File>> file = files.Open(path);
   if (!file.ok()) return file.status();
-  if (found.torn_tail) {
+  // If the file ends with its last record, an earlier start may have cut off a torn tail and then failed to sync. Cut
+  // the file again. Otherwise records of that tail could return after a power failure, and replace newer entries.
+  if (found.torn_tail || bytes.size() == found.end) {
     if (absl::Status status = (*file)->Truncate(found.end); !status.ok()) return status;
   }
   if (found.synced_to < found.end) {
