@@ -1,7 +1,9 @@
 // Keeps the list of cluster members up to date, and carries out membership changes step by step (§6, thesis chapter 4).
 // raft/node/membership_steps.h computes the steps, and the core decides whether each one is allowed.
+#include <algorithm>
 #include <random>
 #include <utility>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "raft/node/errors.h"
@@ -9,6 +11,15 @@
 #include "raft/node/raft_node_impl.h"
 
 namespace raftly {
+namespace {
+
+bool ReplacesEntries(const Output& output) {
+  return std::any_of(output.events.begin(), output.events.end(), [](const NodeEvent& event) {
+    return std::holds_alternative<LogTruncated>(event) || std::holds_alternative<SnapshotInstalled>(event);
+  });
+}
+
+}  // namespace
 
 NodeConfig RaftNode::Impl::WithDefaults(NodeConfig config, uint64_t seed) {
   std::mt19937_64 random(seed);
@@ -68,6 +79,8 @@ std::map<NodeId, std::string> RaftNode::Impl::AddressesOf(const std::map<NodeId,
 // data, including past votes. Allows voting again once a committed configuration lists the current id.
 void RaftNode::Impl::UpdateVotingRight() {
   if (!config_.core.protections.new_directory_cannot_vote) return;
+  // Until the node has processed the core's output, members() may come from an entry that the core has just removed.
+  if (ReplacesEntries(core_->pending_output())) return;
   const auto self_member = members().nodes.find(config_.core.self);
   if (self_member == members().nodes.end() || self_member->second.incarnation.empty()) return;
   const bool incarnation_matches = self_member->second.incarnation == identity_.incarnation();

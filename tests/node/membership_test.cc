@@ -124,6 +124,33 @@ TEST_F(MembershipTest, ANodeThatLostItsDirectoryMayVoteAgainOnceItIsReplaced) {
   EXPECT_THAT(cluster_.WaitForAgreement(written_.size()), IsSupersetOf(written_));
 }
 
+// One append can both remove a configuration from the log and commit another entry at the same index. The node must not
+// conclude that the removed configuration is committed.
+TEST_F(MembershipTest, AConfigurationThatIsTruncatedGivesNoRightToVote) {
+  ASSERT_TRUE(cluster_.StartToJoin("node4").ok());
+  const auto append_first_entry = [&](Term term, EntryType type, std::string data, Index commit) {
+    const AppendRequest request{.term = term,
+                                .leader = "node1",
+                                .entries = {{Index{1}, term, type, Bytes(std::move(data))}},
+                                .commit = commit,
+                                .leader_last = Index{1}};
+    std::promise<bool> accepted;
+    cluster_.at("node1").inner.Call("node4", request, kTimeout, [&](const absl::StatusOr<Reply>& reply) {
+      accepted.set_value(reply.ok() && std::get<AppendReply>(*reply).success);
+    });
+    return accepted.get_future().get();
+  };
+  const std::string incarnation = cluster_.at("node4").node.status().incarnation;
+  const Members with_node4 =
+      BuildMembers({.voters = {"node1"}, .learners = {"node4"}}, {{"node4", {.incarnation = incarnation}}});
+
+  ASSERT_TRUE(append_first_entry(Term{1}, EntryType::kConfig, EncodeMembers(with_node4), /*commit=*/{}));
+  ASSERT_TRUE(append_first_entry(Term{2}, EntryType::kNormal, "command", /*commit=*/Index{1}));
+
+  ASSERT_TRUE(Eventually([&] { return cluster_.at("node4").node.status().commit_index == Index{1}; }));
+  EXPECT_FALSE(MayVote("node4"));
+}
+
 // A membership change that is requested while another one is uncommitted must wait instead of failing. Clients cannot
 // avoid such overlaps, because the leader also starts changes on its own.
 TEST_F(MembershipTest, AChangeWaitsUntilTheCurrentConfigurationIsCommitted) {
