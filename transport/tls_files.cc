@@ -6,11 +6,11 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <ctime>
 #include <fstream>
-#include <sstream>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -33,6 +33,9 @@ using Key = std::unique_ptr<EVP_PKEY, Deleter<EVP_PKEY_free>>;
 
 Bio Reading(const std::string& pem) { return Bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))); }
 
+// Without a limit, a wrong path such as /dev/zero would make the server run out of memory.
+constexpr size_t kMaxFileBytes = size_t{16} << 20;
+
 // Called if a key is encrypted. Prevents OpenSSL from asking for the passphrase on the terminal.
 int NoPassphrase(char*, int, int, void*) { return 0; }
 
@@ -45,11 +48,16 @@ absl::StatusOr<std::string> Read(const TlsFile& file) {
   if (file.path.empty()) return std::string();
   errno = 0;
   std::ifstream in(file.path, std::ios::binary);
-  std::ostringstream text;
-  if (in) text << in.rdbuf();
-  if (!in || errno == EISDIR)
+  std::string text;
+  std::array<char, 4096> buffer{};
+  while (in && text.size() <= kMaxFileBytes) {
+    in.read(buffer.data(), buffer.size());
+    text.append(buffer.data(), static_cast<size_t>(in.gcount()));
+  }
+  if (text.size() > kMaxFileBytes) return FlagError(file, "the file is larger than 16 MiB");
+  if (!in.eof())
     return FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(errno == 0 ? EIO : errno)));
-  return text.str();
+  return text;
 }
 
 std::vector<Certificate> ParseCertificates(const std::string& pem) {

@@ -73,6 +73,11 @@ TEST(Programs, ReadmeScriptComparesOutputsWithThePage) {
   EXPECT_THAT(check(correct + command).err, ::testing::HasSubstr("a block failed, 1 ran"));
 }
 
+TEST(Programs, ServerRejectsAnEndlessFileAndADirectory) {
+  EXPECT_THAT(RunToEnd({ServerBinary(), "-config", "/dev/zero"}).err, ::testing::HasSubstr("larger than 16 MiB"));
+  EXPECT_THAT(RunToEnd({ServerBinary(), "-config", "/"}).err, ::testing::HasSubstr("Is a directory"));
+}
+
 TEST(Programs, ServerReadsFileAndEnvironment) {
   const TemporaryDirectory directory;
   const std::vector<int> ports = FreePorts(2);
