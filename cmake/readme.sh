@@ -12,7 +12,7 @@
 # On a page with such a comment, all other shell blocks must print nothing.
 #
 # Run `make build` before this script. An HTTP status of 400 or above is a failure. If the README's ports are in use or
-# a tool is missing, the script says so and skips all blocks.
+# a tool is missing, the script says so, runs no block, and exits with 77.
 set -uo pipefail
 file=$(realpath "${1:-$(dirname "$0")/../README.md}")
 cd "$(dirname "$0")/.."
@@ -20,7 +20,7 @@ cd "$(dirname "$0")/.."
 shell=${2:-bash}
 page="${1:-README} ($shell)"
 command -v "$shell" >/dev/null || { echo "$page: $shell is not installed" >&2; exit 1; }
-skip() { echo "$page: skipped: $1"; exit 0; }
+skip() { echo "$page: skipped: $1"; exit 77; }
 for tool in curl pgrep; do
   command -v $tool >/dev/null || skip "$tool is missing (apt-get install --no-install-recommends curl procps)"
 done
