@@ -149,6 +149,8 @@ void Credentials::Watch(std::function<void(std::shared_ptr<const TokenTable>)> o
     files.push_back({"tokens (-tokens)", {options_.tokens.path}, [this] { return ReloadTokens(); }});
   }
   watch_ = std::make_unique<FileWatch>(std::move(files), log_);
+  // The files may have changed since the constructor read them, and FileWatch notices only later changes.
+  watch_->ReadNow();
   watch_->Start();
 }
 
