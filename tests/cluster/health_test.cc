@@ -375,7 +375,7 @@ TEST(Health, RequestsOfTheDashboardDoNotCountAsClients) {
 TEST(Health, LogWithoutClockTicksStillShowsOlderWrites) {
   TestCluster cluster(1);
   cluster.StartAll();
-  ASSERT_TRUE(cluster.WaitForLeader());
+  ASSERT_TRUE(cluster.WaitForMembers());
   ASSERT_EQ(cluster.Put(1, "key", "value").status, 200);
   ASSERT_EQ(cluster.Ask(1, "POST", "/api/leases", R"({"ttl_ms":600000})").status, 200);
   ASSERT_TRUE(Eventually([&] {
