@@ -2,6 +2,7 @@
 set(raftly_core_NEEDS "")
 set(raftly_raft_NEEDS Threads absl ZLIB isal)
 set(raftly_grpc_NEEDS ${raftly_raft_NEEDS} OpenSSL Protobuf gRPC)
+set(raftly_simulator_NEEDS ${raftly_raft_NEEDS})
 set(raftly_client_NEEDS Threads absl OpenSSL httplib)
 
 # raftly_find(<missing> <library>…) looks for libraries, and stores the names of the missing ones in a variable.

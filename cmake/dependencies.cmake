@@ -36,10 +36,10 @@ if(RAFTLY_BUILD_PROGRAMS)
     message(FATAL_ERROR "Raftly needs these libraries. Install them with their headers, and build again. The versions "
                         "and package names are those of Debian 12.\n${lines}")
   endif()
-  set(RAFTLY_COMPONENTS core raft grpc client)
+  set(RAFTLY_COMPONENTS core raft grpc client simulator)
 else()
   set(RAFTLY_COMPONENTS core)
-  foreach(component raft grpc client)
+  foreach(component raft grpc client simulator)
     # nlohmann_json is header-only, so Raftly's build needs it but projects that link Raftly do not.
     raftly_find(missing ${raftly_${component}_NEEDS} nlohmann_json)
     if(missing)

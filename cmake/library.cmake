@@ -1,4 +1,4 @@
-# Makes the libraries available to other projects as raftly::core, raftly::raft, raftly::grpc and raftly::client.
+# Makes the libraries available to other projects as targets such as raftly::core and raftly::raft.
 include(CMakePackageConfigHelpers)
 
 # raftly_export(<component> TARGETS <target>… HEADERS <pattern>…) installs a component if the build contains it.
@@ -27,6 +27,9 @@ raftly_export(grpc TARGETS raftly_grpc raftly_listener raftly_proto raftly_proto
           transport/grpc_transport.h transport/peer_probe.h transport/tls_files.h)
 raftly_export(client TARGETS raftly_client raftly_http_client raftly_json raftly_tls
   HEADERS server/client/raftly_client.h)
+raftly_export(simulator TARGETS raftly_simulator raftly_story raftly_sim raftly_protection_names
+  HEADERS simulator/any_application.h simulator/application.h simulator/gtest.h simulator/model.h simulator/operation.h
+          simulator/random.h simulator/runner.h)
 
 # A project that includes Raftly with add_subdirectory installs only its own files.
 if(NOT PROJECT_IS_TOP_LEVEL)

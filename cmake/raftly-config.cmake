@@ -1,5 +1,5 @@
-# Implements find_package(raftly COMPONENTS core raft grpc client). Each component is a target, such as raftly::raft.
-# Only the libraries of the requested components must be installed. The default component is raft.
+# Implements find_package(raftly COMPONENTS core raft grpc client simulator). Each component is a target, such as
+# raftly::raft. Only the libraries of the requested components must be installed. The default component is raft.
 include(${CMAKE_CURRENT_LIST_DIR}/components.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/raftly-targets.cmake)
 

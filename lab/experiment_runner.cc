@@ -35,7 +35,7 @@ uint64_t ClusterSeedOf(const Experiment& experiment) {
 }  // namespace
 
 ExperimentRunner::ExperimentRunner(const Experiment& experiment, SimScheduler& scheduler)
-    : Trace(scheduler, IdsOf(experiment)),
+    : KvTrace(IdsOf(experiment)),
       experiment_(experiment),
       scheduler_(scheduler),
       checker_scheduler_(0),
@@ -114,26 +114,9 @@ void ExperimentRunner::RunUntil(Time time, const OnProgress& on_progress) {
   scheduler_.RunUntil(time);
 }
 
-void ExperimentRunner::NoteLinks() {
-  // The simulator's random faults cut a link with a rule at one of its ends.
-  std::set<std::pair<NodeId, NodeId>> ruled_out;
-  for (int node = 0; node < cluster_.size(); ++node) {
-    for (const Rule& rule : cluster_.rules(node).List())
-      ruled_out.emplace(rule.from_node.value_or(""), rule.to_node.value_or(""));
-  }
-  Fields cut = Fields::array();
-  for (int from = 0; from < cluster_.size(); ++from) {
-    for (int to = 0; to < cluster_.size(); ++to) {
-      if (cluster_.link(from, to).cut || ruled_out.contains({cluster_.id(from), cluster_.id(to)}))
-        cut.push_back(Fields::array({cluster_.id(from), cluster_.id(to)}));
-    }
-  }
-  if (std::exchange(cut_links_, cut) != cut) Add("links", {{"cut", cut}});
-}
-
 void ExperimentRunner::NoteEnvironment() {
   if (experiment_.brief) return;
-  NoteLinks();
+  NoteLinks(cluster_);
   std::set<NodeId> healthy;
   for (const std::vector<int>& majority : health_.HealthyMajorities()) {
     // A majority is not healthy if a round trip can exceed the election timeout, because its leader could not last.

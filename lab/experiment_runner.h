@@ -24,6 +24,7 @@ struct Finding {
   std::string text;            // describes a violation; empty if there is none
   std::vector<size_t> events;  // positions of the events in the trace that prove the violation
   std::string headline = {};   // the damage in one plain sentence; may be empty
+  std::vector<Clue> clues = {};
 };
 
 struct LabVerdict {

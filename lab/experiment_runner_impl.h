@@ -23,10 +23,11 @@
 #include "chaos/sim/safety_checker.h"
 #include "chaos/sim/workload.h"
 #include "lab/experiment_runner.h"
+#include "lab/kv_trace.h"
 
 namespace raftly {
 
-class ExperimentRunner : public Trace {
+class ExperimentRunner : public KvTrace {
  public:
   ExperimentRunner(const Experiment& experiment, SimScheduler& scheduler);
 
@@ -36,7 +37,7 @@ class ExperimentRunner : public Trace {
   void OnAnswer(int node, const sim::Operation& operation) override;
   void OnFault(uint64_t number, const std::string& what) override {
     Trace::OnFault(number, what);
-    NoteLinks();
+    NoteLinks(cluster_);
   }
   void OnInput(int node, Time node_time, const Input& input, const RaftCore& core) override;
   void OnStep(int node, const RaftCore& core) override {
@@ -45,7 +46,7 @@ class ExperimentRunner : public Trace {
     RecordSafetyViolation();
   }
   void OnApplied(int node, const Entry& entry, const StateMachine& machine) override {
-    Trace::OnApplied(node, entry, machine);
+    KvTrace::OnApplied(node, entry, machine);
     RecordSafetyViolation();
   }
 
@@ -77,6 +78,7 @@ class ExperimentRunner : public Trace {
     explicit BriefObserver(ExperimentRunner& runner) : lab(runner) {}
     void OnCall(int node, const sim::Operation& operation) override { lab.OnCall(node, operation); }
     void OnAnswer(int node, const sim::Operation& operation) override { lab.OnAnswer(node, operation); }
+    void OnAttached(const SimScheduler& scheduler, SimCluster& cluster) override { lab.OnAttached(scheduler, cluster); }
     void OnFault(uint64_t number, const std::string& what) override { lab.Trace::OnFault(number, what); }
     void OnStep(int node, const RaftCore& core) override {
       if (core.role() == Role::kLeader) lab.NoteLog(node, core.log());
@@ -103,7 +105,6 @@ class ExperimentRunner : public Trace {
   void RunUntil(Time time, const OnProgress& on_progress);
   // Adds the events "links" and "health" to the trace if the cut links or the healthy majorities have changed.
   void NoteEnvironment();
-  void NoteLinks();
   void BeginSwarm();
   void Perform(size_t number);
   // Converts node names to node indexes. Returns nullopt if an alias such as "leader" cannot be resolved because the
@@ -169,7 +170,6 @@ class ExperimentRunner : public Trace {
   KvCluster cluster_;
   MembershipNemesis operator_;
   LivenessChecker health_;  // used only for HealthyMajorities(); never started
-  Fields cut_links_ = Fields::array();
   std::set<NodeId> healthy_nodes_;
   std::unique_ptr<Swarm> swarm_;  // random clients and faults; null unless Experiment::swarm is set
   std::map<std::string, int> node_aliases_;

@@ -142,10 +142,6 @@ History ExperimentRunner::history() const {
   return history;
 }
 
-// An experiment can have both scripted clients and random clients, and each group numbers its own operations. To keep
-// the numbers in the trace unique, this offset is added to those of the random clients.
-constexpr uint64_t kFirstOfTheSwarm = 1'000'000;
-
 void ExperimentRunner::OnCall(int node, const sim::Operation& call) {
   const Operation operation = cluster_.kv_application().OperationOf(call);
   swarm_->events[operation.number].first = Add("call", CallOf(kFirstOfTheSwarm + operation.number, 1, node, operation));

@@ -179,7 +179,8 @@ class ClientNarrator {
     const size_t copies = narration.view.Holders(entry).size();
     if (copies > 0) narration.committed[entry] = true;
     if (IsRandomCall(call)) ConfirmLatest(narration, entry.command);
-    const std::string sentence = absl::StrCat(ResponderOf(call, answer), " answers OK", about);
+    const std::string result = call.Text("do") == "command" ? "\"" + Shortened(answer.Text("text")) + "\"" : "OK";
+    const std::string sentence = absl::StrCat(ResponderOf(call, answer), " answers ", result, about);
     if (doubt.empty()) {
       const bool explain = step.pinned && node.voters.size() > 1 && 2 * copies > node.voters.size();
       return step.text.Add(sentence + (explain ? " once a majority has stored it." : "."));
@@ -223,6 +224,7 @@ class ClientNarrator {
 
 std::string RequestOf(const TraceEvent& call) {
   if (IsRead(call)) return absl::StrCat("the read of ", call.Text("key"));
+  if (call.Text("do") == "command") return absl::StrCat("the command \"", Shortened(call.Text("text")), "\"");
   if (call.Text("do") == "txn") return "a transaction";
   return call.Text("do") == "delete" ? absl::StrCat("the deletion of ", call.Text("key"))
                                      : absl::StrCat("the write ", EntryLabel(call.Text("text")));

@@ -40,6 +40,21 @@ void QuoteFindings(std::vector<DraftStep>& steps, const TraceEvents& events) {
   }
 }
 
+void InsertClue(std::vector<DraftStep>& steps, const Clue& clue) {
+  // The clue replaces the general sentence about the same snapshot.
+  std::erase_if(steps, [&](const DraftStep& step) {
+    return step.kind == "snapshot" && step.events == std::vector{clue.moment.event};
+  });
+  const auto is_earlier = [&](const DraftStep& step) { return step.events.front() <= clue.moment.event; };
+  DraftStep& step = *steps.emplace(std::partition_point(steps.begin(), steps.end(), is_earlier));
+  step.kind = "clue";
+  step.time = step.until = clue.moment.time;
+  step.events = {clue.moment.event};
+  step.pinned = true;
+  step.text.Add(clue.text);
+  if (clue.bad) step.damage = clue.text;
+}
+
 NodeChange ApplyToView(ReplayedCluster& view, const TraceEvent& event) {
   NodeChange change;
   if (event.fields.contains("node")) {
@@ -103,7 +118,8 @@ std::string Narration::NameOfCommitted(const ViewEntry& entry) const {
   return absl::StrCat(committed.at(entry) ? "the confirmed write " : "the committed write ", EntryLabel(entry.command));
 }
 
-std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& events, const Focus& focus) {
+std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& events, const Focus& focus,
+                               const std::vector<Clue>& clues) {
   Narration narration{.experiment = experiment, .events = events, .focus = focus, .view = ReplayedCluster(experiment)};
   const std::vector<Narrator> narrators = {NarrateFaults, NarrateLogs, NewElectionNarrator(), NewClientNarrator()};
   for (const TraceEvent& event : events) {
@@ -115,6 +131,7 @@ std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& 
   for (DraftStep& step : narration.steps) {
     if (!step.text.empty()) steps.push_back(std::move(step));
   }
+  for (const Clue& clue : clues) InsertClue(steps, clue);
   if (!experiment.swarm) QuoteFindings(steps, events);
   return steps;
 }

@@ -105,6 +105,7 @@ std::string RequestOf(const TraceEvent& call);
 void NarrateFaults(Narration& narration, const TraceEvent& event);
 void NarrateLogs(Narration& narration, const TraceEvent& event);
 
-std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& events, const Focus& focus);
+std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& events, const Focus& focus,
+                               const std::vector<Clue>& clues);
 
 }  // namespace raftly

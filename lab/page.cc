@@ -2,10 +2,7 @@
 
 #include <algorithm>
 
-#include "absl/strings/escaping.h"
-#include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
-#include "lab/comparison.h"
+#include "lab/page_file.h"
 #include "raft/core/check.h"
 #include "server/api/assets.h"
 
@@ -22,24 +19,11 @@ std::string Embedded(std::string_view prefix, std::string_view suffix) {
   return std::string(found->data);
 }
 
-// Escapes the two character sequences that can change where an HTML parser ends a <script> element.
-std::string WithinScript(const std::string& code) {
-  return absl::StrReplaceAll(code, {{"</script", "\\x3c/script"}, {"<!--", "\\x3c!--"}});
-}
-
 }  // namespace
 
-// web/src/api/engine/savedPage.ts fills in the same template when a user saves a page in the browser.
 std::string RenderPage(const LabDocument& document) {
-  const std::string title = document.title.empty() ? "Raftly lab" : document.title;
-  const std::string data = absl::StrCat("{\"story\":", ToJsonText(CompareRuns(document)), "}");
-  return absl::StrReplaceAll(std::string(PageTemplates().front().text),
-                             {{"{{title}}", absl::StrReplaceAll(title, {{"&", "&amp;"}, {"<", "&lt;"}})},
-                              {"{{data}}", absl::StrReplaceAll(data, {{"<", "\\u003c"}})},
-                              {"{{style}}", Embedded("assets/lab-", ".css")},
-                              {"{{script}}", WithinScript(Embedded("assets/lab-", ".js"))},
-                              {"{{worker}}", WithinScript(Embedded("assets/engine-", ".js"))},
-                              {"{{engine}}", absl::Base64Escape(Embedded("assets/engine-", ".wasm.gz"))}});
+  return RenderPageFile(CompareRuns(document), {.worker = Embedded("assets/engine-", ".js"),
+                                                .engine = Embedded("assets/engine-", ".wasm.gz")});
 }
 
 }  // namespace raftly

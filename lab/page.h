@@ -3,8 +3,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
-#include <vector>
 
 #include "lab/document.h"
 
@@ -12,12 +10,5 @@ namespace raftly {
 
 // Runs the experiment in `document`, and returns an HTML page that shows the results as soon as it is opened.
 std::string RenderPage(const LabDocument& document);
-
-struct PageTemplate {
-  std::string_view name;
-  std::string_view text;
-};
-// Returns one element, the file lab/page.html. The build embeds that file in the program (cmake/embed.cmake).
-const std::vector<PageTemplate>& PageTemplates();
 
 }  // namespace raftly

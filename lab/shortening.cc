@@ -78,7 +78,8 @@ Drafts FoldRepetitions(const Drafts& steps) {
   return Fold(steps, repeats, "This goes on");
 }
 
-// Replaces the oldest steps with summaries until at most `limit` steps remain. Keeps the latest steps with evidence.
+// Replaces the oldest steps with summaries until at most `limit` steps remain. Keeps all clues, and the latest steps
+// with evidence.
 Drafts LimitLength(const Drafts& steps, const std::vector<size_t>& evidence, size_t limit) {
   if (steps.size() <= limit) return steps;
   // Keep few evidence steps: each may also keep its neighbors, if they are too few to be summarized.
@@ -89,8 +90,9 @@ Drafts LimitLength(const Drafts& steps, const std::vector<size_t>& evidence, siz
     std::vector<bool> foldable(steps.size() - recent, true);
     foldable.resize(steps.size(), false);
     for (const size_t step : kept) foldable[step] = false;
+    for (size_t step = 0; step < steps.size(); ++step) foldable[step] = foldable[step] && steps[step].kind != "clue";
     Drafts folded = Fold(steps, foldable, "Some steps are left out");
-    if (folded.size() <= limit) return folded;
+    if (folded.size() <= limit || recent == 1) return folded;
   }
 }
 

@@ -47,7 +47,7 @@ struct StoryStep {
   // keys consist of the kind and an ordinal number, such as "election:2".
   std::string key;
   // One of election, campaign, vote, step_down, client, fault, repair, crash, restart, copy, commit, truncate,
-  // snapshot, members, violation, closing, and summary (several steps that repeat earlier ones).
+  // snapshot, members, violation, clue, closing, and summary (several steps that repeat earlier ones).
   std::string kind;
   Duration time{};
   Duration until{};

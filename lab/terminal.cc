@@ -6,30 +6,13 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "chaos/sim/protection_names.h"
+#include "lab/wording.h"
 
 namespace raftly {
 namespace {
 
-constexpr size_t kWidth = 80;
 constexpr size_t kTextColumn = 12;
-
-// Breaks `text` into lines. The first line starts with `prefix`, and the others are indented as far.
-std::string Wrapped(const std::string& prefix, const std::string& text) {
-  std::string wrapped = prefix;
-  size_t column = prefix.size();
-  for (const auto word : absl::StrSplit(text, absl::ByAnyChar(" \n"), absl::SkipEmpty())) {
-    if (column > prefix.size() && column + 1 + word.size() > kWidth) {
-      absl::StrAppend(&wrapped, "\n", std::string(prefix.size(), ' '));
-      column = prefix.size();
-    }
-    const char* space = column > prefix.size() ? " " : "";
-    absl::StrAppend(&wrapped, space, word);
-    column += std::string_view(space).size() + word.size();
-  }
-  return wrapped + "\n";
-}
 
 // Draws the node's role and log, dropping the oldest entries if the line would be longer than `width`.
 std::string LogLine(const ShownNode& node, size_t width) {
@@ -55,7 +38,7 @@ std::string LogsText(const StoryStep& step) {
   const std::string indent(kTextColumn + 2, ' ');
   std::string text;
   for (const ShownNode& node : step.nodes) {
-    if (node.role != "absent") absl::StrAppend(&text, indent, LogLine(node, kWidth - indent.size()), "\n");
+    if (node.role != "absent") absl::StrAppend(&text, indent, LogLine(node, kTerminalWidth - indent.size()), "\n");
   }
   return text;
 }

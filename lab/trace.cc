@@ -6,11 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "chaos/clients.h"
-#include "chaos/kv/kv_machine.h"
 #include "chaos/sim/sim_node.h"
 #include "lab/trace_fields.h"
-#include "server/kv/command.h"
 
 namespace raftly {
 namespace {
@@ -53,56 +50,11 @@ std::string_view NameOf(SimObserver::Lost why) {
   return "down";
 }
 
-std::string_view NameOf(Operation::Kind kind) {
-  switch (kind) {
-    case Operation::Kind::kPut:
-      return "put";
-    case Operation::Kind::kAppend:
-      return "append";
-    case Operation::Kind::kAdd:
-      return "add";
-    case Operation::Kind::kDelete:
-      return "delete";
-    case Operation::Kind::kTransaction:
-      return "txn";
-    case Operation::Kind::kGet:
-      break;
-  }
-  return "get";
-}
-
-std::string_view NameOf(Operation::Outcome outcome) {
-  switch (outcome) {
-    case Operation::Outcome::kOk:
-      return "ok";
-    case Operation::Outcome::kFailed:
-      return "refused";
-    case Operation::Outcome::kRejected:
-      return "rejected";
-    case Operation::Outcome::kUnknown:
-      break;
-  }
-  return "unknown";
-}
-
-std::set<std::string> KeysOf(const Entry& entry) {
-  const Command command = entry.type == EntryType::kNormal ? DecodeCommand(entry.data.view()) : Command();
-  std::set<std::string> keys;
-  if (!command.key.empty()) keys.insert(command.key);
-  if (command.transaction == nullptr) return keys;
-  for (const auto* steps : {&command.transaction->then, &command.transaction->otherwise}) {
-    for (const auto& step : *steps) {
-      if (step.op != Transaction::Step::Op::kGet) keys.insert(step.key);
-    }
-  }
-  return keys;
-}
-
 }  // namespace
 
 size_t Trace::Add(std::string_view what, const Fields& fields) {
-  if (std::exchange(scheduler_events_, scheduler_.events()) != scheduler_.events()) ++step_;
-  const Duration now = scheduler_.now().time_since_epoch();
+  if (std::exchange(scheduler_events_, scheduler_->events()) != scheduler_->events()) ++step_;
+  const Duration now = this->now();
   std::string line = absl::StrFormat("{\"t\":%d.%06d,\"s\":%d,\"e\":\"%s\"", now.count() / 1'000'000,
                                      now.count() % 1'000'000, step_, std::string(what));
   if (!fields.empty()) {
@@ -127,7 +79,7 @@ size_t Trace::Add(std::string_view what, const Fields& fields) {
 void Trace::OnSent(const Message& message) {
   Fields fields = {{"n", message.number}, {"from", id(message.from)}, {"to", id(message.to)}};
   if (message.answers > 0) fields["answers"] = message.answers;
-  AddContent(fields, message);
+  AddContent(fields, message, describe_);
   Add("sent", fields);
   if (!ended_) ++summary_.messages;
 }
@@ -159,7 +111,7 @@ void Trace::OnRecovered(int node, const Wal::OpenResult& opened) {
                     {"term", opened.hard_state.term.value},
                     {"voted_for", opened.hard_state.voted_for},
                     {"base", {opened.base.index.value, opened.base.term.value}},
-                    {"entries", ListOf(opened.entries)},
+                    {"entries", ListOf(opened.entries, describe_)},
                     {"torn_bytes", opened.torn_tail ? opened.torn_tail->bytes : 0}});
 }
 
@@ -245,7 +197,7 @@ void Trace::NoteLog(int node, const Log& log) {
     for (const Entry& entry : appended) {
       entries_.try_emplace(entry.position(), KnownEntry{entry, log.TermAt(Index{entry.index.value - 1})});
     }
-    Add("log", {{"node", id(node)}, {"entries", ListOf(appended)}});
+    Add("log", {{"node", id(node)}, {"entries", ListOf(appended, describe_)}});
   }
   known.last = log.last().index;
 }
@@ -302,25 +254,6 @@ Entries Trace::CompleteLog(int node, Entries tail) const {
   return log;
 }
 
-void Trace::OnApplied(int node, const Entry& entry, const StateMachine& machine) {
-  const Fields fields = {{"node", id(node)}, {"index", entry.index.value}, {"term", entry.term.value}};
-  const std::set<std::string> keys = KeysOf(entry);
-  for (const std::string& key : keys) {
-    const auto value = AsKvMachine(machine).Get(key);
-    Fields changed = fields;
-    changed["key"] = key;
-    changed["value"] = value ? Fields(Abbreviated(*value)) : Fields(nullptr);
-    Add("apply", changed);
-  }
-  if (keys.empty()) Add("apply", fields);
-}
-
-void Trace::OnStateLoaded(int node, LogPosition at, const StateMachine& machine) {
-  Fields state = Fields::object();
-  for (const auto& [key, value] : AsKvMachine(machine).all()) state[key] = Abbreviated(value);
-  Add("loaded", {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", state}});
-}
-
 void Trace::OnSnapshotTaken(int node, LogPosition at) {
   Add("snapshot", {{"node", id(node)}, {"what", "taken"}, {"index", at.index.value}, {"term", at.term.value}});
 }
@@ -345,53 +278,21 @@ void Trace::OnFault(uint64_t number, const std::string& what) {
   Add("fault", fields);
 }
 
-// ---- Clients -------------------------------------------------------------------------------------------------------
-
-Trace::Fields Trace::CallOf(uint64_t op, int attempt, int node, const Operation& operation) const {
-  Fields fields = {{"op", op}, {"client", operation.client}, {"attempt", attempt}};
-  if (node >= 0) fields["node"] = id(node);
-  const std::string verb(NameOf(operation.kind));
-  fields["do"] = verb;
-  fields["key"] = operation.key;
-  std::string text = absl::StrCat(verb, " ", operation.key);
-  if (operation.transaction) {
-    fields["value"] = text = ToString(*operation.transaction);
-  } else if (operation.kind != Operation::Kind::kGet && operation.value) {
-    fields["value"] = *operation.value;
-    absl::StrAppend(&text, operation.kind == Operation::Kind::kPut ? "=" : "+=", *operation.value);
+void Trace::NoteLinks(SimCluster& cluster) {
+  // The simulator's random faults cut a link with a rule at one of its ends.
+  std::set<std::pair<NodeId, NodeId>> ruled_out;
+  for (int node = 0; node < cluster.size(); ++node) {
+    for (const Rule& rule : cluster.rules(node).List())
+      ruled_out.emplace(rule.from_node.value_or(""), rule.to_node.value_or(""));
   }
-  if (operation.if_version) {
-    fields["if_version"] = *operation.if_version;
-    absl::StrAppend(&text, " if @", *operation.if_version);
+  Fields cut = Fields::array();
+  for (int from = 0; from < cluster.size(); ++from) {
+    for (int to = 0; to < cluster.size(); ++to) {
+      if (cluster.link(from, to).cut || ruled_out.contains({cluster.id(from), cluster.id(to)}))
+        cut.push_back(Fields::array({cluster.id(from), cluster.id(to)}));
+    }
   }
-  fields["text"] = Abbreviated(text);
-  return fields;
-}
-
-Trace::Fields Trace::AnswerOf(uint64_t op, const Operation& operation) const {
-  const std::string outcome(NameOf(operation.outcome));
-  Fields fields = {{"op", op}, {"outcome", outcome}};
-  if (operation.outcome != Operation::Outcome::kOk) {
-    fields["text"] = operation.outcome == Operation::Outcome::kUnknown ? "no answer" : outcome;
-  } else if (operation.kind == Operation::Kind::kGet) {
-    fields["text"] = Abbreviated(operation.value.value_or("nothing"));
-    fields["value"] = operation.value ? Fields(*operation.value) : Fields(nullptr);
-  } else {
-    fields["text"] = "OK";
-  }
-  return fields;
-}
-
-Trace::Fields Trace::ChangeOf(size_t action, int node, const absl::StatusOr<Applied>& began) const {
-  const auto outcome = OutcomeOf(Operation::Kind::kPut, began.status());
-  Fields fields = {{"action", action}, {"node", id(node)}, {"outcome", std::string(NameOf(outcome))}};
-  if (!began.ok()) {
-    fields["why"] = std::string(began.status().message());
-    return fields;
-  }
-  fields["index"] = began->at.index.value;
-  fields["term"] = began->at.term.value;
-  return fields;
+  if (std::exchange(cut_links_, cut) != cut) Add("links", {{"cut", cut}});
 }
 
 void Trace::OnDisk(int node, SimDisk::Seen what, uint64_t bytes) {

@@ -29,7 +29,7 @@
 //   core       node, voted_for; deadline: when the election timer runs out, by the node's clock; progress: a leader's
 //              [nextIndex, matchIndex] for each peer. Only experiments with `trace_cores` have this event.
 //   commit     node, index
-//   apply      node, index, term, key, value: one event for each key of a transaction
+//   apply      node, index, term, key, value: one event for each key of a transaction; state: in a user's application
 //   loaded     node, index, term, state: the node loaded a snapshot
 //   snapshot   node, what: taken, sends, installed; index, term, to
 //   repair     node, what: found (corrupt data), waits, done; place: memory, disk; text
@@ -56,16 +56,19 @@
 #include <string_view>
 #include <vector>
 
-#include "chaos/kv/history.h"
 #include "chaos/sim/sim_observer.h"
 #include "chaos/sim/sim_scheduler.h"
 #include "lab/experiment.h"
 #include "lab/trace_event.h"
+#include "lab/trace_fields.h"
 #include "raft/node/raft_node.h"
 
 namespace raftly {
 
 inline constexpr size_t kMaxTraceBytes = size_t{64} << 20;
+// An experiment can have both scripted clients and random clients, and each group numbers its own operations. To keep
+// the numbers in the trace unique, this offset is added to those of the random clients.
+inline constexpr uint64_t kFirstOfTheSwarm = 1'000'000;
 
 // Statistics of a whole run.
 struct TraceSummary {
@@ -85,13 +88,13 @@ struct TraceSummary {
   uint64_t aborted = 0;  // nodes that stopped because of a fatal error
 };
 
+// Records the events that all applications have. A derived class adds applied entries, loaded snapshots and clients.
 class Trace : public SimObserver {
  public:
   using Fields = nlohmann::ordered_json;
 
-  // `scheduler` provides the time. It must outlive the trace.
-  Trace(const SimScheduler& scheduler, std::vector<NodeId> nodes)
-      : scheduler_(scheduler), ids_(std::move(nodes)), nodes_(ids_.size()) {}
+  Trace(std::vector<NodeId> nodes, DescribeCommand describe)
+      : describe_(std::move(describe)), ids_(std::move(nodes)), nodes_(ids_.size()) {}
 
   // Adds an event and returns its position. Once the trace has reached kMaxTraceBytes, events are dropped, and full()
   // returns true.
@@ -107,6 +110,7 @@ class Trace : public SimObserver {
   void EndOfExperiment() { ended_ = true; }
   const TraceSummary& summary() const { return summary_; }
 
+  void OnAttached(const SimScheduler& scheduler, SimCluster&) override { scheduler_ = &scheduler; }
   void OnSent(const Message& message) override;
   void OnArrived(uint64_t number) override;
   void OnLost(uint64_t number, Lost why) override;
@@ -114,8 +118,6 @@ class Trace : public SimObserver {
   void OnRecovered(int node, const Wal::OpenResult& opened) override;
   void OnNodeEvent(int node, const NodeEvent& event) override;
   void OnStep(int node, const RaftCore& core) override;
-  void OnApplied(int node, const Entry& entry, const StateMachine& machine) override;
-  void OnStateLoaded(int node, LogPosition at, const StateMachine& machine) override;
   void OnSnapshotTaken(int node, LogPosition at) override;
   void OnCorruption(int node, const Corruption& corruption) override;
   void OnRepair(int node, const RepairEvent& event) override;
@@ -125,15 +127,15 @@ class Trace : public SimObserver {
  protected:
   // Gives the following events a new step number. Needed for actions, which happen between the scheduler's events.
   void BeginStep() { scheduler_events_.reset(); }
+  // Adds the event "links" if the set of cut links has changed.
+  void NoteLinks(SimCluster& cluster);
   void NoteLog(int node, const Log& log);
   // Adds a "core" event if the node's vote, election deadline or replication progress has changed.
   void NoteCore(int node, const RaftCore& core);
   // Returns the node's log from index 1. Entries before `tail`, which the node may have compacted, come from the trace.
   Entries CompleteLog(int node, Entries tail) const;
-  // `node` is -1 if the client found no leader.
-  Fields CallOf(uint64_t op, int attempt, int node, const Operation& operation) const;
-  Fields AnswerOf(uint64_t op, const Operation& operation) const;
-  Fields ChangeOf(size_t action, int node, const absl::StatusOr<Applied>& began) const;
+  const NodeId& id(int node) const { return ids_[static_cast<size_t>(node)]; }
+  Duration now() const { return scheduler_->now().time_since_epoch(); }
 
  private:
   // The state of a node according to the latest events.
@@ -153,17 +155,18 @@ class Trace : public SimObserver {
     Term previous;  // the term of the preceding entry
   };
 
-  const NodeId& id(int node) const { return ids_[static_cast<size_t>(node)]; }
   Node& of(int node) { return nodes_[static_cast<size_t>(node)]; }
   void NoteDurable(int node, const RaftCore& core);
   void NoteConfiguration(int node, const RaftCore& core);
 
-  const SimScheduler& scheduler_;
+  const SimScheduler* scheduler_ = nullptr;
+  const DescribeCommand describe_;
   const std::vector<NodeId> ids_;
   std::vector<Node> nodes_;
   std::string events_;
   TraceEvents notable_events_;
   std::map<LogPosition, KnownEntry> entries_;  // every entry that was ever in a log
+  Fields cut_links_ = Fields::array();
   size_t size_ = 0;
   uint64_t step_ = 0;
   std::optional<uint64_t> scheduler_events_;  // SimScheduler::events() when the current step began

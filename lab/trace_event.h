@@ -35,4 +35,17 @@ inline bool IsRandomCall(const TraceEvent& event) {
   return event.type == "call" && event.Number("op") != event.Number("client");
 }
 
+// An event of a trace, and its time.
+struct TracePoint {
+  size_t event = 0;
+  Duration time{};
+};
+
+// A sentence that explains one event on the way to a violation. The story shows each clue as a step of the kind "clue".
+struct Clue {
+  TracePoint moment;
+  std::string text;
+  bool bad = false;  // the event does harm
+};
+
 }  // namespace raftly

@@ -1,7 +1,6 @@
 #include "lab/trace_fields.h"
 
 #include "absl/strings/str_cat.h"
-#include "chaos/guarantees.h"
 #include "raft/storage/members.h"
 
 namespace raftly {
@@ -9,8 +8,9 @@ namespace {
 
 using Fields = nlohmann::ordered_json;
 
-std::string CommandOf(const Entry& entry) {
-  if (entry.type != EntryType::kConfig) return Abbreviated(CommandText(entry));
+std::string CommandOf(const Entry& entry, const DescribeCommand& describe) {
+  if (entry.type != EntryType::kConfig)
+    return entry.data.view().empty() ? "a no-op" : Abbreviated(describe(entry.data.view()));
   const auto members = DecodeConfiguration(entry);
   return members ? absl::StrCat("members ", ToString(*members)) : "the configuration";
 }
@@ -18,6 +18,7 @@ std::string CommandOf(const Entry& entry) {
 // A visitor that describes a Raft message by filling in the JSON fields of a trace event.
 struct Content {
   Fields& fields;
+  const DescribeCommand& describe;
 
   void operator()(const VoteRequest& m) const {
     fields["kind"] = m.pre_vote ? "pre_vote" : "vote";
@@ -29,7 +30,7 @@ struct Content {
     fields["kind"] = m.entries.empty() ? "heartbeat" : "append";
     fields["term"] = m.term.value;
     fields["prev"] = {m.prev.index.value, m.prev.term.value};
-    if (!m.entries.empty()) fields["entries"] = ListOf(m.entries);
+    if (!m.entries.empty()) fields["entries"] = ListOf(m.entries, describe);
     fields["commit"] = m.commit.value;
   }
   void operator()(const InstallSnapshotRequest& m) const {
@@ -87,7 +88,7 @@ struct Content {
   void operator()(const FetchEntriesReply& m) const {
     fields["kind"] = "entries";
     fields["term"] = m.term.value;
-    if (!m.entries.empty()) fields["entries"] = ListOf(m.entries);
+    if (!m.entries.empty()) fields["entries"] = ListOf(m.entries, describe);
   }
   void operator()(const FetchSnapshotReply& m) const {
     fields["kind"] = "snapshot_chunk";
@@ -109,19 +110,19 @@ std::string Abbreviated(const std::string& text) {
   return text.size() <= kMaxBytes ? text : absl::StrCat(text.substr(0, kMaxBytes), "... (", text.size(), " bytes)");
 }
 
-Fields ListOf(const Entries& entries) {
+Fields ListOf(const Entries& entries, const DescribeCommand& describe) {
   Fields list = Fields::array();
   for (const Entry& entry : entries) {
-    list.push_back({entry.index.value, entry.term.value, CommandOf(entry)});
+    list.push_back({entry.index.value, entry.term.value, CommandOf(entry, describe)});
   }
   return list;
 }
 
-void AddContent(Fields& fields, const SimObserver::Message& message) {
+void AddContent(Fields& fields, const SimObserver::Message& message, const DescribeCommand& describe) {
   if (const auto* request = std::get_if<Request>(&message.content)) {
-    std::visit(Content{fields}, *request);
+    std::visit(Content{fields, describe}, *request);
   } else if (const auto& reply = std::get<absl::StatusOr<Reply>>(message.content); reply.ok()) {
-    std::visit(Content{fields}, *reply);
+    std::visit(Content{fields, describe}, *reply);
   } else {
     fields["kind"] = "refused";
     fields["why"] = std::string(reply.status().message());

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 
 namespace raftly {
 
@@ -34,13 +35,28 @@ std::string EntryLabel(const std::string& command) {
   if (command == "a no-op") return "";
   if (!IsClientCommand(command)) return command.starts_with("clock +") ? "clock" : "members";
   for (const std::string verb : {"put ", "append ", "add "}) {
-    if (!command.starts_with(verb)) continue;
+    if (!command.starts_with(verb) || command.find('=') == command.npos) continue;
     std::string label = command.substr(verb.size(), command.find(" if @") - verb.size());
     const size_t value = label.find('=') + 1;
     if (Shortened(label) != label) label = absl::StrCat(Shortened(label.substr(0, value)), "<long value>");
     return label;
   }
   return Shortened(command);
+}
+
+std::string Wrapped(const std::string& prefix, const std::string& text) {
+  std::string wrapped = prefix;
+  size_t column = prefix.size();
+  for (const auto word : absl::StrSplit(text, absl::ByAnyChar(" \n"), absl::SkipEmpty())) {
+    if (column > prefix.size() && column + 1 + word.size() > kTerminalWidth) {
+      absl::StrAppend(&wrapped, "\n", std::string(prefix.size(), ' '));
+      column = prefix.size();
+    }
+    const char* space = column > prefix.size() ? " " : "";
+    absl::StrAppend(&wrapped, space, word);
+    column += std::string_view(space).size() + word.size();
+  }
+  return wrapped + "\n";
 }
 
 Paragraph::Sentence& Paragraph::FindOrAdd(const std::string& singular, const std::string& plural) {

@@ -28,7 +28,7 @@ function(raftly_python_test file)
 endfunction()
 
 foreach(folder core env json storage node transport chaos scenarios lab mutations server fuzz style cluster bench
-               compatibility packaging tla)
+               compatibility packaging simulator tla)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

@@ -324,6 +324,7 @@ Duration SimCluster::Latency(const LinkSettings& link) {
 
 void SimCluster::SetObserver(SimObserver* observer) {
   observer_ = observer;
+  observer->OnAttached(scheduler_, *this);
   for (int i = 0; i < size(); ++i) {
     disk(i).SetObserver([observer, i](SimDisk::Seen what, uint64_t bytes) { observer->OnDisk(i, what, bytes); });
   }

@@ -19,9 +19,18 @@
 
 namespace raftly {
 
+class SimCluster;
+class SimScheduler;
+struct SimulationResult;
+
 class SimObserver {
  public:
   virtual ~SimObserver() = default;
+
+  // Called before all other events. Both arguments stay valid until the run ends.
+  virtual void OnAttached(const SimScheduler&, SimCluster&) {}
+  // Called by RunSimulation() when the verdict is known, and before the cluster is destroyed.
+  virtual void OnFinished(const SimulationResult&) {}
 
   // ---- Messages, numbered from 1 in the order in which they are sent
   struct Message {

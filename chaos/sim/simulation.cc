@@ -27,6 +27,7 @@ class SimulationRun {
  public:
   SimulationRun(sim::AnyApplication& application, const SimulationOptions& options, const Settings& settings)
       : settings_(settings),
+        quiet_phase_(options.quiet_phase),
         scheduler_(Mix64(options.seed)),
         safety_checker_(scheduler_, SimCluster::Ids(settings.nodes + settings.spares),
                         static_cast<size_t>(settings.nodes)),
@@ -45,9 +46,10 @@ class SimulationRun {
     for (int i = 0; i < cluster_.members(); ++i) cluster_.Start(i);
     workload_.Begin();
     nemesis_.Begin();
-    progress_.Begin();
+    // Clients that follow a plan are mostly idle, so a healthy cluster may have nothing to commit.
+    if (!settings_.operations) progress_.Begin();
     scheduler_.RunUntil(Time(settings_.chaos_duration));
-    if (!scheduler_.stopped()) RunQuietPhase();
+    if (quiet_phase_ && !scheduler_.stopped()) RunQuietPhase();
     if (safety_checker_.violation().empty()) CheckHistory();
     result_.simulated = scheduler_.now().time_since_epoch();
     result_.operations = workload_.history().size();
@@ -57,6 +59,7 @@ class SimulationRun {
     result_.events = scheduler_.events();
     result_.member_changes = safety_checker_.members().committed_changes();
     if (!safety_checker_.violation().empty()) Fail(Verdict::kSafety, safety_checker_.violation());
+    if (SimObserver* observer = cluster_.observer()) observer->OnFinished(result_);
     return std::move(result_);
   }
 
@@ -192,6 +195,7 @@ class SimulationRun {
   }
 
   const Settings settings_;
+  const bool quiet_phase_;
   SimulationResult result_;
   SimScheduler scheduler_;
   SafetyChecker safety_checker_;

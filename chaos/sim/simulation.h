@@ -26,6 +26,7 @@ struct SimulationOptions {
   bool trace = false;
   MembershipChangeMode members = MembershipChangeMode::kBySeed;
   BandwidthMode bandwidth = BandwidthMode::kBySeed;
+  bool quiet_phase = true;  // whether the cluster must recover after the faults; if false, the run ends with the faults
   SimObserver* observer = nullptr;  // receives every event of the run
 };
 

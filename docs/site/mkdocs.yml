@@ -47,6 +47,7 @@ nav:
       - docs/api.md
       - docs/clients.md
       - docs/leases.md
+      - Test it in the simulator: docs/simulator.md
   - Operate a cluster:
       - Overview: docs/operations/index.md
       - Install: docs/operations/install.md

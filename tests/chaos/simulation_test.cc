@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "chaos/sim/liveness_checker.h"
+#include "simulator/gtest.h"
 
 namespace raftly {
 namespace {
@@ -28,35 +29,29 @@ TEST(Simulation, DifferentSeedsGiveDifferentEvents) {
   EXPECT_NE(RunSimulation({.seed = 1, .protections = {}}).hash, RunSimulation({.seed = 2, .protections = {}}).hash);
 }
 
+::testing::AssertionResult KvSeedsPass(uint64_t first, uint64_t last, sim::SeedReport* report = nullptr) {
+  return sim::SeedsPass(sim::FactoryOf<KvApplication>(Protections{}), {.first_seed = first, .last_seed = last}, report);
+}
+
 TEST(Simulation, Seeds1To100Pass) {
-  std::set<int> sizes;
-  size_t operations = 0;
-  for (uint64_t seed = 1; seed <= 100; ++seed) {
-    const SimulationResult result = RunSimulation({.seed = seed, .protections = {}});
-    EXPECT_EQ(result.verdict, Verdict::kPassed) << "seed " << seed << ": " << result.violation;
-    EXPECT_FALSE(result.undecided) << "seed " << seed;
-    sizes.insert(SettingsOf(seed).nodes);
-    operations += result.operations;
-  }
+  sim::SeedReport report;
+  EXPECT_TRUE(KvSeedsPass(1, 100, &report));
+  EXPECT_EQ(report.undecided, 0u);
   // With too few client operations, the runs would pass without testing much.
-  EXPECT_GE(operations, 10'000u);
+  EXPECT_GE(report.operations, 10'000u);
+  std::set<int> sizes;
+  for (uint64_t seed = 1; seed <= 100; ++seed) sizes.insert(SettingsOf(seed).nodes);
   EXPECT_EQ(sizes, (std::set<int>{1, 2, 3, 4, 5, 7}));
 }
 
 // With these seeds the simulated clients send no writes for a long time, so nothing is committed. The simulator must
 // not report that as a liveness violation.
 TEST(Simulation, ClientsThatOnlyReadCauseNoLivenessViolation) {
-  for (const uint64_t seed : {922780, 926251}) {
-    const SimulationResult result = RunSimulation({.seed = seed, .protections = {}});
-    EXPECT_EQ(result.verdict, Verdict::kPassed) << "seed " << seed << ": " << result.violation;
-  }
+  for (const uint64_t seed : {922780, 926251}) EXPECT_TRUE(KvSeedsPass(seed, seed));
 }
 
 // Regression test: with this seed, the simulator tried to corrupt a byte beyond the end of a log file.
-TEST(Simulation, OnlyDurablePartsOfALogAreCorrupted) {
-  const SimulationResult result = RunSimulation({.seed = 938232, .protections = {}});
-  EXPECT_EQ(result.verdict, Verdict::kPassed) << result.violation;
-}
+TEST(Simulation, OnlyDurablePartsOfALogAreCorrupted) { EXPECT_TRUE(KvSeedsPass(938232, 938232)); }
 
 // Three nodes without clients, so that nothing is committed after the leader's first entry.
 struct Idle {

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -14,6 +15,7 @@ import raftly
 
 BUILD = program("raftly-server").parents[1]
 CLIENT_LIBRARIES = {"absl", "OpenSSL", "PkgConfig"}
+SIMULATOR_LIBRARIES = {"absl", "PkgConfig", "ZLIB"}
 COUNTER_LIBRARIES = CLIENT_LIBRARIES | {"gRPC", "Protobuf", "ZLIB"}
 ALL_LIBRARIES = COUNTER_LIBRARIES | {"mimalloc", "nlohmann_json", "prometheus-cpp"}
 
@@ -64,7 +66,7 @@ class InstalledLibraryTest(ProjectTest):
 
     def test_no_example_lacks_a_test(self):
         projects = {path.parent.name for path in ROOT.glob("examples/*/CMakeLists.txt")}
-        self.assertEqual(projects, {"client", "core", "counter"})
+        self.assertEqual(projects, {"bank", "client", "core", "counter"})
 
     def test_core_needs_no_other_library(self):
         self.build(ROOT / "examples/core", self.find_raftly, *only(set()))
@@ -89,6 +91,44 @@ class InstalledLibraryTest(ProjectTest):
     def test_missing_library_of_a_component_is_named(self):
         error = failure(*self.configure(ROOT / "examples/counter", self.find_raftly, *only(ALL_LIBRARIES - {"gRPC"})))
         self.assertIn("raftly::grpc needs these missing libraries: gRPC.", error)
+
+    def test_reader_of_the_tutorial_finds_and_fixes_the_bug_of_the_bank(self):
+        """Runs the commands of docs/simulator.md, on a machine without gRPC, OpenSSL and nlohmann/json."""
+        tutorial = (ROOT / "docs/simulator.md").read_text()
+        prose = re.sub(r"```.*?```", "", tutorial, flags=re.S)
+        _, build, find, verify, test = re.findall(r"(?:^    \S.*\n)+", prose, re.M)
+        self.prefix.rename(self.home / ".local")
+        bank = self.home / "bank"
+
+        def shell(commands, cwd=bank):
+            result = subprocess.run(["bash", "-ec", commands], cwd=cwd, env=os.environ | {"HOME": str(self.home)},
+                                    stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+            return result.returncode, result.stdout
+
+        def succeeds(commands, cwd=bank):
+            status, output = shell(commands, cwd)
+            self.assertEqual(status, 0, output)
+            return output
+
+        succeeds(build.replace("-G Ninja", " ".join(["-G Ninja", *only(SIMULATOR_LIBRARIES)])), cwd=ROOT)
+        self.assertNotRegex(run("nm", "-C", bank / "build/bank-sim"), r"KvStore|Http|grpc")
+        status, output = shell(find)
+        self.assertEqual(status, 1, output)
+        page = (bank / re.search(r"page: (.*)", output)[1]).read_text()
+        taken = re.search(r"(n\d) finishes the snapshot at index (\d+)\. Meanwhile, it has also applied", page)
+        self.assertTrue(taken, output)
+        self.assertTrue(re.search(rf"loads the snapshot at index {taken[2]} that (it|{taken[1]}) has taken", page), output)
+        self.assertTrue("Look at the exporter that Save() returns" in page, output)
+
+        status, output = shell(test)
+        self.assertEqual(status, 1, output)
+        seed, replay = re.search(r"(FAILED seed \d+).*?reproduce: ([^\n]*)", output, re.S).groups()
+        self.assertRegex(shell(replay)[1], rf"(?s){seed} .*\n0 passed, 1 failed")
+
+        wrong, right = re.search(r"```diff\n-(.*)\n\+(.*)\n", tutorial).groups()
+        (bank / "bank.h").write_text((bank / "bank.h").read_text().replace(wrong, right))
+        self.assertIn("\n20 passed, 0 failed\n", succeeds(verify))
+        self.assertIn("\n20 passed, 0 failed\n", succeeds(test))
 
     def start_counter(self, own, addresses):
         command = [self.home / "build/counter", own, *(address for address in addresses if address != own)]
@@ -143,6 +183,16 @@ class SubdirectoryTest(ProjectTest):
         compiled = self.build_with("client")
         self.assertEqual(compiled, {"raftly_client.dir", "raftly_http_client.dir", "raftly_json.dir", "raftly_tls.dir"})
         self.assert_client_example_works(self.home / "build/program")
+
+    def test_simulator_needs_neither_the_programs_nor_their_libraries(self):
+        # Compiling the simulator again would take minutes, so this test only asks Ninja what it would compile.
+        source = shutil.copytree(ROOT / "tests/packaging/subdirectory", self.home / "source")
+        shutil.copy(ROOT / "examples/bank/main.cc", source)
+        (source / "raftly").symlink_to(ROOT)
+        run(*self.configure(source, "-DCOMPONENT=simulator", *only(SIMULATOR_LIBRARIES | {"nlohmann_json"})))
+        commands = run("ninja", "-C", self.home / "build", "-t", "commands", "program")
+        self.assertIn("libraftly_simulator.a", commands)
+        self.assertNotRegex(commands, r"raftly_(kv|sim_kv|api|lab|grpc|tls)\b")
 
 
 class CheckoutTest(ProjectTest):

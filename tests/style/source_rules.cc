@@ -29,7 +29,6 @@ constexpr std::array kLayers = {Layer{"raft/core/", 0},
                                 Layer{"server/client/", 5},
                                 Layer{"server/admin/", 6},
                                 Layer{"chaos/", 4},
-                                Layer{"chaos/sim/main.cc", 6},
                                 Layer{"scenarios/", 5},
                                 Layer{"scenarios/main.cc", 6},
                                 Layer{"lab/", 5},
@@ -79,7 +78,8 @@ const std::vector<Ban>& Bans() {
       {"",
        R"((steady_clock|system_clock|high_resolution_clock)::now|SteadyNow|WallClockMs)",
        "code that also runs in virtual time must get the time from its event loop",
-       {"raft/env/clock", "raft/env/thread_loop", "lab/shrink", "transport/grpc_", "server/", "tests/", "bench/"}},
+       {"raft/env/clock", "raft/env/thread_loop", "lab/shrink", "simulator/runner", "transport/grpc_", "server/",
+        "tests/", "bench/"}},
       {"server/kv/", R"((steady_clock|system_clock|high_resolution_clock)::now|SteadyNow|WallClockMs)",
        "the key-value service must get the time from its event loop"},
       {"", R"(absl::Mutex|absl::MutexLock)",
@@ -153,7 +153,7 @@ std::string BrokenInclude(std::string_view path, std::string_view included) {
     return quoted + "transport/ must not depend on raft/node/";
   const bool knows_key_values =
       StartsWith(included, "server/") || (StartsWith(included, "chaos/") && !StartsWith(included, "chaos/sim/"));
-  if (StartsWith(path, "chaos/sim/") && own < 6 && knows_key_values)
+  if (StartsWith(path, "chaos/sim/") && knows_key_values)
     return quoted + "the simulator must know applications only through simulator/application.h";
   const bool generated = included.find(".pb.h") != std::string_view::npos;
   if (generated && !StartsWith(included, "google/") && !StartsWith(path, "transport/") &&

@@ -83,3 +83,13 @@ export interface Story {
   // `row` is missing if that step did not occur.
   screens: { run: RunName; text: string; row?: number }[];
 }
+
+// Describes a failing seed of a user's application, in addition to its story. simulator/report.cc writes this JSON.
+export interface Report {
+  // The shell command that runs the seed again.
+  replay: string;
+  // A table with one column for each state of the application, and one row for each named value in those states.
+  states: { columns: string[]; rows: { name: string; values: string[] }[] };
+  // Paragraphs that say which part of the application may contain the bug.
+  advice: string[];
+}

@@ -6,7 +6,7 @@ import type { Experiment, Incident, LabDocument, Protection } from "@/api/lab";
 import type { Story } from "@/api/story";
 
 export type { RunOptions };
-export { savedDocument, savePage } from "@/api/engine/savedPage";
+export { savedDocument, savedReport, savePage } from "@/api/engine/savedPage";
 
 const isSite = Boolean(globalThis.document?.querySelector('meta[name="raftly-site"]'));
 

@@ -3,13 +3,15 @@
 import template from "@lab/page.html?raw";
 import { getEngineFile, getSource, savedPart } from "@/api/engine/files";
 import type { LabDocument } from "@/api/lab";
-import type { Story } from "@/api/story";
+import type { Report, Story } from "@/api/story";
 
 // An HTML file from raftly-lab or raftly-sim also contains the simulation's result (`story`). Simulating again could
 // give another result, because the embedded engine may be older than those programs, for example during development.
-const saved = JSON.parse(savedPart("data") ?? "{}") as { document?: LabDocument; story?: Story };
+const saved = JSON.parse(savedPart("data") ?? "{}") as { document?: LabDocument; story?: Story; report?: Report };
 
 export const savedDocument = saved.story?.document ?? saved.document;
+// Only the page of a user's application has a report. Such a page contains no engine.
+export const savedReport = saved.report;
 
 const sortFields = (_: string, value: unknown) =>
   value?.constructor === Object

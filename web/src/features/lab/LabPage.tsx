@@ -1,8 +1,10 @@
 // The lab's page. The lab simulates an incident twice: with the protection that prevents the incident, and without it.
 // The page tells both runs as a story, and lets the user change them.
 import { useEffect } from "react";
+import { savedReport } from "@/api/engine";
 import "@/features/lab/lab.css";
 import { Presentation } from "@/features/lab/Presentation";
+import { ReportPage } from "@/features/lab/ReportPage";
 import { useLab } from "@/features/lab/useLab";
 import { Workspace } from "@/features/lab/Workspace";
 
@@ -14,9 +16,10 @@ export function LabPage() {
   }, [title]);
   if (!lab) return null;
   const presents = lab.place.view === "lecture" || lab.place.view === "embed";
+  const page = savedReport ? <ReportPage lab={lab} report={savedReport} /> : <Workspace lab={lab} />;
   return (
     <div data-busy={lab.task.state.status === "running" || undefined}>
-      {presents ? <Presentation lab={lab} /> : <Workspace lab={lab} />}
+      {presents ? <Presentation lab={lab} /> : page}
     </div>
   );
 }

@@ -1,11 +1,12 @@
 // Shows the result of the open experiment: a summary, then the steps or the diagrams, and then the checkers' verdicts.
 import { useCallback, useEffect, useRef, useState } from "react";
 import type { LabDocument, RunName } from "@/api/lab";
-import type { Story } from "@/api/story";
+import type { Report, Story } from "@/api/story";
 import { Tabs } from "@/components/Tabs";
 import { cursorOf, selectRow, selectTime } from "@/features/lab/cursor";
 import { Diagrams, type Evidence } from "@/features/lab/diagram/Diagrams";
 import { withAction } from "@/features/lab/editor/edits";
+import { Diagnosis } from "@/features/lab/story/Diagnosis";
 import { ForbiddenStep } from "@/features/lab/story/ForbiddenStep";
 import { runTitlesOf } from "@/features/lab/story/rows";
 import { StoryView } from "@/features/lab/story/StoryView";
@@ -18,7 +19,15 @@ const VIEWS = [
   { id: "diagram", title: "Diagram" },
 ] as const;
 
-export function Runs({ lab, story, document }: { lab: Lab; story: Story; document: LabDocument }) {
+interface RunsProps {
+  lab: Lab;
+  story: Story;
+  document: LabDocument;
+  // Only a run of a user's application has a report. Such a run cannot be edited.
+  report?: Report;
+}
+
+export function Runs({ lab, story, document, report }: RunsProps) {
   const { place } = lab;
   const { look, edit } = lab.navigation;
   const view = place.view === "diagram" ? "diagram" : "story";
@@ -68,6 +77,7 @@ export function Runs({ lab, story, document }: { lab: Lab; story: Story; documen
   return (
     <div data-story className="flex flex-col gap-4">
       <Summary story={story} titles={titles} protections={lab.protections} onStep={goTo("story")} />
+      {report && <Diagnosis report={report} />}
       {forbidden && <ForbiddenStep forbidden={forbidden} onShow={showForbidden} />}
       <div className="border-b border-line">
         <Tabs
@@ -103,7 +113,7 @@ export function Runs({ lab, story, document }: { lab: Lab; story: Story; documen
             evidence={evidence?.story === story ? evidence : undefined}
             onTime={onTime}
             onRow={onRow}
-            onAction={(action) => edit(withAction(document, action))}
+            onAction={report ? undefined : (action) => edit(withAction(document, action))}
           />
         )}
       </div>

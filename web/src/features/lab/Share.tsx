@@ -1,5 +1,5 @@
 // A menu with the ways to pass a run on: a link, a frame for another page, a file that works offline, and a picture.
-import { savePage } from "@/api/engine";
+import { savedReport, savePage } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";
 import { Button } from "@/components/Button";
 import { formatAddress, type ViewName } from "@/features/lab/address";
@@ -42,9 +42,9 @@ export function Share({ lab, document }: { lab: Lab; document: LabDocument }) {
             <CopyButton text={frame}>Copy an iframe</CopyButton>
           </MenuItem>
         )}
-        <MenuItem words="One HTML file that runs experiments offline.">
+        {!savedReport && (<MenuItem words="One HTML file that runs experiments offline.">
           <Button onClick={save}>Save the page</Button>
-        </MenuItem>
+        </MenuItem>)}
         <MenuItem words="All steps as one picture, for slides and papers.">
           <Button disabled={!story} onClick={draw}>
             Export as SVG

@@ -1,6 +1,6 @@
 // The state of the lab's page: the list of incidents, the open experiment, and the result of simulating it.
 import { useEffect, useState } from "react";
-import { getIncidents, getProtections, savedDocument } from "@/api/engine";
+import { getIncidents, getProtections, savedDocument, savedReport } from "@/api/engine";
 import type { Incident, LabDocument, Protection } from "@/api/lab";
 import { FREE } from "@/features/lab/address";
 import { FREE_LAB, titleOf } from "@/features/lab/document";
@@ -37,6 +37,7 @@ export interface Lab extends Catalogue, Opened, StoryState {
 }
 
 async function loadCatalogue(): Promise<Catalogue> {
+  if (savedReport) return { incidents: [], protections: [] };
   const [incidents, protections] = await Promise.all([getIncidents(), getProtections()]);
   return { incidents, protections };
 }

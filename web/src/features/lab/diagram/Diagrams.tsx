@@ -28,7 +28,8 @@ interface DiagramsProps {
   evidence: Evidence | undefined;
   onTime: (t: number, run: RunName) => void;
   onRow: (row: number) => void;
-  onAction: (action: Action) => void;
+  // Adds an action to the experiment. Undefined if the experiment cannot be edited.
+  onAction: ((action: Action) => void) | undefined;
 }
 
 export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAction }: DiagramsProps) {
@@ -95,7 +96,7 @@ export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAct
       <p className="text-[0.8125rem] text-muted">
         Time runs from left to right. Slanted lines are messages: heartbeats are pale, and a cross marks a lost message.
         Drag or use the arrow keys to move the cursor, scroll with Ctrl to zoom, and drag with Shift to pan. Click a
-        message to inspect or drop it.
+        message to inspect {onAction && "or drop "}it.
       </p>
       <div className="grid items-start gap-4 text-[0.8125rem] @2xl:grid-cols-2">
         <StatePanel nodes={current.replay.at(cursor.t)} cursor={cursor.t} which={titles[cursor.run]} />
@@ -103,10 +104,13 @@ export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAct
           run={current}
           cursor={cursor.t}
           chosen={message?.run === cursor.run ? message.number : undefined}
-          onLose={({ number, sent }) => {
-            setMessage({ run: cursor.run, number });
-            onAction(dropMessage(number, sent));
-          }}
+          onLose={
+            onAction &&
+            (({ number, sent }) => {
+              setMessage({ run: cursor.run, number });
+              onAction(dropMessage(number, sent));
+            })
+          }
         />
       </div>
     </div>

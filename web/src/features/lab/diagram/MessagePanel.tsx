@@ -9,7 +9,7 @@ interface MessagePanelProps {
   run: { trace: Trace; diagram: DiagramData };
   cursor: number;
   chosen: number | undefined;
-  onLose: (message: Message) => void;
+  onLose: ((message: Message) => void) | undefined;
 }
 
 const SHOWN = 6;
@@ -39,7 +39,7 @@ export function MessagePanel({ run, cursor, chosen, onLose }: MessagePanelProps)
               {message.lost ? `lost (${message.lost})` : `arrived at ${message.until.toFixed(1)}`}
               <span className="block text-muted">{fields(message)}</span>
             </span>
-            {!message.lost && (
+            {onLose && !message.lost && (
               <Button
                 className="px-1.5 py-0.5 text-2xs"
                 aria-label={`Drop message ${message.number}`}

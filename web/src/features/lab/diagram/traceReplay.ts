@@ -108,6 +108,7 @@ function applyEvent(node: ReplayedNode, event: TraceEvent): void {
       break;
     case "apply":
       node.applied = event.index!;
+      node.registers = event.state ?? node.registers;
       if (event.key !== undefined) {
         const { [event.key]: _, ...others } = node.registers;
         node.registers = event.value == null ? others : { ...others, [event.key]: event.value };

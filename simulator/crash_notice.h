@@ -1,0 +1,21 @@
+// Tells the user which seed was running when the application crashed the process.
+#pragma once
+
+#include <string>
+
+namespace raftly::sim {
+
+// While a CrashNotice exists, a crash of the thread that created it prints `text` to standard error. The process then
+// ends as it would have without the notice. Each thread may have one notice at a time.
+class CrashNotice {
+ public:
+  explicit CrashNotice(std::string text);
+  ~CrashNotice();
+  CrashNotice(const CrashNotice&) = delete;
+  CrashNotice& operator=(const CrashNotice&) = delete;
+
+ private:
+  const std::string text_;
+};
+
+}  // namespace raftly::sim

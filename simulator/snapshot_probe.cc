@@ -1,0 +1,49 @@
+#include "simulator/snapshot_probe.h"
+
+namespace raftly::sim {
+
+void SnapshotProbe::Apply(StateMachine& machine, Index after, Index through) const {
+  for (auto entry = log_.upper_bound(after); entry != log_.end() && entry->first <= through; ++entry) {
+    machine.Apply(entry->second);
+  }
+}
+
+std::unique_ptr<StateMachine> SnapshotProbe::Replay(Index index) const {
+  std::unique_ptr<StateMachine> machine = application_.NewStateMachine();
+  Apply(*machine, Index{0}, index);
+  return machine;
+}
+
+bool SnapshotProbe::Restores(Index snapshot, Index compared_at, const Conditions& conditions) const {
+  const auto source = Replay(snapshot);
+  const auto exporter = source->Save();
+  std::string bytes;
+  bool more = true;
+  for (int reads = 0; more; ++reads) {
+    if (reads == conditions.reads_before_later_entries) Apply(*source, snapshot, Index{UINT64_MAX});
+    std::string part;
+    more = exporter->Read(conditions.part_bytes, part);
+    bytes += part;
+  }
+  const auto target = Replay(conditions.replaced);
+  const auto importer = target->Load(source->format().version, snapshot);
+  for (size_t at = 0; at < bytes.size(); at += conditions.part_bytes) {
+    if (!importer->Write(std::string_view(bytes).substr(at, conditions.part_bytes)).ok()) return false;
+  }
+  if (!importer->Finish().ok()) return false;
+  Apply(*target, snapshot, compared_at);
+  return application_.Digest(*target) == application_.Digest(*Replay(compared_at));
+}
+
+SnapshotBug SnapshotProbe::FindBug(Index snapshot, Index replaced, Index compared_at) const {
+  const auto fails = [&](const Conditions& conditions) { return !Restores(snapshot, compared_at, conditions); };
+  if (fails({})) return SnapshotBug::kRoundTrip;
+  if (fails({.part_bytes = 1})) return SnapshotBug::kSmallParts;
+  if (fails({.replaced = replaced})) return SnapshotBug::kOldState;
+  if (fails({.reads_before_later_entries = 0}) || fails({.part_bytes = 1, .reads_before_later_entries = 1})) {
+    return SnapshotBug::kLaterEntries;
+  }
+  return SnapshotBug::kNotFound;
+}
+
+}  // namespace raftly::sim
