@@ -69,6 +69,7 @@ class Search {
   struct Seen {
     Bits done;  // bit i is set if operations_[i] was linearized
     State state;
+    size_t pending = 0;  // the number of writes with a known log index that were not linearized yet
     // The writes of unknown outcome that each earlier visit had used: one copy of guessed_ per visit.
     Bits rows;
   };
@@ -80,7 +81,7 @@ class Search {
   void NoteDeadEnd(const Event* blocked);
   Choice Backtrack();
   void Undo(const Choice& choice);
-  bool IsNew();
+  bool IsNew(size_t pending);
   static bool Has(const Bits& bits, size_t bit) { return (bits[bit / 64] >> (bit % 64) & 1) != 0; }
   void Flip(Bits& bits, size_t bit);
   static void Unlink(Event* event);
@@ -211,7 +212,7 @@ bool Search::Enter(const sim::Step& step, Bits& bits, size_t bit) {
   State after = read_only ? state_ : State(std::move(next));
   std::swap(state_, after);
   Flip(bits, bit);
-  if (!IsNew()) {
+  if (!IsNew(pending_indexes_.size() - (step.index ? 1 : 0))) {
     Flip(bits, bit);
     std::swap(state_, after);
     return false;
@@ -268,11 +269,15 @@ void Search::Undo(const Choice& choice) {
 
 // Returns whether the search should explore its current state, and if so, records this visit. The search can skip the
 // state if an earlier visit had every option that is left now, that is, every unused write of unknown outcome.
-bool Search::IsNew() {
+// A write with a known log index is not an option but an obligation: later writes wait for it, even if it changes
+// nothing. So only visits with the same number of such `pending` writes are comparable.
+bool Search::IsNew(size_t pending) {
   std::vector<Seen>& alike = seen_[done_hash_ ^ state_->Hash()];
-  const auto same = [this](const Seen& seen) { return seen.done == done_ && seen.state->Equals(*state_); };
+  const auto same = [&](const Seen& seen) {
+    return seen.pending == pending && seen.done == done_ && seen.state->Equals(*state_);
+  };
   auto seen = std::find_if(alike.begin(), alike.end(), same);
-  if (seen == alike.end()) seen = alike.insert(seen, {.done = done_, .state = state_, .rows = {}});
+  if (seen == alike.end()) seen = alike.insert(seen, {.done = done_, .state = state_, .pending = pending, .rows = {}});
   const size_t words = guessed_.size();
   // Comparisons with many earlier visits are slow, so they count against the search's step limit.
   steps_ += alike.size() / 4 + seen->rows.size() / 64;
