@@ -56,6 +56,7 @@ class ErasedApplication final : public AnyApplication {
   std::shared_ptr<void> StartBackgroundWork(StateMachine& machine, RaftNode& node, EventLoop& loop) override {
     return typed_->StartBackgroundWork(static_cast<Machine&>(machine), node, loop);
   }
+  bool StretchesSnapshots() override { return typed_->StretchesSnapshots(); }
   std::optional<std::string> LargeWrite(size_t bytes) override { return typed_->LargeWrite(bytes); }
   std::optional<std::string> WriteToCorrupt(std::string_view name) override { return typed_->WriteToCorrupt(name); }
   Bytes MemoryToCorrupt(const StateMachine& machine, std::string_view name) override {

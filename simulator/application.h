@@ -133,6 +133,10 @@ class Application {
   // object when the node's process ends.
   virtual std::shared_ptr<void> StartBackgroundWork(Machine&, RaftNode&, EventLoop&) { return nullptr; }
 
+  // Whether the simulator makes snapshots take longer, so that nodes apply entries between the calls of
+  // StateExporter::Read. Without this delay, a small state is usually exported before the next entry arrives.
+  virtual bool StretchesSnapshots() { return true; }
+
   // ---- Faults that need the application's help. The writes must not change any response that a client receives.
 
   // Returns a command of about `bytes` bytes, which keeps slow links busy.

@@ -46,6 +46,8 @@ class KvApplication final : public sim::Application<KvMachine> {
   sim::Proposal BeforePropose(const KvMachine& machine, std::string command) override;
   std::shared_ptr<void> StartBackgroundWork(KvMachine& machine, RaftNode& node, EventLoop& loop) override;
 
+  // The store's snapshots already consist of many parts.
+  bool StretchesSnapshots() override { return false; }
   std::optional<std::string> LargeWrite(size_t bytes) override;
   std::optional<std::string> WriteToCorrupt(std::string_view name) override { return PutCommand(name, "value"); }
   Bytes MemoryToCorrupt(const KvMachine& machine, std::string_view name) override;

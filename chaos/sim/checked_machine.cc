@@ -13,6 +13,7 @@ class CheckedMachine::Exporter : public StateExporter {
 
   bool Read(size_t bytes, std::string& out) override {
     if (inner_ == nullptr) return false;
+    if (owner_.stretches_snapshots_ && reads_ < kDelayedReads && ++calls_ % (kEmptyParts + 1) != 0) return true;
     if (++reads_ <= kMaxReads) return inner_->Read(bytes, out);
     owner_.report_violation_(
         absl::StrCat("application: a snapshot is not complete after ", kMaxReads, " calls of StateExporter::Read"));
@@ -22,9 +23,13 @@ class CheckedMachine::Exporter : public StateExporter {
 
  private:
   static constexpr int kMaxReads = 5000;
+  // In a stretched snapshot, kEmptyParts empty parts precede each of the first kDelayedReads real parts.
+  static constexpr int kDelayedReads = 3;
+  static constexpr int kEmptyParts = 3;
 
   CheckedMachine& owner_;
   const std::unique_ptr<StateExporter> inner_;
+  int calls_ = 0;
   int reads_ = 0;
 };
 

@@ -18,6 +18,9 @@ class CheckedMachine : public StateMachine {
   CheckedMachine(StateMachine& machine, NodeId node, std::function<void(std::string)> report_violation)
       : machine_(machine), node_(std::move(node)), report_violation_(std::move(report_violation)) {}
 
+  // Makes exporters return some empty parts early in each snapshot. The node needs time to write each part.
+  void StretchSnapshots() { stretches_snapshots_ = true; }
+
   std::string Apply(const Entry& entry) override { return machine_.Apply(entry); }
   std::optional<uint64_t> running_digest() const override { return machine_.running_digest(); }
   uint64_t memory_bytes() const override { return machine_.memory_bytes(); }
@@ -35,6 +38,7 @@ class CheckedMachine : public StateMachine {
   StateMachine& machine_;
   const NodeId node_;
   const std::function<void(std::string)> report_violation_;
+  bool stretches_snapshots_ = false;
 };
 
 }  // namespace raftly

@@ -304,7 +304,9 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
                                                   .transport = tap,
                                                   .seed = Mix64(cluster.seed_ + number)},
                                       checked_machine, &observer)),
-      background_work(cluster.application_.StartBackgroundWork(*machine, *node, loop)) {}
+      background_work(cluster.application_.StartBackgroundWork(*machine, *node, loop)) {
+  if (cluster.application_.StretchesSnapshots()) checked_machine.StretchSnapshots();
+}
 
 void SimCluster::NodeRun::TearDown() {
   background_work = nullptr;

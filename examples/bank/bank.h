@@ -24,16 +24,14 @@ struct Transfer {
   int amount = 0;
 };
 
-// Writes one line for each account. A bank can have millions of accounts, so each call of Read writes only a few.
+// Writes one line for each account. Each call of Read writes only one line, so that a large bank never blocks its node.
 class Exporter : public raftly::StateExporter {
  public:
   explicit Exporter(const Accounts& accounts) : accounts_(accounts), next_(accounts_.begin()) {}
 
-  bool Read(size_t bytes, std::string& out) override {
-    for (const size_t limit = out.size() + bytes; next_ != accounts_.end() && out.size() < limit; ++next_) {
-      out += next_->first + " " + std::to_string(next_->second) + "\n";
-    }
-    return next_ != accounts_.end();
+  bool Read(size_t /*bytes*/, std::string& out) override {
+    out += next_->first + " " + std::to_string(next_->second) + "\n";
+    return ++next_ != accounts_.end();
   }
 
  private:

@@ -236,5 +236,22 @@ TEST(Application, AnOperationJoinsThePartitionsOfItsKeys) {
   EXPECT_THAT(explain("b0"), StartsWith("no order"));
 }
 
+TEST(Application, UnknownWriteThatChangesNothingDoesNotBlockLaterWrites) {
+  struct Constant {
+    std::string Execute(const sim::Request&) { return "declined"; }
+    bool operator==(const Constant&) const = default;
+  };
+  const sim::Request write = sim::Request::Write("w");
+  const auto done = [&](uint64_t index) {
+    return sim::Operation{
+        .request = write, .outcome = sim::Operation::Outcome::kOk, .response = "declined", .index = Index{index}};
+  };
+  const Specification specification{[] { return sim::ModelOf(Constant{}); },
+                                    [](const sim::Operation&) { return std::vector<std::string>(); },
+                                    [](const sim::Operation&) { return std::string(); }};
+  const sim::History history = {done(1), {.request = write, .index = Index{2}}, done(3)};
+  EXPECT_EQ(CheckLinearizable(specification, history).result, Linearizability::kHolds);
+}
+
 }  // namespace
 }  // namespace raftly

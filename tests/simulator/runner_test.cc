@@ -45,11 +45,10 @@ struct Jars : StateMachine {
     struct Late : StateExporter {
       explicit Late(const Jars& live) : jars(live) {}
       bool Read(size_t, std::string& out) override {
-        if (++reads == 5) out += jars.Encoded();
-        return reads < 5;
+        out += jars.Encoded();
+        return false;
       }
       const Jars& jars;
-      int reads = 0;
     };
     return bug == Bug::kLateExport ? std::make_unique<Late>(*this) : NewStringStateExporter(Encoded());
   }

@@ -42,9 +42,11 @@ export function Share({ lab, document }: { lab: Lab; document: LabDocument }) {
             <CopyButton text={frame}>Copy an iframe</CopyButton>
           </MenuItem>
         )}
-        {!savedReport && (<MenuItem words="One HTML file that runs experiments offline.">
-          <Button onClick={save}>Save the page</Button>
-        </MenuItem>)}
+        {!savedReport && (
+          <MenuItem words="One HTML file that runs experiments offline.">
+            <Button onClick={save}>Save the page</Button>
+          </MenuItem>
+        )}
         <MenuItem words="All steps as one picture, for slides and papers.">
           <Button disabled={!story} onClick={draw}>
             Export as SVG
