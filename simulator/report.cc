@@ -68,7 +68,7 @@ std::string StoryText(const Story& story) {
     text += Wrapped(absl::StrFormat("%8d ms %s ", step.time / std::chrono::milliseconds(1), step.bad ? "!" : " "),
                     step.text);
   }
-  return absl::StrCat(text, "\n", Wrapped("  ", story.outcome), "\n");
+  return text + "\n";
 }
 
 // The type Report in web/src/api/story.ts describes this JSON.
