@@ -95,7 +95,6 @@ class Recorder : public Trace {
     } else {
       fields.update({{"outcome", "unknown"}, {"text", "no answer"}});
     }
-    if (!operation.request.is_read && operation.outcome == Operation::Outcome::kOk) ++acknowledged_;
     events_of_operation_[operation.number].push_back(size());
     Add("answer", fields);
   }
@@ -110,7 +109,6 @@ class Recorder : public Trace {
   }
 
   const Evidence& evidence() const { return evidence_; }
-  uint64_t acknowledged() const { return acknowledged_; }
 
  private:
   struct ProcessHistory {
@@ -161,7 +159,6 @@ class Recorder : public Trace {
   std::vector<NodeHistory> nodes_;
   std::map<Index, ObservedState> first_states_;  // for each index, the state of the first node that reached it
   std::map<uint64_t, std::vector<size_t>> events_of_operation_;
-  uint64_t acknowledged_ = 0;
   Evidence evidence_;
 };
 
@@ -189,7 +186,6 @@ RecordedRun Record(const ApplicationFactory& application, const Experiment& expe
   run.result.events = recorder.notable_events();
   run.result.verdicts = run.diagnosis.verdicts;
   run.result.summary = recorder.summary();
-  run.result.summary.acknowledged = recorder.acknowledged();
   run.result.simulator_events = simulation.events;
   run.result.faults = simulation.faults;
   run.result.trace = TraceDocument(experiment, recorder, run.result);

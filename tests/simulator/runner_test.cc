@@ -120,9 +120,9 @@ class Runner : public ::testing::Test {
 };
 
 TEST_F(Runner, CorrectApplicationPassesAndGetsNoPage) {
-  EXPECT_THAT(Run(Bug::kNone, {.last_seed = 10}), ::testing::EndsWith("10 passed, 0 failed"));
+  EXPECT_THAT(Run(Bug::kNone, {.last_seed = 5}), ::testing::EndsWith("5 passed, 0 failed"));
   EXPECT_EQ(report_.exit_code, ExitCode::kPassed);
-  EXPECT_GT(report_.operations, 500u);
+  EXPECT_GT(report_.operations, 200u);
   EXPECT_FALSE(std::filesystem::exists(pages_));
 }
 

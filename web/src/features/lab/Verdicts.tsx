@@ -1,4 +1,5 @@
 // Shows what the checkers have found in each run, with links to the evidence, and the numbers that measure the damage.
+import { savedReport } from "@/api/engine";
 import type { RunName } from "@/api/lab";
 import type { Story, Verdict } from "@/api/story";
 import { classNames } from "@/components/classNames";
@@ -56,7 +57,7 @@ function RunVerdicts(props: RunProps) {
   const kept = verdicts.filter(({ holds }) => holds);
   return (
     <>
-      <dl className="text-[0.8125rem]">
+      <dl hidden={savedReport !== undefined} className="text-[0.8125rem]">
         {NUMBERS.map(([field, words, format]) => {
           const value = trace.summary[field];
           return (
@@ -75,7 +76,7 @@ function RunVerdicts(props: RunProps) {
           <Violation key={verdict.checker} verdict={verdict} {...props} />
         ))}
       </ul>
-      <details className="text-[0.8125rem] text-muted">
+      <details hidden={kept.length === 0} className="text-[0.8125rem] text-muted">
         <summary>{kept.length === 1 ? "1 check" : `${kept.length} checks`} passed</summary>
         <ul className="mt-1 list-disc pl-5">
           {kept.map(({ checker, rule }) => (
