@@ -14,7 +14,6 @@ export const PAGES: Page[] = [
     description: "Learn how Raft works: watch real servers, predict what happens, and try to break them.",
     load: async () => (await import("@/features/lab/lessons/LessonsPage")).LessonsPage,
   },
-  // Sandbox
   {
     name: "sandbox",
     title: "Sandbox",

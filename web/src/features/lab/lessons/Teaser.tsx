@@ -14,7 +14,15 @@ const ONE_WRITE: LabDocument = {
   },
 };
 
-const KNOWS = { leader: true, follower: true, candidate: false, committed: false, votes: false, terms: false };
+const KNOWS = {
+  leader: true,
+  follower: true,
+  candidate: false,
+  committed: false,
+  votes: false,
+  terms: false,
+  disks: false,
+};
 
 export function Teaser() {
   const run = useStory(ONE_WRITE, "teaser").story?.on;

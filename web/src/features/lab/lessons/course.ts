@@ -28,6 +28,8 @@ export interface Vocabulary {
   candidate: boolean;
   votes: boolean;
   terms: boolean;
+  // Whether the current lesson has explained that a write stays in memory until a sync.
+  disks: boolean;
 }
 
 // Returns what a learner knows who has finished the lessons before `lesson`, and has read `screens` of `lesson`.
@@ -41,5 +43,6 @@ export function vocabularyOf(lessons: Lesson[], lesson: Lesson, screens = screen
     candidate: /\bcandidate/i.test(read),
     votes: /\bvot(e|ing)/i.test(read),
     terms: /\bterms?\b/i.test(read) && (lesson.shows?.includes("terms") ?? false),
+    disks: screens.some(({ screen }) => /\bsync/i.test(screen.text)),
   };
 }

@@ -80,7 +80,6 @@ function FaultMenus({ label, allow, fault, onChange }: FaultMenusProps) {
   return (
     <div data-fault className="flex flex-col gap-2">
       <Radios label={label} options={faults} {...bind("fault")} />
-      {!fault.fault && nodes.length > 1 && <p className="text-sm text-muted">After that, you choose the servers.</p>}
       {servers.includes("node") && (
         <Select label={servers.length > 1 ? "Server A" : "Which server"} options={nodes} {...bind("node")} />
       )}

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from "react";
 import { runDocument } from "@/api/engine";
 import { grade } from "@/api/engine/grade";
 import type { Exercise, Grade, Lesson } from "@/api/lessons";
-import type { Story } from "@/api/story";
+import type { Run, Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
 import type { Vocabulary } from "@/features/lab/lessons/course";
 import { AttemptForm } from "@/features/lab/lessons/exercise/AttemptForm";
@@ -25,6 +25,19 @@ const TITLES = {
 interface Result extends Grade {
   kind: keyof typeof TITLES;
   story: Story;
+}
+
+// The start opens just before the learner can cause a fault. An attempt that has failed to cause damage opens at its
+// end. Any other run opens at its last harmful step, if it has one.
+function firstStepOf({ allow }: Exercise, { kind, solved }: Result, { steps }: Run): number {
+  if (allow && kind === "start") {
+    return Math.max(
+      steps.findLastIndex(({ t }) => allow.moments.every(({ at_ms }) => t < at_ms)),
+      0,
+    );
+  }
+  const harm = allow && !solved ? -1 : steps.findLastIndex(({ bad }) => bad);
+  return harm >= 0 ? harm : steps.length - 1;
 }
 
 function GradeBox({ exercise, result: { kind, solved, text } }: { exercise: Exercise; result: Result }) {
@@ -84,11 +97,15 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
 
   const shown = result?.story[protectionOn ? "on" : result.run];
   const offersProtection = result?.run === "off" && (protectionOn || result.solved);
-  const moments = result?.kind === "start" ? exercise.allow?.moments : undefined;
-  const firstMoment = moments && Math.min(...moments.map(({ at_ms }) => at_ms));
   const title = result ? TITLES[result.kind] + (protectionOn ? " (protection on)" : "") : "";
   return (
-    <Stage textFirst picture={shown && <Replay title={title} run={shown} knows={knows} opensBefore={firstMoment} />}>
+    <Stage
+      textFirst
+      picture={
+        result &&
+        shown && <Replay title={title} run={shown} knows={knows} first={firstStepOf(exercise, result, shown)} />
+      }
+    >
       <h2 className="-mb-2 text-xl leading-snug font-bold">
         {exercise.title} {solvedBefore && <span className="text-sm whitespace-nowrap text-leader">✔ solved</span>}
       </h2>

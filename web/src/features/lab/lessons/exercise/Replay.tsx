@@ -13,15 +13,12 @@ interface ReplayProps {
   title: string;
   run: Run;
   knows: Vocabulary;
-  // If set, the replay opens at the last step before this time, in milliseconds.
-  opensBefore: number | undefined;
+  // The index of the step that the replay shows first.
+  first: number;
 }
 
-export function Replay({ title, run, knows, opensBefore }: ReplayProps) {
+export function Replay({ title, run, knows, first }: ReplayProps) {
   const [selection, setSelection] = useState<{ run: Run; position: number }>();
-  // By default, a run opens at its last harmful step. A run without harm opens at its end.
-  const found = run.steps.findLastIndex(({ bad, t }) => (opensBefore === undefined ? bad : t < opensBefore));
-  const first = found >= 0 ? found : opensBefore === undefined ? run.steps.length - 1 : 0;
   const position = selection?.run === run ? selection.position : first;
   const textOf = (index: number) => (
     <StepText step={{ ...run.steps[index]!, text: plainWords(run.steps[index]!.text, knows) }} />
@@ -53,7 +50,13 @@ export function Replay({ title, run, knows, opensBefore }: ReplayProps) {
       <div className="mx-auto w-full max-w-[34rem]">
         <Picture scene={sceneAfter(run, position, knows)} />
       </div>
-      <h4 className="font-semibold">All steps</h4>
+      <p className="text-center text-sm text-muted">The picture shows the servers a moment after the step.</p>
+      <h4 className="font-semibold">
+        All steps{" "}
+        {run.steps.some(({ bad }) => bad) && (
+          <span className="font-normal text-muted">(a red number: something goes wrong)</span>
+        )}
+      </h4>
       <ol>
         {run.steps.map((step, index) => (
           <li key={index}>

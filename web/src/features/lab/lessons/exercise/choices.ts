@@ -8,9 +8,9 @@ export interface Fault {
   moment: string;
 }
 
-// Returns the menus for servers that a fault needs.
+// Returns the menus for servers that a fault needs. Until the learner has chosen, the first fault stands in.
 export function serverMenusOf({ faults }: AllowedFaults, { fault }: Fault): ("node" | "other")[] {
-  const text = faults.find(({ name }) => name === fault)?.text ?? "";
+  const text = faults.find(({ name }) => name === fault)?.text ?? faults[0]!.text;
   return (["node", "other"] as const).filter((menu) => text.includes(`{${menu}}`));
 }
 

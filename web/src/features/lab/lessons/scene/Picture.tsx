@@ -2,8 +2,9 @@
 import { classNames } from "@/components/classNames";
 import { useSize } from "@/components/useSize";
 import { describeScene } from "@/features/lab/lessons/scene/describeScene";
+import type { Entry } from "@/features/lab/lessons/scene/entries";
 import { Network } from "@/features/lab/lessons/scene/Network";
-import type { Entry, Scene, Server } from "@/features/lab/lessons/scene/scene";
+import type { Scene, Server } from "@/features/lab/lessons/scene/scene";
 import { spaced } from "@/features/lab/lessons/scene/shop";
 
 const MAX_RECEIPTS = 3;
@@ -12,10 +13,11 @@ const LOOKS: Record<Entry["state"], { style: string; mark?: string; legend?: str
   stored: { style: "border-follower bg-follower/10", legend: "a write that this server has stored" },
   snapshot: { style: "border-line bg-panel" },
   uncommitted: { style: "border-dashed border-candidate bg-degraded-tint", legend: "stored, but not committed" },
-  committed: {
-    style: "border-leader bg-healthy-tint",
-    mark: "✔",
-    legend: "committed: this server treats it as final",
+  committed: { style: "border-leader bg-healthy-tint", mark: "✔", legend: "committed" },
+  unsafe: {
+    style: "border-down bg-degraded-tint",
+    mark: "!",
+    legend: "this server only believes that it is committed",
   },
   removed: { style: "border-down bg-critical-tint text-down line-through", legend: "just deleted" },
 };
@@ -83,7 +85,7 @@ function Column({ server: { role, title, notes, entries } }: { server: Server })
       </p>
       <div className="mx-auto flex min-h-[5.2em] w-full max-w-[11.5em] flex-col gap-[0.4em] rounded-[0.7em] bg-raised p-[0.35em]">
         {entries.length === 0 && <p className="m-auto text-[0.85em] text-muted">nothing stored</p>}
-        {entries.map(({ index, term, text, state }) => (
+        {entries.map(({ index, text, state, notes }) => (
           <p
             key={`${index} ${text} ${state === "removed"}`}
             data-entry={state}
@@ -93,12 +95,21 @@ function Column({ server: { role, title, notes, entries } }: { server: Server })
             )}
           >
             {LOOKS[state].mark && (
-              <span className="absolute -top-[0.5em] -right-[0.4em] grid size-[1.35em] place-items-center rounded-full bg-leader text-[0.85em] text-panel">
+              <span
+                className={classNames(
+                  "absolute -top-[0.5em] -right-[0.4em] grid size-[1.35em] place-items-center rounded-full text-[0.85em] text-panel",
+                  state === "unsafe" ? "bg-down" : "bg-leader",
+                )}
+              >
                 {LOOKS[state].mark}
               </span>
             )}
             {spaced(text)}
-            {term !== undefined && <span className="block text-[0.85em] font-normal">from term {term}</span>}
+            {notes.map((note) => (
+              <span key={note} className="block text-[0.85em] font-normal">
+                {note}
+              </span>
+            ))}
           </p>
         ))}
       </div>

@@ -1,5 +1,6 @@
 // Describes the picture of a lesson in words, for screen readers.
-import type { Entry, Scene, Server } from "@/features/lab/lessons/scene/scene";
+import type { Entry } from "@/features/lab/lessons/scene/entries";
+import type { Scene, Server } from "@/features/lab/lessons/scene/scene";
 import type { Exchange } from "@/features/lab/lessons/scene/shop";
 
 const STATES: Record<Entry["state"], string> = {
@@ -7,12 +8,13 @@ const STATES: Record<Entry["state"], string> = {
   snapshot: "",
   committed: " (committed)",
   uncommitted: " (not committed)",
+  unsafe: " (only believed to be committed)",
   removed: " (just deleted)",
 };
 
 function describeServer({ id, title, notes, entries }: Server): string {
   const about = [title, ...notes].filter(Boolean).join(", ");
-  const writes = entries.map(({ text, term, state }) => text + (term ? ` from term ${term}` : "") + STATES[state]);
+  const writes = entries.map(({ text, notes, state }) => [text, ...notes].join(" ") + STATES[state]);
   return `${id}${about && ` (${about})`} has ${writes.join(", ") || "stored nothing"}.`;
 }
 

@@ -2,16 +2,10 @@
 import type { TraceEvent } from "@/api/lab";
 import type { Run, Step, StepNode } from "@/api/story";
 import type { Vocabulary } from "@/features/lab/lessons/course";
+import { entriesOf, type Entry } from "@/features/lab/lessons/scene/entries";
 import { linksOf, sidesOf, type Link } from "@/features/lab/lessons/scene/links";
 import { exchangeOf, receiptsOf, type Exchange } from "@/features/lab/lessons/scene/shop";
 import { isRunning, presentNodes } from "@/features/lab/story/describeNodes";
-import { boxesOf, type BoxLook } from "@/features/lab/story/layoutLogs";
-
-export interface Entry extends Omit<BoxLook, "state"> {
-  index: number;
-  // An entry is "stored" if the learner does not know yet what "committed" means.
-  state: Exclude<BoxLook["state"], "unsynced"> | "stored";
-}
 
 export interface Server {
   id: string;
@@ -44,12 +38,12 @@ export interface Scene {
 
 // The requests that cause a step, such as those for votes, are sent up to this long before the step begins.
 const CAUSES_MS = 10;
-// The picture includes the messages of this period after a step, which is long enough for a heartbeat.
+// A picture includes what happens this long after its step, unless the next step begins earlier (see lab/story.cc).
 const EFFECTS_MS = 75;
 
 const MEMBER_NOTES = { voter: "", learner: "no vote", none: "no vote" };
 
-function serverOf(node: StepNode, step: Step, knows: Vocabulary): Server {
+function serverOf(node: StepNode, step: Step, settled: TraceEvent[], knows: Vocabulary): Server {
   const titles = {
     leader: "leader",
     candidate: knows.candidate ? "candidate" : "wants to lead",
@@ -64,20 +58,9 @@ function serverOf(node: StepNode, step: Step, knows: Vocabulary): Server {
     showsVote && `voted for ${node.vote === node.id ? "itself" : node.vote}`,
     MEMBER_NOTES[node.member],
   ];
-  // The picture does not show which entries are on disk, because a server whose disk lies does not know that.
-  const entries = boxesOf({ ...node, durable: Infinity })
-    .filter(({ text }) => text !== "" && text !== "members")
-    .map(({ term, state, ...box }): Entry => {
-      const plain = !knows.committed && (state === "committed" || state === "uncommitted");
-      return {
-        ...box,
-        ...(knows.terms && term !== undefined && { term }),
-        state: plain || state === "unsynced" ? "stored" : state,
-      };
-    });
   const shown = [...(isRunning(node) ? notes : []), ...node.faults].filter((note): note is string => Boolean(note));
   const role = node.role === "leader" && !knows.leader ? "follower" : node.role;
-  return { id: node.id, role, title: titles[role], notes: shown, entries };
+  return { id: node.id, role, title: titles[role], notes: shown, entries: entriesOf(node, step, settled, knows) };
 }
 
 function messagesOf({ trace, steps }: Run, position: number, nodes: StepNode[]): Message[] {
@@ -103,10 +86,13 @@ export function sceneAfter(run: Run, position: number, knows: Vocabulary): Scene
   const walls = sides.slice(1).map((side) => nodes.indexOf(side[0]!));
   const crossesWall = ({ from, to }: Message) => walls.some((wall) => from < wall !== to < wall);
   const past = run.trace.events.slice(0, Math.max(-1, ...step.events) + 1);
+  const settled = run.trace.events
+    .slice(0, run.steps[position + 1]?.events[0])
+    .filter(({ t }) => t <= step.until + EFFECTS_MS);
   const exchange = exchangeOf(past);
   return {
     time: step.t,
-    servers: nodes.map((node) => serverOf(node, step, knows)),
+    servers: nodes.map((node) => serverOf(node, step, settled, knows)),
     links: linksOf(sides),
     walls,
     messages: messagesOf(run, position, nodes).filter((message) => !crossesWall(message)),
