@@ -53,6 +53,27 @@ describe("g++, clang and WebAssembly print the same", () => {
     expect(errors).toContain("is still violated");
   });
 
+  it.each(["", "election_restriction", "check_quorum,evaluate_conditions_on_apply"])(
+    "results of seeds as raftly-sim, without the protections '%s'",
+    async (off) => {
+      const { output } = await expectSameResults(["seeds", "1-4", off]);
+      const simulator = raftlySim(["--seeds", "1-4", "--hashes", ...(off ? ["--without", off] : [])]).output;
+      const lines = output.trim().split("\n");
+      expect(lines).toHaveLength(4);
+      for (const { seed, hash, events, passed } of lines.map((line) => JSON.parse(line))) {
+        expect(simulator).toContain(`seed ${seed}: hash ${hash} of ${events} events`);
+        expect(simulator.includes(`FAILED seed ${seed} `)).toBe(!passed);
+      }
+    },
+  );
+
+  it("smallest version of a failing seed, and its story", async () => {
+    const seeds = raftlyLab(["seeds", "1-10", "deduplication"]).output.trim().split("\n");
+    const failing = seeds.map((line) => JSON.parse(line)).find(({ passed }) => !passed);
+    const { output } = await expectSameResults(["shrink"], JSON.stringify(failing.experiment));
+    await expect(expectSameResults(["story"], output)).resolves.toMatchObject({ exitCode: 1 });
+  });
+
   it("story for text outside of ASCII and numbers beyond 32 bits", async () => {
     const actions = [{ at_ms: 600.001, do: "add", node: "leader", key: "n", number: 2 ** 33, retries: 2 }];
     const title = "Größe 🛶".repeat(10);

@@ -56,6 +56,11 @@ export interface Experiment {
   swarm?: number;
   // The simulator numbers the random faults that it generates. It skips the faults whose numbers are listed here.
   skipped_faults?: number[];
+  // Further fields of random runs, which the page passes on unchanged. lab/experiment.h describes them.
+  faults_end_ms?: number;
+  simplified?: string[];
+  operations?: { at_ms: number; client: number }[];
+  variant?: number;
   members?: "always" | "never";
   off: string[];
   actions: Action[];

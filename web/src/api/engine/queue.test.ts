@@ -40,7 +40,7 @@ it("runs commands one after another in the same worker, and passes on their prog
   workers[0]!.reply({ result });
   await expect(first).resolves.toEqual(result);
   await settle();
-  expect(onProgress.mock.calls).toEqual([[0.5]]);
+  expect(onProgress.mock.calls).toEqual([[0.5, undefined]]);
   expect(workers.map(({ commands }) => commands)).toEqual([["first", "second"]]);
 });
 
@@ -72,6 +72,27 @@ it("ends the worker of a command that exceeds the time limit", async () => {
   await vi.advanceTimersByTimeAsync(queue.TIME_LIMIT_S * 1000);
   await failure;
   expect(workers).toMatchObject([{ terminated: true }]);
+});
+
+it("gives each run of a long shrinking its own time limit", async () => {
+  const shrinking = run("shrink");
+  for (let runs = 0; runs < 3; runs++) {
+    await vi.advanceTimersByTimeAsync(queue.TIME_LIMIT_S * 1000 - 1);
+    workers[0]!.reply({ progress: 0.5, details: "{}" });
+  }
+  workers[0]!.reply({ result });
+  await expect(shrinking).resolves.toEqual(result);
+});
+
+it("runs parallel commands in workers of their own, and uses those workers again", async () => {
+  void run("first", { parallel: true });
+  void run("second", { parallel: true });
+  await settle();
+  workers[1]!.reply({ result });
+  await settle();
+  void run("third", { parallel: true });
+  await settle();
+  expect(workers.map(({ commands }) => commands)).toEqual([["first"], ["second", "third"]]);
 });
 
 it("explains why a browser cannot run the engine", async () => {

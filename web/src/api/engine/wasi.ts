@@ -14,6 +14,9 @@ export interface CommandResult {
   errors: string;
 }
 
+// Receives the share of the work that is done, from 0 to 1. The command `shrink` adds details as JSON after each run.
+export type OnProgress = (fraction: number, details?: string) => void;
+
 const SUCCESS = 0;
 const BAD_DESCRIPTOR = 8;
 const STANDARD_OUTPUT = 1;
@@ -99,7 +102,7 @@ function systemCalls(
 export async function runCommand(
   module: WebAssembly.Module,
   command: Command,
-  onProgress: (fraction: number) => void = () => undefined,
+  onProgress: OnProgress = () => undefined,
 ): Promise<CommandResult> {
   const result = { exitCode: 0, output: "", errors: "" };
   const [outputDecoder, errorDecoder] = [new TextDecoder(), new TextDecoder()];
@@ -109,8 +112,8 @@ export async function runCommand(
       return;
     }
     result.errors += errorDecoder.decode(bytes, { stream: true });
-    result.errors = result.errors.replace(/^progress: (\d+)%\n/gm, (_, percent: string) => {
-      onProgress(Number(percent) / 100);
+    result.errors = result.errors.replace(/^progress: (\d+)%(?: (.+))?\n/gm, (_, percent: string, details?: string) => {
+      onProgress(Number(percent) / 100, details);
       return "";
     });
   };

@@ -6,7 +6,10 @@ export interface WorkerRequest {
   command: Command;
 }
 
-export type WorkerReply = { progress: number } | { result: CommandResult } | { failure: string };
+export type WorkerReply =
+  | { progress: number; details?: string | undefined }
+  | { result: CommandResult }
+  | { failure: string };
 
 const reply = (message: WorkerReply) => postMessage(message);
 let module: WebAssembly.Module | undefined;
@@ -14,7 +17,7 @@ let module: WebAssembly.Module | undefined;
 onmessage = async ({ data: { engine, command } }: MessageEvent<WorkerRequest>) => {
   try {
     module ??= await compileEngine(engine);
-    reply({ result: await runCommand(module, command, (progress) => reply({ progress })) });
+    reply({ result: await runCommand(module, command, (progress, details) => reply({ progress, details })) });
   } catch (error) {
     reply({ failure: String(error) });
   }

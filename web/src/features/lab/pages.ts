@@ -21,4 +21,10 @@ export const PAGES: Page[] = [
     load: async () => (await import("@/features/lab/sandbox/SandboxPage")).SandboxPage,
   },
   // Find a bug
+  {
+    name: "find-a-bug",
+    title: "Find a bug",
+    description: "Switch off one of Raft's protections, and watch a simulator find the bug with random faults.",
+    load: async () => (await import("@/features/lab/seeds/SeedsPage")).SeedsPage,
+  },
 ];

@@ -1,0 +1,80 @@
+// Tests the page "Find a bug" in a real browser, with the real engine.
+import type { Browser, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
+import type { SeedResult } from "../src/api/engine/seeds";
+import { raftlyLab } from "./engine/programs";
+import { violations } from "./support/axe";
+import { launch } from "./support/dashboard";
+import { LabPage, serveLab, type LabServer } from "./support/lab";
+
+let server: LabServer;
+let browser: Browser;
+let lab: LabPage;
+let page: Page;
+
+beforeAll(async () => {
+  [server, browser] = await Promise.all([serveLab(), launch()]);
+});
+afterAll(() => Promise.all([server?.stop(), browser?.close()]));
+afterEach(async () => {
+  await lab.close();
+  expect(lab.pageErrors).toEqual([]);
+});
+
+// Opens the page on a computer that seems to have three cores, so that the search uses two workers.
+async function open(without: string) {
+  lab = await LabPage.open(browser, `${server.url}/lab/find-a-bug#without=${without}`);
+  page = lab.page;
+  await page.getByLabel("Protection to switch off").waitFor();
+  await page.evaluate(() => Object.defineProperty(navigator, "hardwareConcurrency", { value: 3 }));
+}
+
+const figure = (region: string, label: string) =>
+  lab.region(region).locator("dl > div", { hasText: label }).locator("dd").innerText();
+const countPassed = async () => parseInt(await figure("Search", "Seeds passed"));
+
+it("finds the same seed as the native program, shrinks it, and tells its story", async () => {
+  const seeds = raftlyLab(["seeds", "1-10", "vote_persistence"]).output.trim().split("\n");
+  const { seed } = seeds.map((line) => JSON.parse(line) as SeedResult).find(({ passed }) => !passed)!;
+  await open("");
+  await page.getByLabel("Protection to switch off").selectOption("vote_persistence");
+  await page.getByText("One of the first 10 seeds finds this bug.").waitFor();
+  await lab.press("Run 1,000 seeds");
+  await page.getByText(`raftly-sim --seed ${seed} --trace --without vote_persistence`).waitFor();
+  await lab.waitForStory();
+  expect(await countPassed()).toBe(seed - 1);
+  expect(await figure("Shrinking", "Reads and writes")).toMatch(/^[1-9]\d* → 0$/);
+  const steps = await lab.region("This run").getByRole("listitem").allInnerTexts();
+  expect(steps.length).toBeLessThanOrEqual(20);
+  expect(steps.at(-1)).toContain("has forgotten that in its restart");
+  expect(await violations(page)).toEqual([]);
+
+  await lab.copy("Copy the link");
+  await page.goto(await lab.clipboard());
+  await expect(lab.outcome("off").innerText()).resolves.toContain("has forgotten that in its restart");
+  await expect(lab.outcome("on").innerText()).resolves.toContain("No guarantee is violated");
+});
+
+it("shows its progress, ends its workers on Stop, and goes on where it has stopped", async () => {
+  await open("");
+  await lab.press("Run 1,000 seeds");
+  await expect.poll(countPassed).toBeGreaterThan(2);
+  expect(page.workers()).toHaveLength(2);
+  await lab.press("Stop");
+  await expect.poll(() => page.workers()).toHaveLength(0);
+  await page.getByRole("status").getByText("Stopped.").waitFor();
+  expect(await figure("Search", "Faults")).toMatch(/^[1-9]/);
+  const passed = await countPassed();
+  await lab.press(/^Go on with seed/);
+  await expect.poll(countPassed).toBeGreaterThan(passed);
+});
+
+it("shows the progress of shrinking, and can stop it", async () => {
+  await open("lower_in_flight_writes");
+  await lab.press("Run 1,000 seeds");
+  await expect.poll(async () => parseInt(await figure("Shrinking", "Attempts"))).toBeGreaterThan(1);
+  await lab.press("Stop");
+  await page.getByRole("button", { name: /^Go on with seed/ }).waitFor();
+  await expect(page.getByRole("progressbar").count()).resolves.toBe(0);
+  await expect(lab.region("Story").count()).resolves.toBe(0);
+});

@@ -1,0 +1,61 @@
+// The page "Find a bug": the simulator runs random seeds, shrinks a seed that fails, and tells that run as a story.
+import { useEffect, useState } from "react";
+import { getProtections } from "@/api/engine";
+import type { Protection } from "@/api/lab";
+import { Choice, isChoice } from "@/features/lab/seeds/Choice";
+import { SearchView } from "@/features/lab/seeds/SearchView";
+import { Problem } from "@/features/lab/TaskStatus";
+import { messageOf } from "@/features/lab/useTask";
+
+const FIRST_CHOICE = ["election_restriction"];
+
+const IDEAS = {
+  Seeds: "A seed is a number that decides every random choice of one run. The same seed always gives the same run.",
+  Faults: "While clients read and write, the simulator crashes nodes, cuts the network and damages disks.",
+  Checkers: "After every step, checkers test Raft’s rules, such as “a committed write is never lost”.",
+  Shrinking: "A failing run is long. The simulator removes all that the failure does not need, until you can read it.",
+};
+
+const choiceInAddress = () =>
+  new URLSearchParams(location.hash.slice(1)).get("without")?.split(",").filter(Boolean) ?? FIRST_CHOICE;
+
+export function SeedsPage() {
+  const [protections, setProtections] = useState<Protection[]>();
+  const [problem, setProblem] = useState<string>();
+  const [chosen, setChosen] = useState(choiceInAddress);
+  useEffect(() => {
+    getProtections().then(setProtections, (error) => setProblem(`The lab cannot start: ${messageOf(error)}`));
+    const read = () => setChosen(choiceInAddress());
+    addEventListener("hashchange", read);
+    return () => removeEventListener("hashchange", read);
+  }, []);
+  const off = protections && isChoice(protections, chosen) ? chosen : FIRST_CHOICE;
+  return (
+    <article className="@container mx-auto flex max-w-[60rem] flex-col gap-6 px-4 pt-5 pb-12 text-sm leading-normal wide:px-8">
+      <div className="flex flex-col gap-3">
+        <h1 className="text-xl leading-tight font-bold tracking-tight wide:text-2xl">Find a bug</h1>
+        <p className="text-[0.9375rem]">
+          The worst bugs of distributed systems need bad luck: a crash at just the wrong moment. A simulator produces
+          bad luck in bulk. Plant a bug by switching off one of Raft’s protections, and watch the simulator find it.
+          Raftly’s real code runs in your browser; only time, disks and the network are simulated.
+        </p>
+        <dl className="grid gap-x-6 gap-y-2 @lg:grid-cols-2 @4xl:grid-cols-4">
+          {Object.entries(IDEAS).map(([term, text]) => (
+            <div key={term}>
+              <dt className="font-semibold">{term}</dt>
+              <dd className="text-muted">{text}</dd>
+            </div>
+          ))}
+        </dl>
+      </div>
+      {problem && <Problem>{problem}</Problem>}
+      {!problem && !protections && <p className="appears-late text-muted">Loading the lab…</p>}
+      {protections && (
+        <>
+          <Choice protections={protections} off={off} onChange={(names) => location.replace(`#without=${names}`)} />
+          <SearchView key={off.join()} off={off} />
+        </>
+      )}
+    </article>
+  );
+}
