@@ -213,6 +213,11 @@ void ExplainHistory(Finding& finding, const TraceEvents& events) {
     finding.headline =
         absl::StrCat(client, " has got an answer that is based on outdated data. The answer ignores ",
                      RequestOf(*other->call), ", which was confirmed before the client sent its request.");
+    if (!last->is_read() && VersionSeenBy(*last) > 0u) {
+      absl::StrAppend(&finding.headline, " The node saw version ", *VersionSeenBy(*last), " of ",
+                      last->call->Text("key"), ", but that write had created version ",
+                      other->answer->Number("version"), ".");
+    }
   } else if (last->succeeded() && (other = RivalWrite(operations, *last)) != nullptr) {
     finding.headline = absl::StrCat("The writes ", other->label(), " and ", last->label(),
                                     " both required the same version of the key, and both got an OK. Each of them "

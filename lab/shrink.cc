@@ -309,10 +309,17 @@ class Shrinker {
       return TakeChanged([&](Experiment& smaller) { smaller.operations = plan; }, timings);
     };
     if (failure_.operations.empty() || take({}, kFewTimings)) return;
-    const std::vector<PlannedOperation> plan(
-        failure_.operations.begin(),
-        failure_.operations.begin() + static_cast<std::ptrdiff_t>(std::min(failure_.operations.size(), kMaxActions)));
-    if (now().operations != plan && !take(plan, kManyTimings)) return;
+    // The latest operations before the violation usually matter most, and runs without the others are cheap.
+    const auto take_latest = [&](size_t count) {
+      std::vector<PlannedOperation> latest = failure_.operations;
+      std::erase_if(latest, [&](const PlannedOperation& one) { return one.at > failure_.size.time; });
+      if (latest.size() <= count) return false;
+      latest.erase(latest.begin(), latest.end() - static_cast<std::ptrdiff_t>(count));
+      return take(latest, kManyTimings / 4);
+    };
+    const bool has_plan = take_latest(8) || take_latest(32) || take_latest(128) || now().operations;
+    const std::vector<PlannedOperation> plan = failure_.operations;
+    if (!has_plan && !take(plan, kManyTimings)) return;
     OfferInGroups(plan, [&](auto, const std::vector<PlannedOperation>& rest) { return take(rest, TimingsForPart()); });
   }
 
