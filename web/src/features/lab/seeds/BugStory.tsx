@@ -25,6 +25,10 @@ export function BugStory({ story }: { story: Story }) {
       <div className="rounded-lg bg-down/6 px-4 py-3">
         <Outcome outcome={story.on.outcome} />
       </div>
+      <p className="text-[0.8125rem] text-muted">
+        The nodes are called n1, n2 and so on. Log entries named “members” are Raft’s own records of who belongs to the
+        cluster.
+      </p>
       <StoryView
         story={story}
         titles={runTitlesOf(story, [])}

@@ -35,7 +35,7 @@ export function SearchView({ off }: { off: string[] }) {
             <Button onClick={() => search.start(next)}>Go on with seed {next}</Button>
           )}
           <p role="status" className="text-muted">
-            {STATUS[phase]}
+            {STATUS[phase]} {story && "The story is below."}
           </p>
         </div>
         <SeedGrid results={results} />

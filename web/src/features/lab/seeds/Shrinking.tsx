@@ -10,7 +10,8 @@ export function Shrinking({ progress, running }: { progress: ShrinkProgress | un
       <h2 className="text-base font-bold">2. Shrink the run</h2>
       <p>
         The simulator removes a part of the run, and tries again. If the same rule is still broken, that part stays out.
-        The numbers count what happens before the violation.
+        The numbers count what happens before the violation. Here, requests to change the leader or the members also
+        count as faults.
       </p>
       {running && <progress aria-label="Shrinking" value={progress?.fraction} className="w-full accent-accent" />}
       <Figures
