@@ -5,6 +5,7 @@ import type { SeedResult } from "../src/api/engine/seeds";
 import { raftlyLab } from "./engine/programs";
 import { violations } from "./support/axe";
 import { launch } from "./support/dashboard";
+import { eventually } from "./support/eventually";
 import { LabPage, serveLab, type LabServer } from "./support/lab";
 
 let server: LabServer;
@@ -26,7 +27,7 @@ async function open(without: string) {
   lab = await LabPage.open(browser, `${server.url}/lab/find-a-bug#without=${without}`);
   page = lab.page;
   await page.getByLabel("Protection to switch off").waitFor();
-  await page.evaluate(() => Object.defineProperty(navigator, "hardwareConcurrency", { value: 3 }));
+  await page.evaluate(() => void Object.defineProperty(navigator, "hardwareConcurrency", { value: 3 }));
 }
 
 const figure = (region: string, label: string) =>
@@ -42,17 +43,17 @@ it("finds the same seed as the native program, shrinks it, and tells its story",
   await lab.press("Run 1,000 seeds");
   await page.getByText(`raftly-sim --seed ${seed} --trace --without vote_persistence`).waitFor();
   await lab.waitForStory();
-  expect(await countPassed()).toBe(seed - 1);
-  expect(await figure("Shrinking", "Reads and writes")).toMatch(/^[1-9]\d* → 0$/);
-  const steps = await lab.region("This run").getByRole("listitem").allInnerTexts();
-  expect(steps.length).toBeLessThanOrEqual(20);
-  expect(steps.at(-1)).toContain("has forgotten that in its restart");
-  expect(await violations(page)).toEqual([]);
+  await expect.poll(countPassed).toBe(seed - 1);
+  await expect.poll(() => figure("Shrinking", "Reads and writes")).toMatch(/^[1-9]\d* → 0$/);
+  const steps = lab.region("This run").getByRole("listitem");
+  await expect.poll(() => steps.count()).toBeLessThanOrEqual(20);
+  await expect.poll(() => steps.last().innerText()).toContain("has forgotten that in its restart");
+  await expect.poll(() => violations(page)).toEqual([]);
 
   await lab.copy("Copy the link");
-  await page.goto(await lab.clipboard());
-  await expect(lab.outcome("off").innerText()).resolves.toContain("has forgotten that in its restart");
-  await expect(lab.outcome("on").innerText()).resolves.toContain("No guarantee is violated");
+  await page.goto(await eventually("the link", () => lab.clipboard()));
+  await expect.poll(() => lab.outcome("off").innerText()).toContain("has forgotten that in its restart");
+  await expect.poll(() => lab.outcome("on").innerText()).toContain("No guarantee is violated");
 });
 
 it("shows its progress, ends its workers on Stop, and goes on where it has stopped", async () => {
@@ -63,8 +64,8 @@ it("shows its progress, ends its workers on Stop, and goes on where it has stopp
   await lab.press("Stop");
   await expect.poll(() => page.workers()).toHaveLength(0);
   await page.getByRole("status").getByText("Stopped.").waitFor();
-  expect(await figure("Search", "Faults")).toMatch(/^[1-9]/);
-  const passed = await countPassed();
+  await expect.poll(() => figure("Search", "Faults")).toMatch(/^[1-9]/);
+  const passed = await eventually("the number of seeds", () => countPassed());
   await lab.press(/^Go on with seed/);
   await expect.poll(countPassed).toBeGreaterThan(passed);
 });
@@ -75,6 +76,6 @@ it("shows the progress of shrinking, and can stop it", async () => {
   await expect.poll(async () => parseInt(await figure("Shrinking", "Attempts"))).toBeGreaterThan(1);
   await lab.press("Stop");
   await page.getByRole("button", { name: /^Go on with seed/ }).waitFor();
-  await expect(page.getByRole("progressbar").count()).resolves.toBe(0);
-  await expect(lab.region("Story").count()).resolves.toBe(0);
+  await expect.poll(() => page.getByRole("progressbar").count()).toBe(0);
+  await expect.poll(() => lab.region("Story").count()).toBe(0);
 });
