@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -23,11 +24,12 @@ struct Goal {
   const char* present = nullptr;  // describes the failure; if null, the outcome of the run's story does
 };
 
-constexpr std::array<Goal, 6> kGoals = {{
+constexpr std::array<Goal, 7> kGoals = {{
     {kDurability.name, "No confirmed write was lost."},
     {kLinearizability.name, "Nobody got a wrong answer."},
     {kLogMatching.name, "All servers keep the same data."},
-    {kRaftSafety.name, "No safety rule of Raft was broken."},
+    {kRaftSafety.name, "Nothing happened that Raft forbids."},
+    {kTwoLeadersGoal, "No term had two leaders."},
     {kAvailability.name, "The cluster worked whenever a majority was healthy.",
      "The cluster has stopped, although a majority of its servers is healthy."},
     {kOutageGoal, "The cluster did not stop.", "The cluster has stopped: writes keep arriving, and none gets an OK."},
@@ -106,17 +108,27 @@ absl::Status AddFaults(const AllowedFaults& allow, const Attempt& attempt, Exper
 
 // ---- Judging a run -------------------------------------------------------------------------------------------------
 
+bool HasTwoLeadersInOneTerm(const TraceEvents& events) {
+  std::map<uint64_t, NodeId> leaders;
+  return std::any_of(events.begin(), events.end(), [&](const TraceEvent& event) {
+    if (event.type != "role" || event.Text("role") != ToString(Role::kLeader)) return false;
+    return leaders.try_emplace(event.Number("term"), event.Text("node")).first->second != event.Text("node");
+  });
+}
+
+bool HasFailure(const std::string& goal, const Experiment& experiment, const LabResult& result) {
+  if (goal == kOutageGoal) return result.summary.without_write >= kOutageTimeouts * experiment.timings.election_timeout;
+  if (goal == kTwoLeadersGoal) return HasTwoLeadersInOneTerm(result.events);
+  return std::any_of(result.verdicts.begin(), result.verdicts.end(),
+                     [&](const LabVerdict& verdict) { return verdict.checker == goal && !verdict.holds(); });
+}
+
 // Returns a sentence about the failure that the exercise's goal names, or nullopt if the run has no such failure.
 std::optional<std::string> FindFailure(const Exercise& exercise, const Experiment& experiment,
                                        const LabResult& result) {
-  const Duration shortest_outage = kOutageTimeouts * experiment.timings.election_timeout;
-  const auto violates_goal = [&](const LabVerdict& one) { return one.checker == exercise.goal && !one.holds(); };
-  const bool failed = exercise.goal == kOutageGoal
-                          ? result.summary.without_write >= shortest_outage
-                          : std::any_of(result.verdicts.begin(), result.verdicts.end(), violates_goal);
-  if (!failed) return std::nullopt;
+  if (!HasFailure(exercise.goal, experiment, result)) return std::nullopt;
   if (const char* sentence = GoalOf(exercise).present) return sentence;
-  return TellStory(experiment, result, {.checker = exercise.goal, .focus = exercise.start.focus}).outcome;
+  return TellStory(experiment, result, {.checker = exercise.start.checker, .focus = exercise.start.focus}).outcome;
 }
 
 absl::StatusOr<Grade> GradeFaults(const Exercise& exercise, const Attempt& attempt) {
@@ -176,6 +188,11 @@ absl::StatusOr<std::string> DescribeChoice(const Exercise& exercise, const std::
   const absl::StatusOr<ChosenFault> chosen = ParseFault(exercise.allow, choice);
   if (!chosen.ok()) return chosen.status();
   return absl::StrCat(chosen->WithNodes(chosen->fault->text), ", ", chosen->moment->text, ".");
+}
+
+std::string CheckerOfGoal(const std::string& goal) {
+  if (goal == kOutageGoal) return "";
+  return goal == kTwoLeadersGoal ? kRaftSafety.name : goal;
 }
 
 std::vector<std::string> GoalNames() {

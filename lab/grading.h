@@ -33,5 +33,7 @@ absl::StatusOr<std::string> DescribeChoice(const Exercise& exercise, const std::
 
 // Returns the values that Exercise::goal may have.
 std::vector<std::string> GoalNames();
+// Returns the checker whose verdict describes the failure that `goal` names, or "" if there is no such checker.
+std::string CheckerOfGoal(const std::string& goal);
 
 }  // namespace raftly

@@ -100,7 +100,7 @@ void ReadExercise(const JsonObject& object, Exercise& exercise) {
     object.Fail("goal", absl::StrCat("must be one of ", absl::StrJoin(goals, ", ")));
   }
   exercise.start = ReadLabDocument(object);
-  if (exercise.goal != kOutageGoal) exercise.start.checker = exercise.goal;
+  exercise.start.checker = CheckerOfGoal(exercise.goal);
   if (object.Has("allow") == object.Has("protections")) {
     object.Fail("", "needs either \"allow\" or \"protections\"");
   } else if (object.Has("allow")) {

@@ -15,6 +15,9 @@ namespace raftly {
 // An exercise with this goal is solved if clients try to write for kOutageTimeouts election timeouts without success.
 // Unlike the checker "availability", this goal also counts time in which no healthy majority exists.
 inline constexpr std::string_view kOutageGoal = "outage";
+// An exercise with this goal is solved if two nodes become leader of the same term. The checker "raft-safety" reports
+// that too, but it also reports lesser violations, such as a forgotten vote.
+inline constexpr std::string_view kTwoLeadersGoal = "two-leaders";
 
 // One item of a menu from which the learner builds an attempt.
 struct MenuItem {
@@ -48,7 +51,7 @@ struct AllowedFaults {
 struct Exercise {
   std::string name;
   std::string task;
-  std::string goal;  // names the failure: a checker, such as "durability", or kOutageGoal
+  std::string goal;  // names the failure: a checker such as "durability", kOutageGoal or kTwoLeadersGoal
   LabDocument start;
   AllowedFaults allow;                         // empty if the learner chooses a protection
   std::vector<OfferedProtection> protections;  // all are off at the start; empty if the learner chooses faults

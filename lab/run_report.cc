@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "lab/replayed_cluster.h"
 #include "lab/wording.h"
 
@@ -67,6 +68,7 @@ std::string SentenceAboutWrite(const RunFacts& facts) {
 
 std::string SentencesAboutAllWrites(const RunFacts& facts, const TraceSummary& summary) {
   const uint64_t writes = summary.acknowledged + summary.failed + summary.unknown;
+  if (writes == 0) return "";
   const std::string count = absl::StrCat("Writes that got an OK: ", summary.acknowledged, " of ", writes, ".");
   const std::set<NodeId>& healthy = facts.cluster.healthy();
   if (healthy.empty()) return count;
@@ -78,9 +80,11 @@ std::string SentencesAboutAllWrites(const RunFacts& facts, const TraceSummary& s
 
 std::string ReportRun(const Experiment& experiment, const LabResult& result, uint64_t focus) {
   const RunFacts facts = CollectFacts(experiment, result.events, focus);
-  return absl::StrCat(SentenceAboutLeaders(facts), " ",
-                      facts.attempts > 0 ? SentenceAboutWrite(facts) : SentencesAboutAllWrites(facts, result.summary),
-                      facts.last_read.empty() ? "" : " ", facts.last_read);
+  std::vector<std::string> sentences = {
+      SentenceAboutLeaders(facts),
+      facts.attempts > 0 ? SentenceAboutWrite(facts) : SentencesAboutAllWrites(facts, result.summary), facts.last_read};
+  std::erase(sentences, "");
+  return absl::StrJoin(sentences, " ");
 }
 
 }  // namespace raftly
