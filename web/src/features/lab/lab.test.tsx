@@ -10,6 +10,7 @@ import { documentWithQuestion, incident, labDocument, protections, story } from 
 vi.mock("@/api/engine", () => ({
   host: "server",
   savedDocument: undefined,
+  savedReport: undefined,
   getIncidents: vi.fn(),
   getProtections: vi.fn(),
   runDocument: vi.fn(),
