@@ -89,7 +89,7 @@ it("shows a message's fields, and drops the message in flight", async () => {
   await page.locator('[data-message="AppendEntries"]').first().click();
   await lab.region("Selected message").getByText("entries: [x=1]").waitFor();
   await lab.region("Selected message").getByRole("button", { name: "Drop AppendEntries from n1 to n2" }).click();
-  await expect.poll(journalText).toMatch(/drops message/);
+  await expect.poll(journalText).toMatch(/drops a message from n1 to n2/);
   await seek(428);
   await expect.poll(() => valuesInRow("matchIndex at n1")).toEqual(["–", "1", "2"]);
 });
@@ -112,6 +112,7 @@ it("reports a lost write once it has happened, and tells the run as a story", as
   await lab.press("Write to the leader");
   await seek(1000);
   await expect.poll(journalText).toMatch(/n[23] becomes the leader[^]*n1 confirms the write x=1/);
+  await expect.poll(verdictText).toMatch(/guarantee that an entry is committed only after a majority has it on disk/);
   await expect.poll(verdictText).not.toMatch(/acknowledged write/);
   await lab.press("Repair the network");
   await page.getByLabel("Speed").selectOption("Real time");
@@ -120,6 +121,45 @@ it("reports a lost write once it has happened, and tells the run as a story", as
 
   await lab.press("Open as a story");
   await expect.poll(() => lab.outcome("off").innerText()).toMatch(/The confirmed write x=1 is gone/);
+});
+
+it("counts a vote only when the vote has reached the candidate", async () => {
+  const actions = ["n2", "n3", "n4"].map((from) => ({ at_ms: 199, do: "cut", from, to: "n1" }));
+  await openAt(200, { nodes: 5, actions });
+  await expect.poll(() => valuesInRow("votedFor")).toEqual(["n1", "n1", "n1", "n1", "n1"]);
+  await page.getByText("candidate, 1 vote", { exact: true }).waitFor();
+  await seek(220);
+  await page.getByText("candidate, 2 votes").waitFor();
+});
+
+it("shows a split vote", async () => {
+  await openAt(60, { nodes: 5 });
+  await useTool("Time out");
+  for (const node of ["n1", "n2", "n3", "n4", "n5"]) await clickNode(`Time out ${node}`);
+  await seek(120);
+  await expect.poll(() => page.getByText("candidate, 1 vote", { exact: true }).count()).toBe(5);
+});
+
+it("tells how far nextIndex goes back for a follower that catches up", async () => {
+  const actions = [
+    { at_ms: 300, do: "power_loss", node: "n5" },
+    { at_ms: 310, do: "put", node: "n1", key: "x", value: "1" },
+    { at_ms: 400, do: "power_loss", node: "n1" },
+    { at_ms: 900, do: "start", node: "n5" },
+  ];
+  await openAt(1200, { nodes: 5, actions });
+  await expect.poll(journalText).toMatch(/nextIndex for n5 back to 2,[^]*n5 lacks entry 2 of term 1/);
+});
+
+it("keeps the space bar and the arrow keys for the clock after a click on a control", async () => {
+  await openAt(400);
+  await useTool("Write");
+  await page.keyboard.press("ArrowRight");
+  await expect.poll(clockText).not.toBe("400 ms");
+  await lab.press("Write to the leader");
+  await page.keyboard.press("Space");
+  await page.getByRole("button", { name: "Pause" }).waitFor();
+  await expect.poll(() => valuesInRow("value of x")).toEqual(["1", "1", "1"]);
 });
 
 it("restores the run after a reload, and says so if a link is damaged", async () => {

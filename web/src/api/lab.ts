@@ -150,6 +150,7 @@ export interface TraceEvent {
   base?: [number, number];
   prev?: [number, number];
   last?: [number, number];
+  conflict?: [index: number, term: number];
   commit?: number;
   deadline?: number;
   progress?: Record<string, [next: number, match: number]>;

@@ -22,7 +22,7 @@ interface ClusterProps {
 }
 
 export function Cluster({ sandbox, recording, onProtections }: ClusterProps) {
-  const { t, setup, playing } = sandbox;
+  const { t, setup, pending, playing } = sandbox;
   const [tool, setTool] = useState<Tool>("crash");
   const [firstEnd, setFirstEnd] = useState<string>();
   const [refusal, setRefusal] = useState<string>();
@@ -37,7 +37,7 @@ export function Cluster({ sandbox, recording, onProtections }: ClusterProps) {
   const act = (...actions: UntimedAction[]) => actions.length > 0 && !ended && sandbox.act(actions);
   const drop = (number: number) => act({ do: "drop_message", number });
   const write = (node: string) => nextWrite(setup, t, node);
-  const context = { tool, scene, write, firstEnd };
+  const context = { tool, scene, pending, write, firstEnd };
   const onNode = (node: ReplayedNode) => {
     const click = clickOn(node, context);
     setFirstEnd(tool === "cut" && firstEnd === undefined ? node.id : undefined);
@@ -72,7 +72,7 @@ export function Cluster({ sandbox, recording, onProtections }: ClusterProps) {
         >
           {ended ? THE_END : (refusal ?? TOOLS.find(({ id }) => id === tool)!.hint)}
         </p>
-        <div className="mx-auto w-full max-w-[max(22rem,100dvh-19rem)]">
+        <div className="mx-auto w-full max-w-[max(22rem,100dvh-19rem)] max-wide:max-w-md">
           <Ring
             scene={scene}
             flights={flights}

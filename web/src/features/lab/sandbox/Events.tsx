@@ -20,7 +20,7 @@ export function Verdict({ violations }: { violations: Violation[] }) {
     >
       {!broken && <p className="font-medium text-leader">✔ The checkers have found no violation so far.</p>}
       {violations.map(({ checker, rule, finding }) => (
-        <div key={checker}>
+        <div key={checker + rule}>
           <p className="font-semibold text-down">✖ Violated: the guarantee that {rule}.</p>
           <p className="line-clamp-3 text-xs wrap-anywhere">{finding}</p>
         </div>

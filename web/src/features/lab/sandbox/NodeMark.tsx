@@ -28,16 +28,15 @@ export function TimerArc({ radius, width, share }: { radius: number; width: numb
 
 interface NodeMarkProps {
   node: ReplayedNode;
-  nodes: ReplayedNode[];
+  votes: number;
   t: number;
   labelAbove: boolean;
 }
 
-export function NodeMark({ node, nodes, t, labelAbove }: NodeMarkProps) {
+export function NodeMark({ node, votes, t, labelAbove }: NodeMarkProps) {
   const status = statusOf(node);
   const left = timeLeft(node, t);
   const leads = status === "leader";
-  const votes = nodes.filter(({ term, vote }) => term === node.term && vote === node.id).length;
   return (
     <g className={STATUS_COLOR[status]} textAnchor="middle">
       <circle r={NODE_RADIUS} className="fill-panel" />
@@ -63,7 +62,7 @@ export function NodeMark({ node, nodes, t, labelAbove }: NodeMarkProps) {
         </text>
       </g>
       <text y={labelAbove ? -55 : 65} fontSize={15} fontWeight={600} fill="currentColor" className="halo">
-        {roleOf(node) === "candidate" ? `candidate, ${votes}/${nodes.length}` : roleOf(node)}
+        {roleOf(node) === "candidate" ? `candidate, ${votes} ${votes === 1 ? "vote" : "votes"}` : roleOf(node)}
       </text>
     </g>
   );

@@ -1,5 +1,5 @@
 // The controls for the sandbox's time: play, step, speed, and a timeline with leaders, actions and violations.
-import { useLayoutEffect } from "react";
+import { useLayoutEffect, useRef } from "react";
 import { Button } from "@/components/Button";
 import { termColour } from "@/features/lab/sandbox/LogTable";
 import type { Recording } from "@/features/lab/sandbox/recording";
@@ -29,18 +29,29 @@ function IconButton({ name, onClick }: { name: keyof typeof ICONS; onClick: () =
 export function Player({ sandbox, recording }: { sandbox: Sandbox; recording: Recording }) {
   const { t, reached, playing, setPlaying, seek } = sandbox;
   const step = (direction: 1 | -1) => seek(recording.stepFrom(t, direction));
+  // A control takes the space bar and the arrow keys only if the user has reached the control with the keyboard.
+  // Otherwise, a user who clicks a button and then wants to pause would press that button again.
+  const focusedByPointer = useRef(false);
   useLayoutEffect(() => {
+    const onPointer = () => (focusedByPointer.current = true);
     const onKey = (event: KeyboardEvent) => {
-      const focusIsOn = (selector: string) => (event.target as Element).matches(selector);
+      if (event.key === "Tab") focusedByPointer.current = false;
+      const target = event.target as HTMLElement;
+      const isTakenBy = (selector: string) => !focusedByPointer.current && target.matches(selector);
       const direction = ARROWS[event.key];
       if (event.altKey || event.ctrlKey || event.metaKey) return;
-      if (direction && !focusIsOn("select, [type=radio], [role=group]")) step(direction);
-      else if (event.key === " " && !focusIsOn("select, button, summary, [type=checkbox]")) setPlaying(!playing);
+      if (direction && !isTakenBy("select, [type=radio], [role=group]")) step(direction);
+      else if (event.key === " " && !isTakenBy("select, button, summary, [type=checkbox]")) setPlaying(!playing);
       else return;
       event.preventDefault();
+      if (focusedByPointer.current) target.blur();
     };
+    addEventListener("pointerdown", onPointer);
     addEventListener("keydown", onKey);
-    return () => removeEventListener("keydown", onKey);
+    return () => {
+      removeEventListener("pointerdown", onPointer);
+      removeEventListener("keydown", onKey);
+    };
   });
 
   const length = Math.max(SHORTEST_TIMELINE_MS, Math.ceil(reached));

@@ -24,7 +24,7 @@ type Point = [x: number, y: number];
 const WIDTH = 520;
 const HEIGHT = 500;
 const RING_RADIUS = 192;
-// Messages keep this far to the right of their link, so that a request and a reply do not cover each other.
+// The distance between a message and its link. Messages keep right, so a request and a reply do not cover each other.
 const LANE = 8;
 
 const translate = ([x, y]: Point) => `translate(${x} ${y})`;
@@ -51,7 +51,7 @@ export function Ring({ scene, flights, t, selectedNode, selectedMessage, labelOf
   const [still] = useState(prefersReducedMotion);
   return (
     <div role="group" aria-label="Nodes" className="relative mx-auto w-full select-none">
-      <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} aria-hidden="true" className="w-full">
+      <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} aria-hidden="true" className="w-full overflow-visible">
         {nodes.flatMap((a, i) =>
           nodes.slice(0, i).map((b, j) => {
             const cut = isCut(a.id, b.id) || isCut(b.id, a.id);
@@ -68,7 +68,7 @@ export function Ring({ scene, flights, t, selectedNode, selectedMessage, labelOf
         )}
         {nodes.map((node, index) => (
           <g key={node.id} transform={translate(points[index]!)}>
-            <NodeMark node={node} nodes={nodes} t={t} labelAbove={points[index]![1] < HEIGHT / 2} />
+            <NodeMark node={node} votes={scene.votesOf(node)} t={t} labelAbove={points[index]![1] < HEIGHT / 2} />
           </g>
         ))}
         {flights.map((flight) => {

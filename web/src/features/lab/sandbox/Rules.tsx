@@ -8,7 +8,7 @@ import { ProtectionSwitches } from "@/features/lab/editor/Protections";
 import { Problem } from "@/features/lab/TaskStatus";
 import { messageOf } from "@/features/lab/useTask";
 
-// Raftly has these additions from Ongaro's thesis. Without them, elections work as in Figure 2 of the Raft paper.
+// The protections from Ongaro's thesis that change elections. Without them, elections follow the Raft paper.
 const THESIS_ADDITIONS = ["pre_vote", "stickiness", "check_quorum"];
 
 export const Rules = memo(function Rules({ off, onChange }: { off: string[]; onChange: (off: string[]) => void }) {
@@ -19,13 +19,13 @@ export const Rules = memo(function Rules({ off, onChange }: { off: string[]; onC
     <Panel title="Protections">
       <div className="px-3">
         <p className="text-muted">
-          A protection is a rule that keeps Raft correct. When you switch one, the sandbox repeats your actions from the
-          start under the new rules. With all protections on, a node whose timer runs out cannot depose a working
-          leader. In the Raft paper, it can.
+          A protection is a rule that keeps Raft correct or available. When you switch one, the sandbox repeats your
+          actions from the start under the new rules. With all protections on, a node whose timer runs out cannot depose
+          a working leader. In the Raft paper, it can.
         </p>
         <div className="my-3 flex flex-wrap gap-2">
           <Button onClick={() => onChange([])}>Switch all on</Button>
-          <Button onClick={() => onChange(THESIS_ADDITIONS)}>Elect as in the paper</Button>
+          <Button onClick={() => onChange([...new Set([...off, ...THESIS_ADDITIONS])])}>Elect as in the paper</Button>
         </div>
         {failure && <Problem>{failure}</Problem>}
         <ProtectionSwitches

@@ -82,6 +82,7 @@ function Sandbox({ start }: { start: Start }) {
       </div>
       <div className="absolute inset-x-3 bottom-24 mx-auto max-w-md rounded-lg bg-panel text-center">
         {(sandbox.busy || failed) && <TaskStatus task={task} failure="The sandbox cannot run" />}
+        {failed && <p className="mt-2">To get a new cluster, select “Start over”.</p>}
         {(failed || task.state.status === "stopped") && (
           <Button className="m-2" onClick={sandbox.simulate}>
             Simulate again

@@ -11,7 +11,7 @@ export interface JournalLine {
 
 export const commandText = (command: string): string => command.replace(/^put /, "").replace(/^a no-op$/, "no-op");
 
-function describeAction({ do: kind, nodes = [], number }: TraceEvent): string | undefined {
+function describeAction({ do: kind, nodes = [] }: TraceEvent, dropped: TraceEvent | undefined): string | undefined {
   const [node, other] = nodes;
   return {
     power_loss: `${node} crashes.`,
@@ -19,7 +19,7 @@ function describeAction({ do: kind, nodes = [], number }: TraceEvent): string | 
     isolate: `The network cuts ${node} off.`,
     cut: `The network now loses messages from ${node} to ${other}.`,
     heal: node ? `The links of ${node} are repaired.` : "The network is repaired.",
-    drop_message: `The network drops message ${number}.`,
+    drop_message: dropped && `The network drops a message from ${dropped.from} to ${dropped.to}.`,
   }[kind!];
 }
 
@@ -32,12 +32,28 @@ function describeAnswer({ outcome, text, why }: TraceEvent, call: TraceEvent): s
 
 export function journalOf(events: TraceEvent[]): JournalLine[] {
   const calls = new Map<number | undefined, TraceEvent>();
+  const messages = new Map(events.filter(({ e }) => e === "sent").map((event) => [event.n, event]));
   const roles = new Map<string | undefined, string | undefined>();
+  // For each pair of a leader and a follower, the prevLogIndex that the follower has last rejected.
+  const rejected = new Map<string, number>();
+  // A leader lowers nextIndex, sends entries and raises nextIndex in a single step. Only the journal can show the dip.
+  const describeMessage = ({ from, to, prev, conflict, answers }: TraceEvent): string | undefined => {
+    const missing = conflict && messages.get(answers)?.prev;
+    if (missing) {
+      rejected.set(`${to} ${from}`, missing[0]);
+      return `${from} rejects AppendEntries from ${to}: ${from} lacks entry ${missing[0]} of term ${missing[1]}.`;
+    }
+    if (!prev || prev[0] >= (rejected.get(`${from} ${to}`) ?? 0)) return undefined;
+    rejected.delete(`${from} ${to}`);
+    return `${from} moves nextIndex for ${to} back to ${prev[0] + 1}, and sends the entries from there on.`;
+  };
   const describe = (event: TraceEvent): string | false | undefined => {
     const { node, term, why } = event;
     switch (event.e) {
       case "action":
-        return describeAction(event);
+        return describeAction(event, messages.get(event.number));
+      case "sent":
+        return describeMessage(event);
       case "recovered":
         roles.delete(node);
         return undefined;

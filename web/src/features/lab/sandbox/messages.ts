@@ -31,7 +31,7 @@ export function lookOf({ event, request }: Pick<Flight, "event" | "request">): M
 }
 
 export function fieldsOf(flight: Pick<Flight, "event" | "request">): string[] {
-  const { term, last, prev, entries, commit, why } = flight.event;
+  const { term, last, prev, entries, commit, conflict, why } = flight.event;
   const { family, accepts } = lookOf(flight);
   const list = (entries as LogEntry[] | undefined)?.map(([, , command]) => commandText(command)) ?? [];
   const fields = {
@@ -43,6 +43,8 @@ export function fieldsOf(flight: Pick<Flight, "event" | "request">): string[] {
     entries: prev && `[${list.join(", ")}]`,
     leaderCommit: commit,
     [family === "vote" ? "voteGranted" : "success"]: family === "other" ? undefined : accepts,
+    conflictIndex: conflict?.[0],
+    conflictTerm: conflict?.[1] || undefined,
     reason: why,
   };
   return Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : `${name}: ${value}`));

@@ -1,9 +1,9 @@
-// Looks up the state of a simulated cluster at any time. All values are read from the trace of the engine: this file
-// contains no rule of Raft.
+// Looks up the state of a simulated cluster at any time. All values come from the trace of the lab's engine.
 import type { Trace, TraceEvent } from "@/api/lab";
 import type { Verdict } from "@/api/story";
 import { diagramOf, type DiagramData } from "@/features/lab/diagram/diagramData";
 import { TraceReplay, type ReplayedNode } from "@/features/lab/diagram/traceReplay";
+import { brokenGuarantee } from "@/features/lab/sandbox/guarantees";
 import { journalOf, type JournalLine } from "@/features/lab/sandbox/journal";
 import { END_MS, LATENCY_MS, REACTION_MS } from "@/features/lab/sandbox/setup";
 
@@ -31,12 +31,14 @@ export interface Scene {
   nodes: ReplayedNode[];
   // The running nodes that believe that they lead, the one with the highest term first.
   leaders: ReplayedNode[];
+  // Counts a candidate's own vote and the votes that have reached the candidate in its current term.
+  votesOf: (candidate: ReplayedNode) => number;
   isCut: (from: string, to: string) => boolean;
   anyCut: boolean;
   journal: JournalLine[];
 }
 
-// A lost message stays visible for this time, at the place where the message was lost.
+// How long a lost message stays visible at the place where it was lost.
 const LOSS_SHOWN_MS = LATENCY_MS / 2;
 const STEP_TYPES = new Set(["action", "sent", "arrived", "lost", "role", "log", "commit", "answer"]);
 
@@ -46,8 +48,23 @@ function violationsOf({ events, verdicts }: CheckedTrace): Violation[] {
   return verdicts.flatMap(({ checker, rule, holds, finding = "", events: evidence = [] }) => {
     if (holds) return [];
     const reports = events.filter((event) => event.e === "finding" && event.checker === checker);
-    if (reports.length > 0) return reports.map(({ t, text }) => ({ checker, rule, finding: text!, t }));
-    return { checker, rule, finding, t: events[Math.max(...evidence)]?.t ?? Infinity };
+    const violation = (finding: string, t: number) => ({
+      checker,
+      rule: brokenGuarantee(checker, rule, finding),
+      finding,
+      t,
+    });
+    if (reports.length > 0) return reports.map(({ t, text }) => violation(text!, t));
+    return violation(finding, events[Math.max(...evidence)]?.t ?? Infinity);
+  });
+}
+
+// Returns the replies that grant a vote, but not those that grant a pre-vote. Each reply is dated by its arrival.
+function receivedVotesOf(events: TraceEvent[]): TraceEvent[] {
+  const sent = new Map(events.filter(({ e }) => e === "sent").map((event) => [event.n, event]));
+  return events.flatMap(({ e, n, t }) => {
+    const reply = e === "arrived" && sent.get(n);
+    return reply && reply.kind === "granted" && sent.get(reply.answers)?.kind === "vote" ? { ...reply, t } : [];
   });
 }
 
@@ -57,6 +74,7 @@ export class Recording {
   private readonly replay: TraceReplay;
   private readonly journal: JournalLine[];
   private readonly linkEvents: TraceEvent[];
+  private readonly receivedVotes: TraceEvent[];
   private readonly steps: number[];
   // Maps the number of each dropped message to the time of the action that dropped the message.
   private readonly dropTimes: Map<number | undefined, number>;
@@ -68,7 +86,10 @@ export class Recording {
     this.replay = new TraceReplay(trace);
     this.journal = journalOf(events);
     this.linkEvents = events.filter(({ e }) => e === "links");
-    this.steps = events.filter(({ e }) => STEP_TYPES.has(e)).map(({ t }) => t + REACTION_MS);
+    this.receivedVotes = receivedVotesOf(events);
+    // After the experiment's duration, the engine repairs all faults. Stepping must not jump to those repairs.
+    const isStep = ({ e, t }: TraceEvent) => STEP_TYPES.has(e) && t < trace.experiment.duration_ms;
+    this.steps = events.filter(isStep).map(({ t }) => t + REACTION_MS);
     this.dropTimes = new Map(events.filter((event) => event.do === "drop_message").map(({ number, t }) => [number, t]));
   }
 
@@ -83,6 +104,10 @@ export class Recording {
     return {
       nodes,
       leaders: nodes.filter(({ up, role }) => up && role === "Leader").sort((a, b) => b.term - a.term),
+      votesOf: ({ id, term }) => {
+        const votes = this.receivedVotes.filter((vote) => vote.t <= t && vote.to === id && vote.term === term);
+        return 1 + new Set(votes.map(({ from }) => from)).size;
+      },
       isCut: (from, to) => cut.some((link) => link[0] === from && link[1] === to),
       anyCut: cut.length > 0,
       journal: this.journal.filter((line) => line.t <= t),
@@ -103,11 +128,11 @@ export class Recording {
       });
   }
 
-  // Returns each checker's latest violation up to time `t`. At the end of the sandbox's time, the result also has the
+  // Returns the latest violation of each rule up to time `t`. At the end of the sandbox's time, the result also has the
   // violations that show only after all faults are repaired.
   violationsAt(t: number): Violation[] {
     const happened = this.violations.filter((violation) => violation.t <= t || t >= END_MS);
-    return [...new Map(happened.map((violation) => [violation.checker, violation])).values()];
+    return [...new Map(happened.map((violation) => [violation.checker + violation.rule, violation])).values()];
   }
 
   // Returns the time just after the next event, or just after the previous event if `direction` is -1.

@@ -13,6 +13,7 @@ import {
   parseFragment,
   storyOf,
   withActionsAt,
+  type UntimedAction,
 } from "@/features/lab/sandbox/setup";
 import { clickOn, nextWrite, type Tool } from "@/features/lab/sandbox/tools";
 
@@ -106,6 +107,9 @@ describe("a recording", () => {
     expect(recording.stepFrom(10.25, -1)).toBe(0);
   });
 
+  it("does not step to the repairs at the end of the experiment", () =>
+    expect(record([send(4000, 1)]).stepFrom(100, 1)).toBe(110));
+
   it("shows a violation only once its evidence has happened", () => {
     const finding = { t: 50, e: "finding", checker: "raft-safety", text: "two leaders" };
     const recording = record(
@@ -122,6 +126,18 @@ describe("a recording", () => {
     expect(checkers(89)).toEqual(["raft-safety"]);
     expect(checkers(90)).toEqual(["raft-safety", "durability"]);
     expect(checkers(END_MS)).toEqual(["raft-safety", "durability", "agreement"]);
+  });
+
+  it("names each broken safety rule, and falls back to the checker's general rule", () => {
+    const reports = ["election safety: n1 and n2 both lead term 1", "gravity: n1 floats"];
+    const recording = record(
+      reports.map((text) => ({ t: 50, e: "finding", checker: "raft-safety", text })),
+      [{ checker: "raft-safety", rule: "all rules hold", holds: false }],
+    );
+    expect(recording.violationsAt(50).map(({ rule }) => rule)).toEqual([
+      "a term has at most one leader",
+      "all rules hold",
+    ]);
   });
 
   it("tells only the commits of leaders, and nothing from the future", () => {
@@ -162,14 +178,28 @@ describe("a click on a node", () => {
     { t: 2, e: "process", node: "n2", what: "power_lost" },
     { t: 3, e: "links", cut: NODES.slice(0, 2).map((peer) => ["n3", peer]) },
   ]).sceneAt(5);
-  const clicks = (tool: Tool, firstEnd?: string) =>
+  const clicks = (tool: Tool, firstEnd?: string, pending: UntimedAction[] = []) =>
     scene.nodes.map((node) => {
-      const { actions } = clickOn(node, { tool, scene, firstEnd, write: (id) => nextWrite(FIRST_SETUP, 0, id) });
+      const { actions } = clickOn(node, {
+        tool,
+        scene,
+        pending,
+        firstEnd,
+        write: (id) => nextWrite(FIRST_SETUP, 0, id),
+      });
       return actions.map((action) => action.do).join();
     });
 
   it("crashes or restarts it", () => expect(clicks("crash")).toEqual(["power_loss", "start", "power_loss"]));
   it("isolates or reconnects it", () => expect(clicks("isolate")).toEqual(["isolate", "isolate", "heal"]));
+  it("undoes an earlier click that the engine has not simulated yet", () => {
+    expect(clicks("crash", undefined, [{ do: "power_loss", node: "n1" }])).toEqual(["start", "start", "power_loss"]);
+    expect(clicks("isolate", undefined, [{ do: "heal" }, { do: "isolate", node: "n1" }])).toEqual([
+      "heal",
+      "isolate",
+      "isolate",
+    ]);
+  });
   it("times out neither a leader nor a crashed node", () => expect(clicks("timeout")).toEqual(["", "", "time_out"]));
   it("cuts both directions of a link once two nodes are chosen", () => {
     expect(clicks("cut")).toEqual(["", "", ""]);

@@ -8,7 +8,7 @@ import { compress, decompress } from "@/features/lab/link";
 export type Setup = Pick<Experiment, "nodes" | "seed" | "off" | "actions">;
 export type UntimedAction = Omit<Action, "at_ms">;
 
-// With this seed, the first election has a single candidate, which is the easiest case to follow.
+// With the seed 8, the first election has a single candidate, which is the easiest case to follow.
 export const FIRST_SETUP: Setup = { nodes: 5, seed: 8, off: [], actions: [] };
 
 export const TIMINGS = { election_timeout_ms: 150, heartbeat_ms: 50 };
@@ -16,7 +16,7 @@ export const TIMINGS = { election_timeout_ms: 150, heartbeat_ms: 50 };
 export const LATENCY_MS = 10;
 // The sandbox stops just before the experiment ends, because the engine then repairs all faults.
 export const END_MS = MAX_DURATION_MS - 1;
-// A node almost always reacts to a message or an action within this time.
+// The time within which a node almost always reacts to a message or an action.
 export const REACTION_MS = 0.2;
 const LOOKAHEAD_MS = 2000;
 

@@ -29,16 +29,29 @@ export function nextWrite({ actions }: Setup, t: number, node: string): UntimedA
 export interface ClickContext {
   tool: Tool;
   scene: Scene;
+  // The user's latest actions, which the scene does not show yet because the engine is still simulating them.
+  pending: UntimedAction[];
   write: (node: string) => UntimedAction;
   // The node that the user has chosen as the first end of a link to cut.
   firstEnd: string | undefined;
 }
 
-export function clickOn({ id: node, up, role }: ReplayedNode, { tool, scene, write, firstEnd }: ClickContext): Click {
+export function clickOn({ id: node, up: shownUp, role }: ReplayedNode, context: ClickContext): Click {
+  const { tool, scene, pending, write, firstEnd } = context;
+  const isOn = (on: string, off: string, shown: boolean) => {
+    const latest = pending.findLast((action) => (action.node ?? node) === node && [on, off].includes(action.do));
+    return latest ? latest.do === on : shown;
+  };
+  const up = isOn("start", "power_loss", shownUp);
+  const isolated = isOn(
+    "isolate",
+    "heal",
+    scene.nodes.every(({ id }) => id === node || scene.isCut(node, id)),
+  );
   const click = (label: string, ...actions: UntimedAction[]) => ({ label, actions });
   switch (tool) {
     case "crash":
-      // A power loss is silent. After the action "crash", the peers may notice at once, and not wait for their timers.
+      // The sandbox cuts the power. If it killed the process, the peers could campaign before their timers run out.
       return up ? click(`Crash ${node}`, { do: "power_loss", node }) : click(`Restart ${node}`, { do: "start", node });
     case "write":
       return click(`Write to ${node}`, write(node));
@@ -51,7 +64,7 @@ export function clickOn({ id: node, up, role }: ReplayedNode, { tool, scene, wri
         refusal: `${node} has no election timer: it ${up ? "leads" : "is down"}.`,
       };
     case "isolate":
-      return scene.nodes.every(({ id }) => id === node || scene.isCut(node, id))
+      return isolated
         ? click(`Reconnect ${node}`, { do: "heal", node })
         : click(`Isolate ${node}`, { do: "isolate", node });
     case "cut":

@@ -15,7 +15,7 @@ import {
 } from "@/features/lab/sandbox/setup";
 import { useTask } from "@/features/lab/useTask";
 
-// A longer pause between two frames counts only this long, so that no events are skipped while the tab is hidden.
+// The most real time that one animation frame can add to the clock. Without a limit, a hidden tab would skip events.
 const MAX_FRAME_MS = 100;
 
 export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches;
@@ -76,6 +76,8 @@ export function useSandbox(start: { setup: Setup; t: number }) {
   }, []);
 
   const act = (actions: UntimedAction[]) => {
+    // Just after the cluster's size has changed, the page still shows the old nodes, and some may no longer exist.
+    if (run?.setup.nodes !== setup.nodes) return;
     const next = withActionsAt(setup, t, actions);
     change(next, lastActionTime(next) + REACTION_MS);
   };
@@ -85,7 +87,23 @@ export function useSandbox(start: { setup: Setup; t: number }) {
   };
   const busy = t > simulatedUntil;
   const recording = run?.recording;
-  return { ...session, recording, task, busy, playing, slowdown, simulate, setPlaying, setSlowdown, change, act, seek };
+  const simulated = new Set(run?.setup.actions);
+  const pending = setup.actions.filter((action) => action.at_ms <= t && !simulated.has(action));
+  return {
+    ...session,
+    pending,
+    recording,
+    task,
+    busy,
+    playing,
+    slowdown,
+    simulate,
+    setPlaying,
+    setSlowdown,
+    change,
+    act,
+    seek,
+  };
 }
 
 export type Sandbox = ReturnType<typeof useSandbox>;
