@@ -50,6 +50,7 @@ class ErasedApplication final : public AnyApplication {
   absl::Status CheckFinalState(const StateMachine& machine, const History& history) override {
     return typed_->CheckFinalState(Cast(machine), history);
   }
+  bool Succeeded(const Operation& operation) override { return typed_->Succeeded(operation); }
   Proposal BeforePropose(const StateMachine& machine, std::string command) override {
     return typed_->BeforePropose(Cast(machine), std::move(command));
   }

@@ -58,7 +58,7 @@ struct Profile {
   bool retries = false;        // whether all clients should set Request::retry
   // Clients with a lower id than this should use the most complex requests, and should set Request::retry.
   int complex_clients = 0;
-  // A repeated write arrives at most this long after the first attempt.
+  // A client stops repeating a write within this time. The cluster can commit the last attempt somewhat later.
   Duration retry_window = {};
   Random random{0};  // a generator for further choices about the run
 };
@@ -91,7 +91,8 @@ class Application {
 
   // Runs on every node after each applied entry and after each loaded snapshot.
   virtual absl::Status CheckInvariants(const Machine&) { return absl::OkStatus(); }
-  // Returns the initial state of the model (see model.h). Without a model, linearizability is not checked.
+  // Returns the initial state of the model (see model.h). Without a model, linearizability is not checked. The model
+  // sees only the requests of clients, so commands from background work must not change any response.
   virtual std::unique_ptr<Model> NewModel() { return nullptr; }
   // Partitions the history: returns the keys, accounts or other objects that the request reads or changes. Requests
   // that are not connected by common keys are checked separately, each group with a new model. An empty list stands for
@@ -122,15 +123,19 @@ class Application {
   }
   // Runs when a client receives a response or gives up. Later requests can use what the client has learned.
   virtual absl::Status OnCompleted(const Operation&) { return absl::OkStatus(); }
-  // Runs at the end of a run, on a node that has applied all committed entries.
+  // Runs at the end of a run, on one node that has applied all committed entries, if there is such a node.
   virtual absl::Status CheckFinalState(const Machine&, const History&) { return absl::OkStatus(); }
+  // Returns false if the response to a committed write is a refusal, such as a failed condition. A run fails unless
+  // some write succeeds after the faults have ended.
+  virtual bool Succeeded(const Operation&) { return true; }
 
   // ---- Server code around the state machine
 
   // Runs on the node that receives a write. The method may change the command, or answer from the node's local state.
+  // Each attempt of a write calls this method, and the node may be a follower whose state is out of date.
   virtual Proposal BeforePropose(const Machine&, std::string command) { return {std::move(command)}; }
   // Starts background work on a node, such as a timer that proposes commands. The simulator destroys the returned
-  // object when the node's process ends.
+  // object when the node's process ends. No timer or callback of that node runs afterwards.
   virtual std::shared_ptr<void> StartBackgroundWork(Machine&, RaftNode&, EventLoop&) { return nullptr; }
 
   // Whether the simulator makes snapshots take longer, so that nodes apply entries between the calls of
@@ -145,7 +150,7 @@ class Application {
   // of one node, and StateExporter::Verify must notice the damage.
   virtual std::optional<std::string> WriteToCorrupt(std::string_view /*name*/) { return std::nullopt; }
   // Returns the memory in which the state machine holds the value with this name, or no bytes if there is no such
-  // value.
+  // value. The state machine must store the value as Bytes, because a flip in a copy of the data would have no effect.
   virtual Bytes MemoryToCorrupt(const Machine&, std::string_view /*name*/) { return {}; }
 };
 

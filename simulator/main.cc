@@ -19,8 +19,9 @@ constexpr size_t kLinesOfAFailure = 40;
 
 void ExplainToRaftDevelopers(const RunOptions& options, SeedFailure& failure, std::ostream& out) {
   SimulationOptions simulation = SimulationOf(failure.seed, options);
-  out << "  " << failure.violation
-      << "\n  settings: " << ToString(SettingsOf(failure.seed, simulation.members, simulation.bandwidth))
+  const Settings settings = SettingsOf(failure.seed, simulation.members, simulation.bandwidth);
+  out << "  " << failure.violation << "\n  settings: " << ToString(settings)
+      << "\n  workload: " << KvApplication(ProfileOf(settings), options.protections).DescribeWorkload()
       << "\n  reproduce: " << failure.replay << std::endl;
   if (failure.kind == ExitCode::kNotDeterministic) return;
   if (!options.trace) {

@@ -44,6 +44,13 @@ KvApplication::Features KvApplication::ChooseFeatures(const sim::Profile& profil
   return features;
 }
 
+std::string KvApplication::DescribeWorkload() const {
+  std::string text = workload_.Describe();
+  if (features_.clock_every == Duration(0)) return text;
+  return absl::StrCat(text, "; the cluster clock advances every ", features_.clock_every / 1ms,
+                      "ms, responses are kept for ", features_.saved_responses.ttl_ms, "ms");
+}
+
 // ---- Clients -------------------------------------------------------------------------------------------------------
 
 sim::Request KvApplication::NextRequest(Random& random, const sim::Client& client) {
@@ -68,7 +75,7 @@ absl::Status KvApplication::OnCompleted(const sim::Operation& completed) {
     const absl::StatusOr<WriteOutcome> answer = DecodeOutcome(completed.response, completed.index.value_or(Index{}));
     const absl::Status taken = answer.ok() ? TakeAnswer(*answer, operation) : answer.status();
     if (!taken.ok()) return MalformedResponse(taken);
-    if (completed.request.is_read && answer->version) operation.value = answer->value;
+    if (completed.request.is_read && (answer->version || !answer->value.empty())) operation.value = answer->value;
   }
   workload_.OnCompleted(operation);
   return absl::OkStatus();
@@ -120,6 +127,10 @@ absl::Status KvApplication::OnResponse(std::string_view command, Index index, st
 absl::Status KvApplication::CheckFinalState(const KvMachine& machine, const sim::History&) {
   exactly_once_.CheckCounter(operations_, kCounterKey, machine.Get(kCounterKey).value_or("0"));
   return std::exchange(violation_, absl::OkStatus());
+}
+
+bool KvApplication::Succeeded(const sim::Operation& operation) {
+  return operations_[operation.number - 1].outcome == Operation::Outcome::kOk;
 }
 
 // ---- The server around the state machine ---------------------------------------------------------------------------

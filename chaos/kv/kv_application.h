@@ -24,6 +24,8 @@ class KvApplication final : public sim::Application<KvMachine> {
 
   // Returns the key-value form of an operation whose request came from NextRequest.
   Operation OperationOf(const sim::Operation& operation) const;
+  // Describes the choices that this application has made for its seed, in addition to the simulator's settings.
+  std::string DescribeWorkload() const;
 
   std::unique_ptr<KvMachine> NewStateMachine() override { return std::make_unique<KvMachine>(protections_); }
   uint64_t Digest(const KvMachine& machine) override { return machine.hash(); }
@@ -42,6 +44,7 @@ class KvApplication final : public sim::Application<KvMachine> {
   absl::Status OnResponse(std::string_view command, Index index, std::string_view response) override;
   absl::Status OnCompleted(const sim::Operation& completed) override;
   absl::Status CheckFinalState(const KvMachine& machine, const sim::History& history) override;
+  bool Succeeded(const sim::Operation& operation) override;
 
   sim::Proposal BeforePropose(const KvMachine& machine, std::string command) override;
   std::shared_ptr<void> StartBackgroundWork(KvMachine& machine, RaftNode& node, EventLoop& loop) override;

@@ -75,4 +75,12 @@ void KvWorkload::OnCompleted(const Operation& operation) {
   if (operation.outcome == Operation::Outcome::kUnknown && may_add) ++unknown_adds_;
 }
 
+std::string KvWorkload::Describe() const {
+  std::string text = absl::StrCat(append_permille_, " appends and ", add_permille_, " adds of 1000 writes");
+  if (profile_.complex_clients == 0) return text;
+  return absl::StrCat(text, "; ", profile_.complex_clients, " of the clients use the whole API, with ",
+                      shares_.condition_permille, " conditions and ", shares_.transaction_permille,
+                      " transactions of 1000 writes");
+}
+
 }  // namespace raftly

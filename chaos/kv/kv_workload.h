@@ -25,6 +25,8 @@ class KvWorkload {
   // Returns a value that no other write uses.
   std::string NextValue();
   void OnCompleted(const Operation& operation);
+  // Lists the shares of appends, additions, conditions and transactions.
+  std::string Describe() const;
 
  private:
   struct ClientState {

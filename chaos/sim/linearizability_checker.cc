@@ -357,7 +357,8 @@ std::vector<Part> PartsOf(const Specification& specification, const sim::History
   for (size_t i = 0; i < relevant.size(); ++i) parts[root(first_keys[i])].operations.push_back(relevant[i]);
   std::vector<Part> all;
   for (auto& [of, part] : parts) {
-    part.prefix = absl::StrCat(names[of].size() > 1 ? "keys " : "key ", absl::StrJoin(names[of], ", "), ": ");
+    part.prefix =
+        absl::StrCat(names[of].size() > 1 ? "keys " : "key ", Printable(absl::StrJoin(names[of], ", ")), ": ");
     all.push_back(std::move(part));
   }
   return all;

@@ -422,7 +422,11 @@ void SimCluster::Require(const absl::Status& status) {
 void SimCluster::CheckFinalState(const sim::History& history) {
   for (int node = 0; node < size(); ++node) {
     if (!up(node) || status(node).last_applied != safety_checker_.highest_commit()) continue;
-    return Require(application_.CheckFinalState(machine(node), history));
+    // A bit that the simulator has flipped in memory is not a bug in the application.
+    NodeRun& run = *machines_[node]->run;
+    run.ToggleFlippedBit();
+    Require(application_.CheckFinalState(*run.machine, history));
+    return run.ToggleFlippedBit();
   }
 }
 

@@ -309,13 +309,13 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
 }
 
 void SimCluster::NodeRun::TearDown() {
-  background_work = nullptr;
   node->Stop([] {});
   bool busy = true;
   while (busy) {
     busy = false;
     for (SimExecutor* executor : executors()) busy = executor->RunPendingTask() || busy;
   }
+  background_work = nullptr;
   node = nullptr;
   for (SimExecutor* executor : executors()) executor->Discard();
 }

@@ -22,6 +22,9 @@ using namespace std::chrono_literals;
 constexpr size_t kMaxQuietElections = 4;
 // The maximum number of times that a simulation is extended to let lagging nodes catch up.
 constexpr int kRounds = 1000;
+// If background work commits entries all the time, followers may never be fully up to date. Such a cluster passes once
+// its members have kept up for this many rounds in a row.
+constexpr int kRoundsOfKeepingUp = 20;
 
 class SimulationRun {
  public:
@@ -92,16 +95,32 @@ class SimulationRun {
                   absl::StrCat("liveness: ", safety_checker_.leaderships() - leaderships, " elections in ",
                                settings_.quiet_duration / 2 / 1ms, " ms without any new fault", DescribeNodes()));
     }
-    const int acknowledged = workload_.AcknowledgedSince(half);
+    const int succeeded = workload_.SucceededSince(half);
     scheduler_.RunUntil(scheduler_.now() + settings_.client_timeout + 1s);
     if (scheduler_.stopped()) return;
-    if (acknowledged == 0)
+    if (succeeded == 0)
       return Fail(Verdict::kLiveness,
                   absl::StrCat("liveness: no write succeeded in the last ", settings_.quiet_duration / 2 / 1ms, " ms, ",
                                settings_.quiet_duration / 2 / 1ms, " ms after all faults had ended", DescribeNodes()));
-    for (int round = 0; round < kRounds && !scheduler_.stopped() && CatchingUp(); ++round) {
+    AwaitAgreement();
+  }
+
+  void AwaitAgreement() {
+    int rounds_kept_up = 0;
+    for (int round = 0; round < kRounds && !scheduler_.stopped(); ++round) {
+      const Index committed = safety_checker_.highest_commit();
+      if (!CatchingUp()) break;
+      rounds_kept_up = AllMembersApplied(committed) ? rounds_kept_up + 1 : 0;
+      if (rounds_kept_up == kRoundsOfKeepingUp) return;
     }
     if (!scheduler_.stopped()) CheckAgreement();
+  }
+
+  // Returns false during a membership change, because the members are not known yet.
+  bool AllMembersApplied(Index index) const {
+    const std::vector<int> members = Members();
+    const auto has_applied = [&](int i) { return cluster_.up(i) && cluster_.status(i).last_applied >= index; };
+    return cluster_.StableConfiguration() != nullptr && std::all_of(members.begin(), members.end(), has_applied);
   }
 
   // Waits until the members' background checks have repaired all injected damage: flipped bits in memory and unreadable

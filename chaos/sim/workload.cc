@@ -85,6 +85,8 @@ void Workload::Client::StartOperation() {
   if (!request) return;
   operation_ = {
       .number = ++workload_.operation_count_, .client = number_, .request = *std::move(request), .invoked = now()};
+  if (!operation_.request.is_read)
+    workload_.attempts_[operation_.number].committed_before = cluster().safety_checker().highest_commit();
   uncertain_ = false;
   in_progress_ = true;
   deadline_ = now() + workload_.settings_.client_timeout;
@@ -141,10 +143,17 @@ void Workload::Client::Propose(uint64_t attempt) {
   const auto respond = [this, attempt](absl::StatusOr<Applied> applied) {
     Travel([this, attempt, applied = std::move(applied)] { OnProposed(attempt, applied); });
   };
-  const std::string& requested = operation_.request.command;
-  const sim::Proposal proposal = cluster().application().BeforePropose(cluster().machine(node_), requested);
+  const sim::Proposal proposal =
+      cluster().application().BeforePropose(cluster().machine(node_), operation_.request.command);
   if (proposal.response) return respond(Applied{.at = {}, .result = *proposal.response});
-  if (proposal.command != requested) workload_.commands_changed_ = true;
+  if (proposal.command.empty()) {
+    return cluster().ReportViolation(
+        "application: BeforePropose returned an empty command, which Raft reserves for no-op entries");
+  }
+  std::vector<uint64_t>& hashes = workload_.attempts_[operation_.number].hashes;
+  // Without Request::retry, a client makes another attempt only if the previous attempt certainly failed.
+  if (!retries()) hashes.clear();
+  hashes.push_back(HashOf(proposal.command));
   cluster().Propose(node_, proposal.command, Timeout(), respond);
 }
 
@@ -202,6 +211,7 @@ void Workload::Client::Finish(Outcome outcome) {
   in_progress_ = false;
   operation_.outcome = outcome;
   operation_.returned = now();
+  if (outcome != Outcome::kUnknown) workload_.attempts_.erase(operation_.number);
   cluster().Require(cluster().application().OnCompleted(operation_));
   if (outcome == Outcome::kOk && cluster().tracing())
     cluster().LogTrace(OperationText(cluster().application(), operation_));
@@ -244,45 +254,47 @@ sim::History Workload::history() const {
   for (const auto& client : clients_) {
     if (client->open() != nullptr) history.push_back(*client->open());
   }
-  if (!commands_changed_) FindUnknownWritesInLog(history);
+  FindUnknownWritesInLog(history);
   return history;
 }
 
 // Sets Operation::index for the writes of unknown outcome. Otherwise the linearizability checker would have to try
-// every subset of these writes. Among equal commands, the write that began first gets the first entry that no client
-// has claimed. That choice is always safe, because a write of unknown outcome has no end time.
+// every subset of these writes. Among equal commands, the write that began first gets the first entry that was
+// committed later and that no client has claimed. That choice is safe, because a write of unknown outcome has no end
+// time.
 void Workload::FindUnknownWritesInLog(sim::History& history) const {
   std::set<Index> claimed;
-  std::map<std::pair<Time, uint64_t>, sim::Operation*> unknown;  // sorted by the time of the call
+  std::map<uint64_t, sim::Operation*> unknown;  // sorted by number, which is the order of the calls
   for (sim::Operation& operation : history) {
     if (operation.index) claimed.insert(*operation.index);
-    if (operation.outcome == Outcome::kUnknown && !operation.request.is_read)
-      unknown[{operation.invoked, operation.number}] = &operation;
+    if (operation.outcome == Outcome::kUnknown && !operation.request.is_read) unknown[operation.number] = &operation;
   }
   const SafetyChecker& log = cluster_.safety_checker();
   std::set<std::pair<uint64_t, Index>> unclaimed;  // the hash of each entry's command, and the entry's index
   for (Index index{1}; index <= log.highest_commit(); ++index) {
     if (!claimed.contains(index)) unclaimed.emplace(log.CommittedHash(index), index);
   }
-  for (const auto& [call, operation] : unknown) {
-    const uint64_t hash = HashOf(operation->request.command);
-    const auto entry = unclaimed.lower_bound({hash, Index{0}});
-    if (entry == unclaimed.end() || entry->first != hash) {
-      operation->index = Index{0};
-    } else if (!operation->request.retry) {
-      operation->index = entry->second;
-      unclaimed.erase(entry);
+  for (const auto& [number, operation] : unknown) {
+    const Attempts& attempts = attempts_.at(number);
+    operation->index = Index{0};
+    for (const uint64_t hash : attempts.hashes) {
+      const auto entry = unclaimed.upper_bound({hash, attempts.committed_before});
+      if (entry == unclaimed.end() || entry->first != hash) continue;
+      if (operation->request.retry) {
+        operation->index = std::nullopt;
+      } else {
+        operation->index = entry->second;
+        unclaimed.erase(entry);
+      }
     }
   }
 }
 
-int Workload::AcknowledgedSince(Time since) const {
-  int count = 0;
-  for (auto operation = history_.rbegin(); operation != history_.rend(); ++operation) {
-    if (operation->returned < since) break;
-    if (operation->invoked >= since && !operation->request.is_read && operation->outcome == Outcome::kOk) ++count;
-  }
-  return count;
+int Workload::SucceededSince(Time since) const {
+  return static_cast<int>(std::count_if(history_.begin(), history_.end(), [&](const sim::Operation& operation) {
+    const bool committed = operation.outcome == Outcome::kOk && operation.index;
+    return operation.invoked >= since && committed && cluster_.application().Succeeded(operation);
+  }));
 }
 
 }  // namespace raftly

@@ -2,6 +2,7 @@
 // responses for the linearizability check.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,12 +22,18 @@ class Workload {
 
   // All operations so far. Operations without a response have an unknown outcome.
   sim::History history() const;
-  // The number of writes that were both requested and acknowledged after `since`.
-  int AcknowledgedSince(Time since) const;
+  // The number of writes that were requested after `since`, were committed and succeeded (Application::Succeeded).
+  int SucceededSince(Time since) const;
 
  private:
   class Client;
   friend class Client;
+
+  // The simulator uses these facts to find a write of unknown outcome in the log.
+  struct Attempts {
+    Index committed_before;        // the highest committed index when the client began the write
+    std::vector<uint64_t> hashes;  // the hash of each proposed command that may have entered the log
+  };
 
   void ScheduleLargeValue();
   void FindUnknownWritesInLog(sim::History& history) const;
@@ -37,7 +44,7 @@ class Workload {
   std::vector<std::unique_ptr<Client>> clients_;
   sim::History history_;
   uint64_t operation_count_ = 0;
-  bool commands_changed_ = false;  // whether Application::BeforePropose has changed any command
+  std::map<uint64_t, Attempts> attempts_;  // by Operation::number; only for writes whose outcome is not known
   bool ending_ = false;
 };
 

@@ -132,6 +132,28 @@ TEST(Application, TheFinalCheckSeesTheStateAndTheHistory) {
   EXPECT_EQ(FirstFailure<FinalCheck>().violation, "too late");
 }
 
+TEST(Application, ARefusedWriteDoesNotProveThatTheClusterRecovered) {
+  struct Refusing : TallyApplication {
+    bool Succeeded(const sim::Operation&) override { return false; }
+  };
+  EXPECT_THAT(FirstFailure<Refusing>().violation, StartsWith("liveness: no write succeeded"));
+}
+
+TEST(Application, EachCheckThatFollowsARunCanFailIt) {
+  struct Failing : TallyApplication {
+    explicit Failing(std::string name) : failing(std::move(name)) {}
+    absl::Status Check(const std::string& name) const {
+      return name == failing ? absl::InternalError(name) : absl::OkStatus();
+    }
+    absl::Status OnApplied(int, const Entry&, const Tally&) override { return Check("OnApplied"); }
+    absl::Status OnResponse(std::string_view, Index, std::string_view) override { return Check("OnResponse"); }
+    absl::Status OnCompleted(const sim::Operation&) override { return Check("OnCompleted"); }
+    const std::string failing;
+  };
+  for (const char* name : {"OnApplied", "OnResponse", "OnCompleted"})
+    EXPECT_EQ(FirstFailure<Failing>(std::string(name)).violation, name);
+}
+
 // ---- Snapshot code -------------------------------------------------------------------------------------------------
 
 TEST(Application, AnImporterThatRejectsAnIntactSnapshotIsReported) {

@@ -184,6 +184,16 @@ TEST_F(Integrity, ALeaderDoesNotSendACorruptSnapshotTwice) {
   EXPECT_EQ(Files(leader_, ".damaged").size(), 1u);
 }
 
+TEST_F(Integrity, TheFinalCheckDoesNotSeeABitThatTheSimulatorFlipped) {
+  Start();
+  Propose(PutCommand(kCounterKey, "0"));
+  RunFor(200ms);
+  ASSERT_TRUE(cluster_->FlipMemoryBit(0, kCounterKey));
+  cluster_->CheckFinalState({});
+  EXPECT_EQ(checker_->violation(), "");
+  EXPECT_EQ(cluster_->machine(0).Get(kCounterKey), "1");
+}
+
 TEST_F(Integrity, ScrubbingReplacesTheCorruptStateOfAFollowerOrALeader) {
   settings_.scrub_interval = 500ms;
   Start();
