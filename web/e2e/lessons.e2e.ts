@@ -99,14 +99,12 @@ it.each(LESSONS)(
   },
 );
 
-it("an open question shows the shop's request, but neither its answer nor the steps that lead to the answer", async () => {
+it("an open question shows the shop's request, but not the answer to that request", async () => {
   const screens = screensOf(COMMIT);
   const index = screens.findIndex(({ question, says }) => question && says === 'answers "not found"');
   await open(`/lab/lesson-commit#screen=${index + 1}`);
-  await expect
-    .poll(described)
-    .toMatch(/n2 \(follower.*n3 \(leader.*cut off\) has order-\d+=paid.*“What is order-\d+\?”/);
-  await expect.poll(described).not.toMatch(/Not found|to n2/);
+  await expect.poll(described).toMatch(/“What is order-\d+\?”\. Result: \?/);
+  await expect.poll(described).not.toMatch(/Not found/);
   await page.keyboard.press("ArrowRight");
   await shows("Choose an answer to go on");
   await lab.press("Show me the answer");

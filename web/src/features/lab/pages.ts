@@ -20,7 +20,6 @@ export const PAGES: Page[] = [
     description: "Watch a cluster in slow motion, and crash its nodes with a click.",
     load: async () => (await import("@/features/lab/sandbox/SandboxPage")).SandboxPage,
   },
-  // Find a bug
   {
     name: "find-a-bug",
     title: "Find a bug",
