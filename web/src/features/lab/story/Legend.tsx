@@ -30,8 +30,9 @@ export function Legend({ story }: { story: Story }) {
     <div className="flex flex-col gap-1.5 text-[0.8125rem] text-muted">
       <p>
         The boxes show each node’s log, oldest entry first. Every election begins a new term: “t1” marks an entry from
-        term 1, and the colour changes with the term. An entry is <b>committed</b> once the leader declares it final.
-        The leader then answers <b>OK</b>: the write is <b>confirmed</b>, or <b>acknowledged</b>.
+        term 1, and the colour changes with the term. An entry is <b>committed</b> once the leader declares it final,
+        which Raft allows only when a majority has stored it. The leader then answers <b>OK</b>: the write is{" "}
+        <b>confirmed</b>, or <b>acknowledged</b>.
       </p>
       {story.off && <p>Both runs share the step numbers, so one run skips a number where only the other has a step.</p>}
       <ul aria-hidden="true" className="flex flex-wrap gap-x-5 gap-y-1.5">

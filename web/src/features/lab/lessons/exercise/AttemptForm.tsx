@@ -74,16 +74,19 @@ function FaultMenus({ label, allow, fault, onChange }: FaultMenusProps) {
   });
   const faults = allow.faults.map(({ name, text }) => ({
     name,
-    text: text.replace("{node}", text.includes("{other}") ? "A" : "one server").replace("{other}", "B"),
+    text: text
+      .replace("{node} and {other}", "two servers")
+      .replace("{node}", "one server")
+      .replace("{other}", "another"),
   }));
   const [servers, nodes = []] = [serverMenusOf(allow, fault), allow.nodes];
   return (
     <div data-fault className="flex flex-col gap-2">
       <Radios label={label} options={faults} {...bind("fault")} />
       {servers.includes("node") && (
-        <Select label={servers.length > 1 ? "Server A" : "Which server"} options={nodes} {...bind("node")} />
+        <Select label={servers.length > 1 ? "First server" : "Which server"} options={nodes} {...bind("node")} />
       )}
-      {servers.includes("other") && <Select label="Server B" options={nodes} {...bind("other")} />}
+      {servers.includes("other") && <Select label="Second server" options={nodes} {...bind("other")} />}
       {allow.moments.length > 1 && <Select label="When" options={allow.moments} {...bind("moment")} />}
     </div>
   );

@@ -41,7 +41,7 @@ export function Details({ exercise, document }: { exercise: Exercise; document: 
     <div className="flex flex-col gap-2 text-sm text-muted">
       {off && off.length > 0 && (
         <details>
-          <summary>Technical details: the protections that are off</summary>
+          <summary>Technical details: the rules of Raft that are off</summary>
           <ul className="mt-1 flex list-disc flex-col gap-1 pl-5">
             {off.map(({ name, words, explanation }) => (
               <li key={name}>

@@ -14,9 +14,10 @@ const KNOWS = {
 };
 const WRITE = { index: 1, term: 1, text: "k=v" };
 
-function entryAfter(disk: string[], peerLog = [WRITE]) {
+function entryAfter(disk: string[], peerLog = [WRITE], peerReceived = peerLog) {
   const past: TraceEvent[] = [
     { t: 0, e: "log", node: "n1", entries: [[1, 1, "put k=v"]] },
+    { t: 0, e: "log", node: "n2", entries: peerReceived.map(({ index, term }) => [index, term, "put k=v"]) },
     ...disk.map((what) => ({ t: 1, e: "disk", node: "n1", what })),
   ];
   const nodes = [nodeOf("n1", [WRITE]), nodeOf("n2", peerLog)];
@@ -29,7 +30,11 @@ it("an entry is on disk only if the first sync after its arrival has succeeded",
   expect(entryAfter(["sync_failed", "synced"])).toMatchObject({ state: "unsafe", notes: ["only in memory"] });
 });
 
-it("a committed entry that no other voter has is unsafe", () => {
+it("a committed entry stays committed when another server loses its copy", () => {
+  expect(entryAfter(["synced"], [], [WRITE])).toMatchObject({ state: "committed" });
+});
+
+it("a committed entry that has never reached another server is unsafe", () => {
   expect(entryAfter(["synced"], [])).toMatchObject({ state: "unsafe" });
   expect(entryAfter(["synced"], [{ ...WRITE, term: 2 }])).toMatchObject({ state: "unsafe" });
 });

@@ -9,7 +9,7 @@ export interface Entry {
   index: number;
   text: string;
   // An entry is "stored" until the learner knows what "committed" means. An entry is "unsafe" if its server treats it
-  // as committed, although the entry is only in memory or on no other server.
+  // as committed, although the entry is only in memory or has never reached another server.
   state: "stored" | "uncommitted" | "committed" | "unsafe" | "removed" | "snapshot";
   notes: string[];
 }
@@ -26,12 +26,11 @@ function isOnDisk(past: TraceEvent[], id: string, index: number): boolean {
   return appended < 0 || firstSync?.what === "synced" || later.some(({ e }) => e === "recovered");
 }
 
-function isOnlyCopy(step: Step, node: StepNode, index: number, term: number | undefined): boolean {
+function wasNeverCopied(past: TraceEvent[], step: Step, node: StepNode, index: number, term?: number): boolean {
   const peers = presentNodes(step).filter(({ id, member }) => id !== node.id && member === "voter");
-  // A step lists only the end of each log. Any entry before that part is taken for a copy.
-  const hasCopy = ({ log, base }: StepNode) =>
-    index <= base || index < (log[0]?.index ?? 0) || log.some((entry) => entry.index === index && entry.term === term);
-  return peers.length > 0 && !peers.some(hasCopy);
+  const isCopy = ({ e, node: id, entries }: TraceEvent) =>
+    e === "log" && id !== node.id && Array.isArray(entries) && entries.some(([at, of]) => at === index && of === term);
+  return peers.length > 0 && !past.some(isCopy);
 }
 
 // `past` holds the events of the run up to the moment of the picture. Leaves out entries that hold no write.
@@ -43,7 +42,8 @@ export function entriesOf(node: StepNode, step: Step, past: TraceEvent[], knows:
     if (knows.disks) notes.push(inMemory ? "only in memory" : "on disk");
     if (!knows.committed) return { index, text, state: "stored", notes };
     if (index > node.commit) return { index, text, state: "uncommitted", notes };
-    return { index, text, state: inMemory || isOnlyCopy(step, node, index, term) ? "unsafe" : "committed", notes };
+    const isUnsafe = inMemory || wasNeverCopied(past, step, node, index, term);
+    return { index, text, state: isUnsafe ? "unsafe" : "committed", notes };
   };
   return boxesOf(node)
     .filter(({ text }) => text !== "" && text !== "members")

@@ -41,7 +41,17 @@ const CAUSES_MS = 10;
 // A picture includes what happens this long after its step, unless the next step begins earlier (see lab/story.cc).
 const EFFECTS_MS = 75;
 
-const MEMBER_NOTES = { voter: "", learner: "no vote", none: "no vote" };
+function membershipOf({ member, term }: StepNode): string {
+  if (member === "voter") return "";
+  // A server with an empty disk knows no list of voters. Whether that server votes depends on the protections.
+  return term === 0 ? "new" : "no vote";
+}
+
+// Whether the node's vote belongs to the election that `step` is about. A pre-vote leaves the old votes in place.
+function hasVotedInElectionOf({ kind, nodes }: Step, node: StepNode): boolean {
+  const isContested = nodes.some(({ role, term }) => term === node.term && (role === "candidate" || role === "leader"));
+  return ["election", "campaign", "vote"].includes(kind) && isContested && nodes.every(({ term }) => term <= node.term);
+}
 
 function serverOf(node: StepNode, step: Step, settled: TraceEvent[], knows: Vocabulary): Server {
   const titles = {
@@ -52,11 +62,11 @@ function serverOf(node: StepNode, step: Step, settled: TraceEvent[], knows: Voca
     paused: "frozen",
     absent: "",
   };
-  const showsVote = knows.votes && node.vote && ["election", "campaign", "vote"].includes(step.kind);
+  const showsVote = knows.votes && node.vote && hasVotedInElectionOf(step, node);
   const notes = [
     knows.terms && `term ${node.term}`,
     showsVote && `voted for ${node.vote === node.id ? "itself" : node.vote}`,
-    MEMBER_NOTES[node.member],
+    membershipOf(node),
   ];
   const shown = [...(isRunning(node) ? notes : []), ...node.faults].filter((note): note is string => Boolean(note));
   const role = node.role === "leader" && !knows.leader ? "follower" : node.role;
