@@ -1,11 +1,13 @@
 #include "lab/terminal.h"
 
 #include <algorithm>
+#include <regex>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "chaos/sim/protection_names.h"
 #include "lab/wording.h"
 
@@ -93,6 +95,18 @@ std::string MenuText(const std::string& heading, const std::vector<Item>& menu) 
   return text;
 }
 
+// Rewrites a sentence of a story in the words of the lessons, which speak of "servers" and "the shop".
+std::string InLessonWords(std::string text) {
+  static const std::regex kNumberedClient("([Cc]lient) [0-9]+");
+  text = std::regex_replace(text, kNumberedClient, "$1 #");
+  return absl::StrReplaceAll(text, {{"Client #", "The shop"},
+                                    {"client #", "the shop"},
+                                    {"A client", "The shop"},
+                                    {"the client", "the shop"},
+                                    {"no client", "nobody"},
+                                    {" node", " server"}});
+}
+
 }  // namespace
 
 std::string Show(const Comparison& comparison) {
@@ -138,8 +152,10 @@ std::string Show(const Exercise& exercise) {
 
 std::string Show(const Grade& grade) {
   const Comparison comparison = CompareRuns(grade.document);
-  const Story& story = grade.with_protections ? comparison.on.story : comparison.off->story;
-  return absl::StrCat(LogLegend(), "\n", StepsText(story, 0, story.steps.size()), "\n", Wrapped("", grade.text));
+  Story story = grade.with_protections ? comparison.on.story : comparison.off->story;
+  for (StoryStep& step : story.steps) step.text = InLessonWords(step.text);
+  return absl::StrCat(LogLegend(), "\n", StepsText(story, 0, story.steps.size()), "\n",
+                      Wrapped("", InLessonWords(grade.text)));
 }
 
 std::string List() {
