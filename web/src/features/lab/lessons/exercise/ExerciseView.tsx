@@ -40,7 +40,9 @@ function firstStepOf({ allow }: Exercise, { kind, solved }: Result, { steps }: R
   return harm >= 0 ? harm : steps.length - 1;
 }
 
-function GradeBox({ exercise, result: { kind, solved, text } }: { exercise: Exercise; result: Result }) {
+function GradeBox({ exercise, result, knows }: { exercise: Exercise; result: Result; knows: Vocabulary }) {
+  const { kind, solved } = result;
+  const text = plainWords(result.text, knows);
   return (
     <div
       data-grade={solved ? "solved" : "unsolved"}
@@ -121,7 +123,7 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
       <div ref={status} className="flex scroll-mb-4 flex-col gap-3 text-base leading-snug">
         <TaskStatus task={task} failure="This cannot run" />
         <div role="status">
-          {graded && !protectionOn && <GradeBox exercise={exercise} result={graded} />}
+          {graded && !protectionOn && <GradeBox exercise={exercise} result={graded} knows={knows} />}
           {graded && protectionOn && shown && (
             <div className="rounded-xl bg-raised px-4 py-3">
               <Outcome
