@@ -5,7 +5,6 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 
 namespace raftly {
@@ -90,8 +89,9 @@ std::string Paragraph::text() const {
     const size_t count = sentence.subjects.size();
     const std::string subjects = sentence.about_links && count > kMaxNamedLinks ? absl::StrCat("on ", count, " links")
                                                                                 : JoinWithAnd(sentence.subjects);
-    const std::string& pattern = count > 1 ? sentence.plural : sentence.singular;
-    texts.push_back(count == 0 ? pattern : absl::StrReplaceAll(pattern, {{"$", subjects}}));
+    std::string& text = texts.emplace_back(count > 1 ? sentence.plural : sentence.singular);
+    // Only the first "$" stands for the subjects, because a sentence may quote a command such as "pay $5".
+    if (const size_t at = text.find('$'); count > 0 && at != text.npos) text.replace(at, 1, subjects);
   }
   return absl::StrJoin(texts, " ");
 }

@@ -11,6 +11,7 @@ namespace raftly::sim {
 namespace {
 
 constexpr int kCrashSignals[] = {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV};
+constexpr size_t kSignalStackBytes = size_t{256} << 10;
 
 thread_local const std::string* notice_of_thread = nullptr;
 std::mutex notices_mutex;
@@ -43,5 +44,14 @@ CrashNotice::~CrashNotice() {
   if (--notices > 0) return;
   for (const int signal : kCrashSignals) sigaction(signal, &previous_actions[signal], nullptr);
 }
+
+SignalStack::SignalStack() : memory_(kSignalStackBytes) {
+  stack_t stack = {};
+  stack.ss_sp = memory_.data();
+  stack.ss_size = memory_.size();
+  sigaltstack(&stack, &previous_);
+}
+
+SignalStack::~SignalStack() { sigaltstack(&previous_, nullptr); }
 
 }  // namespace raftly::sim

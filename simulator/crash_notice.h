@@ -1,7 +1,9 @@
 // Tells the user which seed was running when the application crashed the process.
 #pragma once
 
+#include <csignal>
 #include <string>
+#include <vector>
 
 namespace raftly::sim {
 
@@ -16,6 +18,20 @@ class CrashNotice {
 
  private:
   const std::string text_;
+};
+
+// While a SignalStack exists, the thread that created it handles signals on a separate stack. A CrashNotice needs that
+// stack to report a stack overflow.
+class SignalStack {
+ public:
+  SignalStack();
+  ~SignalStack();
+  SignalStack(const SignalStack&) = delete;
+  SignalStack& operator=(const SignalStack&) = delete;
+
+ private:
+  std::vector<char> memory_;
+  stack_t previous_ = {};
 };
 
 }  // namespace raftly::sim

@@ -74,7 +74,7 @@ void AddColumn(StateTable& table, const std::string& title, const NamedValues& v
   for (const auto& [name, value] : values) table.rows.try_emplace(name);
   for (auto& [name, row] : table.rows) {
     row.resize(table.columns.size(), "(absent)");
-    if (const auto value = values.find(name); value != values.end()) row.back() = value->second;
+    if (const auto value = values.find(name); value != values.end()) row.back() = Printable(value->second);
   }
 }
 
@@ -83,20 +83,24 @@ class StateDiagnosis {
   StateDiagnosis(AnyApplication& application, const Evidence& evidence)
       : application_(application), evidence_(evidence), probe_(application, evidence.log) {}
 
-  // The reference is a new state machine that applies the log and never sees a snapshot. It decides which node is
-  // wrong, because the node that has ended the run may be the correct one.
+  // The node whose state has ended the run may be the correct one. So each suspect is compared with a new state machine
+  // that applies the log and never loads a snapshot.
   Diagnosis Run() {
     const auto expected = probe_.Replay(last_.index);
     const uint64_t digest = application_.Digest(*expected);
-    const auto culprit =
+    auto culprit =
         std::ranges::find_if(evidence_.suspects, [&](const ObservedState& state) { return state.digest != digest; });
+    // If the log alone breaks no invariant, then the node's state is wrong in a field that the digest omits.
+    const bool same_digest = culprit == evidence_.suspects.end();
+    if (same_digest && application_.CheckInvariants(*expected).ok()) culprit = evidence_.suspects.begin();
     const bool repeatable = digest == application_.Digest(*probe_.Replay(last_.index));
     if (culprit == evidence_.suspects.end()) {
       BlameCommand();
     } else {
       AddColumn(diagnosis_.states, absl::StrCat("expected at index ", index_), application_.DescribeState(*expected));
       AddColumn(diagnosis_.states, "on " + culprit->node, culprit->values);
-      repeatable && culprit->snapshot ? BlameSnapshot(*culprit) : BlameChance(*culprit);
+      const std::optional<SnapshotBug> bug = repeatable ? SnapshotBugOf(*culprit) : std::nullopt;
+      bug ? BlameSnapshot(*culprit, *bug, same_digest) : BlameChance(*culprit);
     }
     const std::string& complaint = evidence_.broken_invariant;
     if (!complaint.empty()) {
@@ -105,7 +109,7 @@ class StateDiagnosis {
       diagnosis_.verdicts.push_back({kInvariants.name, kInvariants.rule, finding_});
       diagnosis_.verdicts.back().finding.text = complaint;
     }
-    if (culprit != evidence_.suspects.end() || complaint.empty()) {
+    if (!same_digest || complaint.empty()) {
       diagnosis_.verdicts.push_back({kEqualStates.name, kEqualStates.rule, finding_});
     }
     for (LabVerdict& verdict : diagnosis_.verdicts) {
@@ -116,6 +120,14 @@ class StateDiagnosis {
   }
 
  private:
+  // Returns nullopt if nothing points to a snapshot. A node may have loaded one long before its state went wrong.
+  std::optional<SnapshotBug> SnapshotBugOf(const ObservedState& culprit) const {
+    if (!culprit.snapshot) return std::nullopt;
+    const SnapshotBug bug = probe_.FindBug(culprit.snapshot->index, culprit.snapshot->applied_before, culprit.index);
+    if (bug == SnapshotBug::kNotFound && culprit.snapshot->index != culprit.index) return std::nullopt;
+    return bug;
+  }
+
   void BlameCommand() {
     const Index before{std::max<uint64_t>(index_, 1) - 1};
     const std::string command = CommandsBetween(application_, evidence_, before, last_.index);
@@ -131,7 +143,7 @@ class StateDiagnosis {
                                       "entries, and at whether the invariant itself is right.")};
   }
 
-  void BlameSnapshot(const ObservedState& culprit) {
+  void BlameSnapshot(const ObservedState& culprit, SnapshotBug bug, bool same_digest) {
     const LoadedSnapshot& loaded = *culprit.snapshot;
     finding_.clues = CluesAboutSnapshot(application_, evidence_, culprit.node, loaded);
     if (loaded.index == culprit.index) {
@@ -146,8 +158,8 @@ class StateDiagnosis {
         absl::StrCat("The snapshot at index ", loaded.index.value, " has given ", culprit.node, " a wrong state.");
     diagnosis_.advice = {absl::StrCat("The log is not the cause: a new state machine that applies the entries 1 to ",
                                       index_, " reaches the expected state."),
-                         AdviceFor(probe_.FindBug(loaded.index, loaded.applied_before, culprit.index))};
-    if (loaded.index == culprit.index) return;
+                         AdviceFor(bug)};
+    if (loaded.index == culprit.index && !same_digest) return;
     diagnosis_.advice.emplace_back(
         "The digest was still right directly after Load(). So the wrong data is probably "
         "in a field that Digest() does not cover.");
@@ -163,6 +175,10 @@ class StateDiagnosis {
         "Look at Apply() and Digest(). Both must depend only on the entries: not on clocks, random "
         "numbers, addresses, global variables or the order of a hash table. Reads and Save() must "
         "not change the state."};
+    if (!culprit.snapshot) return;
+    diagnosis_.advice.push_back(absl::StrCat(culprit.node, " has loaded a snapshot at index ",
+                                             culprit.snapshot->index.value,
+                                             ", so also check that snapshots contain every field that Apply() uses."));
   }
 
   AnyApplication& application_;
@@ -201,7 +217,9 @@ Diagnosis Diagnose(AnyApplication& application, const Evidence& evidence) {
     finding.headline = "No order of the clients' operations explains all responses.";
   } else {
     finding.events = {evidence.end.event};
-    finding.headline = absl::StrCat("A check fails: ", violation, ".");
+    finding.headline = evidence.simulation.verdict == Verdict::kLiveness
+                           ? "The cluster makes no progress, although it should."
+                           : absl::StrCat("A check fails: ", violation, ".");
     // An application that breaks the rules of the interface, for example with an endless snapshot, cannot be probed.
     if (!violation.starts_with("application:")) advice = AdviceAboutSnapshots(application, evidence);
   }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
+#include <set>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -39,7 +40,7 @@ std::string Usage(const std::string& program, const RunOptions& defaults, const 
       "                    limit the links in all seeds, or in none (default: in some)\n"
       "%s"
       "exit code: 0 all passed, 1 safety violated, 2 liveness violated,\n"
-      "           3 not deterministic, 64 bad usage\n",
+      "           3 not deterministic, 4 all histories undecided, 64 bad usage\n",
       program, defaults.first_seed, defaults.last_seed, defaults.max_failures,
       defaults.pages.empty() ? "no pages" : defaults.pages, defaults.verify_every, more_help);
 }
@@ -102,6 +103,7 @@ absl::Status Parse(const std::vector<std::string>& arguments, RunOptions& option
   const std::vector<std::string> flags = {"--seed",    "--seeds",        "--trace",       "--hashes",  "--minutes",
                                           "--threads", "--verify-every", "--without",     "--members", "--bandwidth",
                                           "--pages",   "--help",         "--max-failures"};
+  std::set<std::string> given;
   for (size_t i = 0; i < arguments.size(); ++i) {
     const std::string& argument = arguments[i];
     if (!argument.starts_with('-')) {
@@ -113,6 +115,9 @@ absl::Status Parse(const std::vector<std::string>& arguments, RunOptions& option
                          : flag.first == "hashes"                    ? &options.hashes
                          : flag.first == "h" || flag.first == "help" ? &help
                                                                      : nullptr) {
+      if (argument.find('=') != argument.npos) {
+        return absl::InvalidArgumentError(absl::StrCat("--", flag.first, " takes no value"));
+      }
       *on = true;
       continue;
     }
@@ -124,7 +129,10 @@ absl::Status Parse(const std::vector<std::string>& arguments, RunOptions& option
       flag.second = arguments[++i];
     }
     if (absl::Status status = Set(flag.first, flag.second, options); !status.ok()) return status;
+    given.insert(flag.first);
   }
+  // Seeds on the command line override a time limit that the program has set, so that a replay runs only its seed.
+  if ((given.contains("seed") || given.contains("seeds")) && !given.contains("minutes")) options.minutes = 0;
   return absl::OkStatus();
 }
 

@@ -28,6 +28,7 @@ inline testing::AssertionResult SeedsPass(const ApplicationFactory& application,
   options.replay = "RAFTLY_SIM='--seed {seed}{flags}' " +
                    QuotedForShell(std::filesystem::read_symlink("/proc/self/exe", error)) +
                    " --gtest_filter=" + QuotedForShell(name);
+  if (name.find("DISABLED_") != name.npos) options.replay += " --gtest_also_run_disabled_tests";
   if (!options.pages.empty()) options.pages += "/" + name;
 
   const char* variable = std::getenv("RAFTLY_SIM");  // NOLINT(concurrency-mt-unsafe)

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "chaos/sim/operation_text.h"
 #include "chaos/sim/sim_cluster.h"
 #include "lab/trace_fields.h"
@@ -116,7 +118,7 @@ class Recorder : public Trace {
     std::optional<LoadedSnapshot> snapshot;
   };
   struct NodeHistory {
-    ProcessHistory process;                    // A crash resets this field.
+    ProcessHistory process;                    // what the node's process has done since it started
     std::map<Index, TracePoint> reached;       // when the node's state reached each index
     std::map<Index, TakenSnapshot> snapshots;  // the snapshots that the node has taken or received
   };
@@ -151,7 +153,10 @@ class Recorder : public Trace {
     if (!about_state || !evidence_.suspects.empty()) return;
     evidence_.suspects = {state};
     if (first.digest != state.digest) evidence_.suspects.push_back(first);
-    evidence_.broken_invariant = std::string(application().CheckInvariants(machine).message());
+    if (const absl::Status status = application().CheckInvariants(machine); !status.ok()) {
+      evidence_.broken_invariant =
+          status.message().empty() ? "no reason given" : Printable(std::string(status.message()));
+    }
   }
 
   const bool brief_;
@@ -182,6 +187,11 @@ RecordedRun Record(const ApplicationFactory& application, const Experiment& expe
   if (simulation.verdict != Verdict::kPassed) {
     run.diagnosis = Diagnose(*application(ProfileOf(SettingsOf(experiment))), recorder.evidence());
     if (run.diagnosis.advice.empty() && !simulation.advice.empty()) run.diagnosis.advice = {simulation.advice};
+  }
+  if (!experiment.off.empty()) {
+    run.diagnosis.advice = {
+        absl::StrCat("This run switches off protections of Raft: ", absl::StrJoin(experiment.off, ", "),
+                     ". Raft itself can then fail, so the application may well be correct.")};
   }
   run.result.events = recorder.notable_events();
   run.result.verdicts = run.diagnosis.verdicts;

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "chaos/sim/operation_text.h"
 #include "lab/comparison.h"
 #include "lab/page_file.h"
 #include "lab/shrink.h"
@@ -58,7 +59,8 @@ std::string TableText(const StateTable& table) {
     return absl::StrFormat("    %-16s %24s %20s%s\n", name, cells.front(), cells.back(), mark);
   };
   std::string text = line("", table.columns, "");
-  for (const auto& [name, cells] : table.rows) text += line(name, cells, cells.front() == cells.back() ? "" : " !");
+  for (const auto& [name, cells] : table.rows)
+    text += line(Printable(name), cells, cells.front() == cells.back() ? "" : " !");
   return text + "\n";
 }
 
@@ -84,7 +86,7 @@ nlohmann::ordered_json ReportAsJson(const SeedFailure& failure, const Diagnosis&
 
 void ExplainFailure(const ApplicationFactory& application, const RunOptions& options, SeedFailure& failure,
                     std::ostream& out) {
-  for (const auto line : absl::StrSplit(failure.violation, '\n')) out << Wrapped("  ", std::string(line));
+  for (const auto line : absl::StrSplit(failure.violation, '\n')) out << Wrapped("  ", Printable(std::string(line)));
   out << "  reproduce: " << failure.replay << "\n" << std::endl;
   if (failure.kind == ExitCode::kNotDeterministic) {
     out << Wrapped("  ", kAdviceOnDeterminism) << "\n";

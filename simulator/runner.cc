@@ -12,6 +12,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "lab/wording.h"
 #include "raft/env/clock.h"
 #include "simulator/crash_notice.h"
 #include "simulator/report.h"
@@ -58,6 +59,7 @@ class SeedRunner {
     std::vector<std::thread> threads;
     for (uint64_t i = 0; i < count && i <= last_offset_; ++i) threads.emplace_back([this] { Work(); });
     for (std::thread& thread : threads) thread.join();
+    if (report_.failures.empty() && report_.undecided == report_.passed) report_.exit_code = ExitCode::kUndecided;
     Summarize();
     return report_;
   }
@@ -70,6 +72,7 @@ class SeedRunner {
   };
 
   void Work() {
+    const SignalStack signal_stack;
     std::unique_lock lock(mutex_);
     while (started_ <= last_offset_ && !IsLimit(failures_seen_) && !OutOfTime()) {
       const uint64_t seed = options_.first_seed + started_++;
@@ -89,7 +92,8 @@ class SeedRunner {
 
   bool IsLimit(uint64_t failures) const { return options_.max_failures > 0 && failures >= options_.max_failures; }
   bool OutOfTime() const {
-    return options_.minutes > 0 && SteadyNow() - begin_ >= std::chrono::minutes(options_.minutes);
+    const auto minutes = static_cast<uint64_t>((SteadyNow() - begin_) / std::chrono::minutes(1));
+    return options_.minutes > 0 && minutes >= options_.minutes;
   }
 
   CrashNotice NoticeFor(uint64_t seed) const {
@@ -121,7 +125,7 @@ class SeedRunner {
     const SimulationResult& result = outcome.result;
     simulated_ += result.simulated + outcome.simulated_again;
     events_ += result.events;
-    report_.undecided += result.undecided ? 1 : 0;
+    if (result.undecided && report_.undecided++ == 0) first_undecided_ = seed;
     report_.operations += result.operations;
     ShowProgress("");
     if (options_.hashes)
@@ -157,9 +161,16 @@ class SeedRunner {
         "%.0f simulated seconds and %d events in %.1f s: %.0f simulated seconds per second of one core\n",
         InSeconds(simulated_), events_, InSeconds(SteadyNow() - begin_), InSeconds(simulated_) / processor);
     if (report_.undecided > 0) {
-      out_ << report_.undecided << " client histories undecided: the linearizability checker reached its step limit\n";
+      out_ << Wrapped("", absl::StrCat(report_.undecided,
+                                       " client histories undecided: the linearizability checker reached its step "
+                                       "limit, first in seed ",
+                                       first_undecided_, ". KeysOf() and Model::Hash() make its search shorter."));
     }
-    out_ << report_.passed << " passed, " << report_.failures.size() << " failed" << std::endl;
+    if (report_.exit_code == ExitCode::kUndecided) {
+      out_ << "FAILED: no seed was checked for linearizability" << std::endl;
+    } else {
+      out_ << report_.passed << " passed, " << report_.failures.size() << " failed" << std::endl;
+    }
   }
 
   const ApplicationFactory& application_;
@@ -175,6 +186,7 @@ class SeedRunner {
   uint64_t failures_seen_ = 0;
   std::map<uint64_t, Outcome> unreported_;  // finished seeds that wait for the report of an earlier seed
   SeedReport report_;
+  uint64_t first_undecided_ = 0;
   uint64_t events_ = 0;
   Duration simulated_{};
 };

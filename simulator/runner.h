@@ -15,7 +15,8 @@
 
 namespace raftly::sim {
 
-enum class ExitCode { kPassed = 0, kSafety = 1, kLiveness = 2, kNotDeterministic = 3, kUsage = 64 };
+// kUndecided means that no seed has failed, but that the linearizability checker has given up in every seed.
+enum class ExitCode { kPassed = 0, kSafety = 1, kLiveness = 2, kNotDeterministic = 3, kUndecided = 4, kUsage = 64 };
 
 struct SeedFailure {
   uint64_t seed = 0;
@@ -29,11 +30,11 @@ struct SeedFailure {
 struct RunOptions {
   uint64_t first_seed = 1;
   uint64_t last_seed = 100;
-  uint64_t minutes = 0;       // If this is not 0, new seeds start for this many minutes, and last_seed is ignored.
+  uint64_t minutes = 0;       // A value above 0 replaces last_seed: new seeds start for this many minutes.
   uint64_t max_failures = 1;  // The runner stops after this many failing seeds. 0 means no limit.
   uint64_t threads = 0;       // how many seeds run in parallel; 0 means one per core
-  // Every n-th seed runs twice, to check that the application is deterministic. So do the first seed and all failing
-  // seeds. 0 turns the check off.
+  // To check that the application is deterministic, the runner repeats the first seed, each failing seed, and each
+  // multiple of this number. 0 turns the check off.
   uint64_t verify_every = 16;
   bool trace = false;   // whether to print all events of each run
   bool hashes = false;  // whether to print a hash of the events of each run
@@ -60,8 +61,8 @@ struct SeedReport {
 // seeds. If the application crashes the process, a line on standard error names the seed.
 SeedReport RunSeeds(const ApplicationFactory& application, const RunOptions& options, std::ostream& out);
 
-// Changes `options` according to command-line flags. After --help or a mistake, the function prints a message and
-// returns the code with which the program should exit. --help also prints `more_help`.
+// Changes `options` according to command-line flags, and returns nullopt. After --help or a mistake, the function
+// prints a message and returns the code with which the program should exit. --help also prints `more_help`.
 std::optional<ExitCode> ReadFlags(const std::string& program, const std::vector<std::string>& flags,
                                   RunOptions& options, const std::string& more_help = "");
 

@@ -1,5 +1,7 @@
 #include "simulator/snapshot_probe.h"
 
+#include <algorithm>
+
 namespace raftly::sim {
 
 void SnapshotProbe::Apply(StateMachine& machine, Index after, Index through) const {
@@ -18,11 +20,15 @@ bool SnapshotProbe::Restores(Index snapshot, Index compared_at, const Conditions
   const auto source = Replay(snapshot);
   const auto exporter = source->Save();
   std::string bytes;
+  size_t wanted = conditions.part_bytes;
   bool more = true;
   for (int reads = 0; more; ++reads) {
+    if (reads == kMaxReads) return false;
     if (reads == conditions.reads_before_later_entries) Apply(*source, snapshot, Index{UINT64_MAX});
     std::string part;
-    more = exporter->Read(conditions.part_bytes, part);
+    more = exporter->Read(wanted, part);
+    // An exporter may append nothing until it is asked for enough bytes to hold its next record.
+    if (part.empty()) wanted = std::min(2 * wanted, kLargePartBytes);
     bytes += part;
   }
   const auto target = Replay(conditions.replaced);
@@ -32,7 +38,9 @@ bool SnapshotProbe::Restores(Index snapshot, Index compared_at, const Conditions
   }
   if (!importer->Finish().ok()) return false;
   Apply(*target, snapshot, compared_at);
-  return application_.Digest(*target) == application_.Digest(*Replay(compared_at));
+  const auto expected = Replay(compared_at);
+  return application_.Digest(*target) == application_.Digest(*expected) &&
+         application_.CheckInvariants(*target).ok() == application_.CheckInvariants(*expected).ok();
 }
 
 SnapshotBug SnapshotProbe::FindBug(Index snapshot, Index replaced, Index compared_at) const {

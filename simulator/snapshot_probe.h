@@ -30,8 +30,11 @@ class SnapshotProbe {
   SnapshotBug FindBug(Index snapshot, Index replaced, Index compared_at) const;
 
  private:
+  static constexpr size_t kLargePartBytes = size_t{1} << 20;
+  static constexpr int kMaxReads = 10'000'000;  // An exporter that needs more calls of Read() counts as endless.
+
   struct Conditions {
-    size_t part_bytes = size_t{1} << 20;
+    size_t part_bytes = kLargePartBytes;
     Index replaced = {};
     int reads_before_later_entries = -1;  // A negative number means that no later entries are applied.
   };

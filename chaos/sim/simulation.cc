@@ -261,6 +261,10 @@ std::string AdviceFor(std::string_view violation) {
     return "Read must return false after the last part. If the state is just large, let Read append about as many "
            "bytes as it is asked for, and override Application::ExpectedSnapshotBytes.";
   }
+  if (violation.starts_with("liveness: no write succeeded")) {
+    return "Check that NextRequest can always choose a write that Application::Succeeded accepts. If the state grows "
+           "beyond a few KiB, also override Application::ExpectedSnapshotBytes.";
+  }
   if (violation.starts_with("liveness: ")) {
     return "If the state grows beyond a few KiB, the simulator may just be sending snapshots too slowly. In that case, "
            "override Application::ExpectedSnapshotBytes.";

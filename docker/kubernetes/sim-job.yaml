@@ -23,10 +23,10 @@ spec:
     rules:
       - action: Ignore
         onPodConditions: [{ type: DisruptionTarget, status: "True" }]
-      # Do not retry after a safety violation (1), a liveness violation (2), a run that is not deterministic (3) or
-      # wrong usage (64): the result would be the same.
+      # Do not retry after a safety violation (1), a liveness violation (2), a run that is not deterministic (3),
+      # undecided histories (4) or wrong usage (64): the result would be the same.
       - action: FailIndex
-        onExitCodes: { containerName: sim, operator: In, values: [1, 2, 3, 64] }
+        onExitCodes: { containerName: sim, operator: In, values: [1, 2, 3, 4, 64] }
   template:
     metadata:
       labels: { app.kubernetes.io/name: raftly-sim }

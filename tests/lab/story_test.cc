@@ -243,6 +243,12 @@ TEST(LabDocument, ErrorsNameTheField) {
   EXPECT_THAT(error(R"("title": "fine")"), Not(HasSubstr("field")));
 }
 
+TEST(Paragraph, KeepsTheDollarSignOfACommand) {
+  Paragraph paragraph;
+  paragraph.Add("n1", "$ no longer has pay $5.", "$ no longer have pay $5.");
+  EXPECT_EQ(paragraph.text(), "n1 no longer has pay $5.");
+}
+
 TEST(Paragraph, MergesSubjectsAndOppositeLinks) {
   Paragraph paragraph;
   for (const char* node : {"n3", "n1", "n2", "n1"}) paragraph.Add(node, "$ crashes.", "$ crash.");

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include <atomic>
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -20,7 +21,23 @@ using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-enum class Bug { kNone, kSaveOmitsJar, kSaveOmitsHiddenField, kLoadAdds, kLateExport, kApply, kRead, kGlobal, kCrash };
+enum class Bug {
+  kNone,
+  kSaveOmitsJar,
+  kSaveAndDigestOmitJar,
+  kSaveOmitsHiddenField,
+  kLoadAdds,
+  kLateExport,
+  kApply,
+  kRead,
+  kGlobal,
+  kCrash
+};
+
+int OverflowStack(const volatile int* depth) {
+  const volatile int next = *depth + 1;
+  return next < 0 ? 0 : OverflowStack(&next) + next;
+}
 
 // Two jars with ten coins in all. Each command moves one coin. The hidden field `moves` decides the direction.
 struct Jars : StateMachine {
@@ -37,14 +54,16 @@ struct Jars : StateMachine {
     return "moved";
   }
   std::string Encoded() const {
-    return absl::StrCat(left, " ", bug == Bug::kSaveOmitsJar ? 0 : right, " ",
+    return absl::StrCat(left, " ", bug == Bug::kSaveOmitsJar || bug == Bug::kSaveAndDigestOmitJar ? 0 : right, " ",
                         bug == Bug::kSaveOmitsHiddenField ? 0 : moves);
   }
   Format format() const override { return {"jars", 1}; }
   std::unique_ptr<StateExporter> Save() override {
     struct Late : StateExporter {
       explicit Late(const Jars& live) : jars(live) {}
-      bool Read(size_t, std::string& out) override {
+      // An exporter may return nothing while its next record is larger than `bytes`.
+      bool Read(size_t bytes, std::string& out) override {
+        if (bytes < jars.Encoded().size()) return true;
         out += jars.Encoded();
         return false;
       }
@@ -54,6 +73,7 @@ struct Jars : StateMachine {
   }
   std::unique_ptr<StateImporter> Load(uint32_t, Index) override {
     return NewStringStateImporter([this](const std::string& state) {
+      has_loaded = true;
       if (bug == Bug::kLoadAdds) salt += moves;
       std::istringstream(state) >> left >> right >> moves;
       return absl::OkStatus();
@@ -65,6 +85,7 @@ struct Jars : StateMachine {
   int right = 5;
   int moves = 0;
   int64_t salt = 0;
+  bool has_loaded = false;
 };
 
 struct JarsModel {
@@ -82,7 +103,7 @@ class JarsSimulation : public Application<Jars> {
   explicit JarsSimulation(Bug bug) : bug_(bug) {}
   std::unique_ptr<Jars> NewStateMachine() override { return std::make_unique<Jars>(bug_); }
   uint64_t Digest(const Jars& jars) override {
-    return HashOf(absl::StrCat(jars.left, " ", jars.right, " ", jars.salt));
+    return HashOf(absl::StrCat(jars.left, " ", bug_ == Bug::kSaveAndDigestOmitJar ? 0 : jars.right, " ", jars.salt));
   }
   Request NextRequest(Random& random, const Client&) override {
     return random.Chance(200) ? Request::Read("the moves") : Request::Write("move");
@@ -108,11 +129,18 @@ class Runner : public ::testing::Test {
   ~Runner() override { std::filesystem::remove_all(pages_); }
 
   // Returns the output, with single spaces between its words.
+  template <class Simulation = JarsSimulation>
   std::string Run(Bug bug, RunOptions options = {}) {
     options.pages = pages_;
     std::ostringstream out;
-    report_ = RunSeeds(FactoryOf<JarsSimulation>(bug), options, out);
+    report_ = RunSeeds(FactoryOf<Simulation>(bug), options, out);
     return absl::StrJoin(absl::StrSplit(out.str(), absl::ByAnyChar(" \n"), absl::SkipEmpty()), " ");
+  }
+
+  std::string Page() const {
+    std::ostringstream page;
+    page << std::ifstream(report_.failures.at(0).page).rdbuf();
+    return page.str();
   }
 
   const std::string pages_ = absl::StrCat(::testing::TempDir(), "raftly-runner-", getpid());
@@ -130,9 +158,7 @@ TEST_F(Runner, LossySnapshotIsFollowedFromItsAuthorToTheBrokenInvariant) {
   const std::string output = Run(Bug::kSaveOmitsJar);
   ASSERT_EQ(report_.failures.size(), 1u);
   EXPECT_EQ(report_.exit_code, ExitCode::kSafety);
-  std::ostringstream page;
-  page << std::ifstream(report_.failures[0].page).rdbuf();
-  for (const std::string& text : {output, page.str()}) {
+  for (const std::string& text : {output, Page()}) {
     for (const char* part :
          {"calls Save() to take a snapshot", "finishes the snapshot at index", "has taken. From now on",
           "breaks an invariant: coins are missing", "Save() followed by Load() does not restore"}) {
@@ -140,13 +166,32 @@ TEST_F(Runner, LossySnapshotIsFollowedFromItsAuthorToTheBrokenInvariant) {
     }
   }
   EXPECT_THAT(output, ContainsRegex("right -?[0-9]+ 0 !"));
-  EXPECT_NE(page.str().find(R"(id="saved-engine" type="text/plain"></script>)"), std::string::npos);
+  EXPECT_NE(Page().find(R"(id="saved-engine" type="text/plain"></script>)"), std::string::npos);
 }
 
 TEST_F(Runner, FieldThatSnapshotAndDigestOmitIsBlamedOnTheSnapshot) {
   const std::string output = Run(Bug::kSaveOmitsHiddenField);
   EXPECT_THAT(output, HasSubstr("Save() followed by Load() does not restore"));
   EXPECT_THAT(output, HasSubstr("a field that Digest() does not cover"));
+}
+
+TEST_F(Runner, FieldThatOnlyAnInvariantSeesIsBlamedOnTheSnapshot) {
+  const std::string output = Run(Bug::kSaveAndDigestOmitJar);
+  EXPECT_THAT(output, HasSubstr("Save() followed by Load() does not restore"));
+  EXPECT_THAT(output, HasSubstr("a field that Digest() does not cover"));
+}
+
+TEST_F(Runner, ReadThatChangesTheStateIsNotBlamedOnAnEarlierSnapshot) {
+  struct MutatingReads : JarsSimulation {
+    using JarsSimulation::JarsSimulation;
+    std::string Read(const Jars& jars, std::string_view query) override {
+      if (jars.has_loaded) ++const_cast<Jars&>(jars).salt;
+      return JarsSimulation::Read(jars, query);
+    }
+  };
+  const std::string output = Run<MutatingReads>(Bug::kNone);
+  EXPECT_THAT(output, HasSubstr("Reads and Save() must not change the state"));
+  EXPECT_THAT(output, Not(HasSubstr("a field that Digest() does not cover")));
 }
 
 TEST_F(Runner, ImporterThatKeepsOldStateIsBlamed) {
@@ -172,6 +217,102 @@ TEST_F(Runner, WrongResponseIsShownInTheStory) {
   EXPECT_THAT(output, HasSubstr("The state machine and the model disagree"));
 }
 
+TEST_F(Runner, ClusterWithoutProgressGetsAStoryAndAPage) {
+  struct RefusedWrites : JarsSimulation {
+    using JarsSimulation::JarsSimulation;
+    bool Succeeded(const Operation&) override { return false; }
+  };
+  const std::string output = Run<RefusedWrites>(Bug::kNone);
+  EXPECT_EQ(report_.exit_code, ExitCode::kLiveness);
+  EXPECT_THAT(output, HasSubstr("FAILED seed 1 (liveness) liveness: no write succeeded"));
+  EXPECT_THAT(output, HasSubstr("The run:"));
+  EXPECT_THAT(output, HasSubstr("a write that Application::Succeeded accepts"));
+  EXPECT_NE(Page().find("The cluster makes no progress"), std::string::npos);
+}
+
+TEST_F(Runner, FailureWithoutAProtectionIsNotBlamedOnTheApplication) {
+  const std::string output = Run(Bug::kNone, {.protections = {.quorum_commit = false}});
+  EXPECT_THAT(output, HasSubstr("--without quorum_commit"));
+  EXPECT_THAT(output, HasSubstr("the application may well be correct"));
+  EXPECT_THAT(output, Not(HasSubstr("Look ")));
+}
+
+TEST_F(Runner, TextsOfTheApplicationAreEscaped) {
+  static constexpr const char* kText = "</script><!--<b>{{script}}\x1b[2J\xff";
+  struct HostileTexts : JarsSimulation {
+    using JarsSimulation::JarsSimulation;
+    absl::Status CheckInvariants(const Jars& jars) override {
+      return JarsSimulation::CheckInvariants(jars).ok() ? absl::OkStatus() : absl::InternalError(kText);
+    }
+    std::string DescribeRequest(const Request&) override { return kText; }
+    std::string DescribeResponse(const Request&, std::string_view) override { return kText; }
+    std::map<std::string, std::string> DescribeState(const Jars&) override { return {{kText, kText}}; }
+  };
+  const std::string output = Run<HostileTexts>(Bug::kApply);
+  EXPECT_THAT(output, HasSubstr("{{script}}\\x1b[2J\\xff"));
+  EXPECT_EQ(output.find_first_of("\x1b\xff"), output.npos);
+  const std::string page = Page();
+  EXPECT_NE(page.find("\\u003c/script>\\u003c!--\\u003cb>{{script}}"), page.npos);
+  EXPECT_EQ(page.find("<b>{{script}}"), page.npos);
+}
+
+TEST_F(Runner, SeedStillFailsIfItsPageCannotBeWritten) {
+  std::ofstream(pages_) << "a file, and not a directory";
+  EXPECT_THAT(Run(Bug::kApply), HasSubstr("page: could not be written to " + pages_));
+  EXPECT_EQ(report_.exit_code, ExitCode::kSafety);
+  EXPECT_EQ(report_.failures.at(0).page, "");
+}
+
+// Accepts any order of the operations until the last response, and never recognizes a state. So the search is endless.
+class EndlessModel : public Model {
+ public:
+  bool Take(const Step& step) override { return step.operation != last_; }
+  std::unique_ptr<Model> Clone() const override { return std::make_unique<EndlessModel>(*this); }
+  bool Equals(const Model&) const override { return false; }
+  std::vector<Step> Plan(const std::vector<const Operation*>& operations) override {
+    std::vector<Step> steps;
+    for (const Operation* operation : operations) {
+      steps.push_back({.operation = operation});
+      if (operation->outcome == Operation::Outcome::kOk) last_ = operation;
+    }
+    return steps;
+  }
+
+ private:
+  const Operation* last_ = nullptr;
+};
+
+TEST_F(Runner, RunInWhichEveryHistoryIsUndecidedDoesNotPass) {
+  struct Undecidable : JarsSimulation {
+    using JarsSimulation::JarsSimulation;
+    std::unique_ptr<Model> NewModel() override { return std::make_unique<EndlessModel>(); }
+  };
+  const std::string output = Run<Undecidable>(Bug::kNone, {.last_seed = 1, .verify_every = 0});
+  EXPECT_EQ(report_.exit_code, ExitCode::kUndecided);
+  EXPECT_THAT(output, HasSubstr("first in seed 1."));
+  EXPECT_THAT(output, Not(HasSubstr("passed")));
+}
+
+TEST_F(Runner, HugeTimeLimitDoesNotEndTheRunAtOnce) {
+  Run(Bug::kGlobal, {.minutes = UINT64_MAX, .threads = 1});
+  EXPECT_EQ(report_.exit_code, ExitCode::kNotDeterministic);
+}
+
+TEST(Flags, SeedOverridesTheTimeLimitOfTheProgram) {
+  RunOptions options{.minutes = 10};
+  EXPECT_EQ(ReadFlags("test", {"--seed", "7"}, options), std::nullopt);
+  EXPECT_EQ(options.minutes, 0u);
+  EXPECT_EQ(ReadFlags("test", {"--minutes", "3", "--seeds", "7-9"}, options), std::nullopt);
+  EXPECT_EQ(options.minutes, 3u);
+}
+
+TEST(Flags, MistakesAreRejected) {
+  for (const char* flag : {"--seeds=9-7", "--seeds=", "--seed=-1", "--trace=false"}) {
+    RunOptions options;
+    EXPECT_EQ(ReadFlags("test", {flag}, options), ExitCode::kUsage) << flag;
+  }
+}
+
 TEST_F(Runner, GlobalStateIsReportedAsNotDeterministic) {
   EXPECT_THAT(Run(Bug::kGlobal), HasSubstr("FAILED seed 1 (not deterministic)"));
   EXPECT_EQ(report_.exit_code, ExitCode::kNotDeterministic);
@@ -191,6 +332,20 @@ TEST_F(Runner, EmptyRangeOfSeedsDoesNotPass) {
 
 TEST_F(Runner, CrashNamesItsSeed) {
   EXPECT_DEATH(Run(Bug::kCrash, {.first_seed = 4, .last_seed = 4}), "FAILED seed 4 \\(crash\\)\n  reproduce: --seed 4");
+}
+
+TEST_F(Runner, StackOverflowNamesItsSeed) {
+  struct EndlessRecursion : JarsSimulation {
+    using JarsSimulation::JarsSimulation;
+    uint64_t Digest(const Jars& jars) override { return static_cast<uint64_t>(OverflowStack(&jars.moves)); }
+  };
+  EXPECT_DEATH(Run<EndlessRecursion>(Bug::kNone, {.last_seed = 1}), "FAILED seed 1 \\(crash\\)");
+}
+
+TEST_F(Runner, SignalHandlersOfTheProgramAreRestored) {
+  const auto previous = std::signal(SIGFPE, SIG_IGN);
+  Run(Bug::kNone, {.last_seed = 2, .threads = 2, .verify_every = 0});
+  EXPECT_EQ(std::signal(SIGFPE, previous), SIG_IGN);
 }
 
 TEST_F(Runner, FailingSeedFailsTheTestAndNamesTheCommandThatRepeatsIt) {

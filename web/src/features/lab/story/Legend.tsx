@@ -5,7 +5,7 @@ import { BOX_HEIGHT, boxesOf, boxWidth, type BoxLook } from "@/features/lab/stor
 
 const ITEMS: { box: BoxLook; words: string; matches: (box: BoxLook) => boolean }[] = [
   {
-    box: { text: "k=v", state: "committed", focus: true },
+    box: { text: "entry", state: "committed", focus: true },
     words: "the write to watch",
     matches: (box) => box.focus === true,
   },
@@ -15,12 +15,12 @@ const ITEMS: { box: BoxLook; words: string; matches: (box: BoxLook) => boolean }
     matches: (box) => box.text === "",
   },
   {
-    box: { text: "k=v", state: "uncommitted" },
+    box: { text: "entry", state: "uncommitted" },
     words: "not committed yet",
     matches: (box) => box.state === "uncommitted",
   },
-  { box: { text: "k=v", state: "unsynced" }, words: "not on disk", matches: (box) => box.state === "unsynced" },
-  { box: { text: "k=v", state: "removed" }, words: "deleted", matches: (box) => box.state === "removed" },
+  { box: { text: "entry", state: "unsynced" }, words: "not on disk", matches: (box) => box.state === "unsynced" },
+  { box: { text: "entry", state: "removed" }, words: "deleted", matches: (box) => box.state === "removed" },
 ];
 
 export function Legend({ story }: { story: Story }) {
