@@ -157,7 +157,7 @@ Drafts ShortenRandomRun(Drafts steps, const Experiment& experiment, const TraceE
   if (const std::string conditions = DescribeConditions(SettingsOf(experiment)); !conditions.empty())
     introduction.text.Add(conditions);
   if (std::ranges::count_if(events, IsRandomCall) > kMaxToldOperations) {
-    introduction.text.Add("Clients read and write throughout the run. The story shows only the requests that matter.");
+    introduction.text.Add("Clients read and write throughout the run. The story omits most of their requests.");
     std::set<size_t> routine;
     for (const TraceEvent& event : events) {
       if (IsRandomCall(event) || event.fields.contains("by")) routine.insert(event.position);

@@ -78,6 +78,16 @@ void AddColumn(StateTable& table, const std::string& title, const NamedValues& v
   }
 }
 
+Index Before(Index index) { return Index{std::max<uint64_t>(index.value, 1) - 1}; }
+
+StateTable StatesAround(AnyApplication& application, const Evidence& evidence, Index index) {
+  const SnapshotProbe probe(application, evidence.log);
+  StateTable table;
+  AddColumn(table, absl::StrCat("before entry ", index.value), application.DescribeState(*probe.Replay(Before(index))));
+  AddColumn(table, absl::StrCat("after entry ", index.value), application.DescribeState(*probe.Replay(index)));
+  return table;
+}
+
 class StateDiagnosis {
  public:
   StateDiagnosis(AnyApplication& application, const Evidence& evidence)
@@ -101,6 +111,9 @@ class StateDiagnosis {
       AddColumn(diagnosis_.states, "on " + culprit->node, culprit->values);
       const std::optional<SnapshotBug> bug = repeatable ? SnapshotBugOf(*culprit) : std::nullopt;
       bug ? BlameSnapshot(*culprit, *bug, same_digest) : BlameChance(*culprit);
+      if (culprit->values == application_.DescribeState(*expected)) {
+        diagnosis_.advice.emplace_back("The two states differ in something that DescribeState() does not show.");
+      }
     }
     const std::string& complaint = evidence_.broken_invariant;
     if (!complaint.empty()) {
@@ -129,11 +142,8 @@ class StateDiagnosis {
   }
 
   void BlameCommand() {
-    const Index before{std::max<uint64_t>(index_, 1) - 1};
-    const std::string command = CommandsBetween(application_, evidence_, before, last_.index);
-    AddColumn(diagnosis_.states, absl::StrCat("before entry ", index_),
-              application_.DescribeState(*probe_.Replay(before)));
-    AddColumn(diagnosis_.states, absl::StrCat("after entry ", index_), last_.values);
+    const std::string command = CommandsBetween(application_, evidence_, Before(last_.index), last_.index);
+    diagnosis_.states = StatesAround(application_, evidence_, last_.index);
     finding_.clues = {{last_.moment, absl::StrCat(last_.node, " applies entry ", index_, ": ",
                                                   command.empty() ? "an entry of Raft itself" : command, ".")}};
     finding_.headline = absl::StrCat("Entry ", index_, " breaks an invariant.");
@@ -190,6 +200,72 @@ class StateDiagnosis {
   Diagnosis diagnosis_;
 };
 
+std::string QuotedResponse(AnyApplication& application, const Request& request, const std::string& response) {
+  return absl::StrCat("\"", Shortened(ResponseText(application, {.request = request, .response = response})), "\"");
+}
+
+// Looks for a write that its client has repeated, and whose repetition changes the state or belongs to `blamed`.
+std::optional<Clue> ClueAboutRepeatedWrite(AnyApplication& application, const Evidence& evidence,
+                                           const Operation& blamed) {
+  std::multimap<std::string_view, const Operation*> senders;
+  for (const auto& [number, operation] : evidence.operations) senders.emplace(operation.request.command, &operation);
+  std::map<const Operation*, std::pair<Index, std::string>> first_attempts;
+  const auto machine = application.NewStateMachine();
+  for (const auto& [index, entry] : evidence.log) {
+    const uint64_t before = application.Digest(*machine);
+    const std::string response = machine->Apply(entry);
+    if (senders.count(entry.data.view()) != 1) continue;
+    const Operation& operation = *senders.find(entry.data.view())->second;
+    const auto [first, is_new] = first_attempts.try_emplace(&operation, index, response);
+    if (is_new || !operation.request.retry) continue;
+    const auto& [first_index, first_response] = first->second;
+    const bool changes_state = application.Digest(*machine) != before;
+    if (!changes_state && (operation.number != blamed.number || response == first_response)) continue;
+    const Request& request = operation.request;
+    return Clue{evidence.first_states.at(index).moment,
+                absl::StrCat("Client ", operation.client, " has repeated \"",
+                             Shortened(RequestText(application, request)), "\". Apply() returns ",
+                             QuotedResponse(application, request, first_response), " for entry ", first_index.value,
+                             ", and ", QuotedResponse(application, request, response), " for the repetition in entry ",
+                             index.value, changes_state ? ", which changes the state again." : "."),
+                true};
+  }
+  return std::nullopt;
+}
+
+Diagnosis DiagnoseHistory(AnyApplication& application, const Evidence& evidence) {
+  const SimulationResult& simulation = evidence.simulation;
+  const Operation& blamed = evidence.operations.at(simulation.contradicting.back());
+  Finding finding{.text = simulation.violation,
+                  .events = evidence.contradicting_events,
+                  .headline = "No order of the clients' operations explains all responses."};
+  if (simulation.expected_response && simulation.expected_response != blamed.response) {
+    finding.headline =
+        absl::StrCat("Client ", blamed.client, " gets ", QuotedResponse(application, blamed.request, blamed.response),
+                     " for \"", Shortened(RequestText(application, blamed.request)), "\", but the model expects ",
+                     QuotedResponse(application, blamed.request, *simulation.expected_response), ".");
+  }
+  Diagnosis diagnosis{.advice = {"The state machine and the model disagree, and either one may be wrong."}};
+  if (blamed.index && evidence.log.contains(*blamed.index)) {
+    diagnosis.states = StatesAround(application, evidence, *blamed.index);
+  }
+  if (const std::optional<Clue> clue = ClueAboutRepeatedWrite(application, evidence, blamed)) {
+    finding.clues = {*clue};
+    diagnosis.advice.emplace_back(
+        "The log contains a write twice, because its client has repeated it. Apply() must recognize the repetition, "
+        "and return the first response without executing the write again.");
+  } else if (!evidence.has_faults) {
+    diagnosis.advice.push_back(absl::StrCat("This run needs no crash or other fault. Compare how the model and ",
+                                            blamed.request.is_read ? "Read()" : "Apply()",
+                                            " handle this request and the writes before it."));
+  }
+  if (!application.KeysOf(blamed).empty()) {
+    diagnosis.advice.emplace_back("Also check that KeysOf() names every key that a request uses.");
+  }
+  diagnosis.verdicts = {{kLinearizability.name, kLinearizability.rule, finding}};
+  return diagnosis;
+}
+
 // Tests the newest snapshots of the run, and returns advice if one of them reveals a bug.
 std::vector<std::string> AdviceAboutSnapshots(AnyApplication& application, const Evidence& evidence) {
   constexpr size_t kMaxProbes = 20;
@@ -208,22 +284,18 @@ std::vector<std::string> AdviceAboutSnapshots(AnyApplication& application, const
 
 Diagnosis Diagnose(AnyApplication& application, const Evidence& evidence) {
   if (!evidence.suspects.empty()) return StateDiagnosis(application, evidence).Run();
+  if (!evidence.simulation.contradicting.empty()) return DiagnoseHistory(application, evidence);
   const std::string& violation = evidence.simulation.violation;
-  Finding finding{.text = violation, .events = evidence.contradicting_events};
-  Guarantee guarantee = evidence.simulation.verdict == Verdict::kLiveness ? kProgress : kOtherChecks;
-  std::vector<std::string> advice;
-  if (violation.starts_with("linearizability")) {
-    guarantee = kLinearizability;
-    finding.headline = "No order of the clients' operations explains all responses.";
-  } else {
-    finding.events = {evidence.end.event};
-    finding.headline = evidence.simulation.verdict == Verdict::kLiveness
-                           ? "The cluster makes no progress, although it should."
-                           : absl::StrCat("A check fails: ", violation, ".");
-    // An application that breaks the rules of the interface, for example with an endless snapshot, cannot be probed.
-    if (!violation.starts_with("application:")) advice = AdviceAboutSnapshots(application, evidence);
-  }
-  return {.verdicts = {{guarantee.name, guarantee.rule, finding}}, .states = {}, .advice = advice};
+  const bool is_liveness = evidence.simulation.verdict == Verdict::kLiveness;
+  const Finding finding{.text = violation,
+                        .events = {evidence.end.event},
+                        .headline = is_liveness ? "The cluster makes no progress, although it should."
+                                                : absl::StrCat("A check fails: ", Printable(violation), ".")};
+  const Guarantee& guarantee = is_liveness ? kProgress : kOtherChecks;
+  Diagnosis diagnosis{.verdicts = {{guarantee.name, guarantee.rule, finding}}};
+  // An application that breaks the rules of the interface, for example with an endless snapshot, cannot be probed.
+  if (!violation.starts_with("application:")) diagnosis.advice = AdviceAboutSnapshots(application, evidence);
+  return diagnosis;
 }
 
 }  // namespace raftly::sim

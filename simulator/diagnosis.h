@@ -49,8 +49,11 @@ struct Evidence {
   // The state that has ended the run comes first. If an earlier state at the same index differs, that state follows.
   // The list is empty if the violation is not about a node's state.
   std::vector<ObservedState> suspects;
-  std::string broken_invariant;              // the application's complaint about the first suspect; may be empty
-  std::vector<size_t> contradicting_events;  // the calls and answers that prove a violation of linearizability
+  std::string broken_invariant;                 // the application's complaint about the first suspect; may be empty
+  std::vector<size_t> contradicting_events;     // the calls and answers that prove a violation of linearizability
+  std::map<uint64_t, Operation> operations;     // all operations of clients, by their numbers
+  std::map<Index, ObservedState> first_states;  // for each index, the state of the first node that reached it
+  bool has_faults = false;                      // whether the simulator has injected a fault
 };
 
 // A table that shows states side by side. Each row holds one named value for each column.

@@ -28,6 +28,7 @@ std::string Usage(const std::string& program, const RunOptions& defaults, const 
       "  --threads T       number of seeds to run in parallel (default: one per core)\n"
       "  --pages D         explain each failing seed with an HTML page in directory D\n"
       "                    (default: %s)\n"
+      "  --no-shrink       do not search for a shorter run with the same failure\n"
       "  --trace           print a trace of each run\n"
       "  --hashes          print a hash of each run's events, to compare two builds\n"
       "  --verify-every N  run the first seed, every N-th seed and each failing seed\n"
@@ -50,7 +51,7 @@ absl::Status BadValue(const std::string& flag, const std::string& value, const s
 }
 
 absl::Status ParseNumber(const std::string& flag, const std::string& value, uint64_t* number) {
-  return absl::SimpleAtoi(value, number) ? absl::OkStatus() : BadValue(flag, value, "a number");
+  return absl::SimpleAtoi(value, number) ? absl::OkStatus() : BadValue(flag, value, "a whole number");
 }
 
 absl::Status ParseSeeds(const std::string& value, RunOptions& options) {
@@ -66,9 +67,9 @@ absl::Status ParseWithout(const std::string& value, Protections& protections) {
   const std::vector<std::string> names = absl::StrSplit(value, ',');
   for (const std::string& name : names) {
     if (DisableProtection(name, protections)) continue;
-    std::string known;
-    for (const NamedProtection& protection : AllProtections()) absl::StrAppend(&known, " ", protection.name);
-    return BadValue("without", name, absl::StrCat("one of:", known));
+    std::vector<std::string> known;
+    for (const NamedProtection& protection : AllProtections()) known.emplace_back(protection.name);
+    return absl::InvalidArgumentError("--without: " + cli::UnknownName("protection", name, known));
   }
   return absl::OkStatus();
 }
@@ -100,9 +101,9 @@ absl::Status Set(const std::string& flag, const std::string& value, RunOptions& 
 
 // Accepts `--flag value` and `--flag=value`, with one or two dashes. Sets `help` if the user asks for help.
 absl::Status Parse(const std::vector<std::string>& arguments, RunOptions& options, bool& help) {
-  const std::vector<std::string> flags = {"--seed",    "--seeds",        "--trace",       "--hashes",  "--minutes",
-                                          "--threads", "--verify-every", "--without",     "--members", "--bandwidth",
-                                          "--pages",   "--help",         "--max-failures"};
+  const std::vector<std::string> flags = {"--seed",    "--seeds",        "--trace",        "--hashes",   "--minutes",
+                                          "--threads", "--verify-every", "--without",      "--members",  "--bandwidth",
+                                          "--pages",   "--help",         "--max-failures", "--no-shrink"};
   std::set<std::string> given;
   for (size_t i = 0; i < arguments.size(); ++i) {
     const std::string& argument = arguments[i];
@@ -113,12 +114,13 @@ absl::Status Parse(const std::vector<std::string>& arguments, RunOptions& option
     flag.first.erase(0, flag.first.starts_with("--") ? 2 : 1);
     if (bool* const on = flag.first == "trace"                       ? &options.trace
                          : flag.first == "hashes"                    ? &options.hashes
+                         : flag.first == "no-shrink"                 ? &options.shrink
                          : flag.first == "h" || flag.first == "help" ? &help
                                                                      : nullptr) {
       if (argument.find('=') != argument.npos) {
         return absl::InvalidArgumentError(absl::StrCat("--", flag.first, " takes no value"));
       }
-      *on = true;
+      *on = flag.first != "no-shrink";
       continue;
     }
     if (std::ranges::count(flags, "--" + flag.first) == 0) {
@@ -130,6 +132,9 @@ absl::Status Parse(const std::vector<std::string>& arguments, RunOptions& option
     }
     if (absl::Status status = Set(flag.first, flag.second, options); !status.ok()) return status;
     given.insert(flag.first);
+  }
+  if (given.contains("seed") && given.contains("seeds")) {
+    return absl::InvalidArgumentError("use either --seed or --seeds, but not both");
   }
   // Seeds on the command line override a time limit that the program has set, so that a replay runs only its seed.
   if ((given.contains("seed") || given.contains("seeds")) && !given.contains("minutes")) options.minutes = 0;

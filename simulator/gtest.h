@@ -18,8 +18,9 @@
 
 namespace raftly::sim {
 
-// Succeeds if all seeds pass. The message of a failure contains the command that runs the failing seed again. Flags in
-// the environment variable RAFTLY_SIM, such as "--seeds 1-10000", override `options`. Call this function inside a test.
+// Succeeds if all seeds pass. Reports go to standard output. The message of a failure contains the command that runs
+// the failing seed again. Flags in the environment variable RAFTLY_SIM, such as "--seeds 1-10000", override `options`.
+// Call this function inside a test.
 inline testing::AssertionResult SeedsPass(const ApplicationFactory& application, RunOptions options = {},
                                           SeedReport* report = nullptr) {
   const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();
@@ -36,12 +37,15 @@ inline testing::AssertionResult SeedsPass(const ApplicationFactory& application,
   if (ReadFlags("RAFTLY_SIM", {std::istream_iterator<std::string>(words), {}}, options)) {
     return testing::AssertionFailure() << "no seed has run, because of the flags in RAFTLY_SIM";
   }
-  std::ostringstream out;
-  const SeedReport result = RunSeeds(application, options, out);
+  const SeedReport result = RunSeeds(application, options, std::cout);
   if (report != nullptr) *report = result;
-  if (result.exit_code != ExitCode::kPassed) return testing::AssertionFailure() << "\n" << out.str();
-  std::cout << out.str();
-  return testing::AssertionSuccess();
+  if (result.exit_code == ExitCode::kPassed) return testing::AssertionSuccess();
+  testing::AssertionResult failed = testing::AssertionFailure() << "see the simulator's report above";
+  for (const SeedFailure& failure : result.failures) {
+    failed << "\nseed " << failure.seed << ": " << failure.violation.substr(0, failure.violation.find('\n'))
+           << "\n  reproduce: " << failure.replay;
+  }
+  return failed;
 }
 
 }  // namespace raftly::sim

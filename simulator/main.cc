@@ -34,7 +34,9 @@ void ExplainToRaftDevelopers(const RunOptions& options, SeedFailure& failure, st
   }
   if (options.pages.empty()) return;
   Experiment experiment = ExperimentOf(simulation, failure.time);
-  if (const auto shrunk = Shrink(experiment); shrunk.ok()) experiment = shrunk->experiment;
+  if (options.shrink) {
+    if (const auto shrunk = Shrink(experiment); shrunk.ok()) experiment = shrunk->experiment;
+  }
   out << WritePage(RenderPage(DocumentOf(experiment)), options, failure);
 }
 

@@ -35,6 +35,7 @@ class Recorder : public Trace {
   }
   void OnFault(uint64_t number, const std::string& what) override {
     Trace::OnFault(number, what);
+    evidence_.has_faults = evidence_.has_faults || number > 0;
     if (!brief_) NoteLinks(*cluster_);
   }
 
@@ -78,6 +79,7 @@ class Recorder : public Trace {
   void OnCall(int node, const Operation& operation) override {
     const std::string text = Abbreviated(RequestText(application(), operation.request));
     events_of_operation_[operation.number].push_back(size());
+    evidence_.operations[operation.number] = operation;
     Add("call", {{"op", kFirstOfTheSwarm + operation.number},
                  {"client", operation.client},
                  {"attempt", 1},
@@ -98,6 +100,7 @@ class Recorder : public Trace {
       fields.update({{"outcome", "unknown"}, {"text", "no answer"}});
     }
     events_of_operation_[operation.number].push_back(size());
+    evidence_.operations[operation.number] = operation;
     Add("answer", fields);
   }
 
@@ -147,7 +150,7 @@ class Recorder : public Trace {
     }
     Add(event, {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", values}});
 
-    const ObservedState& first = first_states_.try_emplace(at.index, state).first->second;
+    const ObservedState& first = evidence_.first_states.try_emplace(at.index, state).first->second;
     const std::string& violation = cluster_->safety_checker().violation();
     const bool about_state = violation.starts_with("equal states") || violation.starts_with("invariant");
     if (!about_state || !evidence_.suspects.empty()) return;
@@ -162,7 +165,6 @@ class Recorder : public Trace {
   const bool brief_;
   SimCluster* cluster_ = nullptr;
   std::vector<NodeHistory> nodes_;
-  std::map<Index, ObservedState> first_states_;  // for each index, the state of the first node that reached it
   std::map<uint64_t, std::vector<size_t>> events_of_operation_;
   Evidence evidence_;
 };

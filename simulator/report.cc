@@ -1,8 +1,10 @@
 #include "simulator/report.h"
 
 #include <algorithm>
+#include <cmath>
 #include <ostream>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
@@ -67,7 +69,7 @@ std::string TableText(const StateTable& table) {
 std::string StoryText(const Story& story) {
   std::string text;
   for (const StoryStep& step : story.steps) {
-    text += Wrapped(absl::StrFormat("%8d ms %s ", step.time / std::chrono::milliseconds(1), step.bad ? "!" : " "),
+    text += Wrapped(absl::StrFormat("%8d ms %s ", std::llround(InMilliseconds(step.time)), step.bad ? "!" : " "),
                     step.text);
   }
   return text + "\n";
@@ -86,7 +88,12 @@ nlohmann::ordered_json ReportAsJson(const SeedFailure& failure, const Diagnosis&
 
 void ExplainFailure(const ApplicationFactory& application, const RunOptions& options, SeedFailure& failure,
                     std::ostream& out) {
-  for (const auto line : absl::StrSplit(failure.violation, '\n')) out << Wrapped("  ", Printable(std::string(line)));
+  // The story replaces the checker's list of the operations that precede a violation of linearizability.
+  const std::string violation =
+      Printable(failure.violation.substr(0, failure.violation.find("\n  after the longest order")));
+  for (const auto line : absl::StrSplit(violation, '\n')) {
+    out << Wrapped(absl::StartsWith(line, "    ") ? "    " : "  ", std::string(line));
+  }
   out << "  reproduce: " << failure.replay << "\n" << std::endl;
   if (failure.kind == ExitCode::kNotDeterministic) {
     out << Wrapped("  ", kAdviceOnDeterminism) << "\n";
@@ -96,7 +103,11 @@ void ExplainFailure(const ApplicationFactory& application, const RunOptions& opt
   if (failure.time == Duration(0)) return;
   // Runs without progress are not shrunk, because a run with too few operations would also make no progress.
   Experiment experiment = ExperimentOf(SimulationOf(failure.seed, options), failure.time);
-  if (failure.kind == ExitCode::kSafety) experiment = ShrunkExperiment(application, experiment);
+  const bool shrinks = options.shrink && failure.kind == ExitCode::kSafety;
+  if (shrinks) {
+    out << "  Searching for a shorter run with this failure (--no-shrink skips this) ..." << std::endl;
+    experiment = ShrunkExperiment(application, experiment);
+  }
   RecordedRun run = Record(application, experiment);
   if (!run.result.has_violation()) {
     out << Wrapped("  ", absl::StrCat("The failure did not occur again. ", kAdviceOnDeterminism)) << "\n";
@@ -104,7 +115,7 @@ void ExplainFailure(const ApplicationFactory& application, const RunOptions& opt
   }
   run.diagnosis.states = Condensed(std::move(run.diagnosis.states));
   const Comparison comparison = TellRun(experiment, run.result);
-  out << (failure.kind == ExitCode::kSafety ? "  The shortest run found with this failure:\n" : "  The run:\n")
+  out << (shrinks ? "  The shortest run found. Its numbers may differ from those above.\n" : "  The run:\n")
       << StoryText(comparison.on.story) << TableText(run.diagnosis.states);
   for (const std::string& paragraph : run.diagnosis.advice) out << Wrapped("  ", paragraph) << "\n";
   if (options.pages.empty()) return;

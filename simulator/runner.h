@@ -38,6 +38,7 @@ struct RunOptions {
   uint64_t verify_every = 16;
   bool trace = false;   // whether to print all events of each run
   bool hashes = false;  // whether to print a hash of the events of each run
+  bool shrink = true;   // whether the report of a failing seed searches for a shorter run with the same failure
   // Each failing seed gets an HTML page in this directory. If the name is empty, no pages are written.
   std::string pages = "raftly-pages";
   std::optional<bool> change_members = {};   // whether the cluster's members change; by default, each seed decides

@@ -38,6 +38,7 @@ class Search {
   std::string Explain(const Specification& specification) const;
   // For a violation report: the last few operations that could be linearized, then the one that could not.
   Operations Contradicting() const;
+  std::optional<std::string> ExpectedResponse() const { return best_state_->ExpectedResponse(best_blocked_->request); }
 
  private:
   // The call or the return of an operation that has a response. The events form a doubly linked list, sorted by time.
@@ -308,7 +309,7 @@ void Search::Restore(Event* event) {
 std::string Search::Explain(const Specification& specification) const {
   std::string text = absl::StrCat("no order explains\n    ", specification.describe(*best_blocked_));
   sim::Operation expected = *best_blocked_;
-  expected.response = best_state_->ExpectedResponse(expected.request).value_or(expected.response);
+  expected.response = ExpectedResponse().value_or(expected.response);
   if (expected.response != best_blocked_->response)
     absl::StrAppend(&text, "\n  where the model expects\n    ", specification.describe(expected));
   absl::StrAppend(&text, "\n  after the longest order found:");
@@ -376,6 +377,7 @@ LinearizabilityVerdict CheckLinearizable(const Specification& specification, con
     if (result == Linearizability::kViolated) {
       verdict.result = result;
       verdict.explanation = part.prefix + search.Explain(specification);
+      verdict.expected_response = search.ExpectedResponse();
       for (const sim::Operation* operation : search.Contradicting()) {
         verdict.operations.push_back(static_cast<size_t>(operation - history.data()));
       }

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,7 @@ struct LinearizabilityVerdict {
   // that did not fit. The values are indexes into the history.
   std::vector<size_t> operations;
   uint64_t steps = 0;
+  std::optional<std::string> expected_response;  // the model's response to the operation that did not fit
 };
 
 inline constexpr uint64_t kDefaultCheckerSteps = 5'000'000;

@@ -210,6 +210,7 @@ class SimulationRun {
     result_.undecided = verdict.result == Linearizability::kUnknown;
     if (verdict.result != Linearizability::kViolated || !safety_checker_.violation().empty()) return;
     safety_checker_.ReportViolation("linearizability: " + verdict.explanation);
+    result_.expected_response = verdict.expected_response;
     for (const size_t position : verdict.operations) result_.contradicting.push_back(history[position].number);
   }
 

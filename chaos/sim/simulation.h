@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,8 @@ struct SimulationResult {
   // For a history that is not linearizable: the numbers of the operations that the violation names. The last one is the
   // operation that did not fit.
   std::vector<uint64_t> contradicting;
+  // The response that the model expects for the last operation in `contradicting`, if the model can tell.
+  std::optional<std::string> expected_response;
   uint64_t state_hash = 0;  // hash of all committed commands and of the digest after each of them
   uint64_t faults = 0;      // see Nemesis::faults
   uint64_t hash = 0;        // hash of all events

@@ -45,7 +45,7 @@ struct Jars : StateMachine {
 
   std::string Apply(const Entry& entry) override {
     static std::atomic<int> global = 0;
-    if (entry.data.view() != "move") return "";
+    if (!entry.data.view().starts_with("move")) return "";
     if (bug == Bug::kCrash && moves == 3) std::abort();
     if (bug == Bug::kGlobal) salt += ++global;
     const int step = ++moves % 14 < 7 ? 1 : -1;
@@ -176,7 +176,7 @@ TEST_F(Runner, FieldThatSnapshotAndDigestOmitIsBlamedOnTheSnapshot) {
 }
 
 TEST_F(Runner, FieldThatOnlyAnInvariantSeesIsBlamedOnTheSnapshot) {
-  const std::string output = Run(Bug::kSaveAndDigestOmitJar);
+  const std::string output = Run(Bug::kSaveAndDigestOmitJar, {.shrink = false});
   EXPECT_THAT(output, HasSubstr("Save() followed by Load() does not restore"));
   EXPECT_THAT(output, HasSubstr("a field that Digest() does not cover"));
 }
@@ -189,17 +189,19 @@ TEST_F(Runner, ReadThatChangesTheStateIsNotBlamedOnAnEarlierSnapshot) {
       return JarsSimulation::Read(jars, query);
     }
   };
-  const std::string output = Run<MutatingReads>(Bug::kNone);
+  const std::string output = Run<MutatingReads>(Bug::kNone, {.shrink = false});
   EXPECT_THAT(output, HasSubstr("Reads and Save() must not change the state"));
   EXPECT_THAT(output, Not(HasSubstr("a field that Digest() does not cover")));
 }
 
 TEST_F(Runner, ImporterThatKeepsOldStateIsBlamed) {
-  EXPECT_THAT(Run(Bug::kLoadAdds), HasSubstr("Finish() must replace all of the old state"));
+  const std::string output = Run(Bug::kLoadAdds, {.shrink = false});
+  EXPECT_THAT(output, HasSubstr("Finish() must replace all of the old state"));
+  EXPECT_THAT(output, HasSubstr("differ in something that DescribeState() does not show"));
 }
 
 TEST_F(Runner, ExporterThatSeesLaterEntriesIsBlamed) {
-  const std::string output = Run(Bug::kLateExport);
+  const std::string output = Run(Bug::kLateExport, {.shrink = false});
   EXPECT_THAT(output, HasSubstr("Meanwhile, it has also applied \"a coin\""));
   EXPECT_THAT(output, HasSubstr("Look at the exporter that Save() returns"));
 }
@@ -214,7 +216,22 @@ TEST_F(Runner, CommandThatBreaksAnInvariantIsBlamedOnApply) {
 TEST_F(Runner, WrongResponseIsShownInTheStory) {
   const std::string output = Run(Bug::kRead);
   EXPECT_THAT(output, HasSubstr("answers \"2\""));
+  EXPECT_THAT(output, ContainsRegex("gets \"2\" for \"the moves\", but the model expects \"[0-9]+\""));
   EXPECT_THAT(output, HasSubstr("The state machine and the model disagree"));
+  EXPECT_THAT(output, Not(HasSubstr("KeysOf")));
+}
+
+TEST_F(Runner, RepeatedWriteThatTakesEffectTwiceIsShownInTheStory) {
+  struct Retries : JarsSimulation {
+    using JarsSimulation::JarsSimulation;
+    Request NextRequest(Random& random, const Client& client) override {
+      if (random.Chance(200)) return Request::Read("the moves");
+      return {.command = absl::StrCat("move ", client.operation), .retry = true};
+    }
+  };
+  const std::string output = Run<Retries>(Bug::kNone, {.shrink = false});
+  EXPECT_THAT(output, ContainsRegex("has repeated \"a coin\".*in entry [0-9]+, which changes the state again"));
+  EXPECT_THAT(output, HasSubstr("Apply() must recognize the repetition"));
 }
 
 TEST_F(Runner, ClusterWithoutProgressGetsAStoryAndAPage) {
@@ -231,7 +248,7 @@ TEST_F(Runner, ClusterWithoutProgressGetsAStoryAndAPage) {
 }
 
 TEST_F(Runner, FailureWithoutAProtectionIsNotBlamedOnTheApplication) {
-  const std::string output = Run(Bug::kNone, {.protections = {.quorum_commit = false}});
+  const std::string output = Run(Bug::kNone, {.shrink = false, .protections = {.quorum_commit = false}});
   EXPECT_THAT(output, HasSubstr("--without quorum_commit"));
   EXPECT_THAT(output, HasSubstr("the application may well be correct"));
   EXPECT_THAT(output, Not(HasSubstr("Look ")));
@@ -307,10 +324,12 @@ TEST(Flags, SeedOverridesTheTimeLimitOfTheProgram) {
 }
 
 TEST(Flags, MistakesAreRejected) {
-  for (const char* flag : {"--seeds=9-7", "--seeds=", "--seed=-1", "--trace=false"}) {
+  for (const char* flag : {"--seeds=9-7", "--seeds=", "--seed=-1", "--trace=false", "--without=foo"}) {
     RunOptions options;
     EXPECT_EQ(ReadFlags("test", {flag}, options), ExitCode::kUsage) << flag;
   }
+  RunOptions options;
+  EXPECT_EQ(ReadFlags("test", {"--seed=1", "--seeds=2-3"}, options), ExitCode::kUsage);
 }
 
 TEST_F(Runner, GlobalStateIsReportedAsNotDeterministic) {

@@ -14,7 +14,7 @@ export function ReportPage({ lab, report }: { lab: Lab; report: Report }) {
         <article className="@container mx-auto flex max-w-[64rem] flex-col gap-3 px-4 pt-5 pb-12 text-sm leading-normal wide:px-8">
           <h1 className="text-xl leading-tight font-bold tracking-tight wrap-anywhere wide:text-2xl">{title}</h1>
           <p className="text-[0.8125rem] text-muted">
-            This is the shortest run that the simulator has found with this failure. To repeat the whole seed:{" "}
+            The simulator may have shortened this run. To repeat the whole seed:{" "}
             <code className="inline-block font-mono wrap-anywhere text-ink select-all">{report.replay}</code>
           </p>
           {story && document && <Runs lab={lab} story={story} document={document} report={report} />}
