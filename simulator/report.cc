@@ -55,11 +55,26 @@ StateTable Condensed(StateTable table) {
   return table;
 }
 
+// Shows each value on a line of its own, for values that are too long for a table.
+std::string ListText(const StateTable& table) {
+  std::string text;
+  for (const auto& [name, cells] : table.rows) {
+    absl::StrAppend(&text, "    ", Printable(name), cells.front() == cells.back() ? "\n" : " !\n");
+    for (size_t i = 0; i < cells.size(); ++i)
+      text += Wrapped(absl::StrFormat("      %-24s", table.columns[i] + ": "), cells[i]);
+  }
+  return text + "\n";
+}
+
 std::string TableText(const StateTable& table) {
   if (table.rows.empty()) return "";
   const auto line = [](const std::string& name, const std::vector<std::string>& cells, const char* mark) {
     return absl::StrFormat("    %-16s %24s %20s%s\n", name, cells.front(), cells.back(), mark);
   };
+  const auto fits = [](const auto& row) {
+    return row.first.size() <= 16 && row.second.front().size() <= 24 && row.second.back().size() <= 20;
+  };
+  if (!std::ranges::all_of(table.rows, fits)) return ListText(table);
   std::string text = line("", table.columns, "");
   for (const auto& [name, cells] : table.rows)
     text += line(Printable(name), cells, cells.front() == cells.back() ? "" : " !");

@@ -267,6 +267,7 @@ TEST_F(Runner, TextsOfTheApplicationAreEscaped) {
   };
   const std::string output = Run<HostileTexts>(Bug::kApply);
   EXPECT_THAT(output, HasSubstr("{{script}}\\x1b[2J\\xff"));
+  EXPECT_THAT(output, ContainsRegex("before entry [0-9]+: </script>"));
   EXPECT_EQ(output.find_first_of("\x1b\xff"), output.npos);
   const std::string page = Page();
   EXPECT_NE(page.find("\\u003c/script>\\u003c!--\\u003cb>{{script}}"), page.npos);
