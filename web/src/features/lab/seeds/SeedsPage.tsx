@@ -2,6 +2,7 @@
 import { useEffect, useState } from "react";
 import { getProtections } from "@/api/engine";
 import type { Protection } from "@/api/lab";
+import { pathOf } from "@/features/lab/paths";
 import { Choice, isChoice } from "@/features/lab/seeds/Choice";
 import { SearchView } from "@/features/lab/seeds/SearchView";
 import { Problem } from "@/features/lab/TaskStatus";
@@ -38,6 +39,13 @@ export function SeedsPage() {
           The worst bugs of distributed systems need bad luck: a crash at just the wrong moment. A simulator produces
           bad luck in bulk. Plant a bug by switching off one of Raft’s protections, and watch the simulator find it.
           Raftly’s real code runs in your browser; only time, disks and the network are simulated.
+        </p>
+        <p className="text-muted">
+          The stories on this page use Raft’s own words, such as log, entry and term. If they are new to you, take the{" "}
+          <a href={pathOf("lessons")} className="text-accent underline">
+            lessons
+          </a>{" "}
+          first.
         </p>
         <dl className="grid gap-x-6 gap-y-2 @lg:grid-cols-2 @4xl:grid-cols-4">
           {Object.entries(IDEAS).map(([term, text]) => (
