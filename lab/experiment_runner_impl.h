@@ -73,7 +73,7 @@ class ExperimentRunner : public KvTrace {
     // Maps Operation::number to the positions of the operation's request and response events in the trace.
     std::map<uint64_t, std::pair<size_t, size_t>> events;
   };
-  // Passes on only the events that Experiment::brief asks for.
+  // Forwards only the events that a run with Experiment::brief records.
   struct BriefObserver : SimObserver {
     explicit BriefObserver(ExperimentRunner& runner) : lab(runner) {}
     void OnCall(int node, const sim::Operation& operation) override { lab.OnCall(node, operation); }

@@ -18,12 +18,13 @@ using Attempt = std::vector<std::string>;
 struct Grade {
   bool solved = false;
   std::string text;      // tells the learner what happened, and why that does or does not reach the goal
-  LabDocument document;  // the exercise's start with the learner's choices
+  LabDocument document;  // the exercise's initial document, with the learner's choices applied
   // True if the graded run is the one in which the protections of `document.compare` are on.
   bool with_protections = false;
 };
 
-// Returns InvalidArgument if the exercise does not allow `attempt`. An empty attempt runs the start of the exercise.
+// Returns InvalidArgument if the exercise does not allow `attempt`. An empty attempt runs the exercise's initial
+// document.
 absl::StatusOr<Grade> GradeAttempt(const Exercise& exercise, const Attempt& attempt);
 nlohmann::ordered_json ToJson(const Grade& grade);
 

@@ -55,7 +55,7 @@ void NarrateTruncation(Narration& narration, const TraceEvent& event) {
   const std::string why = leader.empty() ? "the leader's snapshot" : absl::StrCat("the log of the leader ", leader);
   step.text.Add(node, absl::StrCat("$ deletes ", writes, ", because its log must match ", why, "."),
                 absl::StrCat("$ delete ", writes, ", because their logs must match ", why, "."));
-  // In a random run, the violation that follows may prove that the deletion did harm.
+  // Do not call the deletion harmless if a random run has a later violation, because the deletion may be its cause.
   const bool fails_later =
       narration.experiment.swarm && std::ranges::count(narration.After(event), "finding", &TraceEvent::type) > 0;
   const auto is_committed = [&](const ViewEntry& entry) { return narration.committed.contains(entry); };
@@ -148,8 +148,8 @@ bool IsUsedLater(const Narration& narration, const TraceEvent& snapshot) {
   return false;
 }
 
-// Nodes take snapshots all the time. The story of a script tells the first snapshot after each action. The story of a
-// random run tells the snapshots that are used later.
+// Nodes take snapshots all the time. The story of a scripted run mentions only the first snapshot after each action.
+// The story of a random run mentions only the snapshots that are used later.
 void NarrateTakenSnapshot(Narration& narration, const TraceEvent& event) {
   if (narration.experiment.swarm ? !IsUsedLater(narration, event) : std::exchange(narration.snapshot_told, true))
     return;

@@ -13,8 +13,8 @@
 namespace raftly {
 namespace {
 
-// A report that begins like `report` is explained by `words`. A name in braces stands for any text. "{entry}" names the
-// log entry with the index "{index}" and the term "{of}".
+// `words` explains each report of a checker that begins with the pattern `report`. In the pattern, a name in braces
+// matches any text. In `words`, "{entry}" describes the log entry with the index "{index}" and the term "{of}".
 struct Translation {
   std::string_view report;
   const char* words;

@@ -16,9 +16,9 @@ namespace {
 struct RunFacts {
   ReplayedCluster cluster;           // the state at the end
   std::vector<NodeId> leaders = {};  // the winners of all elections, in order
-  std::string write = {};            // the command of the client in focus
-  int attempts = 0;                  // how often the client in focus sent its write
-  std::optional<ViewEntry> ok = {};  // the entry for which the client in focus got an OK
+  std::string write = {};            // the command of the write that ReportRun() focuses on
+  int attempts = 0;                  // how often the client sent that write
+  std::optional<ViewEntry> ok = {};  // the log entry of that write, if the client got an OK
   std::string last_read = {};        // a sentence about the latest read
 };
 

@@ -16,7 +16,7 @@ constexpr size_t kMinFoldedSteps = 3;
 // The story of a random run with more operations than this tells only the operations that prove a violation.
 constexpr int kMaxToldOperations = 6;
 
-// Returns the words with which a summary counts a step. Most steps bring their own words.
+// Returns the words with which a summary counts a step. For most steps, these words are in DraftStep::tally.
 Tally TallyOf(const DraftStep& step) {
   if (step.tally.one != nullptr) return step.tally;
   if (step.kind == "fault" || step.kind == "crash") return {"a fault occurs", "$ faults occur"};
@@ -82,7 +82,8 @@ Drafts FoldRepetitions(const Drafts& steps) {
 // with evidence.
 Drafts LimitLength(const Drafts& steps, const std::vector<size_t>& evidence, size_t limit) {
   if (steps.size() <= limit) return steps;
-  // Keep few evidence steps: each may also keep its neighbors, if they are too few to be summarized.
+  // Keep only a few steps with evidence. The steps between two kept steps also remain if they are too few for a
+  // summary.
   std::set<size_t> kept;
   for (const size_t event : evidence) kept.insert(StepOfEvent(steps, event));
   while (kept.size() >= limit / 2 / kMinFoldedSteps) kept.erase(kept.begin());

@@ -10,8 +10,8 @@ namespace raftly {
 
 using Drafts = std::vector<DraftStep>;
 
-// Replaces repetitions with summaries, and removes the routine at the end of a run. Keeps the steps with the evidence
-// of `finding`, which is empty if the run has no violation.
+// Replaces repetitions with summaries, and removes the final phase, in which the lab heals all faults and reads all
+// keys. Keeps the steps with the evidence of `finding`, which is empty if the run has no violation.
 Drafts Shorten(Drafts steps, const Finding& finding);
 // Like Shorten(), for a run with random clients and faults. Also leaves out operations that do not matter, and ends
 // with the violation.

@@ -20,8 +20,8 @@ using namespace std::chrono_literals;
 
 constexpr uint64_t kTraceBytesPerWork = 20;
 constexpr int kUsualNodes = 3;
-// A random run goes on for this long after its violation. Another timing may delay the violation, and the run with the
-// protections needs time to show what happens instead.
+// A random run goes on for this long after its violation. Another timing may delay the violation, and the comparison
+// run, with all protections on, needs time to show what happens instead.
 constexpr Duration kTimeAfterViolation = 1s;
 // Any change to a random run also changes the timing of everything that follows, and can hide the violation by chance.
 // So a change is tried with several timings (Experiment::variant). Changes that remove much get more attempts.
@@ -132,7 +132,7 @@ class Shrinker {
                &Shrinker::EndAfterLastAction, &Shrinker::RemoveActions, &Shrinker::TryFirstSeed});
   }
 
-  // The first passes make each further run cheaper.
+  // The passes that make runs cheaper come first.
   void ShrinkRandomRun() {
     RunPasses({&Shrinker::RemoveQuietPhase, &Shrinker::SimplifyEverything, &Shrinker::EndAfterViolation,
                &Shrinker::RemoveNodes, &Shrinker::Simplify, &Shrinker::EndAfterViolation, &Shrinker::SkipFaults,
@@ -210,7 +210,7 @@ class Shrinker {
     }
   }
 
-  // A random run keeps three nodes, because smaller clusters have no majority that differs from all nodes.
+  // A random run keeps at least three nodes, because a majority of a smaller cluster consists of all its nodes.
   void RemoveNodes() {
     const auto take = [&](int Experiment::*nodes, int count) {
       Experiment smaller = now();
@@ -323,8 +323,8 @@ class Shrinker {
     OfferInGroups(plan, [&](auto, const std::vector<PlannedOperation>& rest) { return take(rest, TimingsForPart()); });
   }
 
-  // The run with the protections goes on after the moment of the violation. Removes the faults that only that run
-  // meets.
+  // Removes the faults that occur only when all protections are on. Such a run has no violation to end it, so it
+  // reaches faults that the failing run does not.
   void SkipFaultsOfProtectedRun() {
     if (now().off.empty() || HasReachedLimit()) return;
     Experiment safe = now();

@@ -42,7 +42,8 @@ bool UseLargeAppends(Settings& settings) {
   return Raise(settings.limits.bytes_per_append, Limits().bytes_per_append) || had_few_entries;
 }
 
-// A run that needs snapshots can lose most of its writes only if a few writes trigger a snapshot.
+// Makes a few writes enough to trigger a snapshot. Shrinking can then remove most writes from a run whose violation
+// needs a snapshot.
 bool UseEarlySnapshots(Settings& settings) {
   if (!Cap(settings.snapshots.log_bytes, 400)) return false;
   settings.snapshots.keep_bytes = 0;

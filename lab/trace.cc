@@ -279,7 +279,7 @@ void Trace::OnFault(uint64_t number, const std::string& what) {
 }
 
 void Trace::NoteLinks(SimCluster& cluster) {
-  // The simulator's random faults cut a link with a rule at one of its ends.
+  // A random fault cuts a link by adding a network rule to one of the link's two nodes.
   std::set<std::pair<NodeId, NodeId>> ruled_out;
   for (int node = 0; node < cluster.size(); ++node) {
     for (const Rule& rule : cluster.rules(node).List())

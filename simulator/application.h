@@ -37,20 +37,21 @@ class RaftNode;
 
 namespace raftly::sim {
 
-// The client that asks for its next request. Each client waits for one request at a time.
+// The client for which Application::NextRequest chooses a request. Each client waits for one request at a time.
 struct Client {
   int id = 0;              // Clients are numbered from 0.
   uint64_t operation = 0;  // The request will get this Operation::number, which is unique in the run.
-  // One client sends only writes, so that the cluster always has something to commit. If that client gets a read, it
-  // asks again.
+  // One client sends only writes, so that the cluster always has something to commit. If NextRequest returns a read for
+  // that client, the simulator calls NextRequest again.
   bool only_writes = false;
   // True while the simulator removes requests from a failing run. Removal works best if a request then depends only on
   // the generator that NextRequest receives.
   bool is_planned = false;
 };
 
-// Suggestions for the workload, which differ from seed to seed. Runs that differ find more bugs than runs that all do
-// everything. An application that wants the suggestions takes a Profile as the first argument of its constructor.
+// Suggestions for the workload, which differ from seed to seed. Runs with different workloads find more bugs than runs
+// that all use every kind of request. An application that wants the suggestions takes a Profile as the first argument
+// of its constructor.
 struct Profile {
   uint64_t seed = 0;
   int keys = 1;                // how many keys, accounts or other objects the clients should compete for

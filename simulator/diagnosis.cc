@@ -204,7 +204,8 @@ std::string QuotedResponse(AnyApplication& application, const Request& request, 
   return absl::StrCat("\"", Shortened(ResponseText(application, {.request = request, .response = response})), "\"");
 }
 
-// Looks for a write that its client has repeated, and whose repetition changes the state or belongs to `blamed`.
+// Looks for a repeated write that the state machine did not recognize: the repetition changes the state, or the write
+// is `blamed` and its repetition gets a different response.
 std::optional<Clue> ClueAboutRepeatedWrite(AnyApplication& application, const Evidence& evidence,
                                            const Operation& blamed) {
   std::multimap<std::string_view, const Operation*> senders;

@@ -23,7 +23,7 @@
 
 namespace raftly::sim {
 
-// An operation as the search for an order sees it.
+// An operation in the form that the linearizability checker uses in its search for an order.
 struct Step {
   const Operation* operation = nullptr;
   // True if the step never changes the application's state.
@@ -56,7 +56,7 @@ class Model {
     std::vector<Step> steps;
     for (const Operation* operation : operations) {
       if (operation->index == Index{0}) continue;
-      // A repeated write can take effect before the attempt that gets the response.
+      // A write with Request::retry gets no index, because an earlier attempt may have taken effect.
       steps.push_back(
           {operation, operation->request.is_read, operation->request.retry ? std::nullopt : operation->index});
     }

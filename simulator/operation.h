@@ -1,4 +1,4 @@
-// The requests that simulated clients send, and the record of what became of them.
+// The requests that simulated clients send, and their outcomes.
 #pragma once
 
 #include <cstdint>

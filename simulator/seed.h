@@ -1,4 +1,4 @@
-// Derives what belongs to one seed from the runner's options: the simulator's input, the replay command, and the page.
+// Uses the runner's options to build the simulator's input and the replay command for one seed, and to write its page.
 #pragma once
 
 #include <cstdint>

@@ -11,7 +11,7 @@
 
 namespace raftly {
 
-// The key of the counter that clients only add to.
+// The key of a counter that clients change only by adding to it.
 inline constexpr char kCounterKey[] = "sum";
 
 class KvWorkload {

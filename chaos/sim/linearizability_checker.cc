@@ -193,8 +193,8 @@ void Search::NoteDeadEnd(const Event* blocked) {
   for (const Choice& choice : choices_) best_.push_back(choice.step->operation);
   best_state_ = state_;
   best_blocked_ = operations_[blocked->operation]->operation;
-  // The blocked operation may only be waiting for the next write in the log. If the model expects another response to
-  // that write, then that write is the better explanation.
+  // The blocked operation may only be waiting for the next write in the log. If that write's response differs from what
+  // the model expects, the report names that write instead.
   for (const Event* call = head_.next; call != blocked; call = call->next) {
     const sim::Step& step = *operations_[call->operation];
     if (!step.index || step.index != *pending_indexes_.begin()) continue;
@@ -269,9 +269,9 @@ void Search::Undo(const Choice& choice) {
 }
 
 // Returns whether the search should explore its current state, and if so, records this visit. The search can skip the
-// state if an earlier visit had every option that is left now, that is, every unused write of unknown outcome.
-// A write with a known log index is not an option but an obligation: later writes wait for it, even if it changes
-// nothing. So only visits with the same number of such `pending` writes are comparable.
+// state if an earlier visit had every option that is left now, that is, every unused write of unknown outcome. A write
+// with a known log index is not optional: the search must take it before any later write, even if it changes nothing.
+// So only visits with the same number of such `pending` writes are comparable.
 bool Search::IsNew(size_t pending) {
   std::vector<Seen>& alike = seen_[done_hash_ ^ state_->Hash()];
   const auto same = [&](const Seen& seen) {

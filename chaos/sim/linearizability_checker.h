@@ -35,7 +35,7 @@ struct LinearizabilityVerdict {
   // that did not fit. The values are indexes into the history.
   std::vector<size_t> operations;
   uint64_t steps = 0;
-  std::optional<std::string> expected_response;  // the model's response to the operation that did not fit
+  std::optional<std::string> expected_response;  // what the model expects for the unexplained operation
 };
 
 inline constexpr uint64_t kDefaultCheckerSteps = 5'000'000;

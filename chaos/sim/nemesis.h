@@ -34,8 +34,8 @@ class Nemesis {
   void TransferLeadership();
   void Next();
   void Inject(Fault fault);
-  // Tells the trace and the observer what a fault does. The lab's stories use `what` as a sentence. They take a text
-  // whose last word is "ends" for a repair.
+  // Tells the trace and the observer what a fault does. The lab's stories use `what` as a sentence. If its last word is
+  // "ends", they show it as a repair.
   void Report(const std::string& what);
   // Runs `action` after `delay`, unless Stop was called before.
   void Later(Duration delay, std::function<void()> action);

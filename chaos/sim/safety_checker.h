@@ -65,7 +65,7 @@ class SafetyChecker {
   // Discards the recorded violation, so that the next one is kept.
   void ForgetViolation() { violation_.clear(); }
   Index highest_commit() const { return Index{committed_.size()}; }
-  // Returns HashOf the data of a committed entry.
+  // Returns the hash (HashOf) of the data in the committed entry at `index`.
   uint64_t CommittedHash(Index index) const { return committed_[index.value - 1].data; }
   uint64_t HashOfCommandsAndStates() const;
   const MembershipChecker& members() const { return members_; }

@@ -122,8 +122,8 @@ void ChooseMemory(Settings& settings, Random& random) {
   constexpr std::array<size_t, 4> kBytes = {0, 1100, 7000, size_t{64} << 20};
   settings.limits.bytes_in_memory = kBytes[random.Below(kBytes.size())];
   settings.limits.entries_per_read = random.Chance(500) ? 16 : 1024;
-  // A read waits for the disk's current sync. If syncs are slow, small reads deliver about one entry per second, which
-  // is less than the clients write.
+  // Only seeds with fast syncs read the log in small parts. Each read waits for the disk's current sync, so with slow
+  // syncs, small reads would deliver about one entry per second, which is less than the clients write.
   const bool small_reads = random.Chance(500) && settings.disks.sync_high < 200ms;
   settings.limits.bytes_per_read = small_reads ? 700 : size_t{1} << 20;
 }

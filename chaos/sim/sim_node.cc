@@ -286,7 +286,8 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
       machine(cluster.application_.NewStateMachine()),
       checked_machine(*machine, cluster.id(node_index),
                       [this, &cluster](std::string violation) {
-                        // Without its protections, Raft itself can give the state machine a corrupt snapshot.
+                        // Blame the application only if all protections are on. Otherwise Raft itself can give the
+                        // state machine a corrupt snapshot.
                         if (alive && cluster.settings_.protections == Protections{})
                           cluster.ReportViolation(std::move(violation));
                       }),

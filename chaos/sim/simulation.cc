@@ -295,7 +295,7 @@ SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const Sim
   result.violation = PrepareFor(application.get(), chosen);
   result.verdict = Verdict::kSafety;
   if (result.violation.empty()) result = SimulationRun(*application, options, chosen).Go();
-  // Without its protections, Raft itself is the likely cause of a violation.
+  // If a protection is off, the likely cause is in Raft, so advice about the application would mislead.
   if (options.protections == Protections{}) result.advice = AdviceFor(result.violation);
   return result;
 }

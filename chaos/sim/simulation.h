@@ -43,7 +43,7 @@ struct SimulationResult {
   // Tells the author of the application where to look. Empty if the violation has no typical cause in applications.
   std::string advice;
   // For a history that is not linearizable: the numbers of the operations that the violation names. The last one is the
-  // operation that did not fit.
+  // operation whose response the search could not explain.
   std::vector<uint64_t> contradicting;
   // The response that the model expects for the last operation in `contradicting`, if the model can tell.
   std::optional<std::string> expected_response;

@@ -14,7 +14,7 @@ namespace {
 using namespace std::chrono_literals;
 using Outcome = sim::Operation::Outcome;
 
-// The client that only writes asks the application this often for a write before it gives up.
+// The client that only writes gives up if the application offers it this many reads in a row.
 constexpr int kMaxReadsInARow = 10'000;
 
 }  // namespace
@@ -259,9 +259,10 @@ sim::History Workload::history() const {
 }
 
 // Sets Operation::index for the writes of unknown outcome. Otherwise the linearizability checker would have to try
-// every subset of these writes. Among equal commands, the write that began first gets the first entry that was
-// committed later and that no client has claimed. That choice is safe, because a write of unknown outcome has no end
-// time.
+// every subset of these writes. The writes are matched in the order in which they began. Each gets the first unclaimed
+// entry that has its command and was committed after the write began. That choice is safe, because a write of unknown
+// outcome has no end time. A write with Request::retry that is found in the log gets no index, because any of its
+// attempts may have taken effect.
 void Workload::FindUnknownWritesInLog(sim::History& history) const {
   std::set<Index> claimed;
   std::map<uint64_t, sim::Operation*> unknown;  // sorted by number, which is the order of the calls
