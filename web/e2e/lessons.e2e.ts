@@ -95,7 +95,7 @@ it.each(LESSONS)(
       await attempt(exercise, exercise.solution);
       await page.locator("[data-grade=solved]").waitFor();
       await shows(exercise.explanation);
-      await expect(page.locator("[data-grade=solved]").textContent()).resolves.not.toMatch(/client/i);
+      await expect.poll(() => page.locator("[data-grade=solved]").textContent()).not.toMatch(/client/i);
     }
   },
 );
