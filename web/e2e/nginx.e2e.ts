@@ -85,7 +85,7 @@ it("the dashboard and the lab request nothing outside of the prefix", async () =
   await ask("PUT", "/keys/watched", {}, "v");
   await page.locator('[data-key="watched"]').waitFor();
   await page.locator('a[href="/raftly/lab"]').click();
-  await page.locator("[data-story]").waitFor();
+  await page.getByRole("link", { name: "Start lesson 1" }).waitFor();
   await page.goto(`${url}/lab/stale-read`);
   await page.getByRole("heading", { name: "A deposed leader answers reads" }).waitFor();
   await page.locator("[data-story]").waitFor();
