@@ -1,37 +1,26 @@
 // Tests how the lab shows runs in a real browser: the story, the diagram, the lecture, and all window sizes.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Browser, BrowserContextOptions, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import type { BrowserContextOptions, Page } from "playwright-core";
+import { describe, expect, it } from "vitest";
 import type { Story } from "../src/api/story";
 import { temporaryFolder } from "./engine/browsers";
 import { INCIDENTS, raftlyLab } from "./engine/programs";
 import { violations } from "./support/axe";
-import { launch } from "./support/dashboard";
 import { eventually } from "./support/eventually";
-import { LabPage, serveLab, type LabServer } from "./support/lab";
+import { setUpLab, type LabPage } from "./support/lab";
 
 const storyOf = (name: string) => JSON.parse(raftlyLab(["story", name]).output) as Story;
 const PATH = "/lab/ack-before-quorum";
 const STORY = storyOf("ack-before-quorum");
 const PHONE = { viewport: { width: 390, height: 844 } };
 
-let server: LabServer;
-let browser: Browser;
+const server = setUpLab();
 let lab: LabPage;
 let page: Page;
 
-beforeAll(async () => {
-  [server, browser] = await Promise.all([serveLab(), launch()]);
-});
-afterAll(() => Promise.all([server?.stop(), browser?.close()]));
-afterEach(async () => {
-  await lab.close();
-  expect(lab.pageErrors).toEqual([]);
-});
-
 async function open(path: string, options?: BrowserContextOptions): Promise<void> {
-  lab = await LabPage.open(browser, server.url + path, options);
+  lab = await server.open(path, options);
   page = lab.page;
   await lab.waitForStory();
 }
@@ -201,7 +190,7 @@ describe("slides", () => {
   it("can be embedded from a single file, without a network", async () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, "run.html"), raftlyLab(["page", "ack-before-quorum"]).output);
-    lab = await LabPage.open(browser, "about:blank", { offline: true });
+    lab = await server.open("about:blank", { offline: true });
     page = lab.page;
     await openBlog('<iframe src="run.html#view=embed&step=2" width="800" height="440"></iframe>', folder);
     await page.frameLocator("iframe").getByText(`Step 2 of ${STORY.rows.length}`).waitFor();

@@ -1,34 +1,23 @@
 // Tests how users find, change and share the lab's experiments in a real browser.
 import { readFileSync } from "node:fs";
-import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import type { Page } from "playwright-core";
+import { describe, expect, it } from "vitest";
 import type { LabDocument } from "../src/api/lab";
 import { ACTION_KINDS } from "../src/features/lab/editor/actionKinds";
 import { INCIDENTS, inRepository, raftlyLab } from "./engine/programs";
-import { launch } from "./support/dashboard";
 import { eventually } from "./support/eventually";
-import { LabPage, serveLab, type LabServer } from "./support/lab";
+import { setUpLab, type LabPage } from "./support/lab";
 
 const PATH = "/lab/ack-before-quorum";
 const INCIDENT = INCIDENTS.find(({ name }) => name === "ack-before-quorum")!;
 const ACTIONS = INCIDENT.document.experiment.actions;
 
-let server: LabServer;
-let browser: Browser;
+const server = setUpLab();
 let lab: LabPage;
 let page: Page;
 
-beforeAll(async () => {
-  [server, browser] = await Promise.all([serveLab(), launch()]);
-});
-afterAll(() => Promise.all([server?.stop(), browser?.close()]));
-afterEach(async () => {
-  await lab.close();
-  expect(lab.pageErrors).toEqual([]);
-});
-
 async function open(path: string, tab = "Experiment"): Promise<void> {
-  lab = await LabPage.open(browser, server.url + path);
+  lab = await server.open(path);
   page = lab.page;
   await lab.waitForStory();
   await lab.openTab(tab);

@@ -1,29 +1,18 @@
 // Tests the lab's sandbox in a real browser, with the real engine.
-import type { Browser, BrowserContextOptions, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
+import type { BrowserContextOptions, Page } from "playwright-core";
+import { expect, it } from "vitest";
 import type { Trace } from "../src/api/lab";
 import { raftlyLab } from "./engine/programs";
 import { violations } from "./support/axe";
-import { launch } from "./support/dashboard";
 import { eventually } from "./support/eventually";
-import { LabPage, sandboxPath, serveLab, type LabServer } from "./support/lab";
+import { sandboxPath, setUpLab, type LabPage } from "./support/lab";
 
-let server: LabServer;
-let browser: Browser;
+const server = setUpLab();
 let lab: LabPage;
 let page: Page;
 
-beforeAll(async () => {
-  [server, browser] = await Promise.all([serveLab(), launch()]);
-});
-afterAll(() => Promise.all([server?.stop(), browser?.close()]));
-afterEach(async () => {
-  await lab.close();
-  expect(lab.pageErrors).toEqual([]);
-});
-
 async function open(path: string, options?: BrowserContextOptions) {
-  lab = await LabPage.open(browser, server.url + path, options);
+  lab = await server.open(path, options);
   page = lab.page;
 }
 

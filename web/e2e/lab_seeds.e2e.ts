@@ -1,30 +1,19 @@
 // Tests the page "Find a bug" in a real browser, with the real engine.
-import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
+import type { Page } from "playwright-core";
+import { expect, it } from "vitest";
 import type { SeedResult } from "../src/api/engine/seeds";
 import { raftlyLab } from "./engine/programs";
 import { violations } from "./support/axe";
-import { launch } from "./support/dashboard";
 import { eventually } from "./support/eventually";
-import { LabPage, serveLab, type LabServer } from "./support/lab";
+import { setUpLab, type LabPage } from "./support/lab";
 
-let server: LabServer;
-let browser: Browser;
+const server = setUpLab();
 let lab: LabPage;
 let page: Page;
 
-beforeAll(async () => {
-  [server, browser] = await Promise.all([serveLab(), launch()]);
-});
-afterAll(() => Promise.all([server?.stop(), browser?.close()]));
-afterEach(async () => {
-  await lab.close();
-  expect(lab.pageErrors).toEqual([]);
-});
-
 // Opens the page on a computer that seems to have three cores, so that the search uses two workers.
 async function open(without: string) {
-  lab = await LabPage.open(browser, `${server.url}/lab/find-a-bug#without=${without}`);
+  lab = await server.open(`/lab/find-a-bug#without=${without}`);
   page = lab.page;
   await page.getByLabel("Protection to switch off").waitFor();
   await page.evaluate(() => void Object.defineProperty(navigator, "hardwareConcurrency", { value: 3 }));

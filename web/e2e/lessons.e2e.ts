@@ -1,12 +1,11 @@
 // Tests the lessons in a real browser with the real engine. The tests take all their content from lab/lessons.
-import type { Browser, BrowserContextOptions, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import type { BrowserContextOptions, Page } from "playwright-core";
+import { describe, expect, it } from "vitest";
 import type { Exercise, Grade, Lesson } from "../src/api/lessons";
 import { LESSONS, raftlyLab } from "./engine/programs";
 import { violations } from "./support/axe";
-import { launch } from "./support/dashboard";
 import { eventually } from "./support/eventually";
-import { LabPage, serveLab, type LabServer } from "./support/lab";
+import { setUpLab, type LabPage } from "./support/lab";
 
 const screensOf = ({ parts }: Lesson) => parts.flatMap(({ screens }) => screens);
 const plain = (text: string) => text.replaceAll("**", "");
@@ -19,22 +18,12 @@ const COMMIT = LESSONS.find(({ name }) => name === "commit")!;
 const LOSE_A_WRITE = COMMIT.exercises.find(({ name }) => name === "lose-a-write")!;
 const EXERCISE_PATH = "/lab/lesson-commit#exercise=lose-a-write";
 
-let server: LabServer;
-let browser: Browser;
+const server = setUpLab();
 let lab: LabPage;
 let page: Page;
 
-beforeAll(async () => {
-  [server, browser] = await Promise.all([serveLab(), launch()]);
-});
-afterAll(() => Promise.all([server?.stop(), browser?.close()]));
-afterEach(async () => {
-  await lab.close();
-  expect(lab.pageErrors).toEqual([]);
-});
-
 async function open(path: string, options?: BrowserContextOptions): Promise<void> {
-  lab = await LabPage.open(browser, server.url + path, { reducedMotion: "reduce", ...options });
+  lab = await server.open(path, { reducedMotion: "reduce", ...options });
   page = lab.page;
 }
 

@@ -3,9 +3,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { deflateSync } from "node:zlib";
 import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { inRepository } from "../engine/programs";
 import { freePorts } from "./cluster";
-import { TIMEOUT_MS } from "./dashboard";
+import { launch, TIMEOUT_MS } from "./dashboard";
 
 export interface LabServer {
   url: string;
@@ -19,6 +20,30 @@ export async function serveLab(): Promise<LabServer> {
   });
   await once(server.stdout, "data");
   return { url: `http://${address}`, stop: () => void server.kill() };
+}
+
+// Starts raftly-lab and a browser for the tests of one file. After each test, closes the page that the test has opened,
+// and fails if that page had an error.
+export function setUpLab() {
+  let server: LabServer;
+  let browser: Browser;
+  let lab: LabPage;
+  beforeAll(async () => {
+    [server, browser] = await Promise.all([serveLab(), launch()]);
+  });
+  afterAll(() => Promise.all([server?.stop(), browser?.close()]));
+  afterEach(async () => {
+    await lab.close();
+    expect(lab.pageErrors).toEqual([]);
+  });
+  return {
+    get url() {
+      return server.url;
+    },
+    // `address` is a path on the server, or a complete URL.
+    open: async (address: string, options?: BrowserContextOptions) =>
+      (lab = await LabPage.open(browser, new URL(address, server.url).href, options)),
+  };
 }
 
 // Returns the path of the sandbox, paused at the time `t`. `setup` overrides the fields of a cluster with three nodes.
