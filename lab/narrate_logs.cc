@@ -7,12 +7,15 @@
 namespace raftly {
 namespace {
 
-// Names the clients' writes among `entries`. Returns an empty string if there are none.
+// Names the clients' writes among `entries`, and quotes names of several words. Returns an empty string if there are no
+// such writes.
 std::string NamesOfWrites(const std::vector<ViewEntry>& entries) {
   constexpr size_t kMaxNamed = 3;
   std::vector<std::string> labels;
   for (const ViewEntry& entry : entries) {
-    if (IsClientCommand(entry.command)) labels.push_back(EntryLabel(entry.command));
+    if (!IsClientCommand(entry.command)) continue;
+    const std::string label = EntryLabel(entry.command);
+    labels.push_back(label.find(' ') == label.npos ? label : absl::StrCat("\"", label, "\""));
   }
   return labels.size() > kMaxNamed ? absl::StrCat(labels.size(), " writes") : JoinWithAnd(labels);
 }

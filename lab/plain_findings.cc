@@ -32,12 +32,10 @@ constexpr Translation kTranslations[] = {
      "log."},
     {"durability: {node} restarted in term {old} although it had voted in term {term}",
      "{node} had voted in term {term}, but has forgotten that in its restart. It could vote again in the same term, "
-     "and "
-     "help to elect a second leader."},
+     "and help to elect a second leader."},
     {"durability: {node} restarted without its vote for {one} in term {term}",
      "{node} had voted for {one} in term {term}, but has forgotten that in its restart. It could vote again in the "
-     "same "
-     "term, and help to elect a second leader."},
+     "same term, and help to elect a second leader."},
     {"durability: {node} had reported its log as durable up to index {index} (term {of})",
      "{node} had reported that {entry} was safe on its disk, but no longer has that entry after its restart. A leader "
      "relies on such reports when it commits."},
@@ -67,8 +65,7 @@ constexpr Translation kTranslations[] = {
      "different answers from different nodes."},
     {"equal states: the snapshot at index {place} that {node} loaded",
      "{node} has loaded a snapshot that stands for the first {place} log entries, but those entries produce a "
-     "different "
-     "state. The nodes no longer agree."},
+     "different state. The nodes no longer agree."},
     {"exactly once: after index {place} {key} is {value}, but the sum of all additions, counting each Idempotency-Key "
      "once, is {sum};",
      "A client has sent an addition again, and the cluster has applied it twice: {key} is {value} instead of {sum}."},
@@ -77,8 +74,7 @@ constexpr Translation kTranslations[] = {
      "at positions {first} and {second} of the log, and would overwrite any other write in between."},
     {"exactly once: a response reported index {second} for {command}, but index {first} already contains it",
      "A client has sent its write again, and the cluster has applied it twice: at positions {first} and {second} of "
-     "the "
-     "log."},
+     "the log."},
     {"disjoint quorums: ",
      "Two lists of members are in use at once, and each can form a majority without any node of the other majority. "
      "Both majorities could elect a leader and commit different writes."},
@@ -90,8 +86,7 @@ constexpr Translation kTranslations[] = {
      "minority for a majority."},
     {"admission: {node} accepted a request from {other}, which",
      "The checker has asked {node} for a vote in the name of {other}, which is not a member. {node} has treated "
-     "{other} "
-     "like a member, so an outsider could disturb elections."},
+     "{other} like a member, so an outsider could disturb elections."},
     {"old copy: {node} answers as if",
      "{node} runs on an old copy of its data, but takes part as if it had forgotten nothing. It may lack entries that "
      "it has promised to keep."},

@@ -89,11 +89,11 @@ std::string DescribeConditions(const Settings& settings) {
   Paragraph text;
   if (!shares.empty()) text.Add(absl::StrCat("The network ", JoinWithAnd(shares), " of all messages."));
   if (settings.links.latency_high > LinkSettings().latency_high)
-    text.Add(absl::StrCat("A message usually takes up to ", (settings.links.latency_high + 999us) / 1ms, " ms."));
+    text.Add(absl::StrCat("Most messages arrive within ", (settings.links.latency_high + 999us) / 1ms, " ms."));
   if (settings.bandwidth.limited())
     text.Add(absl::StrCat("Each link carries ", settings.bandwidth.per_second >> 10, " KiB per second."));
   if (settings.disks.sync_high > DiskSettings().sync_high)
-    text.Add(absl::StrCat("A disk usually needs up to ", (settings.disks.sync_high + 999us) / 1ms, " ms for a write."));
+    text.Add(absl::StrCat("Most disk writes finish within ", (settings.disks.sync_high + 999us) / 1ms, " ms."));
   return text.text();
 }
 

@@ -61,7 +61,7 @@ export function Cluster({ sandbox, recording, onProtections }: ClusterProps) {
         className="flex flex-col gap-2 self-start rounded-lg border border-line bg-panel p-3"
       >
         <div className="max-sm:text-xs max-sm:[&_label]:px-1 max-sm:[&_label]:py-2">
-          <SegmentedControl label="What a click on a node does" options={TOOLS} selected={tool} onSelect={onTool} />
+          <SegmentedControl label="Effect of a click on a node" options={TOOLS} selected={tool} onSelect={onTool} />
         </div>
         <p
           role="status"
