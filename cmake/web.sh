@@ -87,7 +87,7 @@ case ${1:-} in
     npx --no-install prettier --log-level warn --write .
     ;;
   test)
-    echo "Running the dashboard's tests, first without a browser, then in Chromium with real clusters. Time on two idle cores: 5 minutes."
+    echo "Running the dashboard's tests, first without a browser, then in Chromium with real clusters. Time on two idle cores: 10 minutes."
     needs_browser test
     needs_node
     unit_tests
