@@ -10,9 +10,10 @@ namespace raftly {
 namespace {
 
 // The reply to a client that uses HTTP instead of HTTPS. It is sent unencrypted, because such a client does not
-// understand TLS.
+// understand TLS. Clients need the header Raftly-Node to accept it.
 constexpr std::string_view kUseHttpsResponse =
-    "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: 45\r\nConnection: close\r\n\r\n"
+    "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: 45\r\nConnection: close\r\n"
+    "Raftly-Node: unknown\r\n\r\n"
     "{\"error\":\"this port speaks https, not http\"}\n";
 static_assert(kUseHttpsResponse.size() - kUseHttpsResponse.find("\r\n\r\n") - 4 == 45);
 

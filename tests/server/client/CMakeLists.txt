@@ -3,7 +3,7 @@ raftly_test(client_test SOURCES command_line_test.cc failover_test.cc members_te
                                 watch_test.cc ../../support/certificates.cc ../../support/process.cc
             LIBS raftly::client raftly_client_cli raftly_json raftly_env absl::status absl::statusor OpenSSL::SSL)
 
-# Tests the Python client (raftly.py) against fake servers and against a real cluster, and the reader in docs/formats.md.
-foreach(test scripted cluster formats examples)
+# Tests the Python client against fake servers and against a real cluster, and the reader in docs/formats.md.
+foreach(test scripted connections lease cluster formats examples)
   raftly_python_test(python/${test}_test.py)
 endforeach()

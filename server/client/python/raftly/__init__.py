@@ -1,4 +1,4 @@
-"""Python client for a Raftly cluster. Needs Python 3.9 and only its standard library, so you can copy this file.
+"""Python client for a Raftly cluster. Needs Python 3.9 and only its standard library.
 
     import raftly
 
@@ -21,19 +21,23 @@ All endpoints must run a version that supports Idempotency-Key. If the cluster r
 (501), the client sends plain puts and deletes without a key. It does not retry these once a node may have executed
 them. It never omits a key that the caller has chosen.
 
-Threads may share a client. Every error is a raftly.Error.
+Threads may share a client, and a child process may use its parent's client after a fork. Every error is a
+raftly.Error.
 """
 
+import collections
 import contextlib
+import encodings.idna  # otherwise the first connection imports it, and a fork at that moment inherits the import's lock
 import http.client
 import ipaddress
 import json
-import random
+import os
 import secrets
 import ssl
+import sys
 import threading
 import time
-from typing import Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence
+from typing import Any, Callable, Deque, Dict, Generator, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 from urllib.parse import quote, urlsplit
 
 # Timeout for one attempt at one server: the server's own deadline of five seconds, plus one second for the network.
@@ -53,6 +57,8 @@ _UNSUPPORTED_RETRY_TIMEOUT = 2.0
 _REUSE_WITHIN = 20.0
 _MAX_IDLE = 64
 _KEEP_ALIVE_RETRY_PAUSE = 0.1
+# Timeouts stand still while the machine is suspended, so the threads of a held lease read the clock this often.
+_LEASE_POLL_INTERVAL = 0.1
 # HTTP statuses that reject only the current attempt of a write. An earlier attempt may still have succeeded.
 _REJECTS_ONLY_THIS_ATTEMPT = (401, 403, 408, 507)
 # A watch reconnects if nothing arrives for this many seconds. Servers send something at least every 15 seconds.
@@ -99,6 +105,41 @@ class Lease(NamedTuple):
     keys: List[str]
 
 
+class HeldLease(int):
+    """The id of a lease that Client.lease keeps alive."""
+
+    _holder = 0  # the id of the process that sends the keep-alives
+    _safe_until = 0.0  # the lease cannot expire before this time of _lease_clock
+    _lost = False
+    _failure: Optional[Error] = None  # set if the lease has ended, or if the last keep-alive has failed
+
+    @property
+    def may_be_lost(self) -> bool:
+        """True once the lease is known to be revoked, or once its time to live has passed since the last successful
+        grant or keep-alive was first sent. Time in which the process or the machine was suspended counts. It then stays
+        true. It is always true in other processes, because they do not learn of keep-alives and revocations.
+
+        The lease can end right after you have read False, so protect the work with a fencing token too."""
+        if _lease_clock() >= self._safe_until or os.getpid() != self._holder:
+            self._lost = True
+        return self._lost
+
+    def _end(self, why: Error) -> None:
+        self._failure, self._lost = why, True
+
+    def _report_loss(self, on_lost: Callable[[Error], object], done: threading.Event) -> None:
+        while not self.may_be_lost and not done.is_set():
+            done.wait(min(self._safe_until - _lease_clock(), _LEASE_POLL_INTERVAL))
+        if done.is_set():
+            return
+        failure = self._failure
+        if failure and failure.status == 404:
+            on_lost(Error(f"lease {self:d} has ended: {failure}", 404))
+        else:
+            why = f"lease {self:d} may have expired: no keep-alive has succeeded within its time to live"
+            on_lost(Unavailable(f"{why}: {failure}" if failure else why))
+
+
 class VersionedValue(NamedTuple):
     # None if a retried add or append had already succeeded, and the cluster no longer remembers the resulting value.
     value: Optional[str]
@@ -114,7 +155,7 @@ class KeyValue(NamedTuple):
 class Page(NamedTuple):
     keys: List[KeyValue]  # sorted in byte order, and all read at the same moment
     next: Optional[str]  # pass it as `after` to get the next page; None on the last page
-    index: int  # log index of the state that the page was read from
+    index: int  # type: ignore[assignment]  # log index of the state that the page was read from
 
 
 class Change(NamedTuple):
@@ -134,14 +175,14 @@ class StepResult(NamedTuple):
 
 class TransactionResult(NamedTuple):
     succeeded: bool  # whether all conditions held, so that the `then` steps were executed
-    index: int  # log index of the transaction, which is the new version of all changed keys
+    index: int  # type: ignore[assignment]  # log index of the transaction: the new version of all changed keys
     results: Optional[List[StepResult]]  # None if the transaction was retried, and its results were no longer stored
 
 
 class _Response(NamedTuple):
     status: int
     body: bytes
-    headers: Mapping[str, str]
+    headers: http.client.HTTPMessage
 
     def describe(self) -> str:
         try:
@@ -171,7 +212,7 @@ class _NotTrusted(_NotSent):
 
 
 @contextlib.contextmanager
-def _raises_only_error():
+def _raises_only_error() -> Iterator[None]:
     """Converts the exceptions that invalid arguments and malformed responses cause in the standard library to Error."""
     try:
         yield
@@ -187,8 +228,29 @@ def _raises_only_error():
         raise Error(f"invalid argument or response: {type(error).__name__}: {error}") from error
 
 
+class _IdleConnection(NamedTuple):
+    connection: http.client.HTTPConnection
+    since: float
+    process: int
+
+    def is_reusable(self) -> bool:
+        # After a fork, parent and child would read each other's responses.
+        if self.process != os.getpid() or time.monotonic() - self.since >= _REUSE_WITHIN:
+            return False
+        # Bytes that have arrived since the last response would be taken for the response to the next request.
+        try:
+            self.connection.sock.settimeout(0)
+            self.connection.sock.recv(1)
+        except OSError as error:
+            return isinstance(error, (BlockingIOError, ssl.SSLWantReadError))
+        return False
+
+
 class _Endpoint:
-    """The address of a node, its idle connections, and the end of its back-off (`ready`)."""
+    """The address of a node, its idle connections, and the end of its back-off (`ready`).
+
+    There is no lock, because a child process would inherit it from a thread that can never release it. The deque hands
+    each connection to only one thread, and a race between two updates of the back-off only changes its length."""
 
     def __init__(self, text: str, trust: Optional[ssl.SSLContext]):
         url = urlsplit(text if "://" in text else "http://" + text)
@@ -203,7 +265,7 @@ class _Endpoint:
         self._trust = trust if url.scheme == "https" else None
         self.failures = 0
         self.ready = 0.0
-        self.idle: list = []
+        self._idle: Deque[_IdleConnection] = collections.deque()
 
     def is_safe_for_token(self) -> bool:
         if self._trust or self._host == "localhost":
@@ -227,6 +289,35 @@ class _Endpoint:
             raise _NotSent(f"no answer from {self.name}: {error.strerror or error}") from error
         return connection
 
+    def take_idle(self) -> Optional[http.client.HTTPConnection]:
+        """Returns the most recently used idle connection that can be reused, or None."""
+        with contextlib.suppress(IndexError):
+            while not (idle := self._idle.pop()).is_reusable():
+                idle.connection.close()  # sends nothing while another process has the socket open, even with TLS
+            return idle.connection
+        return None
+
+    def keep_idle(self, connection: http.client.HTTPConnection) -> None:
+        if connection.sock is not None and len(self._idle) < _MAX_IDLE:
+            self._idle.append(_IdleConnection(connection, time.monotonic(), os.getpid()))
+        else:
+            connection.close()
+
+    def close_idle(self) -> None:
+        with contextlib.suppress(IndexError):
+            while True:
+                self._idle.pop().connection.close()
+
+    def receive(self, connection: http.client.HTTPConnection) -> http.client.HTTPResponse:
+        """Reads the status and the headers of a response. A response that a proxy or another program has produced says
+        nothing about the request, whatever its status is, so it counts as a lost connection."""
+        response = connection.getresponse()
+        if "Raftly-Node" not in response.headers:
+            response.close()
+            raise _ConnectionLost(f"no answer from {self.name}: the response (status {response.status}) does not come "
+                                  "from Raftly: it has no header Raftly-Node")
+        return response
+
 
 class Client:
     """A client for one cluster. `deadline` is the time limit in seconds for each call, including retries. `ca` is a PEM
@@ -248,8 +339,8 @@ class Client:
             raise Error("the token would be sent unencrypted: use https://, or set allow_plaintext_token")
         self._token = token
         self._deadline = deadline
-        self._lock = threading.Lock()
         self._preferred = 0
+        self._held_leases: Dict[int, HeldLease] = {}
 
     def __enter__(self) -> "Client":
         return self
@@ -260,7 +351,7 @@ class Client:
     def close(self) -> None:
         """Closes idle connections. The client can still be used afterwards."""
         for endpoint in self._endpoints:
-            self._drop_idle(endpoint)
+            endpoint.close_idle()
 
     # ---- Keys and values ----
 
@@ -274,26 +365,33 @@ class Client:
         return VersionedValue(self._json(answer)["value"], answer.version())
 
     @_raises_only_error()
-    def put(self, key: str, value: str, *, lease: int = 0, **options) -> int:
+    def put(self, key: str, value: str, *, lease: int = 0, if_version: Optional[int] = None, if_absent: bool = False,
+            idempotency_key: str = "") -> int:
         """Sets the key and returns its new version. All writes have these options: `if_version` (write only if the key
         has this version; 0: only if it does not exist), `if_absent` (the same as if_version=0), and `idempotency_key`.
         Set the latter if another process may have to repeat the write. With `lease`, the key is deleted when that lease
         ends."""
         body = {"value": value, "lease": lease} if lease else {"value": value}
-        return self._write("PUT", _target(key), body, key_optional=True, **options).version()
+        answer = self._write("PUT", _target(key), body, if_version, if_absent, idempotency_key, key_optional=True)
+        return answer.version()
 
     @_raises_only_error()
-    def delete(self, key: str, **options) -> int:
-        return self._write("DELETE", _target(key), None, key_optional=True, **options).version()
+    def delete(self, key: str, *, if_version: Optional[int] = None, if_absent: bool = False,
+               idempotency_key: str = "") -> int:
+        answer = self._write("DELETE", _target(key), None, if_version, if_absent, idempotency_key, key_optional=True)
+        return answer.version()
 
     @_raises_only_error()
-    def add(self, key: str, by: int = 1, **options) -> VersionedValue:
+    def add(self, key: str, by: int = 1, *, if_version: Optional[int] = None, if_absent: bool = False,
+            idempotency_key: str = "") -> VersionedValue:
         """Adds to the number that the key contains, and returns the result. A missing key counts as 0."""
-        return self._changed(self._write("POST", _target(key), {"add": by}, **options))
+        return self._changed(self._write("POST", _target(key), {"add": by}, if_version, if_absent, idempotency_key))
 
     @_raises_only_error()
-    def append(self, key: str, text: str, **options) -> VersionedValue:
-        return self._changed(self._write("POST", _target(key), {"append": text}, **options))
+    def append(self, key: str, text: str, *, if_version: Optional[int] = None, if_absent: bool = False,
+               idempotency_key: str = "") -> VersionedValue:
+        body = {"append": text}
+        return self._changed(self._write("POST", _target(key), body, if_version, if_absent, idempotency_key))
 
     @_raises_only_error()
     def list(
@@ -318,8 +416,8 @@ class Client:
     def transact(
         self,
         conditions: Mapping[str, int],
-        then: Sequence[Mapping] = (),
-        otherwise: Sequence[Mapping] = (),
+        then: Sequence[Mapping[str, object]] = (),
+        otherwise: Sequence[Mapping[str, object]] = (),
         idempotency_key: str = "",
     ) -> TransactionResult:
         """Executes `then` if every key in `conditions` has the given version (0: does not exist), else `otherwise`. A
@@ -332,11 +430,11 @@ class Client:
         return TransactionResult(answer["succeeded"], answer["index"], None if answer.get("value_dropped") else results)
 
     @_raises_only_error()
-    def status(self) -> dict:
+    def status(self) -> Dict[str, Any]:
         """Returns GET /status of the first node that responds."""
         return self._json(self._send("GET", "/status"))
 
-    def watch(self, prefix: str = "", start: Optional[int] = None, last_id: str = "") -> Iterator[Change]:
+    def watch(self, prefix: str = "", start: Optional[int] = None, last_id: str = "") -> Generator[Change, None, None]:
         """Yields each change exactly once and in log order, even if nodes fail, until the iterator is closed. Starts
         after the change `last_id` or at log index `start`; by default, yields only new changes. Raises Unavailable if
         no endpoint responds within the deadline. Raises Gone if the changes are no longer stored. To recover from Gone,
@@ -358,7 +456,7 @@ class Client:
                 connection.sock.settimeout(_WATCH_READ_TIMEOUT)
                 headers = {**self._headers(), **({"Last-Event-ID": last_id} if last_id else {})}
                 connection.request("GET", target, headers=headers)
-                response = connection.getresponse()
+                response = endpoint.receive(connection)
                 if response.status != 200:
                     answer = _Response(response.status, response.read(4096), response.headers)
                     why = answer.describe()
@@ -394,7 +492,7 @@ class Client:
     def grant_lease(self, ttl: float, idempotency_key: str = "") -> int:
         """Returns the id of a new lease. It ends, and its keys are deleted, if it is not kept alive for `ttl` seconds."""
         body = {"ttl_ms": round(ttl * 1000)}
-        return self._json(self._write("POST", "/api/leases", body, idempotency_key=idempotency_key))["id"]
+        return int(self._json(self._write("POST", "/api/leases", body, idempotency_key=idempotency_key))["id"])
 
     @_raises_only_error()
     def keep_alive(self, lease: int, deadline: Optional[float] = None) -> None:
@@ -413,36 +511,59 @@ class Client:
     @_raises_only_error()
     def revoke_lease(self, lease: int, idempotency_key: str = "") -> None:
         """Ends the lease and deletes its keys."""
+        if (held := self._held_leases.get(lease)) is not None:
+            held._end(Error("this client has revoked it", 404))
         self._write("DELETE", f"/api/leases/{lease:d}", None, idempotency_key=idempotency_key)
 
     @contextlib.contextmanager
-    def lease(self, ttl: float) -> Iterator[int]:
-        """Yields the id of a new lease, which a thread keeps alive during the `with` block. The lease can still expire,
-        for example if the network fails, and the block is not interrupted then: protect its writes with a condition."""
-        lease = self.grant_lease(ttl)
+    def lease(self, ttl: float, on_lost: Optional[Callable[[Error], object]] = None) -> Iterator[HeldLease]:
+        """Yields the id of a new lease, which a thread keeps alive during the `with` block. The lease can still end,
+        for example if the network fails, and the block is not interrupted then. It must check `may_be_lost`, or pass
+        `on_lost`: another thread calls this function once with the reason when `may_be_lost` becomes true.
+
+        The end of the block revokes the lease. After a fork, the lease stays with the parent."""
+        sent = _lease_clock()
+        lease = HeldLease(self.grant_lease(ttl))
+        lease._holder, lease._safe_until = os.getpid(), sent + ttl
         done = threading.Event()
-
-        def renew():
-            pause = ttl / 3
-            while not done.wait(pause):
-                try:
-                    # Use a short deadline, so that other nodes can be tried before the lease expires if one node hangs.
-                    self.keep_alive(lease, min(ttl / 3, self._deadline))
-                    pause = ttl / 3
-                except Error as error:
-                    if error.status == 404:
-                        return
-                    pause = _KEEP_ALIVE_RETRY_PAUSE
-
-        renewer = threading.Thread(target=renew, daemon=True)
-        renewer.start()
+        threads = [threading.Thread(target=self._renew, args=(lease, ttl, sent, done), daemon=True)]
+        if on_lost:  # needs its own thread, because a keep-alive can block
+            threads.append(threading.Thread(target=lease._report_loss, args=(on_lost, done), daemon=True))
+        self._held_leases[lease] = lease
         try:
+            for thread in threads:
+                thread.start()
             yield lease
         finally:
-            done.set()
-            with contextlib.suppress(Error):  # if revoking fails, the lease expires by itself
-                self.revoke_lease(lease)
-            renewer.join()
+            if os.getpid() == lease._holder:
+                done.set()
+                with contextlib.suppress(Error):  # if revoking fails, the lease expires by itself
+                    self.revoke_lease(lease)
+                del self._held_leases[lease]
+                for thread in filter(threading.Thread.is_alive, threads):
+                    thread.join()
+
+    def _renew(self, lease: HeldLease, ttl: float, granted: float, done: threading.Event) -> None:
+        """Sends keep-alives until `done` is set or the lease has ended. It continues when the lease only may be lost,
+        because the lease often still exists, and should then last until its holder has stopped working."""
+        due = granted + ttl / 3
+        while not done.wait(min(due - _lease_clock(), _LEASE_POLL_INTERVAL)):
+            sent = _lease_clock()
+            if sent < due:
+                continue
+            try:
+                # Use a short deadline, so that other nodes can be tried before the lease expires if one node hangs.
+                self.keep_alive(lease, min(ttl / 3, self._deadline))
+            except Error as error:
+                if error.status == 404:
+                    return lease._end(error)
+                if not lease.may_be_lost:
+                    lease._failure = error
+                due = _lease_clock() + _KEEP_ALIVE_RETRY_PAUSE
+            else:
+                if not lease.may_be_lost:
+                    lease._safe_until, lease._failure = sent + ttl, None
+                due = sent + ttl / 3
 
     # ---- Requests, with retries on other nodes ----
 
@@ -450,11 +571,11 @@ class Client:
         self,
         method: str,
         target: str,
-        body: Optional[dict],
-        key_optional: bool = False,
+        body: Optional[Mapping[str, object]],
         if_version: Optional[int] = None,
         if_absent: bool = False,
         idempotency_key: str = "",
+        key_optional: bool = False,
     ) -> _Response:
         headers = {}
         if if_absent or if_version == 0:
@@ -478,7 +599,7 @@ class Client:
         self,
         method: str,
         target: str,
-        body: Optional[dict] = None,
+        body: Optional[Mapping[str, object]] = None,
         headers: Optional[Dict[str, str]] = None,
         key: str = "",
         key_optional: bool = False,
@@ -540,22 +661,23 @@ class Client:
             self._report_failure(endpoint, retry_after)
         if not unknown:
             raise Unavailable(why, status)
-        error = OutcomeUnknown(why, status)
-        error.idempotency_key = sent_key
-        raise error
+        outcome_unknown = OutcomeUnknown(why, status)
+        outcome_unknown.idempotency_key = sent_key
+        raise outcome_unknown
 
-    def _try(self, endpoint, method, target, body, headers, key, timeout) -> _Response:
+    def _try(self, endpoint: _Endpoint, method: str, target: str, body: Optional[Mapping[str, object]],
+             headers: Dict[str, str], key: str, timeout: float) -> _Response:
         headers = {**self._headers(), **headers}
         if key:
             headers["Idempotency-Key"] = key
         if body is not None:
             headers["Content-Type"] = "application/json"
         text = None if body is None else json.dumps(body, ensure_ascii=False).encode()
-        connection = self._take(endpoint) or endpoint.connect(self._connect_timeout(timeout))
+        connection = endpoint.take_idle() or endpoint.connect(self._connect_timeout(timeout))
         try:
             connection.sock.settimeout(timeout)
             connection.request(method, target, body=text, headers=headers)
-            response = connection.getresponse()
+            response = endpoint.receive(connection)
             answer = _Response(response.status, response.read(), response.headers)
         except (OSError, http.client.HTTPException) as error:
             connection.close()
@@ -563,13 +685,7 @@ class Client:
         except BaseException:
             connection.close()
             raise
-        if connection.sock is None:
-            return answer  # the server has closed the connection, so it cannot be reused
-        with self._lock:
-            if len(endpoint.idle) < _MAX_IDLE:
-                endpoint.idle.append((connection, time.monotonic()))
-                return answer
-        connection.close()
+        endpoint.keep_idle(connection)
         return answer
 
     def _headers(self) -> Dict[str, str]:
@@ -578,72 +694,64 @@ class Client:
     def _connect_timeout(self, timeout: float) -> float:
         return min(timeout, _CONNECT_TIMEOUT_WITH_ALTERNATIVES if len(self._endpoints) > 1 else _CONNECT_TIMEOUT)
 
-    def _take(self, endpoint: _Endpoint) -> Optional[http.client.HTTPConnection]:
-        """Returns the most recently used idle connection, or None if there is none that is recent enough to reuse."""
-        with self._lock:
-            while endpoint.idle:
-                connection, used = endpoint.idle.pop()
-                if time.monotonic() - used < _REUSE_WITHIN:
-                    return connection
-                connection.close()
-        return None
-
     # ---- Choice of the endpoint ----
 
     def _next(self, deadline: float) -> Optional[_Endpoint]:
         """Waits until an endpoint is available. Returns None if none is before the deadline."""
         while True:
             now = time.monotonic()
-            with self._lock:
-                order = self._endpoints[self._preferred :] + self._endpoints[: self._preferred]
-                ready = [endpoint for endpoint in order if endpoint.ready <= now]
-                soonest = min(endpoint.ready for endpoint in order)
+            preferred = self._preferred
+            order = self._endpoints[preferred:] + self._endpoints[:preferred]
+            ready = [endpoint for endpoint in order if endpoint.ready <= now]
+            soonest = min(endpoint.ready for endpoint in order)
             if now >= deadline or (not ready and soonest >= deadline):
                 return None
             if ready:
                 return ready[0]
-            time.sleep(soonest - now)
+            time.sleep(max(soonest - now, 0))
 
     def _report_success(self, endpoint: _Endpoint) -> None:
-        with self._lock:
-            endpoint.failures, endpoint.ready = 0, 0.0
+        endpoint.failures, endpoint.ready = 0, 0.0
 
     def _report_failure(self, endpoint: _Endpoint, retry_after: float = 0.0) -> None:
         """Avoids the endpoint for a time that doubles with each failure, and is at least `retry_after` seconds. Random
         jitter keeps clients from all retrying at once."""
-        self._drop_idle(endpoint)
+        endpoint.close_idle()
         now = time.monotonic()
-        with self._lock:
-            if self._endpoints[self._preferred] is endpoint:
-                self._preferred = (self._preferred + 1) % len(self._endpoints)
-            # If the endpoint is already in backoff, do not count this failure. One outage can fail many concurrent
-            # requests, and should double the backoff only once.
-            if endpoint.ready > now:
-                return
-            backoff = min(_INITIAL_BACKOFF * 2 ** min(endpoint.failures, 6), _MAX_BACKOFF)
-            endpoint.failures += 1
-            endpoint.ready = now + max(backoff * random.uniform(0.5, 1.0), retry_after)
-
-    def _drop_idle(self, endpoint: _Endpoint) -> None:
-        with self._lock:
-            idle, endpoint.idle = endpoint.idle, []
-        for connection, _ in idle:
-            connection.close()
+        preferred = self._preferred
+        if self._endpoints[preferred] is endpoint:
+            self._preferred = (preferred + 1) % len(self._endpoints)
+        # If the endpoint is already in backoff, do not count this failure. One outage can fail many concurrent
+        # requests, and should double the backoff only once.
+        if endpoint.ready > now:
+            return
+        backoff = min(_INITIAL_BACKOFF * 2 ** min(endpoint.failures, 6), _MAX_BACKOFF)
+        endpoint.failures += 1
+        endpoint.ready = now + max(backoff * secrets.SystemRandom().uniform(0.5, 1.0), retry_after)
 
     # ---- Responses ----
 
     @staticmethod
-    def _json(answer: _Response) -> dict:
+    def _json(answer: _Response) -> Dict[str, Any]:
         if answer.status != 200:
             raise _error_for(answer)
         try:
-            return json.loads(answer.body)
+            return dict(json.loads(answer.body))
         except ValueError as error:
             raise Error(f"invalid response from the server: {error}", answer.status) from error
 
     def _changed(self, answer: _Response) -> VersionedValue:
         changed = self._json(answer)
         return VersionedValue(None if changed.get("value_dropped") else changed["value"], changed["version"])
+
+
+def _lease_clock() -> float:
+    """Returns a monotonic time that also advances while the machine is suspended."""
+    if sys.platform == "linux":
+        return time.clock_gettime(time.CLOCK_BOOTTIME)
+    if sys.platform == "darwin":
+        return time.clock_gettime(time.CLOCK_MONOTONIC)
+    return time.monotonic()
 
 
 def _target(key: str) -> str:
@@ -661,9 +769,11 @@ def _error_for(answer: _Response) -> Error:
     return kind(answer.describe(), answer.status)
 
 
-def _events(response) -> Iterator[tuple]:
-    """Yields (event, id, data) for each complete Server-Sent Event."""
+def _events(response: http.client.HTTPResponse) -> Iterator[Tuple[str, str, str]]:
+    """Yields (event, id, data) for each complete Server-Sent Event. Ends in the child after a fork, because the child
+    would take events away from its parent."""
     fields: Dict[str, str] = {}
+    process = os.getpid()
     while True:
         raw = response.readline()
         if not raw.endswith(b"\n"):
@@ -672,6 +782,8 @@ def _events(response) -> Iterator[tuple]:
         if not line:
             if fields:
                 yield fields.get("event", ""), fields.get("id", ""), fields.get("data", "")
+                if os.getpid() != process:
+                    return
             fields = {}
         elif not line.startswith(":"):
             name, _, value = line.partition(":")

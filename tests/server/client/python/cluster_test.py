@@ -1,4 +1,4 @@
-"""Tests raftly.py with real nodes, which are killed (SIGKILL) in turn."""
+"""Tests the Python client with real nodes, which are killed (SIGKILL) in turn."""
 
 import subprocess
 import sys
@@ -153,7 +153,7 @@ class Leases(unittest.TestCase):
                 self.assertTrue(eventually(lambda: cluster.metric("raftly_watchers") >= 3), "all three wait")
                 self.assertEqual(client.get("last-invoice").value, "0")
             lines = sorted(process.communicate(timeout=TIMEOUT)[0].split() for process in processes)
-            self.assertEqual([line[1] for line in lines], ["1,", "2,", "3,"])
+            self.assertEqual([line[1] for line in lines], ["1", "3", "5"])
             first, second, third = (int(line[-1]) for line in lines)
             self.assertTrue(first < second < third)
 
@@ -164,7 +164,7 @@ class Leases(unittest.TestCase):
             for step in (cluster.kill, cluster.start):
                 for node in range(3):
                     step(node)
-            with lock_example.lock(client, "lock", ttl=600) as token:
+            with lock_example.lock(client, "lock", ttl=600) as (_, token):
                 self.assertFalse(lock_example.fenced_put(client, "lock", old_token, "data", "old"))
                 self.assertTrue(lock_example.fenced_put(client, "lock", token, "data", "new"))
             self.assertIsNone(client.get("lock"))

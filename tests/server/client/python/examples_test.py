@@ -9,7 +9,7 @@ import raftly
 
 OUTPUTS = {
     "keys.py": r"blue\nred 1\n",
-    "lock.py": r"invoice 1, fencing token \d+\n",
+    "lock.py": r"invoice 1 for ada, fencing token (\d+)\ninvoice 2 for bob, fencing token \1\n",
     "transfer.py": r"moved 70\nthe balance is too low\nada has 30 and bob has 70\n",
     "watch.py": r"job = started\njob = started, finished\n",
 }

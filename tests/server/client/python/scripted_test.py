@@ -1,4 +1,4 @@
-"""Tests raftly.py with scripted servers: retries, idempotency keys, errors, requests and watches."""
+"""Tests the Python client with scripted servers: retries, idempotency keys, errors, requests and watches."""
 
 import json
 import threading
@@ -6,7 +6,7 @@ import time
 import unittest
 from unittest import mock
 
-from support import RESET, ScriptedServer, main, unused_address, raw_response, raw_event_stream
+from support import RESET, ScriptedServer, foreign_response, main, unused_address, raw_response, raw_event_stream
 
 import raftly
 
@@ -36,7 +36,7 @@ class Retry(unittest.TestCase):
             self.assertEqual(first.requests[0].key, second.requests[0].key)
 
     def test_unknown_outcome_is_retried_with_same_key_until_known(self):
-        for unknown in (raw_response(504), RESET, b"HTTP/1.1 2", b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{"):
+        for unknown in (raw_response(504), RESET, b"HTTP/1.1 2", SUM[:-1]):
             with self.subTest(unknown=unknown), ScriptedServer(unknown, unknown, SUM) as server:
                 self.assertEqual(raftly.Client([server.address], deadline=LONG).add("k").value, "7")
                 self.assertEqual(len(server.requests), 3)
@@ -166,6 +166,36 @@ class Retry(unittest.TestCase):
             for thread in threads:
                 thread.join()
             self.assertEqual(len(server.requests), 160)
+
+
+class ForeignResponse(unittest.TestCase):
+    STATUSES = (200, 302, 401, 404, 410, 412, 429, 501, 502, 503)
+
+    def test_request_is_repeated_at_next_node(self):
+        for status in self.STATUSES:
+            foreign = foreign_response(status, '{"value":"foreign","version":1}')
+            with self.subTest(status), ScriptedServer(foreign) as proxy, ScriptedServer(SUM) as node:
+                for call in (raftly.Client.get, raftly.Client.add):
+                    self.assertEqual(call(raftly.Client([proxy.address, node.address], deadline=LONG), "k"), ("7", 9))
+                self.assertEqual(proxy.requests[1].key, node.requests[1].key)
+
+    def test_outcome_of_write_is_unknown(self):
+        for status in self.STATUSES:
+            with self.subTest(status), ScriptedServer(foreign_response(status), raw_response(507)) as server:
+                with self.assertRaises(raftly.OutcomeUnknown):
+                    raftly.Client([server.address], deadline=LONG).put("k", "v")
+
+    def test_error_names_cause_and_has_no_status(self):
+        with ScriptedServer(foreign_response(404)) as proxy:
+            with self.assertRaisesRegex(raftly.Unavailable, r"\(status 404\) does not come from Raftly") as raised:
+                raftly.Client([proxy.address], deadline=1).get_lease(7)
+        self.assertEqual(raised.exception.status, 0)
+
+    def test_watch_continues_at_next_node(self):
+        for status in self.STATUSES:
+            proxy = ScriptedServer(foreign_response(status, put("3", "foreign")))
+            with self.subTest(status), proxy, ScriptedServer(raw_event_stream(put("4", "a"))) as node:
+                self.assertEqual(next(raftly.Client([proxy.address, node.address], deadline=LONG).watch()).key, "a")
 
 
 class Requests(unittest.TestCase):

@@ -15,23 +15,30 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 sys.path[:0] = [str(ROOT / "server/client/python"), str(ROOT / "examples/python")]
-# The Python examples run as processes of their own, and must find raftly.py too.
+# The Python examples run as processes of their own, and must find the client too.
 os.environ["PYTHONPATH"] = str(ROOT / "server/client/python")
 
 # Long enough for a loaded machine. Successful tests never wait that long.
 TIMEOUT = 60.0
 
-RESET = "reset"
+# Special answers of a ScriptedServer: it resets the connection, or stays silent until the client disconnects.
+RESET, HANG = "reset", "hang"
 
 
 def raw_response(status, body="", headers=""):
+    return foreign_response(status, body, "Raftly-Node: node1\r\n" + headers)
+
+
+def foreign_response(status, body="", headers=""):
+    """Returns a response that does not come from Raftly, but for example from a proxy."""
     data = body.encode()
     head = f"HTTP/1.1 {status} Words\r\nConnection: close\r\nContent-Length: {len(data)}\r\n{headers}\r\n"
     return head.encode() + data
 
 
 def raw_event_stream(events):
-    return b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: text/event-stream\r\n\r\n" + events.encode()
+    head = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: text/event-stream\r\nRaftly-Node: node1\r\n\r\n"
+    return (head + events).encode()
 
 
 class ReceivedRequest:
@@ -46,11 +53,14 @@ class ReceivedRequest:
 
 
 class ScriptedServer:
-    """Returns prepared responses in the given order, then repeats the last one. Each connection serves one request."""
+    """Returns prepared responses in the given order, then repeats the last one. Each connection serves one request.
+    An answer may be a function that returns the response."""
 
     def __init__(self, *answers):
         self._answers = answers
         self.requests = []
+        self._lock = threading.Lock()
+        self._connections = []
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.address = "127.0.0.1:%d" % self._listener.getsockname()[1]
         self._thread = threading.Thread(target=self._serve)
@@ -63,6 +73,12 @@ class ScriptedServer:
         self._listener.shutdown(socket.SHUT_RDWR)
         self._thread.join()
         self._listener.close()
+        self.disconnect()
+
+    def disconnect(self):
+        for connection in self._connections:
+            with contextlib.suppress(OSError):
+                connection.shutdown(socket.SHUT_RDWR)
 
     def _serve(self):
         while True:
@@ -70,8 +86,12 @@ class ScriptedServer:
                 connection, _ = self._listener.accept()
             except OSError:
                 return
-            with connection:
-                self._answer(connection)
+            self._connections.append(connection)
+            threading.Thread(target=self._serve_connection, args=(connection,)).start()
+
+    def _serve_connection(self, connection):
+        with connection, contextlib.suppress(OSError):
+            self._answer(connection)
 
     def _answer(self, connection):
         text = b""
@@ -84,13 +104,17 @@ class ScriptedServer:
         asked = ReceivedRequest(head.decode(), body)
         while len(asked.body) < int(asked.headers.get("content-length", 0)):
             asked.body += connection.recv(65536)
-        answer = self._answers[min(len(self.requests), len(self._answers) - 1)]
-        self.requests.append(asked)
+        with self._lock:
+            answer = self._answers[min(len(self.requests), len(self._answers) - 1)]
+            self.requests.append(asked)
+        if callable(answer):
+            answer = answer()
         if answer == RESET:
             connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, b"\1\0\0\0\0\0\0\0")
             return
-        connection.sendall(answer)
-        connection.shutdown(socket.SHUT_WR)
+        if answer != HANG:
+            connection.sendall(answer)
+            connection.shutdown(socket.SHUT_WR)
         while connection.recv(65536):
             pass
 

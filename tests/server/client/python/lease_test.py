@@ -1,0 +1,111 @@
+"""Tests that the holder of a lease learns that it may have lost it: in Python, in the lock example and in the shell."""
+
+import contextlib
+import io
+import queue
+import sys
+import time
+import unittest
+from unittest import mock
+
+from support import HANG, RESET, TIMEOUT, ScriptedServer, eventually, foreign_response, main, raw_response
+
+import lock as lock_example
+import raftly
+
+TTL = 3000
+GRANTED = RENEWED = REVOKED = raw_response(200, '{"id":7}')
+ENDED = raw_response(404, '{"error":"no such lease"}')
+
+
+class Holder(unittest.TestCase):
+    """Time passes only as it does during a suspension: for CLOCK_BOOTTIME, but not for timeouts."""
+
+    def setUp(self):
+        self.now = 0
+        self.enterContext(mock.patch("time.clock_gettime", lambda clock: {time.CLOCK_BOOTTIME: self.now}[clock]))
+        self.losses = queue.Queue()
+
+    def hold(self, *answers):
+        self.server = self.enterContext(ScriptedServer(*answers))
+        self.client = raftly.Client([self.server.address], deadline=TIMEOUT)
+        return self.client.lease(TTL, on_lost=self.losses.put)
+
+    def await_requests(self, count):
+        self.assertTrue(eventually(lambda: len(self.server.requests) >= count))
+
+    def reset_at(self, moment):
+        """Returns an answer that lets the time advance to `moment`, and then resets the connection."""
+        return lambda: setattr(self, "now", moment) or RESET
+
+    def test_time_to_live_counts_from_first_attempt_of_grant(self):
+        with self.hold(self.reset_at(500), GRANTED, raw_response(507)) as lease:
+            self.now = TTL - 1
+            self.assertFalse(lease.may_be_lost)
+            self.now = TTL
+            self.assertTrue(lease.may_be_lost)
+            self.assertRegex(str(self.losses.get(timeout=TIMEOUT)), "^lease 7 may have expired")
+        self.assertTrue(self.losses.empty())
+
+    def test_time_to_live_counts_from_first_attempt_of_keep_alive(self):
+        with self.hold(GRANTED, self.reset_at(2000), RENEWED, raw_response(507)) as lease:
+            self.now = 1000
+            self.await_requests(4)
+            self.now = 1000 + TTL - 1
+            self.assertFalse(lease.may_be_lost)
+            self.now = 1000 + TTL
+            self.assertTrue(lease.may_be_lost)
+
+    def test_callback_does_not_wait_for_keep_alive_that_hangs(self):
+        with mock.patch("raftly._MAX_ATTEMPT_TIMEOUT", TIMEOUT), self.hold(GRANTED, HANG, ENDED):
+            self.now = 1000
+            self.await_requests(2)
+            self.now = TTL
+            self.assertIsInstance(self.losses.get(timeout=TIMEOUT), raftly.Unavailable)
+            self.assertEqual(len(self.server.requests), 2)
+            self.server.disconnect()
+
+    def test_flag_stays_true_and_keep_alives_continue_after_an_outage(self):
+        with self.hold(GRANTED, RENEWED) as lease:
+            self.now = TTL
+            self.await_requests(2)
+            self.now += 1000
+            self.await_requests(3)
+            self.assertTrue(lease.may_be_lost)
+
+    def test_revocation_by_another_client_is_reported_after_next_keep_alive(self):
+        with self.hold(GRANTED, ENDED) as lease:
+            self.now = 1000
+            self.assertRegex(str(self.losses.get(timeout=TIMEOUT)), "^lease 7 has ended")
+            self.assertTrue(lease.may_be_lost)
+
+    def test_revocation_by_this_client_sets_flag_at_once(self):
+        with self.hold(GRANTED, REVOKED) as lease:
+            self.client.revoke_lease(7)
+            self.assertTrue(lease.may_be_lost)
+            self.assertEqual(self.losses.get(timeout=TIMEOUT).status, 404)
+
+    def test_end_of_block_sets_flag_without_callback(self):
+        with self.hold(GRANTED, REVOKED) as lease:
+            self.assertFalse(lease.may_be_lost)
+        self.assertTrue(lease.may_be_lost)
+        self.assertTrue(self.losses.empty())
+        self.assertEqual(self.server.requests[-1].line, "DELETE /api/leases/7 HTTP/1.1")
+
+    def test_404_of_a_proxy_does_not_end_keep_alives(self):
+        with self.hold(GRANTED, foreign_response(404), RENEWED) as lease:
+            self.now = 1000
+            self.await_requests(3)
+            self.assertFalse(lease.may_be_lost)
+
+    def test_lock_example_stops_its_work(self):
+        succeeded = raw_response(200, '{"succeeded":true,"index":9,"results":[]}')
+        answers = GRANTED, succeeded, raw_response(404), lambda: setattr(self, "now", 10) or succeeded, RENEWED
+        with ScriptedServer(*answers) as server, mock.patch.object(sys, "argv", ["lock.py", server.address]):
+            with contextlib.redirect_stdout(io.StringIO()) as output, self.assertRaisesRegex(SystemExit, "may be lost"):
+                lock_example.main()
+        self.assertEqual(output.getvalue(), "invoice 1 for ada, fencing token 9\n")
+
+
+if __name__ == "__main__":
+    main()
