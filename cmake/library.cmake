@@ -27,7 +27,7 @@ raftly_export(grpc TARGETS raftly_grpc raftly_listener raftly_proto raftly_proto
           transport/grpc_transport.h transport/peer_probe.h transport/tls_files.h)
 raftly_export(client TARGETS raftly_client raftly_http_client raftly_json raftly_tls
   HEADERS server/client/raftly_client.h)
-raftly_export(simulator TARGETS raftly_simulator raftly_story raftly_sim raftly_protection_names
+raftly_export(simulator TARGETS raftly_simulator raftly_story raftly_sim
   HEADERS simulator/any_application.h simulator/application.h simulator/gtest.h simulator/model.h simulator/operation.h
           simulator/random.h simulator/runner.h)
 

@@ -8,7 +8,7 @@ raftly_embed(${CMAKE_CURRENT_BINARY_DIR}/page_parts.cc HEADER lab/page_file.h FU
 
 # Traces, stories, shrinking and pages. raftly::simulator links this library, so it must not use the key-value store.
 add_library(raftly_story STATIC
-  catalogue.cc comparison.cc document.cc experiment.cc experiment_io.cc page_file.cc protection_groups.cc replayed_cluster.cc
+  catalogue.cc comparison.cc document.cc experiment.cc experiment_io.cc page_file.cc replayed_cluster.cc
   shrink.cc trace.cc trace_fields.cc
   narrate_clients.cc narrate_elections.cc narrate_faults.cc narrate_logs.cc narration.cc story.cc wording.cc
   plain_findings.cc shortening.cc simplifications.cc

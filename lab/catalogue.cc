@@ -7,9 +7,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "chaos/sim/protection_names.h"
-#include "lab/protection_groups.h"
 #include "raft/core/check.h"
+#include "raft/core/protections.h"
 #include "raft/json/json.h"
 
 namespace raftly {
@@ -59,16 +58,11 @@ nlohmann::ordered_json ToJson(const Incident& incident) {
 
 nlohmann::ordered_json ProtectionsAsJson() {
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
-  for (const ProtectionGroup& group : ProtectionGroups()) {
-    for (const auto& [name, explanation] : group.explanations) {
-      for (const NamedProtection& protection : AllProtections()) {
-        if (protection.name != name) continue;
-        all.push_back({{"name", protection.name},
-                       {"words", protection.words},
-                       {"group", group.title},
-                       {"explanation", explanation}});
-      }
-    }
+  for (const Protection& protection : AllProtections()) {
+    all.push_back({{"name", protection.name},
+                   {"words", protection.words},
+                   {"group", protection.group},
+                   {"explanation", protection.explanation}});
   }
   return all;
 }

@@ -11,11 +11,11 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "chaos/kv/kv_simulation.h"
-#include "chaos/sim/protection_names.h"
 #include "lab/catalogue.h"
 #include "lab/comparison.h"
 #include "lab/experiment_runner.h"
 #include "lab/grading.h"
+#include "raft/core/protections.h"
 
 namespace raftly {
 namespace {

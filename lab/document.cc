@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/protection_names.h"
 #include "lab/catalogue.h"
+#include "raft/core/protections.h"
 #include "raft/json/json.h"
 
 namespace raftly {

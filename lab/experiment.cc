@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/protection_names.h"
 #include "lab/simplifications.h"
+#include "raft/core/protections.h"
 #include "raft/json/json.h"
 
 namespace raftly {

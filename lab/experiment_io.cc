@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/protection_names.h"
 #include "chaos/sim/sim_cluster.h"
 #include "lab/experiment_runner.h"
 #include "lab/simplifications.h"
+#include "raft/core/protections.h"
 
 namespace raftly {
 namespace {
@@ -65,7 +65,7 @@ Experiment ExperimentOf(const SimulationOptions& options, Duration simulated) {
   experiment.swarm = options.seed;
   experiment.members = options.members;
   experiment.bandwidth = options.bandwidth;
-  for (const NamedProtection& protection : AllProtections()) {
+  for (const Protection& protection : AllProtections()) {
     if (!(options.protections.*(protection.is_on))) experiment.off.emplace_back(protection.name);
   }
   if (simulated > settings.chaos_duration) {

@@ -6,9 +6,9 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "chaos/sim/protection_names.h"
 #include "lab/experiment_runner.h"
 #include "lab/grading.h"
+#include "raft/core/protections.h"
 #include "raft/json/json.h"
 
 namespace raftly {

@@ -8,8 +8,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "chaos/sim/protection_names.h"
 #include "lab/wording.h"
+#include "raft/core/protections.h"
 
 namespace raftly {
 namespace {
@@ -72,7 +72,7 @@ std::string RunText(const std::string& heading, const Story& story, size_t first
 
 std::string ProtectionWords(const std::vector<std::string>& names) {
   std::vector<std::string> words;
-  for (const NamedProtection& protection : AllProtections()) {
+  for (const Protection& protection : AllProtections()) {
     if (std::count(names.begin(), names.end(), protection.name) > 0) words.emplace_back(protection.words);
   }
   return absl::StrJoin(words, ", ");

@@ -8,11 +8,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "chaos/sim/protection_names.h"
 #include "chaos/sim_harness.h"
 #include "chaos/thread_harness.h"
 #include "lab/catalogue.h"
 #include "raft/core/check.h"
+#include "raft/core/protections.h"
 
 namespace raftly {
 namespace {

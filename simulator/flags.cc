@@ -11,8 +11,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "chaos/sim/protection_names.h"
 #include "cli/unknown_name.h"
+#include "raft/core/protections.h"
 #include "simulator/runner.h"
 
 namespace raftly::sim {
@@ -68,7 +68,7 @@ absl::Status ParseWithout(const std::string& value, Protections& protections) {
   for (const std::string& name : names) {
     if (DisableProtection(name, protections)) continue;
     std::vector<std::string> known;
-    for (const NamedProtection& protection : AllProtections()) known.emplace_back(protection.name);
+    for (const Protection& protection : AllProtections()) known.emplace_back(protection.name);
     return absl::InvalidArgumentError("--without: " + cli::UnknownName("protection", name, known));
   }
   return absl::OkStatus();

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "chaos/sim/protection_names.h"
+#include "raft/core/protections.h"
 
 namespace raftly::sim {
 

@@ -171,8 +171,8 @@ void SimCluster::Observer::OnOldCopy(const std::string& evidence) {
   if (!run_.alive) return;
   cluster_.LogTrace(evidence);
   const Machine& machine = *cluster_.machines_[run_.index];
-  if (machine.old_copy || machine.lost_directory || machine.damaged || cluster_.settings_.protections != Protections{})
-    return;
+  if (machine.old_copy || machine.lost_directory || machine.damaged) return;
+  if (!AllOn(cluster_.settings_.protections, Protection::Kind::kProtocolSafety)) return;
   cluster_.ReportViolation("old copy: no fault has set the node back, but it reports that " + evidence);
 }
 
@@ -286,9 +286,9 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
       machine(cluster.application_.NewStateMachine()),
       checked_machine(*machine, cluster.id(node_index),
                       [this, &cluster](std::string violation) {
-                        // Blame the application only if all protections are on. Otherwise Raft itself can give the
+                        // Blame the application only if the protocol is safe. Otherwise Raft itself can give the
                         // state machine a corrupt snapshot.
-                        if (alive && cluster.settings_.protections == Protections{})
+                        if (alive && AllOn(cluster.settings_.protections, Protection::Kind::kProtocolSafety))
                           cluster.ReportViolation(std::move(violation));
                       }),
       observer(cluster, *this),

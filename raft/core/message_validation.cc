@@ -49,8 +49,9 @@ bool IsReplyTo(PendingCall::Kind kind, const Reply& reply) {
 std::optional<InvalidMessage> RaftCore::ValidateMessage(const VoteRequest& request) const {
   if (request.term > kMaxTerm || request.last_log.index > kMaxIndex) return InvalidMessage::kOutOfRange;
   if (!IsValidPosition(request.last_log)) return InvalidMessage::kMalformed;
-  // A candidate asks for votes in a new term, so its last log entry must be from an earlier term.
-  if (all_protections_on_ && request.last_log.term >= request.term) return InvalidMessage::kMalformed;
+  // A candidate asks for votes in a new term, so its last log entry must be from an earlier term. This holds only if
+  // the candidate remembers its term across restarts.
+  if (config_.protections.vote_persistence && request.last_log.term >= request.term) return InvalidMessage::kMalformed;
   return std::nullopt;
 }
 
@@ -72,7 +73,7 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const InstallSnapshotReq
   if (request.term < term()) return std::nullopt;
   if (ConflictsWithLeader(request.term, request.leader)) return InvalidMessage::kSecondLeader;
   // A snapshot's last entry is committed. Reject the snapshot if we have committed a different entry at that index.
-  if (all_protections_on_ && last.index <= commit_ && log().HasTermAt(last.index) &&
+  if (protocol_is_safe_ && last.index <= commit_ && log().HasTermAt(last.index) &&
       log().TermAt(last.index) != last.term) {
     return InvalidMessage::kConflictsWithCommitted;
   }
@@ -108,13 +109,13 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const PendingCall& call,
 bool RaftCore::ConflictsWithLeader(Term their_term, const NodeId& leader) const {
   if (their_term != term()) return false;
   if (role_ == Role::kLeader) return true;
-  return all_protections_on_ && last_leader_term_ == their_term && last_leader_ != leader;
+  return protocol_is_safe_ && last_leader_term_ == their_term && last_leader_ != leader;
 }
 
 // Compares an AppendEntries request with our log, and returns an error if no correct leader could have sent it. For
 // example, a current leader never overwrites an entry that we have committed (§5.4.3).
 std::optional<InvalidMessage> RaftCore::CheckAgainstLog(const AppendRequest& request) const {
-  if (!all_protections_on_) return std::nullopt;
+  if (!protocol_is_safe_) return std::nullopt;
   // Reject a leader whose log ends before our commit index, because a leader must have all committed entries.
   // Requests from our current term are exempt: they may be delayed, and date from when the leader's log was shorter.
   if (request.term > term() && request.leader_last < commit_) {

@@ -47,11 +47,8 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
   OnConfigurationsCommitted();
   // Discard the events caused by loading the saved state, because they report nothing new.
   out_.events.clear();
-  Protections needed = config_.protections;
-  // Raft is safe without pre-vote, so ignore that setting when computing all_protections_on_.
-  needed.pre_vote = true;
-  all_protections_on_ = needed == Protections{};
-  if (all_protections_on_ && term() < log().last().term) {
+  protocol_is_safe_ = AllOn(config_.protections, Protection::Kind::kProtocolSafety);
+  if (config_.protections.vote_persistence && term() < log().last().term) {
     // After a corrupt log was repaired, its last entry can have a higher term than our saved term. We may have voted
     // in that higher term, and lost the saved vote in the corruption. So adopt that term and vote for ourselves, which
     // keeps us from voting for a second candidate.

@@ -262,9 +262,9 @@ class RaftCore {
   void HandleReadIndexReply(CallId id, const ReadIndexReply& reply);
 
   CoreConfig config_;
-  // True if all safety rules in Protections are on (pre_vote does not count). If an experiment switches one off, the
-  // core must tolerate states that correct Raft never reaches.
-  bool all_protections_on_ = true;
+  // False if an experiment has switched off a rule on which the protocol's safety depends. Honest peers can then
+  // contradict each other or a committed entry, and the core lets that happen, so that the experiment shows the harm.
+  bool protocol_is_safe_ = true;
   Time now_;
   std::mt19937_64 random_;
 

@@ -71,7 +71,7 @@ void RaftCore::TruncateFrom(Index from, const NodeId& leader) {
   if (from <= commit_) {
     // Only experiments that switch off a Raft safety rule get here. Normally, message_validation.cc rejects any request
     // that would truncate committed entries.
-    RAFTLY_CHECK(!all_protections_on_, "a committed entry would be truncated");
+    RAFTLY_CHECK(!protocol_is_safe_, "a committed entry would be truncated");
     commit_ = from - 1;
     applying_ = std::min(applying_, commit_);
   }
@@ -218,7 +218,7 @@ void RaftCore::On(LogReadDone& input) {
   const Index from = std::exchange(buffer.reading_from, {});
   if (input.corrupt) return OnCorruptEntries(peer, from);
   if (input.entries.empty()) {
-    RAFTLY_CHECK(!for_state_machine || !all_protections_on_ || from <= applying_,
+    RAFTLY_CHECK(!for_state_machine || !protocol_is_safe_ || from <= applying_,
                  "an entry that was not applied yet is missing on disk");
     // The entries have been deleted from disk, so the peer will need a snapshot. Pause replication to it briefly, so
     // that we do not repeat the failed read at once.

@@ -8,4 +8,4 @@ raftly_test(core_test
           random_walk_test.cc read_only_test.cc read_test.cc removal_test.cc repair_test.cc send_window_test.cc
           sizes_test.cc slow_disk_test.cc slow_network_test.cc snapshot_receiver_test.cc snapshot_test.cc corrupt_data_test.cc
           space_test.cc transcript.cc transcript_test.cc virtual_cluster.cc vote_test.cc admission_test.cc
-  LIBS raftly_core raftly_protection_names absl::strings)
+  LIBS raftly_core absl::strings)

@@ -54,6 +54,26 @@ TEST(InvalidMessages, AnAppendFromAnotherClustersLeaderDoesNotTruncateCommittedE
       << "a leader may replace uncommitted entries";
 }
 
+TEST(InvalidMessages, OnlyARuleOfProtocolSafetyRelaxesTheChecks) {
+  for (const Protection& protection : AllProtections()) {
+    if (protection.kind == Protection::Kind::kProtocolSafety) continue;
+    SCOPED_TRACE(protection.name);
+    auto a = Follower({.protections = Without(protection.is_on)});
+    ASSERT_EQ(a.Ask(Append({.term = 1, .entries = "1:1 1:2", .commit = 2})), Accept(1));
+    ExpectRejected(a, Append({.term = 1, .leader = "c", .prev = "1:2"}), InvalidMessage::kSecondLeader);
+    ExpectRejected(a, Append({.term = 7, .leader = "c", .entries = "7:1"}), InvalidMessage::kConflictsWithCommitted);
+  }
+}
+
+TEST(LostVote, ANodeWhoseLogIsAheadOfItsTermVotesForNobodyElseInThatTerm) {
+  for (const Protection& protection : AllProtections()) {
+    if (protection.is_on == &Protections::vote_persistence) continue;
+    const auto a = Follower({.log = "1:1 3:2", .term = 2, .protections = Without(protection.is_on)});
+    EXPECT_EQ(a.core().term(), Term{3}) << protection.name;
+    EXPECT_EQ(a.core().voted_for(), "a") << protection.name;
+  }
+}
+
 TEST(InvalidMessages, ALeaderWhoseLogEndsBeforeTheCommitIndexIsRejected) {
   auto a = WithCommitted();
   ExpectRejected(a, Append({.term = 7, .leader = "c", .leader_last = 1}), InvalidMessage::kConflictsWithCommitted);

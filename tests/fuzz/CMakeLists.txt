@@ -3,7 +3,7 @@
 add_library(raftly_fuzz_targets STATIC
   command.cc experiment.cc http.cc json.cc peers.cc settings.cc snapshot.cc wal.cc
   ../core/core_checker.cc ../core/driver.cc ../core/notation.cc)
-target_link_libraries(raftly_fuzz_targets PUBLIC raftly_lab raftly_server_lib raftly_grpc raftly_protection_names)
+target_link_libraries(raftly_fuzz_targets PUBLIC raftly_lab raftly_server_lib raftly_grpc)
 
 raftly_test(fuzz_test
   SOURCES replay_test.cc

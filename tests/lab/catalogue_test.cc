@@ -8,8 +8,8 @@
 #include <set>
 
 #include "absl/strings/str_replace.h"
-#include "chaos/sim/protection_names.h"
 #include "lab/comparison.h"
+#include "raft/core/protections.h"
 
 namespace raftly {
 namespace {
@@ -91,7 +91,7 @@ TEST(Catalogue, EveryProtectionHasAGroupAndAnExplanation) {
     EXPECT_NE(protection.at("group"), "");
     EXPECT_TRUE(protection.at("explanation").get<std::string>().ends_with("."));
   }
-  for (const NamedProtection& protection : AllProtections())
+  for (const Protection& protection : AllProtections())
     EXPECT_EQ(explained.count(protection.name), 1u) << protection.name;
 }
 

@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/protection_names.h"
 #include "lab/catalogue.h"
 #include "lab/shrink.h"
+#include "raft/core/protections.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {
@@ -162,7 +162,7 @@ TEST(MembershipActions, AreRepeatableAndDoNotChangeEarlierEvents) {
 std::string AnomalyOfIncident(const char* incident) {
   Experiment experiment = FindIncident(incident)->document.experiment;
   const Protections protections = ProtectionsUnderTest();
-  for (const NamedProtection& protection : AllProtections()) {
+  for (const Protection& protection : AllProtections()) {
     if (!(protections.*(protection.is_on))) experiment.off.emplace_back(protection.name);
   }
   return UnmetExpectation(*FindIncident(incident), true, RunExperiment(experiment));

@@ -7,10 +7,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "chaos/kv/kv_simulation.h"
-#include "chaos/sim/protection_names.h"
 #include "lab/comparison.h"
 #include "lab/plain_findings.h"
 #include "lab/shrink.h"
+#include "raft/core/protections.h"
 #include "tests/support/process.h"
 
 namespace raftly {

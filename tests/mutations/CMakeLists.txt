@@ -1,7 +1,7 @@
 # Mutation tests. They switch off one safety rule at a time, run other test binaries or the simulator, and check that
 # these detect the missing rule.
 add_library(raftly_mutations STATIC run_mutation.cc mutations.cc ../support/process.cc)
-target_link_libraries(raftly_mutations PUBLIC raftly_protection_names absl::strings)
+target_link_libraries(raftly_mutations PUBLIC raftly_core absl::strings)
 target_compile_definitions(raftly_mutations PRIVATE RAFTLY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 
 add_executable(mutants main.cc)

@@ -3,4 +3,4 @@ raftly_test(node_test
     inbox_test.cc request_limiter_test.cc forward_queue_test.cc log_sizes_test.cc snapshot_schedule_test.cc
     member_table_test.cc incoming_calls_test.cc published_status_test.cc proposal_pacer_test.cc waiting_requests_test.cc
     admission_test.cc
-  LIBS raftly_protection_names raftly_transport raftly_node raftly_storage raftly_env absl::status absl::statusor absl::strings)
+  LIBS raftly_transport raftly_node raftly_storage raftly_env absl::status absl::statusor absl::strings)

@@ -26,6 +26,6 @@ raftly_test(admin_test
 
 raftly_test(metrics_test
   SOURCES admin/member_metrics_test.cc admin/metrics_test.cc ../core/driver.cc ../core/notation.cc ../node/node_cluster.cc
-  LIBS raftly_server_lib raftly_node raftly_transport raftly_protection_names absl::strings)
+  LIBS raftly_server_lib raftly_node raftly_transport absl::strings)
 
 add_subdirectory(client)

@@ -9,8 +9,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "chaos/sim/protection_names.h"
 #include "raft/core/check.h"
+#include "raft/core/protections.h"
 
 namespace raftly {
 
