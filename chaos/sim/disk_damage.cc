@@ -7,22 +7,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "chaos/sim/sim_cluster.h"
-#include "raft/storage/log_end.h"
 #include "raft/storage/segments.h"
 #include "raft/storage/wal_record.h"
 
 namespace raftly {
-namespace {
-
-// Reads the file raft.end, which records how far the log is durable. Returns nullopt if the file is unusable, or if a
-// power failure could still change it.
-std::optional<wal::LogEnd> DurableLogEnd(SimDisk& disk, const std::string& directory) {
-  const std::string path = wal::LogEndPath(directory);
-  if (disk.Read(path).value_or("") != disk.DurableContents(path)) return std::nullopt;
-  return wal::ReadLogEnd(disk, directory).value_or(std::nullopt);
-}
-
-}  // namespace
 
 // Returns the path of one of the node's log segments or snapshots, chosen at random. If the node has fewer than two
 // such files, returns the path of the first log segment.
@@ -40,21 +28,10 @@ bool SimCluster::CorruptLog(int node) {
   Machine& machine = *machines_[node];
   const std::string path = SomeLogFile(node);
   const std::string bytes = machine.disk.DurableContents(path);
-  uint64_t provable = 0;
-  uint64_t at = 0;
-  // Corrupt only the part of the log that is known to be synced. Recovery would mistake damage in the rest for an
-  // interrupted write. The last wal::Marker record says where the synced part ends.
-  for (auto frame = wal::ReadFrame(bytes, at); frame && wal::ChecksumMatches(*frame);
-       frame = wal::ReadFrame(bytes, at)) {
-    const auto record = wal::Parse(frame->data);
-    const auto* marker = record ? std::get_if<wal::Marker>(&*record) : nullptr;
-    if (marker != nullptr && marker->offset == at) provable = marker->synced_to;
-    at += frame->size;
-  }
-  if (path.ends_with(".snap")) provable = bytes.size();
-  if (provable == 0) return false;
+  const uint64_t used = bytes.find_last_not_of('\0') + 1;
+  if (used == 0) return false;
   const int bit = static_cast<int>(scheduler_.random().Below(8));
-  machine.disk.FlipBit(path, scheduler_.random().Below(provable), bit);
+  machine.disk.FlipBit(path, scheduler_.random().Below(used), bit);
   machine.damaged = true;
   return true;
 }
@@ -78,10 +55,7 @@ bool SimCluster::CorruptText(int node, const std::string& text) {
 bool SimCluster::CorruptEntry(int node, Index index) {
   Machine& machine = *machines_[node];
   const auto log = wal::RecoverLog(machine.disk, ConfigOf(node).data_dir, {});
-  // Corrupt only a log that was closed cleanly. Otherwise, recovery would mistake damage at the end of the log for an
-  // interrupted write.
-  const auto end = DurableLogEnd(machine.disk, ConfigOf(node).data_dir);
-  if (!log.ok() || !end || !end->closed) return false;
+  if (!log.ok()) return false;
   for (const Entry& entry : log->contents.entries) {
     if (entry.index != index || entry.type != EntryType::kNormal) continue;
     std::string record;
@@ -111,11 +85,7 @@ bool SimCluster::LoseLogTail(int node) {
   const auto log = wal::RecoverLog(machine.disk, directory, {});
   if (!log.ok()) return false;
   const wal::RecoveredSegment& last = log->segments.back();
-  uint64_t limit = last.recovery.end;
-  if (settings_.protections.record_log_end) {
-    const auto end = DurableLogEnd(machine.disk, directory);
-    limit = end && end->sequence == last.sequence ? end->offset : 0;
-  }
+  const uint64_t limit = last.recovery.end;
   if (limit == 0) return false;
   if (scheduler_.random().Chance(300)) {
     machine.disk.Remove(last.path).IgnoreError();

@@ -1,24 +1,16 @@
 #include "raft/node/disk_writer.h"
 
 #include <algorithm>
-#include <chrono>
 #include <iterator>
 #include <utility>
 
 namespace raftly {
-namespace {
 
-// The minimum time between DiskWriter's calls of Wal::RecordEnd, which notes on disk how far the log is durable. Each
-// call costs a sync, which may delay a write.
-constexpr Duration kRecordEndInterval = std::chrono::seconds(10);
-
-}  // namespace
-
-DiskWriter::DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Timings timings, NodeObserver* observer,
+DiskWriter::DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Duration space_retry, NodeObserver* observer,
                        Callbacks callbacks)
     : environment_(environment),
       wal_(std::move(wal)),
-      timings_(timings),
+      space_retry_(space_retry),
       observer_(observer),
       callbacks_(std::move(callbacks)) {}
 
@@ -65,25 +57,10 @@ void DiskWriter::Drain() {
 }
 
 void DiskWriter::Done(std::deque<Job>& jobs) {
-  last_done_ = jobs.back().write.id;
-  last_done_at_ = environment_.loop.Now();
   for (Job& job : jobs) {
     for (Task& send : job.on_durable) send();
   }
-  callbacks_.done(last_done_);
-  SealLater();
-}
-
-// Sets a timer that calls Wal::Seal() if the log stays idle. Seal() marks all records written so far as durable. Does
-// nothing if the timer is already set, so that a busy node does not create a timer for every write.
-void DiskWriter::SealLater() {
-  if (std::exchange(seal_timer_set_, true)) return;
-  environment_.loop.PostAt(last_done_at_ + timings_.seal_after, [self = shared_from_this(), id = last_done_] {
-    self->environment_.disk.Post([self, id] {
-      self->seal_timer_set_ = false;
-      self->SealIfIdle(id);
-    });
-  });
+  callbacks_.done(jobs.back().write.id);
 }
 
 // Discards the log if a job asks to replace the log with a snapshot. The entries of earlier jobs belong to the old log,
@@ -169,39 +146,10 @@ void DiskWriter::ReportSpace(DiskSpace space) {
 
 void DiskWriter::RetryLater() {
   if (std::exchange(retry_timer_set_, true)) return;
-  environment_.loop.PostAt(environment_.loop.Now() + timings_.space_retry, [self = shared_from_this()] {
+  environment_.loop.PostAt(environment_.loop.Now() + space_retry_, [self = shared_from_this()] {
     self->environment_.disk.Post([self] {
       self->retry_timer_set_ = false;
       self->Drain();
-    });
-  });
-}
-
-// Appends a "seal", a record which says that the whole log is durable, provided that `last` is still the latest write.
-// If recovery later finds a damaged entry before the seal, it knows that this is corruption, not an interrupted write.
-void DiskWriter::SealIfIdle(WriteId last) {
-  if (finished_ || space_ == DiskSpace::kNone) return;
-  if (last != last_done_) return SealLater();
-  {
-    MutexLock lock(mutex_);
-    if (!queue_.empty()) return;
-  }
-  // Append a record that marks the log as durable. A full disk is not an error, because crash recovery also works
-  // without that record.
-  if (absl::Status status = wal_->Seal(); !status.ok() && !absl::IsResourceExhausted(status)) return Fail(status);
-  RecordEndLater();
-}
-
-void DiskWriter::RecordEndLater() {
-  const Time now = environment_.loop.Now();
-  if (record_end_at_ > now) return;
-  record_end_at_ = std::max(now, record_end_at_ + kRecordEndInterval);
-  environment_.loop.PostAt(record_end_at_, [weak = weak_from_this()] {
-    const auto self = weak.lock();
-    if (self == nullptr) return;
-    self->environment_.disk.Post([self] {
-      if (self->finished_) return;
-      if (absl::Status status = self->wal_->RecordEnd(); !status.ok()) self->Fail(status);
     });
   });
 }

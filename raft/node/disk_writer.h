@@ -29,12 +29,9 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
     // The disk has failed. The DiskWriter writes nothing more.
     absl::AnyInvocable<void(absl::Status)> failed;
   };
-  struct Timings {
-    Duration seal_after;
-    Duration space_retry;
-  };
 
-  DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Timings timings, NodeObserver* observer,
+  // While the disk is full, the writer looks for free space every `space_retry`.
+  DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Duration space_retry, NodeObserver* observer,
              Callbacks callbacks);
 
   // Queues a write. Once it is durable, the tasks in `on_durable` run on the disk executor.
@@ -69,14 +66,11 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   void Done(std::deque<Job>& jobs);
   void ReportSpace(DiskSpace space);
   void RetryLater();
-  void SealLater();
-  void SealIfIdle(WriteId last);
-  void RecordEndLater();
   void Fail(const absl::Status& status);
 
   const Environment environment_;
   const std::unique_ptr<Wal> wal_;
-  const Timings timings_;
+  const Duration space_retry_;
   NodeObserver* const observer_;
 
   Mutex mutex_;
@@ -86,12 +80,7 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   // The following fields are used only on the disk executor.
   Callbacks callbacks_;
   std::deque<Job> stalled_;  // writes that wait for free disk space; they are tried again before newer writes
-  WriteId last_done_;
   DiskSpace space_ = DiskSpace::kAvailable;
-  Time last_done_at_{};
-  // When the most recently scheduled call of Wal::RecordEnd is due. Used to limit the rate of these calls.
-  Time record_end_at_ = Time::min();
-  bool seal_timer_set_ = false;
   bool retry_timer_set_ = false;
   bool finished_ = false;  // the disk has failed, or the log is closed
 };

@@ -74,9 +74,6 @@ struct NodeConfig {
   // Time limit for an RPC to a peer. Choose it longer than any network delay, because a late reply is still useful. A
   // high value does not delay the resending of lost messages.
   Duration call_timeout = std::chrono::seconds(5);
-  // After this time without writes, the node marks its whole log as durable by appending a "seal" record. This lets
-  // recovery distinguish corrupt entries from an interrupted write.
-  Duration seal_after = std::chrono::milliseconds(100);
   // If true, a follower forwards proposals to the leader, and serves linearizable reads after asking the leader for its
   // commit index. If false, Propose and Read fail with FailedPrecondition unless this node leads.
   bool forward = false;

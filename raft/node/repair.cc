@@ -35,8 +35,8 @@ void DirectoryDamage::CollectClusterInfo(const Entry& entry) {
 }
 
 RepairEvent DirectoryDamage::Describe() const {
-  if (log == nullptr) return {.what = RepairEvent::Phase::kBegun, .text = std::string(what.message())};
-  return {.what = RepairEvent::Phase::kBegun, .text = log->Describe(), .new_incarnation = log->may_have_forgotten()};
+  return {
+      .what = RepairEvent::Phase::kBegun, .text = log->Describe(what), .new_incarnation = log->may_have_forgotten()};
 }
 
 void Repair::Begin(DirectoryDamage damage) {
@@ -69,7 +69,6 @@ MessageHeader Repair::HeaderForPeer() const {
 void Repair::AskPeer() {
   if (stopped_) return;
   if (peer_index_ == config_.peers.size()) return EndRound();
-  if (damage_.log == nullptr) return FetchChunk({}, 0);
   FetchEntries();
 }
 
@@ -117,9 +116,7 @@ void Repair::OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& 
 void Repair::On(const absl::StatusOr<Reply>& reply) {
   if (stopped_) return;
   if (!reply.ok()) return SkipPeer(PeerFailure::kTemporary, std::string(reply.status().message()));
-  if (const auto* entries = std::get_if<FetchEntriesReply>(&*reply); entries != nullptr && damage_.log != nullptr) {
-    return On(*entries);
-  }
+  if (const auto* entries = std::get_if<FetchEntriesReply>(&*reply)) return On(*entries);
   if (const auto* chunk = std::get_if<FetchSnapshotReply>(&*reply)) return On(*chunk);
   SkipPeer(PeerFailure::kTemporary, "sent an invalid reply");
 }
@@ -268,7 +265,7 @@ void Repair::EndRound() {
 }
 
 void Repair::Finish(absl::Status status) {
-  if (status.ok() && damage_.log != nullptr && damage_.log->complete() && observer_ != nullptr) {
+  if (status.ok() && damage_.log->complete() && observer_ != nullptr) {
     observer_->OnRepair(
         {.what = RepairEvent::Phase::kFetched, .peer = peer(), .entries = damage_.log->entries_fetched()});
   }

@@ -47,11 +47,8 @@ struct DirectoryDamage {
 
   // Describes the corruption. RaftNode::Start returns this error if there are no peers to fetch the lost data from.
   absl::Status what;
-  // The corrupt log. Null if the log is intact and only a snapshot is missing.
+  // The log, which lacks the entries that were in a corrupt record or a corrupt snapshot.
   std::unique_ptr<LogRepair> log;
-  // The log, if it is intact. It stays open during the repair, so that the directory stays locked.
-  std::unique_ptr<Wal> intact_log;
-  Index snapshot_from;               // the node needs a snapshot that includes the entry at this index
   std::map<NodeId, Member> members;  // the cluster members found in the log or a snapshot, if any
   Configuration configuration = {};  // which of `members` are voters and learners
   Index members_index;               // index of the entry or snapshot that contains `members`
@@ -98,9 +95,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   absl::StatusOr<Reply> ServeEntries(const FetchEntriesRequest& request) const;
   void ServeChunk(const FetchSnapshotRequest& request, ReplyFn reply);
   // Returns the log index that a peer's snapshot must reach to be useful for this repair.
-  Index MinSnapshotIndex() const {
-    return damage_.log == nullptr ? damage_.snapshot_from : damage_.log->base().index + 1;
-  }
+  Index MinSnapshotIndex() const { return damage_.log->base().index + 1; }
   MessageHeader HeaderForPeer() const;
   void AskPeer();
   void FetchEntries();

@@ -80,26 +80,17 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::ReadDirectory(
   if (absl::IsDataLoss(opened.status())) return AssessDamage(opened.status(), wal);
   if (!opened.ok()) return opened.status();
   if (absl::Status status = identity_.CheckAgainstLog(*opened); !status.ok()) return status;
-  DirectoryContents found;
   absl::StatusOr<std::optional<Snapshots::Info>> snapshot = snapshots_->Open(opened->base);
   if (absl::IsDataLoss(snapshot.status())) {
-    found.damage = {.what = snapshot.status(),
-                    .log = nullptr,
-                    .intact_log = std::move(opened->log),
-                    .snapshot_from = opened->base.index};
-    found.damage->CollectClusterInfo(opened->entries);
-    found.damage->fragments.push_back({opened->base, std::move(opened->entries)});
-    CollectClusterInfoFromSnapshots(*found.damage);
-    return found;
+    opened->log.reset();  // unlocks the directory
+    return AssessDamage(snapshot.status(), wal);
   }
   if (!snapshot.ok()) return snapshot.status();
-  found.opened = *std::move(opened);
-  found.snapshot = *std::move(snapshot);
-  return found;
+  return DirectoryContents{.opened = *std::move(opened), .snapshot = *std::move(snapshot), .damage = {}};
 }
 
-// Finds out which entries are missing from a corrupt log. If a snapshot on this node contains them, repairs the log
-// immediately.
+// Finds out which entries are missing, because the log or the snapshot before it is corrupt. If this node's intact data
+// contains them, repairs the log immediately.
 absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::AssessDamage(const absl::Status& what,
                                                                                const WalOptions& wal) {
   auto repair = LogRepair::Open(environment_.files, config_.data_dir, wal);
@@ -108,7 +99,7 @@ absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::AssessDamage(c
   if (!snapshot.ok()) return snapshot.status();
   LogRepair& log = **repair;
   if (*snapshot) log.StartFromSnapshot((*snapshot)->last_included);
-  DirectoryDamage damage{.what = what, .log = *std::move(repair), .intact_log = nullptr, .snapshot_from = {}};
+  DirectoryDamage damage{.what = what, .log = *std::move(repair)};
   damage.fragments = log.fragments();
   damage.snapshot = snapshot->value_or(Snapshots::Info{});
   for (const LogFragment& fragment : damage.fragments) damage.CollectClusterInfo(fragment.entries);
@@ -172,7 +163,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
   for (const Entry& entry : recovered.entries) RecordConfiguration(entry);
   core_.emplace(config_.core, std::move(recovered), environment_.seed, environment_.loop.Now());
   disk_ = std::make_shared<DiskWriter>(
-      environment_, std::move(opened.log), DiskWriter::Timings{config_.seal_after, config_.space_retry}, observer_,
+      environment_, std::move(opened.log), config_.space_retry, observer_,
       DiskWriter::Callbacks{
           .done = [this](WriteId id) { Enqueue(Input(WriteDone{id})); },
           .space =
@@ -247,7 +238,7 @@ void RaftNode::Impl::OnFetched(const absl::Status& status, DirectoryDamage damag
 }
 
 absl::StatusOr<RaftNode::Impl::DirectoryContents> RaftNode::Impl::RepairLog(DirectoryDamage& damage) {
-  if (damage.log != nullptr && damage.log->complete()) {
+  if (damage.log->complete()) {
     if (absl::Status status = damage.log->Finish(); !status.ok()) return status;
   }
   // Unlock the data directory by clearing `damage`, which owns the lock. ReadDirectory() must take that lock itself.

@@ -29,6 +29,7 @@ absl::Status ReadLog(FileSystem& files, const std::string& directory, DirectoryR
   report.base = found->contents.base;
   report.entries = std::move(found->contents.entries);
   report.torn_tail = found->segments.back().recovery.torn_tail;
+  report.end_damage = found->end_damage;
   for (const Entry& entry : report.entries) {
     if (!report.cluster_id_in_log) report.cluster_id_in_log = DecodeClusterId(entry);
     if (entry.type != EntryType::kConfig) continue;

@@ -40,6 +40,7 @@ struct DirectoryReport {
   Entries entries;
   std::vector<SnapshotReport> snapshots;  // oldest first
   std::optional<TornTail> torn_tail;
+  absl::Status end_damage;                       // DataLoss if raft.end is missing or damaged
   std::optional<std::string> cluster_id_in_log;  // the cluster id that the log or a snapshot contains, if any
   // The latest cluster membership in the log. If the log contains none, it comes from the newest intact snapshot.
   std::optional<Members> members_in_log = {};

@@ -44,6 +44,20 @@ std::vector<LogFragment> SalvageEntries(const wal::HeaderlessSegment& segment) {
   return std::move(contents.fragments);
 }
 
+// Fills in the position before each fragment, where an earlier entry of the same term proves it. Without it, two nodes
+// with damage in adjacent entries could not repair each other.
+void InferPreviousPositions(std::vector<LogFragment>& fragments) {
+  for (LogFragment& fragment : fragments) {
+    if (fragment.previous) continue;
+    const LogPosition first = fragment.first();
+    const bool proven = std::any_of(fragments.begin(), fragments.end(), [&](const LogFragment& other) {
+      const LogPosition earlier = other.PositionAt(std::min(other.last().index, first.index - 1));
+      return earlier.term == first.term && earlier.index < first.index;
+    });
+    if (proven) fragment.previous = LogPosition{first.term, first.index - 1};
+  }
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<LogRepair>> LogRepair::Open(FileSystem& files, const std::string& directory,
@@ -70,12 +84,14 @@ LogRepair::LogRepair(FileSystem& files, std::string directory, WalOptions option
       found_(std::move(found)),
       may_have_forgotten_(!found_.contents.has_hard_state || !found_.contents.has_last()) {
   found_.contents.EndFragment();
-  repaired_ = fragments().back();
+  const size_t last_fragment = fragments().size() - 1;
   // Salvage entries from log files whose header is lost. These files' place in the log is unknown, so use them only to
   // fill gaps, never to find the log's end. Filling gaps is safe, as index and term identify an entry (Log Matching).
   for (const wal::HeaderlessSegment& segment : found_.headerless) {
     for (LogFragment& fragment : SalvageEntries(segment)) found_.contents.fragments.push_back(std::move(fragment));
   }
+  InferPreviousPositions(found_.contents.fragments);
+  repaired_ = fragments()[last_fragment];
   UseOwnData();
 }
 
@@ -88,8 +104,10 @@ Index LogRepair::first() const {
   return intact + 1;
 }
 
-std::string LogRepair::Describe() const {
-  std::string text = absl::StrJoin(found_.contents.corrupt_ranges, ", and ");
+std::string LogRepair::Describe(const absl::Status& cause) const {
+  const std::vector<std::string>& ranges = found_.contents.corrupt_ranges;
+  std::string text = ranges.empty() ? std::string(cause.message()) : absl::StrJoin(ranges, ", and ");
+  if (!found_.end_damage.ok()) absl::StrAppend(&text, ", and ", found_.end_damage.message());
   if (may_have_forgotten_)
     text += "; votes or acknowledged entries may be lost, so the other voters must admit this node again";
   if (!complete()) absl::StrAppend(&text, "; entries needed: index ", first().value, " to ", anchor().index.value);
@@ -174,13 +192,18 @@ absl::Status LogRepair::Finish() {
   const wal::SegmentHeader segment{
       .sequence = found_.segments.back().sequence + 1, .previous = base(), .discarded_log = true};
   const std::string temporary_path = absl::StrCat(path, std::string(wal::kTemporarySuffix));
-  absl::Status status = Write(temporary_path, segment);
+  const absl::StatusOr<wal::LogEnd> end = Write(temporary_path, segment);
+  absl::Status status = end.status();
   // Segments that lost their header are deleted below. Back them up first if the repaired log may lack some of their
   // entries. Make copies: if we renamed the files and then crashed, the corrupt log could look complete.
   for (const wal::HeaderlessSegment& damaged : found_.headerless) {
     if (!status.ok() || !may_have_forgotten_) break;
     status = files_.ReplaceAtomically(absl::StrCat(damaged.path, ".", segment.sequence, ".damaged"), damaged.bytes);
   }
+  // Record the new end before the new segment replaces the old ones. Otherwise a crash would leave acknowledged entries
+  // that raft.end does not cover. After a crash between the two steps, the segment counts as missing, and the repair
+  // begins again.
+  if (status.ok() && options_.record_log_end) status = wal::LogEndWriter::Open(files_, directory_, *end).status();
   if (status.ok()) status = files_.Rename(temporary_path, path);
   if (status.ok()) status = files_.SyncDirectory(directory_);
   if (absl::IsResourceExhausted(status)) files_.Remove(temporary_path).IgnoreError();
@@ -191,7 +214,7 @@ absl::Status LogRepair::Finish() {
   return status;
 }
 
-absl::Status LogRepair::Write(const std::string& path, const wal::SegmentHeader& segment) const {
+absl::StatusOr<wal::LogEnd> LogRepair::Write(const std::string& path, const wal::SegmentHeader& segment) const {
   if (absl::Status status = files_.Remove(path); !status.ok()) return status;
   absl::StatusOr<std::unique_ptr<File>> file = files_.Open(path);
   if (!file.ok()) return file.status();
@@ -215,8 +238,8 @@ absl::Status LogRepair::Write(const std::string& path, const wal::SegmentHeader&
     }
     begin = end;
   }
-  if (absl::Status status = log.Seal(wal::EncodeSummary(hard_state, repaired_.last())); !status.ok()) return status;
-  return log.ReleasePreallocation();
+  if (absl::Status status = log.ReleasePreallocation(); !status.ok()) return status;
+  return wal::LogEnd{segment.sequence, log.end(), wal::EncodeSummary(hard_state, repaired_.last())};
 }
 
 }  // namespace raftly

@@ -8,6 +8,9 @@
 // Leader Completeness (§5.4). If a peer has committed an entry that conflicts with the anchor, then the anchor and all
 // later entries were never committed and never will be. The peer's entries replace them.
 //
+// Terms never decrease along a log, and one leader creates all entries of a term. So if the anchor has the same term as
+// an earlier entry, all entries between them have that term too, and the anchor moves back by one.
+//
 // A snapshot that contains the corrupt part replaces all entries up to its last one (Figure 13, rules 6 and 7).
 //
 // Peers cannot restore this node's term and vote, or tell where its log ended. A repair needs a copy of these facts
@@ -28,13 +31,13 @@
 //   ... and the node knows of no other cluster member      gives up: there is no peer to ask
 //   ... and a peer cannot be reached                       tries again; meanwhile it neither votes nor accepts entries
 //   ... and for a minute all peers lack that entry         gives up (the minute lets a lagging peer catch up)
-//   the end of the log is lost after a clean stop          repairs it in the same way: raft.end has these facts
-//   the end of the log is lost after a crash               becomes a new incarnation, which the leader must admit
+//   the end of the log is lost                             repairs it in the same way: raft.end has these facts
+//   a corrupt part, and raft.end is lost as well           becomes a new incarnation, which the leader must admit
 //   ... and the other voters are not a majority            gives up: they could not elect a leader to admit it
 //   a file that does not begin like a log file             gives up: another program wrote it
 //   a valid checksum, but invalid contents                 gives up: the disk is not the cause
 //   a corrupt snapshot; an older one connects to the log   loads the older one
-//   a corrupt snapshot; no other connects to the log       loads a peer's snapshot, or gives up as described above
+//   a corrupt snapshot; no other connects to the log       treats the entries before the log as a corrupt part
 //
 // "Gives up" means that the node stops with a DataLoss error. An operator must then replace its data
 // (server/admin/remedy.h).
@@ -58,8 +61,8 @@ namespace raftly {
 
 class LogRepair {
  public:
-  // Opens a log that Wal::Open has rejected with DataLoss. Locks the directory and reads the log, but changes nothing.
-  // Returns DataLoss if peers cannot repair the log.
+  // Opens a log that Wal::Open has rejected with DataLoss, or that lacks the snapshot before it. Locks the directory
+  // and reads the log, but changes nothing. Returns DataLoss if peers cannot repair the log.
   static absl::StatusOr<std::unique_ptr<LogRepair>> Open(FileSystem& files, const std::string& directory,
                                                          WalOptions options);
 
@@ -69,8 +72,9 @@ class LogRepair {
 
   // The intact parts of the corrupt log, oldest first. Exception: parts from log files that lack a header come last.
   const std::vector<LogFragment>& fragments() const { return found_.contents.fragments; }
-  // Returns a readable description of the corrupt records and the missing entries.
-  std::string Describe() const;
+  // Returns a readable description of the corrupt records and the missing entries. If all records are intact, the
+  // description begins with `cause`, the error that made the repair necessary.
+  std::string Describe(const absl::Status& cause = {}) const;
   // Whether the corruption may have destroyed this node's vote or its last log entries. A repair cannot restore those,
   // so the node must then stop voting until the cluster admits it again.
   // To enforce this, the caller must pass hard_state() to NodeIdentity::BeginNextIncarnation before calling Finish.
@@ -109,7 +113,7 @@ class LogRepair {
   void Prepend(const LogFragment& fragment);
   void Replace(LogFragment committed);
   void UseOwnData();
-  absl::Status Write(const std::string& path, const wal::SegmentHeader& segment) const;
+  absl::StatusOr<wal::LogEnd> Write(const std::string& path, const wal::SegmentHeader& segment) const;
 
   FileSystem& files_;
   const std::string directory_;

@@ -71,7 +71,6 @@ absl::Status SegmentWriter::Begin(const SegmentHeader& segment, const HardState&
   AppendSegmentHeader(buffer_, segment);
   AppendHardState(buffer_, hard_state);
   if (absl::Status status = WriteBuffer(); !status.ok()) return status;
-  sealed_ = false;
   return options_.sync ? SyncFile() : absl::OkStatus();
 }
 
@@ -114,16 +113,8 @@ absl::Status SegmentWriter::Sync() {
   if (!status_.ok()) return status_;
   if (buffer_.empty()) return absl::OkStatus();
   if (absl::Status status = WriteBuffer(); !status.ok()) return status;
-  sealed_ = false;
   // Syncing can be turned off to demonstrate how a crash then silently loses data.
   return options_.sync ? SyncFile() : absl::OkStatus();
-}
-
-absl::Status SegmentWriter::Seal(std::string_view summary) {
-  if (absl::Status status = Sync(); !status.ok()) return status;
-  if (sealed_ || !options_.sync) return absl::OkStatus();
-  absl::Status status = WriteMarker(summary);
-  return !summary.empty() && absl::IsResourceExhausted(status) ? WriteMarker() : status;
 }
 
 absl::Status SegmentWriter::ReleasePreallocation() {
@@ -135,26 +126,17 @@ absl::Status SegmentWriter::ReleasePreallocation() {
   return options_.sync ? SyncFile() : absl::OkStatus();
 }
 
-absl::Status SegmentWriter::WriteMarker(std::string_view summary) {
-  RAFTLY_CHECK(buffer_.empty() && durable_ == end_, "a marker must not cover bytes that are not durable");
-  std::string batch;
-  AppendMarker(batch, {.offset = end_, .synced_to = durable_});
-  if (!summary.empty()) {
-    batch += summary;
-    AppendMarker(batch, {.offset = end_ + batch.size(), .synced_to = durable_});
-  }
-  const uint64_t need = end_ + batch.size();
-  if (need > reserved_) {
-    absl::Status status = file_->Reserve(reserved_, need);
+absl::Status SegmentWriter::WriteFirstMarker() {
+  if (end_ > 0) return absl::OkStatus();
+  if (reserved_ < kMarkerRecordBytes) {
+    absl::Status status = file_->Reserve(reserved_, kMarkerRecordBytes);
     if (absl::IsResourceExhausted(status)) return status;
     if (!status.ok()) return Fail(std::move(status));
-    reserved_ = need;
+    reserved_ = kMarkerRecordBytes;
   }
-  buffer_ = std::move(batch);
+  AppendMarker(buffer_, {.offset = 0, .synced_to = 0});
   if (absl::Status status = WriteBuffer(); !status.ok()) return status;
-  if (absl::Status status = SyncFile(); !status.ok()) return status;
-  sealed_ = true;
-  return absl::OkStatus();
+  return SyncFile();
 }
 
 absl::Status SegmentWriter::WriteBuffer() {

@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "absl/status/status.h"
 #include "absl/types/span.h"
@@ -30,16 +29,11 @@ class SegmentWriter {
   // Creates a writer that adds records to `file`, starting at offset `found.end`. The records before that offset must
   // be durable. `size` is the file's current size, including preallocated space.
   SegmentWriter(std::unique_ptr<File> file, const WalOptions& options, const SegmentEnd& found, uint64_t size)
-      : options_(options),
-        file_(std::move(file)),
-        sealed_(found.sealed),
-        durable_(found.end),
-        end_(found.end),
-        reserved_(size) {}
+      : options_(options), file_(std::move(file)), durable_(found.end), end_(found.end), reserved_(size) {}
 
   // Prepares an empty file for use by writing and syncing its first record. Does nothing if the file has records.
   // Without this sync, a crash could lose the first record but keep later ones, and the file would look corrupt.
-  absl::Status WriteFirstMarker() { return end_ > 0 ? absl::OkStatus() : WriteMarker(); }
+  absl::Status WriteFirstMarker();
 
   absl::Status Reserve(uint64_t bytes);
   DiskSpace space() const { return space_; }
@@ -50,12 +44,8 @@ class SegmentWriter {
   absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries,
                       EntryOffsetIndex& entry_offsets);
   absl::Status Sync();
-  // Syncs the file, and appends a record that tells crash recovery that all earlier records were synced. If the disk
-  // has room, also appends `summary`: a spare copy of the term, the vote and the last log position (see EncodeSummary).
-  absl::Status Seal(std::string_view summary = {});
-  bool sealed() const { return sealed_; }
   // Frees the unused, preallocated space at the end of the file. After the last Append(), the caller must have called
-  // Sync() or Seal().
+  // Sync().
   absl::Status ReleasePreallocation();
 
   uint64_t end() const { return end_; }            // where the records in the file end
@@ -67,7 +57,6 @@ class SegmentWriter {
  private:
   absl::Status CheckSizes(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries) const;
   absl::Status BeginBatch();
-  absl::Status WriteMarker(std::string_view summary = {});
   absl::Status WriteBuffer();
   absl::Status SyncFile();
 
@@ -75,9 +64,6 @@ class SegmentWriter {
   const std::unique_ptr<File> file_;
   absl::Status status_;  // the first error; all later calls return it
   std::string buffer_;   // records that are not written to the file yet
-  // True if the file is empty or ends with a marker, the record with which Seal() confirms that earlier records are
-  // durable. Records that are still in `buffer_` do not count.
-  bool sealed_;
   DiskSpace space_ = DiskSpace::kAvailable;
   uint64_t durable_;  // everything before this offset is durable
   // The following two fields may be read from any thread.

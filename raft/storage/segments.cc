@@ -94,6 +94,16 @@ std::optional<SegmentHeader> CorrectSegmentHeader(std::string_view bytes) {
   return header;
 }
 
+// Whether the term and vote that follow a segment's header are intact.
+bool HasFirstHardState(std::string_view bytes) {
+  uint64_t at = kHeaderBytes;
+  for (auto frame = ReadFrame(bytes, at); frame && ChecksumMatches(*frame); frame = ReadFrame(bytes, at)) {
+    if (static_cast<RecordType>(frame->data.front()) == RecordType::kState) return true;
+    at += frame->size;
+  }
+  return false;
+}
+
 // Returns the log's segment files in order. A segment whose header is corrupt beyond repair is added to
 // `found.headerless` instead. Temporary files are added to `found.obsolete_files`.
 absl::StatusOr<std::vector<SegmentFile>> ListSegments(FileSystem& files, const std::string& directory,
@@ -151,12 +161,17 @@ void SkipDiscardedSegments(std::vector<SegmentFile>& files, RecoveredLog& found)
 
 class LogReader {
  public:
-  LogReader(FileSystem& files, const WalOptions& options, OnCorruption on_corruption, std::optional<LogEnd> end)
-      : files_(files), options_(options), on_corruption_(on_corruption), end_(std::move(end)) {}
+  LogReader(FileSystem& files, const WalOptions& options, OnCorruption on_corruption, const RecordedEnd& end)
+      : files_(files),
+        options_(options),
+        on_corruption_(on_corruption),
+        end_(end.newest),
+        end_is_exact_(end.damage.ok()) {}
 
   absl::StatusOr<RecoveredLog> Run(const std::string& directory) {
     auto segments = ListSegments(files_, directory, found_);
     if (!segments.ok()) return segments.status();
+    if (absl::Status status = CheckUnrecordedSegment(*segments); !status.ok()) return status;
     for (const HeaderlessSegment& segment : found_.headerless) {
       if (absl::Status status = OnHeaderCorrupt(segment.path); !status.ok()) return status;
     }
@@ -176,6 +191,17 @@ class LogReader {
   }
 
  private:
+  // A node can crash after it has started a segment, and before raft.end names it. The term and vote at its beginning
+  // were durable all the same. If they are damaged, the segment counts as headerless, and not as an interrupted write.
+  absl::Status CheckUnrecordedSegment(std::vector<SegmentFile>& segments) {
+    if (segments.empty() || segments.back().header.sequence <= (end_ ? end_->sequence : 0)) return absl::OkStatus();
+    absl::StatusOr<SegmentBytes> read = ReadAroundErrors(files_, segments.back().path);
+    if (!read.ok() || HasFirstHardState(read->bytes)) return read.status();
+    found_.headerless.push_back({segments.back().path, std::move(read->bytes)});
+    segments.pop_back();
+    return absl::OkStatus();
+  }
+
   absl::Status OnHeaderCorrupt(const std::string& path) {
     absl::Status why = CorruptionError(path, "its first records are corrupt, although they were durable");
     if (on_corruption_ == OnCorruption::kFail) return why;
@@ -219,11 +245,11 @@ class LogReader {
     if (!recovery.ok()) return recovery.status();
     found_.segments.push_back(
         {file.path, file.header.sequence, found_.contents.last().index, read->bytes.size(), *recovery});
-    // If an unreadable block directly follows the last intact record, report lost records: it may have contained some.
-    // The exception is a log that was closed cleanly, because we then know where it ends.
+    // If an unreadable block directly follows the last intact record, and raft.end cannot tell where the log ends,
+    // report lost records: the block may have contained some.
     const uint64_t end = recovery->end;
-    const bool may_hide_records = end < read->unreadable_to && !(known_end != nullptr && known_end->closed) &&
-                                  read->bytes.find_first_not_of('\0', end) < end + kFrameBytes;
+    const bool may_hide_records =
+        end < read->unreadable_to && !end_is_exact_ && read->bytes.find_first_not_of('\0', end) < end + kFrameBytes;
     if (last) found_.last_bytes = std::move(read->bytes);
     if (!may_hide_records) return absl::OkStatus();
     return OnRecordsLost(
@@ -234,6 +260,7 @@ class LogReader {
   const WalOptions& options_;
   const OnCorruption on_corruption_;
   const std::optional<LogEnd> end_;
+  const bool end_is_exact_;  // nothing after `end_` was acknowledged
   RecoveredLog found_;
 };
 
@@ -249,9 +276,9 @@ absl::StatusOr<RecoveredLog> RecoverLog(FileSystem& files, const std::string& di
                                         OnCorruption on_corruption) {
   // The file raft.end records the minimum length of the log. Read this file before the log, because a running node may
   // still be appending. Otherwise we could compare an older log with a newer minimum, and wrongly report lost data.
-  absl::StatusOr<std::optional<LogEnd>> end = ReadLogEnd(files, directory);
+  const absl::StatusOr<RecordedEnd> end = ReadLogEnd(files, directory);
   if (!end.ok()) return end.status();
-  absl::StatusOr<RecoveredLog> found = LogReader(files, options, on_corruption, *std::move(end)).Run(directory);
+  absl::StatusOr<RecoveredLog> found = LogReader(files, options, on_corruption, *end).Run(directory);
   if (!found.ok()) return found;
   const RecoveredSegment& last = found->segments.back();
   if (options.must_exist && found->segments.size() == 1 && last.recovery.end == 0) {
@@ -260,6 +287,9 @@ absl::StatusOr<RecoveredLog> RecoverLog(FileSystem& files, const std::string& di
                                         ", but the identity file shows that there was a log: its votes and entries "
                                         "are lost"));
   }
+  // A new log gets its first marker before raft.end is created.
+  const bool is_new = last.sequence == 0 && last.recovery.end <= kMarkerRecordBytes && !last.recovery.torn_tail;
+  if (options.record_log_end && options.sync && !is_new) found->end_damage = end->damage;
   return found;
 }
 

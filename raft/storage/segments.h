@@ -37,6 +37,8 @@ struct RecoveredLog {
   std::vector<std::string> obsolete_files;
   // Log files whose header is lost. Filled only if RecoverLog() is called with OnCorruption::kCollect.
   std::vector<HeaderlessSegment> headerless;
+  // DataLoss if raft.end is missing or damaged, although the log has records.
+  absl::Status end_damage;
   bool exists = false;  // there is at least one segment file, even if it is empty
 };
 

@@ -17,13 +17,8 @@
 namespace raftly {
 namespace {
 
-// A marker is a small record that tells recovery how much of a log file had been synced. Writing a batch of entries
-// adds up to three markers: one before the entries, one after them, and one if a new file is started.
-constexpr uint64_t kMarkersPerBatch = 3;
-
-// To help recovery from corruption, the log repeats the current term and vote at this interval. Recovery needs a copy
-// from after the corrupt bytes, because those bytes may have held a newer term or vote.
-constexpr uint64_t kHardStateIntervalBytes = uint64_t{64} << 10;
+// A marker is a small record that begins each batch. The first batch in an empty log is preceded by a second one.
+constexpr uint64_t kMarkersPerBatch = 2;
 
 // A log file to which nothing more is appended, because the log continues in the next file.
 struct ClosedSegment {
@@ -60,9 +55,7 @@ class SegmentedWal : public Wal {
   absl::Status Reserve(uint64_t bytes) override;
   DiskSpace space() const override { return file_->space(); }
   absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries) override;
-  absl::Status Sync() override { return OnWritten(file_->Sync()); }
-  absl::Status Seal() override { return OnWritten(file_->Seal(wal::EncodeSummary(hard_state_, last_))); }
-  absl::Status RecordEnd() override { return WriteEnd(/*closed=*/false); }
+  absl::Status Sync() override;
   absl::Status Close() override;
   absl::Status ResetTo(LogPosition base) override;
   absl::Status CompactTo(Index through) override;
@@ -72,18 +65,14 @@ class SegmentedWal : public Wal {
   WalStats stats() const override { return {end_, reserved_, segments_}; }
 
  private:
-  absl::Status WriteEnd(bool closed);
-  bool ShouldRepeatHardState() const { return file_->end() >= hard_state_offset_ + kHardStateIntervalBytes; }
+  wal::LogEnd CurrentEnd() const { return {sequence_, file_->end(), wal::EncodeSummary(hard_state_, last_)}; }
+  absl::Status RecordEnd();
   absl::Status RemoveClosedSegments(Index through);
   bool ShouldStartSegment() const;
   absl::Status StartSegment(wal::SegmentHeader segment);
   absl::StatusOr<std::unique_ptr<wal::SegmentWriter>> Begin(const std::string& path, const wal::SegmentHeader& segment);
   absl::Status Remove(const std::vector<std::string>& paths);
   absl::Status ReadRange(const wal::EntryOffsetIndex::LocationRange& range, wal::EntryReader& reader) const;
-  absl::Status OnWritten(absl::Status status) {
-    if (status.ok()) written_ = last_.index;
-    return UpdateStatsAndReturn(std::move(status));
-  }
   absl::Status UpdateStatsAndReturn(absl::Status status) {
     UpdateStats();
     return status;
@@ -102,8 +91,7 @@ class SegmentedWal : public Wal {
   uint64_t sequence_;  // sequence number of the segment that is being written
   std::string path_;
   std::unique_ptr<wal::SegmentWriter> file_;
-  uint64_t hard_state_offset_ = 0;  // where in the current segment Append last wrote the term and vote
-  std::optional<wal::LogEndWriter> end_writer_;
+  std::optional<wal::LogEndWriter> end_writer_;  // empty only in experiments that switch a protection off
   // If the log file that is being written turns out to be corrupt, its sequence number is stored here. The log then
   // switches to a new file without waiting for the corrupt one to fill up.
   std::optional<uint64_t> retired_;
@@ -129,7 +117,6 @@ absl::Status SegmentedWal::Reserve(uint64_t bytes) {
     const absl::Status status = StartSegment({.sequence = sequence_ + 1, .previous = last_});
     if (!status.ok() && !absl::IsResourceExhausted(status)) return UpdateStatsAndReturn(status);
   }
-  if (ShouldRepeatHardState()) bytes += MaxEncodedSize(hard_state_, {});
   return UpdateStatsAndReturn(file_->Reserve(bytes));
 }
 
@@ -140,34 +127,38 @@ absl::Status SegmentedWal::Append(const std::optional<HardState>& hard_state, ab
   }
   if (!entries.empty()) written_ = std::min(written_, entries.front().index - 1);
   if (hard_state) hard_state_ = *hard_state;
-  if (!hard_state && !ShouldRepeatHardState()) return file_->Append(std::nullopt, entries, entry_offsets_);
-  hard_state_offset_ = file_->end();
-  return file_->Append(hard_state_, entries, entry_offsets_);
+  return file_->Append(hard_state, entries, entry_offsets_);
+}
+
+// The two syncs must not overlap. If raft.end could become durable first, a power failure would leave a log that looks
+// corrupt, on all nodes at once.
+absl::Status SegmentedWal::Sync() {
+  const uint64_t end_before = file_->end();
+  absl::Status status = file_->Sync();
+  if (status.ok() && file_->end() != end_before) status = RecordEnd();
+  if (status.ok()) written_ = last_.index;
+  return UpdateStatsAndReturn(std::move(status));
 }
 
 absl::Status SegmentedWal::StartRecordingEnd() {
   if (!options_.record_log_end || !options_.sync) return files_.Remove(wal::LogEndPath(directory_));
-  absl::StatusOr<wal::LogEndWriter> writer = wal::LogEndWriter::Open(files_, directory_);
+  absl::StatusOr<wal::LogEndWriter> writer = wal::LogEndWriter::Open(files_, directory_, CurrentEnd());
   if (!writer.ok()) return writer.status();
   end_writer_ = *std::move(writer);
-  return RecordEnd();
+  return absl::OkStatus();
 }
 
-absl::Status SegmentedWal::WriteEnd(bool closed) {
-  if (absl::Status status = Sync(); !status.ok() || !end_writer_) return status;
-  uint64_t offset = file_->end();
-  // Recovery reports data loss if the log is shorter than the length that we save here. A marker record at the end
-  // holds no data, so losing it is harmless. Therefore leave it out of the length, unless the log is being closed.
-  if (!closed && file_->sealed()) offset -= std::min(offset, wal::kMarkerRecordBytes);
-  absl::Status status = end_writer_->Write({sequence_, offset, closed, wal::EncodeSummary(hard_state_, last_)});
+// Requires: all appended records are durable.
+absl::Status SegmentedWal::RecordEnd() {
+  if (!end_writer_) return absl::OkStatus();
+  absl::Status status = end_writer_->Write(CurrentEnd());
   return status.ok() ? status : file_->Fail(std::move(status));
 }
 
 absl::Status SegmentedWal::Close() {
-  // Mark the whole log as durable. If the disk is too full for that, close anyway: the next startup recovers as after a
-  // crash.
-  if (absl::Status status = Seal(); !status.ok() && !absl::IsResourceExhausted(status)) return status;
-  if (absl::Status status = WriteEnd(/*closed=*/true); !status.ok()) return status;
+  if (absl::Status status = Sync(); !status.ok()) return status;
+  // Record the end in the other slot too. A stopped node can then lose either record, and still knows its exact end.
+  if (absl::Status status = RecordEnd(); !status.ok()) return status;
   if (file_->space() == DiskSpace::kAvailable) {
     if (absl::Status status = UpdateStatsAndReturn(file_->ReleasePreallocation()); !status.ok()) return status;
   }
@@ -190,7 +181,7 @@ bool SegmentedWal::ShouldStartSegment() const {
 // Begins a new segment. The file gets its final name only when it and all earlier segments are durable, so a crash at
 // any time leaves a valid log. If the disk is full, returns ResourceExhausted and changes nothing.
 absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
-  if (absl::Status status = segment.discarded_log ? file_->Sync() : file_->Seal(); !status.ok()) return status;
+  if (absl::Status status = Sync(); !status.ok()) return status;
   const std::string path = wal::SegmentPath(directory_, segment.previous.index + 1);
   const std::string temporary_path = absl::StrCat(path, std::string(wal::kTemporarySuffix));
   auto writer = Begin(temporary_path, segment);
@@ -220,7 +211,6 @@ absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
   sequence_ = segment.sequence;
   last_ = segment.previous;
   written_ = last_.index;
-  hard_state_offset_ = 0;
   if (absl::Status status = RecordEnd(); !status.ok()) return status;
   return Remove(discarded_log);
 }
@@ -350,9 +340,9 @@ absl::Status SegmentedWal::ReadRange(const wal::EntryOffsetIndex::LocationRange&
 
 // ---- Opening -------------------------------------------------------------------------------------------------------
 
-// Opens the last log file at startup and makes all its records durable. Records that may not be on disk yet are written
-// again and then synced. A sync alone could skip them: if a sync failed before the restart, the kernel may have marked
-// their cached pages as clean without writing them.
+// Opens the last log file at startup and makes all its records durable. Records after the recorded end may not be on
+// disk yet, so they are written again and then synced. A sync alone could skip them: if a sync failed before the
+// restart, the kernel may have marked their cached pages as clean without writing them.
 absl::StatusOr<std::unique_ptr<File>> OpenForAppend(FileSystem& files, const std::string& directory,
                                                     const std::string& path, std::string_view bytes,
                                                     const wal::SegmentEnd& found) {
@@ -403,7 +393,8 @@ absl::StatusOr<Wal::OpenResult> Wal::Open(FileSystem& files, const std::string& 
                     .hard_state = std::move(found->contents.hard_state),
                     .base = found->contents.base,
                     .entries = std::move(found->contents.entries),
-                    .torn_tail = last.recovery.torn_tail};
+                    .torn_tail = last.recovery.torn_tail,
+                    .end_damage = std::move(found->end_damage)};
 }
 
 uint64_t Wal::MaxEncodedSize(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries) {

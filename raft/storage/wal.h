@@ -45,7 +45,8 @@ struct WalOptions {
   bool must_exist = false;
 };
 
-// An interrupted write at the end of the log. It was never acknowledged, so Wal::Open removes it.
+// An interrupted write at the end of the log, which Wal::Open removes. It was never acknowledged, provided that both
+// records of raft.end are intact (log_end.h).
 struct TornTail {
   uint64_t offset = 0;  // where the interrupted write begins
   // Length of the partly written data. Trailing zeros are not counted, because they look the same as unused file space.
@@ -70,7 +71,8 @@ class Wal {
   struct OpenResult;
   // Opens the log in a directory, which is created if necessary and then locked. Reads all entries, and removes an
   // interrupted write at the end. Returns DataLoss if durable records are corrupt or missing, or FailedPrecondition if
-  // another process has locked the directory. A full disk is not an error here.
+  // another process has locked the directory. A full disk is an error (ResourceExhausted) only if raft.end is missing
+  // or too short, because nothing may be acknowledged without it.
   static absl::StatusOr<OpenResult> Open(FileSystem& files, const std::string& directory, WalOptions options);
 
   virtual ~Wal() = default;
@@ -90,15 +92,9 @@ class Wal {
   // Appends records, which are durable only after Sync. Call Reserve first. An entry with an existing index overwrites
   // that entry and truncates the log after it. Entries must not leave a gap.
   virtual absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries) = 0;
-  // Makes all appended records durable.
+  // Makes all appended records durable, and then records the log's new end in raft.end (log_end.h). From then on,
+  // recovery can prove that the records were durable, and never mistakes damage to them for an interrupted write.
   virtual absl::Status Sync() = 0;
-  // Appends a record which says that all earlier records are durable. This keeps recovery from mistaking later damage
-  // to those records for an interrupted write and discarding them.
-  // Call this when the log is idle. On a full disk, returns ResourceExhausted, and the log stays usable.
-  virtual absl::Status Seal() = 0;
-  // Saves the log's durable length in a separate file (log_end.h), so that Open() notices if the log's end is lost.
-  // This also happens automatically when the log is opened or closed, and when a new log file is started.
-  virtual absl::Status RecordEnd() = 0;
   // Durably discards the whole log, because a snapshot replaces it (Raft paper, Figure 13, rule 7). That snapshot must
   // already be durable and end at `base`. The log then continues after `base`.
   // Returns ResourceExhausted if the disk has no room for a new log file, even after deleting old files. In that case,
@@ -121,9 +117,8 @@ class Wal {
   // If the corrupt file is still being written, the next Reserve() starts a new file. If that is not possible yet, a
   // later Reserve() tries again.
   virtual std::optional<Index> RetireSegment(uint64_t sequence) = 0;
-  // Closes the log. No other method may be called afterwards. Marks the whole log as durable, like Seal(), and frees
-  // the unused preallocated space. If the disk is full or nearly full, that space is kept, because the node might not
-  // get it back after a restart.
+  // Syncs and closes the log. No other method may be called afterwards. Frees the unused preallocated space, unless the
+  // disk is full or nearly full: the node might then not get that space back after a restart.
   virtual absl::Status Close() = 0;
 
   // Returns how much disk space the log uses. May be called from any thread.
@@ -136,6 +131,8 @@ struct Wal::OpenResult {
   LogPosition base;  // position before the first entry
   Entries entries;
   std::optional<TornTail> torn_tail;
+  // DataLoss if raft.end was missing or damaged. The log has kept all its intact entries, and the file is whole again.
+  absl::Status end_damage;
 };
 
 }  // namespace raftly

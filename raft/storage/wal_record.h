@@ -10,7 +10,7 @@
 //   may_vote = 04 (00 | 01)
 //   segment = 05 sequence:8  previous_index:8  previous_term:8  discarded:1
 //   owner   = 06  size:4  node:size  incarnation  the incarnation fills the rest of the record
-//   last    = 07  index:8  term:8                 repeats the position of the last entry, in case that entry is lost
+//   last    = 07  index:8  term:8                 the position of the last entry; only in raft.end (log_end.h)
 //   unknown = type:1  anything                    readers skip it
 //   zeros   = 00*                                 preallocated space; a length of 0 ends the log
 //
@@ -24,8 +24,8 @@
 //
 // Markers show which records were durable. All records that are written together begin with a marker. Everything before
 // its `synced_to` was durable at that time. `offset` is its own position in the file, so that a copy elsewhere does not
-// count as a marker. A reader can find a marker by its magic bytes even if everything before it is corrupt. So it can
-// distinguish corrupt durable records, which must never be cut off, from an interrupted write at the end, which may be.
+// count as a marker. A reader can find a marker by its magic bytes even if everything before it is corrupt, and
+// continue there. If raft.end is damaged, markers also distinguish corrupt durable records from an interrupted write.
 #pragma once
 
 #include <cstdint>

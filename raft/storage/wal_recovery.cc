@@ -104,7 +104,7 @@ class Reader {
   void MoveTo(uint64_t offset) {
     offset_ = offset;
     if (known_end_ == nullptr || offset_ != known_end_->offset || contents_.corrupt_ranges.empty()) return;
-    std::string_view rest = known_end_->records;
+    std::string_view rest = known_end_->summary;
     for (auto frame = ReadFrame(rest, 0); frame && ApplyRecord(frame->data) == nullptr; frame = ReadFrame(rest, 0)) {
       rest.remove_prefix(frame->size);
     }
@@ -132,9 +132,7 @@ class Reader {
     if (offset_ == 0 && !std::holds_alternative<Marker>(*record)) {
       return "is not a marker: another program wrote this log";
     }
-    const char* error = std::visit([this](const auto& parsed) { return Apply(parsed); }, *record);
-    if (error == nullptr) found_.sealed = std::holds_alternative<Marker>(*record);
-    return error;
+    return std::visit([this](const auto& parsed) { return Apply(parsed); }, *record);
   }
 
   const char* Apply(const State& state) {
@@ -210,6 +208,7 @@ class Reader {
 
   absl::StatusOr<SegmentEnd> Finish() {
     found_.end = offset_;
+    if (known_end_ != nullptr) found_.synced_to = std::max(found_.synced_to, known_end_->offset);
     const size_t last = bytes_.find_last_not_of('\0');
     if (last == std::string_view::npos || last < offset_) {  // the rest is preallocated space
       if (IsBeforeKnownEnd()) return absl::DataLossError(DescribeMissingEnd());
@@ -231,12 +230,13 @@ class Reader {
   // corruption if there is proof that they had been synced to disk. Returns that proof as text for an error message, or
   // nullopt if there is none.
   std::optional<std::string> EvidenceOfCorruption() const {
+    if (IsBeforeKnownEnd()) return DescribeKnownEnd();
+    // The remaining evidence matters only if raft.end is damaged.
     for (auto marker = NextMarker(offset_ + 1); marker; marker = NextMarker(marker->offset + 1)) {
       if (marker->synced_to <= offset_) continue;
       return absl::StrCat("a marker at offset ", marker->offset, " shows that everything before ", marker->synced_to,
                           " was durable");
     }
-    if (IsBeforeKnownEnd()) return DescribeKnownEnd();
     // If the file's first record is unreadable, any data after it proves corruption rather than an interrupted write.
     // The reason is that the writer syncs the first record before it appends anything else.
     const size_t last = bytes_.find_last_not_of('\0');
@@ -261,22 +261,38 @@ class Reader {
     const bool had_hard_state = contents_.has_hard_state;
     contents_.AddCorruptRange(has_data ? std::string(CorruptionError("is corrupt, although it was durable").message())
                                        : DescribeMissingEnd());
+    // The next offset at which a record is certain to begin.
+    const auto marker = NextMarker(offset_ + 1);
+    const uint64_t boundary =
+        std::min(marker ? marker->offset : UINT64_MAX, IsBeforeKnownEnd() ? known_end_->offset : UINT64_MAX);
     // Try to skip only the corrupt record. Its length field may be corrupt too, so trust that field only if:
     // - the record is a log entry, and the length agrees with the command size stored inside the record, and
     // - an intact record begins where this one claims to end.
     const auto frame = ReadFrame(bytes_, offset_);
     const auto record = frame ? Parse(frame->data) : std::nullopt;
-    if (record && std::holds_alternative<EntryView>(*record) && IsIntactAt(offset_ + frame->size)) {
+    if (record && std::holds_alternative<EntryView>(*record) && offset_ + frame->size <= boundary &&
+        IsIntactAt(offset_ + frame->size)) {
       contents_.has_hard_state = had_hard_state;
       MoveTo(offset_ + frame->size);
-    } else if (const auto marker = NextMarker(offset_ + 1)) {
-      MoveTo(marker->offset);
-    } else if (IsBeforeKnownEnd() && known_end_->closed) {
-      MoveTo(known_end_->offset);
     } else {
-      offset_ = UINT64_MAX;  // skip the rest of the file, because we cannot tell where the corrupt part ends
+      MoveTo(FirstEntryLeadingTo(boundary));
     }
     return true;
+  }
+
+  // Searches the bytes after `offset_` for entries that corruption has spared. Returns the offset of the first entry
+  // from which intact records lead exactly to `boundary`, or `boundary` if there is none. Records inside a command do
+  // not qualify, because the checksum of the command's own entry comes between them and the boundary.
+  uint64_t FirstEntryLeadingTo(uint64_t boundary) const {
+    if (boundary > bytes_.size()) return boundary;
+    for (uint64_t at = offset_ + 1; at < boundary; ++at) {
+      const auto frame = ReadFrame(bytes_.substr(0, boundary), at);
+      if (!frame || static_cast<RecordType>(frame->data.front()) != RecordType::kEntry || !Parse(frame->data)) continue;
+      const uint64_t intact_to = IntactUpTo(bytes_, at, boundary);
+      if (intact_to == boundary) return at;
+      at = intact_to;
+    }
+    return boundary;
   }
 
   bool IsIntactAt(uint64_t offset) const {

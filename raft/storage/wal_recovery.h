@@ -53,9 +53,6 @@ struct WalContents {
 struct SegmentEnd {
   uint64_t end = 0;        // where the next record will be written
   uint64_t synced_to = 0;  // everything before this offset is known to have been synced
-  // True if the file has no records or ends with a marker record. Wal::Seal appends such a record to confirm that all
-  // earlier records are durable.
-  bool sealed = true;
   std::optional<TornTail> torn_tail;
 };
 
@@ -67,7 +64,7 @@ std::optional<SegmentHeader> ReadSegmentHeader(std::string_view bytes);
 // - `path` is used in error messages.
 // - `last` is true for the log's last file. Only that file may end with an interrupted write.
 // - `on_corruption` may be set to kCollect, to skip corrupt records instead of failing.
-// - `known_end`, if not null, gives an offset up to which this file is known to have been synced.
+// - `known_end`, if not null, is the record of raft.end that refers to this file.
 absl::StatusOr<SegmentEnd> Recover(std::string_view bytes, const std::string& path, const WalOptions& options,
                                    bool last, WalContents& contents, OnCorruption on_corruption = OnCorruption::kFail,
                                    const LogEnd* known_end = nullptr);

@@ -50,7 +50,9 @@ void DescribeLog(const DirectoryReport& report, std::string& text) {
   if (report.torn_tail) {
     AppendLine(text, "torn tail",
                absl::StrCat(report.torn_tail->bytes, " bytes at offset ", report.torn_tail->offset,
-                            ": an interrupted write that was never acknowledged; the next start removes it"));
+                            report.end_damage.ok() ? ": an interrupted write that was never acknowledged"
+                                                   : ": it may have been acknowledged, because raft.end is damaged too",
+                            "; the next start removes it"));
   }
 }
 
@@ -161,6 +163,9 @@ Inspection Inspect(const DirectoryReport& report, const std::string& directory) 
     }
   }
   if (const auto problem = IdentityProblem(report)) report_problem(*problem);
+  if (!report.end_damage.ok())
+    report_problem(absl::StrCat(report.end_damage.message(),
+                                "; the next start keeps every intact entry and writes the file again"));
   if (!report.log_status.ok()) {
     report_problem(std::string(report.log_status.message()));
     AppendLine(text, "repair",

@@ -61,7 +61,7 @@ absl::Status MarkIncomplete(FileSystem& files, const std::string& directory, con
 
 // Whether a node stores data in a file of this name. A restore ignores all other files, such as lost+found or a backup.
 bool IsNodeFile(std::string_view name) {
-  return name == "identity" || name == "addresses" || name == "raft.end" || name.starts_with("raft.wal") ||
+  return name == "identity" || name == "addresses" || name.starts_with("raft.end") || name.starts_with("raft.wal") ||
          name.starts_with("raft-0000") || name.starts_with("snapshot-0000") || name == "snapshot.reserve";
 }
 

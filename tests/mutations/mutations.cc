@@ -102,6 +102,7 @@ const std::vector<Mutation> kMutations = {
     {"sync_failure_is_fatal", NamedTest{"storage_test", "Wal.FailedSyncIsNotRetried"}},
     {"sync_failure_is_fatal", Simulator{"recovery", 20}},
     {"repair_log_matching", NamedTest{"node_test", "RepairFromPeers.APeerReportsWhetherItHoldsTheAnchorEntry"}},
+    {"record_log_end", NamedTest{"storage_test", "LogEndTest.DamageToTheLastWriteIsCorruption"}},
     {"record_log_end", NamedTest{"chaos_test", "DiskFaults.ANodeThatLostItsLogTailDoesNotElectALaggingNode"}},
     {"preallocate_log", NamedTest{"storage_test", "Wal.FullDiskAcceptsOnlyRecordsThatFit"}},
     {"deduplication", NamedTest{"chaos_test", "Machine.AppliesOneCommandPerIdempotencyKey"}},

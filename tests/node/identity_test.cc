@@ -109,7 +109,7 @@ TEST(Directory, WithoutItsLogIsRejected) {
     if (empty) files.Put("d/raft.wal", "");
     const absl::Status rejected = StartOn(files, "node1", Id(2)).status();
     EXPECT_TRUE(absl::IsDataLoss(rejected));
-    EXPECT_THAT(std::string(rejected.message()), AllOf(HasSubstr("d/raft.wal"), HasSubstr("lost")));
+    EXPECT_THAT(std::string(rejected.message()), AllOf(HasSubstr("d/raft.wal"), HasSubstr("are missing")));
     EXPECT_EQ(files.Contents("d/raft.wal"), "") << "no new log was created";
   }
 }

@@ -130,7 +130,7 @@ class DamagedNode : public ::testing::Test {
   std::unique_ptr<Server> server_;
 };
 
-TEST_F(DamagedNode, FetchesTheMissingEntriesFromAPeerThatHasTheNextEntry) {
+TEST_F(DamagedNode, FetchesTheMissingEntriesFromAPeerThatHasThem) {
   FakePeer behind(network_, "node2", Missing), whole(network_, "node3", Holding(log_));
   ASSERT_TRUE(Start().ok());
   ASSERT_TRUE(RepairedLog());
@@ -139,7 +139,7 @@ TEST_F(DamagedNode, FetchesTheMissingEntriesFromAPeerThatHasTheNextEntry) {
   EXPECT_EQ(node().status().term, Term{3});
   ASSERT_EQ(behind.asked().size(), 1u);
   EXPECT_EQ(behind.asked()[0].first, Index{2});
-  EXPECT_EQ(behind.asked()[0].anchor, log_[2].position());
+  EXPECT_EQ(behind.asked()[0].anchor, log_[1].position());
 }
 
 TEST_F(DamagedNode, IsRepairedOverALinkOnWhichEveryReplyExceedsTheCallTimeout) {
@@ -178,7 +178,7 @@ TEST_F(DamagedNode, NeitherVotesNorAcceptsEntriesBeforeItIsRepaired) {
   FakePeer away(network_, "node2", NotThere), behind(network_, "node3", Missing);
   ASSERT_TRUE(Start().ok());
   ASSERT_TRUE(Eventually([&] { return witness_.Saw(RepairEvent::Phase::kWaits); }));
-  EXPECT_THAT(witness_.Last().text, AllOf(HasSubstr("node2: not there"), HasSubstr("node3: it does not hold index 3")));
+  EXPECT_THAT(witness_.Last().text, AllOf(HasSubstr("node2: not there"), HasSubstr("node3: it does not hold index 2")));
   EXPECT_TRUE(node().status().repairing);
   const auto vote = behind.Ask("node1", VoteRequest{.term = {9}, .candidate = "node3", .last_log = {{9}, {9}}});
   EXPECT_TRUE(absl::IsFailedPrecondition(vote.status())) << vote.status();
@@ -209,14 +209,14 @@ TEST_F(DamagedNode, AsksAgainIfAllPeersLackTheMissingEntriesForNow) {
   FakePeer two(network_, "node2", Missing), three(network_, "node3", Missing);
   ASSERT_TRUE(Start().ok());
   ASSERT_TRUE(Eventually([&] { return witness_.Saw(RepairEvent::Phase::kWaits); }));
-  const Entry theirs{{3}, {2}, EntryType::kNormal, Bytes("theirs")};
+  const Entry theirs{{2}, {2}, EntryType::kNormal, Bytes("theirs")};
   three.SetPeerHandler([&](const Request& request) -> absl::StatusOr<Reply> {
     if (!std::holds_alternative<FetchEntriesRequest>(request)) return NotThere(request);
-    return Reply(FetchEntriesReply{
-        .anchor = AnchorStatus::kReplaced, .previous = log_[0].position(), .entries = {log_[1], theirs}});
+    return Reply(
+        FetchEntriesReply{.anchor = AnchorStatus::kReplaced, .previous = log_[0].position(), .entries = {theirs}});
   });
   ASSERT_TRUE(RepairedLog());
-  EXPECT_EQ(LogOfNode(), (Entries{log_[0], log_[1], theirs}));
+  EXPECT_EQ(LogOfNode(), (Entries{log_[0], theirs}));
 }
 
 TEST_F(DamagedNode, DoesNotStartWithoutPeers) {
@@ -227,12 +227,10 @@ TEST_F(DamagedNode, DoesNotStartWithoutPeers) {
 TEST_F(DamagedNode, DoesNotStartIfItMayHaveLostAVoteAndNoMajorityCouldAdmitItAgain) {
   config_.members_may_change = true;
   config_.core.peers = {"node2"};
-  std::filesystem::remove_all(root_ / "node1");
-  for (int start = 0; start < 2; ++start) {
-    ASSERT_TRUE(Start().ok());
-    server_.reset();
-  }
-  std::filesystem::resize_file(root_ / "node1" / "raft.wal", wal::kMarkerRecordBytes);
+  // Without raft.end, nothing shows that the corrupt record held no vote.
+  FlipIn(config_.data_dir, "node3");
+  FlipAt(root_ / "node1" / "raft.wal", 2 * wal::kMarkerRecordBytes);
+  ASSERT_TRUE(std::filesystem::remove(root_ / "node1" / "raft.end"));
   EXPECT_TRUE(absl::IsDataLoss(Start()));
 }
 
@@ -261,8 +259,7 @@ class DamagedSoleVoter : public DamagedNode {
 
 TEST_F(DamagedSoleVoter, DoesNotGiveUpItsVoteBecauseOfPeersThatAreNotVoters) {
   // Pretend that the log was much longer when the node crashed.
-  const wal::LogEnd end{.offset = 1 << 20, .records = {}};
-  ASSERT_TRUE(wal::LogEndWriter::Open(*files_, config_.data_dir)->Write(end).ok());
+  ASSERT_TRUE(wal::LogEndWriter::Open(*files_, config_.data_dir, {.offset = 1 << 20, .summary = {}}).ok());
   EXPECT_TRUE(absl::IsDataLoss(Start()));
 }
 
@@ -307,7 +304,8 @@ TEST_F(DamagedNodeThatJoined, SendsIntactEntriesToTheMembersInItsLogOnly) {
   ASSERT_TRUE(Start().ok());
   ASSERT_TRUE(Eventually([&] { return witness_.Saw(RepairEvent::Phase::kBegun); }));
   FetchEntriesRequest request{.from = "node2", .first = {2}, .anchor = log_[4].position()};
-  EXPECT_THAT(std::get<FetchEntriesReply>(member.Ask("node1", request).value()).entries, ElementsAre(log_[3], log_[4]));
+  EXPECT_THAT(std::get<FetchEntriesReply>(member.Ask("node1", request).value()).entries,
+              ElementsAre(log_[2], log_[3], log_[4]));
   request.from = "node9";
   EXPECT_TRUE(absl::IsPermissionDenied(removed.Ask("node1", request).status()));
   EXPECT_TRUE(absl::IsPermissionDenied(removed.Ask("node1", FetchSnapshotRequest{.from = "node9"}).status()));
@@ -329,12 +327,8 @@ class RepairFromPeers : public ::testing::Test {
   void Write(size_t count) {
     for (size_t i = 0; i < count; ++i) cluster_.ProposeUntilDone("command " + std::to_string(written_++) + ".");
   }
-  // Writes `count` commands, the last one separately. Writing the last command also records in the log that the earlier
-  // ones were synced. Recovery then treats damage to them as corruption, not as an interrupted write.
-  void WriteInBatches(size_t count) {
-    Write(count - 1);
-    cluster_.WaitForAgreement(written_);
-    Write(1);
+  void WriteEverywhere(size_t count) {
+    Write(count);
     cluster_.WaitForAgreement(written_);
   }
   // Restarts the node with settings that cause frequent snapshots, and that keep only `keep_bytes` of its log.
@@ -355,7 +349,7 @@ class RepairFromPeers : public ::testing::Test {
 };
 
 TEST_F(RepairFromPeers, AFollowerIsRepairedAndContinues) {
-  WriteInBatches(10);
+  WriteEverywhere(10);
   cluster_.Stop("node3");
   FlipIn(cluster_.directory("node3"), "command 4.");
   Write(3);
@@ -372,7 +366,7 @@ TEST_F(RepairFromPeers, PeersThatKeepNoLogInMemoryCanHelp) {
     cluster_.config(id).core.limits.bytes_in_memory = 0;
     ASSERT_TRUE(cluster_.Start(id).ok());
   }
-  WriteInBatches(10);
+  WriteEverywhere(10);
   cluster_.Stop("node3");
   FlipIn(cluster_.directory("node3"), "command 4.");
   ASSERT_TRUE(cluster_.Start("node3").ok());
@@ -380,7 +374,7 @@ TEST_F(RepairFromPeers, PeersThatKeepNoLogInMemoryCanHelp) {
 }
 
 TEST_F(RepairFromPeers, IfThePeersHaveCompactedTheirLogsTheirSnapshotIsUsed) {
-  WriteInBatches(10);
+  WriteEverywhere(10);
   cluster_.Stop("node3");
   FlipIn(cluster_.directory("node3"), "command 4.");
   Compact("node1", 0);
@@ -394,7 +388,7 @@ TEST_F(RepairFromPeers, IfThePeersHaveCompactedTheirLogsTheirSnapshotIsUsed) {
 
 TEST_F(RepairFromPeers, AnOwnSnapshotThatCoversTheCorruptRangeIsEnough) {
   Compact("node3", 1 << 20);
-  WriteInBatches(100);
+  WriteEverywhere(100);
   std::promise<absl::Status> taken;
   cluster_.at("node3").node.TakeSnapshot(
       [&](const absl::StatusOr<SnapshotInfo>& snapshot) { taken.set_value(snapshot.status()); });

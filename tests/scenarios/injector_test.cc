@@ -158,7 +158,7 @@ TYPED_TEST(InjectorTest, ATornTailIsRemovedAndEarlierEntriesAreKept) {
   EXPECT_TRUE(this->run_.Agree());
 }
 
-TYPED_TEST(InjectorTest, ANodeWithACorruptSealedLogRepairsUntilTheByteIsRestored) {
+TYPED_TEST(InjectorTest, ANodeWithACorruptLogRepairsUntilTheByteIsRestored) {
   EXPECT_TRUE(this->Put() && this->FollowerHasAll());
   // Give the follower time to mark its log as fully written. Otherwise, on restart, it could mistake the byte that we
   // corrupt below for an interrupted write.

@@ -1,9 +1,11 @@
-// Tests that a node notices after a crash that the end of its log is missing. log_repair_test.cc tests the same loss
-// after a clean shutdown.
+// Tests the file raft.end, which lets a node tell damage at the end of its log from an interrupted write.
 #include "raft/storage/log_end.h"
 
+#include <functional>
+#include <memory>
 #include <random>
 #include <string>
+#include <vector>
 
 #include "raft/storage/log_repair.h"
 #include "raft/storage/segments.h"
@@ -11,6 +13,10 @@
 
 namespace raftly::testing {
 namespace {
+
+using ::testing::HasSubstr;
+
+const std::string kEndFile = "data/raft.end";
 
 class LogEndTest : public ::testing::Test {
  protected:
@@ -20,60 +26,175 @@ class LogEndTest : public ::testing::Test {
     }
     return true;
   }
-  bool MayHaveLostPromises() {
+  // Writes a vote and entries 1 to `last`, and then abandons the log, as a crash does.
+  void WriteAndCrash(uint64_t last) {
+    auto opened = Open(files_, options_);
+    ASSERT_TRUE(Store(*opened.log, Vote(1, "a"), {}).ok());
+    ASSERT_TRUE(Fill(*opened.log, 1, last));
+  }
+  void Flip(const std::string& path, size_t at) {
+    std::string bytes = files_.Contents(path);
+    bytes.at(at) ^= 1;
+    files_.Put(path, bytes);
+  }
+  std::unique_ptr<LogRepair> Repair() {
     EXPECT_TRUE(absl::IsDataLoss(TryOpen(files_, options_)));
-    return LogRepair::Open(files_, kDirectory, options_).value()->may_have_forgotten();
+    return LogRepair::Open(files_, kDirectory, options_).value();
+  }
+  // Expects that the log counts as corrupt, and that the node still knows its vote and that it had entry `last`.
+  void ExpectRepairUpTo(uint64_t last) {
+    const auto repair = Repair();
+    EXPECT_FALSE(repair->may_have_forgotten());
+    EXPECT_EQ(repair->hard_state(), Vote(1, "a"));
+    EXPECT_EQ(repair->fragments().back().last(), (LogPosition{{1}, {last}}));
   }
 
   FaultyFiles files_;
-  WalOptions options_{.reserve_bytes = 64, .low_water_bytes = 16 << 10};
+  WalOptions options_ = [] {
+    WalOptions options = WithEnd();
+    options.low_water_bytes = 16 << 10;
+    return options;
+  }();
 };
 
-TEST_F(LogEndTest, LogThatEndsBeforeTheRecordedOffsetIsCorrupt) {
-  {
-    auto opened = Open(files_, options_);
-    ASSERT_TRUE(Fill(*opened.log, 1, 3));
-    ASSERT_TRUE(opened.log->RecordEnd().ok());
-  }
+TEST_F(LogEndTest, DamageToTheLastWriteIsCorruption) {
+  WriteAndCrash(3);
+  Flip(kLog, files_.Contents(kLog).rfind("xxx"));
+  ASSERT_TRUE(absl::IsDataLoss(TryOpen(files_, options_)));
+  ExpectRepairUpTo(3);
+}
+
+TEST_F(LogEndTest, DamageToTheLastVoteLosesNoVote) {
+  WriteAndCrash(1);
+  ASSERT_TRUE(Store(*Open(files_, options_).log, Vote(2, "candidate"), {}).ok());
+  Flip(kLog, files_.Contents(kLog).rfind("candidate"));
+  const auto repair = Repair();
+  ASSERT_TRUE(repair->complete() && !repair->may_have_forgotten());
+  ASSERT_TRUE(repair->Finish().ok());
+  EXPECT_EQ(Open(files_, options_).hard_state, Vote(2, "candidate"));
+}
+
+TEST_F(LogEndTest, ShortenedLogIsCorrupt) {
+  WriteAndCrash(3);
   files_.Put(kLog, files_.Contents(kLog).substr(0, 2500));
-  EXPECT_TRUE(MayHaveLostPromises());
+  ExpectRepairUpTo(3);
 }
 
 TEST_F(LogEndTest, DeletedNewSegmentIsDetected) {
   options_.segment_bytes = 2000;
-  ASSERT_TRUE(Fill(*Open(files_, options_).log, 1, 3));
+  WriteAndCrash(3);
   ASSERT_TRUE(files_.Remove(wal::SegmentPath(kDirectory, {3})).ok());
-  EXPECT_TRUE(MayHaveLostPromises());
-}
-
-TEST_F(LogEndTest, ReopenedLogNoLongerCountsAsClosedEvenOnAFullDisk) {
-  ASSERT_TRUE(Open(files_, options_).log->Close().ok());
-  EXPECT_TRUE(wal::ReadLogEnd(files_, kDirectory).value().value().closed);
-  files_.capacity = 0;
-  Open(files_, options_);
-  EXPECT_FALSE(wal::ReadLogEnd(files_, kDirectory).value().value().closed);
+  ExpectRepairUpTo(3);
 }
 
 TEST_F(LogEndTest, UnreadableLastBlockIsNotAnInterruptedWrite) {
-  ASSERT_TRUE(Fill(*Open(files_, options_).log, 1, 6));
+  WriteAndCrash(6);
   files_.unreadable[kLog] = 5000;
-  EXPECT_TRUE(MayHaveLostPromises());
+  ExpectRepairUpTo(6);
+  ASSERT_TRUE(files_.Remove(kEndFile).ok());
+  EXPECT_TRUE(Repair()->may_have_forgotten());
 }
 
 TEST_F(LogEndTest, UnreadablePreallocatedSpaceIsHarmless) {
-  ASSERT_TRUE(Fill(*Open(files_, options_).log, 1, 6));
+  WriteAndCrash(6);
   files_.unreadable[kLog] = 9000;
   EXPECT_EQ(Open(files_, options_).entries.size(), 6u);
 }
 
-TEST_F(LogEndTest, BusyLogRepeatsTheVoteSoThatAnOldBlockCanBeRepaired) {
-  ASSERT_TRUE(Fill(*Open(files_, options_).log, 1, 70));
-  files_.unreadable[kLog] = 5000;
-  EXPECT_FALSE(MayHaveLostPromises());
+TEST_F(LogEndTest, RecoveryRewritesNothingBeforeTheRecordedEnd) {
+  WriteAndCrash(3);
+  const int writes = files_.writes;
+  Open(files_, options_);
+  EXPECT_EQ(files_.writes, writes + 2) << "only the two records of raft.end are written";
 }
 
-TEST_F(LogEndTest, PowerLossAtAnyStepIsNotMistakenForALostEnd) {
-  options_ = {.reserve_bytes = 64, .low_water_bytes = 64, .segment_bytes = 2000};
+TEST_F(LogEndTest, DamagedRecordIsReportedAndCostsNoEntry) {
+  const std::vector<std::function<void()>> damages = {
+      [&] { Flip(kEndFile, 10); },
+      [&] { Flip(kEndFile, 2000); },
+      [&] { Flip(kEndFile, wal::kLogEndSlotBytes + 10); },
+      [&] { files_.Put(kEndFile, files_.Contents(kEndFile).substr(0, wal::kLogEndSlotBytes)); },
+      [&] { files_.Put(kEndFile, ""); },
+      [&] { files_.Remove(kEndFile).IgnoreError(); },
+  };
+  for (const auto& damage : damages) {
+    files_ = FaultyFiles();
+    WriteAndCrash(3);
+    damage();
+    {
+      const auto opened = Open(files_, options_);
+      EXPECT_EQ(opened.entries.size(), 3u);
+      EXPECT_THAT(std::string(opened.end_damage.message()), HasSubstr(kEndFile));
+    }
+    EXPECT_EQ(Open(files_, options_).end_damage, absl::OkStatus());
+  }
+}
+
+TEST_F(LogEndTest, NewLogReportsNoDamage) { EXPECT_EQ(Open(files_, options_).end_damage, absl::OkStatus()); }
+
+TEST_F(LogEndTest, EitherRecordCoversAllButTheLastBatch) {
+  for (const uint64_t slot : {0, 1}) {
+    files_ = FaultyFiles();
+    WriteAndCrash(3);
+    Flip(kEndFile, slot * wal::kLogEndSlotBytes);
+    Flip(kLog, 2000);  // in entry 2
+    ExpectRepairUpTo(3);
+  }
+}
+
+TEST_F(LogEndTest, AfterACleanStopEitherRecordCoversTheLastBatch) {
+  for (const uint64_t slot : {0, 1}) {
+    files_ = FaultyFiles();
+    {
+      auto opened = Open(files_, options_);
+      ASSERT_TRUE(Store(*opened.log, Vote(1, "a"), {E(1, 1, "last")}).ok() && opened.log->Close().ok());
+    }
+    Flip(kEndFile, slot * wal::kLogEndSlotBytes);
+    Flip(kLog, files_.Contents(kLog).rfind("last"));
+    ExpectRepairUpTo(1);
+  }
+}
+
+TEST_F(LogEndTest, LogDoesNotOpenIfTheDiskHasNoRoomForTheRecord) {
+  WriteAndCrash(1);
+  ASSERT_TRUE(files_.Remove(kEndFile).ok());
+  files_.capacity = files_.Contents(kLog).size();
+  EXPECT_TRUE(absl::IsResourceExhausted(TryOpen(files_, options_)));
+}
+
+TEST_F(LogEndTest, DamagedRecordIsOverwrittenOnAFullDisk) {
+  WriteAndCrash(1);
+  Flip(kEndFile, 2000);
+  files_.capacity = 0;
+  EXPECT_FALSE(Open(files_, options_).end_damage.ok());
+  EXPECT_EQ(Open(files_, options_).end_damage, absl::OkStatus());
+}
+
+TEST_F(LogEndTest, SyncFailsIfAnyOfItsStepsFails) {
+  for (int steps = 0; steps < 4; ++steps) {  // write and sync the log, write and sync raft.end
+    files_ = FaultyFiles();
+    auto opened = Open(files_, options_);
+    ASSERT_TRUE(opened.log->Reserve(100).ok() && opened.log->Append(Vote(1, "a"), {}).ok());
+    files_.operations_until_power_loss = steps;
+    EXPECT_FALSE(opened.log->Sync().ok()) << steps;
+    files_.operations_until_power_loss = -1;
+    EXPECT_FALSE(opened.log->Sync().ok()) << steps;
+  }
+}
+
+// The node crashes before raft.end names the new segment, which holds the only copy of the vote in the log.
+TEST_F(LogEndTest, DamagedVoteInANewSegmentIsNotAnInterruptedWrite) {
+  WriteAndCrash(1);
+  const std::string end = files_.Contents(kEndFile), segment = wal::SegmentPath(kDirectory, {10});
+  ASSERT_TRUE(Open(files_, options_).log->ResetTo({{1}, {9}}).ok());
+  files_.Put(kEndFile, end);
+  Flip(segment, files_.Contents(segment).find_last_not_of('\0'));
+  ExpectRepairUpTo(1);
+}
+
+TEST_F(LogEndTest, PowerLossAtAnyStepIsNotMistakenForDamage) {
+  options_.low_water_bytes = 64;
+  options_.segment_bytes = 2000;
   std::mt19937_64 random(1);
   bool finished = false;
   for (int steps = 0; !finished; ++steps) {
@@ -81,11 +202,12 @@ TEST_F(LogEndTest, PowerLossAtAnyStepIsNotMistakenForALostEnd) {
     files_.operations_until_power_loss = steps;
     if (auto opened = Wal::Open(files_, kDirectory, options_); opened.ok()) {
       Wal& log = *opened->log;
-      finished = Fill(log, 1, 3) && log.Seal().ok() && log.RecordEnd().ok() && log.ResetTo({{1}, {9}}).ok() &&
-                 Fill(log, 10, 10) && log.Close().ok();
+      finished = Fill(log, 1, 3) && log.ResetTo({{1}, {9}}).ok() && Fill(log, 10, 10) && log.Close().ok();
     }
     files_.Crash(random, 512);
-    ASSERT_EQ(TryOpen(files_, options_), absl::OkStatus()) << steps;
+    const auto opened = Wal::Open(files_, kDirectory, options_);
+    ASSERT_EQ(opened.status(), absl::OkStatus()) << steps;
+    EXPECT_EQ(opened->end_damage, absl::OkStatus()) << steps;
   }
 }
 

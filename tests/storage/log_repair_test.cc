@@ -14,10 +14,9 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// Writes and syncs each entry separately. Then marks the whole log as durable with Seal, as an idle node does.
+// Writes and syncs each entry separately.
 void Write(Wal& log, const Entries& entries) {
   for (const Entry& entry : entries) ASSERT_TRUE(Store(log, std::nullopt, {entry}).ok());
-  ASSERT_TRUE(log.Seal().ok());
 }
 
 // A peer that helps to repair a log. Its own log is `log`, which begins with index 1.
@@ -61,23 +60,23 @@ class LogRepairTest : public ::testing::Test {
     ASSERT_GT(found, 0u) << index;
     bytes[found] ^= 1;
     files_.Put(path, bytes);
-    ASSERT_TRUE(absl::IsDataLoss(TryOpen(files_)));
+    ASSERT_TRUE(absl::IsDataLoss(TryOpen(files_, WithEnd())));
   }
   std::unique_ptr<LogRepair> Repair() {
-    auto repair = LogRepair::Open(files_, kDirectory, Small());
+    auto repair = LogRepair::Open(files_, kDirectory, WithEnd());
     EXPECT_TRUE(repair.ok()) << repair.status();
     return repair.ok() ? *std::move(repair) : nullptr;
   }
   std::string Rejection() {
     const auto entries_before = files_.Everything();
-    const absl::Status status = LogRepair::Open(files_, kDirectory, Small()).status();
+    const absl::Status status = LogRepair::Open(files_, kDirectory, WithEnd()).status();
     EXPECT_TRUE(absl::IsDataLoss(status)) << status;
     EXPECT_EQ(files_.Everything(), entries_before);
     return std::string(status.message());
   }
   // Writes entries 1 to 4 in term 2, then 5 and 6 in term 3. The last vote is in term 3.
   void WriteSix() {
-    auto opened = Open(files_);
+    auto opened = Open(files_, WithEnd());
     ASSERT_TRUE(Store(*opened.log, Vote(2, "a"), {}).ok());
     Write(*opened.log, {six_.begin(), six_.begin() + 4});
     ASSERT_TRUE(Store(*opened.log, Vote(3, "b"), {}).ok());
@@ -96,17 +95,17 @@ TEST_F(LogRepairTest, Sec5_3_CorruptRangeIsRepairedFromLogWithTheEntryAfterIt) {
   auto repair = Repair();
   ASSERT_EQ(repair->fragments().size(), 2u);
   EXPECT_EQ(repair->first(), Index{2});
-  EXPECT_EQ(repair->anchor(), (LogPosition{{2}, {3}}));
-  EXPECT_THAT(repair->Describe(), HasSubstr("entries needed: index 2 to 3"));
+  EXPECT_EQ(repair->anchor(), (LogPosition{{2}, {2}})) << "entry 2 lies between two entries of term 2";
+  EXPECT_THAT(repair->Describe(), HasSubstr("entries needed: index 2 to 2"));
   ASSERT_TRUE((Peer{six_}.HelpToTheEnd(*repair).ok()));
-  EXPECT_EQ(repair->entries_fetched(), 2u);
+  EXPECT_EQ(repair->entries_fetched(), 1u);
   ASSERT_TRUE(repair->Finish().ok());
-  auto opened = Open(files_);
+  auto opened = Open(files_, WithEnd());
   EXPECT_EQ(opened.entries, six_);
   EXPECT_EQ(opened.hard_state, Vote(3, "b"));
   ASSERT_TRUE(Store(*opened.log, std::nullopt, {E(7, 3, "seven")}).ok());
   opened.log.reset();
-  EXPECT_EQ(Open(files_).entries.size(), 7u);
+  EXPECT_EQ(Open(files_, WithEnd()).entries.size(), 7u);
 }
 
 TEST_F(LogRepairTest, TwoCorruptRangesAreRepairedOneAfterTheOther) {
@@ -115,10 +114,10 @@ TEST_F(LogRepairTest, TwoCorruptRangesAreRepairedOneAfterTheOther) {
   CorruptEntry(4);
   auto repair = Repair();
   EXPECT_EQ(repair->fragments().size(), 3u);
-  EXPECT_EQ(repair->anchor().index, Index{4});
+  EXPECT_EQ(repair->anchor(), six_[4].position()) << "nothing shows the term of entry 4";
   ASSERT_TRUE((Peer{.log = six_, .at_once = 1}.HelpToTheEnd(*repair).ok()));
   ASSERT_TRUE(repair->Finish().ok());
-  EXPECT_EQ(Open(files_).entries, six_);
+  EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
 }
 
 // A new leader has replaced entries 2 to 4, but the old ones remain in the append-only log file. The record that
@@ -126,11 +125,10 @@ TEST_F(LogRepairTest, TwoCorruptRangesAreRepairedOneAfterTheOther) {
 TEST_F(LogRepairTest, EntriesReplacedWithinCorruptRangeAreReplacedAgain) {
   Entries now{E(1, 1), E(2, 2, "b2"), E(3, 2, "b3"), E(4, 2, "b4"), E(5, 2, "b5")};
   {
-    auto opened = Open(files_);
+    auto opened = Open(files_, WithEnd());
     ASSERT_TRUE(Store(*opened.log, Vote(1, "a"), {}).ok());
     Write(*opened.log, {E(1, 1), E(2, 1, "a2"), E(3, 1, "a3"), E(4, 1, "a4")});
     ASSERT_TRUE(Store(*opened.log, Vote(2, "b"), {now[1], now[2]}).ok());
-    ASSERT_TRUE(opened.log->Seal().ok());
     Write(*opened.log, {now[3], now[4]});
     ASSERT_TRUE(opened.log->Close().ok());
   }
@@ -139,7 +137,7 @@ TEST_F(LogRepairTest, EntriesReplacedWithinCorruptRangeAreReplacedAgain) {
   EXPECT_EQ(repair->fragments().front().entries.size(), 4u);
   ASSERT_TRUE((Peer{now}.HelpToTheEnd(*repair).ok()));
   ASSERT_TRUE(repair->Finish().ok());
-  EXPECT_EQ(Open(files_).entries, now);
+  EXPECT_EQ(Open(files_, WithEnd()).entries, now);
 }
 
 // The log file holds old and new versions of entries 2 to 4. The new versions are corrupt, so the old ones look
@@ -148,7 +146,7 @@ TEST_F(LogRepairTest, EntriesReplacedWithinCorruptRangeAreReplacedAgain) {
 TEST_F(LogRepairTest, OwnSnapshotIsUsedAlthoughReplacedEntriesReachBeyondIt) {
   const Entries now{E(1, 1), E(2, 2), E(3, 2), E(4, 2), E(5, 2), E(6, 2)};
   {
-    auto opened = Open(files_);
+    auto opened = Open(files_, WithEnd());
     Write(*opened.log, {E(1, 1), E(2, 1), E(3, 1), E(4, 1)});
     Write(*opened.log, {now.begin() + 1, now.end()});
   }
@@ -160,7 +158,7 @@ TEST_F(LogRepairTest, OwnSnapshotIsUsedAlthoughReplacedEntriesReachBeyondIt) {
     ASSERT_TRUE(Peer{now}.Help(*repair).ok());
   }
   ASSERT_TRUE(repair->Finish().ok());
-  EXPECT_EQ(Open(files_).entries, Entries(now.begin() + 3, now.end()));
+  EXPECT_EQ(Open(files_, WithEnd()).entries, Entries(now.begin() + 3, now.end()));
 }
 
 TEST_F(LogRepairTest, Figure13_SnapshotCoveringCorruptRangeCompletesRepair) {
@@ -171,7 +169,7 @@ TEST_F(LogRepairTest, Figure13_SnapshotCoveringCorruptRangeCompletesRepair) {
   ASSERT_TRUE(repair->complete());
   EXPECT_FALSE(repair->replaced_from());
   ASSERT_TRUE(repair->Finish().ok());
-  const auto opened = Open(files_);
+  const auto opened = Open(files_, WithEnd());
   EXPECT_EQ(opened.base, (LogPosition{{3}, {5}}));
   EXPECT_EQ(opened.entries, Entries{six_[5]});
   EXPECT_EQ(opened.hard_state, Vote(3, "b"));
@@ -200,7 +198,7 @@ TEST_F(LogRepairTest, SnapshotEndingWithinCorruptRangeLeavesRestToPeers) {
   ASSERT_FALSE(repair->complete());
   ASSERT_TRUE((Peer{six_}.HelpToTheEnd(*repair).ok()));
   ASSERT_TRUE(repair->Finish().ok());
-  const auto opened = Open(files_);
+  const auto opened = Open(files_, WithEnd());
   EXPECT_EQ(opened.base, (LogPosition{{2}, {3}}));
   EXPECT_EQ(opened.entries, Entries(six_.begin() + 3, six_.end()));
 }
@@ -211,44 +209,68 @@ TEST_F(LogRepairTest, Sec5_4_EntriesCommittedByPeerReplaceConflictingOnes) {
   Entries theirs{six_.begin(), six_.begin() + 2};
   for (uint64_t i = 3; i <= 7; ++i) theirs.push_back(E(i, 4, "theirs"));
   auto repair = Repair();
-  ASSERT_EQ(repair->anchor(), (LogPosition{{2}, {4}}));
+  ASSERT_EQ(repair->anchor(), six_[4].position());
   EXPECT_FALSE((Peer{.log = theirs, .commit = {3}}.Help(*repair).ok()));
   ASSERT_TRUE((Peer{.log = theirs, .commit = {5}}.HelpToTheEnd(*repair).ok()));
   EXPECT_EQ(repair->replaced_from(), Index{3});
   ASSERT_TRUE(repair->Finish().ok());
-  EXPECT_EQ(Open(files_).entries, Entries(theirs.begin(), theirs.begin() + 4));
+  EXPECT_EQ(Open(files_, WithEnd()).entries, Entries(theirs.begin(), theirs.begin() + 5));
 }
 
-TEST_F(LogRepairTest, CorruptRangeWithoutLaterStateRecordMayHideAVote) {
+TEST_F(LogRepairTest, CorruptRangeMayHideAVoteIfTheRecordOfTheEndIsLost) {
   {
-    auto opened = Open(files_);
+    auto opened = Open(files_, WithEnd());
     ASSERT_TRUE(Store(*opened.log, Vote(2, "a"), {six_[0]}).ok());
     ASSERT_TRUE(Store(*opened.log, std::nullopt, {six_[1]}).ok());
     ASSERT_TRUE(Store(*opened.log, std::nullopt, {six_[2]}).ok());
   }
   files_.Put(kLog, files_.Contents(kLog).replace(2 * wal::kMarkerRecordBytes, 1, "x"));
+  EXPECT_FALSE(Repair()->may_have_forgotten());
+  ASSERT_TRUE(files_.Remove(wal::LogEndPath(kDirectory)).ok());
   EXPECT_TRUE(Repair()->may_have_forgotten());
 }
 
-TEST_F(LogRepairTest, LastEntryOfIdleLogIsFetchedEvenAfterCrash) {
-  Write(*Open(files_).log, six_);
+TEST_F(LogRepairTest, LastEntryIsFetchedEvenAfterCrash) {
+  Write(*Open(files_, WithEnd()).log, six_);
   CorruptEntry(6);
   auto repair = Repair();
   EXPECT_FALSE(repair->may_have_forgotten());
   ASSERT_TRUE((Peer{six_}.HelpToTheEnd(*repair).ok()));
   ASSERT_TRUE(repair->Finish().ok());
-  EXPECT_EQ(Open(files_).entries, six_);
+  EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
 }
 
-TEST_F(LogRepairTest, CorruptEntryDoesNotHideTheRestOfItsBatch) {
-  {
-    auto opened = Open(files_);
-    ASSERT_TRUE(Store(*opened.log, Vote(3, "b"), six_).ok());
-    ASSERT_TRUE(Store(*opened.log, std::nullopt, {E(7, 3)}).ok());
+TEST_F(LogRepairTest, CorruptByteHidesOnlyItsOwnRecord) {
+  ASSERT_TRUE(Store(*Open(files_, WithEnd()).log, Vote(3, "b"), six_).ok());
+  const std::string intact = files_.Contents(kLog);
+  for (size_t at = 0; at <= intact.find_last_not_of('\0'); ++at) {
+    std::string bytes = intact;
+    bytes[at] ^= 0x40;
+    files_.Put(kLog, bytes);
+    size_t salvaged = 0;
+    const auto repair = Repair();
+    for (const LogFragment& fragment : repair->fragments()) salvaged += fragment.entries.size();
+    const auto is_intact = [&](const Entry& entry) { return bytes.find(Record(entry)) != std::string::npos; };
+    EXPECT_EQ(salvaged, std::count_if(six_.begin(), six_.end(), is_intact)) << at;
   }
-  CorruptEntry(2);
-  EXPECT_EQ(Repair()->anchor(), six_[2].position());
-  EXPECT_FALSE(Repair()->may_have_forgotten());
+}
+
+TEST_F(LogRepairTest, RecordInsideACorruptCommandIsNotSalvaged) {
+  const Entry outer = E(2, 2, Record(E(2, 2, "inner")));
+  ASSERT_TRUE(Store(*Open(files_, WithEnd()).log, Vote(2, "a"), {six_[0], outer, six_[2]}).ok());
+  std::string bytes = files_.Contents(kLog);
+  files_.Put(kLog, bytes.replace(bytes.find(Record(outer)), 4, Length(0)));
+  EXPECT_EQ(Repair()->fragments().back().entries, Entries{six_[2]});
+}
+
+TEST_F(LogRepairTest, CorruptMarkerWithinATermNeedsNoPeer) {
+  WriteSix();
+  std::string bytes = files_.Contents(kLog);
+  bytes[bytes.rfind(wal::kMagic)] ^= 1;
+  files_.Put(kLog, bytes);
+  auto repair = Repair();
+  ASSERT_TRUE(repair->complete() && repair->Finish().ok());
+  EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
 }
 
 TEST_F(LogRepairTest, LogOfAnotherProgramIsRejected) {
@@ -280,7 +302,7 @@ TEST_F(LogRepairTest, UnrequestedEntriesAreRejectedWithoutEffect) {
   EXPECT_EQ(repair->first(), Index{2});
   ASSERT_TRUE((Peer{six_}.HelpToTheEnd(*repair).ok()));
   ASSERT_TRUE(repair->Finish().ok());
-  EXPECT_EQ(Open(files_).entries, six_);
+  EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
 }
 
 TEST_F(LogRepairTest, FinishCanBeRetriedAfterFullDisk) {
@@ -294,13 +316,13 @@ TEST_F(LogRepairTest, FinishCanBeRetriedAfterFullDisk) {
   EXPECT_EQ(files_.Everything(), entries_before);
   files_.capacity = UINT64_MAX;
   ASSERT_TRUE(repair->Finish().ok());
-  EXPECT_EQ(Open(files_).entries, six_);
+  EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
 }
 
 TEST_F(LogRepairTest, CrashAtAnyStepLeavesCorruptOrRepairedLog) {
   WriteSix();
   CorruptEntry(2);
-  const auto damaged = files_.Contents(kLog);
+  const auto damaged = files_.Everything();
   std::mt19937_64 random(1);
   bool finished = false;
   for (int steps = 0; !finished; ++steps) {
@@ -308,35 +330,38 @@ TEST_F(LogRepairTest, CrashAtAnyStepLeavesCorruptOrRepairedLog) {
     for (int again = 0; again < 20; ++again) {
       SCOPED_TRACE(steps);
       files_ = FaultyFiles();
-      files_.Put(kLog, damaged);
+      for (const auto& [path, bytes] : damaged) files_.Put(path, bytes);
       {
         auto repair = Repair();
         ASSERT_TRUE((Peer{six_}.HelpToTheEnd(*repair).ok()));
         files_.operations_until_power_loss = steps;
         finished = repair->Finish().ok();
       }
-      files_.Crash(random, 8);
-      if (absl::IsDataLoss(TryOpen(files_))) {
-        ASSERT_FALSE(finished);
+      files_.Crash(random, 512);
+      // If the crash has left the new segment in place, raft.end must already cover it.
+      const std::string segment = wal::SegmentPath(kDirectory, {1});
+      if (const std::string bytes = files_.Contents(segment); again % 2 == 0 && !bytes.empty())
+        files_.Put(segment, bytes.substr(0, bytes.size() - 1));
+      if (absl::IsDataLoss(TryOpen(files_, WithEnd()))) {
+        ASSERT_TRUE(!finished || again % 2 == 0);
         auto repair = Repair();
         ASSERT_TRUE((Peer{six_}.HelpToTheEnd(*repair).ok()));
         ASSERT_TRUE(repair->Finish().ok());
       }
-      EXPECT_EQ(Open(files_).entries, six_);
+      EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
     }
   }
 }
 
 // ---- Corruption at every position -----------------------------------------------------------------------------------
 
-// Fixture for a log that spans several files, and in which new leaders have overwritten entries twice. `all_` holds the
-// entries of the final log.
+// Fixture for a log that spans several files, and in which new leaders have overwritten entries twice. The node has
+// crashed right after its last write. `all_` holds the entries of the final log.
 class EveryBit : public LogRepairTest {
  protected:
   void WriteHistory() {
-    WalOptions options = Small();
+    WalOptions options = WithEnd();
     options.segment_bytes = 600;
-    options.record_log_end = true;
     auto opened = Open(files_, options);
     ASSERT_TRUE(Store(*opened.log, Vote(1, "a"), {}).ok());
     Append(*opened.log, 1, 9, 1);
@@ -344,16 +369,12 @@ class EveryBit : public LogRepairTest {
     Append(*opened.log, 7, 12, 3);
     ASSERT_TRUE(Store(*opened.log, Vote(4, ""), {}).ok());
     Append(*opened.log, 12, 20, 4);
-    ASSERT_TRUE(opened.log->Close().ok());
     ASSERT_GT(opened.log->stats().segments, 2u);
   }
   void Append(Wal& log, uint64_t from, uint64_t to, uint64_t term) {
     for (uint64_t i = from; i <= to; ++i) {
       Entry entry = E(i, term, "entry " + std::to_string(i) + " of term " + std::to_string(term));
       ASSERT_TRUE(Store(log, std::nullopt, {entry}).ok());
-      if (i % 4 == 0) {
-        ASSERT_TRUE(log.Seal().ok());
-      }
       all_.resize(i - 1);
       all_.push_back(std::move(entry));
     }
@@ -369,13 +390,13 @@ class EveryBit : public LogRepairTest {
         files_ = FaultyFiles();
         for (const auto& [name, contents] : complete) files_.Put(name, contents);
         damage(path, at);
-        if (absl::IsDataLoss(TryOpen(files_))) {
+        if (absl::IsDataLoss(TryOpen(files_, WithEnd()))) {
           auto repair = Repair();
           ASSERT_TRUE(repair != nullptr && !repair->may_have_forgotten());
           ASSERT_TRUE((Peer{.log = all_, .at_once = 3}.HelpToTheEnd(*repair).ok()));
           ASSERT_TRUE(repair->Finish().ok());
         }
-        const auto opened = Open(files_);
+        const auto opened = Open(files_, WithEnd());
         ASSERT_EQ(opened.entries, all_);
         ASSERT_EQ(opened.hard_state, Vote(4, ""));
       }

@@ -72,8 +72,7 @@ TEST_F(DamagedSegmentHeader, EntriesAfterALostHeaderAreUsed) {
   WriteAndCrash(files_);
   EraseHeader(middle_);
   auto repair = Repair();
-  ASSERT_EQ(repair->anchor(), entries_[2].position());
-  ASSERT_TRUE(repair->AddEntries(AnchorStatus::kHeld, entries_[1].position(), {entries_[2]}).ok());
+  ASSERT_TRUE(repair->complete());
   ASSERT_TRUE(repair->Finish().ok());
   EXPECT_EQ(Open(files_, options_).entries, entries_);
 }
@@ -88,6 +87,7 @@ TEST_F(DamagedSegmentHeader, EntriesThatTheRepairLeavesOutSurviveACrashAtAnyStep
       ASSERT_LT(steps, 100);
       WriteAndCrash(files_);
       EraseHeader(last_);
+      ASSERT_TRUE(files_.Remove(wal::LogEndPath(kDirectory)).ok());
       const std::string damaged = files_.Contents(last_);
       auto repair = Repair();
       ASSERT_TRUE(repair->may_have_forgotten());
@@ -96,7 +96,7 @@ TEST_F(DamagedSegmentHeader, EntriesThatTheRepairLeavesOutSurviveACrashAtAnyStep
       finished = repair->Finish().ok() && TryOpen(files_, options_).ok();
       repair.reset();
       files_.Crash(random, 512);
-      ASSERT_TRUE(files_.Contents(last_) == damaged || files_.Contents(last_ + ".3.damaged") == damaged) << steps;
+      ASSERT_TRUE(files_.Contents(last_) == damaged || files_.Contents(last_ + ".2.damaged") == damaged) << steps;
     }
   }
 }

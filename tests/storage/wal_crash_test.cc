@@ -50,15 +50,12 @@ class History {
       case 0:
         CrashInTheMiddle();
         break;
-      case 1:
-        ASSERT_TRUE(opened_->log->Seal().ok());
-        Synced();
-        break;
       case 2:
         ASSERT_TRUE(opened_->log->Close().ok());
         Synced();
         Reopen();
         break;
+      case 1:
       case 3:
       case 4:
         ASSERT_TRUE(opened_->log->Sync().ok());

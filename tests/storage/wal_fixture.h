@@ -38,6 +38,12 @@ inline WalOptions Small() {
           .record_log_end = false,
           .sync = protections.sync_before_send};
 }
+// Like Small(), but with the file raft.end, as a node uses it.
+inline WalOptions WithEnd() {
+  WalOptions options = Small();
+  options.record_log_end = ProtectionsUnderTest().record_log_end;
+  return options;
+}
 // Returns options that split the log into segments of about `bytes` bytes. The default size fits two test entries.
 inline WalOptions Segmented(uint64_t bytes = 300) {
   WalOptions options = Small();

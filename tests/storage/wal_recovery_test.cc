@@ -1,5 +1,5 @@
 // Truncates and corrupts a log at every byte, and then opens it. The log must return all synced records or an error,
-// but never wrong records.
+// but never wrong records. These tests run without raft.end, as recovery does if that file is lost.
 #include <algorithm>
 #include <map>
 #include <vector>
@@ -76,12 +76,8 @@ void ExpectRejected(const std::string& damaged, uint64_t record_offset) {
   EXPECT_EQ(files.writes + files.syncs, 0);
 }
 
-// Returns how many bytes of the log are known to be synced.
-// Requires: the log ends with a wal::Marker, the type of record that stores this number.
-uint64_t ProvenIn(const std::string& bytes, const std::map<uint64_t, Contents>& by_end) {
-  const auto record = wal::Parse(wal::ReadFrame(bytes, std::prev(by_end.end(), 2)->first)->data);
-  return std::get<wal::Marker>(*record).synced_to;
-}
+// Returns where the last batch begins. Without raft.end, only the bytes before it are known to be synced.
+uint64_t LastBatchIn(const std::string& bytes) { return bytes.rfind(wal::kMagic) - wal::kMagicInMarkerRecord; }
 
 TEST(EveryByte, FileTruncatedThereKeepsCompleteRecordsBefore) {
   const std::string bytes = Golden("raftly.wal.hex");
@@ -98,7 +94,7 @@ TEST(EveryByte, FileTruncatedThereKeepsCompleteRecordsBefore) {
 TEST(EveryByte, CorruptionThereIsRejectedOrCutOff) {
   const std::string bytes = Golden("raftly.wal.hex");
   const auto by_end = ContentsByEnd(bytes);
-  const uint64_t synced_to = ProvenIn(bytes, by_end);
+  const uint64_t synced_to = LastBatchIn(bytes);
   for (uint64_t at = 0; at < bytes.size(); ++at) {
     for (const unsigned char flip : {0x01, 0x80, 0x5a, 0xff}) {
       SCOPED_TRACE(std::to_string(at) + " ^ " + std::to_string(flip));
@@ -117,31 +113,13 @@ TEST(EveryByte, CorruptionThereIsRejectedOrCutOff) {
 TEST(EveryByte, ZeroedLengthThereIsRejected) {
   const std::string bytes = Golden("raftly.wal.hex");
   const auto by_end = ContentsByEnd(bytes);
-  const uint64_t synced_to = ProvenIn(bytes, by_end);
+  const uint64_t synced_to = LastBatchIn(bytes);
   for (const auto& [record, contents] : by_end) {
     if (record >= synced_to) break;
     SCOPED_TRACE(record);
     std::string damaged = bytes;
     damaged.replace(record, 4, 4, '\0');  // a record length of 0 normally means the end of the log
     ExpectRejected(damaged, record);
-  }
-}
-
-TEST(WalRecovery, CorruptBatchWithoutProofOfSyncIsCutOff) {
-  const std::string sealed = Golden("raftly.wal.hex");
-  const std::string bytes = sealed.substr(0, ProvenIn(sealed, ContentsByEnd(sealed)));
-  const auto by_end = ContentsByEnd(bytes);
-  const uint64_t last_marker = bytes.rfind(wal::kMagic) - wal::kMagicInMarkerRecord;
-  for (uint64_t at = 0; at < bytes.size(); ++at) {
-    SCOPED_TRACE(at);
-    std::string damaged = bytes;
-    damaged[at] = static_cast<char>(damaged[at] ^ 0x10);
-    const uint64_t record = EndOfRecordsBefore(by_end, at);
-    if (at < last_marker) {
-      ExpectRejected(damaged, record);
-    } else {
-      ExpectCutAt(damaged, record, by_end.at(record));
-    }
   }
 }
 
@@ -154,6 +132,7 @@ TEST(WalRecovery, FirstCorruptRecordOfLargeLogIsNamed) {
     for (uint64_t i = 1; i <= 80; ++i) {
       ASSERT_TRUE(Store(*opened.log, std::nullopt, {E(i, 1, std::string(64 << 10, 'x'))}).ok());
     }
+    ASSERT_TRUE(Store(*opened.log, Vote(1, ""), {}).ok());
     ASSERT_TRUE(opened.log->Close().ok());
   }
   const std::string whole = files.Contents(kLog);
@@ -242,7 +221,7 @@ TEST(WalRecovery, MisplacedMarkerWithValidChecksumIsRejected) {
 TEST(WalRecovery, CopiedMarkerIsNoProofOfSync) {
   FaultyFiles files;
   const std::string good = Golden("raftly.wal.hex");
-  const std::string copy = good.substr(good.size() - wal::kMarkerRecordBytes);
+  const std::string copy = good.substr(LastBatchIn(good), wal::kMarkerRecordBytes);
   files.Put(kLog, good + "torn" + copy);
   ASSERT_TRUE(Open(files).torn_tail);
   EXPECT_EQ(files.Contents(kLog), good);
@@ -290,7 +269,6 @@ TEST(WalRecovery, EmptyOrZeroedFileIsAnEmptyLog) {
 // Returns a log that ends in a command with a flipped bit. To recovery, this looks like an interrupted write.
 std::string WithDamagedCommand() {
   std::string log = Golden("raftly.wal.hex");
-  log.resize(ProvenIn(log, ContentsByEnd(log)));
   log[log.size() - 5] ^= 1;
   return log;
 }

@@ -7,12 +7,12 @@ namespace {
 using ::testing::IsEmpty;
 
 // Returns the type (wal::RecordType) of each record in a log file as a letter: S for kState, E for kEntry, M for
-// kMarker, V for kMayVote and L for kLast.
+// kMarker and V for kMayVote.
 std::string TypesIn(const std::string& bytes) {
   std::string types;
   uint64_t offset = 0;
   while (const auto frame = wal::ReadFrame(bytes, offset)) {
-    types += "?SEMV??L"[static_cast<size_t>(frame->data.front())];
+    types += "?SEMV"[static_cast<size_t>(frame->data.front())];
     offset += frame->size;
   }
   return types;
@@ -82,43 +82,14 @@ TEST(Wal, OneSyncIsOneWrite) {
   EXPECT_EQ(files.syncs, syncs + 1);
 }
 
-TEST(Wal, SecondSealDoesNothing) {
-  FaultyFiles files;
-  auto opened = Open(files);
-  ASSERT_TRUE(Store(*opened.log, Vote(1, ""), {}).ok());
-  ASSERT_TRUE(opened.log->Seal().ok());
-  ASSERT_TRUE(opened.log->Seal().ok());
-  EXPECT_EQ(TypesIn(files.Contents(kLog)), "MMVSMVSLM");
-}
-
-TEST(Wal, SealedLogIsNotSealedAgainAfterReopening) {
-  FaultyFiles files;
-  {
-    auto opened = Open(files);
-    ASSERT_TRUE(Store(*opened.log, Vote(1, ""), {}).ok());
-    ASSERT_TRUE(opened.log->Seal().ok());
-  }
-  auto opened = Open(files);
-  ASSERT_TRUE(opened.log->Seal().ok());
-  EXPECT_EQ(TypesIn(files.Contents(kLog)), "MMVSMVSLM");
-}
-
-TEST(Wal, SealSyncsAppendedRecords) {
-  FaultyFiles files;
-  auto opened = Open(files);
-  ASSERT_TRUE(opened.log->Append(Vote(1, ""), {}).ok());
-  ASSERT_TRUE(opened.log->Seal().ok());
-  EXPECT_EQ(TypesIn(files.Contents(kLog)), "MMVSMVSLM");
-}
-
-TEST(Wal, CloseSealsAndFreesPreallocatedSpace) {
+TEST(Wal, CloseFreesPreallocatedSpace) {
   FaultyFiles files;
   auto opened = Open(files);
   ASSERT_TRUE(Store(*opened.log, Vote(1, ""), {E(1, 1)}).ok());
   EXPECT_GT(opened.log->stats().reserved, opened.log->stats().end);
   ASSERT_TRUE(opened.log->Close().ok());
   EXPECT_EQ(files.Contents(kLog).size(), opened.log->stats().end);
-  EXPECT_EQ(TypesIn(files.Contents(kLog)), "MMVSEMVSLM");
+  EXPECT_EQ(TypesIn(files.Contents(kLog)), "MMVSE");
   EXPECT_FALSE(opened.log->Append(Vote(2, ""), {}).ok());
 }
 
@@ -153,7 +124,6 @@ TEST(Wal, FailedSyncIsFinal) {
   EXPECT_EQ(opened.log->Sync(), failure);
   EXPECT_EQ(opened.log->Append(Vote(2, ""), {}), failure);
   EXPECT_EQ(opened.log->Reserve(1), failure);
-  EXPECT_EQ(opened.log->Seal(), failure);
   EXPECT_EQ(opened.log->Close(), failure);
   EXPECT_EQ(files.writes, writes);
 }
@@ -214,7 +184,6 @@ TEST(Wal, FullDiskReportedBySyncIsFinal) {
   const absl::Status failure = opened.log->Sync();
   EXPECT_TRUE(absl::IsInternal(failure)) << failure;
   files.enospc_on_write = files.fail_syncs = false;
-  EXPECT_EQ(opened.log->Seal(), failure);
   EXPECT_EQ(opened.log->Close(), failure);
 }
 
@@ -265,6 +234,7 @@ TEST(Wal, FullDiskAcceptsOnlyRecordsThatFit) {
 TEST(Wal, DeleteReserveIsUsableOnFullDiskAndAfterRestart) {
   FaultyFiles files;
   WalOptions options = Small();
+  options.low_water_bytes = 128;  // more than one of the batches below
   options.delete_reserve_bytes = 500;
   {
     auto opened = Open(files, options);
@@ -315,9 +285,9 @@ TEST(Wal, ClosesOnFullDisk) {
   EXPECT_TRUE(Open(files).log->Close().ok());
 }
 
-TEST(Wal, EncodedSizeCoversABatchAndItsSeal) {
+TEST(Wal, EncodedSizeCoversTheFirstBatch) {
   FaultyFiles files;
-  WalOptions options;
+  WalOptions options = Small();
   options.reserve_bytes = 1;
   options.low_water_bytes = 0;
   files.capacity = 0;
@@ -326,7 +296,6 @@ TEST(Wal, EncodedSizeCoversABatchAndItsSeal) {
   const Entries entries = {E(1, 1, "a"), E(2, 1, std::string(1000, 'x'))};
   files.capacity = Wal::MaxEncodedSize(hard_state, entries);
   EXPECT_TRUE(Store(*opened.log, hard_state, entries).ok());
-  EXPECT_TRUE(opened.log->Seal().ok());
   EXPECT_EQ(opened.log->stats().end, files.capacity) << "the estimate is exact";
 }
 

@@ -86,6 +86,9 @@ class FaultyFiles : public FileSystem {
   }
   absl::Status ReplaceAtomically(const std::string& path, std::string_view contents) override {
     if (fail_writes || PowerIsOut()) return absl::InternalError("replace: Input/output error");
+    uint64_t used = contents.size();
+    for (const auto& [name, node] : nodes_) used += node->current.size();
+    if (used > capacity) return absl::ResourceExhaustedError("replace: No space left on device");
     Put(path, std::string(contents));
     return absl::OkStatus();
   }

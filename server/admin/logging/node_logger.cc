@@ -46,9 +46,15 @@ const char* ReasonOf(ElectionReason reason) {
 }  // namespace
 
 void NodeLogger::OnRecovered(const Wal::OpenResult& opened, Duration took) {
+  if (!opened.end_damage.ok()) {
+    log_.Warn("the record of the log's end was damaged: the node keeps every intact entry; check the disk",
+              {{"error", std::string(opened.end_damage.message())}});
+  }
   if (opened.torn_tail) {
     log_.Warn(
-        "torn tail removed from the log: an interrupted write that was never acknowledged",
+        opened.end_damage.ok()
+            ? "torn tail removed from the log: an interrupted write that was never acknowledged"
+            : "damaged end removed from the log: it may have been acknowledged, because raft.end was damaged too",
         {{"offset", std::to_string(opened.torn_tail->offset)}, {"bytes", std::to_string(opened.torn_tail->bytes)}});
   }
   const LogPosition last = opened.entries.empty() ? opened.base : opened.entries.back().position();
