@@ -78,6 +78,7 @@ absl::Status ClusterJoiner::SendJoinRequest() const {
     return absl::UnavailableError(tls != nullptr ? std::string(tls)
                                                  : DescribeConnectError(url_.address, std::chrono::seconds(1)));
   }
+  if (!ComesFromRaftly(*answer)) return absl::UnavailableError(DescribeForeignResponse(answer->status));
   if (const std::string members = answer->get_header_value(kMembersHeader); !members.empty())
     dependencies_.introduce(absl::StrSplit(members, ','));
   if (answer->status == 200) return absl::OkStatus();

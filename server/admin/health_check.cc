@@ -37,6 +37,9 @@ absl::Status CheckHealth(const std::string& url, const TlsFile& ca_certificates)
     return absl::UnavailableError(
         absl::StrCat(url, ": ", connected ? "no response in time" : DescribeConnectError(where->address, timeout)));
   }
+  if (!ComesFromRaftly(*result)) {
+    return absl::UnavailableError(absl::StrCat(url, ": ", DescribeForeignResponse(result->status)));
+  }
   if (result->status != 200) return absl::UnavailableError(absl::StrCat(url, ": status ", result->status));
   return absl::OkStatus();
 }

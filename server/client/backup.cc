@@ -109,10 +109,12 @@ class Download {
       absl::StrAppend(&target, "?index=", decoder_.header().last_included.index.value, "&offset=", resumed_at);
     }
     int status = 0;
+    bool foreign = false;
     std::string error;
     const auto on_head = [&](const httplib::Response& response) {
       status = response.status;
-      return true;
+      foreign = !ComesFromRaftly(response);
+      return !foreign;
     };
     const auto on_data = [&](const char* data, size_t size) {
       if (status != 200) {
@@ -127,7 +129,8 @@ class Download {
     };
     const httplib::Result result = connection->Get(target, on_head, on_data);
     if (!status_.ok()) return status_;
-    if (!result && status == 0) return absl::UnavailableError(endpoints.Explain(index, result.error()));
+    if (foreign) return absl::UnavailableError(endpoints.ExplainForeign(index, status));
+    if (status == 0) return absl::UnavailableError(endpoints.Explain(index, result.error()));
     if (status == 404 && resumed_at > 0) {
       // The server no longer has the snapshot whose download was interrupted. Download a newer one from the beginning.
       status_ = Restart();

@@ -417,7 +417,8 @@ client tries the next one if a node does not respond.
   txn [FILE]                                     run a transaction: JSON as in POST /api/txn, from FILE or from standard
                                                  input
   lease grant SECONDS                            create a lease with this time to live, and print its id
-  lease keep-alive ID [-once]                    renew a lease until Ctrl-C, or once
+  lease keep-alive ID [-once]                    renew a lease until Ctrl-C, or once; exits with 1 as soon as the lease
+                                                 has ended or may have expired
   lease show ID                                  print the remaining time and the keys of a lease
   lease revoke ID                                end a lease, and delete its keys
   status                                         print the status of the first node that responds

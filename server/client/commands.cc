@@ -3,8 +3,10 @@
 #include <httplib.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <fstream>
 #include <functional>
+#include <future>
 #include <iostream>
 #include <iterator>
 #include <memory>
@@ -178,11 +180,7 @@ class Runner {
       case Verb::kLeaseShow:
         return PrintLease(client.GetLease(write.lease));
       case Verb::kLeaseKeepAlive:
-        // Send a single keep-alive first, to report a wrong server address. KeepAliveUntil() would retry forever.
-        if (absl::Status status = PrintLease(client.KeepAlive(write.lease)); !status.ok() || command_.once)
-          return status;
-        std::fflush(out_);
-        return client.KeepAliveUntil(write.lease, {});
+        return command_.once ? PrintLease(client.KeepAlive(write.lease)) : HoldUntilLost(client, write.lease);
       case Verb::kLeaseRevoke:
         return Revoke(client, write);
       case Verb::kStatus:
@@ -215,6 +213,19 @@ class Runner {
     const std::string text = command_.verb == Verb::kLeaseGrant ? absl::StrCat(lease->id) : ToText(*lease);
     PrintLine(command_.json ? Json(*lease, command_.verb == Verb::kLeaseShow) : text);
     return absl::OkStatus();
+  }
+
+  // Returns only if the first keep-alive fails. Otherwise it ends the process when the lease may be lost.
+  absl::Status HoldUntilLost(client::Client& client, uint64_t id) {
+    std::promise<absl::Status> loss;
+    const auto held = client.HoldLease(id, [&](const absl::Status& why) { loss.set_value(why); });
+    if (!held.ok()) return held.status();
+    PrintLease((*held)->lease()).IgnoreError();
+    std::fflush(out_);
+    const ExitCode code = PrintError(loss.get_future().get());
+    std::fflush(err_);
+    // Scripts stop their work when this process ends, so it must not wait for a keep-alive that is in progress.
+    std::_Exit(static_cast<int>(code));
   }
 
   absl::Status Revoke(client::Client& client, const client::WriteOptions& write) {

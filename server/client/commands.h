@@ -19,7 +19,8 @@ enum class ExitCode {
   kCritical = 8,  // the `health` command has found a critical problem
 };
 
-// Blocks until the command is done. Writes results to `out` and errors to `err`.
+// Blocks until the command is done. Writes results to `out` and errors to `err`. The command `lease keep-alive`
+// ends the process when its lease may be lost.
 ExitCode RunClientCommand(const ClientCommand& command, std::FILE* out, std::FILE* err);
 
 }  // namespace raftly

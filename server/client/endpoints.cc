@@ -1,10 +1,12 @@
 #include "server/client/endpoints.h"
 
 #include <httplib.h>
+#include <poll.h>
 
 #include <algorithm>
 #include <condition_variable>
 #include <mutex>
+#include <random>
 #include <set>
 
 #include "absl/strings/numbers.h"
@@ -56,13 +58,6 @@ httplib::Request ToHttplib(const Request& request, Clock::time_point end) {
   return out;
 }
 
-void SleepUntil(Clock::time_point time, const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable_any never;
-  std::unique_lock lock(mutex);
-  never.wait_until(lock, stop, time, [] { return false; });
-}
-
 // Whether this HTTP status says nothing about earlier attempts of the same write, which may have succeeded.
 bool RejectsOnlyThisAttempt(int status) { return status == 401 || status == 403 || status == 408 || status == 507; }
 
@@ -74,7 +69,20 @@ bool IsConnectError(httplib::Error error) {
 absl::Status NotDone(const std::string& why) { return absl::UnavailableError(why); }
 absl::Status Unknown(const std::string& why) { return absl::DeadlineExceededError(why); }
 
+// Whether bytes have arrived on an idle connection. They would be taken for the response to the next request.
+bool HasUnreadInput(const httplib::Client& client) {
+  pollfd socket{.fd = client.socket(), .events = POLLIN, .revents = 0};
+  return poll(&socket, 1, 0) != 0;
+}
+
 }  // namespace
+
+void SleepUntil(Clock::time_point time, const std::stop_token& stop) {
+  std::mutex mutex;
+  std::condition_variable_any never;
+  std::unique_lock lock(mutex);
+  never.wait_until(lock, stop, time, [] { return false; });
+}
 
 absl::StatusOr<Endpoint> ParseEndpoint(std::string_view text) {
   constexpr std::string_view kScheme = "http://";
@@ -105,7 +113,17 @@ std::string Describe(const Response& answer) {
 }
 
 struct Endpoints::Connection {
-  std::unique_ptr<httplib::Client> client;
+  // A child process abandons the connections of its parent, because destroying one shuts it down for both processes.
+  struct DeleteUnlessInherited {
+    Origin origin;
+    void operator()(httplib::Client* client) const {
+      if (!origin.inherited()) delete client;
+    }
+  };
+
+  bool inherited() const { return client.get_deleter().origin.inherited(); }
+
+  std::unique_ptr<httplib::Client, DeleteUnlessInherited> client;
   Clock::time_point used;
 };
 
@@ -120,8 +138,8 @@ Endpoints::Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::st
                      std::optional<Clock::duration> first_contact_timeout)
     : trust_(std::move(trust)),
       token_(std::move(token)),
-      first_contact_deadline_(first_contact_timeout ? Clock::now() + *first_contact_timeout : Clock::time_point::max()),
-      random_(std::random_device{}()) {
+      first_contact_deadline_(first_contact_timeout ? Clock::now() + *first_contact_timeout
+                                                    : Clock::time_point::max()) {
   for (Endpoint& endpoint : endpoints) endpoints_.push_back({.endpoint = std::move(endpoint)});
 }
 
@@ -247,7 +265,8 @@ void Endpoints::ReportFailure(size_t index, Clock::duration backoff) {
   const auto full_backoff =
       std::min<Clock::duration>(kInitialBackoff * (1 << std::min(state.failures, kMaxDoublings)), kMaxBackoff);
   ++state.failures;
-  const auto jitter = std::uniform_int_distribution<int64_t>(0, (full_backoff / 2).count())(random_);
+  std::random_device random;  // has no state that child processes would share
+  const auto jitter = std::uniform_int_distribution<int64_t>(0, (full_backoff / 2).count())(random);
   state.ready = now + std::max(full_backoff / 2 + Clock::duration(jitter), backoff);
 }
 
@@ -270,6 +289,7 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
                                                           : Verdict::kUnknown,
             .why = Explain(index, result.error())};
   }
+  if (!ComesFromRaftly(*result)) return {.verdict = Verdict::kUnknown, .why = ExplainForeign(index, result->status)};
   Release(index, std::move(client));
   Attempt attempt{.verdict = Verdict::kFinal,
                   .answer = {result->status, std::move(result->body), result->get_header_value("ETag")},
@@ -284,7 +304,7 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
       attempt.verdict = Verdict::kUnsupported;
       break;
     case 500:
-    case 502:  // Bad Gateway comes from a proxy; the server behind it may have executed the request
+    case 502:
     case 504:
       attempt.verdict = Verdict::kUnknown;
       break;
@@ -308,26 +328,26 @@ std::unique_ptr<httplib::Client> Endpoints::Connect(size_t index) const {
   return client;
 }
 
-// Returns the idle connection that was used last, or a new one if there is none.
+// Returns the idle connection that was used last, or a new one if there is none that can be reused.
 std::unique_ptr<httplib::Client> Endpoints::Acquire(size_t index) {
+  std::unique_ptr<httplib::Client> client;
   {
     MutexLock lock(mutex_);
     std::vector<Connection>& idle = endpoints_[index].idle;
     const auto oldest = Clock::now() - kReuseWithin;
-    std::erase_if(idle, [&](const Connection& one) { return one.used < oldest; });
+    std::erase_if(idle, [&](const Connection& one) { return one.used < oldest || one.inherited(); });
     if (!idle.empty()) {
-      auto client = std::move(idle.back().client);
+      client.reset(idle.back().client.release());
       idle.pop_back();
-      return client;
     }
   }
-  return Connect(index);
+  return client && !HasUnreadInput(*client) ? std::move(client) : Connect(index);
 }
 
 void Endpoints::Release(size_t index, std::unique_ptr<httplib::Client> client) {
   MutexLock lock(mutex_);
   std::vector<Connection>& idle = endpoints_[index].idle;
-  if (idle.size() < kMaxIdle) idle.push_back({std::move(client), Clock::now()});
+  if (idle.size() < kMaxIdle) idle.push_back({{client.release(), {}}, Clock::now()});
 }
 
 std::string Endpoints::Explain(size_t index, httplib::Error error) const {
@@ -347,6 +367,10 @@ std::string Endpoints::Explain(size_t index, httplib::Error error) const {
     }
   }();
   return absl::StrCat("no answer from ", ToString(server), ": ", why);
+}
+
+std::string Endpoints::ExplainForeign(size_t index, int status) const {
+  return absl::StrCat("no answer from ", ToString(at(index).address), ": ", DescribeForeignResponse(status));
 }
 
 }  // namespace raftly::client

@@ -13,7 +13,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <random>
 #include <stop_token>
 #include <string>
 #include <utility>
@@ -22,6 +21,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "raft/env/mutex.h"
+#include "server/client/fork.h"
 #include "server/http/address.h"
 #include "transport/tls_files.h"
 
@@ -34,6 +34,9 @@ struct Response;
 namespace raftly::client {
 
 using Clock = std::chrono::steady_clock;
+
+// Returns at `time`, or earlier if `stop` is requested.
+void SleepUntil(Clock::time_point time, const std::stop_token& stop);
 
 struct Endpoint {
   Address address = {};
@@ -99,6 +102,8 @@ class Endpoints {
   Clock::duration ConnectTimeout() const;
   // Returns a text like "no answer from localhost:8001: connection refused".
   std::string Explain(size_t index, httplib::Error error) const;
+  // Returns a text like "no answer from localhost:8001: …" for a response that does not come from Raftly.
+  std::string ExplainForeign(size_t index, int status) const;
   // Records that some server has accepted a connection, which cancels the first-contact timeout.
   void ReportContact();
   void ReportSuccess(size_t index);
@@ -121,11 +126,10 @@ class Endpoints {
 
   const TlsMaterial trust_;
   const std::string token_;
-  mutable Mutex mutex_;
+  Mutex& mutex_ = ForkSafeMutex();
   // The client stops retrying at this time, unless it has reached a server before.
   Clock::time_point first_contact_deadline_ ABSL_GUARDED_BY(mutex_);
   size_t preferred_ ABSL_GUARDED_BY(mutex_) = 0;
-  std::mt19937_64 random_ ABSL_GUARDED_BY(mutex_);
   // The size of this vector and the addresses in it never change. `mutex_` guards each element's backoff state and idle
   // connections.
   std::vector<EndpointState> endpoints_;

@@ -1,8 +1,6 @@
 #include "server/client/raftly_client.h"
 
 #include <algorithm>
-#include <condition_variable>
-#include <mutex>
 #include <random>
 #include <utility>
 
@@ -17,7 +15,6 @@ namespace raftly::client {
 namespace {
 
 constexpr std::chrono::seconds kStatusTimeout{5};
-constexpr std::chrono::milliseconds kKeepAliveRetryPause{100};
 
 // Returns 128 random bits in hex. They come from the operating system, because with a pseudo-random generator, two
 // clients with the same seed would produce the same idempotency keys.
@@ -69,10 +66,6 @@ absl::StatusOr<Lease> LeaseFromResponse(const absl::StatusOr<Response>& answer) 
   if (!answer.ok()) return answer.status();
   if (answer->status != 200) return Rejected(*answer);
   return ReadLease(answer->body);
-}
-
-absl::StatusOr<Lease> SendKeepAlive(Endpoints& endpoints, uint64_t id, Clock::time_point deadline) {
-  return LeaseFromResponse(endpoints.Send({.method = "POST", .target = LeaseTarget(id) + "/keep-alive"}, deadline));
 }
 
 }  // namespace
@@ -175,29 +168,15 @@ absl::StatusOr<Lease> Client::GetLease(uint64_t id) {
   return LeaseFromResponse(endpoints_->Send({.target = LeaseTarget(id)}, Clock::now() + deadline_));
 }
 
-absl::StatusOr<Lease> Client::KeepAlive(uint64_t id) {
-  return SendKeepAlive(*endpoints_, id, Clock::now() + deadline_);
-}
+absl::StatusOr<Lease> Client::KeepAlive(uint64_t id) { return KeepAlive(id, deadline_); }
 
-absl::Status Client::KeepAliveUntil(uint64_t id, std::stop_token stop) {
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any stopped;
-  std::chrono::milliseconds interval(1000);  // used until the first response tells the time to live
-  while (!stop.stop_requested()) {
-    const Clock::time_point sent = Clock::now();
-    // The short deadline leaves time to try other nodes if one of them hangs.
-    const auto lease = SendKeepAlive(*endpoints_, id, sent + std::min(interval, deadline_));
-    // Retry after ResourceExhausted too. During an election, a node with a full disk returns it instead of Unavailable.
-    const bool temporary = absl::IsUnavailable(lease.status()) || absl::IsResourceExhausted(lease.status());
-    if (!lease.ok() && !temporary) return lease.status();
-    if (lease.ok()) interval = lease->ttl / 3;
-    stopped.wait_until(lock, stop, sent + (lease.ok() ? interval : kKeepAliveRetryPause), [] { return false; });
-  }
-  return absl::CancelledError("the lease is no longer kept alive");
+absl::StatusOr<Lease> Client::KeepAlive(uint64_t id, std::chrono::milliseconds deadline) {
+  return LeaseFromResponse(
+      endpoints_->Send({.method = "POST", .target = LeaseTarget(id) + "/keep-alive"}, Clock::now() + deadline));
 }
 
 absl::Status Client::RevokeLease(uint64_t id, const WriteOptions& options) {
+  MarkRevoked(id);
   return Perform(*endpoints_, {.method = "DELETE", .target = LeaseTarget(id)}, options, deadline_).status();
 }
 

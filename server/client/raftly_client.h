@@ -53,6 +53,7 @@
 
 namespace raftly::client {
 
+class Client;
 class Endpoints;
 
 struct ClientOptions {
@@ -174,8 +175,33 @@ struct Change {
   uint64_t version = 0;
 };
 
+// A lease that a thread keeps alive while this object exists; see Client::HoldLease. It is thread-safe.
+class HeldLease {
+ public:
+  // `why` is NotFound if the lease has ended, and Unavailable if it may have expired.
+  using OnLost = std::function<void(const absl::Status& why)>;
+
+  // Stops the keep-alives, but does not revoke the lease. Waits for a keep-alive or a callback that is in progress.
+  ~HeldLease();
+
+  const Lease& lease() const;  // the response to the first keep-alive
+  // True once the lease is known to be revoked, or once its time to live has passed since the last successful
+  // keep-alive was first sent. Time in which the process or the machine was suspended counts. It then stays true. It is
+  // always true in a child process, which does not learn of keep-alives and revocations.
+  //
+  // The lease can end right after this function has returned false, so protect the work with a fencing token too.
+  bool may_be_lost() const;
+
+ private:
+  friend class Client;
+  class Impl;
+  explicit HeldLease(std::unique_ptr<Impl> impl);
+
+  std::unique_ptr<Impl> impl_;
+};
+
 // A thread-safe client for a cluster; see the top of this file. Every call returns by its deadline, except for the
-// long-running Watch and KeepAliveUntil.
+// long-running Watch. After fork(), parent and child may both use the client, and destroy it.
 class Client {
  public:
   // Creates a client without connecting to any node. Returns InvalidArgument if `options.endpoints` or
@@ -208,9 +234,10 @@ class Client {
   absl::StatusOr<Lease> GetLease(uint64_t id);
   // Restarts the lease's time to live.
   absl::StatusOr<Lease> KeepAlive(uint64_t id);
-  // Keeps a lease alive: renews it whenever a third of its time to live has passed. Keeps trying while the cluster is
-  // unavailable. Returns Cancelled once `stop` is requested, and NotFound if the lease has ended.
-  absl::Status KeepAliveUntil(uint64_t id, std::stop_token stop);
+  // Sends a keep-alive, and returns its error if it fails. Otherwise a thread renews the lease whenever a third of its
+  // time to live has passed, and keeps trying after errors. Another thread calls `on_lost` once when
+  // HeldLease::may_be_lost becomes true. `on_lost` must not destroy the result, and this client must outlive it.
+  absl::StatusOr<std::unique_ptr<HeldLease>> HoldLease(uint64_t id, HeldLease::OnLost on_lost = {});
   // Ends the lease and deletes its keys.
   absl::Status RevokeLease(uint64_t id, const WriteOptions& options = {});
 
@@ -226,10 +253,16 @@ class Client {
                      std::stop_token stop = {});
 
  private:
+  friend class HeldLease::Impl;
   explicit Client(std::unique_ptr<Endpoints> endpoints, std::chrono::milliseconds deadline);
+
+  absl::StatusOr<Lease> KeepAlive(uint64_t id, std::chrono::milliseconds deadline);
+  // Tells every HeldLease with this id that its lease has ended.
+  void MarkRevoked(uint64_t id);
 
   const std::unique_ptr<Endpoints> endpoints_;
   const std::chrono::milliseconds deadline_;
+  std::vector<HeldLease::Impl*> held_leases_;  // guarded by ForkSafeMutex()
 };
 
 // If a write failed because of `if_version`, returns the key's actual version (0: the key does not exist). Returns

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "server/client/endpoints.h"
+#include "server/client/fork.h"
 #include "server/client/raftly_client.h"
 #include "server/client/responses.h"
 #include "server/client/sse_parser.h"
@@ -30,12 +31,24 @@ class Stream {
   // Receives changes until the stream ends, and returns why it ended. After Unavailable or OutOfRange, the caller can
   // try to continue the watch on another server.
   absl::Status Run(httplib::Client& client, const std::string& target, const std::stop_token& stop) {
-    const std::stop_callback closing(stop, [&] { client.stop(); });
+    const std::stop_callback closing(stop, [&] {
+      if (!origin_.inherited()) client.stop();
+    });
     const auto on_head = [&](const httplib::Response& response) {
+      if (!ComesFromRaftly(response)) {
+        foreign_status_ = response.status;
+        return false;
+      }
       answer_.status = response.status;
       return !stop.stop_requested();
     };
-    const auto on_data = [&](const char* data, size_t size) { return !stop.stop_requested() && Take({data, size}); };
+    const auto on_data = [&](const char* data, size_t size) {
+      const bool more = !stop.stop_requested() && Take({data, size});
+      if (!origin_.inherited()) return more;
+      // `on_change_` has forked, and this is the child. It would take changes away from the parent, so it reconnects.
+      DetachSocket(client.socket());
+      return false;
+    };
     httplib::Headers headers;
     if (!last_id_.empty()) headers.emplace("Last-Event-ID", last_id_);
     const auto result = client.Get(target, headers, on_head, on_data);
@@ -49,6 +62,7 @@ class Stream {
 
   bool opened() const { return answer_.status == 200; }
   httplib::Error error() const { return error_; }
+  int foreign_status() const { return foreign_status_; }  // of a response that does not come from Raftly; or 0
   bool responded() const { return answer_.status != 0; }
   bool received_changes() const { return received_changes_; }
 
@@ -81,7 +95,9 @@ class Stream {
 
   std::string& last_id_;
   const std::function<bool(const Change&)>& on_change_;
+  const Origin origin_;
   SseParser parser_;
+  int foreign_status_ = 0;
   Response answer_;
   absl::Status end_;
   httplib::Error error_ = httplib::Error::Success;
@@ -109,7 +125,8 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
     gone = absl::IsOutOfRange(end) ? gone + 1 : 0;
     if (!absl::IsUnavailable(end) && (gone == 0 || gone == endpoints_->size())) return end;
     why = stream.responded() ? std::string(end.message()) : endpoints_->Explain(*index, stream.error());
-    if (stream.responded()) endpoints_->ReportContact();
+    if (stream.foreign_status() != 0) why = endpoints_->ExplainForeign(*index, stream.foreign_status());
+    if (stream.responded() || stream.foreign_status() != 0) endpoints_->ReportContact();
     if (stream.opened()) give_up = Clock::now() + deadline_;
     if (stream.received_changes()) endpoints_->ReportSuccess(*index);
     endpoints_->ReportFailure(*index);

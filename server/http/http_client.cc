@@ -16,6 +16,12 @@ absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& se
   return client;
 }
 
+bool ComesFromRaftly(const httplib::Response& response) { return response.has_header("Raftly-Node"); }
+
+std::string DescribeForeignResponse(int status) {
+  return absl::StrCat("the response (status ", status, ") does not come from Raftly: it has no header Raftly-Node");
+}
+
 std::string ParseErrorMessage(std::string_view body) {
   JsonDocument document(body);
   return document.object().Get<std::string>("error", "");

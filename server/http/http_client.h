@@ -10,6 +10,7 @@
 namespace httplib {
 class Client;
 enum class Error;
+struct Response;
 }  // namespace httplib
 
 namespace raftly {
@@ -18,6 +19,12 @@ namespace raftly {
 // `tls` holds the client's certificate and additional CAs to trust. The client checks that the server's certificate
 // matches the host in `server`.
 absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& server, const TlsMaterial* tls);
+
+// Whether a Raftly server has produced `response`. Any other response, such as a proxy's own 404 or 200, says nothing
+// about the request. Treat it like a connection that broke after the request was sent.
+bool ComesFromRaftly(const httplib::Response& response);
+// Describes a response with this HTTP status that does not come from Raftly.
+std::string DescribeForeignResponse(int status);
 
 // Returns the field "error" of a response body, or an empty string if there is none.
 std::string ParseErrorMessage(std::string_view body);

@@ -56,6 +56,22 @@ TEST_F(Client, GrantsRenewsShowsAndRevokesLeases) {
   EXPECT_THAT(ended.err, HasSubstr("no such lease"));
 }
 
+TEST_F(Client, KeepAliveExitsAfterSuspensionThatOutlastsTheLease) {
+  const std::string id = std::to_string(std::stoull(Call({"lease", "grant", "3600"}).out));
+  const TemporaryDirectory directory;
+  const std::string suspended = directory.path() + "/suspended", output = directory.path() + "/holder";
+  Process holder({"/usr/bin/env", std::string("LD_PRELOAD=") + RAFTLY_CLOCK_JUMP, "SUSPEND_FILE=" + suspended,
+                  "ASAN_OPTIONS=verify_asan_link_order=0", ClientBinary(),
+                  "127.0.0.1:" + std::to_string(cluster_.http_port(1)), "lease", "keep-alive", id},
+                 output);
+  ASSERT_TRUE(Eventually([&] { return !ReadFile(output + ".out").empty(); }));
+
+  WriteFile(suspended, "");
+
+  EXPECT_EQ(holder.WaitForExit(kTimeout), 1);
+  EXPECT_THAT(ReadFile(output + ".err"), HasSubstr("lease " + id + " may have expired"));
+}
+
 TEST_F(Client, EncodesKeys) {
   EXPECT_EQ(Call({"put", "a/b c?\u2603", "v"}).out, "OK: a/b c?\u2603 = v\n");
   EXPECT_EQ(cluster_.Get(1, "a/b c?\u2603").Field("value"), "v");

@@ -105,6 +105,9 @@ class PeerClient::Impl {
     if (request.caller != nullptr) out.set_header(kCallerHeader, CallerHeader(*request.caller));
     out.body = request.body;
     auto result = client.send(out);
+    if (result && !ComesFromRaftly(*result)) {
+      return Failure(PeerResponse::Outcome::kNoResponse, DescribeForeignResponse(result->status));
+    }
     if (result) return {PeerResponse::Outcome::kResponded, Convert(*result), {}};
     const auto outcome =
         CertainlyNotSent(result.error()) ? PeerResponse::Outcome::kNotSent : PeerResponse::Outcome::kNoResponse;

@@ -2,8 +2,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <thread>
-
 #include "server/client/raftly_client.h"
 #include "tests/server/client/scripted_server.h"
 
@@ -53,22 +51,6 @@ TEST_F(Requests, WriteWhoseValueWasDroppedSucceeds) {
                           .Transact({.then = {{.op = Step::Op::kPut, .key = "k", .lease = 7}}});
   EXPECT_TRUE(result->value_dropped);
   EXPECT_THAT(asked().body, HasSubstr(R"("lease":7})"));
-}
-
-TEST(KeepAliveUntil, OutlastsErrorsUntilTheLeaseHasEnded) {
-  const std::string renewed = RawResponse(200, R"({"id":7,"ttl_ms":600})");
-  ScriptedServer server({renewed, RawResponse(503, "", "Retry-After: 1\r\n"), RawResponse(504), RawResponse(507),
-                         renewed, RawResponse(404)});
-  EXPECT_TRUE(absl::IsNotFound((*Client::Open({.endpoints = {server.address()}}))->KeepAliveUntil(7, {})));
-  EXPECT_EQ(server.requests().back().line, "POST /api/leases/7/keep-alive HTTP/1.1");
-}
-
-TEST(KeepAliveUntil, StopsWithoutWaitingForTheNextRenewal) {
-  ScriptedServer server({RawResponse(200, R"({"id":7,"ttl_ms":86400000})")});
-  const std::jthread renewer([&](std::stop_token stop) {
-    EXPECT_TRUE(absl::IsCancelled((*Client::Open({.endpoints = {server.address()}}))->KeepAliveUntil(7, stop)));
-  });
-  while (server.requests().empty()) std::this_thread::yield();
 }
 
 TEST_F(Requests, WritesReturnNewVersion) {

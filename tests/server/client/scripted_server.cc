@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -13,9 +14,13 @@
 namespace raftly::client {
 namespace {
 
+constexpr std::string_view kClose = "Connection: close\r\n";
+
 // Returns a socket that listens on a free port, and sets `port`.
 int Listen(int& port) {
   const int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int on = 1;
+  setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -62,13 +67,20 @@ bool ReadRequest(int connection, ReceivedRequest& asked) {
 }  // namespace
 
 std::string RawResponse(int status, const std::string& body, const std::string& headers) {
+  return ForeignResponse(status, body, "Raftly-Node: node1\r\n" + headers);
+}
+
+std::string KeepOpen(std::string response) { return response.erase(response.find(kClose), kClose.size()); }
+
+std::string ForeignResponse(int status, const std::string& body, const std::string& headers) {
   return "HTTP/1.1 " + std::to_string(status) +
          " Words\r\nConnection: close\r\nContent-Length: " + std::to_string(body.size()) + "\r\n" + headers + "\r\n" +
          body;
 }
 
 std::string RawEventStream(const std::string& events) {
-  return "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: text/event-stream\r\n\r\n" + events;
+  return "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: text/event-stream\r\nRaftly-Node: node1\r\n\r\n" +
+         events;
 }
 
 ScriptedServer::ScriptedServer(std::vector<std::string> answers) : answers_(std::move(answers)) {
@@ -85,6 +97,11 @@ ScriptedServer::~ScriptedServer() {
 std::vector<ReceivedRequest> ScriptedServer::requests() const {
   MutexLock lock(mutex_);
   return requests_;
+}
+
+void ScriptedServer::SendOnOpenConnection(const std::string& bytes) {
+  MutexLock lock(mutex_);
+  send(connection_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
 }
 
 void ScriptedServer::Serve() {
@@ -104,6 +121,7 @@ void ScriptedServer::Answer(int connection) {
     MutexLock lock(mutex_);
     answer = answers_[std::min(requests_.size(), answers_.size() - 1)];
     requests_.push_back(std::move(asked));
+    connection_ = connection;
   }
   if (answer == kReset) {
     const linger at_once{.l_onoff = 1, .l_linger = 0};
@@ -112,6 +130,10 @@ void ScriptedServer::Answer(int connection) {
   }
   std::string rest;
   if (answer != kHang) send(connection, answer.data(), answer.size(), MSG_NOSIGNAL);
+  if (answer.find("\r\n\r\n") != std::string::npos && answer.find(kClose) == std::string::npos) {  // see KeepOpen
+    Receive(connection, rest);
+    return;
+  }
   if (answer != kHang) shutdown(connection, SHUT_WR);
   while (Receive(connection, rest)) {
   }

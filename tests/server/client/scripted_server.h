@@ -16,6 +16,10 @@ namespace raftly::client {
 
 // Returns the bytes of a response. `headers` contains complete lines, such as "ETag: \"7\"\r\n".
 std::string RawResponse(int status, const std::string& body = "", const std::string& headers = "");
+// Like RawResponse, but the response does not come from Raftly. A proxy may have produced it.
+std::string ForeignResponse(int status, const std::string& body = "", const std::string& headers = "");
+// Changes a response so that the connection stays open after it, until the client sends more or disconnects.
+std::string KeepOpen(std::string response);
 // Returns the bytes of an event stream that ends after `events`.
 std::string RawEventStream(const std::string& events);
 // A special entry for the list of responses. The server reads the request and then resets the connection.
@@ -45,6 +49,8 @@ class ScriptedServer {
 
   std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
   std::vector<ReceivedRequest> requests() const;
+  // Requires: the last response was one from KeepOpen.
+  void SendOnOpenConnection(const std::string& bytes);
 
  private:
   void Serve();
@@ -55,6 +61,7 @@ class ScriptedServer {
   int port_ = 0;
   mutable Mutex mutex_;
   std::vector<ReceivedRequest> requests_ ABSL_GUARDED_BY(mutex_);
+  int connection_ ABSL_GUARDED_BY(mutex_) = -1;  // of the last request
   std::thread thread_;
 };
 

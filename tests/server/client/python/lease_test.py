@@ -3,12 +3,13 @@
 import contextlib
 import io
 import queue
+import subprocess
 import sys
 import time
 import unittest
 from unittest import mock
 
-from support import HANG, RESET, TIMEOUT, ScriptedServer, eventually, foreign_response, main, raw_response
+from support import HANG, RESET, TIMEOUT, ScriptedServer, eventually, foreign_response, main, program, raw_response
 
 import lock as lock_example
 import raftly
@@ -105,6 +106,21 @@ class Holder(unittest.TestCase):
             with contextlib.redirect_stdout(io.StringIO()) as output, self.assertRaisesRegex(SystemExit, "may be lost"):
                 lock_example.main()
         self.assertEqual(output.getvalue(), "invoice 1 for ada, fencing token 9\n")
+
+
+class Command(unittest.TestCase):
+    def keep_alive(self, ttl_ms, later_answers):
+        with ScriptedServer(raw_response(200, f'{{"id":7,"ttl_ms":{ttl_ms}}}'), later_answers) as server:
+            command = [program("raftly-client"), server.address, "lease", "keep-alive", "7"]
+            result = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT)
+        self.assertEqual(result.returncode, 1)
+        return result.stderr
+
+    def test_exits_when_time_to_live_passes_without_a_response(self):
+        self.assertIn("lease 7 may have expired", self.keep_alive(300, HANG))
+
+    def test_exits_after_revocation(self):
+        self.assertIn("lease 7 has ended", self.keep_alive(6000, ENDED))
 
 
 if __name__ == "__main__":
