@@ -19,12 +19,14 @@ using Fields = Trace::Fields;
 constexpr Timings kInstantTimeout{.election_timeout = 2ns, .heartbeat = 1ns};
 
 void CorruptData(SimCluster& cluster, const Action& action, int node) {
+  const auto damage =
+      action.what == Type::kBadSector ? SimDisk::Damage::kUnreadableSector : SimDisk::Damage::kFlippedBit;
   if (action.what == Type::kFlipMemory) {
     cluster.FlipMemoryBit(node, action.key);
-  } else if (action.what == Type::kBadSector) {
-    action.text.empty() ? cluster.BreakSector(node) : cluster.BreakSectorWith(node, action.text);
+  } else if (action.text.empty()) {
+    cluster.DamageFile(node, damage, SimCluster::Files::kLogAndSnapshots);
   } else {
-    action.text.empty() ? cluster.CorruptLog(node) : cluster.CorruptText(node, action.text);
+    cluster.DamageText(node, damage, action.text);
   }
 }
 

@@ -176,7 +176,8 @@ void ExperimentRunner::CheckRaftSafety() {
   if (finding_.text.empty()) finding_ = startup_violation_;
   Check(kRaftSafety, finding_);
   Finding disagreement;
-  if (!converged_ && !scheduler_.stopped()) {
+  // Random damage can leave too few copies of the data. The cluster may then stop.
+  if (!converged_ && !scheduler_.stopped() && !(swarm_ && cluster_.HasTooFewCopies())) {
     disagreement.text = absl::StrCat("the nodes did not agree within ", kClosingTimeout / 1s, " s");
     disagreement.events = {Add("finding", {{"checker", kAgreement.name}, {"text", disagreement.text}})};
     disagreement.headline = "The cluster does not recover, even after all faults have ended.";

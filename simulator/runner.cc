@@ -127,6 +127,8 @@ class SeedRunner {
     events_ += result.events;
     if (result.undecided && report_.undecided++ == 0) first_undecided_ = seed;
     report_.operations += result.operations;
+    if (result.too_few_copies) ++too_few_copies_;
+    if (result.outside_fault_model) ++outside_fault_model_;
     ShowProgress("");
     if (options_.hashes)
       out_ << absl::StrFormat("seed %d: hash %016x of %d events\n", seed, result.hash, result.events);
@@ -160,6 +162,11 @@ class SeedRunner {
     out_ << absl::StrFormat(
         "%.0f simulated seconds and %d events in %.1f s: %.0f simulated seconds per second of one core\n",
         InSeconds(simulated_), events_, InSeconds(SteadyNow() - begin_), InSeconds(simulated_) / processor);
+    if (too_few_copies_ + outside_fault_model_ > 0) {
+      out_ << Wrapped("", absl::StrCat("Seeds with severe disk damage: ", too_few_copies_,
+                                       " stopped safely with too few copies, and ", outside_fault_model_,
+                                       " left the fault model and ended early."));
+    }
     if (report_.undecided > 0) {
       out_ << Wrapped("", absl::StrCat(report_.undecided,
                                        " client histories undecided: the linearizability checker reached its step "
@@ -187,6 +194,8 @@ class SeedRunner {
   std::map<uint64_t, Outcome> unreported_;  // finished seeds that wait for the report of an earlier seed
   SeedReport report_;
   uint64_t first_undecided_ = 0;
+  uint64_t too_few_copies_ = 0;
+  uint64_t outside_fault_model_ = 0;
   uint64_t events_ = 0;
   Duration simulated_{};
 };

@@ -1,106 +1,154 @@
-// Damages the durable files of simulated nodes.
+// Damages the files of simulated nodes, and checks that the nodes survive whatever the fault model includes.
 #include <algorithm>
-#include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "chaos/sim/sim_cluster.h"
+#include "chaos/sim/sim_node.h"
+#include "chaos/sim/surviving_data.h"
 #include "raft/storage/segments.h"
 #include "raft/storage/wal_record.h"
 
 namespace raftly {
+namespace {
 
-// Returns the path of one of the node's log segments or snapshots, chosen at random. If the node has fewer than two
-// such files, returns the path of the first log segment.
-std::string SimCluster::SomeLogFile(int node) {
-  const std::string directory = absl::StrCat("data/", ids_[node]);
+bool IsLogOrSnapshot(const std::string& path) { return path.ends_with(".wal") || path.ends_with(".snap"); }
+
+// Returns one of the non-empty files, or "" if there is none. The newest log segment matters most, so it is chosen in
+// half of the cases.
+std::string ChooseFile(SimDisk& disk, const std::string& directory, SimCluster::Files which, Random& random) {
   std::vector<std::string> paths;
-  const auto names = machines_[node]->disk.List(directory);
-  for (const std::string& name : *names) {
-    if (name.ends_with(".wal") || name.ends_with(".snap")) paths.push_back(absl::StrCat(directory, "/", name));
+  std::string newest_segment;
+  for (const auto& [path, contents] : disk.Contents()) {
+    if (contents.empty() || (which == SimCluster::Files::kLogAndSnapshots && !IsLogOrSnapshot(path))) continue;
+    paths.push_back(path);
+    if (path.ends_with(".wal") && (newest_segment.empty() || path != wal::FirstSegmentPath(directory)))
+      newest_segment = path;
   }
-  return paths.size() < 2 ? wal::FirstSegmentPath(directory) : paths[scheduler_.random().Below(paths.size())];
+  if (paths.empty()) return "";
+  return !newest_segment.empty() && random.Chance(500) ? newest_segment : paths[random.Below(paths.size())];
 }
 
-bool SimCluster::CorruptLog(int node) {
-  Machine& machine = *machines_[node];
-  const std::string path = SomeLogFile(node);
-  const std::string bytes = machine.disk.DurableContents(path);
+// Returns any offset in the file. Prefers the part that is not preallocated space, and there the last write.
+uint64_t ChooseOffset(const std::string& bytes, Random& random) {
+  constexpr uint64_t kLastWriteBytes = 200;
   const uint64_t used = bytes.find_last_not_of('\0') + 1;
-  if (used == 0) return false;
-  const int bit = static_cast<int>(scheduler_.random().Below(8));
-  machine.disk.FlipBit(path, scheduler_.random().Below(used), bit);
-  machine.damaged = true;
-  return true;
+  if (used == 0 || random.Chance(100)) return random.Below(bytes.size());
+  return used - 1 - random.Below(random.Chance(400) ? std::min(used, kLastWriteBytes) : used);
 }
 
-bool SimCluster::CorruptText(int node, const std::string& text) {
-  Machine& machine = *machines_[node];
-  const std::string directory = absl::StrCat("data/", ids_[node]);
-  const auto names = machine.disk.List(directory);
+}  // namespace
+
+// ---- Damage --------------------------------------------------------------------------------------------------------
+
+std::string SimCluster::DamageFile(int node, SimDisk::Damage damage, Files which) {
+  Random& random = scheduler_.random();
+  const std::string path = ChooseFile(disk(node), ConfigOf(node).data_dir, which, random);
+  if (path.empty()) return "";
+  const uint64_t offset = ChooseOffset(disk(node).Contents().at(path), random);
+  LogTrace(absl::StrCat(path, " is damaged at offset ", offset));
+  DamageFile(node, damage, path, offset);
+  return path;
+}
+
+void SimCluster::DamageFile(int node, SimDisk::Damage damage, const std::string& path, uint64_t offset) {
+  disk(node).Inflict(damage, path, offset);
+  machines_[node]->damaged = true;
+  if (!up(node)) return;
+  machines_[node]->run->disk_was_damaged = true;
+  // A node reads its files again during a repair.
+  if (status(node).repairing) CheckFaultModel(node);
+}
+
+bool SimCluster::DamageText(int node, SimDisk::Damage damage, const std::string& text) {
   bool found = false;
-  for (const std::string& name : *names) {
-    const std::string path = absl::StrCat(directory, "/", name);
-    const size_t at = machine.disk.DurableContents(path).rfind(text);
+  for (const auto& [path, contents] : disk(node).Contents()) {
+    const size_t at = disk(node).DurableContents(path).rfind(text);
     if (at == std::string::npos) continue;
-    machine.disk.FlipBit(path, at + text.size() - 1, 0);
+    DamageFile(node, damage, path, at + text.size() - 1);
     found = true;
   }
-  machine.damaged = machine.damaged || found;
   return found;
 }
 
-bool SimCluster::CorruptEntry(int node, Index index) {
-  Machine& machine = *machines_[node];
-  const auto log = wal::RecoverLog(machine.disk, ConfigOf(node).data_dir, {});
-  if (!log.ok()) return false;
-  for (const Entry& entry : log->contents.entries) {
-    if (entry.index != index || entry.type != EntryType::kNormal) continue;
-    std::string record;
-    wal::AppendEntry(record, entry);
-    return CorruptText(node, record);
-  }
-  return false;
+// Whether any log segment or snapshot of the node, or the space reserved for one, is damaged.
+bool SimCluster::HasDamagedFile(int node) {
+  const auto files = disk(node).UndamagedContents();
+  return std::any_of(files.begin(), files.end(), [&](const auto& file) {
+    const std::string& path = file.first;
+    return (IsLogOrSnapshot(path) || path.ends_with(".reserve")) && !disk(node).IsIntact(path);
+  });
 }
 
-bool SimCluster::BreakSector(int node) {
-  Machine& machine = *machines_[node];
-  const std::string path = SomeLogFile(node);
-  // Prefer a sector that holds records, because most of a log file may be preallocated zeros. If the records fill the
-  // first n bytes, choose among the first 2 * n bytes.
-  const std::string bytes = machine.disk.DurableContents(path);
-  const uint64_t size = std::min(bytes.size(), 2 * (bytes.find_last_not_of('\0') + 1));
-  if (size == 0 || !machine.disk.Read(path).ok()) return false;
-  machine.disk.MakeUnreadable(path, scheduler_.random().Below(size));
-  machine.damaged = true;
-  LogTrace(absl::StrCat("a sector of ", path, " becomes unreadable"));
-  return true;
+// Like HasDamagedFile, but ignores the preallocated space of the log, which a running node never reads.
+bool SimCluster::HasDamagedData(int node) {
+  const auto files = disk(node).UndamagedContents();
+  return std::any_of(files.begin(), files.end(), [&](const auto& file) {
+    const auto& [path, contents] = file;
+    const uint64_t used = path.ends_with(".wal") ? contents.find_last_not_of('\0') + 1 : contents.size();
+    return IsLogOrSnapshot(path) && !disk(node).IsIntact(path, 0, used);
+  });
 }
 
-bool SimCluster::LoseLogTail(int node) {
-  Machine& machine = *machines_[node];
-  const std::string directory = ConfigOf(node).data_dir;
-  const auto log = wal::RecoverLog(machine.disk, directory, {});
-  if (!log.ok()) return false;
-  const wal::RecoveredSegment& last = log->segments.back();
-  const uint64_t limit = last.recovery.end;
-  if (limit == 0) return false;
-  if (scheduler_.random().Chance(300)) {
-    machine.disk.Remove(last.path).IgnoreError();
-    machine.disk.SyncDirectory(directory).IgnoreError();
-  } else {
-    machine.disk.Shorten(last.path, scheduler_.random().Below(limit));
+// ---- Checks --------------------------------------------------------------------------------------------------------
+
+// Ends the run, without a violation, if the node is about to read damage that no recovery could notice.
+void SimCluster::CheckFaultModel(int node) {
+  if (!machines_[node]->damaged || !FindSurvivingData(disk(node), ConfigOf(node).data_dir).loss_is_invisible) return;
+  outside_fault_model_ = id(node) + " has lost both the newest record of its log's end and the batch that it covers";
+  LogTrace("the run leaves the fault model: " + outside_fault_model_);
+  scheduler_.Stop();
+}
+
+// Whether the node can repair its damaged files without an operator. It can ask only the members that it knows.
+bool SimCluster::CanBeRepaired(int node) {
+  const std::vector<NodeId> founders = ConfigOf(node).core.peers;
+  std::vector<SurvivingData> peers;
+  for (int peer = 0; peer < size(); ++peer) {
+    const bool is_known = std::count(founders.begin(), founders.end(), id(peer)) > 0 ||
+                          (up(node) && status(node).members->nodes.contains(id(peer)));
+    if (peer != node && is_known && IsMember(peer) && is_deployed(peer))
+      peers.push_back(FindSurvivingData(disk(peer), ConfigOf(peer).data_dir));
   }
-  machine.damaged = true;
-  return true;
+  const SurvivingData own = FindSurvivingData(disk(node), ConfigOf(node).data_dir);
+  return HasEnoughCopies(own, peers);
+}
+
+// A node may stop repairing only if copies are missing, or if it may have lost its vote.
+void SimCluster::CheckGivingUp(int node, const absl::Status& why) {
+  if (!machines_[node]->damaged) {
+    return ReportViolation(absl::StrCat("recovery: a log is corrupt, although no fault corrupted it: ", why.message()));
+  }
+  if (!CanBeRepaired(node) || FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_damaged) return;
+  ReportViolation(absl::StrCat("recovery: ", id(node), " gives up, although intact copies exist: ", why.message()));
+}
+
+void SimCluster::CheckGivingUpVote(int node) {
+  if (FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_damaged) return;
+  ReportViolation(absl::StrCat("recovery: ", id(node), " gives up its vote, although raft.end is intact"));
+}
+
+bool SimCluster::HasTooFewCopies() {
+  NodeSet able = 0;
+  for (int node = 0; node < size(); ++node) {
+    const Machine& machine = *machines_[node];
+    const bool needs_repair = machine.damaged && (!up(node) || status(node).repairing);
+    if (!machine.lost_directory && !machine.old_copy && (!needs_repair || CanBeRepaired(node))) able |= SetOf(node);
+  }
+  const auto configurations = safety_checker_.ActiveConfigurations();
+  return std::any_of(configurations.begin(), configurations.end(),
+                     [able](const MembershipChecker::Known* known) { return !known->quorum_config.IsQuorum(able); });
 }
 
 int SimCluster::CountNodesWithoutVote() const {
-  return static_cast<int>(std::count_if(machines_.begin(), machines_.end(), [](const auto& machine) {
-    return machine->damaged || machine->lost_directory || machine->old_copy;
-  }));
+  int count = 0;
+  for (int node = 0; node < size(); ++node) {
+    const Machine& machine = *machines_[node];
+    const bool needs_repair = machine.damaged && (!up(node) || status(node).repairing);
+    if (needs_repair || machine.lost_directory || machine.old_copy) ++count;
+  }
+  return count;
 }
 
 }  // namespace raftly

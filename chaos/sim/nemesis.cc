@@ -16,7 +16,33 @@ using namespace std::chrono_literals;
 // added to the number of a transfer, to keep the two apart.
 constexpr uint64_t kTransfers = 1'000'000;
 
-constexpr const char* kBadSector = "a sector becomes unreadable on the disk of ";
+// About as many syncs as a start needs if it repairs the log.
+constexpr uint64_t kSyncsPerStart = 12;
+
+using Damage = SimDisk::Damage;
+
+std::string DescribeDamage(Damage damage, const std::string& path) {
+  const char* file = path.ends_with(".wal")       ? "the log"
+                     : path.ends_with(".snap")    ? "a snapshot"
+                     : path.ends_with(".end")     ? "the record of the log's end"
+                     : path.ends_with("identity") ? "the identity file"
+                                                  : "a spare file";
+  switch (damage) {
+    case Damage::kFlippedBit:
+      return absl::StrCat("a bit flips in ", file);
+    case Damage::kZeroedSector:
+      return absl::StrCat("a sector of ", file, " turns into zeros");
+    case Damage::kGarbledSector:
+      return absl::StrCat("a sector of ", file, " turns into random bytes");
+    case Damage::kUnreadableSector:
+      return absl::StrCat("a sector of ", file, " becomes unreadable");
+    case Damage::kShortened:
+      return absl::StrCat("the last part of ", file, " disappears");
+    case Damage::kDeleted:
+      return absl::StrCat(path.ends_with(".wal") ? "a file of the log" : file, " disappears");
+  }
+  return "";
+}
 
 }  // namespace
 
@@ -27,6 +53,7 @@ Nemesis::Nemesis(SimScheduler& scheduler, SimCluster& cluster, const Settings& s
       seed_(seed),
       plan_(Mix64(seed)),
       transfers_(Mix64(seed ^ 0x4a4d)),
+      starts_(Mix64(seed ^ 0x57a27)),
       random_(Mix64(~seed)),
       membership_nemesis_(scheduler, cluster, settings, seed) {
   // Restart a process that ended because its disk failed, as a process supervisor would.
@@ -143,15 +170,23 @@ void Nemesis::Inject(Fault fault) {
     case Fault::kSyncError:
     case Fault::kDiskFull:
       return DiskFault(fault, random().Chance(500) ? LeaderOrAny() : AnyNode());
-    case Fault::kCorruptLog:
-      return CorruptLog(AnyNode());
+    case Fault::kBitRot: {
+      const Damage whole_sector = random().Chance(500) ? Damage::kZeroedSector : Damage::kGarbledSector;
+      const int node = AnyNode();
+      return DamageAndRestart(node, random().Chance(600) ? Damage::kFlippedBit : whole_sector);
+    }
     case Fault::kUnreadableSector:
-      return DamageWhileDown(AnyNode(), &SimCluster::BreakSector, kBadSector);
-    case Fault::kLostLogTail:
-      return DamageWhileDown(random().Chance(500) ? LeaderOrAny() : AnyNode(), &SimCluster::LoseLogTail,
-                             "the end of the log disappears from the disk of ");
-    case Fault::kCorruptEveryLog:
-      return CorruptEveryLog();
+      return DamageAndRestart(AnyNode(), Damage::kUnreadableSector);
+    case Fault::kTruncatedFile: {
+      const int node = random().Chance(500) ? LeaderOrAny() : AnyNode();
+      return DamageAndRestart(node, random().Chance(700) ? Damage::kShortened : Damage::kDeleted);
+    }
+    case Fault::kDamageEverywhere:
+      for (int node = 0; node < cluster_.size(); ++node) {
+        if (cluster_.is_deployed(node))
+          DamageAndRestart(node, random().Chance(800) ? Damage::kFlippedBit : AnyDamage());
+      }
+      return;
     case Fault::kFalsePeerFailure:
       return InjectFalsePeerFailure(LeaderOrAny());
     case Fault::kOldCopy:
@@ -161,10 +196,10 @@ void Nemesis::Inject(Fault fault) {
       return TransferLeadership();
     case Fault::kMemoryFlip:
       return FlipMemoryBit(random().Chance(500) ? LeaderOrAny() : AnyNode());
-    case Fault::kLatentBadSector:
-      if (const int node = AnyNode(); cluster_.up(node) && MayDamage(node) && cluster_.BreakSector(node))
-        Report(kBadSector + cluster_.id(node));
-      return;
+    case Fault::kLatentDamage: {
+      const int node = AnyNode();
+      return DamageFile(node, AnyDamage());
+    }
     case Fault::kCutDataChannel:
       return CutDataChannel(LeaderOrAny());
   }
@@ -318,7 +353,9 @@ void Nemesis::DegradeLinks() {
 void Nemesis::Restart(int node, Duration after) {
   // Do not use Later(): it skips its task once fault injection has stopped, and the node would then stay down.
   scheduler_.At(scheduler_.now() + after, kEnvironment, [this, node] {
-    if (!cluster_.up(node) && cluster_.is_deployed(node)) cluster_.Start(node);
+    if (cluster_.up(node) || !cluster_.is_deployed(node)) return;
+    if (stopped_ || settings_.syncs_during_crash == 0 || !starts_.Chance(100)) return cluster_.Start(node);
+    cluster_.StartWithFailingPower(node, starts_.Below(kSyncsPerStart));
   });
 }
 
@@ -440,56 +477,36 @@ void Nemesis::DiskFault(Fault fault, int node) {
   }
 }
 
-// Whether the simulation may damage the files of `node` now. The other voters must be able to restore the data, so
-// there must be at least two of them, all running and allowed to vote.
-bool Nemesis::MayDamage(int node) const {
-  const Configuration* members = cluster_.StableConfiguration();
-  if (members == nullptr || members->voters.size() < 3 || !members->voters.contains(cluster_.id(node))) return false;
-  if (stopped_ || cluster_.CountNodesWithoutVote() > 0) return false;
-  for (int i = 0; i < cluster_.size(); ++i) {
-    if (members->IsVoter(cluster_.id(i)) && (cluster_.up(i) ? !cluster_.status(i).may_vote : i != node)) return false;
+// The following functions damage any file of any node, whatever has happened before. SimCluster decides afterwards what
+// Raftly still promises.
+
+Damage Nemesis::AnyDamage() { return static_cast<Damage>(random().Below(static_cast<uint64_t>(Damage::kDeleted) + 1)); }
+
+void Nemesis::DamageFile(int node, Damage damage) {
+  if (stopped_) return;
+  const std::string path = cluster_.DamageFile(node, damage);
+  if (!path.empty()) Report(absl::StrCat("on the disk of ", cluster_.id(node), ", ", DescribeDamage(damage, path)));
+}
+
+// Damages a file just before a crash, or after a crash or a proper shutdown. Sometimes strikes again right after the
+// restart, when the node is probably repairing its log.
+void Nemesis::DamageAndRestart(int node, Damage damage) {
+  const Duration down_for = random().Chance(300) ? random().Between(1ms, 50ms) : RandomFaultDuration();
+  if (random().Chance(150)) {
+    const Duration during_repair = down_for + random().Between(Duration(0), 2 * settings_.links.latency_high);
+    Later(during_repair, [this, node, again = AnyDamage()] { DamageFile(node, again); });
   }
-  return true;
-}
-
-void Nemesis::CorruptLog(int node) {
-  if (!cluster_.up(node) || !MayDamage(node) || !cluster_.CorruptLog(node)) return;
-  Report("a bit flips on the disk of " + cluster_.id(node));
-  CrashNode(node);
-}
-
-// Ends the node's process, by a proper shutdown or a crash, and damages its files before it starts again.
-void Nemesis::DamageWhileDown(int node, bool (SimCluster::*damage)(int), const char* what) {
-  if (!cluster_.up(node) || !MayDamage(node)) return;
-  const auto when_down = [this, node, damage, what, down_for = RandomFaultDuration()] {
-    if (MayDamage(node) && (cluster_.*damage)(node)) Report(what + cluster_.id(node));
-    Restart(node, stopped_ ? Duration(0) : down_for);
-  };
-  if (random().Chance(700)) return cluster_.Stop(node, when_down);
-  cluster_.Crash(node, AnyCrash());
-  when_down();
-}
-
-// Shuts all voters down, and corrupts a different entry on each of them. Every entry stays intact on the other voters.
-void Nemesis::CorruptEveryLog() {
-  const int leader = cluster_.leader();
-  if (leader < 0 || !MayDamage(leader)) return;
-  std::vector<int> voters;
-  Index index = kMaxIndex;
-  for (const NodeId& id : cluster_.StableConfiguration()->voters) {
-    const int node = voters.emplace_back(cluster_.IndexOf(id));
-    const NodeStatus status = cluster_.status(node);
-    if (!cluster_.IsHealthy(node) || status.members_index != cluster_.status(leader).members_index) return;
-    index = std::min(index, status.commit_index);
-  }
-  for (const int node : voters) {
-    index = index - std::min(index.value, 1 + random().Below(3));
-    cluster_.Stop(node, [this, node, index, down_for = RandomFaultDuration()] {
-      if (cluster_.CorruptEntry(node, index))
-        Report(absl::StrCat("a bit flips in entry ", index.value, " on the disk of ", cluster_.id(node)));
+  if (cluster_.up(node) && random().Chance(300)) {
+    return cluster_.Stop(node, [this, node, damage, down_for] {
+      DamageFile(node, damage);
       Restart(node, stopped_ ? Duration(0) : down_for);
     });
   }
+  const bool before_crash = random().Chance(300);
+  if (before_crash) DamageFile(node, damage);
+  cluster_.Crash(node, AnyCrash());
+  if (!before_crash) DamageFile(node, damage);
+  Restart(node, down_for);
 }
 
 }  // namespace raftly

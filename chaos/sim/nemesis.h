@@ -52,10 +52,9 @@ class Nemesis {
   void InjectFalsePeerFailure(int node);
   void PauseNode(int node);
   void DiskFault(Fault fault, int node);
-  bool MayDamage(int node) const;
-  void CorruptLog(int node);
-  void DamageWhileDown(int node, bool (SimCluster::*damage)(int), const char* what);
-  void CorruptEveryLog();
+  SimDisk::Damage AnyDamage();
+  void DamageFile(int node, SimDisk::Damage damage);
+  void DamageAndRestart(int node, SimDisk::Damage damage);
   bool IsSettled(const Configuration& configuration) const;
   void SetBackLater(int node, SimCluster::DirectoryCopy copy);
   void CopyDirectory(Fault fault, int node);
@@ -79,6 +78,7 @@ class Nemesis {
   const uint64_t seed_;
   Random plan_;
   Random transfers_;
+  Random starts_;
   Random random_;  // draws the parameters of a fault; seeded again for each fault
   MembershipNemesis membership_nemesis_;
   uint64_t faults_ = 0;

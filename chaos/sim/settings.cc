@@ -32,10 +32,10 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames = {"isolate",
                                                                    "clone",
                                                                    "transfer-leadership",
                                                                    "unreadable-sector",
-                                                                   "lost-log-tail",
-                                                                   "bit-rot-everywhere",
+                                                                   "truncated-file",
+                                                                   "damage-everywhere",
                                                                    "memory-flip",
-                                                                   "latent-bad-sector",
+                                                                   "latent-damage",
                                                                    "cut-data-channel"};
 
 // The share of seeds that run a simplified three-node simulation, which finds basic bugs in less CPU time (see
@@ -90,10 +90,22 @@ void ChooseFaults(Settings& settings, Random& random) {
 }
 
 void ChooseDiskDamage(Settings& settings, Random random) {
-  for (const Fault fault : {Fault::kUnreadableSector, Fault::kLostLogTail, Fault::kCorruptEveryLog}) {
+  for (const Fault fault : {Fault::kUnreadableSector, Fault::kTruncatedFile, Fault::kDamageEverywhere}) {
     if (random.Chance(150)) settings.faults.push_back(fault);
   }
   if (random.Chance(500)) settings.snapshots.reserve_bytes = random.Below(4000);
+  if (random.Chance(200)) settings.disks.garbled_permille = 200;
+  if (random.Chance(600)) settings.syncs_during_crash = 1 + random.Below(4);
+}
+
+// With fewer than three nodes, the first damage often stops the cluster for good, and the rest of the run tests little.
+// So most of these runs get no damage.
+void SpareSmallClusters(Settings& settings, Random random) {
+  if (settings.nodes >= 3 || random.Chance(200)) return;
+  settings.disks.garbled_permille = 0;
+  for (const Fault fault : {Fault::kBitRot, Fault::kUnreadableSector, Fault::kTruncatedFile, Fault::kDamageEverywhere,
+                            Fault::kLatentDamage})
+    std::erase(settings.faults, fault);
 }
 
 // In a random 6% of the runs, makes all disks so slow that a sync may take longer than an election timeout.
@@ -173,7 +185,7 @@ void ChooseScrubbing(Settings& settings, Random random) {
   if (!random.Chance(250)) return;
   settings.scrub_interval = random.Between(500ms, 3s) + 10 * settings.disks.sync_high;
   if (random.Chance(700)) settings.faults.push_back(Fault::kMemoryFlip);
-  if (random.Chance(700)) settings.faults.push_back(Fault::kLatentBadSector);
+  if (random.Chance(700)) settings.faults.push_back(Fault::kLatentDamage);
 }
 
 void ChooseMembers(Settings& settings, Random random, MembershipChangeMode changing) {
@@ -294,6 +306,7 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   ChooseTransfers(settings, Random(Mix64(seed ^ 0x4a4d0e)));
   ChooseScrubbing(settings, Random(Mix64(seed ^ 0x5c2bb)));
   ChooseMembers(settings, Random(Mix64(seed ^ 0x3e3be25)), changing);
+  SpareSmallClusters(settings, Random(Mix64(seed ^ 0x5ba2e)));
   ChooseBandwidth(settings, Random(Mix64(seed ^ 0xba2d71d)), bandwidth);
   return settings;
 }

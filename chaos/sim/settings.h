@@ -54,16 +54,16 @@ enum class Fault {
   kWriteError,
   kSyncError,
   kDiskFull,
-  kCorruptLog,
+  kBitRot,
   kFalsePeerFailure,
   kOldCopy,
   kClone,
   kTransferLeadership,
   kUnreadableSector,
-  kLostLogTail,
-  kCorruptEveryLog,
+  kTruncatedFile,
+  kDamageEverywhere,
   kMemoryFlip,
-  kLatentBadSector,  // a disk sector becomes unreadable while the node keeps running
+  kLatentDamage,  // a file is damaged while the node keeps running
   kCutDataChannel,
 };
 inline constexpr int kFaultKinds = static_cast<int>(Fault::kCutDataChannel) + 1;
@@ -98,6 +98,9 @@ struct Settings {
   bool drop_in_flight_on_cut = false;  // messages in flight are lost when their link is cut; otherwise they arrive
   WakeupLatency wakeup_latency;
   DiskSettings disks;
+  // A crash interrupts the disk's current task after at most this many further syncs. If it is above 0, the power can
+  // also fail while a node is starting.
+  uint64_t syncs_during_crash = 0;
   uint64_t wal_reserve = 16 << 10;
   // Each node's clock starts ahead of simulated time by a random amount up to this limit.
   Duration clock_offset = std::chrono::hours(1);

@@ -29,6 +29,7 @@ SimCluster::SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, s
       seed_(seed + (settings.variant << 32)),
       trace_(std::move(trace)),
       failure_report_random_(Mix64(seed ^ 0xe71de7ce)),
+      crash_random_(Mix64(seed ^ 0xc2a54)),
       ids_(Ids(settings.nodes + settings.non_members + settings.spares)),
       links_(ids_.size() * ids_.size(), settings.links),
       network_(scheduler, settings.bandwidth, settings.ordered_connections),
@@ -117,7 +118,8 @@ void SimCluster::Start(int node) {
   machine.paused = false;
   Disturb(node);
   if (machine.repair_failed) WipeDataDirectory(node);
-  for (int attempt = 0; attempt < 3; ++attempt) {
+  CheckFaultModel(node);
+  for (int attempt = 0; attempt < 3 && outside_fault_model_.empty(); ++attempt) {
     machine.run = StartRun(node);
     const absl::Status started = machine.run->node->Start();
     if (started.ok()) {
@@ -126,17 +128,22 @@ void SimCluster::Start(int node) {
     }
     NotifyProcessEvent(node, SimObserver::Process::kStartFailed, std::string(started.message()));
     LogTrace(absl::StrCat(ids_[node], " does not start: ", started.ToString()));
-    EndRun(node, SimDisk::Crash::kProcess);
+    EndRun(node, machine.disk.dying() ? SimDisk::Crash::kPower : SimDisk::Crash::kProcess);
     if (absl::IsFailedPrecondition(started)) {
       return safety_checker_.ReportViolation(absl::StrCat(
           "identity: a node rejected its data directory, which no fault had changed: ", started.message()));
     }
     if (!absl::IsDataLoss(started)) return ended_ ? ended_(node) : void();
-    if (!machine.damaged)
-      return safety_checker_.ReportViolation(
-          absl::StrCat("recovery: a log is corrupt, although no fault corrupted it: ", started.message()));
+    CheckGivingUp(node, started);
+    if (!machine.damaged) return;
     WipeDataDirectory(node);
   }
+}
+
+void SimCluster::StartWithFailingPower(int node, uint64_t syncs) {
+  disk(node).BeginCrash(syncs);
+  Start(node);
+  disk(node).CancelCrash();
 }
 
 void SimCluster::Crash(int node, SimDisk::Crash crash) {
@@ -183,11 +190,12 @@ void SimCluster::EndRun(int node, SimDisk::Crash crash, bool in_a_write) {
   for (SimExecutor* executor : run.executors()) executor->Die();
   // Sometimes crash in the middle of a disk task, when its data is written but not yet synced.
   if (scheduler_.random().Chance(500) || in_a_write) {
-    machine.disk.BeginCrash();
+    if (!machine.disk.dying()) machine.disk.BeginCrash(crash_random_.Below(1 + settings_.syncs_during_crash));
     run.disk.RunPendingTask();
     run.snapshots.RunPendingTask();
   }
   machine.disk.Fail(crash);
+  if (settings_.disks.garbled_permille > 0 && HasDamagedFile(node)) machine.damaged = true;
   machine.refuses_connections = scheduler_.random().Chance(500);
   run.TearDown();
   ended_runs_.push_back(std::move(machine.run));
@@ -216,6 +224,7 @@ void SimCluster::OnFatal(NodeRun& run, const absl::Status& why) {
   LogTrace(absl::StrCat(ids_[run.index], " aborts: ", why.ToString()));
   Machine& machine = *machines_[run.index];
   machine.repair_failed = absl::IsDataLoss(why) && machine.damaged && run.node->status().repairing;
+  if (machine.repair_failed) CheckGivingUp(run.index, why);
   scheduler_.At(scheduler_.now() + std::chrono::milliseconds(1), 0, [this, &run] {
     if (!run.alive) return;
     Crash(run.index, SimDisk::Crash::kPower);
@@ -235,6 +244,7 @@ void SimCluster::OnRepair(NodeRun& run, const RepairEvent& event) {
         safety_checker_.ReportViolation(
             absl::StrCat("recovery: a log is corrupt, although no fault corrupted it: ", event.text));
       if (event.new_incarnation) {
+        CheckGivingUpVote(run.index);
         machine.lost_directory = true;
         safety_checker_.OnDirectoryLost(run.index);
       }
@@ -245,7 +255,6 @@ void SimCluster::OnRepair(NodeRun& run, const RepairEvent& event) {
       return LogTrace(absl::StrCat(id, " fetched ", event.entries, " missing entries from ", event.peer));
     case RepairEvent::Phase::kDone:
       LogTrace(absl::StrCat(id, " has repaired its log"));
-      machine.damaged = false;
       ++repaired_;
       return;
   }

@@ -61,9 +61,11 @@ class SimCluster {
   // ---- Processes
 
   // Starts a node that is down. If the node cannot start because its log is corrupt, there are two cases:
-  // - The simulator corrupted the log on purpose: the node starts with an empty data directory.
-  // - The corruption has any other cause: the run fails with a safety violation.
+  // - A fault has left too few copies for a repair: the node starts with an empty data directory.
+  // - Otherwise the run fails with a safety violation.
   void Start(int node);
+  // Like Start, but the power fails if the start needs more than `syncs` syncs.
+  void StartWithFailingPower(int node, uint64_t syncs);
   void Crash(int node, SimDisk::Crash crash);
   // Shuts a running node down properly. `stopped` runs once it is down, unless it crashes first.
   void Stop(int node, std::function<void()> stopped);
@@ -131,24 +133,20 @@ class SimCluster {
 
   // ---- Disks and links
   SimDisk& disk(int node) { return machines_[node]->disk; }
-  // Flips a random bit in a part of the node's log or snapshots that is certainly durable. Returns false if there is no
-  // such part yet.
-  bool CorruptLog(int node);
-  // Corrupts each file of the node whose durable contents include `text`, by flipping one bit in the last occurrence.
-  // Returns false if there is no such file. `text` must not be empty.
-  bool CorruptText(int node, const std::string& text);
-  // Flips a bit in the log entry at `index` on the node's disk. The node must have been shut down cleanly, and the
-  // entry must exist and have the type kNormal. Otherwise returns false.
-  bool CorruptEntry(int node, Index index);
-  // Makes a random sector of the node's log or snapshots unreadable. Returns false if the chosen file is empty.
-  bool BreakSector(int node);
-  // Simulates data loss: shortens or deletes the last log file of a node that is down. With
-  // Protections::record_log_end, the node saves the length of its log. Only a loss that this length reveals is then
-  // simulated.
-  // Returns false and does nothing if no such loss is possible, or if the log is already corrupt.
-  bool LoseLogTail(int node);
-  // Counts the nodes that may be unable to vote because their files were corrupted or lost.
+  enum class Files { kAny, kLogAndSnapshots };
+  // Damages a random file of the node at a random offset, whether or not the node is running. Returns the file's path,
+  // or "" if the node has no such file.
+  std::string DamageFile(int node, SimDisk::Damage damage, Files which = Files::kAny);
+  void DamageFile(int node, SimDisk::Damage damage, const std::string& path, uint64_t offset);
+  // Damages each file of the node whose durable contents include `text`, at the end of the last occurrence. Returns
+  // false if there is no such file. `text` must not be empty.
+  bool DamageText(int node, SimDisk::Damage damage, const std::string& text);
+  // Counts the nodes that cannot vote because their files were damaged or lost.
   int CountNodesWithoutVote() const;
+  // Whether damaged and lost data leave too few voters that can repair themselves. The cluster may then stop.
+  bool HasTooFewCopies();
+  // Not empty if the run has ended early, because of damage that Raftly does not promise to survive. Describes it.
+  const std::string& outside_fault_model() const { return outside_fault_model_; }
   // Gives access to the bandwidth and the byte count of each link. Healing a link does not reset its bandwidth.
   SimNetwork& network() { return network_; }
   NetworkRules& rules(int node) { return machines_[node]->rules; }
@@ -166,10 +164,7 @@ class SimCluster {
   // Flips a bit in the memory that Application::MemoryToCorrupt returns for `name`. Returns false if the node has no
   // such value, or if its memory is already corrupt.
   bool FlipMemoryBit(int node, const std::string& name);
-  // Finds `text` in the node's log or snapshots, and makes the disk sector there unreadable. Returns false if `text` is
-  // not found.
-  bool BreakSectorWith(int node, const std::string& text);
-  // Whether the node still has a flipped bit in its state, or unreadable data in its log or snapshots.
+  // Whether the node still has a flipped bit in its state, or damaged data in its log or snapshots.
   bool HasLatentDamage(int node);
 
   // ---- Health
@@ -226,7 +221,7 @@ class SimCluster {
     bool paused = false;
     // Decides how calls to the node fail while it is down: with an error if true, by timing out if false.
     bool refuses_connections = true;
-    bool damaged = false;
+    bool damaged = false;         // a fault may have damaged the files since the node last recovered
     bool repair_failed = false;   // if true, the node's next start uses an empty data directory
     bool lost_directory = false;  // the node lost its data directory and has not yet regained the right to vote
     bool is_deployed = false;
@@ -238,7 +233,12 @@ class SimCluster {
   };
 
   NodeConfig ConfigOf(int node) const;
-  std::string SomeLogFile(int node);
+  bool HasDamagedFile(int node);
+  bool HasDamagedData(int node);
+  bool CanBeRepaired(int node);
+  void CheckFaultModel(int node);
+  void CheckGivingUp(int node, const absl::Status& why);
+  void CheckGivingUpVote(int node);
   std::unique_ptr<NodeRun> StartRun(int node);
   void EndRun(int node, SimDisk::Crash crash, bool in_a_write = false);
   void OnFatal(NodeRun& run, const absl::Status& why);
@@ -258,6 +258,7 @@ class SimCluster {
   const uint64_t seed_;
   const Trace trace_;
   Random failure_report_random_;  // picks how long each peer takes to notice that a node has crashed
+  Random crash_random_;           // picks how far a disk task gets before a crash
   const std::vector<NodeId> ids_;
   std::vector<LinkSettings> links_;
   SimNetwork network_;
@@ -267,6 +268,7 @@ class SimCluster {
   std::vector<std::unique_ptr<NodeRun>> ended_runs_;
   std::function<void(int)> ended_;
   std::string cluster_id_;  // the first cluster id that any node reported; all nodes must report the same
+  std::string outside_fault_model_;
   uint64_t runs_ = 0;
   uint64_t repaired_ = 0;
   int clones_stopped_ = 0;

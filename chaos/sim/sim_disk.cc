@@ -10,6 +10,8 @@ namespace raftly {
 namespace {
 
 constexpr uint64_t kSector = 512;
+// The operating system reads whole pages, so an unreadable sector hides the rest of its page from a recovering node.
+constexpr uint64_t kPage = 4096;
 
 absl::Status DeadError(const std::string& path) { return absl::InternalError(absl::StrCat(path, ": process is dead")); }
 
@@ -140,18 +142,21 @@ absl::StatusOr<std::unique_ptr<File>> SimDisk::Open(const std::string& path) {
   if (!directories_.contains(DirectoryOf(path))) {
     return absl::NotFoundError(absl::StrCat(path, ": No such file or directory"));
   }
-  if (!files_.contains(path)) {
-    Relist([path, inode = std::make_shared<Inode>()](Names& names) { names.emplace(path, inode); });
+  if (Find(path) == nullptr) {
+    Relist([path, inode = std::make_shared<Inode>()](Names& names) {
+      const auto [file, is_new] = names.emplace(path, inode);
+      if (!is_new && file->second->deleted) file->second = inode;
+    });
   }
   return std::make_unique<OpenFile>(*this, path, files_[path]);
 }
 
 absl::StatusOr<std::string> SimDisk::ReadPart(const std::string& path, uint64_t offset, uint64_t size) {
-  const auto found = files_.find(path);
-  if (found == files_.end()) return absl::NotFoundError(absl::StrCat(path, ": No such file or directory"));
-  const std::string& whole = found->second->current;
-  const auto bad = found->second->unreadable.lower_bound(offset / kSector * kSector);
-  if (bad != found->second->unreadable.end() && std::max(*bad, offset) - offset < size)
+  const auto inode = Find(path);
+  if (inode == nullptr) return absl::NotFoundError(absl::StrCat(path, ": No such file or directory"));
+  const std::string& whole = inode->current;
+  const auto bad = inode->unreadable.lower_bound(offset / kSector * kSector);
+  if (bad != inode->unreadable.end() && std::max(*bad, offset) - offset < size)
     return absl::DataLossError(InputOutputError(path, "read").message());
   return offset < whole.size() ? whole.substr(offset, size) : std::string();
 }
@@ -159,16 +164,20 @@ absl::StatusOr<std::string> SimDisk::ReadPart(const std::string& path, uint64_t 
 absl::StatusOr<std::vector<std::string>> SimDisk::List(const std::string& directory) {
   std::vector<std::string> names;
   for (const auto& [path, inode] : files_) {
-    if (DirectoryOf(path) == directory) names.push_back(path.substr(directory.size() + 1));
+    if (DirectoryOf(path) == directory && !inode->deleted) names.push_back(path.substr(directory.size() + 1));
   }
   return names;
 }
 
 absl::Status SimDisk::Rename(const std::string& from, const std::string& to) {
-  if (dying_) return DeadError(from);
-  const auto found = files_.find(from);
-  if (found == files_.end()) return absl::NotFoundError(absl::StrCat(from, ": No such file or directory"));
-  Relist([from, to, inode = found->second](Names& names) {
+  if (dying()) return DeadError(from);
+  const auto found = Find(from);
+  if (found == nullptr) {
+    // If damage has deleted the file, the process has now noticed that.
+    Remove(from).IgnoreError();
+    return absl::NotFoundError(absl::StrCat(from, ": No such file or directory"));
+  }
+  Relist([from, to, inode = found](Names& names) {
     names.erase(from);
     names[to] = inode;
   });
@@ -176,7 +185,7 @@ absl::Status SimDisk::Rename(const std::string& from, const std::string& to) {
 }
 
 absl::Status SimDisk::Remove(const std::string& path) {
-  if (dying_) return DeadError(path);
+  if (dying()) return DeadError(path);
   Relist([path](Names& names) { names.erase(path); });
   return absl::OkStatus();
 }
@@ -194,7 +203,7 @@ absl::Status SimDisk::ReplaceAtomically(const std::string& path, std::string_vie
 // Makes the creation, renaming and removal of files durable. Affects the whole disk, because a simulated node has only
 // one directory.
 absl::Status SimDisk::SyncDirectory(const std::string& path) {
-  if (dying_) return DeadError(path);
+  if (!MaySync()) return DeadError(path);
   if (!directories_.contains(path)) return absl::OkStatus();
   listed_ = files_;
   unlisted_.clear();
@@ -214,7 +223,8 @@ absl::StatusOr<std::unique_ptr<FileLock>> SimDisk::Lock(const std::string& path)
 void SimDisk::Fail(Crash crash) {
   ++run_;
   locks_.clear();
-  dying_ = fail_next_write_ = fail_next_sync_ = false;
+  CancelCrash();
+  fail_next_write_ = fail_next_sync_ = false;
   if (crash == Crash::kProcess) return;
   for (const auto& relist : std::exchange(unlisted_, {})) {
     if (!random_.Chance(settings_.lost_permille)) relist(listed_);
@@ -236,19 +246,19 @@ void SimDisk::LosePower(Inode& inode) {
   for (size_t i = 0; i < inode.changes.size(); ++i) {
     Change& change = inode.changes[i];
     if (!tears_) {
-      SurviveInPart(inode.durable, change);
+      SurviveInPart(inode, change, settings_.garbled_permille);
       continue;
     }
     if (i + 1 == inode.changes.size()) change.data.resize(change.data.size() * 3 / 4);
-    Apply(inode.durable, change);
+    Persist(inode, change);
   }
   inode.changes.clear();
   inode.current = inode.durable;
 }
 
-void SimDisk::SurviveInPart(std::string& image, const Change& change) {
+void SimDisk::SurviveInPart(Inode& inode, const Change& change, uint32_t garbled_permille) {
   if (change.kind == Change::Kind::kResize) {
-    if (!random_.Chance(settings_.lost_permille)) Apply(image, change);
+    if (!random_.Chance(settings_.lost_permille)) Persist(inode, change);
     return;
   }
   for (uint64_t at = change.offset; at < change.offset + change.data.size();) {
@@ -260,13 +270,16 @@ void SimDisk::SurviveInPart(std::string& image, const Change& change) {
       const auto bit = static_cast<char>(1 << random_.Below(8));
       part.data[random_.Below(part.data.size())] ^= bit;
     }
-    Apply(image, part);
+    Persist(inode, part);
+    if (garbled_permille > 0 && random_.Chance(garbled_permille)) Overwrite(inode, part.offset, Damage::kGarbledSector);
   }
 }
 
 std::map<std::string, std::string> SimDisk::Contents() const {
   std::map<std::string, std::string> contents;
-  for (const auto& [path, inode] : files_) contents.emplace(path, inode->current);
+  for (const auto& [path, inode] : files_) {
+    if (!inode->deleted) contents.emplace(path, inode->current);
+  }
   return contents;
 }
 
@@ -284,29 +297,81 @@ void SimDisk::Wipe() {
   locks_.clear();
 }
 
-void SimDisk::FlipBit(const std::string& path, uint64_t offset, int bit) {
-  const auto found = files_.find(path);
-  if (found == files_.end()) return;
-  Inode& inode = *found->second;
-  RAFTLY_CHECK(offset < inode.durable.size(), "the bit to flip must be in the durable part of the file");
-  inode.durable[offset] ^= static_cast<char>(1 << bit);
-  inode.current[offset] ^= static_cast<char>(1 << bit);
-}
-
-void SimDisk::MakeUnreadable(const std::string& path, uint64_t offset) {
-  files_.at(path)->unreadable.insert(offset / kSector * kSector);
-}
-
-void SimDisk::Shorten(const std::string& path, uint64_t size) {
+void SimDisk::Inflict(Damage damage, const std::string& path, uint64_t offset) {
   Inode& inode = *files_.at(path);
-  Record(inode, {.kind = Change::Kind::kResize, .offset = size});
-  inode.durable = inode.current;
-  inode.changes.clear();
+  RAFTLY_CHECK(offset < inode.current.size(), "the damage must lie within the file");
+  if (!inode.undamaged) inode.undamaged = inode.durable;
+  switch (damage) {
+    case Damage::kUnreadableSector:
+      inode.unreadable.insert(offset / kSector * kSector);
+      return;
+    case Damage::kShortened:
+      for (std::string* image : {&inode.durable, &inode.current})
+        image->resize(std::min<uint64_t>(image->size(), offset));
+      inode.unreadable.erase(inode.unreadable.lower_bound(offset), inode.unreadable.end());
+      return;
+    case Damage::kDeleted:
+      inode.deleted = true;
+      return;
+    default:
+      return Overwrite(inode, offset, damage);
+  }
+}
+
+// Changes one bit at `offset`, or the whole sector around it.
+void SimDisk::Overwrite(Inode& inode, uint64_t offset, Damage damage) {
+  if (!inode.undamaged) inode.undamaged = inode.durable;
+  const bool one_bit = damage == Damage::kFlippedBit;
+  const uint64_t begin = one_bit ? offset : offset / kSector * kSector;
+  for (uint64_t at = begin; at < begin + (one_bit ? 1 : kSector); ++at) {
+    const auto noise = static_cast<char>(one_bit ? 1 << offset % 8 : random_.Below(256));
+    for (std::string* image : {&inode.durable, &inode.current}) {
+      if (at < image->size())
+        (*image)[at] = damage == Damage::kZeroedSector ? '\0' : static_cast<char>((*image)[at] ^ noise);
+    }
+  }
+}
+
+bool SimDisk::IsIntact(const std::string& path, uint64_t from, uint64_t to) const {
+  const auto inode = Find(path);
+  if (inode == nullptr || !inode->undamaged) return inode != nullptr;
+  const auto bad = inode->unreadable.lower_bound(from / kPage * kPage);
+  if (bad != inode->unreadable.end() && *bad / kPage * kPage < to) return false;
+  const auto part = [&](std::string_view image) {
+    return image.substr(std::min<uint64_t>(from, image.size()), std::min<uint64_t>(to - from, image.size()));
+  };
+  return part(inode->current) == part(*inode->undamaged);
+}
+
+std::map<std::string, std::string> SimDisk::UndamagedContents() const {
+  std::map<std::string, std::string> contents;
+  for (const auto& [path, inode] : files_) contents.emplace(path, inode->undamaged.value_or(inode->durable));
+  return contents;
+}
+
+void SimDisk::ForgetDeletedFiles() {
+  for (Names* names : {&files_, &listed_}) std::erase_if(*names, [](const auto& file) { return file.second->deleted; });
 }
 
 std::string SimDisk::DurableContents(const std::string& path) const {
   const auto found = listed_.find(path);
-  return found == listed_.end() ? std::string() : found->second->durable;
+  return found == listed_.end() || found->second->deleted ? std::string() : found->second->durable;
+}
+
+std::shared_ptr<SimDisk::Inode> SimDisk::Find(const std::string& path) const {
+  const auto found = files_.find(path);
+  return found == files_.end() || found->second->deleted ? nullptr : found->second;
+}
+
+bool SimDisk::MaySync() {
+  if (dying()) return false;
+  if (syncs_until_crash_) --*syncs_until_crash_;
+  return true;
+}
+
+void SimDisk::Persist(Inode& inode, const Change& change) {
+  Apply(inode.durable, change);
+  if (inode.undamaged) Apply(*inode.undamaged, change);
 }
 
 void SimDisk::Record(Inode& inode, Change change) {
@@ -316,29 +381,29 @@ void SimDisk::Record(Inode& inode, Change change) {
 }
 
 absl::Status SimDisk::SyncInode(const std::string& path, Inode& inode) {
-  if (dying_) return DeadError(path);
+  if (!MaySync()) return DeadError(path);
   if (std::exchange(fail_next_sync_, false)) {
     NotifyObserver(Seen::kSyncFailed, inode);
     // A failed sync stores only a random part of the changes. Later syncs do not retry the rest, because a real
     // operating system marks the pages as clean even if writing them failed.
-    for (const Change& change : inode.changes) SurviveInPart(inode.durable, change);
+    for (const Change& change : inode.changes) SurviveInPart(inode, change, /*garbled_permille=*/0);
     inode.changes.clear();
     return InputOutputError(path, "sync");
   }
   NotifyObserver(Seen::kSynced, inode);
-  for (const Change& change : inode.changes) Apply(inode.durable, change);
+  for (const Change& change : inode.changes) Persist(inode, change);
   inode.changes.clear();
   return absl::OkStatus();
 }
 
 uint64_t SimDisk::UsedBytes() const {
   uint64_t bytes = 0;
-  for (const auto& [path, inode] : files_) bytes += inode->current.size();
+  for (const auto& [path, inode] : files_) bytes += inode->deleted ? 0 : inode->current.size();
   return bytes;
 }
 
 bool SimDisk::CanGrow(const Inode& inode, uint64_t size) const {
-  return size <= inode.current.size() || (!full_ && UsedBytes() - inode.current.size() + size <= capacity_);
+  return size <= inode.current.size() || (!full_ && UsedBytes() + (size - inode.current.size()) <= capacity_);
 }
 
 Duration SimDisk::ServiceTime(Time now) {

@@ -5,7 +5,8 @@
 //
 // In a power failure, every unsynced write is split at sector boundaries. Each part survives, is lost or is corrupted,
 // independently of the others. Unsynced changes of a file's size and of directory entries also survive or are lost
-// independently. Bytes that were not written never change. A rename happens completely or not at all.
+// independently. Bytes that were not written change only if the disk garbles a whole sector. A rename happens
+// completely or not at all.
 //
 // File operations take no simulated time. The caller simulates their duration, which it gets from ServiceTime(). To
 // crash between a write and its sync, call BeginCrash(), run the code that writes and syncs, then call Fail(). Files
@@ -16,6 +17,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -33,7 +35,9 @@ struct DiskSettings {
   Duration slow = std::chrono::milliseconds(60);
   uint32_t lost_permille = 500;     // share of the unsynced data that a power failure loses
   uint32_t damaged_permille = 100;  // chance that unsynced data is corrupt if it survives a power failure
-  ByteRate throughput = {};         // limits writes only, because reads usually come from the page cache
+  // Chance that a power failure fills a sector that is being written with random bytes, including its older bytes.
+  uint32_t garbled_permille = 0;
+  ByteRate throughput = {};  // limits writes only, because reads usually come from the page cache
 };
 
 class SimDisk : public FileSystem {
@@ -43,6 +47,15 @@ class SimDisk : public FileSystem {
   //   Exception: once the sync of a write has failed, later syncs skip that write (Rebello et al., ATC'20).
   // - kPower: the machine loses power. Only synced data is certain to survive.
   enum class Crash { kProcess, kPower };
+  // What can happen to a file at a certain offset, even if it was synced.
+  enum class Damage {
+    kFlippedBit,
+    kZeroedSector,
+    kGarbledSector,
+    kUnreadableSector,  // reads fail until the file is deleted, or truncated so that it no longer contains the sector
+    kShortened,         // the file ends at the offset
+    kDeleted,           // a process that has the file open can still write to it
+  };
 
   SimDisk(DiskSettings settings, uint64_t seed) : settings_(settings), random_(seed) {}
 
@@ -65,9 +78,11 @@ class SimDisk : public FileSystem {
   // an estimate, this uses the number of bytes written since the previous call.
   Duration ServiceTime(Time now);
 
-  // Makes all syncs fail from now on, so that a simulated crash can fall between a write and its sync. Call Fail()
-  // afterwards to simulate the crash itself.
-  void BeginCrash() { dying_ = true; }
+  // Makes all syncs fail after the next `syncs`, so that a simulated crash can fall between any write and its sync.
+  // Call Fail() afterwards to simulate the crash itself, or CancelCrash().
+  void BeginCrash(uint64_t syncs = 0) { syncs_until_crash_ = syncs; }
+  void CancelCrash() { syncs_until_crash_.reset(); }
+  bool dying() const { return syncs_until_crash_ == uint64_t{0}; }
   void Fail(Crash crash);
   // Deletes all files. No file may be open.
   void Wipe();
@@ -94,12 +109,16 @@ class SimDisk : public FileSystem {
   void ForgetErrors() { fail_next_write_ = fail_next_sync_ = false; }
   // In the next power failure, the last write to each file is cut short, and all earlier writes survive.
   void TearLastWrites() { tears_ = true; }
-  void FlipBit(const std::string& path, uint64_t offset, int bit);
-  // Simulates a bad sector at `offset`: every read that includes it fails. The fault ends when the file is deleted, or
-  // truncated so that it no longer contains the sector.
-  void MakeUnreadable(const std::string& path, uint64_t offset);
-  // Simulates disk damage: truncates the file to `size` bytes, even if the lost bytes were already synced.
-  void Shorten(const std::string& path, uint64_t size);
+
+  // ---- Damage. The disk remembers what a damaged file would contain otherwise, for the checkers.
+  // Requires: the file exists, and is longer than `offset`.
+  void Inflict(Damage damage, const std::string& path, uint64_t offset);
+  // Whether a process can read the undamaged contents of the file between these offsets.
+  bool IsIntact(const std::string& path, uint64_t from = 0, uint64_t to = UINT64_MAX) const;
+  // Returns the synced contents of all files by path, as they would be without damage.
+  std::map<std::string, std::string> UndamagedContents() const;
+  // Makes UndamagedContents() leave out the files that Damage::kDeleted has removed so far.
+  void ForgetDeletedFiles();
 
   // The disk tells its observer what happened to written bytes: they were synced, their sync failed, or the power
   // failed before they were synced.
@@ -122,8 +141,10 @@ class SimDisk : public FileSystem {
   struct Inode {
     std::string durable;
     std::string current;
-    std::vector<Change> changes;    // unsynced changes, in order; contained in `current` but not in `durable`
-    std::set<uint64_t> unreadable;  // offsets of the sectors that cannot be read
+    std::vector<Change> changes;           // unsynced changes, in order; contained in `current` but not in `durable`
+    std::set<uint64_t> unreadable;         // offsets of the sectors that cannot be read
+    std::optional<std::string> undamaged;  // what `durable` would be without damage; set by the first damage
+    bool deleted = false;                  // by damage; only the checkers still see the file
   };
   using Names = std::map<std::string, std::shared_ptr<Inode>>;
 
@@ -132,7 +153,13 @@ class SimDisk : public FileSystem {
   absl::Status SyncInode(const std::string& path, Inode& inode);
   bool CanGrow(const Inode& inode, uint64_t size) const;
   void LosePower(Inode& inode);
-  void SurviveInPart(std::string& image, const Change& change);
+  void SurviveInPart(Inode& inode, const Change& change, uint32_t garbled_permille);
+  void Overwrite(Inode& inode, uint64_t offset, Damage damage);
+  // Returns nullptr if a process would not find the file.
+  std::shared_ptr<Inode> Find(const std::string& path) const;
+  // Returns false if the crash that BeginCrash has announced prevents this sync.
+  bool MaySync();
+  static void Persist(Inode& inode, const Change& change);
   static void Apply(std::string& image, const Change& change);
   // Applies a change to the directory entries. It is visible immediately, and durable once the directory is synced.
   void Relist(std::function<void(Names&)> change);
@@ -147,7 +174,7 @@ class SimDisk : public FileSystem {
   std::set<std::string> directories_;
   std::set<std::string> locks_;
   uint64_t run_ = 0;  // incremented by each crash or wipe, which invalidates all open files and locks
-  bool dying_ = false;
+  std::optional<uint64_t> syncs_until_crash_;
   bool full_ = false;
   uint64_t capacity_ = UINT64_MAX;
   bool fail_next_write_ = false;

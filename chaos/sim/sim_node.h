@@ -94,6 +94,7 @@ struct SimCluster::NodeRun {
   // The value in `machine` that FlipMemoryBit has corrupted. Empty again once the node has loaded a snapshot.
   Bytes flipped_value;
   bool memory_was_flipped = false;
+  bool disk_was_damaged = false;  // during this run
   SimExecutor loop;
   SimExecutor disk;
   SimExecutor snapshots;

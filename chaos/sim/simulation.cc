@@ -52,7 +52,12 @@ class SimulationRun {
     // Clients that follow a plan are mostly idle, so a healthy cluster may have nothing to commit.
     if (!settings_.operations) progress_.Begin();
     scheduler_.RunUntil(Time(settings_.chaos_duration));
-    if (quiet_phase_ && !scheduler_.stopped()) RunQuietPhase();
+    if (quiet_phase_ && !scheduler_.stopped()) {
+      RunQuietPhase();
+      result_.too_few_copies = result_.verdict == Verdict::kLiveness && cluster_.HasTooFewCopies();
+      if (result_.too_few_copies) Fail(Verdict::kPassed, "");
+    }
+    result_.outside_fault_model = !cluster_.outside_fault_model().empty();
     if (safety_checker_.violation().empty()) CheckHistory();
     result_.simulated = scheduler_.now().time_since_epoch();
     result_.operations = workload_.history().size();
@@ -197,6 +202,7 @@ class SimulationRun {
       absl::StrAppend(&text, "; ", status.id, " is ", std::string(ToString(status.role)), " in term ",
                       status.term.value, ", commit ", status.commit_index.value, ", applied ",
                       status.last_applied.value, " of ", status.last_index.value);
+      if (status.repairing) absl::StrAppend(&text, ", repairing");
       if (!status.may_vote) absl::StrAppend(&text, ", may not vote");
       if (!status.has_space) absl::StrAppend(&text, ", no disk space");
     }

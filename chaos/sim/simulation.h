@@ -40,6 +40,10 @@ enum class Verdict {
 struct SimulationResult {
   Verdict verdict = Verdict::kPassed;
   std::string violation;  // a description of the violation; empty if the run passed
+  // Set if disk damage was so severe that the run could not check everything: it left the fault model, or the cluster
+  // stopped safely because too few copies were left.
+  bool outside_fault_model = false;
+  bool too_few_copies = false;
   // Tells the author of the application where to look. Empty if the violation has no typical cause in applications.
   std::string advice;
   // For a history that is not linearizable: the numbers of the operations that the violation names. The last one is the

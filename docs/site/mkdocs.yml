@@ -67,6 +67,7 @@ nav:
       - Messages: docs/messages.md
   - Understand Raftly:
       - docs/architecture.md
+      - Fault model: docs/faults.md
       - Conformance: docs/conformance.md
       - docs/formats.md
       - docs/glossary.md

@@ -60,7 +60,9 @@ void Repair::Begin(DirectoryDamage damage) {
 
 MessageHeader Repair::HeaderForPeer() const {
   MessageHeader header = identity_.HeaderFor(peer());
+  // If the identity file is damaged too, the log must tell the peers who this node is.
   if (header.cluster_id.empty() && !header.to.empty()) header.cluster_id = damage_.cluster_id;
+  if (header.incarnation.empty()) header.incarnation = damage_.log->hard_state().owner.incarnation;
   return header;
 }
 

@@ -9,7 +9,9 @@
 #include "chaos/kv/kv_simulation.h"
 #include "chaos/sim/sim_cluster.h"
 #include "raft/storage/identity.h"
+#include "raft/storage/log_end.h"
 #include "raft/storage/segments.h"
+#include "raft/storage/wal_record.h"
 #include "server/kv/command.h"
 #include "tests/support/mutation.h"
 
@@ -17,6 +19,7 @@ namespace raftly {
 namespace {
 
 using namespace std::chrono_literals;
+using Damage = SimDisk::Damage;
 
 class DiskFaults : public ::testing::Test {
  protected:
@@ -70,6 +73,29 @@ class DiskFaults : public ::testing::Test {
     RunFor(1s);
   }
 
+  std::string Directory(int node) const { return "data/" + cluster_->id(node); }
+  bool CorruptText(int node, const std::string& text) { return cluster_->DamageText(node, Damage::kFlippedBit, text); }
+  bool CorruptEntry(int node, Index index) {
+    const wal::WalContents log = wal::RecoverLog(cluster_->disk(node), Directory(node), {}).value().contents;
+    std::string record;
+    wal::AppendEntry(record, log.entries.at(index - log.base.index - 1));
+    return CorruptText(node, record);
+  }
+  // Two nodes acknowledge 20 writes that the third one misses, and then both lose power.
+  void WriteAndLosePower() {
+    Start();
+    Stop(other_);
+    for (int key = 0; key < 20; ++key) ASSERT_TRUE(Put(key));
+    cluster_->Crash(follower_, SimDisk::Crash::kPower);
+    cluster_->Crash(leader_, SimDisk::Crash::kPower);
+  }
+  void ExpectNoLeaderWithoutTheIntactCopy() {
+    cluster_->Start(follower_);
+    cluster_->Start(other_);
+    RunFor(5s);
+    EXPECT_EQ(cluster_->leader(), -1);
+  }
+
   // Starts the nodes that are down, and checks that all catch up and may vote.
   void ExpectAllRecover() {
     for (int node = 0; node < 3; ++node) {
@@ -107,20 +133,18 @@ class DiskFaults : public ::testing::Test {
   int leader_ = 0, follower_ = 0, other_ = 0;
 };
 
-TEST_F(DiskFaults, ANodeThatLostItsLogTailDoesNotElectALaggingNode) {
-  settings_.segment_bytes = 8000;
-  Start();
-  Stop(other_);
-  PutKeys(20);
-  Stop(follower_);
-  Stop(leader_);
-  ASSERT_TRUE(cluster_->LoseLogTail(follower_));
-  cluster_->Start(follower_);
-  cluster_->Start(other_);
-  RunFor(5s);
-  EXPECT_EQ(cluster_->leader(), -1);
+class DamagedLastWrite : public DiskFaults, public ::testing::WithParamInterface<Damage> {};
+
+TEST_P(DamagedLastWrite, IsRepairedAndTheNodeKeepsItsVote) {
+  WriteAndLosePower();
+  ASSERT_TRUE(cluster_->DamageText(follower_, GetParam(), "key19"));
+  ExpectNoLeaderWithoutTheIntactCopy();
   ExpectAllRecover();
 }
+
+INSTANTIATE_TEST_SUITE_P(DiskFaults, DamagedLastWrite,
+                         ::testing::Values(Damage::kFlippedBit, Damage::kZeroedSector, Damage::kGarbledSector,
+                                           Damage::kUnreadableSector, Damage::kShortened, Damage::kDeleted));
 
 TEST_F(DiskFaults, ALostTailThatNoPeerEverHadIsReplacedByAShorterLog) {
   Start();
@@ -130,31 +154,73 @@ TEST_F(DiskFaults, ALostTailThatNoPeerEverHadIsReplacedByAShorterLog) {
   RunFor(1s);
   const Index last = cluster_->status(leader_).last_index;
   Stop(leader_);
-  ASSERT_TRUE(cluster_->CorruptEntry(leader_, last));
+  ASSERT_TRUE(CorruptEntry(leader_, last));
   ExpectAllRecover();
   EXPECT_LT(safety_checker_.highest_commit(), last);
 }
 
-TEST_F(DiskFaults, ANodeThatLostItsLogTailAfterACrashReturnsAsANewIncarnation) {
-  Start();
-  Stop(other_);
-  PutKeys(20);
-  RunFor(10s);  // gives the idle follower time to save its log's length, so that it can later detect a shortened log
-  const std::string before = cluster_->status(follower_).incarnation;
-  cluster_->Crash(follower_, SimDisk::Crash::kPower);
-  cluster_->Crash(leader_, SimDisk::Crash::kPower);
-  const std::string log = wal::FirstSegmentPath("data/" + cluster_->id(follower_));
-  const uint64_t end = cluster_->disk(follower_).DurableContents(log).rfind("key19");
-  // CorruptText() tells the simulator that this node was damaged on purpose, so that it reports no violation. The
-  // damage under test is the truncation below.
-  ASSERT_TRUE(cluster_->CorruptText(follower_, "key19"));
-  cluster_->disk(follower_).Shorten(log, end);
-  cluster_->Start(follower_);
-  cluster_->Start(other_);
-  RunFor(5s);
-  EXPECT_EQ(cluster_->leader(), -1);
+TEST_F(DiskFaults, ANodeWithACorruptLogAndNoRecordOfItsEndReturnsAsANewIncarnation) {
+  WriteAndLosePower();
+  const std::string before = ReadIdentity(cluster_->disk(follower_), Directory(follower_)).value()->incarnation;
+  ASSERT_TRUE(cluster_->DamageText(follower_, Damage::kZeroedSector, "key10"));
+  cluster_->DamageFile(follower_, Damage::kDeleted, wal::LogEndPath(Directory(follower_)), 0);
+  ExpectNoLeaderWithoutTheIntactCopy();
   ExpectAllRecover();
   EXPECT_TRUE(IsLaterIncarnation(cluster_->status(follower_).incarnation, before));
+}
+
+TEST_F(DiskFaults, LosingTheLastWriteAndItsRecordLeavesTheFaultModel) {
+  WriteAndLosePower();
+  ASSERT_TRUE(CorruptText(follower_, "key19"));
+  cluster_->DamageFile(follower_, Damage::kDeleted, wal::LogEndPath(Directory(follower_)), 0);
+  cluster_->Start(follower_);
+  EXPECT_NE(cluster_->outside_fault_model(), "");
+}
+
+TEST_F(DiskFaults, TheClusterStopsIfAnEntryHasNoIntactCopy) {
+  WriteAndLosePower();
+  ASSERT_TRUE(CorruptText(follower_, "key19"));
+  EXPECT_FALSE(cluster_->HasTooFewCopies());
+  ASSERT_TRUE(CorruptText(leader_, "key19"));
+  EXPECT_TRUE(cluster_->HasTooFewCopies());
+  cluster_->HealAll();
+  RunFor(10s);
+  EXPECT_EQ(cluster_->leader(), -1);
+}
+
+TEST_F(DiskFaults, TwoNodesWithDamageInAdjacentEntriesRepairEachOther) {
+  WriteAndLosePower();
+  ASSERT_TRUE(CorruptText(follower_, "key18"));
+  ASSERT_TRUE(CorruptText(leader_, "key19"));
+  ExpectAllRecover();
+}
+
+TEST_F(DiskFaults, ANodeThatLostItsLogAndItsIdentityFileIsRepaired) {
+  WriteAndLosePower();
+  for (const char* name : {"/raft.wal", "/identity"})
+    cluster_->DamageFile(follower_, Damage::kDeleted, Directory(follower_) + name, 0);
+  cluster_->Start(leader_);
+  cluster_->Start(other_);
+  RunFor(2s);
+  ExpectAllRecover();
+}
+
+TEST_F(DiskFaults, NodesThatLostTheirSnapshotsGetTheEntriesFromAPeerWithoutOne) {
+  settings_.snapshots.log_bytes = 1 << 20;
+  settings_.segment_bytes = 2000;
+  Start();
+  for (int i = 0; i < 2; ++i) {
+    PutKeys(10);
+    for (const int node : {leader_, follower_}) TakeSnapshot(node);
+  }
+  for (int node = 0; node < 3; ++node) Stop(node);
+  for (const int node : {leader_, follower_}) {
+    ASSERT_TRUE(wal::RecoverLog(cluster_->disk(node), Directory(node), {}).value().contents.base.index);
+    for (const auto& [path, contents] : cluster_->disk(node).Contents()) {
+      if (path.ends_with(".snap")) cluster_->DamageFile(node, Damage::kFlippedBit, path, contents.size() / 2);
+    }
+  }
+  ExpectAllRecover();
 }
 
 TEST_F(DiskFaults, UnreadableSectorsAreRepaired) {
@@ -163,7 +229,7 @@ TEST_F(DiskFaults, UnreadableSectorsAreRepaired) {
   for (int round = 0; round < 10; ++round) {
     PutKeys(14);
     Stop(follower_);
-    ASSERT_TRUE(cluster_->BreakSector(follower_));
+    ASSERT_NE(cluster_->DamageFile(follower_, Damage::kUnreadableSector), "");
     ExpectAllRecover();
   }
   EXPECT_GT(cluster_->repaired(), 0u);
@@ -173,7 +239,7 @@ TEST_F(DiskFaults, NodesThatAreAllDamagedInSeveralPlacesRepairEachOther) {
   Start();
   PutKeys(20);
   for (int node = 0; node < 3; ++node) Stop(node);
-  for (int key = 10; key < 19; ++key) ASSERT_TRUE(cluster_->CorruptText(key % 3, "key" + std::to_string(key)));
+  for (int key = 10; key < 19; ++key) ASSERT_TRUE(CorruptText(key % 3, "key" + std::to_string(key)));
   ExpectAllRecover();
 }
 
@@ -186,8 +252,8 @@ TEST_F(DiskFaults, ANodeUnderRepairSendsItsSnapshot) {
   ASSERT_TRUE(Put(77));
   Stop(other_);
   Stop(leader_);
-  for (int node = 0; node < 3; ++node) ASSERT_TRUE(cluster_->CorruptEntry(node, in_snapshot));
-  ASSERT_TRUE(cluster_->CorruptText(leader_, "key77"));
+  for (int node = 0; node < 3; ++node) ASSERT_TRUE(CorruptEntry(node, in_snapshot));
+  ASSERT_TRUE(CorruptText(leader_, "key77"));
   cluster_->Start(leader_);
   cluster_->Start(follower_);
   EXPECT_TRUE(RunUntil([&] { return !cluster_->status(follower_).repairing; }));
@@ -259,8 +325,10 @@ TEST(DiskFaultsAtRandom, KeepTheClusterSafeAndLive) {
   for (uint64_t seed = first; seed < first + 10; ++seed) {
     Settings settings = SettingsOf(seed, MembershipChangeMode::kDisabled, BandwidthMode::kUnlimited);
     settings.nodes = 3;
-    settings.faults = {Fault::kUnreadableSector, Fault::kLostLogTail,   Fault::kCorruptEveryLog, Fault::kCorruptLog,
+    settings.faults = {Fault::kUnreadableSector, Fault::kTruncatedFile, Fault::kDamageEverywhere, Fault::kBitRot,
                        Fault::kDiskFull,         Fault::kIsolateLeader, Fault::kCrashAtEvent};
+    settings.disks.garbled_permille = 200;
+    settings.syncs_during_crash = 2;
     settings.fault_interval = settings.fault_duration = 400ms;
     SimulationOptions options;
     options.seed = seed;

@@ -16,9 +16,7 @@ namespace {
 // Restarts a log many times on a SimDisk, and remembers which entries the log must still have.
 class LogWithFailingSyncs {
  public:
-  // The disk loses unsynced sectors, but does not corrupt them. Recovery writes the last batch again, and the log
-  // cannot tell corruption of that batch from a torn write (docs/conformance.md).
-  explicit LogWithFailingSyncs(uint64_t seed) : random_(seed), disk_({.damaged_permille = 0}, seed) {}
+  explicit LogWithFailingSyncs(uint64_t seed) : random_(seed), disk_({.damaged_permille = 200}, seed) {}
 
   // Opens the log, checks its entries, appends more, and crashes. Any of the syncs may fail.
   void RunOneProcess() {
@@ -45,6 +43,7 @@ class LogWithFailingSyncs {
     ASSERT_TRUE(log.Reserve(Wal::MaxEncodedSize(std::nullopt, batch)).ok());
     ASSERT_TRUE(log.Append(std::nullopt, batch).ok());
     if (random_.Chance(500)) disk_.FailNextSync();
+    if (random_.Chance(200)) disk_.BeginCrash(/*syncs=*/1);  // after the log's sync, and before that of raft.end
     if (log.Sync().ok()) synced_.insert(synced_.end(), batch.begin(), batch.end());
   }
 

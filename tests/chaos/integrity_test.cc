@@ -112,9 +112,9 @@ TEST_F(Integrity, ScrubbingReplacesEveryFileAfterEveryKindOfDamage) {
   Start();
   SimDisk& disk = cluster_->disk(0);
   const std::vector<std::function<void(const std::string&)>> damages = {
-      [&](const std::string& path) { disk.FlipBit(path, 60, 0); },
-      [&](const std::string& path) { disk.MakeUnreadable(path, 60); },
-      [&](const std::string& path) { disk.Shorten(path, 60); },
+      [&](const std::string& path) { disk.Inflict(SimDisk::Damage::kFlippedBit, path, 60); },
+      [&](const std::string& path) { disk.Inflict(SimDisk::Damage::kUnreadableSector, path, 60); },
+      [&](const std::string& path) { disk.Inflict(SimDisk::Damage::kShortened, path, 60); },
       [&](const std::string& path) { disk.Remove(path).IgnoreError(); }};
   int found = 0;
   for (const auto& damage : damages) {
@@ -144,7 +144,7 @@ TEST_F(Integrity, ScrubbingVerifiesRecordsAndSnapshotsLargerThanOneStep) {
   ASSERT_TRUE(TakeSnapshot(0).ok());
   RunFor(1s);
   EXPECT_EQ(Traced("finds corrupt data"), 0);
-  ASSERT_TRUE(cluster_->CorruptText(0, "its-end"));
+  ASSERT_TRUE(cluster_->DamageText(0, SimDisk::Damage::kFlippedBit, "its-end"));
   RunFor(1s);
   EXPECT_GE(Traced("finds corrupt data"), 1);
   for (const std::string suffix : {".wal", ".snap"}) {
@@ -158,7 +158,7 @@ TEST_F(Integrity, ALeaderWithAnUnreadableEntryKeepsLeadingAndSendsASnapshot) {
   Start();
   cluster_->Crash(follower_, SimDisk::Crash::kProcess);
   PutKeys("missed");
-  ASSERT_TRUE(cluster_->BreakSectorWith(leader_, "missed19"));
+  ASSERT_TRUE(cluster_->DamageText(leader_, SimDisk::Damage::kUnreadableSector, "missed19"));
   const Term term = cluster_->status(leader_).term;
   cluster_->Start(follower_);
   RunFor(2s);
@@ -176,7 +176,7 @@ TEST_F(Integrity, ALeaderDoesNotSendACorruptSnapshotTwice) {
   // Wait until the leader stops keeping log entries for the crashed follower, which will then need a snapshot.
   RunFor(6s);
   ASSERT_TRUE(TakeSnapshot(leader_).ok());
-  cluster_->disk(leader_).FlipBit(Files(leader_, ".snap").back(), 500, 0);
+  cluster_->disk(leader_).Inflict(SimDisk::Damage::kFlippedBit, Files(leader_, ".snap").back(), 500);
   cluster_->Start(follower_);
   RunFor(2s);
   EXPECT_EQ(Read(follower_, "missed19"), "100");

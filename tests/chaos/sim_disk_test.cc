@@ -116,14 +116,31 @@ TEST_F(SimDiskTest, DataOfAFailedSyncMayBeLostDespiteALaterSync) {
   EXPECT_TRUE(lost);
 }
 
+TEST_F(SimDiskTest, APowerFailureMayGarbleOlderBytesOfTheSectorThatIsBeingWritten) {
+  MakeDisk(1, {.lost_permille = 0, .damaged_permille = 0, .garbled_permille = 1000});
+  Write(0, std::string(600, 'x'));
+  Sync();
+  Write(600, "new");
+  PowerFails();
+  EXPECT_TRUE(disk_->IsIntact("d/f", 0, 512));
+  EXPECT_FALSE(disk_->IsIntact("d/f", 512, 600));
+  EXPECT_EQ(disk_->UndamagedContents().at("d/f"), std::string(600, 'x') + "new");
+}
+
+TEST_F(SimDiskTest, ACrashCanFallBetweenTwoSyncs) {
+  disk_->BeginCrash(/*syncs=*/1);
+  EXPECT_TRUE(file_->Sync().ok());
+  EXPECT_FALSE(file_->Sync().ok());
+}
+
 TEST_F(SimDiskTest, OnlyReadsThatTouchAnUnreadableSectorFail) {
   Write(0, std::string(2000, 'x'));
-  disk_->MakeUnreadable("d/f", 600);
+  disk_->Inflict(SimDisk::Damage::kUnreadableSector, "d/f", 600);
   EXPECT_TRUE(absl::IsDataLoss(disk_->Read("d/f").status()));
   EXPECT_TRUE(absl::IsDataLoss(disk_->ReadPart("d/f", 1023, 1).status()));
   EXPECT_TRUE(disk_->ReadPart("d/f", 0, 512).ok());
   EXPECT_TRUE(disk_->ReadPart("d/f", 1024, 512).ok());
-  disk_->Shorten("d/f", 512);
+  disk_->Inflict(SimDisk::Damage::kShortened, "d/f", 512);
   EXPECT_EQ(Contents().size(), 512u);
 }
 

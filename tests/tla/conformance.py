@@ -20,10 +20,8 @@ ROOT = tlc.HERE.parent.parent
 INCIDENTS = ROOT / "lab" / "incidents"
 SHORT_SEEDS = range(1, 9)
 SHORT_SEED_MS = 8000
-# Runs that the specification rejects although all protections are on: (run, rule). docs/conformance.md explains them.
-KNOWN_HOLES = [("last-write-is-damaged", "log_survives")]
 # Runs that the specification used to reject, until the flaw in Raftly was fixed.
-CLOSED_HOLES = ["unnamed-founder-loses-directory"]
+CLOSED_HOLES = ["unnamed-founder-loses-directory", "last-write-is-damaged"]
 # Starting TLC takes about as long as checking 5,000 lines, so one run of TLC checks several traces.
 LINES_PER_RUN = 25_000
 # At most this many lines of a trace are checked. TLC gets about 4 GB of memory for them.
@@ -173,7 +171,7 @@ def expect_rejected(run, action, rule, results):
 def quick(options, pool, report):
     rejected, excused = mutations()
     others = [*map(Run, CLOSED_HOLES), *(Run(f"seed {seed}", until_ms=SHORT_SEED_MS) for seed in SHORT_SEEDS)]
-    runs = [run for _, *both in incidents() for run in both] + others + [Run(source) for source, _ in KNOWN_HOLES]
+    runs = [run for _, *both in incidents() for run in both] + others
     runs = list(dict.fromkeys(runs + [run._replace(off=off) for run, _, _ in rejected for off in (run.off, ())]))
     results = {}
     for part in pool.map(check, [runs[job::options.jobs] for job in range(options.jobs)]):
@@ -184,9 +182,6 @@ def quick(options, pool, report):
     for mutation in rejected:
         report.add(*expect_rejected(*mutation, results))
     report.add(*expect_complete_tables([run.off[0] for run, _, _ in rejected] + excused))
-    for source, rule in KNOWN_HOLES:
-        found = results[Run(source)][1]
-        report.add(bool(found) and found.rule == rule, f"known hole {source}: {outcome(results[Run(source)])}")
     for run in others:
         report.add(*expect_accepted(run.source, results[run]))
 
