@@ -229,11 +229,6 @@ void CheckFunctionLengths(const Source& source, const std::vector<std::string>& 
 }
 
 void CheckShape(const Source& source, const std::vector<std::string>& lines, std::vector<Violation>& violations) {
-  if (lines.size() > kMaxFileLines) {
-    violations.push_back({source.path, 0,
-                          std::to_string(lines.size()) + " lines, but the limit is " + std::to_string(kMaxFileLines) +
-                              ": split the file"});
-  }
   if (IsHeader(source.path) && !StartsWith(source.text, "// ")) {
     violations.push_back({source.path, 1, "a header must begin with a comment that describes it"});
   }

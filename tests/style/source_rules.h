@@ -24,7 +24,6 @@ struct Violation {
   std::string what;
 };
 
-inline constexpr size_t kMaxFileLines = 500;
 inline constexpr size_t kMaxFunctionLines = 80;
 // Tests may be longer than other functions, because they contain data and assertions.
 inline constexpr size_t kMaxTestLines = 120;

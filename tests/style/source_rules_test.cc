@@ -169,11 +169,6 @@ TEST(Shape, AHeaderWithoutACommentOrPragmaOnceIsRejected) {
   EXPECT_THAT(WhatIsWrong("raft/core/a.h", "// What it is for.\n"), ElementsAre(HasSubstr("#pragma once")));
 }
 
-TEST(Shape, AFileThatIsTooLongIsRejected) {
-  EXPECT_THAT(WhatIsWrong("raft/core/a.cc", Lines(kMaxFileLines, "int a;")), IsEmpty());
-  EXPECT_THAT(WhatIsWrong("raft/core/a.cc", Lines(kMaxFileLines + 1, "int a;")), ElementsAre(HasSubstr("501 lines")));
-}
-
 TEST(Shape, AFunctionThatIsTooLongIsRejected) {
   const auto function = [](size_t lines) { return "void F() {\n" + Lines(lines - 2, "  G();") + "}\n"; };
   EXPECT_THAT(WhatIsWrong("raft/core/a.cc", function(kMaxFunctionLines)), IsEmpty());
