@@ -47,7 +47,7 @@ class SimDisk : public FileSystem {
   //   Exception: once the sync of a write has failed, later syncs skip that write (Rebello et al., ATC'20).
   // - kPower: the machine loses power. Only synced data is certain to survive.
   enum class Crash { kProcess, kPower };
-  // What can happen to a file at a certain offset, even if it was synced.
+  // The ways in which a file can be damaged at a certain offset, even after a sync.
   enum class Damage {
     kFlippedBit,
     kZeroedSector,

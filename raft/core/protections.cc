@@ -149,7 +149,6 @@ constexpr Protection kProtections[] = {
     {"clone_detection", &Protections::clone_detection, kProtocolSafety, kIdentity, "a clone of a running node stops",
      "A second process that was started from a copy of a running node's data stops."},
 };
-static_assert(std::size(kProtections) == sizeof(Protections) / sizeof(bool), "every protection needs a row");
 
 }  // namespace
 

@@ -100,7 +100,7 @@ struct Protections {
 
 // One row of the table of protections.
 struct Protection {
-  // What can go wrong without the protection.
+  // The harm that the protection prevents.
   enum class Kind {
     kProtocolSafety,  // a node can forget a vote or an entry, or nodes can commit different entries
     kServiceSafety,   // the log stays correct, but a client gets a wrong answer, or a non-member gets access

@@ -30,7 +30,7 @@ struct LogEnd {
   std::string summary;    // the result of EncodeSummary
 };
 
-// What recovery finds in raft.end.
+// The contents of raft.end, as recovery finds them.
 struct RecordedEnd {
   std::optional<LogEnd> newest;  // the later one of the valid records, if there is any
   int slot = 0;                  // the slot that holds `newest`

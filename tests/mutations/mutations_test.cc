@@ -40,6 +40,8 @@ TEST(Mutations, EveryProtectionHasARow) {
     }
   }
   EXPECT_EQ(mutated.size(), AllProtections().size());
+  EXPECT_EQ(AllProtections().size(), sizeof(Protections) / sizeof(bool))
+      << "a field of Protections has no row in the table";
 }
 
 // ---- Tests of RunMutation ------------------------------------------------------------------------------------------
