@@ -124,7 +124,7 @@ class Cluster(contextlib.ExitStack):
         request = urllib.request.Request(f"http://{self.http[node]}{path}", body and json.dumps(body).encode(),
                                          {"Content-Type": "application/json"}, method=method)
         with HTTP.open(request, timeout=120) as response:
-            return json.loads(response.read() or "true")  # a successful PUT has no body
+            return json.loads(response.read())
 
     def status(self, node):
         return self.request(node, "GET", "/status")

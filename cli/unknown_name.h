@@ -1,4 +1,4 @@
-// Builds the error message that all programs print after a mistyped flag or command.
+// Builds the error message that all programs print after a mistyped flag or command, and finds the nearest name.
 //
 //   UnknownName("flag", "-peer", {"-id", "-peers"})   // unknown flag "-peer"; did you mean -peers?
 #pragma once
@@ -53,12 +53,21 @@ inline std::pair<Similarity, size_t> Compare(std::string_view name, std::string_
   return {shared ? Similarity::kSharedPart : Similarity::kNone, distance};
 }
 
+// Returns the element of `valid` that is most similar to `name`. `valid` must not be empty.
+template <typename Names>
+std::string Nearest(std::string_view name, const Names& valid) {
+  // A name may come from a client, and the time for a comparison grows with its length.
+  constexpr size_t kMaxComparedBytes = 64;
+  name = name.substr(0, kMaxComparedBytes);
+  return *std::min_element(valid.begin(), valid.end(),
+                           [&](const auto& a, const auto& b) { return Compare(name, a) < Compare(name, b); });
+}
+
 // Returns a one-line error that rejects `word` and names the most similar element of `valid`, which must not be empty.
 // `kind` is a noun such as "flag". A value in `word`, as in "-name=value", is ignored.
 inline std::string UnknownName(std::string_view kind, std::string_view word, const std::vector<std::string>& valid) {
   const std::string name(word.substr(0, word.find('=')));
-  const std::string& nearest = *std::min_element(
-      valid.begin(), valid.end(), [&](const auto& a, const auto& b) { return Compare(name, a) < Compare(name, b); });
+  const std::string nearest = Nearest(name, valid);
   const std::string error = "unknown " + std::string(kind) + " \"" + name + "\"; ";
   if (Compare(name, nearest).first == Similarity::kNone) return error + "the nearest is " + nearest + ", see --help";
   return error + "did you mean " + nearest + "?";

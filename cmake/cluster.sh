@@ -228,7 +228,7 @@ print_banner() {
   [[ -z $tls ]] || echo "  The browser must trust $secrets/ca.crt. Log in with $secrets/all.token."
   cat <<END
 Write a key:
-  $curl -X PUT '${first#http://}/keys/hello?return=version' -d '{"value":"world"}'
+  $curl -X PUT ${first#http://}/keys/hello -d '{"value":"world"}'
 Read it:
   $curl ${last#http://}/keys/hello
 

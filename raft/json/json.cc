@@ -8,6 +8,8 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "cli/unknown_name.h"
 #include "raft/json/utf8.h"
 
 namespace raftly {
@@ -44,6 +46,13 @@ std::string ReasonIn(std::string_view message) {
   message = message.substr(0, message.find("; last read"));
   const size_t begin = message.rfind(" - ");
   return std::string(begin == message.npos ? "a number is too large" : message.substr(begin + 3));
+}
+
+// Says which fields an object may have instead of the field `unknown`.
+std::string Advice(std::string_view unknown, const std::set<std::string>& valid) {
+  if (valid.empty()) return "no field is valid";
+  return absl::StrCat("the nearest valid field is \"", cli::Nearest(unknown, valid),
+                      "\" (all: ", absl::StrJoin(valid, ", "), ")");
 }
 
 }  // namespace
@@ -317,13 +326,41 @@ bool JsonDocument::Fail(const Value& value, std::string_view field, std::string_
   return false;
 }
 
+void JsonDocument::RejectUnknownFields(const Value& object) {
+  const Value* const end = &object + object.size;
+  const Value* unknown = &object + 1;
+  while (unknown < end && unknown->used) unknown += unknown->size;
+  if (unknown == end) return;
+  if (strict_ && incomplete_ == &object) status_ = absl::OkStatus();
+  if (!ok()) return;
+  Fail(*unknown, {}, " is not expected here");
+  if (!strict_) return;
+
+  std::set<std::string> valid;
+  for (const Value* field = &object + 1; field < end; field += field->size) {
+    if (field->used) valid.emplace(field->name);
+  }
+  for (const auto& [owner, name] : absent_) {
+    if (owner == &object) valid.insert(name);
+  }
+  status_ = absl::InvalidArgumentError(absl::StrCat(status_.message(), "; ", Advice(unknown->name, valid)));
+}
+
+absl::Status StrictJsonDocument::Finish() {
+  for (const Value& value : values_) {
+    if (value.kind == Kind::kObject) RejectUnknownFields(value);
+  }
+  return status_;
+}
+
 JsonObject::Value* JsonObject::FindValue(std::string_view name) const {
   if (value_ == nullptr) return nullptr;
   for (Value* field = value_ + 1; field < value_ + value_->size; field += field->size) {
     if (field->name != name) continue;
     field->used = true;
-    return field->kind == JsonDocument::Kind::kNull ? nullptr : field;
+    return field->kind == JsonDocument::Kind::kNull && !document_->strict_ ? nullptr : field;
   }
+  if (document_->strict_) document_->absent_.emplace_back(value_, name);
   return nullptr;
 }
 
@@ -351,15 +388,13 @@ void JsonObject::Fail(std::string_view name, const absl::Status& why) const {
 
 void JsonObject::Fail(std::string_view name, const std::string& text, absl::StatusCode code) const {
   if (value_ == nullptr) return;
-  const Value* field = FindValue(name);
+  const Value* field = name.empty() ? nullptr : FindValue(name);
+  if (field == nullptr && document_->ok()) document_->incomplete_ = value_;
   field != nullptr ? document_->Fail(*field, {}, text, code) : document_->Fail(*value_, name, text, code);
 }
 
 void JsonObject::RejectUnknownFields() const {
-  if (value_ == nullptr) return;
-  for (const Value* field = value_ + 1; field < value_ + value_->size; field += field->size) {
-    if (!field->used) document_->Fail(*field, {}, " is not expected here");
-  }
+  if (value_ != nullptr) document_->RejectUnknownFields(*value_);
 }
 
 }  // namespace raftly

@@ -8,6 +8,9 @@
 //
 // Callers check for errors once, after reading: the document keeps the first error, and a value that cannot be read is
 // empty, 0 or false.
+//
+// JsonDocument tolerates unknown fields, as a reader of another node's messages must. Read requests and files that
+// users have written with StrictJsonDocument.
 #pragma once
 
 #include <concepts>
@@ -65,6 +68,7 @@ class JsonDocument {
 
  private:
   friend class JsonObject;
+  friend class StrictJsonDocument;
   class Builder;
   class FlatReader;
   enum class Kind { kNull, kBool, kNumber, kString, kArray, kObject };
@@ -84,12 +88,40 @@ class JsonDocument {
   // To report a missing field, pass its name as `field` and the object that lacks it as `value`.
   bool Fail(const Value& value, std::string_view field, std::string_view what,
             absl::StatusCode code = absl::StatusCode::kInvalidArgument);
+  // Reports the first field of `object` that the caller has not looked for.
+  void RejectUnknownFields(const Value& object);
   std::string PositionOf(size_t offset) const;
 
   std::string_view text_;
   std::vector<Value> values_;
   std::forward_list<std::string> unescaped_;
   absl::Status status_;
+  const Value* incomplete_ = nullptr;  // set if `status_` is about a field that this object lacks, or about all of it
+
+  bool strict_ = false;
+  // If `strict_`: each absent field that the caller has looked for, and the object that lacks it.
+  std::vector<std::pair<const Value*, std::string>> absent_;
+};
+
+// A document in which nothing is ignored: every field must be read, and none may be null. A misnamed or unset condition
+// is therefore an error, and not an absent condition.
+//
+//   StrictJsonDocument body(R"({"value":"a","leas":7})");
+//   const auto value = body.object().Get<std::string>("value");
+//   const auto lease = body.object().Find<uint64_t>("lease");
+//   body.Finish();  // field "leas" is not expected here (line 1, column 21); the nearest valid field is "lease" …
+class StrictJsonDocument : private JsonDocument {
+ public:
+  // `text` must outlive the document, which refers to it.
+  explicit StrictJsonDocument(std::string_view text) : JsonDocument(text) { strict_ = true; }
+  explicit StrictJsonDocument(std::same_as<std::string> auto&& text) = delete;
+
+  using JsonDocument::object;
+  using JsonDocument::objects;
+
+  // Returns the first error from parsing or reading, or an error for a field at any depth that was not read. Call it
+  // after reading. If an object lacks a field and has an unknown one, the unknown one is reported: it is often a typo.
+  absl::Status Finish();
 };
 
 // A view of one object in a JsonDocument. The document must outlive the view. If the object was missing or invalid, the

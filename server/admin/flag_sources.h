@@ -39,9 +39,11 @@ std::map<std::string, std::string> EnvironmentVariables();
 std::string VariableOf(const std::string& flag);
 
 // Returns the flags of the configuration file, the environment and `command_line`, in this order, so later values
-// override earlier ones. The environment is ignored if `command_line` contains a command.
+// override earlier ones. The environment is ignored if `command_line` contains a command. A RAFTLY_ variable that sets
+// no flag is an error if it looks misspelled, and otherwise adds a line to `warnings`.
 absl::StatusOr<std::vector<FlagValue>> CollectFlags(const std::vector<FlagValue>& command_line,
-                                                    const FlagSources& sources, const KnownFlags& known);
+                                                    const FlagSources& sources, const KnownFlags& known,
+                                                    std::vector<std::string>& warnings);
 
 // Parses the flag at `arguments[at]`. If its value is the next argument, also advances `at` to that argument.
 absl::StatusOr<FlagValue> ReadFlag(const std::vector<std::string>& arguments, size_t& at, const KnownFlags& known);

@@ -169,6 +169,8 @@ absl::Status SetHealthCheck(Options& options, const std::string& value) {
 
 absl::Status SetDirectoryAction(std::string_view flag, const std::string& value, Options::Action action,
                                 Options& options) {
+  // "-inspect DIR -recover DIR" may be meant as a dry run, so it must not change the directory.
+  if (!options.directory.empty()) return FlagError(flag, value, "use only one -inspect or -recover");
   options.action = action;
   options.directory = value;
   return value.empty() ? FlagError(flag, value, "the directory is empty") : absl::OkStatus();
@@ -400,7 +402,7 @@ absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, 
     }
     command_line.push_back(*std::move(flag));
   }
-  auto flags = CollectFlags(command_line, sources, known);
+  auto flags = CollectFlags(command_line, sources, known, options.warnings);
   if (!flags.ok()) return flags.status();
   options.flags = *std::move(flags);
   for (const auto& [name, value, origin] : options.flags) {

@@ -20,7 +20,8 @@ ChaosApi::ChaosApi(NodeId self, std::function<std::vector<NodeId>()> nodes, Inje
 
 void ChaosApi::Register(Router& router) {
   router.Add("GET", "/api/chaos/rules", NonBlocking([this](const HttpRequest&) { return List(); }));
-  router.Add("POST", "/api/chaos/apply", Blocking([this](const HttpRequest& request) { return Apply(request); }));
+  router.Add("POST", "/api/chaos/apply", Blocking([this](const HttpRequest& request) { return Apply(request); }),
+             {.body = true});
   router.Add("POST", "/api/chaos/heal", NonBlocking([this](const HttpRequest&) { return Heal(); }));
   router.Add("DELETE", kRulePath, NonBlocking([this](const HttpRequest& request) { return Remove(request); }));
   router.Add("GET", "/api/links", NonBlocking([this](const HttpRequest&) { return Links(); }));
@@ -31,12 +32,9 @@ HttpResponse ChaosApi::List() const {
 }
 
 HttpResponse ChaosApi::Apply(const HttpRequest& request) {
-  const auto rules = ParseRules(request.body, nodes_());
-  if (!rules.ok()) return BadRequest(rules.status());
-  JsonDocument body(request.body);
-  const FaultLifetime lifetime = ReadLifetime(body.object());
-  if (!body.ok()) return BadRequest(body.status());
-  const auto ids = faults_.Install(*rules, lifetime);
+  const auto faults = ParseFaults(request.body, nodes_());
+  if (!faults.ok()) return BadRequest(faults.status());
+  const auto ids = faults_.Install(faults->rules, faults->lifetime);
   if (!ids.ok()) return BadRequest(ids.status());
   return {.body = absl::StrCat("{\"installed\":", JsonStrings(*ids), ",\"node\":", JsonString(self_), "}")};
 }

@@ -26,8 +26,9 @@ Rule ReadRule(const JsonObject& object, absl::Span<const NodeId> nodes) {
     rule.action = ReadDelay(object.Get<JsonObject>("params"));
   } else if (action == "loss") {
     rule.action = Loss{object.Get<JsonObject>("params").Get<double>("loss_rate")};
-  } else if (action != "drop") {
-    object.Fail("action", "must be drop, delay or loss");
+  } else {
+    object.Find<JsonObject>("params");  // may be present, but must be empty
+    if (action != "drop") object.Fail("action", "must be drop, delay or loss");
   }
   object.Fail("", Validate(rule));
   return rule;
@@ -64,14 +65,15 @@ std::string ToJson(absl::Span<const Rule> rules) {
   return json + "]";
 }
 
-absl::StatusOr<std::vector<Rule>> ParseRules(const std::string& body, absl::Span<const NodeId> nodes) {
-  JsonDocument document(body);
-  std::vector<Rule> rules;
+absl::StatusOr<RequestedFaults> ParseFaults(const std::string& body, absl::Span<const NodeId> nodes) {
+  StrictJsonDocument document(body);
+  RequestedFaults faults;
   for (const JsonObject& rule : document.object().Get<std::vector<JsonObject>>("rules")) {
-    rules.push_back(ReadRule(rule, nodes));
+    faults.rules.push_back(ReadRule(rule, nodes));
   }
-  if (!document.ok()) return document.status();
-  return rules;
+  faults.lifetime = ReadLifetime(document.object());
+  if (absl::Status status = document.Finish(); !status.ok()) return status;
+  return faults;
 }
 
 FaultLifetime ReadLifetime(const JsonObject& object) {

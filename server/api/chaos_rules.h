@@ -24,8 +24,13 @@ std::string ToJson(absl::Span<const Rule> rules);
 // Describes the effect of a rule for people, for example "messages to node3 are dropped".
 std::string DescribeRule(const Rule& rule);
 
-// Reads the field "rules" of a request body. `nodes` are the node ids that a rule may contain.
-absl::StatusOr<std::vector<Rule>> ParseRules(const std::string& body, absl::Span<const NodeId> nodes);
+struct RequestedFaults {
+  std::vector<Rule> rules;
+  FaultLifetime lifetime;
+};
+
+// Parses the body of POST /api/chaos/apply. `nodes` are the node ids that a rule may contain.
+absl::StatusOr<RequestedFaults> ParseFaults(const std::string& body, absl::Span<const NodeId> nodes);
 
 // Reads the optional JSON field "for_ms".
 FaultLifetime ReadLifetime(const JsonObject& object);

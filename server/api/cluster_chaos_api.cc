@@ -45,10 +45,14 @@ std::string RowJson(const NodeId& node, const FanOut::Body& body) {
 void ClusterChaosApi::Register(Router& router) {
   const std::string base = "/api/cluster/chaos/";
   router.Add("GET", base + "state", Blocking([this](const HttpRequest&) { return State(); }));
-  router.Add("POST", base + "isolate", Blocking([this](const HttpRequest& request) { return Isolate(request); }));
-  router.Add("POST", base + "partition", Blocking([this](const HttpRequest& request) { return Partition(request); }));
-  router.Add("POST", base + "delay", Blocking([this](const HttpRequest& request) { return Delay(request); }));
-  router.Add("POST", base + "loss", Blocking([this](const HttpRequest& request) { return Loss(request); }));
+  router.Add("POST", base + "isolate", Blocking([this](const HttpRequest& request) { return Isolate(request); }),
+             {.body = true});
+  router.Add("POST", base + "partition", Blocking([this](const HttpRequest& request) { return Partition(request); }),
+             {.body = true});
+  router.Add("POST", base + "delay", Blocking([this](const HttpRequest& request) { return Delay(request); }),
+             {.body = true});
+  router.Add("POST", base + "loss", Blocking([this](const HttpRequest& request) { return Loss(request); }),
+             {.body = true});
   router.Add("POST", base + "heal", Blocking([this](const HttpRequest&) { return Heal(); }));
 }
 
@@ -59,21 +63,21 @@ HttpResponse ClusterChaosApi::State() {
 // Drops all messages to and from one node. Both that node and its peers are told to drop them. So each link is cut even
 // if our instruction reaches only one of its two ends.
 HttpResponse ClusterChaosApi::Isolate(const HttpRequest& request) {
-  JsonDocument body(request.body);
+  StrictJsonDocument body(request.body);
   const NodeId node = ReadNode(body.object(), "node", fan_out_.nodes());
   const FaultLifetime lifetime = ReadLifetime(body.object());
-  if (!body.ok()) return BadRequest(body.status());
+  if (absl::Status status = body.Finish(); !status.ok()) return BadRequest(status);
   return Install("isolate", fan_out_.nodes(), BothDirections("isolate", node, Drop{}), lifetime);
 }
 
 HttpResponse ClusterChaosApi::Partition(const HttpRequest& request) {
-  JsonDocument body(request.body);
+  StrictJsonDocument body(request.body);
   const JsonObject ends = body.object();
   const NodeId a = ReadNode(ends, "a", fan_out_.nodes());
   const NodeId b = ReadNode(ends, "b", fan_out_.nodes());
   if (a == b) ends.Fail("b", "must be another node than \"a\"");
   const FaultLifetime lifetime = ReadLifetime(body.object());
-  if (!body.ok()) return BadRequest(body.status());
+  if (absl::Status status = body.Finish(); !status.ok()) return BadRequest(status);
   const auto cut = [](const NodeId& from, const NodeId& to) {
     return Rule{.id = absl::StrCat("partition-", from, "-", to), .from_node = from, .to_node = to, .action = Drop{}};
   };
@@ -83,22 +87,22 @@ HttpResponse ClusterChaosApi::Partition(const HttpRequest& request) {
 // Delays all messages to and from one node. Only that node applies the delay: if its peers did too, each message would
 // be delayed twice.
 HttpResponse ClusterChaosApi::Delay(const HttpRequest& request) {
-  JsonDocument body(request.body);
+  StrictJsonDocument body(request.body);
   const NodeId node = ReadNode(body.object(), "node", fan_out_.nodes());
   const raftly::Delay delay = ReadDelay(body.object());
   const FaultLifetime lifetime = ReadLifetime(body.object());
-  if (!body.ok()) return BadRequest(body.status());
+  if (absl::Status status = body.Finish(); !status.ok()) return BadRequest(status);
   return Install("delay", {node}, BothDirections("delay", node, delay), lifetime);
 }
 
 HttpResponse ClusterChaosApi::Loss(const HttpRequest& request) {
-  JsonDocument body(request.body);
+  StrictJsonDocument body(request.body);
   const JsonObject loss = body.object();
   const NodeId node = ReadNode(loss, "node", fan_out_.nodes());
   const std::vector<Rule> rules = BothDirections("loss", node, raftly::Loss{loss.Get<double>("loss_rate")});
   loss.Fail("", Validate(rules.front()));
   const FaultLifetime lifetime = ReadLifetime(body.object());
-  if (!body.ok()) return BadRequest(body.status());
+  if (absl::Status status = body.Finish(); !status.ok()) return BadRequest(status);
   return Install("loss", {node}, rules, lifetime);
 }
 

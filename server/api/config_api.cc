@@ -20,17 +20,18 @@ ConfigApi::ConfigApi(NodeId self, Timings current, std::function<void(Timings)> 
 
 void ConfigApi::Register(Router& router) {
   router.Add("GET", "/api/config", NonBlocking([this](const HttpRequest&) { return Describe(); }));
-  router.Add("POST", "/api/config", Blocking([this](const HttpRequest& request) { return Change(request); }));
+  router.Add("POST", "/api/config", Blocking([this](const HttpRequest& request) { return Change(request); }),
+             {.body = true});
   router.Add(
       "GET", "/api/cluster/config", Blocking([this](const HttpRequest&) {
         return HttpResponse{.body = MergeTimings(fan_out_.Broadcast({.method = "GET", .target = "/api/config"}))};
       }));
-  router.Add("POST", "/api/cluster/config",
-             Blocking([this](const HttpRequest& request) { return ChangeAll(request); }));
+  router.Add("POST", "/api/cluster/config", Blocking([this](const HttpRequest& request) { return ChangeAll(request); }),
+             {.body = true});
 }
 
 absl::StatusOr<Timings> ConfigApi::Parse(const std::string& body, Timings current) {
-  JsonDocument document(body);
+  StrictJsonDocument document(body);
   const JsonObject object = document.object();
   // Reads the JSON field `name` into `timing`. Leaves `timing` unchanged if the field is absent or 0.
   const auto take = [&object](const char* name, int64_t low, int64_t high, Duration& timing) {
@@ -43,7 +44,7 @@ absl::StatusOr<Timings> ConfigApi::Parse(const std::string& body, Timings curren
                 absl::StrCat("must be below election_timeout_ms, but ", current.heartbeat / milliseconds(1),
                              " is not below ", current.election_timeout / milliseconds(1)));
   }
-  if (!document.ok()) return document.status();
+  if (absl::Status status = document.Finish(); !status.ok()) return status;
   return current;
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "raft/json/json.h"
@@ -107,10 +108,17 @@ void SendResult(HttpResponder reply, std::shared_ptr<const KvRequest> kv_request
 
 void KvApi::Register(Router& router) {
   const auto handle = [this](const HttpRequest& request, HttpResponder reply) { Handle(request, std::move(reply)); };
-  for (const char* method : {"GET", "PUT", "DELETE", "POST"}) router.Add(method, kKeysPrefix, handle);
-  for (const char* path : {kTransactionPath, kLeasesPath, kLeasesPrefix}) router.Add("POST", path, handle);
-  router.Add("DELETE", kLeasesPrefix, handle);
-  router.Add("GET", kLeasesPrefix,
+  const std::vector<std::string> retries = {"Idempotency-Key"};
+  const std::vector<std::string> conditions_and_retries = {"If-Match", "If-None-Match", "Idempotency-Key"};
+  router.Add("GET", kKeysPrefix, handle);
+  router.Add("PUT", kKeysPrefix, handle, {.body = true, .headers = conditions_and_retries});
+  router.Add("DELETE", kKeysPrefix, handle, {.headers = conditions_and_retries});
+  router.Add("POST", kKeysPrefix, handle, {.body = true, .headers = conditions_and_retries});
+  router.Add("POST", kTransactionPath, handle, {.body = true, .headers = retries});
+  router.Add("POST", kLeasesPath, handle, {.body = true, .headers = retries});
+  router.Add("POST", kKeepAliveRoute, handle, {.headers = retries});
+  router.Add("DELETE", kLeaseRoute, handle, {.headers = retries});
+  router.Add("GET", kLeaseRoute,
              [this](const HttpRequest& request, HttpResponder reply) { HandleGetLease(request, std::move(reply)); });
   router.Add("GET", "/keys",
              [this](const HttpRequest& request, HttpResponder reply) { HandleList(request, std::move(reply)); });

@@ -5,10 +5,8 @@
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "raft/json/json.h"
 #include "raft/json/utf8.h"
 #include "server/api/access/roles.h"
@@ -67,19 +65,20 @@ std::string SuccessBody(const KvRequest& kv_request, const KvResult& result) {
 std::string ETag(Index version) { return absl::StrCat("\"", version.value, "\""); }
 
 absl::StatusOr<KvWrite> ParseTransactionOf(const HttpRequest& request) {
-  const auto transaction = ParseTransaction(request.body);
-  if (!transaction.ok()) return transaction.status();
+  StrictJsonDocument body(request.body);
+  const Transaction transaction = ReadTransaction(body.object());
+  if (absl::Status status = body.Finish(); !status.ok()) return status;
   const auto allowed = [&](const auto& step) {
     return request.caller == nullptr || request.caller->MayAccess(step.key);
   };
-  if (!std::ranges::all_of(transaction->checks, allowed) || !std::ranges::all_of(transaction->then, allowed) ||
-      !std::ranges::all_of(transaction->otherwise, allowed)) {
+  if (!std::ranges::all_of(transaction.checks, allowed) || !std::ranges::all_of(transaction.then, allowed) ||
+      !std::ranges::all_of(transaction.otherwise, allowed)) {
     return absl::PermissionDeniedError(absl::StrCat(request.caller->name, " may only access keys with its prefixes"));
   }
-  auto write = MakeTransaction(*transaction);
+  auto write = MakeTransaction(transaction);
   const auto has_lease = [](const Transaction::Step& step) { return static_cast<bool>(step.lease); };
   if (write.ok() &&
-      (std::ranges::any_of(transaction->then, has_lease) || std::ranges::any_of(transaction->otherwise, has_lease))) {
+      (std::ranges::any_of(transaction.then, has_lease) || std::ranges::any_of(transaction.otherwise, has_lease))) {
     write->command = WithOwner(std::move(write->command), LeaseOwnerOf(request));
   }
   return write;
@@ -95,10 +94,10 @@ HttpResponse FailedPreconditionOfRead(const Preconditions& preconditions, Index 
 }
 
 absl::StatusOr<KvWrite> ParsePut(const HttpRequest& request, const std::string& key, Condition condition) {
-  JsonDocument body(request.body);
+  StrictJsonDocument body(request.body);
   const auto value = body.object().Get<std::string_view>("value");
   const LeaseId lease{body.object().Get<uint64_t>("lease", 0)};
-  if (!body.ok()) return body.status();
+  if (absl::Status status = body.Finish(); !status.ok()) return status;
   auto write = MakePut(key, value, condition);
   if (write.ok() && lease)
     write->command = WithOwner(WithLease(std::move(write->command), lease), LeaseOwnerOf(request));
@@ -107,13 +106,12 @@ absl::StatusOr<KvWrite> ParsePut(const HttpRequest& request, const std::string& 
 
 // Parses a body such as {"add":5} or {"append":"text"}.
 absl::StatusOr<KvWrite> ParseUpdate(const HttpRequest& request, const std::string& key, Condition condition) {
-  JsonDocument body(request.body);
+  StrictJsonDocument body(request.body);
   const JsonObject change = body.object();
   const auto add = change.Find<int64_t>("add");
   const auto append = change.Find<std::string_view>("append");
-  if (change.Has("lease")) change.Fail("lease", "is allowed only for PUT");
   if (add.has_value() == append.has_value()) change.Fail("", "needs one of the fields \"add\" and \"append\"");
-  if (!body.ok()) return body.status();
+  if (absl::Status status = body.Finish(); !status.ok()) return status;
   return add ? MakeAdd(key, *add, condition) : MakeAppend(key, *append, condition);
 }
 
@@ -147,40 +145,9 @@ int ToHttpStatus(KvResult::Code code) {
   return 503;
 }
 
-// Whether the Accept header lists application/json by name. The wildcard that curl sends by default does not count.
-bool AcceptsJson(const HttpRequest& request) {
-  for (const auto& [name, value] : request.headers) {
-    if (!absl::EqualsIgnoreCase(name, "Accept")) continue;
-    for (const absl::string_view item : absl::StrSplit(value, ',')) {
-      const absl::string_view type = absl::StripAsciiWhitespace(item.substr(0, item.find(';')));
-      if (absl::EqualsIgnoreCase(type, "application/json")) return true;
-    }
-  }
-  return false;
-}
-
-// Returns what the response to a successful PUT, POST or DELETE of a key contains.
-absl::StatusOr<KvRequest::ResponseBody> ResponseBodyOf(const HttpRequest& request) {
-  const auto wanted = QueryParameter(request.query(), "return");
-  if (!wanted.ok()) return wanted.status();
-  if (wanted->value_or("version") != "version")
-    return absl::InvalidArgumentError("return: want \"version\" or nothing");
-  if (request.method == "POST") return KvRequest::ResponseBody::kValue;
-  return wanted->has_value() || AcceptsJson(request) ? KvRequest::ResponseBody::kVersion
-                                                     : KvRequest::ResponseBody::kEmpty;
-}
-
 absl::StatusOr<KvRequest> ParseWithoutIdempotencyKey(const HttpRequest& request) {
-  auto preconditions = ParsePreconditions(request.headers);
-  if (!preconditions.ok()) return preconditions.status();
-  const Condition& condition = preconditions->all;
-  if (request.path() == kLeasesPath || request.path().starts_with(kLeasesPrefix)) {
-    if (condition) return absl::InvalidArgumentError("a request for a lease cannot have If-Match or If-None-Match");
-    return ParseLeaseWrite(request);
-  }
+  if (request.path().starts_with(kLeasesPath)) return ParseLeaseWrite(request);
   if (request.path() == kTransactionPath) {
-    if (condition)
-      return absl::InvalidArgumentError("a transaction cannot have If-Match or If-None-Match: use its field \"if\"");
     auto write = ParseTransactionOf(request);
     if (!write.ok()) return write.status();
     return KvRequest{.kind = KvRequest::Kind::kWrite,
@@ -188,6 +155,9 @@ absl::StatusOr<KvRequest> ParseWithoutIdempotencyKey(const HttpRequest& request)
                      .write = *std::move(write),
                      .response_body = KvRequest::ResponseBody::kJson};
   }
+  auto preconditions = ParsePreconditions(request);
+  if (!preconditions.ok()) return preconditions.status();
+  const Condition& condition = preconditions->all;
   auto key = PercentDecode(request.path().substr(sizeof kKeysPrefix - 1));
   if (!key.ok()) return key.status();
   KvRequest kv_request{.key = *std::move(key)};
@@ -199,9 +169,8 @@ absl::StatusOr<KvRequest> ParseWithoutIdempotencyKey(const HttpRequest& request)
     return kv_request;
   }
   kv_request.kind = KvRequest::Kind::kWrite;
-  const auto response_body = ResponseBodyOf(request);
-  if (!response_body.ok()) return response_body.status();
-  kv_request.response_body = *response_body;
+  kv_request.response_body =
+      request.method == "POST" ? KvRequest::ResponseBody::kValue : KvRequest::ResponseBody::kVersion;
   auto write = request.method == "POST"     ? ParseUpdate(request, kv_request.key, condition)
                : request.method == "DELETE" ? MakeDelete(kv_request.key, condition)
                                             : ParsePut(request, kv_request.key, condition);
@@ -223,8 +192,11 @@ absl::StatusOr<bool> IsStaleRead(const HttpRequest& request) {
 absl::StatusOr<KvRequest> ParseKvRequest(const HttpRequest& request) {
   auto kv_request = ParseWithoutIdempotencyKey(request);
   if (!kv_request.ok() || kv_request->is_read()) return kv_request;
-  const auto header = std::find_if(request.headers.begin(), request.headers.end(),
-                                   [](const auto& one) { return absl::EqualsIgnoreCase(one.first, kIdempotencyKey); });
+  const auto is_key = [](const auto& one) { return absl::EqualsIgnoreCase(one.first, kIdempotencyKey); };
+  if (std::ranges::count_if(request.headers, is_key) > 1) {
+    return absl::InvalidArgumentError("header \"Idempotency-Key\" is repeated");
+  }
+  const auto header = std::ranges::find_if(request.headers, is_key);
   if (header == request.headers.end()) return kv_request;
   const std::string_view key = header->second;
   if (key.empty() || key.size() > kMaxIdempotencyKeyBytes || !IsUtf8(key)) {

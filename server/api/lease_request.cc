@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "raft/json/json.h"
 #include "server/api/access/roles.h"
+#include "server/http/router.h"
 #include "server/kv/fingerprint.h"
 #include "server/kv/parse_number.h"
 
@@ -21,19 +22,17 @@ LeaseOwner LeaseOwnerOf(const HttpRequest& request) {
 }
 
 absl::StatusOr<LeaseId> ParseLeaseId(const HttpRequest& request) {
-  const std::string_view rest = request.path().substr(sizeof kLeasesPrefix - 1);
-  const std::string_view digits = rest.substr(0, rest.find('/'));
-  const auto id = ParseNumber<uint64_t>(digits);
-  if (id && rest.substr(digits.size()) == (request.method == "POST" ? "/keep-alive" : "")) return LeaseId{*id};
-  return absl::NotFoundError("unknown path: want GET or DELETE /api/leases/ID, or POST /api/leases/ID/keep-alive");
+  const auto id = ParseNumber<uint64_t>(IdInPath(kLeaseRoute, request.path()));
+  if (!id) return absl::NotFoundError("no such lease: the id of a lease is a number");
+  return LeaseId{*id};
 }
 
 absl::StatusOr<KvRequest> ParseLeaseWrite(const HttpRequest& request) {
   KvRequest parsed{.kind = KvRequest::Kind::kWrite, .key = {}};
   if (request.path() == kLeasesPath) {
-    JsonDocument body(request.body);
+    StrictJsonDocument body(request.body);
     parsed.ttl_ms = body.object().GetInRange<uint64_t>("ttl_ms", kMinLeaseTtlMs, kMaxLeaseTtlMs);
-    if (!body.ok()) return body.status();
+    if (absl::Status status = body.Finish(); !status.ok()) return status;
     parsed.write = {EncodeGrant(parsed.ttl_ms), Effect::kGrowsState};
     parsed.response_body = KvRequest::ResponseBody::kNewLease;
   } else {

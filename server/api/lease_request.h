@@ -11,12 +11,13 @@
 namespace raftly {
 
 inline constexpr char kLeasesPath[] = "/api/leases";
-inline constexpr char kLeasesPrefix[] = "/api/leases/";
+inline constexpr char kLeaseRoute[] = "/api/leases/{id}";
+inline constexpr char kKeepAliveRoute[] = "/api/leases/{id}/keep-alive";
 
 // Returns the id that identifies the requesting client as the owner of leases. The id is derived from the key prefixes
 // that the client's token may access. So a client keeps its leases if it gets a new token for the same prefixes.
 LeaseOwner LeaseOwnerOf(const HttpRequest& request);
-// Returns the id in the request's path, or NotFound if the path is unknown.
+// Returns the id in the request's path, or NotFound if it is not a number.
 absl::StatusOr<LeaseId> ParseLeaseId(const HttpRequest& request);
 // Parses a request that grants, renews or revokes a lease. Returns NotFound or InvalidArgument if it is invalid.
 absl::StatusOr<KvRequest> ParseLeaseWrite(const HttpRequest& request);

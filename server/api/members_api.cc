@@ -12,6 +12,7 @@
 #include "raft/node/membership_steps.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/node_id.h"
+#include "server/api/json_fields.h"
 #include "server/http/address.h"
 #include "server/http/url.h"
 
@@ -19,6 +20,7 @@ namespace raftly {
 namespace {
 
 constexpr std::string_view kBase = "/api/cluster/members";
+constexpr std::string_view kMemberRoute = "/api/cluster/members/{id}";
 constexpr size_t kMaxAddressLength = 262;  // enough for a host name of 255 bytes (RFC 1035), a colon and a port
 
 // ---- Responses ------------------------------------------------------------------------------------------------------
@@ -96,46 +98,39 @@ std::string ReadAddress(const JsonObject& body, std::string_view name, const Htt
   return ToString(*address);
 }
 
+// Only a request that adds a member has the field "learner": a replacement takes the role of the member it replaces.
 absl::StatusOr<MembershipRequest> ParseMembershipRequest(const HttpRequest& request) {
-  JsonDocument document(request.body);
+  StrictJsonDocument document(request.body);
   const JsonObject body = document.object();
   const MembershipRequest change{.id = body.Get<std::string>("id"),
                                  .member = {.peer_address = ReadAddress(body, "grpc", request),
                                             .client_address = ReadAddress(body, "http", request),
                                             .incarnation = body.Get<std::string>("incarnation", "")},
-                                 .learner = body.Get<bool>("learner", false)};
+                                 .learner = request.path() == kBase && body.Get<bool>("learner", false)};
   body.Fail("id", CheckNodeId(change.id));
-  if (!change.member.incarnation.empty() && !IsUniqueId(change.member.incarnation)) {
+  if (body.Has("incarnation") && !IsUniqueId(change.member.incarnation)) {
     body.Fail("incarnation", "must be 32 lowercase hexadecimal digits, or absent");
   }
   if (change.member.peer_address == change.member.client_address)
     body.Fail("http", "must differ from the address in \"grpc\"");
-  if (!document.ok()) return document.status();
+  if (absl::Status status = document.Finish(); !status.ok()) return status;
   return change;
 }
 
 // Rewrites the request's body with the full addresses from `change`, for forwarding to the leader. A short address such
 // as ":8001" implies the client's IP address, which the leader would not know.
 HttpRequest WithAddresses(HttpRequest request, const MembershipRequest& change) {
-  request.body = absl::StrCat("{\"id\":", JsonString(change.id), ",\"grpc\":", JsonString(change.member.peer_address),
-                              ",\"http\":", JsonString(change.member.client_address),
-                              ",\"incarnation\":", JsonString(change.member.incarnation),
-                              ",\"learner\":", change.learner ? "true" : "false", "}");
+  JsonFields body;
+  body.Text("id", change.id).Text("grpc", change.member.peer_address).Text("http", change.member.client_address);
+  if (!change.member.incarnation.empty()) body.Text("incarnation", change.member.incarnation);
+  if (change.learner) body.Bool("learner", true);
+  request.body = body.Close();
   return request;
 }
 
-// Splits a path such as "/api/cluster/members/node4/replace" into the percent-decoded node id ("node4") and the rest
-// ("replace"). The rest may be empty.
-absl::StatusOr<std::pair<NodeId, std::string>> PathOf(const HttpRequest& request) {
-  const std::string_view rest = request.path().substr(kBase.size() + 1);
-  const size_t slash = std::min(rest.find('/'), rest.size());
-  auto id = PercentDecode(rest.substr(0, slash));
-  if (!id.ok()) return id.status();
-  return std::pair(*std::move(id), std::string(slash == rest.size() ? rest.substr(slash) : rest.substr(slash + 1)));
-}
-
-HttpResponse NoSuchPath(const HttpRequest& request) {
-  return ErrorResponse(404, absl::StrCat("no such path: ", std::string(request.path())));
+// Returns the node id in a path such as "/api/cluster/members/node4/replace".
+absl::StatusOr<NodeId> MemberInPath(const HttpRequest& request) {
+  return PercentDecode(IdInPath(kMemberRoute, request.path()));
 }
 
 // ---- Checks and errors ----------------------------------------------------------------------------------------------
@@ -185,11 +180,13 @@ HttpResponse MembershipError(const absl::Status& status) {
 }  // namespace
 
 void MembersApi::Register(Router& router) {
-  const std::string below = absl::StrCat(std::string(kBase), "/");
+  const std::string member(kMemberRoute);
   router.Add("GET", kBase, Blocking([this](const HttpRequest& request) { return List(request); }));
-  router.Add("POST", kBase, Blocking([this](const HttpRequest& request) { return Add(request); }));
-  router.Add("POST", below, Blocking([this](const HttpRequest& request) { return ReplaceOrPromote(request); }));
-  router.Add("DELETE", below, Blocking([this](const HttpRequest& request) { return Remove(request); }));
+  router.Add("POST", kBase, Blocking([this](const HttpRequest& request) { return Add(request); }), {.body = true});
+  router.Add("DELETE", member, Blocking([this](const HttpRequest& request) { return Remove(request); }));
+  router.Add("POST", member + "/promote", Blocking([this](const HttpRequest& request) { return Promote(request); }));
+  router.Add("POST", member + "/replace", Blocking([this](const HttpRequest& request) { return Replace(request); }),
+             {.body = true});
 }
 
 // Returns the leader's member list, because only the leader knows each member's progress. Without a leader, returns
@@ -215,32 +212,36 @@ HttpResponse MembersApi::Add(const HttpRequest& request) const {
   return response;
 }
 
-HttpResponse MembersApi::ReplaceOrPromote(const HttpRequest& request) const {
-  const auto path = PathOf(request);
-  if (!path.ok()) return BadRequest(path.status());
-  const auto& [id, what] = *path;
-  if (what == "promote") {
-    return Change(request, [id = id](const Members& now) { return PromoteMember(now, id); });
-  }
-  if (what != "replace") return NoSuchPath(request);
+HttpResponse MembersApi::Promote(const HttpRequest& request) const {
+  const auto id = MemberInPath(request);
+  if (!id.ok()) return BadRequest(id.status());
+  return Change(request, [id = *id](const Members& now) { return PromoteMember(now, id); });
+}
+
+HttpResponse MembersApi::Replace(const HttpRequest& request) const {
+  const auto old = MemberInPath(request);
+  if (!old.ok()) return BadRequest(old.status());
   const auto change = ParseMembershipRequest(request);
   if (!change.ok()) return BadRequest(change.status());
-  return Change(WithAddresses(request, *change), [this, id = id, change = *change](const Members& now) {
+  const auto replace = [this, id = *old, change = *change](const Members& now) -> absl::StatusOr<Members> {
     Member member = change.member;
     // A request to replace the leader with itself only changes the leader's addresses. The leader keeps its data
     // directory, so keep that directory's id (`incarnation`).
     if (const NodeStatus status = dependencies_.status(); id == change.id && id == status.id) {
+      if (!member.incarnation.empty() && member.incarnation != status.incarnation) {
+        return absl::AlreadyExistsError(absl::StrCat(id, " is the leader, and has another incarnation"));
+      }
       member.incarnation = status.incarnation;
     }
     return ReplaceMember(now, id, change.id, std::move(member));
-  });
+  };
+  return Change(WithAddresses(request, *change), replace);
 }
 
 HttpResponse MembersApi::Remove(const HttpRequest& request) const {
-  const auto path = PathOf(request);
-  if (!path.ok()) return BadRequest(path.status());
-  if (!path->second.empty()) return NoSuchPath(request);
-  return Change(request, [id = path->first](const Members& now) { return RemoveMember(now, id); });
+  const auto id = MemberInPath(request);
+  if (!id.ok()) return BadRequest(id.status());
+  return Change(request, [id = *id](const Members& now) { return RemoveMember(now, id); });
 }
 
 HttpResponse MembersApi::Change(const HttpRequest& request,

@@ -37,7 +37,8 @@ class MembersApi {
   HttpResponse List(const HttpRequest& request) const;
   HttpResponse Add(const HttpRequest& request) const;
   HttpResponse Remove(const HttpRequest& request) const;
-  HttpResponse ReplaceOrPromote(const HttpRequest& request) const;
+  HttpResponse Promote(const HttpRequest& request) const;
+  HttpResponse Replace(const HttpRequest& request) const;
   HttpResponse Change(const HttpRequest& request,
                       const std::function<absl::StatusOr<Members>(const Members&)>& change) const;
 

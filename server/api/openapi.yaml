@@ -31,9 +31,11 @@ info:
       with these prefixes, for its own leases and for `/status`.
       Each address gets at most 10 such rejections per second; after that they
       are 429.
-    * JSON bodies are objects in UTF-8, at most 64 levels deep and with at most 200,000 values. Unknown fields are
-      ignored. A repeated field is an error. In an optional field, null means the same as absent. The error of a 400
-      names the field.
+    * JSON bodies are objects in UTF-8, at most 64 levels deep and with at most 200,000 values. A repeated field
+      is an error. The error of a 400 names the field.
+    * PUT, POST and DELETE ignore no input that could restrict them. They get 400 for an unknown field, a field that is
+      null, any query parameter, and an `If-…` or `Idempotency-Key` header that is empty or that the operation does not
+      list. An operation without a body also accepts `{}`.
     * Most operations under `/api/cluster/` contact all nodes in parallel, with a timeout of 400 ms. They succeed even
       if some nodes do not respond: the row of such a node has the field `error`, and its other fields are 0, "" or [].
     * Fault rules and timeouts that are set through the API are lost when the node restarts. Faults affect only Raft
@@ -167,13 +169,13 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IfNoneMatch'
-        - $ref: '#/components/parameters/Return'
       requestBody:
         required: true
         content:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               required: [value]
               properties:
                 value: { type: string, description: 'UTF-8, at most 1 MiB' }
@@ -212,6 +214,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               description: exactly one of the fields
               properties:
                 add: { type: integer, format: int64, description: 64-bit integer }
@@ -253,7 +256,6 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IfNoneMatch'
-        - $ref: '#/components/parameters/Return'
       responses:
         '200': { $ref: '#/components/responses/Written' }
         '400': { $ref: '#/components/responses/BadRequest' }
@@ -286,11 +288,13 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               properties:
                 if:
                   type: array
                   items:
                     type: object
+                    additionalProperties: false
                     required: [key, version]
                     properties:
                       key: { type: string }
@@ -514,6 +518,7 @@ paths:
           content:
             application/json:
               schema: { $ref: '#/components/schemas/SnapshotTaken' }
+        '400': { $ref: '#/components/responses/BadRequest' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
@@ -716,6 +721,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               required: [id]
               properties:
                 id:
@@ -783,14 +789,18 @@ paths:
         content:
           application/json:
             schema:
-              allOf:
-                - $ref: '#/components/schemas/NewMember'
-                - type: object
-                  properties:
-                    learner:
-                      type: boolean
-                      default: false
-                      description: "true: the node remains a learner, as a read replica"
+              type: object
+              additionalProperties: false
+              required: [id, grpc, http]
+              properties:
+                id: { $ref: '#/components/schemas/NodeId' }
+                grpc: { $ref: '#/components/schemas/NewAddress' }
+                http: { $ref: '#/components/schemas/NewAddress' }
+                incarnation: { $ref: '#/components/schemas/NewIncarnation' }
+                learner:
+                  type: boolean
+                  default: false
+                  description: "true: the node remains a learner, as a read replica"
             example: { id: node4, grpc: 'localhost:7004', http: 'localhost:8004', learner: true }
       responses:
         '200': { $ref: '#/components/responses/MembersChanged' }
@@ -903,6 +913,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               required: [ttl_ms]
               properties:
                 ttl_ms: { type: integer, format: int64, minimum: 1000, maximum: 31536000000 }
@@ -976,6 +987,9 @@ paths:
       operationId: keepLeaseAlive
       security: [{ token: [write] }, { session: [write] }]
       summary: Restart the time to live of a lease
+      description: A keep-alive is always safe to repeat. It is executed again even if it has an `Idempotency-Key`.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         '200': { $ref: '#/components/responses/LeaseStarted' }
         '400': { $ref: '#/components/responses/BadRequest' }
@@ -1155,6 +1169,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               required: [rules]
               properties:
                 rules:
@@ -1202,6 +1217,7 @@ paths:
                 required: [healed]
                 properties:
                   healed: { $ref: '#/components/schemas/NodeId' }
+        '400': { $ref: '#/components/responses/BadRequest' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
@@ -1239,6 +1255,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               required: [node]
               properties:
                 node: { $ref: '#/components/schemas/NodeId' }
@@ -1265,6 +1282,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               required: [a, b]
               properties:
                 a: { $ref: '#/components/schemas/NodeId' }
@@ -1293,6 +1311,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               required: [node, delay_ms]
               properties:
                 node: { $ref: '#/components/schemas/NodeId' }
@@ -1322,6 +1341,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               required: [node, loss_rate]
               properties:
                 node: { $ref: '#/components/schemas/NodeId' }
@@ -1356,6 +1376,7 @@ paths:
                   healed:
                     type: object
                     additionalProperties: { type: string }
+        '400': { $ref: '#/components/responses/BadRequest' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
@@ -1487,6 +1508,7 @@ paths:
           application/json:
             schema:
               type: object
+              additionalProperties: false
               required: [token]
               properties:
                 token: { type: string }
@@ -1506,6 +1528,7 @@ paths:
       summary: End the session of the cookie in the request
       responses:
         '200': { $ref: '#/components/responses/Session' }
+        '400': { $ref: '#/components/responses/BadRequest' }
         '403': { $ref: '#/components/responses/Forbidden' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
         default: { $ref: '#/components/responses/Rejected' }
@@ -1551,12 +1574,6 @@ components:
         again, even after a leader change or a restart. The outcome is kept for at least 60 seconds, and by default for
         60 minutes while it is among the last 100,000. At most 64 bytes.
       schema: { type: string }
-    Return:
-      name: return
-      in: query
-      description: '`version`: the response contains the version of the write. `Accept: application/json` does the same'
-      schema: { type: string, enum: [version] }
-      example: version
     IfMatch:
       name: If-Match
       in: header
@@ -1617,6 +1634,7 @@ components:
         application/json:
           schema:
             type: object
+            additionalProperties: false
             properties:
               election_timeout_ms: { type: integer, format: int64, description: 50 to 2000 }
               heartbeat_ms: { type: integer, format: int64, description: 10 to 500 }
@@ -1624,9 +1642,7 @@ components:
 
   responses:
     Written:
-      description: >-
-        The write is committed and applied. The response has a body only if the request has `return=version` or
-        `Accept: application/json`
+      description: The write is committed and applied
       headers:
         ETag: { $ref: '#/components/headers/ETag' }
       content:
@@ -1787,6 +1803,7 @@ components:
   schemas:
     Step:
       type: object
+      additionalProperties: false
       required: [op, key]
       properties:
         op: { type: string, enum: [get, put, delete, add, append] }
@@ -1969,18 +1986,22 @@ components:
           items: { $ref: '#/components/schemas/NodeLog' }
     NewMember:
       type: object
+      additionalProperties: false
       required: [id, grpc, http]
       properties:
         id: { $ref: '#/components/schemas/NodeId' }
-        grpc:
-          type: string
-          description: '`host:port` for peers. In `:port`, the host is the machine that sends the request'
-        http:
-          type: string
-          description: '`host:port` for clients. In `:port`, the host is the machine that sends the request'
-        incarnation:
-          type: string
-          description: 'id of the node''s data directory. If it is given, the node is accepted only with this directory'
+        grpc: { $ref: '#/components/schemas/NewAddress' }
+        http: { $ref: '#/components/schemas/NewAddress' }
+        incarnation: { $ref: '#/components/schemas/NewIncarnation' }
+    NewAddress:
+      type: string
+      description: >-
+        `host:port`; `grpc` is for peers, and `http` for clients. In `:port`, the host is the machine that sends the
+        request
+    NewIncarnation:
+      type: string
+      pattern: '^[0-9a-f]{32}$'
+      description: 'id of the node''s data directory. If it is given, the node is accepted only with this directory'
     Members:
       type: object
       additionalProperties: false
@@ -2069,6 +2090,7 @@ components:
         loss_rate: { $ref: '#/components/schemas/LossRate' }
     NewRule:
       type: object
+      additionalProperties: false
       required: [action]
       properties:
         id:

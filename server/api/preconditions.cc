@@ -10,6 +10,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "server/http/accepted_input.h"
 #include "server/kv/parse_number.h"
 
 namespace raftly {
@@ -29,8 +30,8 @@ std::optional<std::string> CombinedHeader(const HttpHeaders& headers, const char
 }
 
 // Parses a list of HTTP entity tags, such as `"17", W/"18"`, into key versions. Skips tags such as `"abc"`, which
-// cannot match any version.
-absl::StatusOr<std::vector<uint64_t>> ParseEntityTags(const char* header, std::string_view rest) {
+// cannot match any version. If `only_versions` is set, such tags and an empty list are errors.
+absl::StatusOr<std::vector<uint64_t>> ParseEntityTags(const char* header, std::string_view rest, bool only_versions) {
   const auto skip = [&rest](const char* any) {
     rest.remove_prefix(std::min(rest.find_first_not_of(any), rest.size()));
   };
@@ -44,32 +45,36 @@ absl::StatusOr<std::vector<uint64_t>> ParseEntityTags(const char* header, std::s
     const size_t next = rest.find_first_not_of(" \t", end + 1);
     if (next != rest.npos && rest[next] != ',') break;
     const std::string_view tag = rest.substr(begin, end - begin);
-    if (const auto version = ParseNumber<uint64_t>(tag); version && !tag.starts_with('0')) versions.push_back(*version);
+    if (const auto version = ParseNumber<uint64_t>(tag); version && !tag.starts_with('0')) {
+      versions.push_back(*version);
+    } else if (only_versions) {
+      break;
+    }
     rest.remove_prefix(end + 1);
   }
   skip(" \t,");
-  if (rest.empty()) return versions;
+  if (rest.empty() && !(only_versions && versions.empty())) return versions;
   return absl::InvalidArgumentError(
       absl::StrCat(header, ": want * or up to ", kMaxEntityTags, " versions in quotes, separated by commas"));
 }
 
 }  // namespace
 
-absl::StatusOr<Preconditions> ParsePreconditions(const HttpHeaders& headers) {
+absl::StatusOr<Preconditions> ParsePreconditions(const HttpRequest& request) {
   Condition if_match;
-  if (const auto text = CombinedHeader(headers, "If-Match"); text == "*") {
+  if (const auto text = CombinedHeader(request.headers, "If-Match"); text == "*") {
     if_match.none_of.push_back(kVersionOfAbsentKey);
   } else if (text) {
-    auto versions = ParseEntityTags("If-Match", *text);
+    auto versions = ParseEntityTags("If-Match", *text, /*only_versions=*/false);
     if (!versions.ok()) return versions.status();
     if_match.one_of = *std::move(versions);
   }
   Condition all = if_match;
-  if (const auto text = CombinedHeader(headers, "If-None-Match"); text == "*") {
+  if (const auto text = CombinedHeader(request.headers, "If-None-Match"); text == "*") {
     all.one_of.emplace();
     if (if_match.Holds(kVersionOfAbsentKey)) all.one_of->push_back(kVersionOfAbsentKey);
   } else if (text) {
-    const auto versions = ParseEntityTags("If-None-Match", *text);
+    const auto versions = ParseEntityTags("If-None-Match", *text, /*only_versions=*/ChangesSomething(request));
     if (!versions.ok()) return versions.status();
     all.none_of.insert(all.none_of.end(), versions->begin(), versions->end());
   }

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <functional>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -83,7 +84,7 @@ absl::Status ExpectedError(std::string_view what) {
 FlagSetter Text(std::string ClientCommand::*field) {
   return [field](ClientCommand& command, const std::string& value) {
     command.*field = value;
-    return absl::OkStatus();
+    return value.empty() ? ExpectedError("a value") : absl::OkStatus();
   };
 }
 
@@ -126,6 +127,12 @@ absl::Status StoreLimit(ClientCommand& command, const std::string& value) {
   return good ? absl::OkStatus() : ExpectedError("1 to 1000");
 }
 
+// The key may be empty, as it is for the first page.
+absl::Status StoreAfter(ClientCommand& command, const std::string& value) {
+  command.after = value;
+  return absl::OkStatus();
+}
+
 absl::Status StoreAbsent(ClientCommand& command, const std::string& value) {
   if (value == "true") command.if_version = 0;
   return value == "true" || value == "false" ? absl::OkStatus() : ExpectedError("true or false");
@@ -150,7 +157,7 @@ const std::map<std::string, Flag>& Flags() {
       {"once", {{Verb::kLeaseKeepAlive}, true, Boolean(&ClientCommand::once)}},
       {"stale", {{Verb::kGet, Verb::kList}, true, Boolean(&ClientCommand::stale)}},
       {"limit", {{Verb::kList}, false, StoreLimit}},
-      {"after", {{Verb::kList}, false, Text(&ClientCommand::after)}},
+      {"after", {{Verb::kList}, false, StoreAfter}},
       {"values", {{Verb::kList}, true, Boolean(&ClientCommand::values)}},
       {"all", {{Verb::kList}, true, Boolean(&ClientCommand::all)}},
       {"from", {{Verb::kWatch}, false, Number(&ClientCommand::from, 1)}},
@@ -226,12 +233,20 @@ class ArgumentReader {
 
   absl::Status TakeFlag(const Flag& flag) {
     const std::string& word = words_[at_++];
+    // A later flag must not silently replace an earlier condition, lease or idempotency key.
+    if (!flag.verbs.empty() && !taken_.insert(NameIn(word)).second) {
+      return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(word), " is repeated"));
+    }
+    if (taken_.contains("if-version") && taken_.contains("if-absent")) {
+      return absl::InvalidArgumentError("use either -if-version or -if-absent");
+    }
     const size_t equals = word.find('=');
     std::string value = "true";
     if (equals != std::string::npos) {
       value = word.substr(equals + 1);
     } else if (!flag.boolean) {
-      if (at_ == words_.size()) {
+      // After an unset shell variable, as in "-idempotency-key $key -if-absent", the next flag is not the value.
+      if (at_ == words_.size() || FlagOf(words_[at_]) != nullptr) {
         const bool file = NameIn(word) == "ca" || NameIn(word) == "token-file";
         return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(word), " needs a ", file ? "file" : "value"));
       }
@@ -246,6 +261,7 @@ class ArgumentReader {
   const std::vector<std::string>& words_;
   ClientCommand& command_;
   size_t at_ = 0;
+  std::set<std::string> taken_;  // the flags of the command that were read so far
 };
 
 absl::Status CheckEndpoints(const ClientCommand& command) {
@@ -292,11 +308,9 @@ absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand
   const std::string first = operands.empty() ? "" : operands[0];
   switch (command.verb) {
     case Verb::kBackup:
-      command.file = first;
-      return first.empty() ? absl::InvalidArgumentError("the file's name is empty") : absl::OkStatus();
     case Verb::kTransaction:
-      command.file = first.empty() ? "-" : first;
-      return absl::OkStatus();
+      command.file = operands.empty() ? "-" : first;
+      return command.file.empty() ? absl::InvalidArgumentError("the file's name is empty") : absl::OkStatus();
     case Verb::kList:
     case Verb::kWatch:
     case Verb::kStatus:
@@ -312,7 +326,7 @@ absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand
       return Checked("ID", first, Number(&ClientCommand::lease, 1)(command, first));
     case Verb::kLeader:
       command.member = first;
-      return first.empty() ? absl::OkStatus() : Checked("ID", first, CheckNodeId(first));
+      return operands.empty() ? absl::OkStatus() : Checked("ID", first, CheckNodeId(first));
     case Verb::kMemberList:
       return absl::OkStatus();
     case Verb::kMemberRemove:

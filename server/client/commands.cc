@@ -229,7 +229,8 @@ class Runner {
   }
 
   absl::Status Revoke(client::Client& client, const client::WriteOptions& write) {
-    if (absl::Status status = client.RevokeLease(write.lease, write); !status.ok()) return status;
+    if (absl::Status status = client.RevokeLease(write.lease, {.idempotency_key = write.idempotency_key}); !status.ok())
+      return status;
     PrintLine(command_.json ? absl::StrCat("{\"id\":", write.lease, "}")
                             : absl::StrCat("OK: revoked lease ", write.lease));
     return absl::OkStatus();

@@ -50,6 +50,12 @@ absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const Wr
   return answer;
 }
 
+// Rejects the options that only a write to a single key can obey, so that they are not silently dropped.
+absl::Status CheckOnlyIdempotencyKey(const WriteOptions& options) {
+  if (!options.if_version && options.lease == 0) return absl::OkStatus();
+  return absl::InvalidArgumentError("if_version and lease do not apply to transactions and leases");
+}
+
 absl::StatusOr<uint64_t> VersionFromResponse(const absl::StatusOr<Response>& answer) {
   if (!answer.ok()) return answer.status();
   return ParseETag(answer->etag);
@@ -117,6 +123,7 @@ absl::StatusOr<uint64_t> Client::Put(const std::string& key, const std::string& 
 }
 
 absl::StatusOr<uint64_t> Client::Delete(const std::string& key, const WriteOptions& options) {
+  if (options.lease != 0) return absl::InvalidArgumentError("lease applies only to Put");
   Request request = Write("DELETE", key, "", options);
   request.key_optional = !options.if_version;
   return VersionFromResponse(Perform(*endpoints_, std::move(request), options, deadline_));
@@ -153,12 +160,14 @@ absl::StatusOr<TransactionResult> Client::Transact(const Transaction& transactio
 }
 
 absl::StatusOr<std::string> Client::TransactJson(const std::string& json, const WriteOptions& options) {
+  if (absl::Status status = CheckOnlyIdempotencyKey(options); !status.ok()) return status;
   auto answer = Perform(*endpoints_, {.method = "POST", .target = "/api/txn", .body = json}, options, deadline_);
   if (!answer.ok()) return answer.status();
   return std::move(answer->body);
 }
 
 absl::StatusOr<Lease> Client::GrantLease(std::chrono::milliseconds ttl, const WriteOptions& options) {
+  if (absl::Status status = CheckOnlyIdempotencyKey(options); !status.ok()) return status;
   const Request request{
       .method = "POST", .target = "/api/leases", .body = absl::StrCat("{\"ttl_ms\":", ttl.count(), "}")};
   return LeaseFromResponse(Perform(*endpoints_, request, options, deadline_));
@@ -176,6 +185,7 @@ absl::StatusOr<Lease> Client::KeepAlive(uint64_t id, std::chrono::milliseconds d
 }
 
 absl::Status Client::RevokeLease(uint64_t id, const WriteOptions& options) {
+  if (absl::Status status = CheckOnlyIdempotencyKey(options); !status.ok()) return status;
   MarkRevoked(id);
   return Perform(*endpoints_, {.method = "DELETE", .target = LeaseTarget(id)}, options, deadline_).status();
 }

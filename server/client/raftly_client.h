@@ -71,6 +71,7 @@ struct ClientOptions {
   std::optional<std::chrono::milliseconds> first_contact_timeout = {};
 };
 
+// A call fails with kInvalidArgument if it cannot obey an option that is set.
 struct WriteOptions {
   // Write only if the key currently has this version. Version 0 means that the key must not exist.
   std::optional<uint64_t> if_version = {};
@@ -222,7 +223,7 @@ class Client {
   absl::StatusOr<VersionedValue> Append(const std::string& key, const std::string& text,
                                         const WriteOptions& options = {});
   absl::StatusOr<Page> List(const ListOptions& options);
-  // Executes a transaction. Ignores WriteOptions::if_version.
+  // Executes a transaction. Its conditions and leases are part of `transaction`, not of `options`.
   absl::StatusOr<TransactionResult> Transact(const Transaction& transaction, const WriteOptions& options = {});
   // Like Transact, but takes and returns raw JSON in the format of POST /api/txn.
   absl::StatusOr<std::string> TransactJson(const std::string& json, const WriteOptions& options = {});

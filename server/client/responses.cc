@@ -58,10 +58,11 @@ std::string StepsToJson(const std::vector<Step>& steps) {
   for (const Step& step : steps) {
     const std::string_view op = kOps[static_cast<size_t>(step.op)];
     absl::StrAppend(&json, json.size() > 1 ? "," : "", "{\"op\":", JsonString(op), ",\"key\":", JsonString(step.key));
-    if (step.op == Step::Op::kPut || step.op == Step::Op::kAppend) {
+    // Fields that are set but do not belong to the operation are sent too, so that the server rejects the step.
+    if (step.op == Step::Op::kPut || step.op == Step::Op::kAppend || !step.value.empty()) {
       absl::StrAppend(&json, ",\"value\":", JsonString(step.value));
     }
-    if (step.op == Step::Op::kAdd) absl::StrAppend(&json, ",\"by\":", step.delta);
+    if (step.op == Step::Op::kAdd || step.delta != 0) absl::StrAppend(&json, ",\"by\":", step.delta);
     json += LeaseField(step.lease) + "}";
   }
   return json + "]";

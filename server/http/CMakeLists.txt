@@ -7,7 +7,7 @@ if(NOT RAFTLY_BUILD_PROGRAMS)
   return()
 endif()
 add_library(raftly_http STATIC
-  client_socket.cc connections.cc fd_limit.cc http_connection.cc http_message.cc http_handler.cc http_server.cc
+  accepted_input.cc client_socket.cc connections.cc fd_limit.cc http_connection.cc http_message.cc http_handler.cc http_server.cc
   response_stream.cc poller.cc request_head.cc request_reader.cc response_writer.cc router.cc tls_context.cc
   tls_socket.cc worker_pool.cc)
 target_link_libraries(raftly_http PUBLIC raftly_env raftly_http_client absl::any_invocable

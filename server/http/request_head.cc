@@ -136,6 +136,14 @@ OptionalError CheckHost(RequestHead& head) {
   return TakeAbsoluteTarget(head.request);
 }
 
+// A second token could be the one with fewer permissions, so it must not be ignored.
+OptionalError CheckAuthorization(const RequestHead& head) {
+  size_t headers = 0;
+  FindAndCount(head.request.headers, "Authorization", headers);
+  if (headers > 1) return HttpError{400, "more than one Authorization header"};
+  return std::nullopt;
+}
+
 OptionalError CheckTransferEncoding(RequestHead& head) {
   std::string_view final_coding;
   size_t codings = 0;
@@ -247,6 +255,7 @@ std::optional<HttpError> ValidateHeaders(RequestHead& head, size_t max_body_byte
   ForEachItem(head.request.headers, "Connection",
               [&](std::string_view item) { head.close_connection |= EqualsIgnoreCase(item, "close"); });
   if (auto rejection = CheckHost(head)) return rejection;
+  if (auto rejection = CheckAuthorization(head)) return rejection;
   if (auto rejection = CheckTransferEncoding(head)) return rejection;
   if (auto rejection = CheckLength(head, max_body_bytes)) return rejection;
   if (auto rejection = CheckContentEncoding(head)) return rejection;

@@ -4,18 +4,33 @@
 #include <utility>
 
 namespace raftly {
+namespace {
+
+constexpr std::string_view kIdSegment = "{id}";
+
+}  // namespace
 
 bool RouteMatches(std::string_view route, std::string_view path) {
   if (route.size() > 1 && route.back() == '/') return path.starts_with(route);
-  return route == path;
+  const size_t id_at = route.find(kIdSegment);
+  if (id_at == route.npos) return route == path;
+  if (!path.starts_with(route.substr(0, id_at))) return false;
+  const std::string_view id = IdInPath(route, path);
+  return !id.empty() && path.substr(id_at + id.size()) == route.substr(id_at + kIdSegment.size());
 }
 
-void Router::Add(std::string_view method, std::string_view path, HttpHandler handler) {
-  Add(path, {std::string(method), std::move(handler)});
+std::string_view IdInPath(std::string_view route, std::string_view path) {
+  path.remove_prefix(route.find(kIdSegment));
+  return path.substr(0, path.find('/'));
 }
 
-void Router::AddPriority(std::string_view method, std::string_view path, SyncHttpHandler function) {
-  Add(path, {std::string(method), NonBlocking(std::move(function)), true});
+void Router::Add(std::string_view method, std::string_view path, HttpHandler handler, AcceptedInput accepted) {
+  Add(path, {std::string(method), std::move(handler), std::move(accepted)});
+}
+
+void Router::AddPriority(std::string_view method, std::string_view path, SyncHttpHandler function,
+                         AcceptedInput accepted) {
+  Add(path, {std::string(method), NonBlocking(std::move(function)), std::move(accepted), true});
 }
 
 void Router::Add(std::string_view path, Method method) {
@@ -65,7 +80,10 @@ std::vector<std::string> Router::paths() const {
 void Router::Dispatch(const HttpRequest& request, HttpResponder reply) const {
   const Route* route = Find(request.path());
   if (route == nullptr) return reply(ErrorResponse(404, "no such path"));
-  if (const Method* method = Find(*route, request.method)) return method->handler(request, std::move(reply));
+  if (const Method* method = Find(*route, request.method)) {
+    const absl::Status input = ChangesSomething(request) ? CheckInput(request, method->accepted) : absl::OkStatus();
+    return input.ok() ? method->handler(request, std::move(reply)) : reply(BadRequest(input));
+  }
   std::string allowed;
   for (const Method& method : route->methods) {
     allowed += (allowed.empty() ? "" : ", ") + method.name + (method.name == "GET" ? ", HEAD" : "");

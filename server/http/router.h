@@ -6,27 +6,32 @@
 #include <utility>
 #include <vector>
 
+#include "server/http/accepted_input.h"
 #include "server/http/http_application.h"
 #include "server/http/http_handler.h"
 
 namespace raftly {
 
 // Whether a request for `path` matches `route`. A route that ends in '/', such as "/keys/", matches every path that
-// begins with it. All other routes, and the root route "/", require an exact match.
+// begins with it. In a route such as "/api/leases/{id}", "{id}" matches one segment that is not empty. All other
+// routes, and the root route "/", require an exact match.
 bool RouteMatches(std::string_view route, std::string_view path);
+// Returns the segment of `path` that stands for "{id}" in `route`, still percent-encoded. Requires: the two match.
+std::string_view IdInPath(std::string_view route, std::string_view path);
 
 // Add all routes before the server starts. After that, the router does not change and is thread-safe.
 class Router : public HttpApplication {
  public:
   // Adds a handler. A `path` ending in '/', except "/" itself, matches all paths below it. A GET handler also serves
-  // HEAD.
-  void Add(std::string_view method, std::string_view path, HttpHandler handler);
+  // HEAD. A request that changes something reaches the handler only if it contains no other input than `accepted`.
+  void Add(std::string_view method, std::string_view path, HttpHandler handler, AcceptedInput accepted = {});
   // Adds a handler for health checks, status or metrics. Such requests are answered even if there are too many
   // connections. `function` must not block (see NonBlocking).
-  void AddPriority(std::string_view method, std::string_view path, SyncHttpHandler function);
+  void AddPriority(std::string_view method, std::string_view path, SyncHttpHandler function,
+                   AcceptedInput accepted = {});
 
-  // Passes the request to its handler. Replies 404 if the path is unknown, and 405 if the path does not support the
-  // method.
+  // Passes the request to its handler. Replies 404 if the path is unknown, 405 if the path does not support the
+  // method, and 400 if the handler does not accept the input.
   void Handle(HttpRequest& request, HttpResponder reply) const override { Dispatch(request, std::move(reply)); }
   // Like Handle, for requests from within this process. Waits for the response, and runs blocking handlers on the
   // calling thread.
@@ -43,6 +48,7 @@ class Router : public HttpApplication {
   struct Method {
     std::string name;
     HttpHandler handler;
+    AcceptedInput accepted;
     bool non_blocking = false;
   };
   struct Route {

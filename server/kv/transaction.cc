@@ -18,14 +18,15 @@ constexpr std::array<std::string_view, 5> kNames = {"get", "put", "delete", "add
 Step ReadStep(const JsonObject& object) {
   const auto op = std::find(kNames.begin(), kNames.end(), object.Get<std::string_view>("op"));
   if (op == kNames.end()) {
+    // Without a valid operation, the fields of every operation count as known.
+    for (const char* field : {"key", "value", "by", "lease"}) object.Has(field);
     object.Fail("op", "must be get, put, delete, add or append");
     return {};
   }
   Step step{.op = static_cast<Op>(op - kNames.begin()), .key = object.Get<std::string>("key")};
   if (step.op == Op::kPut || step.op == Op::kAppend) step.value = object.Get<std::string>("value");
   if (step.op == Op::kAdd) step.delta = object.Get<int64_t>("by");
-  step.lease = {object.Get<uint64_t>("lease", 0)};
-  if (step.lease && step.op != Op::kPut) object.Fail("lease", "is allowed only for put");
+  if (step.op == Op::kPut) step.lease = {object.Get<uint64_t>("lease", 0)};
   object.Fail("key", CheckKey(step.key));
   object.Fail("value", CheckValue(step.value));
   return step;
@@ -79,13 +80,16 @@ bool IsReadOnly(const Transaction& transaction) {
   return only_reads(transaction.then) && only_reads(transaction.otherwise);
 }
 
+Transaction ReadTransaction(const JsonObject& object) {
+  if (!object.Has("then") && !object.Has("else")) object.Fail("", "needs one of the fields \"then\" and \"else\"");
+  return {.checks = ReadEach(object, "if", ReadCheck),
+          .then = ReadEach(object, "then", ReadStep),
+          .otherwise = ReadEach(object, "else", ReadStep)};
+}
+
 absl::StatusOr<Transaction> ParseTransaction(std::string_view text) {
   JsonDocument document(text);
-  const JsonObject object = document.object();
-  if (!object.Has("then") && !object.Has("else")) object.Fail("", "needs one of the fields \"then\" and \"else\"");
-  Transaction transaction{.checks = ReadEach(object, "if", ReadCheck),
-                          .then = ReadEach(object, "then", ReadStep),
-                          .otherwise = ReadEach(object, "else", ReadStep)};
+  Transaction transaction = ReadTransaction(document.object());
   if (!document.ok()) return document.status();
   return transaction;
 }

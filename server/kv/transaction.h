@@ -17,6 +17,8 @@
 
 namespace raftly {
 
+class JsonObject;
+
 // Maximum number of conditions in `if`, and of steps in each of `then` and `else`.
 inline constexpr size_t kMaxSteps = 128;
 inline constexpr size_t kMaxResultBytes = size_t{4} << 20;  // maximum total size of a transaction's results
@@ -51,8 +53,10 @@ std::string_view ToString(Transaction::Step::Op op);
 // Whether the transaction only reads, whichever branch it takes.
 bool IsReadOnly(const Transaction& transaction);
 
-// Parses a transaction from a JSON object with the fields `if`, `then` and `else`. Returns InvalidArgument with the
-// name of the invalid field, or OutOfRange if a string or list is too long.
+// Reads the fields `if`, `then` and `else`. Reports errors to the object's document: InvalidArgument with the name of
+// the invalid field, or OutOfRange if a string or list is too long.
+Transaction ReadTransaction(const JsonObject& object);
+// Parses a transaction in the log, with the errors of ReadTransaction. Ignores unknown fields.
 absl::StatusOr<Transaction> ParseTransaction(std::string_view text);
 // Encodes the transaction as a command for the log. Returns OutOfRange if it exceeds kMaxCommandBytes.
 absl::StatusOr<std::string> EncodeTransaction(const Transaction& transaction);

@@ -95,7 +95,7 @@ TEST_F(Api, EveryNodeServesReadsWritesAndDeletes) {
     const std::string key = "through-" + std::to_string(node);
     const Answer put = cluster().Put(node, key, "value");
     EXPECT_EQ(put.status, 200) << put.body;
-    EXPECT_EQ(put.body, "");
+    EXPECT_EQ(put.Header("etag"), "\"" + put.Field("version") + "\"");
     for (int reader = 1; reader <= 3; ++reader) {
       const Answer get = cluster().Get(reader, key);
       EXPECT_EQ(get.status, 200) << get.body;
@@ -104,7 +104,7 @@ TEST_F(Api, EveryNodeServesReadsWritesAndDeletes) {
     }
     const Answer deleted = cluster().Delete(node, key);
     EXPECT_EQ(deleted.status, 200) << deleted.body;
-    EXPECT_EQ(deleted.body, "");
+    EXPECT_EQ(deleted.Header("etag"), "\"" + deleted.Field("version") + "\"");
     for (int reader = 1; reader <= 3; ++reader) EXPECT_EQ(cluster().Get(reader, key).status, 404);
   }
 }

@@ -35,24 +35,6 @@ class Conditions : public ::testing::Test {
   TestCluster cluster_{3};
 };
 
-TEST_F(Conditions, WriteReturnsItsVersionOnlyOnRequest) {
-  const auto write = [&](const std::string& method, const std::string& query, const std::string& accept) {
-    return Ask(cluster_.http_port(2), method, "/keys/k" + query, method == "PUT" ? PutBody("v") : "", kTimeout,
-               {{"Accept", accept}});
-  };
-  for (const char* method : {"PUT", "DELETE"}) {
-    for (const Answer& answer : {write(method, "?return=version", "*/*"), write(method, "", "application/json"),
-                                 write(method, "", "text/html, Application/JSON;q=0.9")}) {
-      EXPECT_EQ(answer.body, "{\"version\":" + answer.Field("version") + "}\n") << method;
-      EXPECT_EQ(answer.Header("etag"), "\"" + answer.Field("version") + "\"") << method;
-    }
-    const Answer plain = write(method, "", "*/*");
-    EXPECT_EQ(plain.status, 200);
-    EXPECT_EQ(plain.body, "");
-    EXPECT_EQ(write(method, "?return=value", "*/*").status, 400);
-  }
-}
-
 TEST_F(Conditions, ConcurrentCompareAndSetLosesNoUpdate) {
   ASSERT_EQ(cluster_.Put(1, "count", "0").status, 200);
   AtEachNode([&](int node) {

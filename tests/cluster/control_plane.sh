@@ -71,7 +71,7 @@ wait_for "the event stream shows a new leader" new_leader
 say "it is $successor"
 
 key=control-plane-$$
-accepted() { curl -sS --fail --max-time 10 -X PUT -d '{"value":"written"}' "http://$through/keys/$key" 2>/dev/null; }
+accepted() { curl -sS --fail --max-time 10 -X PUT -d '{"value":"written"}' "http://$through/keys/$key" &>/dev/null; }
 wait_for "a write is accepted again" accepted
 
 post "$through" /api/cluster/chaos/heal '' >/dev/null || fail "the heal request failed"

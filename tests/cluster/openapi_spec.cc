@@ -32,12 +32,12 @@ std::string Upper(std::string text) {
   return text;
 }
 
-// Returns the server's route for a documented path, for example "/keys/" for "/keys/{key}".
-std::string RouteOf(const std::string& described) { return described.substr(0, described.find('{')); }
-
-bool Matches(const std::string& described, const std::string& path) {
-  const std::string route = RouteOf(described);
-  return route == described ? path == described : path.rfind(route, 0) == 0;
+// Whether the server's `route` serves a documented path. The route is the path itself, or a prefix such as "/keys/" for
+// "/keys/{key}", or a file such as "/assets/lab.js" for "/assets/{file}".
+bool Matches(const std::string& described, const std::string& route) {
+  if (route == described) return true;
+  const size_t parameter = described.find('{');
+  return described.ends_with('}') && route.find('{') == route.npos && route.starts_with(described.substr(0, parameter));
 }
 
 std::string TextOf(const Json& value) { return value.is_string() ? value.get<std::string>() : value.dump(); }
@@ -129,7 +129,7 @@ std::set<std::string> OpenApiSpec::PathsOf(const std::string& route) const {
 std::set<std::string> OpenApiSpec::MethodsOf(const std::string& path) const {
   std::set<std::string> methods;
   for (const Operation& operation : operations_) {
-    if (RouteOf(operation.path) != RouteOf(path)) continue;
+    if (operation.path != path) continue;
     methods.insert(operation.method);
     if (operation.method == "GET") methods.insert("HEAD");
   }

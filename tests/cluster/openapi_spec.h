@@ -40,8 +40,7 @@ class OpenApiSpec {
   // Returns the documented paths that a route of the server handles. For example, the route "/keys/" handles
   // "/keys/{key}".
   std::set<std::string> PathsOf(const std::string& route) const;
-  // Returns the HTTP methods that the server's Allow header must list for `path`. Several documented paths can share
-  // one route of the server. The result contains the methods of all of them.
+  // Returns the HTTP methods that the server's Allow header must list for `path`.
   std::set<std::string> MethodsOf(const std::string& path) const;
 
   // Returns how a response deviates from the OpenAPI document, or "" if it conforms. An undocumented status is a

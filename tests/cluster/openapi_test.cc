@@ -133,6 +133,46 @@ TEST_F(OpenApi, InvalidJsonBodiesAre400) {
   }
 }
 
+// Returns copies of `body`, each with the field "unknown" in another of its objects.
+std::vector<std::string> WithUnknownField(const std::string& body) {
+  std::vector<std::string> bodies;
+  for (size_t at = body.find('{'); at != body.npos; at = body.find('{', at + 1)) {
+    bodies.push_back(std::string(body).insert(at + 1, body[at + 1] == '}' ? R"("unknown":1)" : R"("unknown":1,)"));
+  }
+  return bodies;
+}
+
+// Every route is documented, so this test also covers the routes that are added later.
+TEST_F(OpenApi, RequestsThatChangeSomethingRejectUnknownInput) {
+  for (const Operation& operation : ServerApiSpec().operations()) {
+    if (operation.method == "GET" || operation.method == "OPTIONS") continue;
+    const std::string target = TargetOf(operation);
+    for (const std::string& body : WithUnknownField(operation.body.empty() ? "{}" : operation.body)) {
+      const Answer answer = AskNode(operation.method, target, body);
+      EXPECT_EQ(answer.status, 400) << operation.name() << " " << body;
+      EXPECT_NE(answer.body.find(R"(unknown\" is not expected here)"), std::string::npos) << answer.body;
+    }
+    Expect(400, operation, target + "?unknown", operation.body);
+    Expect(400, operation, target, operation.body, {{"If-Unknown", "1"}});
+    if (operation.path.starts_with("/keys/")) continue;
+    Expect(400, operation, target, operation.body, {{"If-Match", "*"}});
+    if (!operation.Describes(422) && !operation.path.ends_with("/keep-alive")) {
+      Expect(400, operation, target, operation.body, {{"Idempotency-Key", "once"}});
+    }
+  }
+}
+
+TEST_F(OpenApi, MembershipChangesIgnoreNoField) {
+  const auto replace = [](const std::string& id, const std::string& more) {
+    const std::string body = R"({"id":")" + id + R"(","grpc":"localhost:7005","http":"localhost:8005",)" + more + "}";
+    return AskNode("POST", "/api/cluster/members/" + id + "/replace", body).status;
+  };
+  EXPECT_EQ(replace("node4", R"("learner":true)"), 400);
+  EXPECT_EQ(replace("node4", R"("incarnation":"")"), 400);
+  const std::string leader = AskNode("GET", "/status").Field("leader_id");
+  EXPECT_EQ(replace(leader, R"("incarnation":"0123456789abcdef0123456789abcdef")"), 409);
+}
+
 TEST_F(OpenApi, InvalidNamesAre400AndUnknownNamesAre404) {
   for (const Operation& operation : ServerApiSpec().operations()) {
     if (operation.path == "/keys/{key}") Expect(400, operation, "/keys/%FF", operation.body);
@@ -142,7 +182,8 @@ TEST_F(OpenApi, InvalidNamesAre400AndUnknownNamesAre404) {
     if (!operation.Describes(404)) continue;
     if (operation.name() == "PUT /keys/{key}" || operation.path == "/api/txn") {
       Expect(404, operation, operation.target,
-             R"({"value":"","lease":1,"then":[{"op":"put","key":"k","value":"","lease":1}]})");
+             operation.method == "PUT" ? R"({"value":"","lease":1})"
+                                       : R"({"then":[{"op":"put","key":"k","value":"","lease":1}]})");
       continue;
     }
     const bool named = operation.path.find('{') != std::string::npos;

@@ -45,15 +45,15 @@ void CheckStrings(const Fields& fields) {
 
 void CheckRules(const std::string& body) {
   static const std::vector<NodeId> nodes = {"node1", "node2", "node3"};
-  const auto rules = ParseRules(body, nodes);
-  if (!rules.ok()) {
-    RAFTLY_CHECK(IsText(rules.status()), "an error message is empty or not valid UTF-8");
+  const auto faults = ParseFaults(body, nodes);
+  if (!faults.ok()) {
+    RAFTLY_CHECK(IsText(faults.status()), "an error message is empty or not valid UTF-8");
     return;
   }
-  const std::string written = ToJson(*rules);
-  const auto again = ParseRules("{\"rules\":" + written + "}", nodes);
-  RAFTLY_CHECK(again.ok() && again->size() == rules->size(), "written rules cannot be parsed");
-  RAFTLY_CHECK(ToJson(*again) == written, "writing and parsing rules gives different ones");
+  const std::string written = ToJson(faults->rules);
+  const auto again = ParseFaults("{\"rules\":" + written + "}", nodes);
+  RAFTLY_CHECK(again.ok() && again->rules.size() == faults->rules.size(), "written rules cannot be parsed");
+  RAFTLY_CHECK(ToJson(again->rules) == written, "writing and parsing rules gives different ones");
 }
 
 class Nobody : public PeerClientInterface {

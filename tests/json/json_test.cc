@@ -71,6 +71,32 @@ TEST(JsonDocument, ErrorNamesFieldAndPosition) {
             "field \"d\" is not expected here (line 3, column 25)");
 }
 
+// Reads a document with the required field "name" and the optional field "items", whose objects have a "size".
+std::string StrictErrorOf(std::string_view text) {
+  StrictJsonDocument document(text);
+  document.object().Get<std::string>("name");
+  for (const JsonObject& item : document.object().Get<std::vector<JsonObject>>("items", {})) item.Find<int>("size");
+  return std::string(document.Finish().message());
+}
+
+TEST(StrictJsonDocument, UnknownFieldAtAnyDepthIsAnErrorThatNamesTheNearestField) {
+  EXPECT_EQ(StrictErrorOf(R"({"name":"a","items":[{"size":1},{}]})"), "");
+  EXPECT_EQ(StrictErrorOf(R"({"name":"a","item":{"size":1}})"),
+            R"(field "item" is not expected here (line 1, column 20); the nearest valid field is "items" )"
+            "(all: items, name)");
+  EXPECT_THAT(StrictErrorOf(R"({"name":"a","items":[{},{"sise":1}]})"), HasSubstr(R"("items[1].sise" is not)"));
+  EXPECT_THAT(StrictErrorOf(R"({"name":"a","":1})"), HasSubstr("is not expected here"));
+}
+
+TEST(StrictJsonDocument, UnknownFieldIsReportedInsteadOfAMissingOneButNotOfAnInvalidOne) {
+  EXPECT_THAT(StrictErrorOf(R"({"nmae":"a"})"), HasSubstr(R"(the nearest valid field is "name")"));
+  EXPECT_THAT(StrictErrorOf(R"({"name":{"first":"a"},"other":1})"), HasSubstr(R"("name" must be a string)"));
+}
+
+TEST(StrictJsonDocument, NullIsAnError) {
+  EXPECT_THAT(StrictErrorOf(R"({"name":"a","items":null})"), HasSubstr(R"("items" must be a list)"));
+}
+
 TEST(JsonDocument, KeepsTheFirstErrorAndReturnsDefaultsAfterIt) {
   JsonDocument document(R"({"a":1,"b":2})");
   const JsonObject missing = document.object().Get<JsonObject>("c");

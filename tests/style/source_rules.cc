@@ -48,7 +48,7 @@ constexpr std::array kLayers = {Layer{"raft/core/", 0},
 const std::map<std::string_view, std::vector<std::string_view>>& ServerParts() {
   static const std::map<std::string_view, std::vector<std::string_view>> parts = {
       {"server/http/",
-       {"server/http/", "raft/core/time.h", "raft/env/", "raft/json/", "transport/listener.h",
+       {"server/http/", "cli/", "raft/core/time.h", "raft/env/", "raft/json/", "transport/listener.h",
         "transport/tls_files.h"}},
       {"server/kv/", {"server/kv/", "raft/"}},
       {"server/client/", {"server/client/", "server/http/", "cli/", "raft/", "transport/tls_files.h"}},

@@ -62,9 +62,9 @@ constexpr std::string_view kUnknown = "the token is unknown or was removed";
 bool BeginsSession(const HttpRequest& request) { return request.method == "POST" && request.path() == "/api/session"; }
 
 absl::StatusOr<std::string> ParseLoginToken(const HttpRequest& request) {
-  JsonDocument body(request.body);
+  StrictJsonDocument body(request.body);
   auto token = body.object().Get<std::string>("token");
-  if (!body.ok()) return body.status();
+  if (absl::Status status = body.Finish(); !status.ok()) return status;
   return token;
 }
 
@@ -236,7 +236,8 @@ std::shared_ptr<ResponseStream> AccessControl::WrapStream(HttpRequest request,
 
 void AccessControl::Register(Router& router) {
   router.Add("GET", "/api/session", NonBlocking([this](const HttpRequest& request) { return Describe(request); }));
-  router.Add("POST", "/api/session", NonBlocking([this](const HttpRequest& request) { return Begin(request); }));
+  router.Add("POST", "/api/session", NonBlocking([this](const HttpRequest& request) { return Begin(request); }),
+             {.body = true});
   router.Add("DELETE", "/api/session", NonBlocking([this](const HttpRequest& request) { return End(request); }));
 }
 

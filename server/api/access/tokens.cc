@@ -58,8 +58,6 @@ TokenTable::Entry ReadEntry(const JsonObject& object) {
   if (!FromHex(object.Get<std::string>("sha256"), entry.digest)) {
     object.Fail("sha256", "must be 64 hexadecimal digits");
   }
-  // Catch typos: silently ignoring a misspelled "prefixes" field would give the token access to all keys.
-  object.RejectUnknownFields();
   entry.caller = std::make_shared<const Caller>(std::move(caller));
   return entry;
 }
@@ -86,7 +84,7 @@ bool IsTokenName(std::string_view name) {
 }
 
 absl::StatusOr<std::shared_ptr<const TokenTable>> TokenTable::Parse(const std::string& text) {
-  JsonDocument document(text);
+  StrictJsonDocument document(text);
   const std::vector<JsonObject> objects = document.objects();
   if (objects.size() > kMaxTokens) return absl::InvalidArgumentError(absl::StrCat("more than ", kMaxTokens, " tokens"));
   auto table = std::make_shared<TokenTable>();
@@ -98,7 +96,7 @@ absl::StatusOr<std::shared_ptr<const TokenTable>> TokenTable::Parse(const std::s
     if (!digests.insert(entry.digest).second) object.Fail("sha256", "is already used by another token");
     table->entries_.push_back(std::move(entry));
   }
-  if (!document.ok()) return document.status();
+  if (absl::Status status = document.Finish(); !status.ok()) return status;
   return std::shared_ptr<const TokenTable>(std::move(table));
 }
 

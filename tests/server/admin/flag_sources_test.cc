@@ -50,13 +50,45 @@ TEST(FlagSources, CommandLineOverridesEnvironmentWhichOverridesFile) {
   EXPECT_EQ(options->reserve_mib, 7);
 }
 
-TEST(FlagSources, EmptyAndUnknownVariablesAreIgnored) {
-  const auto options = ParseWithFile(
-      "id = file", {},
-      {{"RAFTLY_CONFIG", "a.conf"}, {"RAFTLY_ID", ""}, {"RAFTLY_PORT", "tcp://10.0.0.1:80"}, {"RAFTLY_VERSION", "1"}});
+TEST(FlagSources, VariablesOfKubernetesAndOfOurToolsAreIgnored) {
+  const auto options = ParseWithFile("", {},
+                                     {{"RAFTLY_SERVICE_HOST", "10.0.0.1"},
+                                      {"RAFTLY_SERVICE_PORT_HTTP", "8001"},
+                                      {"RAFTLY_PORT", "tcp://10.0.0.1:8001"},
+                                      {"RAFTLY_PEERS_PORT", "tcp://10.0.0.1:7001"},
+                                      {"RAFTLY_0_PORT_8001_TCP", "tcp://10.0.0.1:8001"},
+                                      {"RAFTLY_PORT_8001_TCP_PORT", "8001"},
+                                      {"RAFTLY_PORT_8001_TCP_ADDR", "10.0.0.1"},
+                                      {"RAFTLY_BIN_DIR", "bin"},
+                                      {"RAFTLY_VERSION", "1"},
+                                      {"RAFTLY_WERROR", "ON"},
+                                      {"TOKENS", ""}});
   ASSERT_TRUE(options.ok()) << options.status();
   EXPECT_EQ(options->action, Options::Action::kServe);
-  EXPECT_EQ(options->id, "file");
+  EXPECT_THAT(options->warnings, ::testing::IsEmpty());
+}
+
+TEST(FlagSources, MisspelledVariableStopsTheStart) {
+  for (const std::string name : {"RAFTLY_TOKENS_FILE", "RAFTLY_TOKEN", "raftly_tokens"}) {
+    EXPECT_EQ(MessageOf(ParseWithFile("", {}, {{name, "tokens.json"}})),
+              "unknown variable \"" + name + "\"; did you mean RAFTLY_TOKENS?");
+  }
+}
+
+TEST(FlagSources, VariableThatResemblesNoFlagCausesAWarning) {
+  EXPECT_THAT(ParseWithFile("", {}, {{"RAFTLY_URL", "http://raftly:8001"}}).value().warnings,
+              ::testing::ElementsAre("variable RAFTLY_URL sets no flag and is ignored"));
+}
+
+TEST(FlagSources, UnsetShellVariableDoesNotRemoveASetting) {
+  EXPECT_THAT(MessageOf(ParseWithFile("", {}, {{"RAFTLY_TOKENS", ""}})),
+              StartsWith("RAFTLY_TOKENS: the variable is empty"));
+  EXPECT_EQ(MessageOf(ParseWithFile("", {"-config="})), "flag -config: the file name is empty");
+  EXPECT_EQ(MessageOf(ParseWithFile("", {"-data-dir", "-chaos=false"})), "flag -data-dir needs a value");
+}
+
+TEST(FlagSources, InspectIsNotOverriddenByRecover) {
+  EXPECT_FALSE(ParseWithFile("", {"-inspect=d", "-recover=d"}).ok());
 }
 
 TEST(FlagSources, EveryFlagInTheHelpTextIsACommandOrCanBeSetInBothWays) {

@@ -23,6 +23,13 @@ std::string Line(const std::string& name, const std::string& token, const std::s
   return absl::StrCat("{\"name\":\"", name, "\",\"sha256\":\"", ToHex(Sha256(token)), "\",", more, "}");
 }
 
+TEST(TokenFile, PrefixesThatAreNullOrMisspelledDoNotGiveAccessToAllKeys) {
+  for (const char* prefixes : {R"("prefixes":null)", R"("prefix":["app/"])"}) {
+    const auto table = TokenTable::Parse("[" + Line("app", "token", absl::StrCat(R"("role":"read",)", prefixes)) + "]");
+    EXPECT_THAT(std::string(table.status().message()), ::testing::HasSubstr(R"("[0].prefix)"));
+  }
+}
+
 class AccessTest : public ::testing::Test {
  protected:
   AccessTest() {

@@ -44,8 +44,8 @@ TEST(RequestFilter, ObserverGetsRouteMethodAndStatus) {
 
 std::string ErrorOf(const std::string& body) {
   const std::vector<NodeId> nodes = {"node1", "node2"};
-  const auto rules = ParseRules(body, nodes);
-  return rules.ok() ? "" : std::string(rules.status().message());
+  const auto faults = ParseFaults(body, nodes);
+  return faults.ok() ? "" : std::string(faults.status().message());
 }
 
 TEST(ChaosRules, InvalidRuleErrorsNameField) {
@@ -73,10 +73,10 @@ TEST(ChaosRules, InvalidRuleErrorsNameField) {
 
 TEST(ChaosRules, DelayMayBeIntegerOrFraction) {
   const std::vector<NodeId> nodes = {"node1"};
-  const auto whole = ParseRules(R"({"rules":[{"action":"delay","params":{"delay_ms":300}}]})", nodes);
-  const auto fraction = ParseRules(R"({"rules":[{"action":"delay","params":{"delay_ms":300.0}}]})", nodes);
+  const auto whole = ParseFaults(R"({"rules":[{"action":"delay","params":{"delay_ms":300}}]})", nodes);
+  const auto fraction = ParseFaults(R"({"rules":[{"action":"delay","params":{"delay_ms":300.0}}]})", nodes);
   ASSERT_TRUE(whole.ok() && fraction.ok());
-  EXPECT_EQ(*whole, *fraction);
+  EXPECT_EQ(whole->rules, fraction->rules);
 }
 
 TEST(ChaosRules, JsonOfRulesCanBeParsed) {
@@ -85,9 +85,9 @@ TEST(ChaosRules, JsonOfRulesCanBeParsed) {
       R"([{"id":"a","from_node":"node1","to_node":"node2","action":"drop"},)"
       R"({"id":"b","to_node":"node1","action":"delay","params":{"delay_ms":1.5,"jitter_ms":60000}},)"
       R"({"id":"c","action":"loss","params":{"loss_rate":0.4}}])";
-  const auto rules = ParseRules("{\"rules\":" + json + "}", nodes);
-  ASSERT_TRUE(rules.ok()) << rules.status();
-  EXPECT_EQ(ToJson(*rules), json);
+  const auto faults = ParseFaults("{\"rules\":" + json + "}", nodes);
+  ASSERT_TRUE(faults.ok()) << faults.status();
+  EXPECT_EQ(ToJson(faults->rules), json);
 }
 
 // Fake peers, which return the responses that the test has set. Peers without a response are unreachable.

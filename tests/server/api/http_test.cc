@@ -81,18 +81,18 @@ std::string Value(const std::string& value) { return "{\"value\":\"" + value + "
 TEST_F(HttpTest, PutGetDelete) {
   const auto put = node_.HandleLocally("PUT", "/keys/hello", Value("world"));
   EXPECT_EQ(put.status, 200);
-  EXPECT_EQ(put.body, "");
+  EXPECT_EQ(put.body, "{\"version\":1}\n");
   EXPECT_EQ(put.get_header_value("Raftly-Node"), "node1");
   const auto get = node_.HandleLocally("GET", "/keys/hello");
   EXPECT_EQ(get.status, 200);
   EXPECT_EQ(get.body, "{\"key\":\"hello\",\"value\":\"world\"}\n");
-  EXPECT_EQ(node_.HandleLocally("DELETE", "/keys/hello").body, "");
+  EXPECT_EQ(node_.HandleLocally("DELETE", "/keys/hello").body, "{\"version\":2}\n");
   EXPECT_EQ(node_.Status("DELETE", "/keys/hello"), 200);
   EXPECT_EQ(node_.Status("GET", "/keys/hello"), 404);
 }
 
 TEST_F(HttpTest, KeyMayContainAnyPercentEncodedText) {
-  for (const char* key : {"a/b/c", "a%0Ab", "a%00b", "%F0%9F%98%80", "a+b", "%2Fx", "a%20b", "//", "k?x=1"}) {
+  for (const char* key : {"a/b/c", "a%0Ab", "a%00b", "%F0%9F%98%80", "a+b", "%2Fx", "a%20b", "//", "k%3Fx=1"}) {
     const std::string target = std::string("/keys/") + key;
     ASSERT_EQ(node_.Status("PUT", target, Value(key)), 200) << key;
     EXPECT_THAT(node_.HandleLocally("GET", target).body, HasSubstr(Value(key).substr(1))) << key;
@@ -100,7 +100,7 @@ TEST_F(HttpTest, KeyMayContainAnyPercentEncodedText) {
   EXPECT_EQ(node_.store.Get("a+b")->view(), "a+b");
   EXPECT_EQ(node_.store.Get("a\nb")->view(), "a%0Ab");
   EXPECT_EQ(node_.store.Get("/x")->view(), "%2Fx");
-  EXPECT_EQ(node_.store.Get("k")->view(), "k?x=1");
+  EXPECT_EQ(node_.store.Get("k?x=1")->view(), "k%3Fx=1");
 }
 
 TEST_F(HttpTest, InvalidKeysAreRejected) {
@@ -111,7 +111,8 @@ TEST_F(HttpTest, InvalidKeysAreRejected) {
   EXPECT_EQ(node_.Status("GET", "/keys/%4"), 400);
   EXPECT_EQ(node_.Status("PUT", "/keys/" + std::string(1024, 'k'), Value("v")), 200);
   for (const char* method : {"GET", "PUT", "DELETE"}) {
-    EXPECT_EQ(node_.Status(method, "/keys/" + std::string(1025, 'k'), Value("v")), 413) << method;
+    const std::string body = method == std::string_view("PUT") ? Value("v") : "";
+    EXPECT_EQ(node_.Status(method, "/keys/" + std::string(1025, 'k'), body), 413) << method;
   }
 }
 

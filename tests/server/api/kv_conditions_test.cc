@@ -118,16 +118,14 @@ const PreconditionCase kPreconditionCases[] = {
     {{{"If-Match", R"("7")"}, {"if-match", R"("1")"}}, 200, false},
     {{{"If-Match", R"("7", "8")"}}, 412, false},
     {{{"If-Match", R"("0", "01", "", "*", "18446744073709551617")"}}, 412, false},
-    {{{"If-Match", ""}}, 412, false},
     {{{"If-None-Match", "*"}}, 304, true},
     {{{"If-None-Match", R"("1")"}}, 304, true},
     {{{"If-None-Match", R"("7", W/"1")"}}, 304, true},
-    {{{"If-None-Match", R"("7", "0")"}}, 200, true},
+    {{{"If-None-Match", R"("7", "8")"}}, 200, true},
     {{{"If-Match", "*"}, {"If-None-Match", "*"}}, 304, false},
     {{{"If-Match", "*"}, {"If-None-Match", R"("7")"}}, 200, false},
     {{{"If-Match", R"("1")"}, {"If-None-Match", R"("1")"}}, 304, false},
     {{{"If-Match", R"("7")"}, {"If-None-Match", R"("1")"}}, 412, false},
-    {{{"If-Unmodified-Since", "Sun, 06 Nov 1994 08:49:37 GMT"}, {"If-Range", R"("7")"}}, 200, true},
 };
 
 class KvPreconditions : public KvConditions, public ::testing::WithParamInterface<size_t> {};
@@ -147,6 +145,62 @@ TEST_P(KvPreconditions, ReadsAndWritesFollowRfc9110) {
 }
 
 INSTANTIATE_TEST_SUITE_P(, KvPreconditions, ::testing::Range<size_t>(0, std::size(kPreconditionCases)));
+
+TEST_F(KvConditions, HeadersThatCannotRestrictAWriteAreRejectedButReadsFollowRfc9110) {
+  ASSERT_EQ(Status("PUT", "/keys/k", R"({"value":"a"})"), 200);
+  const std::pair<HttpHeaders, int> headers_and_status_of_read[] = {
+      {{{"If-Match", ""}}, 412},
+      {{{"If-None-Match", ""}}, 200},
+      {{{"If-None-Match", ","}}, 200},
+      {{{"If-None-Match", R"("")"}}, 200},
+      {{{"If-None-Match", R"("*")"}}, 200},
+      {{{"If-None-Match", R"("7", "0")"}}, 200},
+      {{{"If-None-Match", R"("7")"}, {"If-None-Match", ""}}, 200},
+      {{{"If-Unmodified-Since", "Sun, 06 Nov 1994 08:49:37 GMT"}}, 200},
+      {{{"If-Range", R"("7")"}}, 200},
+      {{{"If_Match", R"("7")"}}, 200},
+      {{{"X-Idempotency-Key", "a"}}, 200},
+      {{{"Idempotency-Key", "a"}, {"idempotency-key", "b"}}, 200}};
+  for (const auto& [headers, read] : headers_and_status_of_read) {
+    SCOPED_TRACE(::testing::PrintToString(headers));
+    EXPECT_EQ(Status("DELETE", "/keys/k", "", headers), 400);
+    EXPECT_EQ(Status("GET", "/keys/k", "", headers), read);
+  }
+  EXPECT_THAT(HandleLocally("DELETE", "/keys/k", "", {{"If-Not-Match", "*"}}).body,
+              HasSubstr(R"(the nearest valid header is \"If-None-Match\")"));
+}
+
+TEST_F(KvConditions, WriteWithInputThatWouldBeIgnoredGets400AndIsNotProposed) {
+  const struct {
+    const char* method;
+    const char* target;
+    const char* body;
+    const char* error;
+  } requests[] = {{"PUT", "/keys/k", R"({"value":"v","lease_id":7})", R"(nearest valid field is \"lease\")"},
+                  {"PUT", "/keys/k", R"({"value":"v","lease":null})", R"(\"lease\" must be an integer)"},
+                  {"PUT", "/keys/k?cas=0", R"({"value":"v"})", R"(parameter \"cas\")"},
+                  {"DELETE", "/keys/k?%FF", "", R"(parameter \"%FF\")"},
+                  {"DELETE", "/keys/k", R"({"version":7})", R"(\"version\" is not expected)"},
+                  {"DELETE", "/keys/k", "version=7", "invalid JSON"},
+                  {"POST", "/api/txn", R"({"If":[],"then":[]})", R"(nearest valid field is \"if\")"},
+                  {"POST", "/api/txn", R"({"if":null,"then":[]})", R"(\"if\" must be a list)"},
+                  {"POST", "/api/txn", R"({"if":[{"key":"k","version":0,"value":"v"}],"then":[]})", "if[0].value"},
+                  {"POST", "/api/txn", R"({"then":[{"op":"delete","key":"k","value":"v"}]})", "then[0].value"},
+                  {"POST", "/api/txn", R"({"then":[{"key":"k","value":"v"}]})", R"(then[0].op\" is missing)"}};
+  for (const auto& [method, target, body, error] : requests) {
+    const HttpResponse response = HandleLocally(method, target, body);
+    EXPECT_EQ(response.status, 400) << target << " " << body;
+    EXPECT_THAT(response.body, HasSubstr(error));
+  }
+  EXPECT_EQ(consensus_.calls(), 0);
+  EXPECT_EQ(Status("DELETE", "/keys/k?", "{}"), 200);
+}
+
+TEST_F(KvConditions, CommandsOfOtherNodesMayHaveUnknownFields) {
+  const char* command = R"({"op":"txn","new":1,"then":[{"op":"put","key":"k","value":"v","new":null}]})";
+  store_.Apply({Index{1}, Term{1}, EntryType::kNormal, Bytes(std::string(command))});
+  EXPECT_EQ(store_.size(), 1u);
+}
 
 TEST_F(KvConditions, StaleReadWithLargeBodyDoesNotAskTheLeader) {
   EXPECT_EQ(Status("GET", "/keys/k?consistency=stale", std::string(100'000, '[')), 404);

@@ -73,8 +73,8 @@ TEST_F(LeaseApi, InvalidRequestsAreNotProposed) {
   EXPECT_EQ(Send("POST", "/keys/k", R"({"add":1,"lease":1})").status, 400);
   EXPECT_EQ(Send("POST", "/api/txn", R"({"then":[{"op":"add","key":"k","by":1,"lease":1}]})").status, 400);
   EXPECT_EQ(Send("DELETE", "/api/leases/1", "", {{"If-Match", "*"}}).status, 400);
-  EXPECT_EQ(Send("DELETE", "/api/leases/1/keep-alive").status, 404);
-  EXPECT_EQ(Send("POST", "/api/leases/1").status, 404);
+  EXPECT_EQ(Send("DELETE", "/api/leases/1/keep-alive").status, 405);
+  EXPECT_EQ(Send("POST", "/api/leases/1").status, 405);
   EXPECT_EQ(Send("GET", "/api/leases/").status, 404);
   EXPECT_EQ(consensus_.calls(), 0);
 }

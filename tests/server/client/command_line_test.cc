@@ -152,6 +152,15 @@ TEST(CommandLine, InvalidValueErrorsNameFlag) {
   EXPECT_EQ(Error(":1 add k 99999999999999999999"), "\"99999999999999999999\" is not a 64-bit integer");
 }
 
+TEST(CommandLine, NoConditionIsLostToAnotherFlagOrToAnUnsetVariable) {
+  EXPECT_EQ(Error(":1 put k v -if-version 7 -if-absent"), "use either -if-version or -if-absent");
+  EXPECT_EQ(Error(":1 put k v -if-version 7 -if-version 8"), "flag -if-version is repeated");
+  EXPECT_EQ(Error(":1 put k v -idempotency-key -if-absent"), "flag -idempotency-key needs a value");
+  EXPECT_EQ(Error(":1 put k v -idempotency-key="), "flag -idempotency-key: expected a value, not \"\"");
+  EXPECT_FALSE(ParseClientCommand({":1", "leader", ""}).ok());
+  EXPECT_FALSE(ParseClientCommand({":1", "txn", ""}).ok());
+}
+
 TEST(ClientToken, IsSentUnencryptedOnlyToThisMachineOrWithTheFlag) {
   for (const std::string safe : {":1", "localhost:1", "http://127.0.0.2:1", "[::1]:1", "https://node1:1"}) {
     EXPECT_EQ(Error("-token-file t " + safe + " status"), "");

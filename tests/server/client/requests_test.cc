@@ -27,6 +27,19 @@ class Requests : public ::testing::Test {
   std::unique_ptr<Client> client_;
 };
 
+TEST_F(Requests, OptionsThatACallCannotObeyAreNotDropped) {
+  Client& client = Answered(RawResponse(200, R"({"succeeded":true,"index":1,"results":[],"id":1,"ttl_ms":1000})"));
+  for (const absl::Status& status :
+       {client.Delete("k", {.lease = 7}).status(), client.Transact({}, {.if_version = 7}).status(),
+        client.Transact({}, {.lease = 7}).status(),
+        client.GrantLease(std::chrono::seconds(1), {.if_version = 0}).status(),
+        client.RevokeLease(1, {.if_version = 7})}) {
+    EXPECT_TRUE(absl::IsInvalidArgument(status)) << status;
+  }
+  ASSERT_TRUE(client.Transact({.then = {{.op = Step::Op::kDelete, .key = "k", .value = "old"}}}).ok());
+  EXPECT_THAT(asked().body, HasSubstr(R"("value":"old")"));
+}
+
 TEST_F(Requests, GetReturnsValueAndVersion) {
   const auto value =
       Answered(RawResponse(200, R"({"key":"a/b \u2603","value":"\u2603"})", "ETag: \"12\"\r\n"), "secret")

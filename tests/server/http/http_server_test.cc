@@ -38,7 +38,7 @@ class HttpServerTest : public ::testing::Test {
       while (held_blocking_ && !released_) changed_.Wait(mutex_);
       return HttpResponse{.body = "waited " + request.target};
     };
-    for (const char* method : {"GET", "POST"}) router_.Add(method, "/blocking", Blocking(blocking));
+    for (const char* method : {"GET", "POST"}) router_.Add(method, "/blocking", Blocking(blocking), {.body = true});
     router_.Add("GET", "/prompt", [this, blocking](const HttpRequest& request, HttpResponder reply) {
       MutexLock lock(mutex_);
       replies_.push_back({std::move(reply), [blocking, &request] { return blocking(request); }});
@@ -124,12 +124,14 @@ TEST_F(HttpServerTest, PendingRequestsUseNoWorkerThread) {
 // Tests body sizes below and above 16 KiB, because an earlier version of the server treated larger bodies differently.
 TEST_F(HttpServerTest, PendingRequestsWithLargeBodiesUseNoWorkerThread) {
   std::vector<std::string> seen;
-  router_.Add("PUT", "/prompt", [&](const HttpRequest& request, HttpResponder reply) {
-    MutexLock lock(mutex_);
-    seen.push_back(std::to_string(request.body.size()));
-    replies_.push_back({std::move(reply)});
-    changed_.NotifyAll();
-  });
+  router_.Add("PUT", "/prompt",
+              [&](const HttpRequest& request, HttpResponder reply) {
+                MutexLock lock(mutex_);
+                seen.push_back(std::to_string(request.body.size()));
+                replies_.push_back({std::move(reply)});
+                changed_.NotifyAll();
+              },
+              {.body = true});
   Start({.max_threads = 1});
   std::vector<std::unique_ptr<RawClient>> clients;
   for (const size_t size : {15'000, 17'000, 65'536, 65'537, 1'000'000, 6'000'000}) {

@@ -36,7 +36,8 @@ class Https : public ::testing::Test {
       return HttpResponse{.body = absl::StrCat("nodes=", absl::StrJoin(request.client->peer_names, ","), " tls=",
                                                request.client->encrypted ? 1 : 0, " from=", request.client->address)};
     });
-    router_.AddPriority("PUT", "/echo", [](const HttpRequest& request) { return HttpResponse{.body = request.body}; });
+    router_.AddPriority("PUT", "/echo", [](const HttpRequest& request) { return HttpResponse{.body = request.body}; },
+                        {.body = true});
   }
   void Start(HttpServerConfig config = {}) {
     tls_ = *TlsContext::Create(Files(), Material(clients_.Sign({.names = kServerNames})), nodes_.certificate());

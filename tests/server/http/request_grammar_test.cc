@@ -134,6 +134,7 @@ std::vector<Case> Headers() {
       Header("HeadersTooLarge", 431, "X-Some: " + std::string(70'000, 'a')),
       Rejected("NoHost", 400, "GET @ HTTP/1.1\r\n\r\n"),
       Header("TwoHosts", 400, "Host: y"),
+      Header("TwoTokens", 400, "Authorization: Bearer a\r\nAuthorization: Bearer b"),
       Rejected("TwoHostsInHttp10", 400, "GET @ HTTP/1.0\r\nHost: x\r\nHost: y\r\n\r\n"),
       Taken("HostWithPort", "GET @ HTTP/1.1\r\nHost: x.y-z:80\r\n\r\n", "GET @ "),
       Taken("Ipv6Host", "GET @ HTTP/1.1\r\nHost: [::1]:80\r\n\r\n", "GET @ "),
@@ -226,8 +227,8 @@ class RequestGrammar : public ::testing::TestWithParam<Case> {
     };
     router_ = new Router;
     for (const char* method : {"GET", "PUT"}) {
-      router_->Add(method, "/waits/", Blocking(echo));
-      router_->AddPriority(method, "/prompt/", echo);
+      router_->Add(method, "/waits/", Blocking(echo), {.body = true});
+      router_->AddPriority(method, "/prompt/", echo, {.body = true});
     }
     router_->AddPriority("GET", "/behind", [](const HttpRequest&) { return HttpResponse{.body = "\"behind\""}; });
     http_ = new HttpServer({.listen = {"127.0.0.1", 0}, .headers = kHeaders}, *router_);

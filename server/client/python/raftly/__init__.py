@@ -333,6 +333,8 @@ class Client:
         self._endpoints = [_Endpoint(endpoint, trust) for endpoint in endpoints]
         if not self._endpoints:
             raise Error("no server address is given")
+        if ca and not all(e.startswith("https://") for e in endpoints):
+            raise Error("ca is set, but an address does not begin with https://")
         if token and not (token.isascii() and token.isprintable()):
             raise Error("the token contains a line break or another invalid character")
         if token and not allow_plaintext_token and not all(e.is_safe_for_token() for e in self._endpoints):
@@ -371,7 +373,7 @@ class Client:
         has this version; 0: only if it does not exist), `if_absent` (the same as if_version=0), and `idempotency_key`.
         Set the latter if another process may have to repeat the write. With `lease`, the key is deleted when that lease
         ends."""
-        body = {"value": value, "lease": lease} if lease else {"value": value}
+        body = {"value": value} if lease == 0 else {"value": value, "lease": lease}  # the server rejects None
         answer = self._write("PUT", _target(key), body, if_version, if_absent, idempotency_key, key_optional=True)
         return answer.version()
 

@@ -27,6 +27,17 @@ class Token(unittest.TestCase):
             raftly.Client([remote], token="t", allow_plaintext_token=True)
 
 
+class Arguments(unittest.TestCase):
+    def test_ca_is_not_ignored_for_an_address_without_https(self):
+        with mock.patch("ssl.SSLContext.load_verify_locations"):
+            self.assertRaisesRegex(raftly.Error, "https://", raftly.Client, ["https://node1:1", "node2:1"], ca="ca.crt")
+
+    def test_lease_that_is_none_is_not_dropped(self):
+        with ScriptedServer(SUM) as server, raftly.Client([server.address], deadline=LONG) as client:
+            client.put("k", "v", lease=None)
+        self.assertEqual(json.loads(server.requests[-1].body), {"value": "v", "lease": None})
+
+
 class Retry(unittest.TestCase):
     def test_write_is_retried_on_next_node_with_same_key(self):
         with ScriptedServer(raw_response(503)) as first, ScriptedServer(SUM) as second:

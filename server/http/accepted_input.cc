@@ -1,0 +1,65 @@
+#include "server/http/accepted_input.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "cli/unknown_name.h"
+#include "raft/json/json.h"
+#include "server/http/url.h"
+
+namespace raftly {
+namespace {
+
+// Whether a header is meant to restrict an action, even if it is misspelled, as in "If_Match" or "X-Idempotency-Key".
+// Other unknown headers must pass, because browsers and proxies add their own.
+bool RestrictsAction(absl::string_view header) {
+  if (absl::StartsWithIgnoreCase(header, "X-")) header.remove_prefix(2);
+  return absl::StartsWithIgnoreCase(header, "If") || absl::StartsWithIgnoreCase(header, "Idempoten");
+}
+
+absl::Status CheckHeader(const std::string& name, const std::string& value, const AcceptedInput& accepted) {
+  if (!RestrictsAction(name)) return absl::OkStatus();
+  const auto matches = [&name](const std::string& valid) { return absl::EqualsIgnoreCase(name, valid); };
+  if (std::ranges::none_of(accepted.headers, matches)) {
+    const std::string advice = accepted.headers.empty() ? "this request has neither conditions nor an idempotency key"
+                                                        : absl::StrCat("the nearest valid header is \"",
+                                                                       cli::Nearest(name, accepted.headers), "\"");
+    return absl::InvalidArgumentError(absl::StrCat("header \"", name, "\" is not expected here; ", advice));
+  }
+  return value.empty() ? absl::InvalidArgumentError(absl::StrCat("header \"", name, "\" is empty")) : absl::OkStatus();
+}
+
+absl::Status UnexpectedParameter(std::string_view query, const AcceptedInput& accepted) {
+  const std::string_view name = query.substr(0, query.find_first_of("=&"));
+  // The name is encoded again, because an error must be valid UTF-8.
+  std::string error = absl::StrCat("query parameter \"", PercentEncode(PercentDecode(name).value_or(std::string(name))),
+                                   "\" is not expected here; this request takes no parameters");
+  if (accepted.body) error += ", but fields in its body";
+  if (!accepted.headers.empty()) {
+    absl::StrAppend(&error, accepted.body ? " and" : ", but", " the headers ", absl::StrJoin(accepted.headers, ", "));
+  }
+  return absl::InvalidArgumentError(error);
+}
+
+}  // namespace
+
+bool ChangesSomething(const HttpRequest& request) {
+  return request.method != "GET" && request.method != "HEAD" && request.method != "OPTIONS";
+}
+
+absl::Status CheckInput(const HttpRequest& request, const AcceptedInput& accepted) {
+  if (!request.query().empty()) return UnexpectedParameter(request.query(), accepted);
+  for (const auto& [name, value] : request.headers) {
+    if (absl::Status status = CheckHeader(name, value, accepted); !status.ok()) return status;
+  }
+  if (accepted.body || request.body.empty()) return absl::OkStatus();
+  // Some clients send "{}" instead of no body.
+  StrictJsonDocument body(request.body);
+  body.object();
+  return body.Finish();
+}
+
+}  // namespace raftly
