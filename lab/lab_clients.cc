@@ -80,7 +80,7 @@ void ExperimentRunner::Send(size_t number) {
       OnReply(number, attempt, status);
     });
   }
-  cluster_.node(node).Propose(invocation.command, deadline, [this, number, attempt](absl::StatusOr<Applied> applied) {
+  const auto on_applied = [this, number, attempt](absl::StatusOr<Applied> applied) {
     if (!Awaited(number, attempt)) return;
     const absl::Status status = StatusOfWrite(applied);
     if (status.ok()) {
@@ -89,7 +89,9 @@ void ExperimentRunner::Send(size_t number) {
       OnWriteConfirmed(invocations_[number].node, applied->at, invocations_[number].command);
     }
     OnReply(number, attempt, status);
-  });
+  };
+  const Effect effect = invocation.action.what == Type::kDelete ? Effect::kShrinksState : Effect::kGrowsState;
+  cluster_.node(node).Propose(invocation.command, deadline, on_applied, Batching::kImmediate, effect);
 }
 
 void ExperimentRunner::OnReply(size_t number, int attempt, const absl::Status& status) {

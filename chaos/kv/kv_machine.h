@@ -26,6 +26,7 @@ class KvMachine : public StateMachine {
   std::string Apply(const Entry& entry) override { return store_.Apply(entry); }
   Format format() const override { return store_.format(); }
   std::optional<uint64_t> running_digest() const override { return store_.running_digest(); }
+  bool FreesSpace(std::string_view command) const override { return store_.FreesSpace(command); }
   std::unique_ptr<StateExporter> Save() override { return store_.Save(); }
   std::unique_ptr<StateImporter> Load(uint32_t version, Index at) override { return store_.Load(version, at); }
 

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "raft/env/state_machine.h"
@@ -24,6 +25,7 @@ class CheckedMachine : public StateMachine {
   std::string Apply(const Entry& entry) override { return machine_.Apply(entry); }
   std::optional<uint64_t> running_digest() const override { return machine_.running_digest(); }
   uint64_t memory_bytes() const override { return machine_.memory_bytes(); }
+  bool FreesSpace(std::string_view command) const override { return machine_.FreesSpace(command); }
   Format format() const override { return machine_.format(); }
   std::unique_ptr<StateExporter> Save() override;
   std::unique_ptr<StateImporter> Load(uint32_t version, Index at) override;

@@ -39,8 +39,11 @@ CallId ProgressTracker::QuorumConfirmed(const NodeId& confirming) const {
   });
 }
 
-bool ProgressTracker::QuorumHasSpace(DiskSpace needed, DiskSpace ours) const {
-  return HasQuorum(electorate_, [=](const Progress* peer) { return (peer ? peer->space() : ours) <= needed; });
+bool ProgressTracker::QuorumHasSpace(Time now, DiskSpace needed, DiskSpace ours) const {
+  const auto responds = [=](const Progress* peer) { return !peer || (!peer->IsSilent(now) && peer->may_vote()); };
+  const auto has_space = [=](const Progress* peer) { return (peer ? peer->space() : ours) <= needed; };
+  if (HasQuorum(electorate_, [=](const Progress* peer) { return responds(peer) && has_space(peer); })) return true;
+  return !HasQuorum(electorate_, responds) && HasQuorum(electorate_, has_space);
 }
 
 bool ProgressTracker::PeersHaveSpace(Time now) const {

@@ -37,8 +37,9 @@ class ProgressTracker {
   // were still the leader when we sent RPC N.
   // The leader counts as having answered every RPC. So does the peer `confirming`, if given. Non-voters never count.
   CallId QuorumConfirmed(const NodeId& confirming = {}) const;
-  // Whether a quorum has at least the disk space `needed`. `ours` is the leader's own space.
-  bool QuorumHasSpace(DiskSpace needed, DiskSpace ours) const;
+  // Whether a quorum has at least the disk space `needed`. `ours` is the leader's own space. As long as the
+  // responding voters form a quorum, only they count, because the others store nothing.
+  bool QuorumHasSpace(Time now, DiskSpace needed, DiskSpace ours) const;
   // Whether the responding peers with free disk space form a quorum without the leader.
   bool PeersHaveSpace(Time now) const;
   // Whether heartbeats reach a quorum, but entries and snapshot chunks do not.

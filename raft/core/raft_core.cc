@@ -213,7 +213,7 @@ void RaftCore::On(Proposed& input) {
   if (role_ != Role::kLeader) return reject(RejectReason::kNotLeader);
   if (leadership_transfer_) return reject(RejectReason::kTransferInProgress);
   const DiskSpace needed = input.frees_space ? DiskSpace::kReserve : DiskSpace::kAvailable;
-  if (space_ > needed || !progress_.QuorumHasSpace(needed, space_)) return reject(RejectReason::kNoSpace);
+  if (!LeadsWithSpace(needed)) return reject(RejectReason::kNoSpace);
   // Configuration entries are exempt from the limits on uncommitted entries. They are rare, and a membership change
   // must be able to finish.
   const bool limited = input.type == EntryType::kNormal;

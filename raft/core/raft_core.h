@@ -70,6 +70,10 @@ class RaftCore {
   const NodeId& voted_for() const { return state_.hard_state().voted_for; }
   const NodeId& leader() const { return leader_; }  // empty: none known
   DiskSpace space() const { return space_; }
+  // Whether this node leads, and both it and a quorum have at least the disk space `needed`.
+  bool LeadsWithSpace(DiskSpace needed) const {
+    return role_ == Role::kLeader && space_ <= needed && progress_.QuorumHasSpace(now_, needed, space_);
+  }
   // How many entries of this leader's term are not committed yet.
   uint64_t uncommitted_entries() const;
   size_t uncommitted_bytes() const { return leadership_.uncommitted_bytes; }

@@ -55,9 +55,13 @@ class StateMachine {
   // this check off. Called after every entry, so update the hash in Apply instead of computing it here.
   virtual std::optional<uint64_t> running_digest() const { return std::nullopt; }
 
-  // Returns an estimate of the memory that the state needs, for NodeLimits::memory_bytes. Unlike the other methods, it
-  // is called from any thread and at any time.
+  // Unlike the other methods, the next two are called from any thread and at any time.
+  // Returns an estimate of the memory that the state needs, for NodeLimits::memory_bytes.
   virtual uint64_t memory_bytes() const { return 0; }
+  // Whether `command`, which was proposed with Effect::kShrinksState, would delete something from the current state.
+  // The leader asks only while disks are full, and rejects the command if it would not. Otherwise a client could repeat
+  // such a command until the reserved disk space is used up.
+  virtual bool FreesSpace(std::string_view /*command*/) const { return true; }
 
   // Identifies the format of snapshots, so that a state machine never loads a snapshot of another application.
   struct Format {

@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <memory>
+#include <string_view>
 #include <vector>
 
 #include "raft/env/environment.h"
@@ -27,6 +28,7 @@ class Applier : public std::enable_shared_from_this<Applier> {
 
   // May be called from any thread.
   uint64_t memory_bytes() const { return state_machine_.memory_bytes(); }
+  bool FreesSpace(std::string_view command) const { return state_machine_.FreesSpace(command); }
 
   bool has_room() const { return queued_batches_ < kMaxBatches; }
   // Applies entries, and sends the results to the clients that wait for them. The entries must directly follow those of

@@ -72,7 +72,23 @@ void RaftNode::Impl::ProposeHere(RequestId id, std::string command, Effect effec
     absl::Status fits = memory_budget_.Check(core_->configuration(), applier_->memory_bytes(), command.size(), pending);
     if (!fits.ok()) return pending_.Complete(id, std::move(fits));
   }
+  if (core_->role() == Role::kLeader && effect == Effect::kShrinksState) {
+    if (absl::Status status = CheckUseOfReserve(command); !status.ok()) return pending_.Complete(id, std::move(status));
+  }
   StepCore(environment_.loop.Now(), Proposed{id, std::move(command), effect == Effect::kShrinksState});
+}
+
+// Keeps the reserved disk space for commands that really delete something. Their number is limited by the size of the
+// state, whereas a command that deletes nothing can be repeated forever.
+absl::Status RaftNode::Impl::CheckUseOfReserve(const std::string& command) const {
+  if (core_->LeadsWithSpace(DiskSpace::kAvailable) || !core_->LeadsWithSpace(DiskSpace::kReserve))
+    return absl::OkStatus();  // the core accepts all commands, or none
+  // Until a new leader has applied an entry of its own term, its state may lack the data that the command deletes.
+  const Index applied = applier_->applied();
+  if (!core_->log().HasTermAt(applied) || core_->log().TermAt(applied) != core_->term())
+    return absl::AbortedError("the leader has not processed its whole log yet; try again");
+  if (applier_->FreesSpace(command)) return absl::OkStatus();
+  return DiskFullError("the disk is full, and this request would delete nothing");
 }
 
 void RaftNode::Impl::Handle(TransferLeadershipRequest& item) {

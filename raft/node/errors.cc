@@ -60,8 +60,8 @@ absl::Status UnsupportedError(const NodeId& node) {
 
 absl::Status QueueFullError() { return absl::ResourceExhaustedError("too many open requests; try again later"); }
 
-absl::Status DiskFullError() {
-  absl::Status status = absl::ResourceExhaustedError("the disk is full");
+absl::Status DiskFullError(const std::string& message) {
+  absl::Status status = absl::ResourceExhaustedError(message);
   status.SetPayload(kDiskFullPayload, absl::Cord("1"));
   return status;
 }

@@ -38,7 +38,7 @@ absl::Status MembershipChangesDisabledError();
 absl::Status IllegalChangeError(const std::string& why = {});
 absl::Status UnsupportedError(const NodeId& node);
 absl::Status TransferInProgressError();
-absl::Status DiskFullError();
+absl::Status DiskFullError(const std::string& message = "the disk is full");
 absl::Status MemoryFullError(const NodeId& node, uint64_t limit);
 absl::Status MemoryFullError(const std::string& message);
 absl::Status RepairingError();

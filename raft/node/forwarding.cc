@@ -25,7 +25,7 @@ ForwardReply::Result ResultOf(absl::StatusOr<Applied> applied) {
 
 absl::StatusOr<Applied> AppliedBy(const NodeId& leader, ForwardReply::Result result) {
   if (result.code == 0) return Applied{.at = result.at, .result = std::move(result.text), .by = leader};
-  if (result.disk_full) return DiskFullError();
+  if (result.disk_full) return DiskFullError(result.text);
   if (result.memory_full) return MemoryFullError(result.text);
   return absl::Status(static_cast<absl::StatusCode>(result.code), absl::StrCat(leader, ": ", result.text));
 }

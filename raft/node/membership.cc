@@ -225,8 +225,9 @@ void RaftNode::Impl::AdvanceMembershipChange() {
   const auto report_for = [this](const NodeId& node) { return MemberReportFor(node); };
   auto next = NextMembershipStep(members(), report_for, config_.core.protections.joint_consensus);
   // Record how much of the log each member has stored. Its peers can then notice if its data directory is replaced by
-  // an old copy. A cluster of one node skips this, because there are no peers.
-  if (!next && members().nodes.size() > 1) {
+  // an old copy. A cluster of one node skips this, because there are no peers. On full disks it has to wait, because a
+  // member that keeps restarting would use up the space that is reserved for deletes.
+  if (!next && members().nodes.size() > 1 && core_->LeadsWithSpace(DiskSpace::kAvailable)) {
     next = RecordProgress(members(), report_for, core_->log().last().index + 1, now >= record_progress_at_);
   }
   if (!address_changes_.empty()) {

@@ -8,6 +8,7 @@
 
 #include "raft/core/config.h"
 #include "raft/core/membership.h"
+#include "raft/core/time.h"
 #include "raft/core/types.h"
 #include "raft/storage/members.h"
 
@@ -76,6 +77,9 @@ struct NodeStatus {
   size_t open_proposals = 0;  // proposals without a result, from clients of this node or forwarded by other nodes
   // False if the disk is full. The node then accepts only commands that make the state smaller (Effect::kShrinksState).
   bool has_space = true;
+  // Since when this node has been leading without interruption, and with enough space on its own disk and on those of
+  // a quorum to accept all commands. kNever while it is not.
+  Time leads_with_space_since = {};
   MemoryUse memory = {};
   uint64_t log_bytes = 0;
   uint64_t log_since_snapshot = 0;  // size of the log records after the newest snapshot

@@ -369,6 +369,11 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.removed = core_->removed();
   status.may_vote = core_->may_vote();
   status.has_space = core_->space() == DiskSpace::kAvailable;
+  if (!core_->LeadsWithSpace(DiskSpace::kAvailable)) {
+    status.leads_with_space_since = kNever;
+  } else if (status.leads_with_space_since == kNever) {
+    status.leads_with_space_since = environment_.loop.Now();
+  }
   status.cluster_id = identity_.cluster_id();
   status.incarnation = identity_.incarnation();
   status.members = member_table_.current();

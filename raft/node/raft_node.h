@@ -111,8 +111,8 @@ struct SnapshotInfo {
 // may wait until EndBatch() is called, so that several requests can share one disk sync.
 enum class Batching { kImmediate, kBatched };
 
-// Whether a command makes the state larger or smaller. While the disk or the memory is full, the node accepts only
-// commands that make it smaller, and uses reserved disk space for them.
+// Whether a command can make the state larger. If not, propose it with kShrinksState. The node then accepts it even if
+// the memory is full. On a full disk it may use the reserved space, provided that StateMachine::FreesSpace agrees.
 enum class Effect { kGrowsState, kShrinksState };
 
 class RaftNode {

@@ -235,6 +235,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
 
   // These functions are defined in forwarding.cc.
   void ProposeHere(RequestId id, std::string command, Effect effect, uint32_t features);
+  absl::Status CheckUseOfReserve(const std::string& command) const;
   void ProposeForwarded(ForwardRequest request, ReplyFn reply);
   bool ShouldForward();
   void ForwardCommands(Time now);

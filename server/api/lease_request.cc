@@ -39,8 +39,7 @@ absl::StatusOr<KvRequest> ParseLeaseWrite(const HttpRequest& request) {
     const auto id = ParseLeaseId(request);
     if (!id.ok()) return id.status();
     const bool renews = request.method == "POST";
-    // A client must be able to renew or revoke its lease even if the disk or the memory is full. So mark both commands
-    // as kShrinksState, the kind of write that is still accepted then.
+    // Neither command needs memory. A full disk accepts only the revocation (see KvStore::FreesSpace).
     parsed.write = {renews ? EncodeKeepAlive(*id) : EncodeRevoke(*id), Effect::kShrinksState};
     if (renews) parsed.response_body = KvRequest::ResponseBody::kJson;
   }

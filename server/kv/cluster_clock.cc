@@ -64,8 +64,12 @@ class ClusterClock::Timer : public std::enable_shared_from_this<Timer> {
       entry_of_term_ = status.last_index;
       measurement_.reset();
     }
+    // Full disks reject keep-alives. If that has happened since the previous call, however briefly, start again.
+    // Clients then have a whole interval to retry before the clock moves.
+    if (std::exchange(space_since_, status.leads_with_space_since) != status.leads_with_space_since)
+      measurement_.reset();
     // A new leader can serve clients only after it has applied an entry of its own term.
-    if (status.role != Role::kLeader || status.last_applied < entry_of_term_) {
+    if (status.role != Role::kLeader || status.last_applied < entry_of_term_ || space_since_ == kNever) {
       measurement_.reset();
       return {};
     }
@@ -84,6 +88,7 @@ class ClusterClock::Timer : public std::enable_shared_from_this<Timer> {
   const TickIntervals intervals_;
   Term term_;            // the last term in which this node was the leader
   Index entry_of_term_;  // index of an entry of `term_`; the leader measures no time until it has applied this entry
+  Time space_since_;     // NodeStatus::leads_with_space_since, as last seen
   std::optional<Measurement> measurement_;
   Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;

@@ -2,8 +2,8 @@
 // at the same log index on every node.
 //
 // The leader measures elapsed time with its monotonic clock, and proposes log entries (ticks) that add this time to the
-// replicated clock. Periods in which the cluster has no leader or cannot commit are left out, because clients cannot
-// renew their leases then. So the replicated clock may run slow, but never fast.
+// replicated clock. Periods in which the cluster has no leader, cannot commit or has full disks are left out, because
+// clients cannot renew their leases then. So the replicated clock may run slow, but never fast.
 #pragma once
 
 #include <chrono>

@@ -344,6 +344,17 @@ std::optional<LeaseInfo> KvStore::FindLease(LeaseId id, LeaseOwner caller) const
                    .keys = {keys.begin(), keys.end()}};
 }
 
+bool KvStore::FreesSpace(std::string_view encoded) const {
+  Command command = DecodeCommand(encoded);
+  MutexLock lock(mutex_);
+  if (command.op == Command::Op::kRevoke) return state_->leases.Find(command.lease, command.owner) != nullptr;
+  if (command.op != Command::Op::kDelete && command.op != Command::Op::kTransaction) return false;
+  Effects effects;
+  WriteKeys(command, digest_.applied + 1, effects);
+  return std::any_of(effects.keys.begin(), effects.keys.end(),
+                     [this](const auto& change) { return !change.second && state_->keys.Find(change.first); });
+}
+
 size_t KvStore::size() const {
   MutexLock lock(mutex_);
   return state_->keys.size();

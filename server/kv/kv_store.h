@@ -71,6 +71,8 @@ class KvStore : public StateMachine {
   std::optional<LeaseInfo> FindLease(LeaseId id, LeaseOwner caller) const;
   KvStats stats() const;
   uint64_t memory_bytes() const override { return memory_bytes_; }
+  // Whether the command would delete a key or revoke a lease that exists now.
+  bool FreesSpace(std::string_view encoded) const override;
   ChangeLog& changes() { return changes_; }
   const ChangeLog& changes() const { return changes_; }
   // Returns the digest of everything that a snapshot contains. It is updated with each change, so this call is fast but

@@ -108,7 +108,8 @@ class DiskFaults : public ::testing::Test {
       })) << cluster_->id(node);
     }
   }
-  void ExpectWritesAfterFillingAndDeleting() {
+  // Starts a cluster and fills its disks, so that only the reserve is left. Returns the number of keys.
+  int StartAndFill() {
     settings_.wal_reserve = 64 << 10;
     settings_.snapshots.reserve_bytes = 4000;
     Start();
@@ -118,6 +119,10 @@ class DiskFaults : public ::testing::Test {
     RunFor(5s);
     while (Put(keys)) ++keys;
     for (int node = 0; node < 3; ++node) cluster_->disk(node).SetCapacity(cluster_->disk(node).UsedBytes());
+    return keys;
+  }
+  void ExpectWritesAfterFillingAndDeleting() {
+    const int keys = StartAndFill();
     // Retry each delete, because it can fail while a leader with a full disk is transferring leadership.
     for (int key = 0; key < keys; ++key) ASSERT_TRUE(RunUntil([&] { return Delete(key); })) << key;
     RunFor(5s);
@@ -132,6 +137,19 @@ class DiskFaults : public ::testing::Test {
   std::unique_ptr<KvCluster> cluster_;
   int leader_ = 0, follower_ = 0, other_ = 0;
 };
+
+TEST_F(DiskFaults, AMemberThatKeepsRestartingDoesNotUseUpTheReserve) {
+  StartAndFill();
+  RunFor(2s);
+  const int leader = cluster_->leader(), restarting = (leader + 1) % 3;
+  const Index last = cluster_->status(leader).last_index;
+  for (int i = 0; i < 5; ++i) {
+    Stop(restarting);
+    cluster_->Start(restarting);
+    RunFor(2s);
+  }
+  EXPECT_EQ(cluster_->status(leader).last_index, last);
+}
 
 class DamagedLastWrite : public DiskFaults, public ::testing::WithParamInterface<Damage> {};
 

@@ -10,6 +10,8 @@
 namespace raftly::test {
 namespace {
 
+const std::string kLargeValue(size_t{1} << 20, 'v');
+
 TEST(FullDisk, RejectsWritesUntilSpaceReturns) {
   SmallDisk disk("40m");
   if (!disk.ok()) GTEST_SKIP() << "mounting a tmpfs is not permitted here: run as root to test a full disk";
@@ -20,11 +22,10 @@ TEST(FullDisk, RejectsWritesUntilSpaceReturns) {
   cluster.SetDataDirectory(1, disk.path() + "/data");
   cluster.Start(1);
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
-  const std::string value(size_t{1} << 20, 'v');
   int written = 0;
   Answer answer;
   for (int i = 0; i < 60; ++i) {
-    answer = cluster.Put(1, "key" + std::to_string(i), value);
+    answer = cluster.Put(1, "key" + std::to_string(i), kLargeValue);
     if (answer.status != 200) break;
     ++written;
   }
@@ -39,31 +40,35 @@ TEST(FullDisk, RejectsWritesUntilSpaceReturns) {
   ASSERT_EQ(unlink(ballast.c_str()), 0);
   EXPECT_TRUE(Eventually([&] { return cluster.Put(1, "after", "x").status == 200; })) << cluster.ErrorOutput(1);
   for (int i = 0; i < written; ++i) {
-    EXPECT_EQ(cluster.Get(1, "key" + std::to_string(i)).Field("value"), value) << "acknowledged key " << i;
+    EXPECT_EQ(cluster.Get(1, "key" + std::to_string(i)).Field("value"), kLargeValue) << "acknowledged key " << i;
   }
   EXPECT_EQ(cluster.Terminate(1), 0);
 }
 
-TEST(FullDisk, LeasesAreRenewedRevokedAndExpired) {
+TEST(FullDisk, OnlyRequestsThatDeleteSomethingUseTheReserve) {
   SmallDisk disk("24m");
   if (!disk.ok()) GTEST_SKIP() << "mounting a tmpfs is not permitted here: run as root to test a full disk";
-  TestCluster cluster(1, {"-reserve-mib", "4"});
+  TestCluster cluster(1, {"-reserve-mib", "4", "-snapshot-log-mib", "0"});
   cluster.SetDataDirectory(1, disk.path() + "/data");
   cluster.Start(1);
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
-  const auto grant = [&](const char* body) {
-    return "/api/leases/" + cluster.Ask(1, "POST", "/api/leases", body).Field("id");
-  };
-  const std::string lasting = grant(R"({"ttl_ms":600000})");
-  std::string expiring;
+  const std::string lease = "/api/leases/" + cluster.Ask(1, "POST", "/api/leases", R"({"ttl_ms":600000})").Field("id");
   int written = 0;
-  ASSERT_TRUE(Eventually([&] {
-    if (const std::string lease = grant(R"({"ttl_ms":2000})"); !lease.ends_with('/')) expiring = lease;
-    return cluster.Put(1, std::to_string(++written), std::string(size_t{1} << 20, 'v')).status == 507;
-  }));
-  EXPECT_TRUE(Eventually([&] { return cluster.Ask(1, "GET", expiring).status == 404; }));
-  EXPECT_EQ(cluster.Ask(1, "POST", lasting + "/keep-alive").status, 200);
-  EXPECT_EQ(cluster.Ask(1, "DELETE", lasting).status, 200);
+  ASSERT_TRUE(Eventually([&] { return cluster.Put(1, std::to_string(++written), kLargeValue).status == 507; }));
+  const auto delete_if = [&](const std::string& condition) {
+    return cluster.Ask(1, "POST", "/api/txn", R"({"if":[)" + condition + R"(],"then":[{"op":"delete","key":"2"}]})");
+  };
+
+  const std::string before = cluster.Status(1).Field("commit_index");
+  EXPECT_EQ(cluster.Ask(1, "POST", lease + "/keep-alive").status, 507);
+  EXPECT_EQ(cluster.Ask(1, "DELETE", "/api/leases/999999").status, 507);
+  EXPECT_EQ(cluster.Delete(1, "absent").Field("error"), "the disk is full, and this request would delete nothing");
+  EXPECT_EQ(delete_if(R"({"key":"2","version":0})").status, 507);
+  EXPECT_EQ(cluster.Status(1).Field("commit_index"), before);
+
+  EXPECT_EQ(cluster.Delete(1, "1").status, 200);
+  EXPECT_EQ(delete_if(R"({"key":"1","version":0})").status, 200);
+  EXPECT_EQ(cluster.Ask(1, "DELETE", lease).status, 200);
 }
 
 TEST(FullDisk, OnOneNodeDoesNotBlockWrites) {
@@ -73,14 +78,13 @@ TEST(FullDisk, OnOneNodeDoesNotBlockWrites) {
   cluster.SetDataDirectory(1, disk.path() + "/data");
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
-  const std::string value(size_t{1} << 20, 'v');
   for (int i = 0; i < 40; ++i) {
     const std::string key = "key" + std::to_string(i);
-    EXPECT_TRUE(Eventually([&] { return cluster.Put(2, key, value).status == 200; })) << key;
+    EXPECT_TRUE(Eventually([&] { return cluster.Put(2, key, kLargeValue).status == 200; })) << key;
   }
   EXPECT_TRUE(cluster.process(1).running()) << cluster.ErrorOutput(1);
   EXPECT_NE(cluster.Status(1).Field("state"), "Leader");
-  EXPECT_EQ(cluster.Get(3, "key39").Field("value"), value);
+  EXPECT_EQ(cluster.Get(3, "key39").Field("value"), kLargeValue);
 }
 
 TEST(FullDisk, OnAllNodesAllowsElectionsReadsAndDeletes) {
@@ -92,11 +96,10 @@ TEST(FullDisk, OnAllNodesAllowsElectionsReadsAndDeletes) {
   cluster.SetDataDirectory(3, three.path() + "/data");
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader());
-  const std::string value(size_t{1} << 20, 'v');
   Answer answer;
   int written = 0;
   EXPECT_TRUE(Eventually([&] {
-    answer = cluster.Put(1, "key" + std::to_string(written), value);
+    answer = cluster.Put(1, "key" + std::to_string(written), kLargeValue);
     written += answer.status == 200 ? 1 : 0;
     return answer.status == 507;
   })) << answer.status

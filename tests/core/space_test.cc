@@ -64,6 +64,17 @@ TEST(DiskSpace, ALeaderWithSpaceRejectsCommandsThatItsFollowersCannotStore) {
   EXPECT_FALSE(Rejects(one, /*frees_space=*/false)) << "two of three have space";
 }
 
+TEST(DiskSpace, TheSpaceOfASilentFollowerDoesNotCount) {
+  auto a = LeaderOver(DiskSpace::kReserve, DiskSpace::kAvailable);
+  a.AdvanceClock(100ms);
+  a.TimeOut();
+  a.AnswerFrom("b", AcceptWith(DiskSpace::kReserve));
+  EXPECT_FALSE(Rejects(a, /*frees_space=*/false));
+  a.AdvanceClock(60ms);
+  EXPECT_TRUE(Rejects(a, /*frees_space=*/false)) << "it would use up the reserve of b, which every commit needs now";
+  EXPECT_FALSE(Rejects(a, /*frees_space=*/true));
+}
+
 TEST(DiskSpace, AFullSingleNodeRejectsWritesButAcceptsDeletes) {
   auto a = Full(Leader({.servers = 1}));
   EXPECT_EQ(a.core().role(), Role::kLeader);

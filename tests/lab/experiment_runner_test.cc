@@ -62,6 +62,18 @@ TEST(Lab, ManyFaultsViolateNoGuaranteeWithAllProtectionsOn) {
   }
 }
 
+TEST(Lab, FullDisksAcceptADelete) {
+  Experiment experiment = FindIncident("disk-full")->document.experiment;
+  experiment.actions.back().what = Action::Type::kDelete;
+  const json trace = json::parse(RunExperiment(experiment).trace);
+  std::vector<json> answers;
+  for (const json& event : trace.at("events")) {
+    if (event.at("e") == "answer") answers.push_back(event);
+  }
+  EXPECT_EQ(answers.at(answers.size() - 2).value("why", ""), "the disk is full");
+  EXPECT_TRUE(answers.back().contains("index")) << answers.back();
+}
+
 TEST(Lab, EqualDocumentsGiveEqualTraces) {
   const Experiment experiment = Parsed(kBusy);
   EXPECT_EQ(RunExperiment(experiment).trace, RunExperiment(experiment).trace);

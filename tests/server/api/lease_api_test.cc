@@ -101,7 +101,7 @@ TEST_F(LeaseApi, UnrestrictedTokenManagesForeignLeasesButCannotAttachKeys) {
   EXPECT_THAT(StatusesOfAllUses(), ::testing::ElementsAre(404, 404, 200, 200, 200));
 }
 
-TEST_F(LeaseApi, OnlyAGrantNeedsFreeSpace) {
+TEST_F(LeaseApi, OnlyAGrantNeedsFreeMemory) {
   const auto effect = [](const HttpRequest& request) { return ParseKvRequest(request)->write.effect; };
   EXPECT_EQ(effect({.method = "POST", .target = "/api/leases", .body = R"({"ttl_ms":1000})"}), Effect::kGrowsState);
   EXPECT_EQ(effect({.method = "POST", .target = "/api/leases/1/keep-alive"}), Effect::kShrinksState);

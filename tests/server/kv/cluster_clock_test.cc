@@ -28,7 +28,7 @@ struct ClockNode : Consensus {
   }
   Time Now() const override { return loop.Now(); }
   void Propose(std::string command, Time, ProposeFn done, Batching, Effect effect) override {
-    EXPECT_EQ(effect, Effect::kShrinksState) << "leases must expire even if the disk or the memory is full";
+    EXPECT_EQ(effect, Effect::kShrinksState) << "leases must expire even if the memory is full";
     loop.PostAt(Now() + commit_time, [this, tick = std::move(command), reply = std::move(done)]() mutable {
       if (!commits) return reply(TimedOutError());
       store.Run(tick);
@@ -104,6 +104,20 @@ TEST_F(ReplicatedClock, TimeWithoutAWorkingLeaderDoesNotCount) {
   node_.Lead(Term{3});
   node_.loop.Advance(1s);
   EXPECT_EQ(now_ms(), 3000u) << "there was an election during this second";
+}
+
+TEST_F(ReplicatedClock, TimeWithFullDisksDoesNotCount) {
+  node_.loop.Advance(2s);
+  node_.state.leads_with_space_since = kNever;
+  node_.loop.Advance(200s + 999ms);
+  node_.state.leads_with_space_since = node_.Now();
+  node_.loop.Advance(1s);
+  EXPECT_EQ(now_ms(), 2000u) << "clients get a whole second to retry";
+  node_.loop.Advance(501ms);
+  EXPECT_EQ(now_ms(), 3000u);
+  node_.state.leads_with_space_since = node_.Now();
+  node_.loop.Advance(1s);
+  EXPECT_EQ(now_ms(), 3000u) << "the disks were full for a moment between two ticks";
 }
 
 TEST_F(ReplicatedClock, LeaseThatOvertakesATickGetsItsFullTime) {
