@@ -172,7 +172,7 @@ report_exits() {
     unset "pids[i]"
     rm -f "$data/node$i.pid"
     echo "node$i has exited with status $status."
-    ((status != 1)) || show_problems "$i" 12
+    ((status != 1 && status != 75)) || show_problems "$i" 12
     echo "To start it again: $(quoted "$server") -config $(quoted "$data/node$i.conf")"
   done
 }

@@ -20,15 +20,18 @@ namespace {
 
 constexpr int kBacklog = 1024;
 
-absl::Status Failure(const std::string& host, int port, const std::string& why) {
+absl::Status Failure(const std::string& host, int port, absl::StatusCode code, const std::string& why) {
   const std::string shown = host.find(':') == std::string::npos ? host : absl::StrCat("[", host, "]");
-  return absl::UnavailableError(absl::StrCat("cannot listen on ", shown, ":", port, ": ", why));
+  return absl::Status(code, absl::StrCat("cannot listen on ", shown, ":", port, ": ", why));
 }
 
 // Explains why binding or listening failed. If `address` is in use, the explanation names the process that uses it.
-std::string ExplainError(int error, const sockaddr& address) {
+absl::Status ExplainError(const std::string& host, int port, int error, const sockaddr& address) {
   const std::string owner = error == EADDRINUSE ? DescribePortOwner(address) : "";
-  return owner.empty() ? std::strerror(error) : "the port is in use by " + owner;
+  const absl::StatusCode code = error == EACCES         ? absl::StatusCode::kPermissionDenied
+                                : owner == kThisProcess ? absl::StatusCode::kInvalidArgument
+                                                        : absl::StatusCode::kUnavailable;
+  return Failure(host, port, code, owner.empty() ? std::strerror(error) : "the port is in use by " + owner);
 }
 
 void SetOption(int fd, int level, int name, int value) { setsockopt(fd, level, name, &value, sizeof value); }
@@ -57,7 +60,7 @@ absl::StatusOr<int> BindTo(const std::string& host, int port) {
   hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV;
   addrinfo* found = nullptr;
   const int failed = getaddrinfo(host.empty() ? nullptr : host.c_str(), std::to_string(port).c_str(), &hints, &found);
-  if (failed != 0) return Failure(host, port, gai_strerror(failed));
+  if (failed != 0) return Failure(host, port, absl::StatusCode::kUnavailable, gai_strerror(failed));
   const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner(found, freeaddrinfo);
   int error = EADDRNOTAVAIL;
   const addrinfo* rejected = found;
@@ -72,7 +75,7 @@ absl::StatusOr<int> BindTo(const std::string& host, int port) {
       rejected = one;
     }
   }
-  return Failure(host, port, ExplainError(error, *rejected->ai_addr));
+  return ExplainError(host, port, error, *rejected->ai_addr);
 }
 
 absl::Status Listen(int fd, const std::string& host) {
@@ -81,7 +84,7 @@ absl::Status Listen(int fd, const std::string& host) {
   sockaddr_storage address{};
   socklen_t size = sizeof address;
   getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size);
-  return Failure(host, LocalPort(fd), ExplainError(error, reinterpret_cast<const sockaddr&>(address)));
+  return ExplainError(host, LocalPort(fd), error, reinterpret_cast<const sockaddr&>(address));
 }
 
 int LocalPort(int fd) {

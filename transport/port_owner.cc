@@ -85,7 +85,7 @@ std::string DescribePortOwner(const sockaddr& address) {
   const auto process = FindProcess(*socket);
   if (!process) return absl::StrCat("a process of user ", socket->user_id, " (sudo ss -ltnp names it)");
   const std::string pid = process->filename();
-  if (pid == std::to_string(getpid())) return "this process itself";
+  if (pid == std::to_string(getpid())) return kThisProcess;
   std::string name;
   std::getline(std::ifstream(*process / "comm"), name);
   return absl::StrCat(name, " (pid ", pid, ")");

@@ -55,9 +55,11 @@ absl::StatusOr<std::string> Read(const TlsFile& file) {
     text.append(buffer.data(), static_cast<size_t>(in.gcount()));
   }
   if (text.size() > kMaxFileBytes) return FlagError(file, "the file is larger than 16 MiB");
-  if (!in.eof())
-    return FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(errno == 0 ? EIO : errno)));
-  return text;
+  if (in.eof()) return text;
+  const int error = errno == 0 ? EIO : errno;
+  const absl::Status status = FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(error)));
+  // Another service may be about to create the file, or to mount its volume.
+  return error == ENOENT ? absl::NotFoundError(status.message()) : status;
 }
 
 std::vector<Certificate> ParseCertificates(const std::string& pem) {

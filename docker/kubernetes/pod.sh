@@ -61,7 +61,7 @@ lists_us() { [[ $1 == *"\"id\":\"$ID\""* ]]; }
 marker=$(namespaced_path api/v1 "configmaps/$set_name-cluster")
 begun() {
   local answer
-  answer=$(kubernetes GET "$marker") || { say 'cannot read from Kubernetes whether a cluster already exists'; exit 1; }
+  answer=$(kubernetes GET "$marker") || { say 'cannot read from Kubernetes whether a cluster already exists'; exit 75; }
   [[ $answer =~ \"begun\":\ *\" ]]
 }
 

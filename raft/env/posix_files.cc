@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "raft/env/descriptor_reserve.h"
 
@@ -22,6 +23,7 @@ namespace {
 constexpr mode_t kFileMode = 0600;
 constexpr mode_t kDirectoryMode = 0700;
 constexpr size_t kZeroBlock = size_t{64} << 10;
+constexpr char kLockedPayload[] = "raftly/locked";
 
 absl::StatusCode CodeOf(int error) {
   switch (error) {
@@ -308,8 +310,10 @@ class PosixFileSystem : public FileSystem {
       result = flock(fd->get(), LOCK_EX | LOCK_NB);
     } while (result != 0 && errno == EINTR);
     if (result != 0 && errno == EWOULDBLOCK) {
-      return absl::FailedPreconditionError(
+      absl::Status locked = absl::FailedPreconditionError(
           absl::StrCat(path, ": another process holds this lock; is another server running on this directory?"));
+      locked.SetPayload(kLockedPayload, absl::Cord("1"));
+      return locked;
     }
     if (result != 0) return ErrorAt(path, "lock");
     return std::make_unique<PosixLock>(*std::move(fd));
@@ -349,5 +353,7 @@ std::unique_ptr<FileSystem> NewPosixFileSystem() {
   FillDescriptorReserve();
   return std::make_unique<PosixFileSystem>();
 }
+
+bool IsLockedByAnotherProcess(const absl::Status& status) { return status.GetPayload(kLockedPayload).has_value(); }
 
 }  // namespace raftly

@@ -1,6 +1,6 @@
 # The server's start-up, configuration, offline tools, logging and metrics.
 add_library(raftly_server_lib STATIC
-  file_watch.cc health_check.cc cluster_joiner.cc logging/log_rate_limiter.cc logging/log.cc logging/log_writer.cc logging/node_logger.cc
+  exit_status.cc file_watch.cc health_check.cc cluster_joiner.cc logging/log_rate_limiter.cc logging/log.cc logging/log_writer.cc logging/node_logger.cc
   metrics/http_metrics.cc metrics/integrity_metrics.cc metrics/metrics.cc metrics/node_metrics.cc metrics/process_metrics.cc metrics/prometheus_helpers.cc
   metrics/snapshot_metrics.cc node_environment.cc data_dir_tools.cc options.cc local_address.cc memory_size.cc randomness.cc remedy.cc replica_config.cc
   addresses.cc restore.cc credentials.cc server.cc telemetry.cc flag_sources.cc usage.cc node_reporter.cc metrics/health_metrics.cc)

@@ -45,14 +45,17 @@ ClusterJoiner::ClusterJoiner(const Options& options, std::string incarnation, st
 
 void ClusterJoiner::TryJoin() {
   const absl::Status status = SendJoinRequest();
-  if (!status.ok() && !absl::IsUnavailable(status)) return dependencies_.on_rejected(status);
+  const bool rejected = !status.ok() && !absl::IsUnavailable(status);
+  // A member that has no leader asks as well, perhaps with a token that was revoked long ago. It must keep running,
+  // because the next election may need its vote.
+  if (rejected && !dependencies_.has_joined_before()) return dependencies_.on_rejected(status);
   const std::string reason =
       status.ok() ? "join request accepted, waiting for the leader" : std::string(status.message());
   if (reason != last_error_) {
     log_.Warn("not a member of the cluster yet: retrying to join", {{"cluster", ToString(url_)}, {"reason", reason}});
   }
   last_error_ = reason;
-  ScheduleRetry(status.ok() ? kLongPause : kPause);
+  ScheduleRetry(status.ok() || rejected ? kLongPause : kPause);
 }
 
 void ClusterJoiner::ScheduleRetry(Duration pause) {
@@ -83,11 +86,13 @@ absl::Status ClusterJoiner::SendJoinRequest() const {
     dependencies_.introduce(absl::StrSplit(members, ','));
   if (answer->status == 200) return absl::OkStatus();
   // Status 409 (Conflict) is worth a retry. Another membership change may be in progress, or an operator may be about
-  // to replace the old member that has this node's id.
-  const bool retryable = answer->status >= 500 || answer->status == 429 || answer->status == 409;
+  // to replace the old member that has this node's id. Status 412 means that the leader cannot reach a majority just
+  // now.
+  const int status = answer->status;
+  const bool retryable = status >= 500 || status == 408 || status == 409 || status == 412 || status == 429;
   const std::string error = ParseErrorMessage(answer->body);
   const std::string why =
-      absl::StrCat(ToString(url_), ": ", error.empty() ? absl::StrCat("HTTP status ", answer->status) : error);
+      absl::StrCat(ToString(url_), ": ", error.empty() ? absl::StrCat("HTTP status ", status) : error);
   return retryable ? absl::UnavailableError(why) : absl::FailedPreconditionError(why);
 }
 

@@ -20,12 +20,15 @@ class ClusterJoiner {
   struct Dependencies {
     // Whether this node, with its present data directory, is a member of the cluster.
     std::function<bool()> is_member;
+    // Whether this node's own log lists it as a member, which may be outdated.
+    std::function<bool()> has_joined_before;
     // Lets this node accept entries and vote requests from the given members, even if its log does not list them yet
     // (see RaftNode::IntroduceMembers).
     std::function<void(std::set<NodeId>)> introduce;
     // This node's HTTPS certificate and the additional certificate authorities that it trusts. Null for plain HTTP.
     std::shared_ptr<const TlsMaterial> tls;
-    // Called once, on the joiner's thread, if the cluster has rejected the join request and a retry cannot succeed.
+    // Called once, on the joiner's thread, if the cluster has rejected the join request and a retry cannot succeed. Not
+    // called for a node that has joined before.
     std::function<void(const absl::Status& why)> on_rejected;
   };
 

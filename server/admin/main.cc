@@ -23,6 +23,7 @@
 #include "raft/storage/directory_report.h"
 #include "server/admin/addresses.h"
 #include "server/admin/data_dir_tools.h"
+#include "server/admin/exit_status.h"
 #include "server/admin/health_check.h"
 #include "server/admin/logging/log.h"
 #include "server/admin/memory_size.h"
@@ -43,7 +44,7 @@ constexpr std::chrono::nanoseconds kLogFlushTimeout = std::chrono::seconds(1);
 
 int Fail(const absl::Status& status) {
   std::fprintf(stderr, "raftly-server: %s\n", std::string(status.message()).c_str());
-  return 1;
+  return kExitPermanentFailure;
 }
 
 int CheckHealthOf(const Options& options) {
@@ -60,12 +61,12 @@ int CheckHealthOf(const Options& options) {
     if (error.code() == std::errc::resource_unavailable_try_again) {
       Fail(absl::ResourceExhaustedError(absl::StrCat("cannot start a thread: ", error.what(),
                                                      " (check ulimit -u, ulimit -v and pids.max of the cgroup)")));
-      std::_Exit(1);
+      std::_Exit(kExitTemporaryFailure);
     }
     Fail(absl::InternalError(error.what()));
   } catch (const std::bad_alloc&) {
     Fail(absl::ResourceExhaustedError("out of memory (check ulimit -v and memory.max of the cgroup)"));
-    std::_Exit(1);
+    std::_Exit(kExitTemporaryFailure);
   } catch (...) {
     Fail(absl::InternalError("unknown exception (this is a bug)"));
   }
@@ -152,12 +153,13 @@ int Serve(const Options& options) {
   const auto print_remedy = [&](const absl::Status& why) { std::fputs(RemedyFor(why, options).c_str(), stderr); };
   if (auto status = PrepareDataDirectory(*files, options, log); !status.ok()) {
     flush_log();
-    return Fail(status);
+    Fail(status);
+    return ExitStatusFor(status);
   }
   Server server(options, log, [&](const absl::Status& why) {
     flush_log();
     print_remedy(why);
-    std::_Exit(1);
+    std::_Exit(ExitStatusFor(why));
   });
   // Start the server on a temporary thread to save memory. Start() allocates and frees large buffers. On the main
   // thread, the allocator would keep that memory reserved, although the main thread never needs the memory again.
@@ -165,7 +167,7 @@ int Serve(const Options& options) {
     flush_log();
     Fail(status);
     print_remedy(status);
-    return 1;
+    return ExitStatusFor(status);
   }
   log.Info("serving", {{"version", Version()},
                        {"http", ToString(options.http)},

@@ -385,7 +385,8 @@ absl::Status CheckMayStart(FileSystem& files, const Options& options) {
   const auto paths = NodeFiles(files, directory);
   if (!paths.ok() || !paths->empty() || options.join) return paths.status();
   if (!options.cluster_exists && !files.Read(directory + kRestored).ok()) return absl::OkStatus();
-  return absl::FailedPreconditionError(absl::StrCat(
+  // The volume may not be mounted yet, so a later start can succeed.
+  return absl::UnavailableError(absl::StrCat(
       directory,
       ": contains no data, although the cluster exists. If the data is lost, replace this member and use -join. ",
       "To create or restore a cluster, use an empty directory and -initial-cluster-state=new"));

@@ -175,6 +175,7 @@ class Server::Impl {
         options_, status().incarnation, join_token_,
         ClusterJoiner::Dependencies{
             .is_member = [this] { return IsMember(); },
+            .has_joined_before = [this] { return status().members->nodes.contains(options_.id); },
             .introduce = [this](std::set<NodeId> members) { replica_.node().IntroduceMembers(std::move(members)); },
             .tls = credentials_.peer_http_tls(),
             .on_rejected =

@@ -74,6 +74,12 @@ Flags take one dash or two, "-name value" or "-name=value"; booleans take '=' on
 An empty host means all interfaces in a listen address, and localhost in the address of a peer.
 Environment variables set flags too: RAFTLY_DATA_DIR sets -data-dir. The command line overrides the environment, which
 overrides the file of -config.
+
+exit status
+  0   stopped by a signal, or a command such as -inspect has succeeded
+  1   needs an operator, for example because of wrong flags or damaged data
+  75  may pass, so start the server again: for example, the address does not
+      exist yet, or the port or the data directory is still in use
 )";
 }
 

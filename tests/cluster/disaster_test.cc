@@ -72,7 +72,7 @@ TEST_F(Disaster, WipedNodesOfExistingClusterRefuseToStart) {
     std::filesystem::remove_all(cluster_.DataDirectory(node));
     if (node == 3) std::filesystem::create_directories(cluster_.DataDirectory(node) + "/lost+found");
     const RunResult refused = RunToEnd(cluster_.Arguments(node, {"-initial-cluster-state=existing"}));
-    EXPECT_EQ(refused.exit, 1);
+    EXPECT_EQ(refused.exit, 75) << "the volume may not be mounted yet";
     EXPECT_THAT(refused.err, HasSubstr("contains no data"));
   }
   cluster_.Start(1, {"-initial-cluster-state=existing"});

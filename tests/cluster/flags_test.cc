@@ -143,11 +143,25 @@ TEST(Startup, PortInUseIsReportedWithItsAddressAndProcess) {
   const TestCluster cluster(1);
   for (const char* flag : {"-http-addr", "-grpc-addr"}) {
     const RunResult result = StartWith(cluster, flag, address);
-    EXPECT_EQ(result.exit, 1) << flag;
+    EXPECT_EQ(result.exit, 75) << flag;
     EXPECT_THAT(LastLine(result.err), HasSubstr(address + ": the port is in use by " + owner)) << flag;
     const std::string all_interfaces = ":" + std::to_string(taken.port());
     EXPECT_THAT(LastLine(StartWith(cluster, flag, all_interfaces).err), HasSubstr(owner)) << flag;
   }
+}
+
+TEST(Startup, ExitStatusTellsWhetherTheFailureMayPass) {
+  const TestCluster cluster(1);
+  const auto exit_with = [&](const char* flag, const std::string& value) {
+    return RunToEnd(cluster.Arguments(1, {flag, value})).exit;
+  };
+  for (const char* flag : {"-http-addr", "-grpc-addr"}) {
+    EXPECT_EQ(exit_with(flag, "192.0.2.1:7001"), 75) << flag << ": this machine does not have the address yet";
+    EXPECT_EQ(exit_with(flag, "unknown..invalid:7001"), 75) << flag << ": the name cannot be resolved yet";
+  }
+  EXPECT_EQ(exit_with("-tokens", "/not/mounted/yet"), 75);
+  EXPECT_EQ(exit_with("-tokens", "/dev/null"), 1);
+  EXPECT_EQ(exit_with("-grpc-addr", Local(cluster.http_port(1))), 1) << "the server itself uses the port";
 }
 
 TEST(Startup, TwoServersDoNotShareAPort) {
@@ -160,7 +174,7 @@ TEST(Startup, TwoServersDoNotShareAPort) {
   for (const auto& [flag, port] :
        {std::pair{"-http-addr", cluster.http_port(1)}, std::pair{"-grpc-addr", cluster.grpc_port(1)}}) {
     const RunResult result = StartWith(other, flag, "127.0.0.1:" + std::to_string(port));
-    EXPECT_EQ(result.exit, 1) << flag << ": " << result.err;
+    EXPECT_EQ(result.exit, 75) << flag << ": " << result.err;
   }
 }
 
@@ -178,7 +192,7 @@ TEST(Startup, ASecondProcessOnTheSameDirectoryIsRejected) {
   TestCluster second(1);
   second.SetDataDirectory(1, cluster.DataDirectory(1));
   const RunResult result = RunToEnd(second.Arguments(1));
-  EXPECT_EQ(result.exit, 1);
+  EXPECT_EQ(result.exit, 75);
   EXPECT_THAT(LastLine(result.err), HasSubstr(cluster.DataDirectory(1))) << result.err;
   EXPECT_EQ(cluster.Put(1, "still", "here").status, 200) << "the first server must keep working";
 }

@@ -135,7 +135,7 @@ TEST_F(HttpsCluster, ThousandsOfUnfinishedHandshakesDoNotBlockOtherClients) {
 TEST_F(HttpsCluster, InvalidTlsFlagsAndFilesPreventStart) {
   const auto error = [&](const std::vector<std::string>& flags) {
     const RunResult run = RunToEnd(cluster_.Arguments(1, flags));
-    EXPECT_EQ(run.exit, 1);
+    EXPECT_EQ(run.exit, run.err.find("No such file") == std::string::npos ? 1 : 75) << run.err;
     return run.err;
   };
   EXPECT_THAT(error({"-http-tls-cert", files_.Path("node1.crt")}), HasSubstr("needs -http-tls-key"));

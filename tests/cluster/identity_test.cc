@@ -86,7 +86,7 @@ TEST_F(OneNode, ASecondServerIsRefusedAfterACleanupOfSmallFiles) {
   }
   TestCluster second(1);
   second.SetDataDirectory(1, cluster_.DataDirectory(1));
-  EXPECT_THAT(Rejection(second, 1), HasSubstr("another process holds this lock"));
+  EXPECT_THAT(RunToEnd(second.Arguments(1)).err, HasSubstr("another process holds this lock"));
 }
 
 TEST(IdentityOfCluster, SwappedPeerAddressesAreReported) {

@@ -223,7 +223,7 @@ TEST_F(PeerTls, SighupReloadsFilesAndInvalidKeyIsIgnored) {
 TEST_F(PeerTls, InvalidTlsFlagsAndFilesPreventStart) {
   const auto error = [&](const std::vector<std::string>& flags) {
     const RunResult run = RunToEnd(cluster_.Arguments(1, flags));
-    EXPECT_EQ(run.exit, 1);
+    EXPECT_EQ(run.exit, run.err.find("No such file") == std::string::npos ? 1 : 75) << run.err;
     return run.err;
   };
   EXPECT_THAT(error({"-tls-cert", files_.Path("node1.crt")}), HasSubstr("needs -tls-"));

@@ -56,7 +56,7 @@ TEST_F(Alone, ExitsWithErrorWhenItCannotStartThreads) {
     const std::string error_output = ReadFile(output + ".err");
     EXPECT_THAT(error_output, ::testing::Not(HasSubstr("terminate called"))) << megabytes;
     seen =
-        seen || (server.WaitForExit(kTimeout) == 1 && error_output.find("cannot start a thread") != error_output.npos);
+        seen || (server.WaitForExit(kTimeout) == 75 && error_output.find("cannot start a thread") != error_output.npos);
   }
   EXPECT_TRUE(seen);
 }

@@ -82,7 +82,7 @@ TEST_F(SlowDisks, ProcessExitsWhenSyncReportsFullDisk) {
   Syncs("full");
   const Answer rejected = cluster.Put(1, "k", "lost");
   EXPECT_NE(rejected.status, 200);
-  EXPECT_EQ(cluster.process(1).WaitForExit(kTimeout), 1);
+  EXPECT_EQ(cluster.process(1).WaitForExit(kTimeout), 75);
   EXPECT_THAT(cluster.ErrorOutput(1), HasSubstr("disk failed"));
 }
 

@@ -16,6 +16,7 @@ eventually() {
 answers() { raftly-server -health-check "http://localhost:$1"; }
 value_at() { raftly-client "localhost:$1" get hello; }
 pid_of() { systemctl show --value --property MainPID "raftly@$1"; }
+was_restarted() { (($(systemctl show --value --property NRestarts "raftly@$1") >= $2)); }
 logged() { journalctl --unit "raftly@$1" | grep "$2"; }
 has_three_voters() { (($(raftly-client localhost:8001 member list | grep -c ' voter ') == 3)); }
 as_newcomer() {
@@ -98,6 +99,17 @@ node_with_a_lost_disk_refuses_to_start() {
   echo 'ok: a node that has lost its data refuses to start'
 }
 
+only_temporary_failures_are_retried() {
+  printf '%s\n' 'grpc-addr = :7009' 'http-addr = 192.0.2.1:8009' 'join = http://localhost:1' >/etc/raftly/late.conf
+  echo 'no-such-flag = 1' >/etc/raftly/wrong.conf
+  systemctl start --no-block raftly@late raftly@wrong
+  eventually was_restarted late 6
+  systemctl is-failed --quiet raftly@wrong
+  fails was_restarted wrong 1
+  systemctl stop raftly@late
+  echo 'ok: a missing address is retried, and a wrong flag is not'
+}
+
 removal_stops_the_nodes_and_keeps_the_data() {
   apt_get remove raftly
   fails systemctl is-active 'raftly@*'
@@ -117,6 +129,7 @@ use_package() {
   reload_keeps_the_process
   upgrade_keeps_data_and_configuration
   node_with_a_lost_disk_refuses_to_start
+  only_temporary_failures_are_retried
   removal_stops_the_nodes_and_keeps_the_data
   echo 'The package works.'
 }
