@@ -229,13 +229,13 @@ void ExperimentRunner::CheckDurability(const std::vector<AcknowledgedWrite>& wri
   Check(kDurability, std::move(finding));
 }
 
-// Counts the lost writes of a cluster whose nodes do not agree. The count stays unknown if a node is down, because the
-// trace does not show what is on the disk of such a node.
+// Counts the lost writes of a cluster whose nodes do not agree. The count stays unknown if a node is down or repairs
+// its log, because the trace does not show what is on the disk of such a node.
 void ExperimentRunner::CountLostWritesInTrace() {
   ReplayedCluster view(experiment_);
   for (const TraceEvent& event : notable_events()) view.Apply(event);
   for (int node = 0; node < cluster_.size(); ++node) {
-    if (full() || (cluster_.is_deployed(node) && !cluster_.up(node))) return;
+    if (full() || (cluster_.is_deployed(node) && (!cluster_.up(node) || cluster_.status(node).repairing))) return;
   }
   result_.summary.lost = std::ranges::count_if(invocations_, [&](const Invocation& one) {
     return !one.command.empty() && one.operation.outcome == Operation::Outcome::kOk &&

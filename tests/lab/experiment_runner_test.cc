@@ -165,7 +165,8 @@ TEST(Lab, ATraceNumbersItsStepsAndRecordsEveryTermAndSync) {
   for (const json& event : document.at("events")) {
     const uint64_t step = event.at("s");
     if (!time_of_step.empty() && step > time_of_step.rbegin()->first) {
-      for (const json& grant : std::exchange(grants, {})) EXPECT_EQ(terms[grant.at("from")], grant.at("term")) << grant;
+      // An acknowledgement waits for the disk, so its sender may have reached a later term meanwhile.
+      for (const json& grant : std::exchange(grants, {})) EXPECT_GE(terms[grant.at("from")], grant.at("term")) << grant;
     }
     EXPECT_EQ(time_of_step.try_emplace(step, event.at("t")).first->second, event.at("t"));
     EXPECT_EQ(time_of_step.rbegin()->first, step);

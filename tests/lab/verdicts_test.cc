@@ -52,9 +52,16 @@ std::vector<std::string> EvidenceOfLoss(const LabResult& result) {
 }
 
 TEST(Verdicts, LostWritesAreCountedEvenIfTheNodesNeverAgree) {
-  const LabResult result = RunExperiment(WithoutProtection("latent-sector-error"));
+  // This single node gives up its log, because nobody can repair it.
+  Experiment experiment = WithoutProtection("failed-sync-retried");
+  std::erase(experiment.off, "record_log_end");
+  const LabResult result = RunExperiment(experiment);
   EXPECT_THAT(FindingBy(result, "agreement").text, HasSubstr("did not agree"));
   EXPECT_EQ(result.summary.lost, 1u);
+}
+
+TEST(Verdicts, LostWritesAreNotCountedWhileNodesWaitForARepair) {
+  EXPECT_EQ(RunExperiment(WithoutProtection("latent-sector-error")).summary.lost, std::nullopt);
 }
 
 TEST(Verdicts, AnOutageIsDamageIfAHealthyMajorityExisted) {
