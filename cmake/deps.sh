@@ -31,7 +31,7 @@ for group in "$@"; do
       tools+=(cmake ninja clang++-19 wasm-ld-19 zopfli apt-get dpkg-source)
       packages+=(cmake ninja-build clang-19 lld-19 wasi-libc libc++-19-dev-wasm32 libc++abi-19-dev-wasm32
                  libclang-rt-19-dev-wasm32 nlohmann-json3-dev zopfli dpkg-dev debian-archive-keyring) ;;
-    docs | python) tools+=(python3) packages+=(ca-certificates python3 python3-venv) ;;
+    python) tools+=(python3) packages+=(ca-certificates python3 python3-venv) ;;
     format) tools+=(clang-format-14) packages+=(clang-format-14) ;;
     fuzz) tools+=(clang++-14) packages+=(clang-14 libclang-rt-14-dev) ;;
     tla) tools+=(java mvn python3) packages+=(ca-certificates openjdk-17-jre-headless maven python3) ;;

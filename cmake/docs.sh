@@ -5,14 +5,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-venv=build/docs-venv requirements=docs/site/requirements.txt
-if ! cmp -s $requirements $venv/requirements.txt; then
-  cmake/deps.sh docs
-  echo "Installing MkDocs into $venv"
-  python3 -m venv --clear $venv
-  $venv/bin/python -m pip install --quiet --disable-pip-version-check --no-compile --requirement $requirements
-  cp $requirements $venv/
-fi
+venv=build/docs-venv
+cmake/venv.sh $venv docs/site/requirements.txt
 
 # Do not add --quiet. It suppresses the warnings that make this build fail on broken links.
 NO_MKDOCS_2_WARNING=1 $venv/bin/python -m mkdocs build --config-file docs/site/mkdocs.yml

@@ -6,7 +6,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(version ci lint files debian upgrade sanitizers mutants sim conformance hostile fuzz soak)
+steps=(version ci lint files debian upgrade openapi sanitizers mutants sim conformance hostile fuzz soak)
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
 dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
 
@@ -63,6 +63,12 @@ step_upgrade() {
   cmake/deps.sh test
   cmake/build.sh release "$(nproc)" raftly-server raftly-client
   tests/python.sh tests/compatibility/rolling_upgrade.py "$worktree/bin/raftly-server"
+}
+
+step_openapi() {
+  cmake/venv.sh build/openapi-venv tests/openapi/requirements.txt
+  cmake/build.sh release "$(nproc)" raftly-server
+  PATH=$PWD/build/openapi-venv/bin:$PATH tests/python.sh tests/openapi/openapi_test.py
 }
 
 step_sanitizers() { make test-asan; make test-tsan; }

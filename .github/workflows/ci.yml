@@ -17,7 +17,7 @@ jobs:
       matrix:
         steps: >-
           ${{ fromJSON(startsWith(github.ref, 'refs/tags/v')
-          && '["ci", "lint", "version files debian upgrade", "sanitizers", "mutants sim hostile", "conformance", "fuzz soak"]'
+          && '["ci", "lint", "version files debian upgrade openapi", "sanitizers", "mutants sim hostile", "conformance", "fuzz soak"]'
           || '["ci"]') }}
     runs-on: ubuntu-latest
     container:

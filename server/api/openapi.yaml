@@ -126,8 +126,14 @@ paths:
         By default the read is linearizable: the node responds after it has applied all writes that were acknowledged
         before.
       parameters:
-        - $ref: '#/components/parameters/IfMatch'
-        - $ref: '#/components/parameters/IfNoneMatch'
+        - name: If-Match
+          in: header
+          description: Up to 128 entity tags, or `*` for any. The response is 412 unless the key has one of them
+          schema: { type: string }
+        - name: If-None-Match
+          in: header
+          description: Up to 128 entity tags, or `*` for any. The response is 304 if the key has one of them
+          schema: { type: string }
         - name: consistency
           in: query
           description: >-
@@ -179,7 +185,7 @@ paths:
               required: [value]
               properties:
                 value: { type: string, description: 'UTF-8, at most 1 MiB' }
-                lease: { type: integer, format: int64, description: the key's new lease; none by default }
+                lease: { type: integer, format: int64, minimum: 0, description: the key's new lease; 0 or absent for none }
             example: { value: world }
       responses:
         '200': { $ref: '#/components/responses/Written' }
@@ -216,6 +222,8 @@ paths:
               type: object
               additionalProperties: false
               description: exactly one of the fields
+              minProperties: 1
+              maxProperties: 1
               properties:
                 add: { type: integer, format: int64, description: 64-bit integer }
                 append: { type: string }
@@ -297,8 +305,8 @@ paths:
                     additionalProperties: false
                     required: [key, version]
                     properties:
-                      key: { type: string }
-                      version: { type: integer, format: int64 }
+                      key: { type: string, minLength: 1 }
+                      version: { type: integer, format: int64, minimum: 0 }
                 then: { type: array, items: { $ref: '#/components/schemas/Step' } }
                 else: { type: array, items: { $ref: '#/components/schemas/Step' } }
             example:
@@ -1544,7 +1552,7 @@ paths:
           description: OpenAPI 3.1
           content:
             application/yaml:
-              schema: { type: string }
+              schema: { type: object }
         '403': { $ref: '#/components/responses/Forbidden' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
         default: { $ref: '#/components/responses/Rejected' }
@@ -1573,19 +1581,18 @@ components:
         Makes retries safe: the write is applied once, and a repeated request with the same key gets the first response
         again, even after a leader change or a restart. The outcome is kept for at least 60 seconds, and by default for
         60 minutes while it is among the last 100,000. At most 64 bytes.
-      schema: { type: string }
+      schema: { type: string, minLength: 1 }
     IfMatch:
       name: If-Match
       in: header
       description: >-
         Up to 128 versions such as `"17", W/"18"`, or `*` for any. The response is 412 unless the key has one of them
-      schema: { type: string }
+      schema: { type: string, pattern: '^(\*|(W/)?"[!#-~]*"( *, *(W/)?"[!#-~]*")*)$' }
     IfNoneMatch:
       name: If-None-Match
       in: header
-      description: >-
-        Up to 128 versions, or `*` for any. If the key has one of them, a write gets 412 and a read gets 304
-      schema: { type: string }
+      description: Up to 128 versions, or `*` for any. The response is 412 if the key has one of them
+      schema: { type: string, pattern: '^(\*|(W/)?"[1-9][0-9]{0,18}"( *, *(W/)?"[1-9][0-9]{0,18}")*)$' }
     LeaseId:
       name: id
       in: path
@@ -1636,8 +1643,8 @@ components:
             type: object
             additionalProperties: false
             properties:
-              election_timeout_ms: { type: integer, format: int64, description: 50 to 2000 }
-              heartbeat_ms: { type: integer, format: int64, description: 10 to 500 }
+              election_timeout_ms: { type: integer, format: int64, minimum: 0, maximum: 2000, description: 0 or at least 50 }
+              heartbeat_ms: { type: integer, format: int64, minimum: 0, maximum: 500, description: 0 or at least 10 }
           example: { election_timeout_ms: 410, heartbeat_ms: 70 }
 
   responses:
@@ -1807,10 +1814,10 @@ components:
       required: [op, key]
       properties:
         op: { type: string, enum: [get, put, delete, add, append] }
-        key: { type: string }
-        value: { type: string, description: for put and append }
-        by: { type: integer, format: int64, description: for add }
-        lease: { type: integer, format: int64, description: for put }
+        key: { type: string, minLength: 1 }
+        value: { type: string, description: 'required for put and append, and not allowed otherwise' }
+        by: { type: integer, format: int64, description: 'required for add, and not allowed otherwise' }
+        lease: { type: integer, format: int64, minimum: 0, description: only for put }
     ValueDropped:
       type: boolean
       description: >-
