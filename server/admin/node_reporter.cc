@@ -88,7 +88,8 @@ void NodeReporter::Record(HistoryEvent event) { api_.history().Add(SteadyNow(), 
 
 void NodeReporter::OnRequestCompleted(const CompletedRequest& served) {
   const std::string_view route = served.route;
-  if (!route.starts_with("/keys") && route != "/api/txn" && !route.starts_with("/api/leases")) return;
+  if (!route.starts_with("/keys") && route != "/api/txn" && route != "/api/index" && !route.starts_with("/api/leases"))
+    return;
   if (served.request->header(kDashboardHeader).empty()) requests_.fetch_add(1, std::memory_order_relaxed);
   if (served.status >= 500) {
     errors_.fetch_add(1, std::memory_order_relaxed);

@@ -19,6 +19,7 @@
 #include "raft/storage/snapshot_store.h"
 #include "raft/storage/wal.h"
 #include "server/admin/addresses.h"
+#include "server/kv/idempotency_table.h"
 #include "server/kv/kv_store.h"
 
 namespace raftly {
@@ -102,6 +103,10 @@ SnapshotHeader FirstSnapshotHeader(LogPosition last, const StateMachine::Format&
   header.machine_version = format.version;
   return header;
 }
+
+// Returns the bytes that end the state in the first snapshot, whose index is `index`. The old cluster may have executed
+// writes of which this state has no idempotency record. These bytes make the new cluster refuse their retries.
+std::string EndOfRestoredState(Index index) { return IdempotencyTable::EncodeDroppedThrough(index); }
 
 // Finishes a restore once its snapshot is on disk. Verifies the snapshot, and replaces the node's other files with an
 // empty log and a new identity. Then marks the restore as complete. `lock` is the lock on `directory`.
@@ -222,10 +227,12 @@ absl::StatusOr<Index> CopyBackup(FileSystem& files, const Options& options, cons
     offset += bytes->size();
   }
   absl::Status status = decoder.Finish();
-  if (status.ok()) status = append({});  // creates the snapshot if the backup has no data blocks
+  if (!status.ok()) return status;
+  const Index index = IndexAfterRestore(decoder.header().last_included.index, cluster.wall_clock_ms);
+  status = append(EndOfRestoredState(index));
   if (status.ok()) status = writer->Commit();
   if (!status.ok()) return status;
-  return store.indexes().back();
+  return index;
 }
 
 // ---- From the last surviving node ----------------------------------------------------------------------------------
@@ -281,6 +288,7 @@ absl::Status SaveSurvivorState(FileSystem& files, const std::string& directory, 
   for (bool more = true; more;) {
     std::string bytes;
     more = exporter->Read(kCopyChunkBytes, bytes);
+    if (!more) bytes += EndOfRestoredState(header.last_included.index);
     if (absl::Status status = (*writer)->Append(bytes); !status.ok()) return status;
   }
   const absl::Status marked = MarkIncomplete(files, directory, {.backup = {}, .index = header.last_included.index});

@@ -120,6 +120,8 @@ void KvApi::Register(Router& router) {
   router.Add("DELETE", kLeaseRoute, handle, {.headers = retries});
   router.Add("GET", kLeaseRoute,
              [this](const HttpRequest& request, HttpResponder reply) { HandleGetLease(request, std::move(reply)); });
+  router.Add("GET", kIndexPath,
+             [this](const HttpRequest& request, HttpResponder reply) { HandleGetIndex(request, std::move(reply)); });
   router.Add("GET", "/keys",
              [this](const HttpRequest& request, HttpResponder reply) { HandleList(request, std::move(reply)); });
 }
@@ -184,12 +186,21 @@ void KvApi::HandleGetLease(const HttpRequest& request, HttpResponder reply) {
   AfterReadBarrier(DeadlineOf(request), std::move(reply), send);
 }
 
+// The read is linearizable, because a node that is cut off would return an index that is too old for a write.
+void KvApi::HandleGetIndex(const HttpRequest& request, HttpResponder reply) {
+  const auto send = [this](HttpResponder to, const KvResult& readable) {
+    to(readable.code == KvResult::Code::kOk ? RenderIndex(service_.applied()) : ToErrorResponse(readable));
+  };
+  AfterReadBarrier(DeadlineOf(request), std::move(reply), send, KvService::Kind::kReadBeforeWrite);
+}
+
 void KvApi::AfterReadBarrier(Time deadline, HttpResponder reply,
-                             std::function<void(HttpResponder, const KvResult&)> send) {
-  auto done = [this, deadline, send, reply = std::move(reply)](std::optional<KvResult> result) mutable {
+                             std::function<void(HttpResponder, const KvResult&)> send, KvService::Kind kind) {
+  auto done = [this, deadline, send, kind, reply = std::move(reply)](std::optional<KvResult> result) mutable {
     if (result) return send(std::move(reply), *result);
-    reply.ContinueOnWorker(
-        [this, deadline, send](HttpResponder later) { send(std::move(later), service_.ReadBarrier(deadline)); });
+    reply.ContinueOnWorker([this, deadline, send, kind](HttpResponder later) {
+      send(std::move(later), service_.ReadBarrier(deadline, kind));
+    });
   };
   service_.TryReadBarrier(deadline, std::move(done));
 }

@@ -1,4 +1,4 @@
-// /keys, /keys/{key}, /api/txn and /api/leases (docs/api.md). Every node accepts these requests.
+// /keys, /keys/{key}, /api/txn, /api/index and /api/leases (docs/api.md). Every node accepts these requests.
 #pragma once
 
 #include <functional>
@@ -29,8 +29,10 @@ class KvApi {
   void Execute(const HttpRequest& request, HttpResponder reply, Batching batching);
   void HandleList(const HttpRequest& request, HttpResponder reply);
   void HandleGetLease(const HttpRequest& request, HttpResponder reply);
+  void HandleGetIndex(const HttpRequest& request, HttpResponder reply);
   // Calls `send` when this node has applied all acknowledged writes, or with an error if it cannot.
-  void AfterReadBarrier(Time deadline, HttpResponder reply, std::function<void(HttpResponder, const KvResult&)> send);
+  void AfterReadBarrier(Time deadline, HttpResponder reply, std::function<void(HttpResponder, const KvResult&)> send,
+                        KvService::Kind kind = KvService::Kind::kRead);
 
   Time DeadlineOf(const HttpRequest& request) const;
   HttpResponse Reject(const HttpRequest& request, const absl::Status& why) const;

@@ -18,7 +18,9 @@ namespace raftly {
 namespace {
 
 constexpr char kIdempotencyKey[] = "Idempotency-Key";
-constexpr size_t kMaxIdempotencyKeyBytes = 64;
+constexpr size_t kMaxIdempotencyKeyBytes = 64;  // without the index
+constexpr std::string_view kIndexSeparator = "@index=";
+constexpr char kIndexHeader[] = "Raftly-Index";
 
 // Builds {"key":…,"value":…}, with "lease" if the key has one.
 std::string PairJson(std::string_view key, std::string_view value, LeaseId lease) {
@@ -75,13 +77,7 @@ absl::StatusOr<KvWrite> ParseTransactionOf(const HttpRequest& request) {
       !std::ranges::all_of(transaction.otherwise, allowed)) {
     return absl::PermissionDeniedError(absl::StrCat(request.caller->name, " may only access keys with its prefixes"));
   }
-  auto write = MakeTransaction(transaction);
-  const auto has_lease = [](const Transaction::Step& step) { return static_cast<bool>(step.lease); };
-  if (write.ok() &&
-      (std::ranges::any_of(transaction.then, has_lease) || std::ranges::any_of(transaction.otherwise, has_lease))) {
-    write->command = WithOwner(std::move(write->command), LeaseOwnerOf(request));
-  }
-  return write;
+  return MakeTransaction(transaction);
 }
 
 // The response to a read of an existing key if its If-Match or If-None-Match header does not hold.
@@ -99,8 +95,7 @@ absl::StatusOr<KvWrite> ParsePut(const HttpRequest& request, const std::string& 
   const LeaseId lease{body.object().Get<uint64_t>("lease", 0)};
   if (absl::Status status = body.Finish(); !status.ok()) return status;
   auto write = MakePut(key, value, condition);
-  if (write.ok() && lease)
-    write->command = WithOwner(WithLease(std::move(write->command), lease), LeaseOwnerOf(request));
+  if (write.ok()) write->command = WithLease(std::move(write->command), lease);
   return write;
 }
 
@@ -128,6 +123,8 @@ int ToHttpStatus(KvResult::Code code) {
       return 409;
     case Code::kIdempotencyKeyReused:
       return 422;
+    case Code::kTooLate:
+      return 410;
     case Code::kInvalid:
       return 400;
     case Code::kTooLong:
@@ -179,6 +176,23 @@ absl::StatusOr<KvRequest> ParseWithoutIdempotencyKey(const HttpRequest& request)
   return kv_request;
 }
 
+// Adds the value of an Idempotency-Key header to a write. The value is "KEY" or "KEY@index=N".
+absl::Status AddIdempotencyKey(std::string_view value, KvRequest& kv_request) {
+  const std::string_view key = value.substr(0, value.find(kIndexSeparator));
+  if (key.empty() || key.size() > kMaxIdempotencyKeyBytes || !IsUtf8(key)) {
+    return absl::InvalidArgumentError(absl::StrCat("Idempotency-Key: want 1 to ", kMaxIdempotencyKeyBytes, " bytes"));
+  }
+  std::optional<Index> index;
+  if (key.size() < value.size()) {
+    const auto number = ParseNumber<uint64_t>(value.substr(key.size() + kIndexSeparator.size()));
+    if (!number) return absl::InvalidArgumentError("Idempotency-Key: want a log index after \"@index=\"");
+    index = Index{*number};
+  }
+  kv_request.write = WithIdempotencyKey(std::move(kv_request.write), key, index);
+  kv_request.has_idempotency_key = true;
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<bool> IsStaleRead(const HttpRequest& request) {
@@ -192,23 +206,25 @@ absl::StatusOr<bool> IsStaleRead(const HttpRequest& request) {
 absl::StatusOr<KvRequest> ParseKvRequest(const HttpRequest& request) {
   auto kv_request = ParseWithoutIdempotencyKey(request);
   if (!kv_request.ok() || kv_request->is_read()) return kv_request;
+  kv_request->write.command = WithOwner(std::move(kv_request->write.command), LeaseOwnerOf(request));
   const auto is_key = [](const auto& one) { return absl::EqualsIgnoreCase(one.first, kIdempotencyKey); };
   if (std::ranges::count_if(request.headers, is_key) > 1) {
     return absl::InvalidArgumentError("header \"Idempotency-Key\" is repeated");
   }
   const auto header = std::ranges::find_if(request.headers, is_key);
   if (header == request.headers.end()) return kv_request;
-  const std::string_view key = header->second;
-  if (key.empty() || key.size() > kMaxIdempotencyKeyBytes || !IsUtf8(key)) {
-    return absl::InvalidArgumentError(absl::StrCat("Idempotency-Key: want 1 to ", kMaxIdempotencyKeyBytes, " bytes"));
-  }
-  kv_request->write = WithIdempotencyKey(std::move(kv_request->write), key);
+  if (absl::Status status = AddIdempotencyKey(header->second, *kv_request); !status.ok()) return status;
   return kv_request;
 }
 
 HttpResponse ToHttpResponse(const absl::Status& error) {
   if (absl::IsNotFound(error)) return ErrorResponse(404, std::string(error.message()));
   return absl::IsOutOfRange(error) ? ErrorResponse(413, std::string(error.message())) : BadRequest(error);
+}
+
+HttpResponse RenderIndex(Index index) {
+  return {.body = absl::StrCat("{\"index\":", index.value, "}"),
+          .headers = {{kIndexHeader, absl::StrCat(index.value)}}};
 }
 
 HttpResponse ToErrorResponse(const KvResult& result) {
@@ -224,6 +240,8 @@ HttpResponse ToHttpResponse(const KvRequest& kv_request, const KvResult& result)
                                                              : ToErrorResponse(result);
   if (result.version && kv_request.response_body != KvRequest::ResponseBody::kJson)
     response.headers.emplace_back("ETag", ETag(result.version));
+  if (result.index && kv_request.has_idempotency_key)
+    response.headers.emplace_back(kIndexHeader, absl::StrCat(result.index.value));
   if (!result.leader.empty()) response.headers.emplace_back("Raftly-Node", result.leader);
   return response;
 }

@@ -14,6 +14,7 @@ namespace raftly {
 
 inline constexpr char kKeysPrefix[] = "/keys/";
 inline constexpr char kTransactionPath[] = "/api/txn";
+inline constexpr char kIndexPath[] = "/api/index";
 
 struct KvRequest {
   enum class Kind { kRead, kReadStale, kWrite };
@@ -25,6 +26,7 @@ struct KvRequest {
   ResponseBody response_body = ResponseBody::kEmpty;  // what the response to a successful write contains
   Preconditions preconditions = {};                   // set for reads; the condition of a write is part of its command
   uint64_t ttl_ms = 0;                                // for kNewLease: the time to live
+  bool has_idempotency_key = false;
 
   bool is_read() const { return kind != Kind::kWrite; }
 };
@@ -38,6 +40,8 @@ absl::StatusOr<bool> IsStaleRead(const HttpRequest& request);
 // The response to an invalid request: 404 for NotFound, 413 for OutOfRange, otherwise 400.
 HttpResponse ToHttpResponse(const absl::Status& error);
 HttpResponse ToHttpResponse(const KvRequest& kv_request, const KvResult& result);
+// The response to GET /api/index.
+HttpResponse RenderIndex(Index index);
 // The response to a request that failed. Requires: `result.code` is not kOk.
 HttpResponse ToErrorResponse(const KvResult& result);
 

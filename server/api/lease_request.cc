@@ -43,7 +43,6 @@ absl::StatusOr<KvRequest> ParseLeaseWrite(const HttpRequest& request) {
     parsed.write = {renews ? EncodeKeepAlive(*id) : EncodeRevoke(*id), Effect::kShrinksState};
     if (renews) parsed.response_body = KvRequest::ResponseBody::kJson;
   }
-  parsed.write.command = WithOwner(std::move(parsed.write.command), LeaseOwnerOf(request));
   return parsed;
 }
 

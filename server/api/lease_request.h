@@ -14,8 +14,9 @@ inline constexpr char kLeasesPath[] = "/api/leases";
 inline constexpr char kLeaseRoute[] = "/api/leases/{id}";
 inline constexpr char kKeepAliveRoute[] = "/api/leases/{id}/keep-alive";
 
-// Returns the id that identifies the requesting client as the owner of leases. The id is derived from the key prefixes
-// that the client's token may access. So a client keeps its leases if it gets a new token for the same prefixes.
+// Returns the id that identifies the requesting client as the owner of leases and idempotency keys. The id is derived
+// from the key prefixes that the client's token may access. So a client keeps both if it gets a new token for the same
+// prefixes.
 LeaseOwner LeaseOwnerOf(const HttpRequest& request);
 // Returns the id in the request's path, or NotFound if it is not a number.
 absl::StatusOr<LeaseId> ParseLeaseId(const HttpRequest& request);

@@ -197,6 +197,7 @@ paths:
         '412': { $ref: '#/components/responses/PreconditionFailed' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
         '413': { $ref: '#/components/responses/TooLarge' }
+        '410': { $ref: '#/components/responses/TooLate' }
         '422': { $ref: '#/components/responses/IdempotencyKeyReused' }
         '501': { $ref: '#/components/responses/Unsupported' }
         '503': { $ref: '#/components/responses/Unavailable' }
@@ -249,6 +250,7 @@ paths:
         '412': { $ref: '#/components/responses/PreconditionFailed' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
         '413': { $ref: '#/components/responses/TooLarge' }
+        '410': { $ref: '#/components/responses/TooLate' }
         '422': { $ref: '#/components/responses/IdempotencyKeyReused' }
         '501': { $ref: '#/components/responses/Unsupported' }
         '503': { $ref: '#/components/responses/Unavailable' }
@@ -272,10 +274,38 @@ paths:
         '412': { $ref: '#/components/responses/PreconditionFailed' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
         '413': { $ref: '#/components/responses/TooLarge' }
+        '410': { $ref: '#/components/responses/TooLate' }
         '422': { $ref: '#/components/responses/IdempotencyKeyReused' }
         '501': { $ref: '#/components/responses/Unsupported' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/Unknown' }
+        '507': { $ref: '#/components/responses/DiskFull' }
+        default: { $ref: '#/components/responses/Rejected' }
+
+  /api/index:
+    get:
+      tags: [keys]
+      operationId: getIndex
+      security: [{ token: [write] }, { session: [write] }]
+      summary: Get the current log index, for an idempotency key
+      description: |
+        The read is linearizable. Responses to writes with an `Idempotency-Key` have the header `Raftly-Index` too.
+      responses:
+        '200':
+          description: The cluster has applied its log up to this index
+          headers:
+            Raftly-Index: { $ref: '#/components/headers/Index' }
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [index]
+                properties:
+                  index: { type: integer, format: int64 }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        '503': { $ref: '#/components/responses/Unavailable' }
         '507': { $ref: '#/components/responses/DiskFull' }
         default: { $ref: '#/components/responses/Rejected' }
 
@@ -346,6 +376,7 @@ paths:
         '409': { $ref: '#/components/responses/NotAnInteger' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
         '413': { $ref: '#/components/responses/TooLarge' }
+        '410': { $ref: '#/components/responses/TooLate' }
         '422': { $ref: '#/components/responses/IdempotencyKeyReused' }
         '501': { $ref: '#/components/responses/Unsupported' }
         '503': { $ref: '#/components/responses/Unavailable' }
@@ -933,6 +964,7 @@ paths:
         '403': { $ref: '#/components/responses/Forbidden' }
         '409': { $ref: '#/components/responses/LeaseLimit' }
         '413': { $ref: '#/components/responses/TooLarge' }
+        '410': { $ref: '#/components/responses/TooLate' }
         '422': { $ref: '#/components/responses/IdempotencyKeyReused' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
         '503': { $ref: '#/components/responses/Unavailable' }
@@ -980,6 +1012,7 @@ paths:
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
         '404': { $ref: '#/components/responses/NoSuchLease' }
+        '410': { $ref: '#/components/responses/TooLate' }
         '422': { $ref: '#/components/responses/IdempotencyKeyReused' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
         '503': { $ref: '#/components/responses/Unavailable' }
@@ -1580,7 +1613,12 @@ components:
       description: |
         Makes retries safe: the write is applied once, and a repeated request with the same key gets the first response
         again, even after a leader change or a restart. The outcome is kept for at least 60 seconds, and by default for
-        60 minutes while it is among the last 100,000. At most 64 bytes.
+        60 minutes while it is among the last 100,000. At most 64 bytes. Tokens with different prefixes have separate
+        keys.
+
+        Append `@index=N` to the key, where N comes from `GET /api/index` or from the header `Raftly-Index` of a recent
+        response, and is the same in all attempts. An attempt that arrives after the outcome was dropped then gets 410.
+        Without an index, it is applied again.
       schema: { type: string, minLength: 1 }
     IfMatch:
       name: If-Match
@@ -1631,6 +1669,9 @@ components:
     ETag:
       description: The key's version in quotes. It is the log index of the key's last change
       schema: { type: string }
+    Index:
+      description: A log index that the cluster has reached, for the `Idempotency-Key` of later writes
+      schema: { type: integer, format: int64 }
 
   requestBodies:
     Timings:
@@ -1665,6 +1706,15 @@ components:
         ETag: { $ref: '#/components/headers/ETag' }
     PreconditionFailed:
       description: The condition does not hold, and nothing was changed. If the key exists, ETag is its version
+      content:
+        application/json:
+          schema: { $ref: '#/components/schemas/Error' }
+    TooLate:
+      description: >-
+        The index in the Idempotency-Key is too old, or comes from another cluster. This attempt was not applied, but
+        the cluster cannot tell whether an earlier one was
+      headers:
+        Raftly-Index: { $ref: '#/components/headers/Index' }
       content:
         application/json:
           schema: { $ref: '#/components/schemas/Error' }

@@ -372,11 +372,12 @@ class Runner {
     }
     if (version && *version > 0) absl::StrAppend(&message, " (the key's version is ", *version, ")");
     if (version && *version == 0) message += " (the key does not exist)";
-    if (code == ExitCode::kUnknown && !key.empty()) {
+    const bool may_retry = !key.empty() && !client::IsTooLateToRetry(status);
+    if (code == ExitCode::kUnknown && may_retry) {
       absl::StrAppend(&message, " (the outcome is unknown; to find out, run the command again with -idempotency-key ",
                       key, ")");
     }
-    if (code == ExitCode::kUnknown && key.empty()) {
+    if (code == ExitCode::kUnknown && !may_retry) {
       const char* check = IsMembershipCommand(command_.verb) ? "member list" : "get";
       absl::StrAppend(&message, " (the outcome is unknown; check it with \"", check, "\")");
     }

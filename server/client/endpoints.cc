@@ -9,6 +9,7 @@
 #include <random>
 #include <set>
 
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "server/http/connect_error.h"
@@ -37,6 +38,10 @@ constexpr seconds kUnsupportedRetryTimeout{2};
 // the server closed the connection just as we sent a write, we could not tell whether the write was executed.
 constexpr seconds kReuseWithin{20};
 constexpr size_t kMaxIdle = 64;
+constexpr char kIndexSeparator[] = "@index=";
+// How long the index from a response is used for new writes. The cluster accepts it for at least 60 seconds, which
+// leaves time for retries. An older index is safe too, but its refusal would leave the outcome of a retry unknown.
+constexpr seconds kIndexLifetime{10};
 
 Clock::duration RetryAfter(const httplib::Response& response) {
   uint32_t delay_seconds = 0;
@@ -59,7 +64,9 @@ httplib::Request ToHttplib(const Request& request, Clock::time_point end) {
 }
 
 // Whether this HTTP status says nothing about earlier attempts of the same write, which may have succeeded.
-bool RejectsOnlyThisAttempt(int status) { return status == 401 || status == 403 || status == 408 || status == 507; }
+bool RejectsOnlyThisAttempt(int status) {
+  return status == 401 || status == 403 || status == 408 || status == 410 || status == 507;
+}
 
 bool IsConnectError(httplib::Error error) {
   return error == httplib::Error::Connection || error == httplib::Error::ConnectionTimeout ||
@@ -198,6 +205,32 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
   return unknown ? Unknown(why) : NotDone(why);
 }
 
+absl::StatusOr<Response> Endpoints::SendWrite(Request& request, Clock::time_point deadline) {
+  if (absl::StrContains(request.idempotency_key, kIndexSeparator)) return SendInPlace(request, deadline);
+  std::optional<uint64_t> index = RecentIndex();
+  if (!index) {
+    auto answer = Send({.target = "/api/index"}, deadline);
+    if (!answer.ok() || answer->status != 200) return answer;
+    if (!answer->index) return absl::InternalError("invalid response from the server: it has no header Raftly-Index");
+    index = answer->index;
+  }
+  const std::string key = request.idempotency_key;
+  for (bool repeated = false;; repeated = true) {
+    request.idempotency_key = absl::StrCat(key, kIndexSeparator, *index);
+    auto answer = SendInPlace(request, deadline);
+    if (!answer.ok() || answer->status != 410) return answer;
+    // The cluster has refused the index, for example because it was restored from a backup. No attempt was executed,
+    // or SendInPlace would have reported an unknown outcome. So the write may begin again with the current index.
+    if (repeated || !answer->index) return NotDone(Describe(*answer));
+    index = answer->index;
+  }
+}
+
+std::optional<uint64_t> Endpoints::RecentIndex() const {
+  MutexLock lock(mutex_);
+  return Clock::now() < index_expires_ ? index_ : std::nullopt;
+}
+
 absl::StatusOr<Response> Endpoints::TryEachOnce(const Request& request, Clock::duration timeout) {
   std::string why;
   for (size_t index = 0; index < size(); ++index) {
@@ -295,6 +328,11 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
                   .answer = {result->status, std::move(result->body), result->get_header_value("ETag")},
                   .backoff = RetryAfter(*result)};
   attempt.why = Describe(attempt.answer);
+  if (uint64_t log_index = 0; absl::SimpleAtoi(result->get_header_value("Raftly-Index"), &log_index)) {
+    MutexLock lock(mutex_);
+    index_ = attempt.answer.index = log_index;
+    index_expires_ = Clock::now() + kIndexLifetime;
+  }
   switch (attempt.answer.status) {
     case 429:
     case 503:

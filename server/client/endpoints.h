@@ -65,6 +65,7 @@ struct Response {
   int status = 0;
   std::string body = {};
   std::string etag = {};
+  std::optional<uint64_t> index = {};  // the header Raftly-Index: a log index that the cluster has reached
 };
 
 // Returns a text like "the server answered 412: …".
@@ -85,6 +86,10 @@ class Endpoints {
   // Like Send, but may modify `request`. If the cluster does not support idempotency keys, the request may be resent
   // without its key (see Request::key_optional). The caller then finds `request.idempotency_key` empty.
   absl::StatusOr<Response> SendInPlace(Request& request, Clock::time_point deadline);
+  // Like SendInPlace, but first appends a recent log index to the request's idempotency key, unless the key has one.
+  // With that index, the cluster refuses an attempt that arrives after it has dropped the write's record. Returns the
+  // response 410 only if the key had an index already.
+  absl::StatusOr<Response> SendWrite(Request& request, Clock::time_point deadline);
   // Sends the request to one endpoint after another, until one responds. Tries each endpoint only once.
   absl::StatusOr<Response> TryEachOnce(const Request& request, Clock::duration timeout);
   // Sends the request to the endpoint at `index`, without retries. Returns Unavailable if there is no response.
@@ -121,6 +126,8 @@ class Endpoints {
   };
 
   Attempt TryEndpoint(size_t index, const Request& request, Clock::duration timeout);
+  // Returns the index from the latest response that had one, or nullopt if that is too long ago.
+  std::optional<uint64_t> RecentIndex() const;
   std::unique_ptr<httplib::Client> Acquire(size_t index);
   void Release(size_t index, std::unique_ptr<httplib::Client> client);
 
@@ -130,6 +137,8 @@ class Endpoints {
   // The client stops retrying at this time, unless it has reached a server before.
   Clock::time_point first_contact_deadline_ ABSL_GUARDED_BY(mutex_);
   size_t preferred_ ABSL_GUARDED_BY(mutex_) = 0;
+  std::optional<uint64_t> index_ ABSL_GUARDED_BY(mutex_);
+  Clock::time_point index_expires_ ABSL_GUARDED_BY(mutex_);
   // The size of this vector and the addresses in it never change. `mutex_` guards each element's backoff state and idle
   // connections.
   std::vector<EndpointState> endpoints_;

@@ -44,8 +44,9 @@ absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const Wr
   // If the caller supplied the idempotency key, always send it. This call may be a retry of an earlier write, and
   // without the key the cluster could execute that write twice.
   if (!options.idempotency_key.empty()) request.key_optional = false;
-  auto answer = endpoints.SendInPlace(request, Clock::now() + deadline);
+  auto answer = endpoints.SendWrite(request, Clock::now() + deadline);
   if (!answer.ok()) return AttachIdempotencyKey(answer.status(), request.idempotency_key);
+  if (answer->status == 410) return TooLate(*answer, request.idempotency_key);
   if (answer->status != 200) return Rejected(*answer, request.idempotency_key);
   return answer;
 }

@@ -14,8 +14,9 @@
 //
 // Every write carries a random 128-bit id in its Idempotency-Key header. If the cluster sees an id again, it returns
 // the original response instead of repeating the write. So the client can safely resend an unanswered write to another
-// node until the call's deadline. The cluster remembers each id for at least 60 seconds, so keep the deadline below
-// that.
+// node until the call's deadline. The cluster remembers each id for at least 60 seconds. The header also contains a
+// recent log index, with which the cluster refuses attempts that arrive later. The client takes that index from its
+// previous write, or asks for it if it has not written for 10 seconds.
 //
 // Older server versions do not support Idempotency-Key, and must not be listed in `endpoints`. While such a server is a
 // member, the cluster rejects the header with status 501. The client then resends unconditional puts and deletes
@@ -25,7 +26,8 @@
 // Errors, as absl::StatusCode:
 //   kUnavailable        no node executed the request before the deadline; it certainly had no effect
 //   kDeadlineExceeded   the outcome is unknown: a node may have executed the request. To find out, repeat it with the
-//                       same `idempotency_key` (see IdempotencyKeyOf); it is still executed only once
+//                       same `idempotency_key` (see IdempotencyKeyOf); it is still executed only once. If you wait
+//                       too long, the outcome remains unknown (see IsTooLateToRetry)
 //   kAborted            if_version does not match; ConflictingVersion returns the actual version
 //   kNotFound           Get: the key does not exist; otherwise: the lease has ended
 //   kFailedPrecondition Add, Transact: a value is not a 64-bit integer, or the result would not be one;
@@ -76,7 +78,8 @@ struct WriteOptions {
   // Write only if the key currently has this version. Version 0 means that the key must not exist.
   std::optional<uint64_t> if_version = {};
   // The Idempotency-Key of the write, up to 64 bytes. If it is empty, the client generates one. Set it if another
-  // process may have to retry the write.
+  // process may have to retry the write, which it must do within 60 seconds. A key from IdempotencyKeyOf is safe to
+  // use at any time, because it contains the index of the first attempt.
   std::string idempotency_key = {};
   uint64_t lease = 0;  // for Put: the key is deleted when the lease with this id ends; 0: no lease
 };
@@ -271,5 +274,8 @@ class Client {
 std::optional<uint64_t> ConflictingVersion(const absl::Status& status);
 // Returns the Idempotency-Key of the write that failed with `status`, or an empty string if it had none.
 std::string IdempotencyKeyOf(const absl::Status& status);
+// Whether the cluster has refused the retry of a write, because it can no longer tell whether the write was executed.
+// Further retries are refused too, so read the data to find out.
+bool IsTooLateToRetry(const absl::Status& status);
 
 }  // namespace raftly::client

@@ -14,6 +14,7 @@ namespace {
 // Names of the absl::Status payloads that carry a key's current version and a write's Idempotency-Key.
 constexpr char kVersionPayload[] = "raftly/version";
 constexpr char kKeyPayload[] = "raftly/idempotency-key";
+constexpr char kTooLatePayload[] = "raftly/too-late";
 
 // The names of the operations in JSON, in the order of Step::Op.
 constexpr std::string_view kOps[] = {"get", "put", "delete", "add", "append"};
@@ -87,6 +88,14 @@ absl::Status Rejected(const Response& answer, const std::string& key) {
   if (answer.status == 412) status.SetPayload(kVersionPayload, absl::Cord(absl::StrCat(ParseETag(answer.etag))));
   return AttachIdempotencyKey(std::move(status), key);
 }
+
+absl::Status TooLate(const Response& answer, const std::string& key) {
+  absl::Status status = absl::DeadlineExceededError(Describe(answer));
+  status.SetPayload(kTooLatePayload, absl::Cord());
+  return AttachIdempotencyKey(std::move(status), key);
+}
+
+bool IsTooLateToRetry(const absl::Status& status) { return status.GetPayload(kTooLatePayload).has_value(); }
 
 std::optional<uint64_t> ConflictingVersion(const absl::Status& status) {
   const auto payload = status.GetPayload(kVersionPayload);

@@ -16,6 +16,8 @@ uint64_t ParseETag(const std::string& etag);
 // Converts an HTTP error response to an absl::Status. `key` is the request's Idempotency-Key, if any. It is stored in
 // the result, so that the application can use it for a retry.
 absl::Status Rejected(const Response& answer, const std::string& key = {});
+// Converts the response 410 to the retry of a write, whose outcome then remains unknown.
+absl::Status TooLate(const Response& answer, const std::string& key);
 // Adds the Idempotency-Key of a failed write to its status, from which IdempotencyKeyOf reads it.
 absl::Status AttachIdempotencyKey(absl::Status status, const std::string& key);
 

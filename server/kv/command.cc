@@ -116,8 +116,16 @@ std::string WithOwner(std::string command, LeaseOwner owner) {
   return WithField(std::move(command), "owner", owner.value);
 }
 
-std::string WithIdempotencyKey(std::string command, std::string_view key) {
-  return WithField(std::move(command), "idempotency_key", JsonString(key));
+std::string WithIdempotencyKey(std::string command, std::string_view key, std::optional<Index> index) {
+  command = WithField(std::move(command), "idempotency_key", JsonString(key));
+  if (!index) return command;
+  return WithField(std::move(command), "idempotency_index", index->value);
+}
+
+std::string WithoutIdempotencyIndex(std::string_view command) {
+  // This text cannot be part of a key or a value, because JSON strings escape their quotes.
+  const size_t field = command.rfind(R"(,"idempotency_index":)");
+  return field == std::string_view::npos ? std::string(command) : std::string(command.substr(0, field)) + '}';
 }
 
 // All nodes must agree on which commands are valid, even if they run different versions of Raftly. So if you change
@@ -161,6 +169,9 @@ Command DecodeCommand(std::string_view data) {
                .lease = {object.Get<uint64_t>("lease")}};
   }
   command.owner = {object.Get<uint64_t>("owner", 0)};
+  if (!command.idempotency_key.empty()) {
+    if (const auto index = object.Find<uint64_t>("idempotency_index")) command.idempotency_index = Index{*index};
+  }
   if (!document.ok() || command.op == Command::Op::kNoOp) return {};
   return command;
 }

@@ -6,11 +6,12 @@
 //   {"op":"grant","ttl":MS}             {"op":"keep-alive","lease":ID}      {"op":"revoke","lease":ID}
 //   {"op":"clock","from":MS,"by":MS,"keys":N,"ttl":MS}
 //
-// A put with "lease":ID attaches its key to that lease. "owner":N says who sent a command that uses leases (lease.h).
+// A put with "lease":ID attaches its key to that lease. "owner":N says who sent the command (lease.h).
 //
 // A missing value means "". A command with "if_version":N takes effect only if the key has version N; 0 means that the
 // key must not exist. "if_versions" and "unless_versions" are lists of allowed and forbidden versions. With
-// "idempotency_key":KEY, a retry of the command returns the result of the first attempt. Other fields are ignored.
+// "idempotency_key":KEY, a retry of the command returns the result of the first attempt. Each owner has its own keys.
+// "idempotency_index":N protects against retries that arrive late (idempotency_table.h). Other fields are ignored.
 //
 // Later versions of Raftly may add commands. A new command may be proposed only once every node supports it (see
 // RaftNode::Propose).
@@ -66,9 +67,10 @@ struct Command {
   int64_t delta = 0;       // for kAdd: the number to add
   Condition if_version = {};
   std::shared_ptr<const Transaction> transaction = {};
-  std::string idempotency_key = {};  // the request's Idempotency-Key header, or empty if it had none
-  ClockTick tick = {};               // for kClock
-  LeaseId lease = {};                // for kPut, kKeepAlive and kRevoke
+  std::string idempotency_key = {};  // the request's Idempotency-Key without its index, or empty if it had none
+  std::optional<Index> idempotency_index = {};  // a log index that the client had seen before its first attempt
+  ClockTick tick = {};                          // for kClock
+  LeaseId lease = {};                           // for kPut, kKeepAlive and kRevoke
   LeaseOwner owner = {};
   uint64_t ttl_ms = 0;  // for kGrant: the lease's time to live
 
@@ -93,8 +95,10 @@ std::string EncodeRevoke(LeaseId lease);
 // The next two functions add a lease or an owner to an encoded command. Given 0, they return the command unchanged.
 std::string WithLease(std::string command, LeaseId lease);
 std::string WithOwner(std::string command, LeaseOwner owner);
-// Adds an idempotency key to an encoded command.
-std::string WithIdempotencyKey(std::string command, std::string_view key);
+// Adds an idempotency key to an encoded command. No field may be added after `index`.
+std::string WithIdempotencyKey(std::string command, std::string_view key, std::optional<Index> index = {});
+// Returns the encoded command as WithIdempotencyKey would have returned it without an index.
+std::string WithoutIdempotencyIndex(std::string_view command);
 
 // Decodes a command. Returns kNoOp if the data is invalid, so that every node ignores such an entry.
 Command DecodeCommand(std::string_view data);

@@ -5,6 +5,13 @@
 
 namespace raftly {
 
+IdempotentRequest IdempotentRequest::Of(const Command& command, std::string_view data) {
+  Fingerprint key = FingerprintOf(command.idempotency_key);
+  key[0] ^= command.owner.value;
+  // The index does not identify the write: a process that repeats the write of another one may know only its key.
+  return {key, (command.idempotency_index ? FingerprintOf(WithoutIdempotencyIndex(data)) : FingerprintOf(data))[0]};
+}
+
 std::optional<WriteOutcome> IdempotencyTable::Find(const IdempotentRequest& request) const {
   using Kind = WriteOutcome::Kind;
   const auto at = by_key_.find(request.key);
@@ -40,18 +47,31 @@ void IdempotencyTable::Expire(uint64_t now_ms, IdempotencyLimits limits, size_t 
       if (size() <= limits.keys || age_ms < kGuaranteedMs) return;
       ++early_drops_.records;
     }
-    const auto [at, record] = *records_.sorted().begin();
-    by_key_.erase(record.request.key);
-    records_.Set(at, std::nullopt);
-    values_.Set(at, std::nullopt);
-    timestamps_.Set(at, std::nullopt);
+    Drop(records_.sorted().begin()->first);
   }
+}
+
+void IdempotencyTable::Drop(Index at) {
+  by_key_.erase(records_.Find(at)->request.key);
+  records_.Set(at, std::nullopt);
+  values_.Set(at, std::nullopt);
+  timestamps_.Set(at, std::nullopt);
+  if (at <= dropped_through()) return;
+  while (dropped_.size() > 0) dropped_.Set(dropped_through(), std::nullopt);
+  dropped_.Set(at, Dropped{});
+}
+
+std::string IdempotencyTable::EncodeDroppedThrough(Index index) {
+  std::string item;
+  ItemEncoder().Encode(index, Dropped{}).AppendTo(item);
+  return item;
 }
 
 void IdempotencyTable::Save(std::vector<std::unique_ptr<StateExporter>>& exporters) {
   exporters.push_back(records_.Save());
   exporters.push_back(values_.Save());
   exporters.push_back(timestamps_.Save());
+  exporters.push_back(dropped_.Save());
 }
 
 bool IdempotencyTable::Load(ItemDecoder& item) {
@@ -60,6 +80,7 @@ bool IdempotencyTable::Load(ItemDecoder& item) {
   };
   if (item.type() == Value::kType) return values_.Load(item) && belongs_to_record(values_);
   if (item.type() == Timestamp::kType) return timestamps_.Load(item) && belongs_to_record(timestamps_);
+  if (item.type() == Dropped::kType) return dropped_.Load(item);
   if (item.type() != Record::kType || !records_.Load(item)) return false;
   const auto& [at, record] = *records_.sorted().rbegin();
   return std::max(record.kind, record.kind_without_value) < kOutcomeLetters.size() &&

@@ -81,6 +81,10 @@ KvResult ResultOf(WriteOutcome outcome) {
       result.code = KvResult::Code::kIdempotencyKeyReused;
       result.message = "this Idempotency-Key was already used for another request";
       break;
+    case Kind::kTooLate:
+      return Failure(KvResult::Code::kTooLate,
+                     "this attempt was not executed, but an earlier one may have been: the index in the "
+                     "Idempotency-Key is too old, or comes from another cluster");
     case Kind::kValueDropped:
     case Kind::kElseValueDropped:
       result.value_dropped = true;
@@ -124,8 +128,8 @@ absl::StatusOr<KvWrite> MakeAdd(std::string_view key, int64_t by, Condition cond
   return KvWrite{EncodeAdd(key, by, condition), Effect::kGrowsState};
 }
 
-KvWrite WithIdempotencyKey(KvWrite write, std::string_view key) {
-  write.command = WithIdempotencyKey(std::move(write.command), key);
+KvWrite WithIdempotencyKey(KvWrite write, std::string_view key, std::optional<Index> index) {
+  write.command = WithIdempotencyKey(std::move(write.command), key, index);
   return write;
 }
 
@@ -153,8 +157,8 @@ KvResult KvService::Get(std::string_view key, Time deadline) {
   return result.code == KvResult::Code::kOk ? Lookup(key) : result;
 }
 
-KvResult KvService::ReadBarrier(Time deadline) {
-  return RetryUntilDecided(Kind::kRead, deadline, [&]() -> absl::StatusOr<Applied> {
+KvResult KvService::ReadBarrier(Time deadline, Kind kind) {
+  return RetryUntilDecided(kind, deadline, [&]() -> absl::StatusOr<Applied> {
     auto ticket = std::make_shared<PendingResult>();
     consensus_.Read(
         deadline,
@@ -240,7 +244,7 @@ std::optional<KvResult> KvService::Outcome(Kind kind, const absl::Status& status
   if (Retriable(status)) return std::nullopt;
   // The remaining errors leave open whether the request was executed. For a write, the result is therefore kUnknown.
   // A read is always safe to retry, so its result is kUnavailable.
-  return Failure(kind == Kind::kRead ? KvResult::Code::kUnavailable : KvResult::Code::kUnknown, Text(status));
+  return Failure(kind == Kind::kWrite ? KvResult::Code::kUnknown : KvResult::Code::kUnavailable, Text(status));
 }
 
 std::optional<KvResult> KvService::Outcome(const absl::StatusOr<Applied>& applied) {
@@ -249,6 +253,7 @@ std::optional<KvResult> KvService::Outcome(const absl::StatusOr<Applied>& applie
   if (!outcome.ok()) return Failure(KvResult::Code::kUnknown, Text(outcome.status()));
   KvResult result = ResultOf(*std::move(outcome));
   result.leader = applied->by;
+  result.index = applied->at.index;
   return result;
 }
 
@@ -271,7 +276,7 @@ KvResult KvService::RetryUntilDecided(Kind kind, Time deadline,
 }
 
 bool KvService::AwaitLeader(uint64_t seen, Kind kind, Time deadline) const {
-  const bool full = kind == Kind::kWrite && !consensus_.status().has_space;
+  const bool full = kind != Kind::kRead && !consensus_.status().has_space;
   const Time until = full ? std::min(deadline, Now() + kFullDiskTimeout) : deadline;
   const LeaderTracker::View view = leaders_.Await(seen, until);
   return !full || view.version != seen || view.stopped || consensus_.status().has_space;

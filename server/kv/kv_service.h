@@ -35,6 +35,7 @@ struct KvResult {
     // or 0 if the key does not exist.
     kPreconditionFailed,
     kIdempotencyKeyReused,  // the Idempotency-Key was used before, for another request
+    kTooLate,               // not applied now, but the cluster cannot tell whether an earlier attempt was
     kConflict,              // an add found no integer or would overflow, or a limit for leases was reached
     kUnavailable,           // certainly not applied: no leader, no majority, overload, or the node is stopping
     kUnknown,               // a write whose outcome is unknown: it may have been applied, or may still be applied later
@@ -56,6 +57,7 @@ struct KvResult {
   bool value_dropped = false;
   // Whether the write was a transaction that executed its `else` steps. Meaningful only if `value_dropped` is set.
   bool took_else = false;
+  Index index = {};  // the log index of this attempt of a write; 0 if it is not known to be committed
 };
 
 // An encoded command for KvService::Write and TryWrite.
@@ -69,12 +71,15 @@ struct KvWrite {
 absl::StatusOr<KvWrite> MakePut(std::string_view key, std::string_view value, Condition condition = {});
 absl::StatusOr<KvWrite> MakeDelete(std::string_view key, Condition condition = {});
 absl::StatusOr<KvWrite> MakeAdd(std::string_view key, int64_t by, Condition condition = {});
-KvWrite WithIdempotencyKey(KvWrite write, std::string_view key);
+KvWrite WithIdempotencyKey(KvWrite write, std::string_view key, std::optional<Index> index = {});
 absl::StatusOr<KvWrite> MakeTransaction(const Transaction& transaction);
 absl::StatusOr<KvWrite> MakeAppend(std::string_view key, std::string_view value, Condition condition = {});
 
 class KvService {
  public:
+  // A read that a client needs for a write fails like that write if the disk is full and there is no leader.
+  enum class Kind { kWrite, kRead, kReadBeforeWrite };
+
   // All references must outlive the service.
   KvService(Consensus& consensus, const KvStore& store, LeaderTracker& leaders);
 
@@ -83,7 +88,7 @@ class KvService {
   KvResult Get(std::string_view key, Time deadline);
   // Waits until this node's state contains all writes that were acknowledged before the call. Returns kOk without a
   // value.
-  KvResult ReadBarrier(Time deadline);
+  KvResult ReadBarrier(Time deadline, Kind kind = Kind::kRead);
   // Reads this node's own state without contacting other nodes. The result may be out of date.
   KvResult GetStale(std::string_view key) const;
   // Returns an error while this node's state is known to be corrupt, otherwise nullopt.
@@ -94,6 +99,7 @@ class KvService {
   KvStore::Page List(std::string_view prefix, std::string_view after, size_t limit, size_t bytes) const {
     return store_.List(prefix, after, limit, bytes);
   }
+  Index applied() const { return store_.digest().applied; }
   std::optional<LeaseInfo> FindLease(LeaseId id, LeaseOwner caller) const { return store_.FindLease(id, caller); }
 
   // The callback of TryWrite, TryGet and TryReadBarrier. It runs exactly once, on any thread, possibly before the Try
@@ -111,8 +117,6 @@ class KvService {
   void Stop() { leaders_.Stop(); }
 
  private:
-  enum class Kind { kWrite, kRead };
-
   // Repeats `attempt` until it succeeds, fails permanently, or the deadline passes. Waits while there is no leader.
   KvResult RetryUntilDecided(Kind kind, Time deadline, const std::function<absl::StatusOr<Applied>()>& attempt) const;
   KvResult Lookup(std::string_view key) const;

@@ -23,7 +23,7 @@ namespace raftly {
 inline constexpr std::string_view kKvFormatName = "kv";
 inline constexpr uint32_t kKvFormatVersion = 1;
 
-enum class ItemType : uint8_t { kClock = 1, kLease, kKey, kRecord, kRecordValue, kTimestamp };
+enum class ItemType : uint8_t { kClock = 1, kLease, kKey, kRecord, kRecordValue, kTimestamp, kDropped };
 
 // Serializes one item of the store's state at a time, such as a key or a lease. Integers are big-endian, and strings
 // are prefixed with their size. A field of type Bytes has no size prefix, so it must be the item's last field.

@@ -154,6 +154,7 @@ KvStore::KvStore(const Protections& protections, size_t change_bytes)
     : changes_(change_bytes),
       deduplication_(protections.deduplication),
       table_in_snapshots_(protections.idempotency_table_in_snapshots),
+      reject_late_requests_(protections.reject_late_requests),
       state_(std::make_shared<State>(early_drops_)) {}
 KvStore::~KvStore() = default;
 
@@ -169,10 +170,14 @@ std::string KvStore::Apply(const Entry& entry) {
 }
 
 WriteOutcome KvStore::ExecuteOnce(Command& command, const Entry& entry, Effects& effects) {
-  const IdempotentRequest request{FingerprintOf(command.idempotency_key), FingerprintOf(entry.data.view())[0]};
+  const IdempotentRequest request = IdempotentRequest::Of(command, entry.data.view());
   if (auto first = state_->idempotency.Find(request)) return *std::move(first);
+  if (IsSafeToRepeat(command)) return Execute(command, entry.index, effects);
+  const std::optional<Index> seen = command.idempotency_index;
+  if (seen && reject_late_requests_ && !state_->idempotency.IsCertainlyNew(*seen, entry.index)) {
+    return {WriteOutcome::Kind::kTooLate, {}};
+  }
   WriteOutcome outcome = Execute(command, entry.index, effects);
-  if (IsSafeToRepeat(command)) return outcome;
   WriteOutcome::Kind without_value = outcome.kind;
   if (outcome.kind == WriteOutcome::Kind::kDone && !outcome.value.empty()) {
     without_value = effects.took_else ? WriteOutcome::Kind::kElseValueDropped : WriteOutcome::Kind::kValueDropped;

@@ -99,6 +99,7 @@ class KvStore : public StateMachine {
   ChangeLog changes_;
   const bool deduplication_;
   const bool table_in_snapshots_;
+  const bool reject_late_requests_;
   EarlyDrops early_drops_;  // used only on the executor that runs Apply()
   mutable Mutex mutex_;
   // The only writer is the executor that runs Apply(). It needs no lock to read, but holds `mutex_` to change keys or

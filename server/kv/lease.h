@@ -17,7 +17,7 @@ using LeaseId = Counter<struct LeaseIdTag>;
 // from seeing or deleting forbidden keys through someone else's lease:
 // - Only the owner can attach keys to the lease.
 // - Only the owner, or a client with access to all keys, can read, renew or revoke the lease.
-// The value 0 stands for the clients with access to all keys.
+// The value 0 stands for the clients with access to all keys. Idempotency keys belong to an owner too.
 using LeaseOwner = Counter<struct LeaseOwnerTag>;
 
 inline constexpr uint64_t kMinLeaseTtlMs = 1000;

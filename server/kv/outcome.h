@@ -21,6 +21,7 @@ struct WriteOutcome {
     kTooManyLeases,         // the owner already has kMaxLeasesPerOwner leases
     kValueDropped,          // a retried command already ran at `version`, but the value it returned was not kept
     kElseValueDropped,      // like kValueDropped, for a transaction that executed its `else` steps
+    kTooLate,               // not executed, because the record of an earlier attempt may have been dropped
   };
 
   Kind kind = Kind::kDone;
@@ -34,7 +35,7 @@ struct WriteOutcome {
 };
 
 // The letter that encodes each WriteOutcome::Kind, in the order of the enum.
-inline constexpr std::string_view kOutcomeLetters = "denloxfmvw";
+inline constexpr std::string_view kOutcomeLetters = "denloxfmvwr";
 
 // Encodes the outcome as "<letter for its kind><version>:<value>", for example "d17:42".
 std::string EncodeOutcome(const WriteOutcome& outcome);

@@ -119,6 +119,13 @@ TEST_F(Client, FailedConditionIsExitStatusFour) {
   EXPECT_EQ(Call({"put", "-k", "-5"}).out, "OK: -k = -5\n");
 }
 
+TEST_F(Client, RefusedRetryHasAnUnknownOutcomeAndIsNotRepeated) {
+  const RunResult retry = Call({"add", "n", "-idempotency-key", "from-another-cluster@index=1000000"});
+  EXPECT_EQ(retry.exit, 5);
+  EXPECT_THAT(retry.err, HasSubstr("the outcome is unknown; check it with \"get\""));
+  EXPECT_EQ(Call({"add", "n"}).out, "n = 1\n");
+}
+
 TEST_F(Client, AddsAndAppendsOncePerIdempotencyKey) {
   EXPECT_EQ(Call({"add", "n", "5"}).out, "n = 5\n");
   EXPECT_EQ(Call({"add", "n"}).out, "n = 6\n");
@@ -253,20 +260,19 @@ TEST(ClientAlone, AnUnknownOutcomeIsExitStatusFive) {
   const std::optional<int> leader = cluster.Leader();
   ASSERT_TRUE(leader);
   const std::string address = "127.0.0.1:" + std::to_string(cluster.http_port(*leader));
-  const std::vector<std::string> add = {ClientBinary(), "-deadline", "0.5", "-json", address, "add", "n"};
   ASSERT_TRUE(Eventually([&] { return RunToEnd({ClientBinary(), address, "add", "begin"}).exit == 0; }));
   ASSERT_EQ(RunToEnd({ClientBinary(), address, "add", "n"}).out, "n = 1\n");
+  // Without a majority, the client could not get an index itself, and would not send the write.
+  const std::string key = "once@index=" + cluster.Ask(*leader, "GET", "/api/index").Field("index");
   for (int node = 1; node <= 3; ++node) {
     if (node != *leader) cluster.Signal(node, SIGSTOP);
   }
-  const RunResult unknown = RunToEnd(add);
+  const RunResult unknown =
+      RunToEnd({ClientBinary(), "-deadline", "0.5", "-json", address, "add", "n", "-idempotency-key", key});
   EXPECT_EQ(unknown.exit, 5) << unknown.err;
-  const std::string field = "\"idempotency_key\":\"";
-  const size_t at = unknown.err.find(field);
-  ASSERT_NE(at, std::string::npos) << unknown.err;
+  EXPECT_THAT(unknown.err, HasSubstr("\"idempotency_key\":\"" + key + "\""));
   for (int node = 1; node <= 3; ++node) cluster.Signal(node, SIGCONT);
-  const RunResult known =
-      RunToEnd({ClientBinary(), address, "add", "n", "-idempotency-key", unknown.err.substr(at + field.size(), 32)});
+  const RunResult known = RunToEnd({ClientBinary(), address, "add", "n", "-idempotency-key", key});
   EXPECT_EQ(known.out, "n = 2\n") << known.err;
   EXPECT_EQ(cluster.Get(*leader, "n").Field("value"), "2");
 }

@@ -147,6 +147,7 @@ TEST_F(RolesTest, TokenWithPrefixesReachesOnlyItsKeys) {
   EXPECT_EQ(status("PUT", "/keys/app/k", PutBody("v")), 200);
   EXPECT_EQ(status("GET", "/keys/app%2Fk"), 200);
   EXPECT_EQ(status("POST", "/api/txn", R"({"then":[{"op":"get","key":"app/k"}]})"), 200);
+  EXPECT_EQ(status("GET", "/api/index"), 200);
   EXPECT_THAT(AskAs(token, "GET", "/keys?prefix=app/").body, AllOf(HasSubstr("app/k"), Not(HasSubstr("other"))));
   EXPECT_EQ(EventStream(cluster_.http_port(1), {.target = "/api/watch?prefix=app/", .token = token}).status(), 200);
   for (const char* target : {"/keys/other", "/keys", "/keys?prefix=app", "/api/watch", "/api/watch?prefix=o",

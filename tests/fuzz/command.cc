@@ -53,14 +53,16 @@ bool Same(const Command& a, const Command& b) {
   if ((a.transaction == nullptr) != (b.transaction == nullptr)) return false;
   if (a.transaction != nullptr && !(*a.transaction == *b.transaction)) return false;
   return a.op == b.op && a.key == b.key && a.value == b.value && a.delta == b.delta && a.if_version == b.if_version &&
-         a.idempotency_key == b.idempotency_key && a.tick == b.tick && a.lease == b.lease && a.owner == b.owner &&
-         a.ttl_ms == b.ttl_ms;
+         a.idempotency_key == b.idempotency_key && a.idempotency_index == b.idempotency_index && a.tick == b.tick &&
+         a.lease == b.lease && a.owner == b.owner && a.ttl_ms == b.ttl_ms;
 }
 
 void CheckCommand(const Command& command) {
   if (command.op == Op::kNoOp) return;
   std::string encoded = WithOwner(EncodeAgain(command), command.owner);
-  if (!command.idempotency_key.empty()) encoded = WithIdempotencyKey(std::move(encoded), command.idempotency_key);
+  if (!command.idempotency_key.empty()) {
+    encoded = WithIdempotencyKey(std::move(encoded), command.idempotency_key, command.idempotency_index);
+  }
   RAFTLY_CHECK(Same(DecodeCommand(encoded), command), "decoding an encoded command gives a different command");
 }
 
@@ -135,7 +137,8 @@ std::vector<std::string> CommandSeeds() {
       entries({*EncodePut("a", "\x01\xc3\xa4"), transaction, transaction}),
       entries({EncodeClock({0, 1000, {.keys = 2, .ttl_ms = 500}}), WithIdempotencyKey(EncodeAdd("n", 1), "k"),
                WithIdempotencyKey(EncodeAdd("n", 1), "k"), WithIdempotencyKey(EncodeDelete("n"), "k"),
-               WithIdempotencyKey(*EncodePut("m", "v"), "l"), EncodeClock({1000, 600, {.keys = 2, .ttl_ms = 500}})}),
+               WithIdempotencyKey(*EncodePut("m", "v"), "l", Index{1}),
+               EncodeClock({1000, 600, {.keys = 2, .ttl_ms = 500}})}),
       entries({EncodeGrant(1000), WithLease(*EncodePut("a", "1"), {1}), WithOwner(EncodeGrant(2000), {7}),
                EncodeKeepAlive({1}), EncodeClock({0, 1}), EncodeClock({1, 1000}), EncodeRevoke({3})}),
       entries({"", "{}", R"({"op":"put","key":null,"value":7})", R"({"op":"clock","from":0,"by":1,"keys":0,"ttl":0})"}),

@@ -114,7 +114,8 @@ void CheckKvRequest(const HttpRequest& request) {
   const Command command = DecodeCommand(kv_request->write.command);
   RAFTLY_CHECK(command.op != Command::Op::kNoOp, "an accepted write has no effect");
   RAFTLY_CHECK(command.key == kv_request->key, "the command writes to a different key than the request");
-  RAFTLY_CHECK(command.idempotency_key == request.header("Idempotency-Key"),
+  const std::string_view key = request.header("Idempotency-Key");
+  RAFTLY_CHECK(command.idempotency_key == key.substr(0, key.find("@index=")),
                "the command has a different Idempotency-Key than the request");
   RAFTLY_CHECK(kv_request->write.command.size() <= kMaxCommandBytes, "the command exceeds the size limit");
 }
@@ -154,7 +155,7 @@ std::vector<std::string> HttpSeeds() {
   };
   return {
       " GET /keys/a?consistency=stale HTTP/1.1\r\n" + host + "\r\n",
-      "\x07" + put("If-Match: \"7\"\r\nIdempotency-Key: k1\r\n", R"({"value":"v"})"),
+      "\x07" + put("If-Match: \"7\"\r\nIdempotency-Key: k1@index=3\r\n", R"({"value":"v"})"),
       " " + put("If-None-Match: *\r\nOrigin: https://raftly.example.com\r\n", R"({"value":"\u00e4\n"})"),
       " POST /keys/n HTTP/1.1\r\n" + host +
           "Transfer-Encoding: chunked\r\n\r\n9;x=y\r\n{\"add\":-1\r\n1\r\n}\r\n0\r\nX: y\r\n\r\n",

@@ -76,9 +76,9 @@ std::optional<AccessRole> Missing(const RequiredAccess& need, const Caller& call
 }
 
 // Whether the request stays within the key prefixes that the caller's token is restricted to. A restricted token may
-// access only those keys, its own leases and /status, because other endpoints could reveal other keys.
+// access only those keys, its own leases, /status and /api/index, because other endpoints could reveal other keys.
 bool WithinPrefixes(const HttpRequest& request, const Caller& caller) {
-  if (caller.prefixes.empty() || request.path() == "/status") return true;
+  if (caller.prefixes.empty() || request.path() == "/status" || request.path() == "/api/index") return true;
   if (request.path().substr(0, kKeys.size()) == kKeys) {
     const auto key = PercentDecode(request.path().substr(kKeys.size()));
     // A key that cannot be decoded needs no permission check, because the request handler will reject it.

@@ -43,6 +43,7 @@ constexpr Route kRoutes[] = {
     {"POST", "/keys/", kWrite, false, kRead},  // also needs kRead, because the response contains the value
     {"DELETE", "/keys/", kWrite},
     {"POST", "/api/txn", kWrite, false, kRead},
+    {"GET", "/api/index", kWrite},  // only writes need the index
     {"POST", "/api/leases", kWrite},
     {"GET", "/api/leases/", kRead},
     {"*", "/api/leases/", kWrite},

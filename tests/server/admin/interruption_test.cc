@@ -136,6 +136,10 @@ class Interruption : public ::testing::Test {
     EXPECT_THAT(alone.node.status().members->admission_keys, ::testing::ElementsAre(::testing::Ne(UniqueId(7, 7))));
     EXPECT_TRUE(alone.Put(std::to_string(keys)));
     EXPECT_GT(alone.node.status().commit_index, Index{kYear2027 * 1000});
+    // The old cluster may have executed this write at index 8.
+    const Entry late{.index = alone.node.status().commit_index + 1,
+                     .data = Bytes(WithIdempotencyKey(EncodeDelete("k"), "late", Index{7}))};
+    EXPECT_EQ(alone.store.Apply(late), EncodeOutcome({WriteOutcome::Kind::kTooLate, {}}));
   }
 
   FaultyFiles files_;

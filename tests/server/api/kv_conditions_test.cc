@@ -377,8 +377,38 @@ TEST_F(KvConditions, RetryWithSameIdempotencyKeyIsNotAppliedAgain) {
   EXPECT_EQ(store_.Get("t")->view(), "1");
 }
 
+TEST_F(KvConditions, LateRetryGets410WithTheCurrentIndex) {
+  const auto add = [this](const std::string& key) {
+    return HandleLocally("POST", "/keys/n", R"({"add":100})", {{"Idempotency-Key", key}});
+  };
+  Status("PUT", "/keys/other", R"({"value":""})");
+  const HttpResponse index = HandleLocally("GET", "/api/index");
+  EXPECT_EQ(index.body, R"({"index":1})");
+  EXPECT_EQ(FindHeader(index.headers, "Raftly-Index"), "1");
+  const std::string key = std::string(64, 'k') + "@index=1";
+  EXPECT_EQ(FindHeader(add(key).headers, "Raftly-Index"), "2");
+  for (uint64_t now_ms = 0; now_ms < 2; ++now_ms) {
+    service_.Write({EncodeClock({now_ms, 1, {.ttl_ms = 1}})}, service_.Now() + std::chrono::minutes(1));
+  }
+  const HttpResponse late = add(key);
+  EXPECT_EQ(late.status, 410);
+  EXPECT_THAT(late.body, HasSubstr("an earlier one may have been"));
+  EXPECT_EQ(FindHeader(late.headers, "Raftly-Index"), "5");
+  EXPECT_EQ(store_.Get("n")->view(), "100");
+  EXPECT_EQ(add("new@index=5").status, 200);
+}
+
+TEST_F(KvConditions, IndexGets507IfTheDiskIsFullAndThereIsNoLeader) {
+  Elect(leaders_, "");
+  NodeStatus status;
+  status.has_space = false;
+  consensus_.SetStatus(status);
+  EXPECT_EQ(Status("GET", "/api/index"), 507);
+}
+
 TEST_F(KvConditions, InvalidIdempotencyKeyGets400) {
-  for (const std::string& key : {std::string(), std::string(65, 'x'), std::string("\xFF")}) {
+  for (const std::string& key : std::vector<std::string>{"", std::string(65, 'x'), "\xFF", "@index=0",
+                                                         "k@index=", "k@index=-1", "k@index=0@index=0"}) {
     EXPECT_EQ(Status("PUT", "/keys/k", R"({"value":"v"})", {{"Idempotency-Key", key}}), 400) << key;
   }
   EXPECT_EQ(Status("GET", "/keys/k", "", {{"Idempotency-Key", std::string(65, 'x')}}), 404)

@@ -108,5 +108,18 @@ TEST_F(LeaseApi, OnlyAGrantNeedsFreeMemory) {
   EXPECT_EQ(effect({.method = "DELETE", .target = "/api/leases/1"}), Effect::kShrinksState);
 }
 
+TEST_F(LeaseApi, IdempotencyKeysAreScopedByPrefixesLikeLeases) {
+  const auto add = [this](const std::string& key) {
+    return Send("POST", "/keys/" + key, R"({"add":1})", {{"Idempotency-Key", "order-1"}}).body;
+  };
+  EXPECT_EQ(add("a/n"), R"({"value":"1","version":1})");
+  UsePrefixes({"a/", "c/"});
+  EXPECT_EQ(add("a/n"), R"({"value":"2","version":2})");
+  UsePrefixes({"b/"});
+  EXPECT_EQ(add("b/n"), R"({"value":"1","version":3})");
+  UsePrefixes({"c/", "a/"});
+  EXPECT_EQ(add("a/n"), R"({"value":"2","version":2})") << "a new token for the same prefixes gets the first response";
+}
+
 }  // namespace
 }  // namespace raftly

@@ -36,7 +36,7 @@ TEST(Retry, WriteIsRetriedOnNextNodeWithSameKey) {
   ASSERT_TRUE(sum.ok()) << sum.status();
   EXPECT_EQ(sum->value, "7");
   EXPECT_EQ(sum->version, 9U);
-  EXPECT_EQ(KeyOf(first, 0).size(), 32U) << "128 bits";
+  EXPECT_EQ(KeyOf(first, 0).substr(32), "@index=5") << "the index follows 128 random bits";
   EXPECT_EQ(KeyOf(first, 0), KeyOf(second, 0));
 }
 
@@ -78,7 +78,40 @@ TEST(Retry, EveryWriteHasItsOwnIdempotencyKey) {
   ASSERT_TRUE(client->Add("k", 1).ok());
   ASSERT_TRUE(client->Add("k", 1, {.idempotency_key = "mine"}).ok());
   EXPECT_NE(KeyOf(server, 0), KeyOf(server, 1));
-  EXPECT_EQ(KeyOf(server, 2), "mine");
+  EXPECT_EQ(KeyOf(server, 2), "mine@index=5");
+}
+
+TEST(Retry, WriteUsesIndexOfPreviousResponseAndRepeatsItInRetries) {
+  const ScriptedServer server({RawResponse(200, kSum, "Raftly-Index: 9\r\n"),
+                               RawResponse(504, "", "Raftly-Index: 10\r\n"), RawResponse(200, kSum)});
+  const auto client = ClientOf({server.address()});
+  for (int i = 0; i < 2; ++i) ASSERT_TRUE(client->Add("k", 1).ok());
+  EXPECT_EQ(server.index_requests(), 1);
+  EXPECT_EQ(KeyOf(server, 1).substr(32), "@index=9");
+  EXPECT_EQ(KeyOf(server, 2), KeyOf(server, 1));
+}
+
+TEST(Retry, RefusedFirstAttemptIsSentOnceMoreWithCurrentIndex) {
+  const std::string refusal = RawResponse(410, "", "Raftly-Index: 3\r\n");
+  const ScriptedServer server({refusal, RawResponse(200, kSum), refusal});
+  const auto client = ClientOf({server.address()});
+  EXPECT_TRUE(client->Add("k", 1).ok());
+  EXPECT_EQ(KeyOf(server, 1), KeyOf(server, 0).substr(0, 32) + "@index=3");
+  EXPECT_EQ(client->Add("k", 1).status().code(), absl::StatusCode::kUnavailable);
+  EXPECT_EQ(server.requests().size(), 4U);
+}
+
+TEST(Retry, RefusedRetryNeverGetsANewIndex) {
+  const ScriptedServer server({kReset, RawResponse(410, "", "Raftly-Index: 900\r\n")});
+  const auto client = ClientOf({server.address()});
+  const std::string key = IdempotencyKeyOf(client->Add("k", 1).status());
+  EXPECT_EQ(key.substr(32), "@index=5");
+  const absl::Status manual = client->Add("k", 1, {.idempotency_key = key}).status();
+  EXPECT_EQ(manual.code(), absl::StatusCode::kDeadlineExceeded) << manual;
+  EXPECT_TRUE(IsTooLateToRetry(manual));
+  EXPECT_EQ(IdempotencyKeyOf(manual), key);
+  ASSERT_EQ(server.requests().size(), 3U);
+  EXPECT_EQ(KeyOf(server, 2), key);
 }
 
 TEST(Retry, NoReachableNodeUntilDeadlineIsUnavailable) {
@@ -208,11 +241,11 @@ TEST(Retry, ErrorOfWriteSentWithoutKeyContainsNoKey) {
 TEST(Retry, KeyOfCallerIsKeptAfterStatus501) {
   const ScriptedServer server({RawResponse(501), RawResponse(200)});
   ASSERT_TRUE(ClientOf({server.address()})->Put("k", "v", {.idempotency_key = "mine"}).ok());
-  EXPECT_EQ(KeyOf(server, 1), "mine");
+  EXPECT_EQ(KeyOf(server, 1), "mine@index=5");
 }
 
 TEST(Retry, RejectedRetryLeavesOutcomeUnknown) {
-  for (const int status : {401, 403, 408, 507}) {
+  for (const int status : {401, 403, 408, 410, 507}) {
     const ScriptedServer server({RawResponse(504), RawResponse(status)});
     const auto add = ClientOf({server.address()})->Add("k", 1);
     EXPECT_EQ(add.status().code(), absl::StatusCode::kDeadlineExceeded) << add.status();

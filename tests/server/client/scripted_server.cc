@@ -117,7 +117,10 @@ void ScriptedServer::Answer(int connection) {
   ReceivedRequest asked;
   if (!ReadRequest(connection, asked)) return;
   std::string answer;
-  {
+  if (asked.line.starts_with("GET /api/index ")) {
+    ++index_requests_;
+    answer = RawResponse(200, R"({"index":5})", "Raftly-Index: 5\r\n");
+  } else {
     MutexLock lock(mutex_);
     answer = answers_[std::min(requests_.size(), answers_.size() - 1)];
     requests_.push_back(std::move(asked));

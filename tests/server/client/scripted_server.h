@@ -5,6 +5,7 @@
 //   EXPECT_EQ(server.requests()[1].Header("idempotency-key"), ...);
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <string>
 #include <thread>
@@ -41,7 +42,8 @@ struct ReceivedRequest {
 
 class ScriptedServer {
  public:
-  // Every connection serves one request. The last response is repeated for all further requests.
+  // Every connection serves one request. The last response is repeated for all further requests. GET /api/index is not
+  // part of the script: it always gets the index 5.
   explicit ScriptedServer(std::vector<std::string> answers);
   ~ScriptedServer();
   ScriptedServer(const ScriptedServer&) = delete;
@@ -51,6 +53,7 @@ class ScriptedServer {
   std::vector<ReceivedRequest> requests() const;
   // Requires: the last response was one from KeepOpen.
   void SendOnOpenConnection(const std::string& bytes);
+  int index_requests() const { return index_requests_; }
 
  private:
   void Serve();
@@ -62,6 +65,7 @@ class ScriptedServer {
   mutable Mutex mutex_;
   std::vector<ReceivedRequest> requests_ ABSL_GUARDED_BY(mutex_);
   int connection_ ABSL_GUARDED_BY(mutex_) = -1;  // of the last request
+  std::atomic<int> index_requests_ = 0;
   std::thread thread_;
 };
 

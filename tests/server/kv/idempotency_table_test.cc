@@ -14,6 +14,11 @@ namespace {
 class Idempotency : public ::testing::Test {
  protected:
   WriteOutcome Add(const std::string& key) { return store_.Run(WithIdempotencyKey(EncodeAdd("n", 1), key)); }
+  WriteOutcome Add(const std::string& key, Index seen) {
+    return store_.Run(WithIdempotencyKey(EncodeAdd("n", 1), key, seen));
+  }
+  // Lets all existing records expire.
+  void PassTimeToLive() { store_.Pass(kMaxTickMs + IdempotencyLimits().ttl_ms); }
   // Applies 70 transactions that each return a value of 1 MiB.
   void ReturnLargeValues(const std::string& more_steps) {
     store_.Run(*EncodePut("large", std::string(kMaxValueBytes, 'v')));
@@ -81,6 +86,71 @@ TEST_F(Idempotency, TimeToLiveBeginsWithTheNextTickAndSurvivesSnapshots) {
   EXPECT_EQ(Add("new").value, "2");
   EXPECT_EQ(Add("old").value, "3");
   EXPECT_EQ(store_.stats().early_drops.records, 0u);
+}
+
+const WriteOutcome kTooLate{WriteOutcome::Kind::kTooLate, {}};
+
+TEST_F(Idempotency, RetryIsRefusedOnceItsRecordHasExpiredEvenAfterASnapshot) {
+  const WriteOutcome first = Add("payment", Index{0});
+  EXPECT_EQ(Add("payment", Index{0}), first);
+  PassTimeToLive();
+  EXPECT_EQ(Add("payment", Index{0}), kTooLate);
+  const KvStore::Digest digest = store_.digest();
+  store_.Reload();
+  EXPECT_EQ(store_.digest(), digest);
+  EXPECT_EQ(Add("payment", Index{0}), kTooLate);
+  EXPECT_EQ(store_.Get("n")->view(), "1");
+  EXPECT_EQ(store_.stats().idempotency_records, 0u) << "a refusal is not an outcome";
+  EXPECT_EQ(Add("next payment", first.version).value, "2") << "no record after this index was dropped";
+}
+
+TEST_F(Idempotency, RetryIsRefusedOnceItsRecordWasEvicted) {
+  for (uint64_t i = 0; i < 3; ++i) Add(std::to_string(i), Index{i});
+  store_.Pass(kMaxTickMs + IdempotencyTable::kGuaranteedMs, {.keys = 1});
+  EXPECT_EQ(Add("1", Index{1}), kTooLate);
+  EXPECT_EQ(Add("2", Index{2}).value, "3");
+}
+
+TEST_F(Idempotency, RetryWithARecordIsAnsweredWhateverItsIndex) {
+  Add("old");
+  PassTimeToLive();
+  const WriteOutcome first = Add("payment", store_.digest().applied);
+  EXPECT_EQ(Add("payment", Index{0}), first);
+  EXPECT_EQ(Add("payment", Index{1'000'000}), first);
+  EXPECT_EQ(Add("payment"), first);
+}
+
+TEST_F(Idempotency, IndexThatTheLogHadNotReachedIsRefused) {
+  EXPECT_EQ(Add("payment", Index{1}), kTooLate);
+  EXPECT_EQ(Add("payment", Index{1}).value, "1");
+}
+
+TEST_F(Idempotency, LateTransactionsAndLeaseCommandsAreRefusedUnlessSafeToRepeat) {
+  const LeaseId lease = store_.Grant(kMaxLeaseTtlMs);
+  Add("old");
+  PassTimeToLive();
+  const auto late = [this](const std::string& command) {
+    return store_.Run(WithIdempotencyKey(command, "late", Index{1})).kind;
+  };
+  EXPECT_EQ(late(R"({"op":"txn","then":[{"op":"delete","key":"n"}]})"), WriteOutcome::Kind::kTooLate);
+  EXPECT_EQ(late(EncodeGrant(1000)), WriteOutcome::Kind::kTooLate);
+  EXPECT_EQ(late(EncodeRevoke(lease)), WriteOutcome::Kind::kTooLate);
+  EXPECT_EQ(late(R"({"op":"txn","then":[{"op":"get","key":"n"}]})"), WriteOutcome::Kind::kDone);
+  EXPECT_EQ(late(EncodeKeepAlive(lease)), WriteOutcome::Kind::kDone);
+}
+
+TEST_F(Idempotency, RestoredStateRefusesIndexesOfTheOldClusterAfterOlderRecordsExpire) {
+  Add("expired");
+  PassTimeToLive();
+  const WriteOutcome kept = Add("in the backup", store_.digest().applied);
+  const Index start{1'000'000};
+  const auto importer = store_.Load(kKvFormatVersion, start);
+  ASSERT_TRUE(importer->Write(store_.Serialize() + IdempotencyTable::EncodeDroppedThrough(start)).ok());
+  ASSERT_TRUE(importer->Finish().ok());
+  EXPECT_EQ(Add("in the backup", kept.version - 1), kept);
+  PassTimeToLive();
+  EXPECT_EQ(Add("after the backup", kept.version), kTooLate);
+  EXPECT_EQ(Add("after the restore", start).value, "3");
 }
 
 }  // namespace

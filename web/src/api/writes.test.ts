@@ -5,11 +5,12 @@ import { FakeKeys } from "@/test/fakeKeys";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it("generates unique keys, even without crypto.randomUUID", () => {
+it("generates unique keys with the current index, even without crypto.randomUUID", async () => {
+  new FakeKeys({ a: "1", b: "2" });
   vi.stubGlobal("crypto", { getRandomValues: crypto.getRandomValues.bind(crypto) });
-  const keys = Array.from({ length: 100 }, newIdempotencyKey);
+  const keys = await Promise.all(Array.from({ length: 100 }, newIdempotencyKey));
   expect(new Set(keys).size).toBe(100);
-  expect(keys.every((key) => /^[0-9a-f]{32}$/.test(key))).toBe(true);
+  expect(keys.every((key) => /^[0-9a-f]{32}@index=2$/.test(key))).toBe(true);
 });
 
 it.each<[Write, string, Record<string, string>]>([
@@ -37,6 +38,15 @@ it.each([503, 504])("repeats the request after %i, and the server applies it onc
   expect((await answer).data).toEqual({ value: "6", version: 2 });
   expect(server.count("POST")).toBe(3);
   expect(again.mock.calls).toEqual([[`status ${status}`], [`status ${status}`]]);
+});
+
+it("keeps the outcome unknown if the server refuses a retry as too late", async () => {
+  const server = new FakeKeys();
+  server.instead.push({ what: /POST/, status: 504 }, { what: /POST/, status: 410 });
+  const answer = write({ op: "add", key: "n", amount: 5 }, "id").catch((error: unknown) => error);
+  await vi.runAllTimersAsync();
+  expect(await answer).toMatchObject({ status: 504 });
+  expect(server.count("POST")).toBe(2);
 });
 
 it("gives up after five attempts", async () => {

@@ -17,9 +17,18 @@ type WriteResponse = ApiResponse<{ value?: string } | undefined>;
 // Delays between the attempts to send a write.
 const RETRY_DELAYS_MS = [250, 500, 1_000, 2_000];
 
-// Returns a random id for a write. crypto.randomUUID cannot be used, because it exists only over TLS or on localhost.
-export function newIdempotencyKey(): string {
-  return [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+// Returns a random id for a write. It ends with the current log index, with which the server refuses an attempt that
+// arrives after it has forgotten the write.
+export async function newIdempotencyKey(): Promise<string> {
+  // crypto.randomUUID cannot be used, because it exists only over TLS or on localhost.
+  const random = [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, "0"));
+  try {
+    const { data } = await request<{ index: number }>("GET", "/api/index");
+    return `${random.join("")}@index=${data.index}`;
+  } catch (error) {
+    // The write has not been sent, so throw a plain Error. A RequestError could suggest that it may have taken effect.
+    throw new Error(getErrorMessage(error));
+  }
 }
 
 // Whether a failed write may have been applied anyway: there was no response, or the server or a proxy failed.
@@ -29,7 +38,7 @@ export function isOutcomeUnknown(error: unknown): boolean {
 
 // Whether a retried write may have been applied by an earlier attempt, even though this attempt failed with `error`.
 export function rejectsOnlyThisAttempt(error: unknown): boolean {
-  return error instanceof RequestError && (error.status >= 500 || [401, 403, 408, 429].includes(error.status));
+  return error instanceof RequestError && (error.status >= 500 || [401, 403, 408, 410, 429].includes(error.status));
 }
 
 // Looks up the key's current lease and adds it to a put. Without the lease, the put would make the key permanent.

@@ -81,6 +81,7 @@ export class FakeKeys {
 
   #handle(what: string, init: RequestInit, headers: Record<string, string>): { status: number; body: unknown } {
     const url = new URL(what.replace(/^\w+ /, ""), "http://node1");
+    if (url.pathname === "/api/index") return { status: 200, body: { index: this.index } };
     if (url.pathname === "/keys") return { status: 200, body: this.#list(url.searchParams) };
     const key = decodeURIComponent(url.pathname.replace("/keys/", ""));
     const entry = this.entries.get(key);

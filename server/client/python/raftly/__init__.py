@@ -15,7 +15,9 @@
 
 The client works with any of the cluster's nodes. Every write has its own Idempotency-Key, 128 random bits. The cluster
 stores its first response to the key and repeats it. So if a request gets no response, the client sends it again to the
-next node, until the deadline. The cluster remembers each key for at least 60 seconds, so choose a shorter deadline.
+next node, until the deadline. The cluster remembers each key for at least 60 seconds. The key also contains a recent
+log index, with which the cluster refuses attempts that arrive later. The client takes that index from its previous
+write, or asks for it if it has not written for 10 seconds.
 
 All endpoints must run a version that supports Idempotency-Key. If the cluster responds that one of its members does not
 (501), the client sends plain puts and deletes without a key. It does not retry these once a node may have executed
@@ -60,7 +62,11 @@ _KEEP_ALIVE_RETRY_PAUSE = 0.1
 # Timeouts stand still while the machine is suspended, so the threads of a held lease read the clock this often.
 _LEASE_POLL_INTERVAL = 0.1
 # HTTP statuses that reject only the current attempt of a write. An earlier attempt may still have succeeded.
-_REJECTS_ONLY_THIS_ATTEMPT = (401, 403, 408, 507)
+_REJECTS_ONLY_THIS_ATTEMPT = (401, 403, 408, 410, 507)
+_INDEX_SEPARATOR = "@index="
+# For how many seconds the index from a response is used for new writes. The cluster accepts it for at least 60 seconds,
+# which leaves time for retries. An older index is safe too, but its refusal would leave the outcome of a retry unknown.
+_INDEX_LIFETIME = 10.0
 # A watch reconnects if nothing arrives for this many seconds. Servers send something at least every 15 seconds.
 _WATCH_READ_TIMEOUT = 30.0
 
@@ -79,7 +85,8 @@ class Unavailable(Error):
 
 class OutcomeUnknown(Error):
     """The write may or may not have been executed. Retrying with this error's `idempotency_key` is safe. If that key is
-    empty, the write was sent without one, and a retry could execute it twice."""
+    empty, the write was sent without one, and a retry could execute it twice. If `status` is 410, the cluster can no
+    longer tell the outcome and refuses all retries, so read the data to find out."""
 
     idempotency_key = ""
 
@@ -193,6 +200,10 @@ class _Response(NamedTuple):
     def version(self) -> int:
         etag = (self.headers.get("ETag") or "").removeprefix("W/").strip('"')  # proxies that compress add W/
         return int(etag) if etag.isdigit() else 0
+
+    def log_index(self) -> Optional[int]:
+        header = self.headers.get("Raftly-Index") or ""
+        return int(header) if header.isdigit() else None
 
     def retry_after(self) -> float:
         header = self.headers.get("Retry-After") or ""
@@ -343,6 +354,8 @@ class Client:
         self._deadline = deadline
         self._preferred = 0
         self._held_leases: Dict[int, HeldLease] = {}
+        # The log index from the latest response that had one, and the time until which new writes use it.
+        self._recent_index: Tuple[Optional[int], float] = (None, 0.0)
 
     def __enter__(self) -> "Client":
         return self
@@ -371,8 +384,8 @@ class Client:
             idempotency_key: str = "") -> int:
         """Sets the key and returns its new version. All writes have these options: `if_version` (write only if the key
         has this version; 0: only if it does not exist), `if_absent` (the same as if_version=0), and `idempotency_key`.
-        Set the latter if another process may have to repeat the write. With `lease`, the key is deleted when that lease
-        ends."""
+        Set the latter if another process may have to repeat the write, which it must do within 60 seconds. With
+        `lease`, the key is deleted when that lease ends."""
         body = {"value": value} if lease == 0 else {"value": value, "lease": lease}  # the server rejects None
         answer = self._write("PUT", _target(key), body, if_version, if_absent, idempotency_key, key_optional=True)
         return answer.version()
@@ -588,7 +601,7 @@ class Client:
         # If the caller supplied the idempotency key, always send it. This call may be a retry of an earlier write, and
         # without the key the cluster could execute that write twice.
         key_optional = key_optional and not idempotency_key
-        answer = self._send(method, target, body, headers, key, key_optional and not headers)
+        answer = self._send_write(method, target, body, headers, key, key_optional and not headers)
         if answer.status == 412:
             conflict = Conflict(answer.describe(), 412)
             conflict.version = answer.version()
@@ -596,6 +609,39 @@ class Client:
         if answer.status != 200:
             raise _error_for(answer)
         return answer
+
+    def _send_write(self, method: str, target: str, body: Optional[Mapping[str, object]], headers: Dict[str, str],
+                    key: str, key_optional: bool) -> _Response:
+        """Like _send, but first appends a recent log index to the idempotency key, unless the key has one. With that
+        index, the cluster refuses an attempt that arrives after it has dropped the write's record."""
+        if _INDEX_SEPARATOR in key:
+            answer = self._send(method, target, body, headers, key)
+            if answer.status != 410:
+                return answer
+            error = OutcomeUnknown(answer.describe(), answer.status)
+            error.idempotency_key = key
+            raise error
+        deadline = time.monotonic() + self._deadline
+        index, expires = self._recent_index
+        if index is None or time.monotonic() >= expires:
+            answer = self._send("GET", "/api/index")
+            if answer.status != 200:
+                return answer
+            index = answer.log_index()
+            if index is None:
+                raise Error("invalid response from the server: it has no header Raftly-Index", answer.status)
+        for _ in range(2):
+            time_limit = max(deadline - time.monotonic(), _MIN_ATTEMPT_TIMEOUT)
+            indexed_key = f"{key}{_INDEX_SEPARATOR}{index}"
+            answer = self._send(method, target, body, headers, indexed_key, key_optional, time_limit)
+            if answer.status != 410:
+                return answer
+            # The cluster has refused the index, for example because it was restored from a backup. No attempt was
+            # executed, or _send would have raised OutcomeUnknown. So the write may begin again with the current index.
+            index = answer.log_index()
+            if index is None:
+                break
+        raise Unavailable(answer.describe(), answer.status)
 
     def _send(
         self,
@@ -688,6 +734,8 @@ class Client:
             connection.close()
             raise
         endpoint.keep_idle(connection)
+        if answer.log_index() is not None:
+            self._recent_index = (answer.log_index(), time.monotonic() + _INDEX_LIFETIME)
         return answer
 
     def _headers(self) -> Dict[str, str]:

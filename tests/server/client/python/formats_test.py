@@ -8,7 +8,7 @@ import sys
 import unittest
 import urllib.request
 
-from support import ROOT, TIMEOUT, Cluster, eventually, main
+from support import ROOT, TIMEOUT, Cluster, eventually, main, program, single_node
 
 import raftly
 
@@ -42,9 +42,15 @@ class FormatsTest(unittest.TestCase):
         assert eventually(clock_has_advanced)
         client.put("last", "")  # once this returns, the earlier "clock" command in the log is committed too
         # Request a backup, to make the node write a snapshot that contains all acknowledged writes.
-        urllib.request.urlopen(f"http://{cluster.addresses[0]}/api/snapshot", timeout=TIMEOUT).read()
+        backup = cls.directory.with_name("backup")
+        backup.write_bytes(urllib.request.urlopen(f"http://{cluster.addresses[0]}/api/snapshot", timeout=TIMEOUT).read())
         cluster.stop(0)
         cls.result, cls.found = read(cls.directory)
+        # A restore creates the item "dropped" without the wait for a record to expire.
+        restored = cls.directory.with_name("restored")
+        with single_node(program("raftly-server"), "-id", "new", "-data-dir", restored, "-restore", backup):
+            pass
+        cls.restored = read(restored)[1]
 
     def assert_found(self, **fields):
         self.assertTrue(any(fields.items() <= one.items() for one in self.found), str(fields)[:200])
@@ -52,7 +58,7 @@ class FormatsTest(unittest.TestCase):
     def test_the_directory_contains_exactly_the_documented_types(self):
         self.assertEqual((self.result.returncode, self.result.stderr), (0, ""))
         documented = {"identity", "snapshot", "end", *re.findall(r'^    \d+: "(\w+)', READER, re.M)}
-        self.assertEqual({one["type"] for one in self.found}, documented)
+        self.assertEqual({one["type"] for one in self.found + self.restored}, documented)
 
     def test_the_page_lists_every_file(self):
         for path in self.directory.iterdir():

@@ -43,7 +43,7 @@ class Retry(unittest.TestCase):
         with ScriptedServer(raw_response(503)) as first, ScriptedServer(SUM) as second:
             client = raftly.Client([unused_address(), first.address, second.address], deadline=LONG)
             self.assertEqual(client.add("k", 7), ("7", 9))
-            self.assertEqual(len(first.requests[0].key), 32)
+            self.assertRegex(first.requests[0].key, "^[0-9a-f]{32}@index=5$")
             self.assertEqual(first.requests[0].key, second.requests[0].key)
 
     def test_unknown_outcome_is_retried_with_same_key_until_known(self):
@@ -67,7 +67,42 @@ class Retry(unittest.TestCase):
             for options in ({}, {}, {"idempotency_key": "mine"}):
                 client.append("k", "x", **options)
             self.assertNotEqual(server.requests[0].key, server.requests[1].key)
-            self.assertEqual(server.requests[2].key, "mine")
+            self.assertEqual(server.requests[2].key, "mine@index=5")
+
+    def test_write_uses_index_of_previous_response_and_repeats_it_in_retries(self):
+        answers = raw_response(200, "", "Raftly-Index: 9\r\n"), raw_response(504, "", "Raftly-Index: 10\r\n"), SUM
+        with ScriptedServer(*answers) as server, mock.patch.object(raftly, "_INDEX_LIFETIME", LONG):
+            client = raftly.Client([server.address], deadline=LONG)
+            for _ in range(2):
+                client.put("k", "v")
+            self.assertEqual(server.index_requests, 1)
+            self.assertEqual([asked.key[32:] for asked in server.requests], ["@index=5", "@index=9", "@index=9"])
+
+    def test_idle_client_asks_for_index_again(self):
+        with ScriptedServer(SUM) as server, mock.patch.object(raftly, "_INDEX_LIFETIME", 0):
+            client = raftly.Client([server.address], deadline=LONG)
+            for _ in range(2):
+                client.put("k", "v")
+            self.assertEqual(server.index_requests, 2)
+
+    def test_refused_first_attempt_is_sent_once_more_with_current_index(self):
+        refusal = raw_response(410, "", "Raftly-Index: 3\r\n")
+        with ScriptedServer(refusal, SUM, refusal) as server:
+            client = raftly.Client([server.address], deadline=LONG)
+            client.add("k")
+            self.assertEqual(server.requests[1].key, server.requests[0].key[:32] + "@index=3")
+            self.assertRaises(raftly.Unavailable, client.add, "k")
+            self.assertEqual(len(server.requests), 4)
+
+    def test_refused_retry_never_gets_a_new_index(self):
+        with ScriptedServer(RESET, raw_response(410, "", "Raftly-Index: 900\r\n")) as server:
+            client, key = raftly.Client([server.address], deadline=LONG), ""
+            for _ in range(2):
+                with self.assertRaises(raftly.OutcomeUnknown) as raised:
+                    client.add("k", idempotency_key=key)
+                key = raised.exception.idempotency_key
+                self.assertEqual((raised.exception.status, key[32:]), (410, "@index=5"))
+            self.assertEqual([asked.key for asked in server.requests], [key] * 3)
 
     def test_write_that_no_node_accepts_until_deadline_is_unavailable(self):
         with self.assertRaisesRegex(raftly.Unavailable, "refused"):
@@ -143,10 +178,10 @@ class Retry(unittest.TestCase):
     def test_key_of_caller_is_kept_after_status_501(self):
         with ScriptedServer(raw_response(501), raw_response(200)) as server:
             raftly.Client([server.address]).put("k", "v", idempotency_key="mine")
-            self.assertEqual(server.requests[1].key, "mine")
+            self.assertEqual(server.requests[1].key, "mine@index=5")
 
     def test_rejected_retry_leaves_outcome_unknown(self):
-        for status in (401, 403, 408, 507):
+        for status in (401, 403, 408, 410, 507):
             with self.subTest(status=status), ScriptedServer(raw_response(504), raw_response(status)) as server:
                 with self.assertRaises(raftly.OutcomeUnknown) as raised:
                     raftly.Client([server.address], deadline=LONG).add("k")

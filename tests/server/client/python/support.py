@@ -54,13 +54,15 @@ class ReceivedRequest:
 
 class ScriptedServer:
     """Returns prepared responses in the given order, then repeats the last one. Each connection serves one request.
-    An answer may be a function that returns the response."""
+    An answer may be a function that returns the response. GET /api/index is not part of the script: it always gets the
+    index 5."""
 
     def __init__(self, *answers):
         self._answers = answers
         self.requests = []
         self._lock = threading.Lock()
         self._connections = []
+        self.index_requests = 0
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.address = "127.0.0.1:%d" % self._listener.getsockname()[1]
         self._thread = threading.Thread(target=self._serve)
@@ -105,8 +107,12 @@ class ScriptedServer:
         while len(asked.body) < int(asked.headers.get("content-length", 0)):
             asked.body += connection.recv(65536)
         with self._lock:
-            answer = self._answers[min(len(self.requests), len(self._answers) - 1)]
-            self.requests.append(asked)
+            if asked.line.startswith("GET /api/index "):
+                self.index_requests += 1
+                answer = raw_response(200, '{"index":5}', "Raftly-Index: 5\r\n")
+            else:
+                answer = self._answers[min(len(self.requests), len(self._answers) - 1)]
+                self.requests.append(asked)
         if callable(answer):
             answer = answer()
         if answer == RESET:

@@ -48,7 +48,11 @@ export function useWrite(onChange: (change: KeyChange) => void): Writing {
     const note = (title: string, detail: string) =>
       dispatch({ type: "note", kind: "kv", at: Date.now(), title: `${title} ${change.key.slice(0, 80)}`, detail });
     try {
-      unresolvedWrite.current = repeated ?? { text, id: newIdempotencyKey(), sent: await withCurrentLease(change) };
+      unresolvedWrite.current = repeated ?? {
+        text,
+        id: await newIdempotencyKey(),
+        sent: await withCurrentLease(change),
+      };
       const { sent, id } = unresolvedWrite.current;
       const { data, version } = await write(sent, id, (why) => setProblem(`${why}; retrying…`));
       unresolvedWrite.current = undefined;
@@ -61,7 +65,8 @@ export function useWrite(onChange: (change: KeyChange) => void): Writing {
       return true;
     } catch (error) {
       const unknown = isOutcomeUnknown(error) || (repeated !== undefined && rejectsOnlyThisAttempt(error));
-      if (!unknown) unresolvedWrite.current = undefined;
+      // After 410, the server refuses every retry with this key, so only a new write can succeed.
+      if (!unknown || (error instanceof RequestError && error.status === 410)) unresolvedWrite.current = undefined;
       if (error instanceof RequestError && error.status === 412) {
         setProblem("");
         await getCurrentEntry(change.key).then(setConflict, (thrown: unknown) =>
