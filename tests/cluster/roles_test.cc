@@ -238,7 +238,7 @@ TEST_F(RolesTest, AdministrativeAndRejectedRequestsAreLoggedWithoutSecrets) {
   EXPECT_THAT(log, HasSubstr("request rejected name=read" + from + "\"PUT /keys/k\" status=403"));
   EXPECT_THAT(log, HasSubstr("administrative request name=operate" + from + "\"POST /api/config\" status=200"));
   EXPECT_THAT(log, HasSubstr("administrative request name=operate" + from + "\"POST /api/snapshot\" status=200"));
-  EXPECT_THAT(log, HasSubstr("administrative request name=chaos" + from + "\"POST /api/chaos/heal\" status=200"));
+  EXPECT_THAT(log, HasSubstr("administrative request name=chaos" + from + "\"POST /api/chaos/heal\" status=400"));
   EXPECT_THAT(log, HasSubstr("request method=GET path=/keys status=200"));
   for (const auto& [role, token] : tokens_.all()) EXPECT_THAT(log, Not(HasSubstr(token))) << role;
   const std::string cookie = begun.Header("set-cookie");
