@@ -288,7 +288,7 @@ absl::StatusOr<RecoveredLog> RecoverLog(FileSystem& files, const std::string& di
                                         "are lost"));
   }
   // A new log gets its first marker before raft.end is created.
-  const bool is_new = last.sequence == 0 && last.recovery.end <= kMarkerRecordBytes && !last.recovery.torn_tail;
+  const bool is_new = !options.must_exist && last.sequence == 0 && last.recovery.end <= kMarkerRecordBytes;
   if (options.record_log_end && options.sync && !is_new) found->end_damage = end->damage;
   return found;
 }

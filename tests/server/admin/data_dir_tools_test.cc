@@ -90,7 +90,17 @@ TEST_F(DataDirToolsTest, InspectReportsTornTailAsHealthy) {
   files_.Put("d/raft.wal", files_.Contents("d/raft.wal") + std::string("\0\0\0\x20half", 8));
   const Inspection inspection = Look();
   EXPECT_TRUE(inspection.healthy) << inspection.text;
-  EXPECT_THAT(inspection.text, HasSubstr("torn tail"));
+  EXPECT_THAT(inspection.text, AllOf(HasSubstr("torn tail"), HasSubstr("never acknowledged")));
+}
+
+TEST_F(DataDirToolsTest, InspectReportsADamagedRecordOfTheEnd) {
+  Log({.term = {4}}, {{.index = {1}, .term = {4}}});
+  files_.Put("d/raft.wal", files_.Contents("d/raft.wal") + std::string("\0\0\0\x20half", 8));
+  files_.Put("d/raft.end", files_.Contents("d/raft.end").replace(0, 4, "junk"));
+  const Inspection inspection = Look();
+  EXPECT_FALSE(inspection.healthy);
+  EXPECT_THAT(inspection.text, AllOf(HasSubstr("d/raft.end: one of its two records is corrupt"),
+                                     HasSubstr("last entry    index 1"), HasSubstr("may have been acknowledged")));
 }
 
 TEST_F(DataDirToolsTest, RecoverLeavesCorruptLogUnchanged) {
@@ -120,7 +130,7 @@ TEST_F(DataDirToolsTest, InspectReportsWhetherPeersCanRepairCorruptLog) {
   const Inspection inspection = Look();
   EXPECT_FALSE(inspection.healthy);
   EXPECT_THAT(inspection.text,
-              AllOf(HasSubstr("gets it back from peers that hold it"), HasSubstr("entries needed: index 1 to 1")));
+              AllOf(HasSubstr("gets it back from peers that hold it"), HasSubstr("entries needed: index 1 to 2")));
 }
 
 TEST_F(DataDirToolsTest, InspectOfEmptyDirectoryReturnsNotFound) {

@@ -164,7 +164,8 @@ TEST_F(Interruption, RestoreIsRefusedUntilRepeatedAndNeverUndoesLaterWrites) {
 
 TEST_F(Interruption, RestoreOnFullDiskIsRefusedUntilThereIsSpace) {
   files_.Put("d/backup", Snapshot());
-  for (files_.capacity = 0; !Restore().ok(); files_.capacity += 200) {
+  // The first attempt has room only for the mark that a restore is in progress.
+  for (files_.capacity = Snapshot().size() + 100; !Restore().ok(); files_.capacity += 200) {
     ASSERT_THAT(CheckMayStart(files_, options_).ToString(), ::testing::HasSubstr("-restore d/backup"));
     ASSERT_LT(files_.capacity, 100'000U);
   }

@@ -80,6 +80,15 @@ TEST_F(NodeLoggerTest, FullyCompactedLogEndsAtItsSnapshot) {
   EXPECT_THAT(Lines(), ElementsAre(HasSubstr("last_index=17 last_term=3")));
 }
 
+TEST_F(NodeLoggerTest, ATornTailIsNotCalledUnacknowledgedIfTheRecordOfTheEndWasDamaged) {
+  Wal::OpenResult opened;
+  opened.torn_tail = TornTail{.offset = 100, .bytes = 7};
+  opened.end_damage = absl::DataLossError("d/raft.end: is missing");
+  Recovers(opened);
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("d/raft.end: is missing"), HasSubstr("may have been acknowledged"),
+                                   HasSubstr("recovered")));
+}
+
 TEST_F(NodeLoggerTest, RepeatedElectionsAreLoggedAtGrowingIntervals) {
   const auto campaign = [&](uint64_t term) {
     Happens(ElectionStarted{Role::kPreCandidate, Term{term}, ElectionReason::kTimeout, {}});
