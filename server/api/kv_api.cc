@@ -172,7 +172,7 @@ void KvApi::HandleList(const HttpRequest& request, HttpResponder reply) {
   if (listing->stale) {
     return send(std::move(reply), service_.CheckStaleRead().value_or(KvResult{.code = KvResult::Code::kOk}));
   }
-  AfterReadBarrier(DeadlineOf(request), std::move(reply), send);
+  AfterReadBarrier(service_, DeadlineOf(request), std::move(reply), send);
 }
 
 void KvApi::HandleGetLease(const HttpRequest& request, HttpResponder reply) {
@@ -183,7 +183,7 @@ void KvApi::HandleGetLease(const HttpRequest& request, HttpResponder reply) {
     to.Encode(kMaxKeysPerLease * kMaxKeyBytes,
               [this, id, caller] { return RenderLease(id, service_.FindLease(id, caller)); });
   };
-  AfterReadBarrier(DeadlineOf(request), std::move(reply), send);
+  AfterReadBarrier(service_, DeadlineOf(request), std::move(reply), send);
 }
 
 // The read is linearizable, because a node that is cut off would return an index that is too old for a write.
@@ -191,18 +191,18 @@ void KvApi::HandleGetIndex(const HttpRequest& request, HttpResponder reply) {
   const auto send = [this](HttpResponder to, const KvResult& readable) {
     to(readable.code == KvResult::Code::kOk ? RenderIndex(service_.applied()) : ToErrorResponse(readable));
   };
-  AfterReadBarrier(DeadlineOf(request), std::move(reply), send, KvService::Kind::kReadBeforeWrite);
+  AfterReadBarrier(service_, DeadlineOf(request), std::move(reply), send, KvService::Kind::kReadBeforeWrite);
 }
 
-void KvApi::AfterReadBarrier(Time deadline, HttpResponder reply,
-                             std::function<void(HttpResponder, const KvResult&)> send, KvService::Kind kind) {
-  auto done = [this, deadline, send, kind, reply = std::move(reply)](std::optional<KvResult> result) mutable {
+void AfterReadBarrier(KvService& service, Time deadline, HttpResponder reply,
+                      std::function<void(HttpResponder, const KvResult&)> send, KvService::Kind kind) {
+  auto done = [&service, deadline, send, kind, reply = std::move(reply)](std::optional<KvResult> result) mutable {
     if (result) return send(std::move(reply), *result);
-    reply.ContinueOnWorker([this, deadline, send, kind](HttpResponder later) {
-      send(std::move(later), service_.ReadBarrier(deadline, kind));
+    reply.ContinueOnWorker([&service, deadline, send, kind](HttpResponder later) {
+      send(std::move(later), service.ReadBarrier(deadline, kind));
     });
   };
-  service_.TryReadBarrier(deadline, std::move(done));
+  service.TryReadBarrier(deadline, std::move(done));
 }
 
 HttpResponse KvApi::Reject(const HttpRequest& request, const absl::Status& why) const {

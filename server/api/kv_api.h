@@ -11,6 +11,12 @@
 
 namespace raftly {
 
+// Calls `send` when this node has applied all acknowledged writes, or with an error if it cannot. `send` may run on any
+// thread, and must not block.
+void AfterReadBarrier(KvService& service, Time deadline, HttpResponder reply,
+                      std::function<void(HttpResponder, const KvResult&)> send,
+                      KvService::Kind kind = KvService::Kind::kRead);
+
 class KvApi {
  public:
   // Called with the 403 response if a transaction contains a key that the client may not access, so that the rejection
@@ -30,9 +36,6 @@ class KvApi {
   void HandleList(const HttpRequest& request, HttpResponder reply);
   void HandleGetLease(const HttpRequest& request, HttpResponder reply);
   void HandleGetIndex(const HttpRequest& request, HttpResponder reply);
-  // Calls `send` when this node has applied all acknowledged writes, or with an error if it cannot.
-  void AfterReadBarrier(Time deadline, HttpResponder reply, std::function<void(HttpResponder, const KvResult&)> send,
-                        KvService::Kind kind = KvService::Kind::kRead);
 
   Time DeadlineOf(const HttpRequest& request) const;
   HttpResponse Reject(const HttpRequest& request, const absl::Status& why) const;

@@ -1052,10 +1052,14 @@ paths:
       description: |
         There is one event for each change, in log order: an `id:` line, a `data:` line and a blank line. The id is the
         index of the log entry. If a transaction made several changes, the last one has this id, and the n-th of the
-        others `index.n`. The stream starts with an `id:` line alone, and sends another one after 15 s without an event;
-        it is the current position of the stream. A client that reconnects with the last id, to this node or another
-        one, gets the following changes without gaps or duplicates. To maintain a copy of the data, read all pages of
-        `GET /keys` and watch from `index` + 1.
+        others `index.n`. The stream starts with an `id:` line alone, which is the current position of the stream, or
+        empty if `from` is in the future. It sends further ones as the position advances, and at least one event every
+        5 s. A client that reconnects with the last id, to this node or another one, gets the following changes without
+        gaps or duplicates. To maintain a copy of the data, read all pages of `GET /keys` and watch from `index` + 1.
+
+        A node that cannot catch up with a leader for 3 s sends an event named `unavailable` with the field `error`,
+        ends the stream, and answers new requests with 503. So does a node that stops or finds corrupt data. Continue at
+        another node.
 
         A client that falls too far behind (`-watch-cache-mib`) gets an event named `gone` with the fields `error` and
         `oldest`, and the stream ends. The same happens if the node installs a snapshot from the leader. With many
@@ -1065,16 +1069,22 @@ paths:
         - name: from
           in: query
           description: >-
-            First log index to return changes from; may be in the future. By default the stream starts with the next
-            change
+            First log index to return changes from; may be in the future. By default the stream starts after all
+            writes that were acknowledged before the request
           schema: { type: integer, format: int64, minimum: 1 }
+        - name: consistency
+          in: query
+          description: >-
+            `stale`: starts from this node's own state, and stays open while the node is cut off or behind. Changes may
+            then be late without a limit
+          schema: { type: string, enum: [stale] }
         - name: Last-Event-ID
           in: header
           description: The id of the last event that the client received. Takes precedence over `from`
           schema: { type: string }
       responses:
         '200':
-          description: The stream. It ends when the client disconnects or the node stops
+          description: The stream. It ends when the client disconnects or the node cannot continue it
           headers:
             Cache-Control: { schema: { const: 'no-cache, no-store' } }
             X-Accel-Buffering: { schema: { const: 'no' } }

@@ -9,18 +9,19 @@
 
 #include "absl/strings/str_cat.h"
 #include "raft/env/clock.h"
+#include "server/api/kv_api.h"
+#include "server/api/kv_request.h"
 #include "server/http/response_stream.h"
 #include "server/http/url.h"
 #include "server/kv/parse_number.h"
+#include "server/kv/watch_monitor.h"
 
 namespace raftly {
 namespace {
 
-// After this long without output, a watch sends a keep-alive event, so that proxies do not close the connection. The
-// event also tells the client where to resume after a reconnect.
-constexpr std::chrono::seconds kWatchKeepAlive{15};
-// How long a watch waits for this node to apply the changes that the client has already seen on another node.
-constexpr std::chrono::seconds kWatchCatchUpTimeout{5};
+// After this long without output, a watch sends its position, so that the client can tell a quiet node from a frozen
+// one. The API promises an event every 5 s, and the timer may fire up to a second late.
+constexpr std::chrono::seconds kWatchKeepAlive{4};
 
 // Tells a watching client's HTTP connection that there are new key changes to send. Wake() does nothing before
 // Attach(), or once the connection has been destroyed.
@@ -61,24 +62,18 @@ class WatchStream : public ResponseStream, public std::enable_shared_from_this<W
       last_written_ = now;
       return ReadResult::kData;
     }
-    const bool first = last_written_ == Time();
-    if (first) out = "retry: 1000\n";
-    if (first || now >= next_wakeup()) {
-      // Tell the client where to resume if it has to reconnect. This is sent when the watch starts, and again whenever
-      // it has been idle for a while. The event has no data, so clients do not mistake it for a key change.
-      absl::StrAppend(&out, "id: ", ToEventId(watcher_->position()), "\n\n");
-      last_written_ = now;
-      return ReadResult::kData;
+    const bool keep_alive_due = now >= next_wakeup();
+    if (last_written_ == Time()) {
+      out = "retry: 1000\n";
+      watcher_->AppendPosition(out);
+    } else if (watcher_->IsCatchingUp()) {
+      if (!keep_alive_due) return EncodeInBackground();
+    } else {
+      const WatchHub::ReadResult result = watcher_->Next(out);
+      if (result == WatchHub::ReadResult::kEnd) return ReadResult::kEnd;
+      if (result == WatchHub::ReadResult::kPending && !keep_alive_due) return ReadResult::kPending;
     }
-    if (watcher_->IsCatchingUp()) return EncodeInBackground();
-    switch (watcher_->Next(out)) {
-      case WatchHub::ReadResult::kPending:
-        return ReadResult::kPending;
-      case WatchHub::ReadResult::kEnd:
-        return ReadResult::kEnd;
-      case WatchHub::ReadResult::kData:
-        break;
-    }
+    if (out.empty() && keep_alive_due) watcher_->AppendPosition(out);
     if (!out.empty()) last_written_ = now;
     return ReadResult::kData;
   }
@@ -126,13 +121,19 @@ absl::StatusOr<std::optional<ChangePosition>> BeginOf(const HttpRequest& request
   return ChangePosition{Index{*index}};
 }
 
-HttpResponse Watch(WatchHub& hub, const HttpRequest& request) {
+absl::StatusOr<WatchHub::Request> ParseWatch(const HttpRequest& request) {
   const auto prefix = QueryParameter(request.query(), "prefix");
-  if (!prefix.ok()) return BadRequest(prefix.status());
+  if (!prefix.ok()) return prefix.status();
   const auto begin = BeginOf(request);
-  if (!begin.ok()) return BadRequest(begin.status());
+  if (!begin.ok()) return begin.status();
+  const auto stale = IsStaleRead(request);
+  if (!stale.ok()) return stale.status();
+  return WatchHub::Request{.prefix = prefix->value_or(""), .from = *begin, .stale = *stale};
+}
+
+HttpResponse OpenWatch(WatchHub& hub, const WatchHub::Request& watch) {
   const auto waker = std::make_shared<StreamWaker>();
-  auto watcher = hub.Watch(prefix->value_or(""), *begin, [waker] { waker->Wake(); });
+  auto watcher = hub.Watch(watch, [waker] { waker->Wake(); });
   if (absl::IsOutOfRange(watcher.status())) return ErrorResponse(410, std::string(watcher.status().message()));
   if (!watcher.ok()) return ErrorResponse(503, std::string(watcher.status().message()));
   HttpResponse response{.content_type = "text/event-stream"};
@@ -141,24 +142,38 @@ HttpResponse Watch(WatchHub& hub, const HttpRequest& request) {
   return response;
 }
 
-// Resumes a watch when the client has already seen a change (`seen`) that this node has not applied yet. Waits for this
-// node to catch up with the leader. If the node still lacks that change, the client must have seen it in another
-// cluster. The watch is then refused, because it would silently skip all of our changes up to `seen`.
-HttpResponse CatchUpAndWatch(WatchHub& hub, KvService& service, const HttpRequest& request, ChangePosition seen) {
-  const KvResult caught_up = service.ReadBarrier(service.Now() + kWatchCatchUpTimeout);
-  if (hub.HasReached(seen)) return Watch(hub, request);
-  if (caught_up.code != KvResult::Code::kOk) return ErrorResponse(503, caught_up.message);
-  return ErrorResponse(410, "Last-Event-ID: this cluster has no such event; read all keys again");
+// Whether the client claims to have seen an event that this node has not applied.
+bool IsClientAhead(const WatchHub& hub, const HttpRequest& request, const WatchHub::Request& watch) {
+  return !request.header("Last-Event-ID").empty() && !hub.HasReached(*watch.from);
+}
+
+void HandleWatch(WatchHub& hub, KvService& service, const HttpRequest& request, HttpResponder reply) {
+  const auto watch = ParseWatch(request);
+  if (!watch.ok()) return reply(BadRequest(watch.status()));
+  if (const auto error = watch->stale ? service.CheckStaleRead() : service.CheckIntact()) {
+    return reply(ToErrorResponse(*error));
+  }
+  if (const absl::Status serves = hub.CheckServes(watch->stale); !serves.ok()) {
+    return reply(ErrorResponse(503, std::string(serves.message())));
+  }
+  if (watch->stale && !IsClientAhead(hub, request, *watch)) return reply(OpenWatch(hub, *watch));
+  // Catch up with the leader first, so that a watch for new changes starts after all acknowledged writes.
+  const auto open = [&hub, &request, watch = *watch](HttpResponder to, const KvResult& caught_up) {
+    if (caught_up.code != KvResult::Code::kOk) return to(ToErrorResponse(caught_up));
+    to([&hub, &request, watch] {
+      if (!IsClientAhead(hub, request, watch)) return OpenWatch(hub, watch);
+      // The client has seen that event in another cluster. Its watch would silently skip our changes up to there.
+      return ErrorResponse(410, "Last-Event-ID: this cluster has no such event; read all keys again");
+    });
+  };
+  AfterReadBarrier(service, service.Now() + kMaxWatchLag, std::move(reply), open);
 }
 
 }  // namespace
 
 void RegisterWatchApi(Router& router, WatchHub& hub, KvService& service) {
   router.Add("GET", "/api/watch", [&hub, &service](const HttpRequest& request, HttpResponder reply) {
-    if (const auto error = service.CheckIntact()) return reply(ErrorResponse(503, error->message));
-    const auto seen = ParseEventId(request.header("Last-Event-ID"));
-    if (!seen.ok() || hub.HasReached(*seen)) return reply(Watch(hub, request));
-    reply.RunOnWorker([&hub, &service, &request, seen] { return CatchUpAndWatch(hub, service, request, *seen); });
+    HandleWatch(hub, service, request, std::move(reply));
   });
 }
 

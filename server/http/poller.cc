@@ -98,10 +98,11 @@ bool Poller::RunPosted() {
 
 void Poller::Loop() {
   std::array<epoll_event, 64> events;
-  auto next_tick = std::chrono::steady_clock::now() + kTick;
+  auto now = std::chrono::steady_clock::now();
+  auto next_tick = now + kTick;
   while (RunPosted()) {
     handlers_.on_idle();
-    int timeout = static_cast<int>(std::chrono::milliseconds(kTick).count());
+    int timeout = static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(next_tick - now).count());
     {
       MutexLock lock(mutex_);
       asleep_ = posted_.empty() && !stopped_;
@@ -122,7 +123,7 @@ void Poller::Loop() {
       }
     }
     handlers_.on_idle();
-    const auto now = std::chrono::steady_clock::now();
+    now = std::chrono::steady_clock::now();
     if (now < next_tick) continue;
     next_tick = now + kTick;
     if (handlers_.tick) handlers_.tick();

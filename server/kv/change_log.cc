@@ -53,12 +53,18 @@ void ChangeLog::Append(Index at, std::span<Change> changes) {
       bounds_.appended += SizeOf(change);
     }
     bounds_.end = {at + 1};
-    // Evict old changes until the rest fits in `max_bytes_`. Always keep those of the newest log entry, however large,
-    // or they would be gone before any watcher could read them.
-    while (bytes_ > max_bytes_ && changes_.front().index != changes_.back().index) EvictOldest();
+    while (MustEvict()) EvictOldest();
     appended = bounds_.appended;
   }
   if (listener_) listener_(appended);
+}
+
+bool ChangeLog::MustEvict() const {
+  // Always keep the changes of the newest log entry, however large, or they would be gone before any watcher could read
+  // them.
+  if (bytes_ <= max_bytes_ || changes_.front().index == changes_.back().index) return false;
+  const bool retained = retained_from_ && changes_.front().index >= retained_from_->index;
+  return !retained || bytes_ - max_bytes_ > kMaxRetainedBytes;
 }
 
 // Removes the oldest change, and all others made by the same Raft log entry. Removing only some of them would let
@@ -81,6 +87,11 @@ void ChangeLog::Reset(Index at) {
     appended = bounds_.appended;
   }
   if (listener_) listener_(appended);
+}
+
+void ChangeLog::Retain(std::optional<ChangePosition> from) {
+  MutexLock lock(mutex_);
+  retained_from_ = from;
 }
 
 ChangeLog::Bounds ChangeLog::bounds() const {

@@ -49,6 +49,9 @@ absl::StatusOr<ChangePosition> ParseEventId(std::string_view id);
 
 class ChangeLog {
  public:
+  // By how much the changes that Retain() protects may exceed `max_bytes`.
+  static constexpr size_t kMaxRetainedBytes = size_t{32} << 20;
+
   // `max_bytes` limits the total size of the stored changes; the oldest are deleted first. The newest changes (all
   // those made by one Raft log entry) are always kept, even if they exceed the limit.
   explicit ChangeLog(size_t max_bytes) : max_bytes_(max_bytes) {}
@@ -60,6 +63,9 @@ class ChangeLog {
   // Deletes all stored changes. Call this after loading a snapshot whose last log index is `at`. A snapshot does not
   // list individual changes, so keeping the older ones would leave a gap in the history.
   void Reset(Index at);
+  // Protects the changes from position `from` on from eviction, within kMaxRetainedBytes. Replaces the previous
+  // position; nullopt protects nothing. Thread-safe.
+  void Retain(std::optional<ChangePosition> from);
   // Sets a callback that runs at the end of every Append() and Reset(), on the same thread. Its argument is the total
   // size in bytes of all changes ever appended. Set the callback before the first Append().
   void Listen(std::function<void(uint64_t appended)> listener) { listener_ = std::move(listener); }
@@ -83,6 +89,7 @@ class ChangeLog {
              size_t bytes) const;
 
  private:
+  bool MustEvict() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void EvictOldest() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   const size_t max_bytes_;
@@ -90,6 +97,7 @@ class ChangeLog {
   mutable Mutex mutex_;
   std::deque<Change> changes_ ABSL_GUARDED_BY(mutex_);
   size_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
+  std::optional<ChangePosition> retained_from_ ABSL_GUARDED_BY(mutex_);
   Bounds bounds_ ABSL_GUARDED_BY(mutex_) = {.begin = {Index{1}}, .end = {Index{1}}};
 };
 

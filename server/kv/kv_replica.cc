@@ -11,11 +11,13 @@ KvReplica::KvReplica(KvReplicaConfig config, const Environment& environment, Eve
       node_(std::move(config.node), environment, store_, &observers_),
       consensus_(node_, environment.loop),
       clock_(consensus_, store_, environment.loop, config.idempotency),
+      watch_monitor_(hub_, consensus_, store_, watch_loop),
       service_(consensus_, store_, leaders_) {}
 
 absl::Status KvReplica::Start() {
   if (auto status = node_.Start(); !status.ok()) return status;
   clock_.Start();
+  watch_monitor_.Start();
   return absl::OkStatus();
 }
 

@@ -15,6 +15,7 @@
 #include "server/kv/kv_store.h"
 #include "server/kv/leader_tracker.h"
 #include "server/kv/watch_hub.h"
+#include "server/kv/watch_monitor.h"
 
 namespace raftly {
 
@@ -49,6 +50,7 @@ class KvReplica {
   RaftNode node_;
   RaftConsensus consensus_;
   ClusterClock clock_;
+  WatchMonitor watch_monitor_;
   KvService service_;
 };
 

@@ -17,6 +17,8 @@ constexpr size_t kMaxBatchBytes = size_t{64} << 10;
 // Limits the CPU time spent on notifying watchers. After sending notifications, we pause for their estimated CPU time
 // multiplied by this factor.
 constexpr int kPauseFactor = 16;
+// The same for reports of the watchers' positions, which are less urgent than changes.
+constexpr int kReportPauseFactor = 200;
 constexpr Duration kChangeCost = std::chrono::microseconds(1);
 constexpr Duration kWakeCost = std::chrono::microseconds(20);
 // Minimum pause after publishing changes, so that changes are batched when writes are frequent.
@@ -38,12 +40,31 @@ std::string EvictedMessage(ChangePosition begin) {
   return absl::StrCat("changes before index ", begin.index.value, " are no longer available");
 }
 
+absl::Status CheckState(WatchHub::NodeState state, bool stale) {
+  switch (state) {
+    case WatchHub::NodeState::kCurrent:
+      break;
+    case WatchHub::NodeState::kLagging:
+      if (stale) break;
+      return absl::UnavailableError(
+          "this node cannot catch up with a leader, so it may lack changes; try another node");
+    case WatchHub::NodeState::kCorrupt:
+      return absl::UnavailableError("this node has found corrupt data; try another node");
+    case WatchHub::NodeState::kStopping:
+      return absl::UnavailableError("the node is stopping");
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 struct WatchHub::Subscriber {
   std::shared_ptr<Group> group;
   std::function<void()> wake;
-  size_t index = 0;  // index of this object in Group::subscribers
+  // The hub's lock protects the following fields.
+  size_t index = 0;        // index of this object in Group::subscribers
+  ChangePosition next;     // the watcher has returned all of its changes before this position
+  bool report_due = true;  // whether the watcher should report its position once it has caught up
 };
 
 // All watchers of the same prefix, and the encoded changes for them. Protected by the hub's lock.
@@ -54,6 +75,10 @@ struct WatchHub::Group {
   ChangePosition complete_from;
   std::deque<Frame> frames;
   bool touched = false;  // whether `subscribers` still have to be woken for new changes
+
+  std::deque<Frame>::const_iterator FirstFrameFrom(ChangePosition position) const {
+    return std::partition_point(frames.begin(), frames.end(), [&](const Frame& one) { return one.at < position; });
+  }
 };
 
 WatchHub::WatchHub(ChangeLog& changes, EventLoop& loop) : changes_(changes), loop_(loop) {
@@ -64,11 +89,10 @@ WatchHub::~WatchHub() { Stop(); }
 
 // ---- Subscriptions --------------------------------------------------------------------------------------------------
 
-absl::StatusOr<std::unique_ptr<WatchHub::Watcher>> WatchHub::Watch(std::string prefix,
-                                                                   std::optional<ChangePosition> from,
-                                                                   std::function<void()> wake) {
+absl::StatusOr<std::unique_ptr<WatchHub::Watcher>> WatchHub::Watch(const Request& request, std::function<void()> wake) {
+  const auto& [prefix, from, stale] = request;
   MutexLock lock(mutex_);
-  if (stopped_) return absl::UnavailableError("the node is stopping");
+  if (absl::Status status = CheckState(state_, stale); !status.ok()) return status;
   const bool first = groups_.empty();
   // Count the new watcher before reading the change log. OnAppended() does nothing while the count is 0, so the watcher
   // could otherwise miss a wake-up.
@@ -84,9 +108,11 @@ absl::StatusOr<std::unique_ptr<WatchHub::Watcher>> WatchHub::Watch(std::string p
   }
   auto& group = groups_[prefix.size()][prefix];
   if (group == nullptr) group = std::make_shared<Group>(Group{.prefix = prefix, .complete_from = published_});
-  auto subscriber = std::make_shared<Subscriber>(Subscriber{group, std::move(wake), group->subscribers.size()});
+  auto subscriber = std::make_shared<Subscriber>(
+      Subscriber{group, std::move(wake), group->subscribers.size(), from.value_or(bounds.end)});
   group->subscribers.push_back(subscriber);
-  return std::unique_ptr<Watcher>(new Watcher(*this, std::move(subscriber), from.value_or(bounds.end)));
+  if (first) RetainUnpublished();
+  return std::unique_ptr<Watcher>(new Watcher(*this, std::move(subscriber), stale));
 }
 
 void WatchHub::Unsubscribe(const std::shared_ptr<Subscriber>& subscriber) {
@@ -101,17 +127,53 @@ void WatchHub::Unsubscribe(const std::shared_ptr<Subscriber>& subscriber) {
   const auto same_length = groups_.find(prefix.size());
   same_length->second.erase(prefix);
   if (same_length->second.empty()) groups_.erase(same_length);
+  if (groups_.empty()) RetainUnpublished();
+}
+
+absl::Status WatchHub::CheckServes(bool stale) const {
+  MutexLock lock(mutex_);
+  return CheckState(state_, stale);
+}
+
+void WatchHub::SetNodeState(NodeState state) {
+  {
+    MutexLock lock(mutex_);
+    if (state_ == state || state_ == NodeState::kStopping) return;
+    state_ = state;
+  }
+  WakeAll();
+}
+
+void WatchHub::ReportPositions() {
+  if (loop_.Now() < next_report_) return;
+  {
+    MutexLock lock(mutex_);
+    if (std::exchange(reported_, published_) == published_) return;
+  }
+  WakeAll();
+  next_report_ = loop_.Now() + watchers() * kWakeCost * kReportPauseFactor;
 }
 
 void WatchHub::Stop() {
+  // The watchers should leave with the latest position, because other nodes may have just restarted from a snapshot.
+  const ChangePosition end = changes_.bounds().end;
+  Groups touched;
+  size_t changes = 0;
+  while (watchers_ > 0 && Publish(end, touched, changes)) {
+  }
+  SetNodeState(NodeState::kStopping);
+}
+
+// Wakes every watcher, and asks it to report its position.
+void WatchHub::WakeAll() {
   std::vector<std::shared_ptr<Subscriber>> all;
   {
     MutexLock lock(mutex_);
-    if (std::exchange(stopped_, true)) return;
     for (const auto& [length, groups] : groups_) {
       for (const auto& [prefix, group] : groups)
         all.insert(all.end(), group->subscribers.begin(), group->subscribers.end());
     }
+    for (const auto& subscriber : all) subscriber->report_due = true;
   }
   for (const auto& subscriber : all) subscriber->wake();
 }
@@ -123,7 +185,7 @@ void WatchHub::OnAppended(uint64_t appended) {
   if (watchers_ == 0) return;
   if (!scheduled_.exchange(true)) return loop_.Post([this] { RoundWhenDue(); });
   // A round of notifications is already scheduled. If the unpublished changes fill three quarters of the change log,
-  // start a round immediately. Otherwise the log could overflow and discard those changes.
+  // start a round immediately. Otherwise the log would have to grow beyond its size to retain those changes.
   if (appended - published_bytes_ < changes_.max_bytes() / 4 * 3 || urgent_.exchange(true)) return;
   loop_.Post([this] { Round(); });
 }
@@ -146,15 +208,10 @@ void WatchHub::Round() {
   published_bytes_ = bounds.appended;
   {
     MutexLock lock(mutex_);
-    if (stopped_) return;
+    if (state_ == NodeState::kStopping) return;
     // To save memory, trim the encoded changes (`frames`) that each group of watchers caches. Keep only those that the
     // previous call of this function published. Slow watchers can still read older changes from the change log.
-    for (const auto& group : groups_with_frames_) {
-      while (!group->frames.empty() && group->frames.front().at < last_begin_) {
-        group->complete_from = group->frames.front().after;
-        group->frames.pop_front();
-      }
-    }
+    for (const auto& group : groups_with_frames_) DropFramesBefore(last_begin_, *group);
     std::erase_if(groups_with_frames_, [](const auto& group) { return group->frames.empty(); });
     last_begin_ = published_;
   }
@@ -177,6 +234,24 @@ void WatchHub::Round() {
   next_round_ = loop_.Now() + std::max<Duration>(kMinDelay, (changes * kChangeCost + woken * kWakeCost) * kPauseFactor);
 }
 
+void WatchHub::DropFramesBefore(ChangePosition position, Group& group) {
+  if (group.frames.empty() || group.frames.front().at >= position) return;
+  // A watcher that has not read these frames will read the change log instead. If its prefix was quiet, the log may no
+  // longer reach back to its position, although it has missed nothing. So move it forward to its first unread change.
+  for (const auto& subscriber : group.subscribers) {
+    if (subscriber->next < group.complete_from) continue;
+    const auto unread = group.FirstFrameFrom(subscriber->next);
+    if (unread != group.frames.end()) subscriber->next = unread->at;
+  }
+  while (!group.frames.empty() && group.frames.front().at < position) {
+    group.complete_from = group.frames.front().after;
+    group.frames.pop_front();
+  }
+}
+
+// If a burst of writes evicted changes before a round has seen them, all watches would end, even those of other keys.
+void WatchHub::RetainUnpublished() { changes_.Retain(groups_.empty() ? std::nullopt : std::optional(published_)); }
+
 // Publishes one batch of changes to the watchers. Returns true if the caller must call again to reach position `until`.
 // Appends the groups of watchers that need waking to `touched`. Adds the number of published changes to `changes`.
 bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
@@ -197,6 +272,7 @@ bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
   for (const Change& change : batch.changes) Dispatch(change, touched);
   changes += batch.changes.size();
   published_ = batch.next;
+  RetainUnpublished();
   return published_ < until;
 }
 
@@ -232,7 +308,12 @@ WatchHub::Watcher::~Watcher() { hub_.Unsubscribe(subscriber_); }
 
 bool WatchHub::Watcher::IsCatchingUp() const {
   MutexLock lock(hub_.mutex_);
-  return !gone_ && !hub_.stopped_ && next_ < subscriber_->group->complete_from;
+  return !ended_ && subscriber_->next < subscriber_->group->complete_from && CheckState(hub_.state_, stale_).ok();
+}
+
+ChangePosition WatchHub::Watcher::position() const {
+  MutexLock lock(hub_.mutex_);
+  return subscriber_->next;
 }
 
 size_t WatchHub::Watcher::held_bytes() const {
@@ -241,43 +322,63 @@ size_t WatchHub::Watcher::held_bytes() const {
 }
 
 WatchHub::ReadResult WatchHub::Watcher::Next(std::string& out) {
-  if (gone_) return ReadResult::kEnd;
+  if (ended_) return ReadResult::kEnd;
   std::vector<std::shared_ptr<const std::string>> texts;
-  ChangePosition complete_from;
+  ChangePosition next, complete_from;
+  absl::Status serves;
+  bool report = false;
   {
     MutexLock lock(hub_.mutex_);
-    if (hub_.stopped_) return ReadResult::kEnd;
+    serves = CheckState(hub_.state_, stale_);
     const Group& group = *subscriber_->group;
     complete_from = group.complete_from;
-    if (next_ >= complete_from) {
-      auto frame = std::partition_point(group.frames.begin(), group.frames.end(),
-                                        [this](const Frame& one) { return one.at < next_; });
-      size_t bytes = 0;
-      for (; frame != group.frames.end() && bytes < kMaxBatchBytes; ++frame) {
+    next = subscriber_->next;
+    if (next >= complete_from) {
+      auto frame = group.FirstFrameFrom(next);
+      for (size_t bytes = 0; frame != group.frames.end() && bytes < kMaxBatchBytes; ++frame) {
         bytes += frame->text->size();
         texts.push_back(frame->text);
-        next_ = frame->after;
+        sent_ = next = frame->after;
       }
-      if (frame == group.frames.end()) next_ = std::max(next_, hub_.published_);
+      if (frame == group.frames.end()) {
+        next = std::max(next, hub_.published_);
+        report = std::exchange(subscriber_->report_due, false);
+      }
+      subscriber_->next = next;
     }
   }
-  if (next_ < complete_from) return ReadLog(complete_from, out);
+  if (next < complete_from && serves.ok()) return ReadLog(next, complete_from, out);
+  const size_t before = out.size();
   for (const auto& text : texts) out += *text;
-  return texts.empty() ? ReadResult::kPending : ReadResult::kData;
+  if ((report || !serves.ok()) && next > sent_) AppendPosition(out);
+  if (!serves.ok()) {
+    ended_ = true;
+    absl::StrAppend(&out, "event: unavailable\ndata: {\"error\":", JsonString(std::string(serves.message())), "}\n\n");
+  }
+  return out.size() == before ? ReadResult::kPending : ReadResult::kData;
 }
 
-WatchHub::ReadResult WatchHub::Watcher::ReadLog(ChangePosition until, std::string& out) {
+void WatchHub::Watcher::AppendPosition(std::string& out) {
+  sent_ = position();
+  // A position in the future gets an empty id. Nodes take an id that the cluster has not reached for one from another
+  // cluster, so they would refuse to resume there.
+  absl::StrAppend(&out, "id: ", hub_.HasReached(sent_) ? ToEventId(sent_) : "", "\n\n");
+}
+
+WatchHub::ReadResult WatchHub::Watcher::ReadLog(ChangePosition from, ChangePosition until, std::string& out) {
   const ChangeLog::Batch batch =
-      hub_.changes_.Read(next_, until, subscriber_->group->prefix, kMaxBatchChanges, kMaxBatchBytes);
+      hub_.changes_.Read(from, until, subscriber_->group->prefix, kMaxBatchChanges, kMaxBatchBytes);
   if (batch.gone) {
-    gone_ = true;
+    ended_ = true;
     const ChangePosition begin = hub_.changes_.bounds().begin;
     absl::StrAppend(&out, "event: gone\ndata: {\"error\":", JsonString(EvictedMessage(begin)),
                     ",\"oldest\":", begin.index.value, "}\n\n");
     return ReadResult::kData;
   }
   for (const Change& change : batch.changes) out += EncodeEvent(change);
-  next_ = batch.next;
+  if (!batch.changes.empty()) sent_ = PositionAfter(batch.changes.back());
+  MutexLock lock(hub_.mutex_);
+  subscriber_->next = batch.next;
   return ReadResult::kData;
 }
 

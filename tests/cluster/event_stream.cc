@@ -74,7 +74,8 @@ std::optional<EventStream::Frame> EventStream::Next(milliseconds limit) {
     Frame frame;
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line);) {
-      if (line.rfind("id: ", 0) == 0) frame.id = line.substr(4);
+      if (line.rfind("id: ", 0) == 0) last_id_ = frame.id = line.substr(4);
+      if (line.rfind("event: ", 0) == 0) frame.name = line.substr(7);
       if (line.rfind("data: ", 0) == 0) frame.event = nlohmann::json::parse(line.substr(6), nullptr, false);
     }
     // Skip frames without data, such as the comment lines of the server-sent events protocol.

@@ -25,6 +25,7 @@ class EventStream {
   };
   struct Frame {
     std::string id;
+    std::string name;  // the field "event"
     nlohmann::json event;
 
     std::string type() const { return event.value("type", ""); }
@@ -39,7 +40,8 @@ class EventStream {
 
   int status() const;  // HTTP status; 0 if the server did not respond
   const std::string& head() const { return head_; }
-  bool ended() const { return ended_; }  // whether the server closed the stream
+  const std::string& last_id() const { return last_id_; }  // also of events without data, which Next skips
+  bool ended() const { return ended_; }                    // whether the server closed the stream
 
   // Waits for the next event. Returns nullopt if none arrives within `limit` or the server closes the stream.
   std::optional<Frame> Next(milliseconds limit = kTimeout);
@@ -56,6 +58,7 @@ class EventStream {
 
   int fd_ = -1;
   std::string head_;
+  std::string last_id_;
   std::string unread_;
   std::string body_;       // decoded chunks that ReadEvent has not returned yet
   bool in_chunk_ = false;  // the size of a chunk has been read, and its data comes next

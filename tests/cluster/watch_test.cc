@@ -77,7 +77,8 @@ TEST_F(Watch, NoChangeIsMissedOrRepeatedWhileNodesAreKilled) {
   const auto receive = [&](int events) {
     for (int node = 1; events > 0; node = node % 3 + 1) {
       std::optional<EventStream::Frame> frame;
-      while (events > 0 && stream->status() == 200 && (frame = stream->Next(milliseconds(3000)))) {
+      while (events > 0 && stream->status() == 200 && (frame = stream->Next(milliseconds(3000))) &&
+             frame->name.empty()) {
         EXPECT_LT(last_id.empty() ? 0 : std::stoull(last_id), std::stoull(frame->id))
             << "changes must arrive in order and only once";
         last_id = frame->id;
@@ -108,6 +109,68 @@ TEST_F(Watch, NoChangeIsMissedOrRepeatedWhileNodesAreKilled) {
   EXPECT_GE(received.size(), static_cast<size_t>(kKills * 40));
 }
 
+TEST_F(Watch, IsolatedLeaderEndsAndRefusesWatchesUnlessTheyAreStale) {
+  const int isolated = cluster_.Leader().value_or(1), other = isolated % 3 + 1;
+  ASSERT_EQ(cluster_.Put(isolated, "before", "v").status, 200);
+  const auto stream = From(isolated, ""), stale = From(isolated, "?consistency=stale");
+  const std::string node = "{\"node\":\"" + cluster_.Name(isolated) + "\"}";
+  ASSERT_EQ(cluster_.Ask(other, "POST", "/api/cluster/chaos/isolate", node).status, 200);
+  ASSERT_TRUE(Eventually([&] { return cluster_.Put(other, "during", "v").status == 200; }));
+
+  const auto end = stream->Next();
+  ASSERT_TRUE(end);
+  EXPECT_EQ(end->name, "unavailable");
+  EXPECT_FALSE(stream->Next());
+  EXPECT_TRUE(stream->ended());
+  EXPECT_EQ(From(isolated, "")->status(), 503);
+  const auto resumed = From(other, "", stream->last_id())->Next();
+  ASSERT_TRUE(resumed);
+  EXPECT_EQ(resumed->event.value("key", ""), "during");
+
+  ASSERT_EQ(cluster_.Ask(other, "POST", "/api/cluster/chaos/heal", "{}").status, 200);
+  const auto late = stale->Next();
+  ASSERT_TRUE(late);
+  EXPECT_EQ(late->event.value("key", ""), "during");
+  EXPECT_TRUE(Eventually([&] { return From(isolated, "")->status() == 200; }));
+}
+
+TEST_F(Watch, NodeThatStartsFirstDoesNotReportOldChangesAsNew) {
+  ASSERT_EQ(cluster_.Put(1, "old", "v").status, 200);
+  for (int node = 1; node <= 3; ++node) cluster_.Kill(node);
+  cluster_.Start(1);
+  std::unique_ptr<EventStream> stream;
+  ASSERT_TRUE(Eventually([&] { return (stream = From(1, ""))->status() != 0; }));
+  EXPECT_EQ(stream->status(), 503);
+  cluster_.Start(2);
+  ASSERT_TRUE(Eventually([&] { return (stream = From(1, ""))->status() == 200; }));
+  ASSERT_TRUE(Eventually([&] { return cluster_.Put(1, "new", "v").status == 200; }));
+  const auto first = stream->Next();
+  ASSERT_TRUE(first);
+  EXPECT_EQ(first->event.value("key", ""), "new");
+}
+
+// After its restart, a node has no changes from before its snapshot. So the watcher needs a later position than that,
+// although it has never received a change.
+TEST_F(Watch, QuietWatchSurvivesARollingRestartWithSnapshots) {
+  const auto stream = From(3, "?prefix=quiet");
+  ASSERT_EQ(stream->status(), 200);
+  for (int node = 1; node <= 2; ++node) {
+    ASSERT_TRUE(Eventually([&] { return cluster_.Put(node, "other", "v").status == 200; }));
+    ASSERT_TRUE(cluster_.WaitForAgreement());
+    ASSERT_EQ(cluster_.Ask(node, "POST", "/api/snapshot").status, 200);
+    ASSERT_EQ(cluster_.Terminate(node), 0);
+    cluster_.Start(node);
+    ASSERT_TRUE(cluster_.WaitForLeader());
+  }
+  ASSERT_TRUE(cluster_.WaitForAgreement());
+  ASSERT_EQ(cluster_.Terminate(3), 0);
+  while (stream->Next()) continue;
+  ASSERT_NE(stream->last_id(), "");
+  int status = 0;
+  EXPECT_TRUE(Eventually([&] { return (status = From(1, "?prefix=quiet", stream->last_id())->status()) != 503; }));
+  EXPECT_EQ(status, 200);
+}
+
 TEST_F(Watch, WatchFromDiscardedIndexIs410) {
   for (const std::string from : {"x", "0", "-1", ""}) {
     EXPECT_EQ(cluster_.Ask(1, "GET", "/api/watch?from=" + from).status, 400) << from;
@@ -127,7 +190,8 @@ TEST_F(Watch, WatchFromDiscardedIndexIs410) {
     oldest = status.Field("oldest_change");
     return status.status == 200 && oldest != "1";
   }));
-  const Answer gone = cluster_.Ask(1, "GET", "/api/watch?from=1");
+  Answer gone;
+  EXPECT_TRUE(Eventually([&] { return (gone = cluster_.Ask(1, "GET", "/api/watch?from=1")).status != 503; }));
   EXPECT_EQ(gone.status, 410);
   EXPECT_THAT(gone.Field("error"), testing::HasSubstr("before index " + oldest));
   EXPECT_EQ(From(1, "?from=" + oldest)->status(), 200);

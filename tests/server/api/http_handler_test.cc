@@ -151,6 +151,13 @@ TEST_F(BackgroundWork, OldChangesOfAWatchAreEncodedInTheBackground) {
   EXPECT_THAT(AvailableChunks(*stream), ElementsAre(::testing::HasSubstr(large_)));
 }
 
+TEST_F(BackgroundWork, OnlyAStaleWatchStartsWithoutALinearizableRead) {
+  consensus_.Reject(absl::UnavailableError("the node is repairing its log"));
+  EXPECT_EQ(router_.HandleLocally({.method = "GET", .target = "/api/watch?consistency=stale"}).status, 200);
+  EXPECT_EQ(router_.HandleLocally({.method = "GET", .target = "/api/watch"}).status, 503);
+  EXPECT_EQ(router_.HandleLocally({.method = "GET", .target = "/api/watch?consistency=old"}).status, 400);
+}
+
 // A watch could report corrupt values, because the change log shares its values' memory with the store.
 TEST_F(BackgroundWork, ACorruptStoreStartsNoWatch) {
   const_cast<char&>(store_.Get("large")->view().front()) ^= 1;

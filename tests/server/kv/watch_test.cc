@@ -5,12 +5,15 @@
 
 #include <memory>
 #include <optional>
+#include <regex>
 #include <string>
 #include <vector>
 
 #include "server/kv/change_log.h"
 #include "server/kv/kv_store.h"
 #include "server/kv/watch_hub.h"
+#include "server/kv/watch_monitor.h"
+#include "tests/server/kv/fake_consensus.h"
 #include "tests/support/manual_loop.h"
 
 namespace raftly {
@@ -35,8 +38,9 @@ class WatchTest : public ::testing::Test {
     std::unique_ptr<WatchHub::Watcher> watcher;
     int woken = 0;
 
-    // Returns all events that are available now.
-    std::string Read() {
+    // Returns all events that are available now, except those that only report a position.
+    std::string Read() { return std::regex_replace(ReadAll(), std::regex("id: [0-9.]*\n\n"), ""); }
+    std::string ReadAll() {
       std::string text;
       while (true) {
         const auto read_result = watcher->Next(text);
@@ -46,9 +50,10 @@ class WatchTest : public ::testing::Test {
     }
   };
 
-  std::unique_ptr<Client> Watch(const std::string& prefix, std::optional<ChangePosition> from = {}) {
+  std::unique_ptr<Client> Watch(const std::string& prefix, std::optional<ChangePosition> from = {},
+                                bool stale = false) {
     auto client = std::make_unique<Client>();
-    auto watcher = hub_.Watch(prefix, from, [client = client.get()] { ++client->woken; });
+    auto watcher = hub_.Watch({prefix, from, stale}, [client = client.get()] { ++client->woken; });
     if (!watcher.ok()) {
       rejection_ = watcher.status();
       return nullptr;
@@ -284,12 +289,145 @@ TEST_F(WatchTest, DestroyedWatcherIsUnregistered) {
   EXPECT_EQ(third->Read(), PutText(1, "k"));
 }
 
-TEST_F(WatchTest, StopEndsAllWatchers) {
-  const auto client = Watch("k");
+TEST_F(WatchTest, StopDeliversRemainingChangesAndPositionAndEndsAllWatchers) {
+  const auto client = Watch("k", {}, /*stale=*/true);
+  Put("k");
+  Put("other");
   hub_.Stop();
   EXPECT_EQ(client->woken, 1);
-  EXPECT_EQ(client->Read(), "END");
+  EXPECT_EQ(client->ReadAll(),
+            PutText(1, "k") + "id: 2\n\nevent: unavailable\ndata: {\"error\":\"the node is stopping\"}\n\nEND");
+  hub_.SetNodeState(WatchHub::NodeState::kCurrent);
   EXPECT_EQ(Watch("k"), nullptr);
+}
+
+TEST_F(WatchTest, QuietWatcherReportsItsPositionWhenItAdvances) {
+  Put("other");
+  const auto client = Watch("quiet", ChangePosition{Index{1}});
+  EXPECT_EQ(client->ReadAll(), "id: 1\n\n") << "a watcher reports as soon as it has caught up";
+  Put("other");
+  Pass();
+  hub_.ReportPositions();
+  EXPECT_EQ(client->ReadAll(), "id: 2\n\n");
+  Pass();
+  hub_.ReportPositions();
+  EXPECT_EQ(client->woken, 1);
+}
+
+TEST_F(WatchTest, PositionsAreReportedLessOftenWithManyWatchers) {
+  std::vector<std::unique_ptr<Client>> crowd;
+  for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("quiet"));
+  for (int i = 0; i < 8; ++i) {
+    Put("other");
+    Pass(seconds(1));
+    hub_.ReportPositions();
+  }
+  EXPECT_EQ(crowd[0]->woken, 2);
+}
+
+TEST_F(WatchTest, FuturePositionHasAnEmptyId) {
+  std::string text;
+  Watch("k", ChangePosition{Index{9}})->watcher->AppendPosition(text);
+  EXPECT_EQ(text, "id: \n\n");
+}
+
+TEST_F(WatchTest, QuietWatcherSurvivesABurstThatOverflowsTheChangeLog) {
+  const auto client = Watch("quiet");
+  for (int i = 1; i <= 100; ++i) Put("other");
+  Put("quiet");
+  Pass();
+  EXPECT_EQ(client->Read(), PutText(101, "quiet"));
+  Put("other");
+  EXPECT_GT(store_.changes().bounds().begin.index, Index{50}) << "published changes are evicted";
+}
+
+TEST_F(WatchTest, QuietWatcherThatReadsAFewRoundsLateGetsItsChange) {
+  const auto client = Watch("quiet");
+  for (int i = 1; i <= 103; ++i) {
+    Put(i == 100 ? "quiet" : "other");
+    Pass();
+  }
+  EXPECT_EQ(client->Read(), PutText(100, "quiet"));
+}
+
+TEST_F(WatchTest, UnpublishedChangesAreRetainedOnlyUpToALimit) {
+  const auto client = Watch("quiet");
+  for (int i = 0; i < 70; ++i) Put("other", std::string(ChangeLog::kMaxRetainedBytes / 64, 'v'));
+  Pass();
+  EXPECT_THAT(client->Read(), HasSubstr("event: gone"));
+}
+
+class WatchMonitorTest : public WatchTest {
+ protected:
+  // A node whose reads end with `result`, or stay in progress if it is nullopt.
+  struct Node : FakeConsensus {
+    using FakeConsensus::FakeConsensus;
+    void Read(Time, ReadFn done, Batching) override {
+      ++reads;
+      if (result) done(*result);
+    }
+    std::optional<absl::Status> result = absl::OkStatus();
+    int reads = 0;
+  };
+
+  WatchMonitorTest() { monitor_.Start(); }
+
+  Node node_{store_};
+  WatchMonitor monitor_{hub_, node_, store_, loop_};
+};
+
+TEST_F(WatchMonitorTest, NodeWithoutWatchersMakesNoReads) {
+  Pass();
+  EXPECT_EQ(node_.reads, 0);
+}
+
+TEST_F(WatchMonitorTest, WatchesSurviveShortOutages) {
+  const auto client = Watch("k");
+  for (int i = 0; i < 3; ++i) {
+    node_.result = absl::AbortedError("there is an election");
+    Pass(kMaxWatchLag - seconds(1));
+    EXPECT_EQ(client->Read(), "");
+    node_.result = absl::OkStatus();
+    Pass(seconds(1));
+  }
+}
+
+TEST_F(WatchMonitorTest, WatchesAreEndedAndRefusedUntilAReadSucceeds) {
+  auto client = Watch("k");
+  node_.result = absl::AbortedError("there is no leader");
+  Pass(kMaxWatchLag + seconds(1));
+  EXPECT_GE(client->woken, 1);
+  EXPECT_THAT(client->Read(), ::testing::MatchesRegex("event: unavailable.*cannot catch up.*END"));
+  client = nullptr;
+  Pass();
+  EXPECT_EQ(Watch("k"), nullptr);
+  EXPECT_TRUE(absl::IsUnavailable(rejection_));
+  node_.result = absl::OkStatus();
+  Pass(seconds(1));
+  EXPECT_NE(Watch("k"), nullptr);
+}
+
+// A read stays in progress on a node that hears its leader, but does not apply the entries.
+TEST_F(WatchMonitorTest, ReadThatNeverCompletesEndsAllButStaleWatches) {
+  const auto client = Watch("k");
+  const auto stale = Watch("k", {}, /*stale=*/true);
+  node_.result = std::nullopt;
+  Pass();
+  EXPECT_THAT(client->Read(), HasSubstr("event: unavailable"));
+  EXPECT_EQ(stale->Read(), "");
+  EXPECT_NE(Watch("k", {}, /*stale=*/true), nullptr);
+}
+
+TEST_F(WatchMonitorTest, CorruptStateEndsEvenStaleWatches) {
+  Put("k", std::string(1000, 'v'));
+  const auto stale = Watch("k", {}, /*stale=*/true);
+  const_cast<char&>(store_.Get("k")->view().front()) ^= 1;
+  const auto exporter = store_.Save();
+  std::string bytes;
+  ASSERT_FALSE(exporter->Read(1 << 30, bytes));
+  ASSERT_TRUE(absl::IsDataLoss(exporter->Verify()));
+  Pass(seconds(1));
+  EXPECT_THAT(stale->Read(), HasSubstr("corrupt"));
 }
 
 TEST(ChangeIds, RoundTripAndRejectInvalidText) {

@@ -51,6 +51,10 @@ it("ends as lost if the server reports that the page was too slow", async () => 
   expect(await watch([frame, "event: gone\ndata: {}\n\n", frame])).toMatchObject({ end: "lost", seen: [put, "8"] });
 });
 
+it("ends as broken if the node cannot continue", async () => {
+  expect(await watch([frame, "event: unavailable\ndata: {}\n\n"])).toMatchObject({ end: "broken", seen: [put, "8"] });
+});
+
 it("ends as lost after status 410", async () => {
   expect(await watch(['{"error":"no"}'], 410)).toMatchObject({ end: "lost", opened: 0 });
 });

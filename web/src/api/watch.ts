@@ -13,12 +13,12 @@ export interface KeyChange {
   version: number;
 }
 
-// Why a watch ended. After "broken" (the connection failed), the caller can resume from the last event. After "lost"
-// (changes were missed), the caller must list the keys again.
+// Why a watch ended. After "broken" (the connection failed, or the node is cut off or stopping), the caller can resume
+// from the last event. After "lost" (changes were missed), the caller must list the keys again.
 export type WatchEnd = "broken" | "lost";
 
-// The connection counts as lost after this time without data. Normally, the server sends a line at least every 15 s.
-const IDLE_TIMEOUT_MS = 40_000;
+// The connection counts as lost after this time without data. Normally, the server sends a line at least every 5 s.
+const IDLE_TIMEOUT_MS = 6_000;
 
 interface WatchHandlers {
   prefix: string;
@@ -55,9 +55,9 @@ export async function watchKeys({
   onOpen();
   try {
     for await (const { event, id, data } of events(response.body)) {
-      // Changes arrive as "message" events. The only other event, "gone", means that the server has discarded changes
-      // before we received them.
-      if (event !== "message") return "lost";
+      // Changes arrive as "message" events. Any other event ends the stream, and "gone" means that the server has
+      // discarded changes before we received them.
+      if (event !== "message") return event === "gone" ? "lost" : "broken";
       const change = parseChange(data);
       if (change) onChange(change);
       if (id) onId(id);
