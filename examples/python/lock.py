@@ -12,7 +12,8 @@ import raftly
 @contextlib.contextmanager
 def lock(client, name, ttl=10.0):
     """Waits for the lock and holds it during a `with` block. Yields the lock's lease and the fencing token: the version
-    of the lock's key, which is higher for each new holder."""
+    of the lock's key, which is higher for each new holder. Raises raftly.Unavailable if the cluster becomes unavailable
+    while it waits."""
     while True:
         with client.lease(ttl) as lease:
             attempt = client.transact({name: 0}, [{"op": "put", "key": name, "value": "", "lease": lease}])

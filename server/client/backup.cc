@@ -5,12 +5,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
@@ -24,6 +26,7 @@ namespace {
 
 // How long to wait for the first byte of a backup. The server may have to create a large snapshot first.
 constexpr int kAnswerSeconds = 120;
+constexpr std::chrono::seconds kProbeInterval{1};
 constexpr size_t kReadBufferBytes = size_t{1} << 20;
 
 absl::Status Ignore(std::string_view) { return absl::OkStatus(); }
@@ -72,6 +75,32 @@ absl::Status SyncIfPossible(int fd, const std::string& path) {
   return fsync(fd) == 0 || errno == EINVAL ? absl::OkStatus() : FileError(path, "cannot be synced");
 }
 
+// Interrupts a download from a server that is frozen. A timeout cannot tell such a server from one that is taking a
+// large snapshot. So while no data arrives, this class checks that the server answers other requests.
+class FrozenServerCheck {
+ public:
+  FrozenServerCheck(httplib::Client& download, std::unique_ptr<httplib::Client> probe)
+      : download_(download), probe_(std::move(probe)), thread_([this](const std::stop_token& stop) { Run(stop); }) {}
+
+  void OnData() { received_ = true; }
+
+ private:
+  void Run(const std::stop_token& stop) {
+    probe_->set_read_timeout(client::kMaxAttemptTimeout - kProbeInterval);
+    const std::stop_callback closing(stop, [this] { probe_->stop(); });
+    client::Clock::time_point alive = client::Clock::now();
+    while (client::SleepUntil(client::Clock::now() + kProbeInterval, stop)) {
+      if (received_.exchange(false) || probe_->Get("/healthz") || received_) alive = client::Clock::now();
+      if (client::Clock::now() - alive >= client::kMaxAttemptTimeout) download_.stop();
+    }
+  }
+
+  httplib::Client& download_;
+  const std::unique_ptr<httplib::Client> probe_;
+  std::atomic<bool> received_ = false;
+  std::jthread thread_;
+};
+
 // Downloads a snapshot to an open file, pipe or device.
 class Download {
  public:
@@ -104,6 +133,7 @@ class Download {
     const uint64_t resumed_at = bytes_;
     const auto connection = endpoints.Connect(index);
     connection->set_read_timeout(kAnswerSeconds);
+    FrozenServerCheck check(*connection, endpoints.Connect(index));
     std::string target = "/api/snapshot";
     if (resumed_at > 0) {
       absl::StrAppend(&target, "?index=", decoder_.header().last_included.index.value, "&offset=", resumed_at);
@@ -117,6 +147,7 @@ class Download {
       return !foreign;
     };
     const auto on_data = [&](const char* data, size_t size) {
+      check.OnData();
       if (status != 200) {
         if (error.size() < 4096) error.append(data, size);
         return true;

@@ -155,7 +155,7 @@ const std::map<std::string, Flag>& Flags() {
         Text(&ClientCommand::idempotency_key)}},
       {"lease", {{Verb::kPut}, false, Number(&ClientCommand::lease, 1)}},
       {"once", {{Verb::kLeaseKeepAlive}, true, Boolean(&ClientCommand::once)}},
-      {"stale", {{Verb::kGet, Verb::kList}, true, Boolean(&ClientCommand::stale)}},
+      {"stale", {{Verb::kGet, Verb::kList, Verb::kWatch}, true, Boolean(&ClientCommand::stale)}},
       {"limit", {{Verb::kList}, false, StoreLimit}},
       {"after", {{Verb::kList}, false, StoreAfter}},
       {"values", {{Verb::kList}, true, Boolean(&ClientCommand::values)}},
@@ -426,7 +426,8 @@ client tries the next one if a node does not respond.
   append KEY TEXT                                append TEXT to a value; takes the conditions of put
   list [PREFIX] [-limit N] [-after KEY] [-values=false] [-all] [-stale]
                                                  list keys in byte order: N (default 100), or all
-  watch [PREFIX] [-from INDEX] [-last-id ID]     print a line for each new change until Ctrl-C; starts now, at INDEX, or
+  watch [PREFIX] [-from INDEX] [-last-id ID] [-stale]
+                                                 print a line for each new change until Ctrl-C; starts now, at INDEX, or
                                                  after the change ID (-json prints ids)
   txn [FILE]                                     run a transaction: JSON as in POST /api/txn, from FILE or from standard
                                                  input

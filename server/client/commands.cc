@@ -167,12 +167,13 @@ class Runner {
       case Verb::kList:
         return List(client);
       case Verb::kWatch:
-        return client.Watch({.prefix = key, .from = command_.from, .last_id = command_.last_id},
-                            [this](const client::Change& change) {
-                              PrintLine(command_.json ? Json(change) : ToText(change));
-                              // End the watch if the output cannot be written, for example to a closed pipe.
-                              return std::fflush(out_) == 0;
-                            });
+        return client.Watch(
+            {.prefix = key, .from = command_.from, .last_id = command_.last_id, .stale = command_.stale},
+            [this](const client::Change& change) {
+              PrintLine(command_.json ? Json(change) : ToText(change));
+              // End the watch if the output cannot be written, for example to a closed pipe.
+              return std::fflush(out_) == 0;
+            });
       case Verb::kTransaction:
         return Transact(client, write);
       case Verb::kLeaseGrant:

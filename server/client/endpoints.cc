@@ -21,8 +21,6 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// Timeout for one attempt at one server: the server's own deadline of five seconds, plus one second for the network.
-constexpr milliseconds kMaxAttemptTimeout{6'000};
 constexpr milliseconds kMinAttemptTimeout{50};
 constexpr seconds kConnectTimeout{3};
 // A shorter connect timeout for clients that can fail over to another endpoint, or that have a first-contact timeout.
@@ -43,12 +41,6 @@ constexpr char kIndexSeparator[] = "@index=";
 // leaves time for retries. An older index is safe too, but its refusal would leave the outcome of a retry unknown.
 constexpr seconds kIndexLifetime{10};
 
-Clock::duration RetryAfter(const httplib::Response& response) {
-  uint32_t delay_seconds = 0;
-  if (!absl::SimpleAtoi(response.get_header_value("Retry-After"), &delay_seconds)) return {};
-  return std::min<Clock::duration>(seconds(delay_seconds), kMaxRetryAfter);
-}
-
 httplib::Request ToHttplib(const Request& request, Clock::time_point end) {
   httplib::Request out;
   out.method = request.method;
@@ -68,11 +60,6 @@ bool RejectsOnlyThisAttempt(int status) {
   return status == 401 || status == 403 || status == 408 || status == 410 || status == 507;
 }
 
-bool IsConnectError(httplib::Error error) {
-  return error == httplib::Error::Connection || error == httplib::Error::ConnectionTimeout ||
-         error == httplib::Error::BindIPAddress;
-}
-
 absl::Status NotDone(const std::string& why) { return absl::UnavailableError(why); }
 absl::Status Unknown(const std::string& why) { return absl::DeadlineExceededError(why); }
 
@@ -84,11 +71,27 @@ bool HasUnreadInput(const httplib::Client& client) {
 
 }  // namespace
 
-void SleepUntil(Clock::time_point time, const std::stop_token& stop) {
+bool SleepUntil(Clock::time_point time, const std::stop_token& stop) {
   std::mutex mutex;
   std::condition_variable_any never;
   std::unique_lock lock(mutex);
   never.wait_until(lock, stop, time, [] { return false; });
+  return !stop.stop_requested();
+}
+
+Clock::duration RetryAfter(const httplib::Response& response) {
+  uint32_t delay_seconds = 0;
+  if (!absl::SimpleAtoi(response.get_header_value("Retry-After"), &delay_seconds)) return {};
+  return std::min<Clock::duration>(seconds(delay_seconds), kMaxRetryAfter);
+}
+
+bool IsConnectError(httplib::Error error) {
+  return error == httplib::Error::Connection || error == httplib::Error::ConnectionTimeout ||
+         error == httplib::Error::BindIPAddress;
+}
+
+bool IsUntrustedCertificate(httplib::Error error) {
+  return error == httplib::Error::SSLServerVerification || error == httplib::Error::SSLLoadingCerts;
 }
 
 absl::StatusOr<Endpoint> ParseEndpoint(std::string_view text) {
@@ -167,11 +170,7 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
   std::set<size_t> distrusted;
   std::string why = "every endpoint is in back-off until after the deadline";
   while (const auto index = Next(deadline)) {
-    auto timeout = deadline - Clock::now();
-    // Use only half of the remaining time, so that another endpoint can still be tried if this one hangs.
-    if (size() > 1) timeout /= 2;
-    Attempt attempt =
-        TryEndpoint(*index, request, std::clamp<Clock::duration>(timeout, kMinAttemptTimeout, kMaxAttemptTimeout));
+    Attempt attempt = TryEndpoint(*index, request, AttemptTimeout(deadline));
     why = std::move(attempt.why);
     switch (attempt.verdict) {
       case Verdict::kFinal:
@@ -275,6 +274,12 @@ Clock::duration Endpoints::ConnectTimeout() const {
   return size() > 1 || first_contact_deadline_ != Clock::time_point::max() ? kShortConnectTimeout : kConnectTimeout;
 }
 
+Clock::duration Endpoints::AttemptTimeout(Clock::time_point deadline) const {
+  // Use only half of the remaining time, so that another endpoint can still be tried if this one hangs.
+  const Clock::duration timeout = (deadline - Clock::now()) / (size() > 1 ? 2 : 1);
+  return std::clamp<Clock::duration>(timeout, kMinAttemptTimeout, kMaxAttemptTimeout);
+}
+
 void Endpoints::ReportContact() {
   MutexLock lock(mutex_);
   first_contact_deadline_ = Clock::time_point::max();
@@ -315,8 +320,7 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
   auto result = client->send(ToHttplib(request, Clock::now() + timeout));
   if (!IsConnectError(result.error())) ReportContact();
   if (!result) {
-    const bool distrust =
-        result.error() == httplib::Error::SSLServerVerification || result.error() == httplib::Error::SSLLoadingCerts;
+    const bool distrust = IsUntrustedCertificate(result.error());
     return {.verdict = distrust                           ? Verdict::kNotTrusted
                        : CertainlyNotSent(result.error()) ? Verdict::kNotDone
                                                           : Verdict::kUnknown,

@@ -35,8 +35,15 @@ namespace raftly::client {
 
 using Clock = std::chrono::steady_clock;
 
-// Returns at `time`, or earlier if `stop` is requested.
-void SleepUntil(Clock::time_point time, const std::stop_token& stop);
+// Timeout for one attempt at one server: the server's own deadline of five seconds, plus one second for the network.
+inline constexpr std::chrono::seconds kMaxAttemptTimeout{6};
+
+// Returns true at `time`, or false as soon as `stop` is requested.
+bool SleepUntil(Clock::time_point time, const std::stop_token& stop);
+// The pause that the header Retry-After asks for; zero without that header.
+Clock::duration RetryAfter(const httplib::Response& response);
+bool IsConnectError(httplib::Error error);
+bool IsUntrustedCertificate(httplib::Error error);
 
 struct Endpoint {
   Address address = {};
@@ -105,6 +112,8 @@ class Endpoints {
   // Creates a dedicated HTTP client for the endpoint at `index`, outside the connection pool.
   std::unique_ptr<httplib::Client> Connect(size_t index) const;
   Clock::duration ConnectTimeout() const;
+  // How long to wait for one endpoint's response, if the call has to end at `deadline`.
+  Clock::duration AttemptTimeout(Clock::time_point deadline) const;
   // Returns a text like "no answer from localhost:8001: connection refused".
   std::string Explain(size_t index, httplib::Error error) const;
   // Returns a text like "no answer from localhost:8001: …" for a response that does not come from Raftly.

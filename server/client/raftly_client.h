@@ -167,6 +167,8 @@ struct WatchOptions {
   std::optional<uint64_t> from = {};
   // To resume an earlier watch, set this to the Change::id of the last change that it reported. Overrides `from`.
   std::string last_id = {};
+  // If true, the watch stays with a node that is cut off from the cluster. Changes may then be late without a limit.
+  bool stale = false;
 };
 
 struct Change {
@@ -249,8 +251,8 @@ class Client {
   // Returns
   // - Ok when `on_change` returns false,
   // - Cancelled when `stop` is used,
-  // - Unavailable when no endpoint could serve the watch for as long as ClientOptions::deadline,
-  // - OutOfRange when no endpoint stores the requested changes any more; the error names the oldest index available.
+  // - Unavailable when no node that is up to date has served the watch for as long as ClientOptions::deadline,
+  // - OutOfRange when no reachable node stores the requested changes any more; the error names the oldest index.
   //
   // To keep an up-to-date copy of all keys, read them with List, and then watch from the first page's Page::index + 1.
   absl::Status Watch(const WatchOptions& options, const std::function<bool(const Change&)>& on_change,

@@ -2,7 +2,10 @@
 #include <httplib.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string>
+#include <thread>
 
 #include "absl/strings/str_cat.h"
 #include "server/client/endpoints.h"
@@ -16,10 +19,6 @@
 namespace raftly::client {
 namespace {
 
-using std::chrono::seconds;
-
-// If nothing arrives for this long, the connection counts as broken. Servers send something at least every 15 seconds.
-constexpr seconds kReadTimeout{30};
 constexpr size_t kMaxErrorBytes = 4096;
 
 class Stream {
@@ -29,10 +28,17 @@ class Stream {
       : last_id_(last_id), on_change_(on_change) {}
 
   // Receives changes until the stream ends, and returns why it ended. After Unavailable or OutOfRange, the caller can
-  // try to continue the watch on another server.
-  absl::Status Run(httplib::Client& client, const std::string& target, const std::stop_token& stop) {
+  // try to continue the watch on another server. The first event must arrive within `timeout`.
+  absl::Status Run(httplib::Client& client, const std::string& target, Clock::duration timeout,
+                   const std::stop_token& stop) {
     const std::stop_callback closing(stop, [&] {
       if (!origin_.inherited()) client.stop();
+    });
+    // Servers send an event at least every five seconds. httplib cannot change its read timeout during a response, so a
+    // thread enforces the timeout for the first event, which may be shorter.
+    client.set_read_timeout(kMaxAttemptTimeout);
+    first_event_timer_ = std::jthread([&client, end = Clock::now() + timeout](const std::stop_token& cancelled) {
+      if (SleepUntil(end, cancelled)) client.stop();
     });
     const auto on_head = [&](const httplib::Response& response) {
       if (!ComesFromRaftly(response)) {
@@ -40,6 +46,7 @@ class Stream {
         return false;
       }
       answer_.status = response.status;
+      retry_after_ = RetryAfter(response);
       return !stop.stop_requested();
     };
     const auto on_data = [&](const char* data, size_t size) {
@@ -52,6 +59,7 @@ class Stream {
     httplib::Headers headers;
     if (!last_id_.empty()) headers.emplace("Last-Event-ID", last_id_);
     const auto result = client.Get(target, headers, on_head, on_data);
+    first_event_timer_ = {};
     if (stop.stop_requested()) return absl::CancelledError("the watch was stopped");
     if (!end_.ok() || finished_) return end_;
     if (answer_.status == 429 || answer_.status >= 500) return absl::UnavailableError(Describe(answer_));
@@ -60,10 +68,11 @@ class Stream {
     return absl::UnavailableError("the stream ended");
   }
 
-  bool opened() const { return answer_.status == 200; }
+  // Whether the server has begun to serve the watch. Headers alone do not show that.
+  bool served() const { return served_; }
   httplib::Error error() const { return error_; }
+  Clock::duration retry_after() const { return retry_after_; }
   int foreign_status() const { return foreign_status_; }  // of a response that does not come from Raftly; or 0
-  bool responded() const { return answer_.status != 0; }
   bool received_changes() const { return received_changes_; }
 
  private:
@@ -79,9 +88,10 @@ class Stream {
 
   absl::Status Take(const StreamEvent& event) {
     if (finished_) return absl::OkStatus();
-    // A "gone" event means that this server no longer stores the changes that we need next. Return Unavailable, so that
-    // the watch tries another server.
-    if (event.name == "gone") return absl::UnavailableError("the server ended the stream: " + event.data);
+    // An event with a name says why this server cannot continue. Another server may be able to.
+    if (!event.name.empty()) return absl::UnavailableError("the server ended the stream: " + event.data);
+    served_ = true;
+    first_event_timer_ = {};  // joins the thread now, because `on_change_` may fork
     if (!event.data.empty()) {
       const auto change = ReadChange(event.id, event.data);
       if (!change.ok()) return change.status();
@@ -101,6 +111,9 @@ class Stream {
   Response answer_;
   absl::Status end_;
   httplib::Error error_ = httplib::Error::Success;
+  Clock::duration retry_after_ = {};
+  std::jthread first_event_timer_;
+  bool served_ = false;
   bool received_changes_ = false;
   bool finished_ = false;
 };
@@ -111,27 +124,37 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
                            std::stop_token stop) {
   std::string target = "/api/watch?prefix=" + PercentEncode(options.prefix);
   if (options.from) absl::StrAppend(&target, "&from=", *options.from);
+  if (options.stale) target += "&consistency=stale";
   std::string last_id = options.last_id;
-  std::string why = "no endpoint is ready";
-  size_t gone = 0;  // number of consecutive endpoints that no longer store the changes we need
+  std::string why = "every endpoint is in back-off until after the deadline";
+  std::map<size_t, absl::Status> gone;  // the endpoints that no longer store the changes that we need
+  std::set<size_t> distrusted;
   Clock::time_point give_up = Clock::now() + deadline_;
   while (const auto index = endpoints_->Next(give_up, stop)) {
     const auto connection = endpoints_->Connect(*index);
-    const auto connect_timeout = std::min<Clock::duration>(deadline_ / 2, endpoints_->ConnectTimeout());
-    connection->set_connection_timeout(std::chrono::ceil<std::chrono::microseconds>(connect_timeout));
-    connection->set_read_timeout(kReadTimeout);
+    const Clock::duration timeout = endpoints_->AttemptTimeout(give_up);
+    connection->set_connection_timeout(
+        std::chrono::ceil<std::chrono::microseconds>(std::min(timeout, endpoints_->ConnectTimeout())));
     Stream stream(last_id, on_change);
-    const absl::Status end = stream.Run(*connection, target, stop);
-    gone = absl::IsOutOfRange(end) ? gone + 1 : 0;
-    if (!absl::IsUnavailable(end) && (gone == 0 || gone == endpoints_->size())) return end;
-    why = stream.responded() ? std::string(end.message()) : endpoints_->Explain(*index, stream.error());
+    absl::Status end = stream.Run(*connection, target, timeout, stop);
+    if (!absl::IsUnavailable(end) && !absl::IsOutOfRange(end)) return end;
+    const httplib::Error error = stream.error();
+    why = error == httplib::Error::Success ? std::string(end.message()) : endpoints_->Explain(*index, error);
     if (stream.foreign_status() != 0) why = endpoints_->ExplainForeign(*index, stream.foreign_status());
-    if (stream.responded() || stream.foreign_status() != 0) endpoints_->ReportContact();
-    if (stream.opened()) give_up = Clock::now() + deadline_;
+    if (!IsConnectError(error)) endpoints_->ReportContact();
+    if (stream.served()) {
+      give_up = Clock::now() + deadline_;
+      gone.clear();
+    }
     if (stream.received_changes()) endpoints_->ReportSuccess(*index);
-    endpoints_->ReportFailure(*index);
+    endpoints_->ReportFailure(*index, stream.retry_after());
+    if (absl::IsOutOfRange(end)) gone[*index] = std::move(end);
+    if (IsUntrustedCertificate(error)) distrusted.insert(*index);
+    if (gone.size() == endpoints_->size() || distrusted.size() == endpoints_->size()) break;
   }
   if (stop.stop_requested()) return absl::CancelledError("the watch was stopped");
+  // This takes precedence even if some endpoints did not respond, because they may never respond again.
+  if (!gone.empty()) return gone.begin()->second;
   return absl::UnavailableError(absl::StrCat("no server has provided a stream within the deadline: ", why));
 }
 

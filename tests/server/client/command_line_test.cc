@@ -105,6 +105,7 @@ TEST(CommandLine, ParsesFlags) {
   EXPECT_TRUE(!list.values && list.all && list.stale);
   EXPECT_EQ(Parsed(":8001 watch -from 9").from, 9U);
   EXPECT_EQ(Parsed(":8001 watch p -last-id 9.1").last_id, "9.1");
+  EXPECT_TRUE(Parsed(":8001 watch -stale").stale);
   EXPECT_EQ(Parsed(":8001 txn").file, "-");
   EXPECT_EQ(Parsed(":8001 txn f").file, "f");
   EXPECT_EQ(Parsed(":8001 put k v"), At8001(Verb::kPut, "k", "v")) << "flags must not affect the next command";

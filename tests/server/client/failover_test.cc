@@ -48,6 +48,26 @@ TEST(Failover, OneUntrustedEndpointDoesNotEndRetriesAtOthers) {
   EXPECT_TRUE(put.ok()) << put.status();
 }
 
+TEST(Failover, WatchFailsAtOnceIfNoEndpointIsTrusted) {
+  const UntrustedServer untrusted;
+  const auto client = Client::Open({.endpoints = {untrusted.address()}, .deadline = std::chrono::hours(1)});
+  EXPECT_TRUE(absl::IsUnavailable((*client)->Watch({}, [](const Change&) { return true; })));
+}
+
+TEST(Failover, BackupLeavesAFrozenNode) {
+  const test::TemporaryDirectory directory;
+  const ScriptedServer frozen({kHang}), second({RawResponse(403)});
+  const auto command =
+      ParseClientCommand({frozen.address() + "," + second.address(), "backup", directory.path() + "/backup"});
+  std::FILE* output = std::tmpfile();
+  EXPECT_NE(RunClientCommand(*command, output, output), ExitCode::kDone);
+  std::fclose(output);
+  EXPECT_EQ(second.requests().size(), 1U);
+  // The probe waited in the listen queue, and is read now that the download has been closed.
+  while (frozen.requests().size() < 2) std::this_thread::yield();
+  EXPECT_EQ(frozen.requests()[1].line, "GET /healthz HTTP/1.1");
+}
+
 TEST(Failover, BackupTriesNextNodeOnlyAfterTemporaryError) {
   const test::TemporaryDirectory directory;
   for (const int status : {403, 429, 500, 502, 503, 504, 507}) {

@@ -132,12 +132,13 @@ void ScriptedServer::Answer(int connection) {
     return;
   }
   std::string rest;
-  if (answer != kHang) send(connection, answer.data(), answer.size(), MSG_NOSIGNAL);
+  const bool hangs = answer.ends_with(kHang);
+  send(connection, answer.data(), answer.size() - (hangs ? kHang.size() : 0), MSG_NOSIGNAL);
   if (answer.find("\r\n\r\n") != std::string::npos && answer.find(kClose) == std::string::npos) {  // see KeepOpen
     Receive(connection, rest);
     return;
   }
-  if (answer != kHang) shutdown(connection, SHUT_WR);
+  if (!hangs) shutdown(connection, SHUT_WR);
   while (Receive(connection, rest)) {
   }
 }

@@ -26,7 +26,7 @@ std::string RawEventStream(const std::string& events);
 // A special entry for the list of responses. The server reads the request and then resets the connection.
 inline const std::string kReset = "reset";
 // A special entry for the list of responses. The server reads the request and stays silent until the client
-// disconnects.
+// disconnects. Append it to the beginning of a response to make the server fall silent after that.
 inline const std::string kHang = "hang";
 
 struct ReceivedRequest {

@@ -106,6 +106,47 @@ TEST_F(Watching, ContinuesOnServerThatStillHasChanges) {
   EXPECT_THAT(std::string(nobody.message()), HasSubstr("before index 70"));
 }
 
+TEST_F(Watching, LeavesServerThatCannotContinue) {
+  const ScriptedServer cut_off({RawEventStream("id: 3\n\nevent: unavailable\ndata: {\"error\":\"e\"}\n\n") + kHang});
+  const ScriptedServer other({RawEventStream(Put("4", "a"))});
+  EXPECT_EQ(Watch({cut_off.address(), other.address()}, 1), absl::OkStatus());
+  EXPECT_EQ(other.requests()[0].Header("last-event-id"), "3");
+}
+
+TEST_F(Watching, LeavesServersThatAreSilentFromTheStartOrLater) {
+  const ScriptedServer silent({kHang}), freezes({RawEventStream(Put("4", "a")) + kHang});
+  const ScriptedServer other({RawEventStream(Put("5", "b"))});
+  EXPECT_EQ(Watch({silent.address(), freezes.address(), other.address()}, 2, {}, milliseconds(5'000)),
+            absl::OkStatus());
+  EXPECT_THAT(received_, ElementsAre("4 put a=v", "5 put b=v"));
+}
+
+TEST_F(Watching, HeadersWithoutEventsDoNotExtendTheDeadline) {
+  for (const std::string& response : {RawEventStream(""), RawEventStream("") + kHang}) {
+    const ScriptedServer server({response});
+    EXPECT_EQ(Watch({server.address()}, 1, {}, milliseconds(200)).code(), absl::StatusCode::kUnavailable);
+  }
+}
+
+TEST_F(Watching, ChangesAreNotGoneWhileABusyServerMayHaveThem) {
+  const ScriptedServer forgetful({RawResponse(410)});
+  const ScriptedServer busy({RawResponse(503, "", "Retry-After: 1\r\n"), RawEventStream(Put("4", "a"))});
+  EXPECT_EQ(Watch({forgetful.address(), busy.address()}, 1), absl::OkStatus());
+}
+
+TEST_F(Watching, ChangesAreGoneIfOnlyUnreachableServersMayHaveThem) {
+  const ScriptedServer forgetful({RawResponse(410)});
+  EXPECT_EQ(Watch({forgetful.address(), UnusedAddress(), UnusedAddress()}, 1, {}, milliseconds(2'000)).code(),
+            absl::StatusCode::kOutOfRange);
+}
+
+TEST_F(Watching, StaleWatchAtAFutureIndexResumesWithoutAnId) {
+  const ScriptedServer server({RawEventStream("id: \n\n"), RawEventStream(Put("9", "a"))});
+  EXPECT_EQ(Watch({server.address()}, 1, {.from = 9, .stale = true}), absl::OkStatus());
+  EXPECT_EQ(server.requests()[1].line, "GET /api/watch?prefix=&from=9&consistency=stale HTTP/1.1");
+  EXPECT_EQ(server.requests()[1].Header("last-event-id"), "");
+}
+
 TEST_F(Watching, ErrorsAreReturned) {
   const ScriptedServer server({RawResponse(403, R"({"error":"the role read is needed"})")});
   EXPECT_EQ(Watch({server.address()}, 1).code(), absl::StatusCode::kPermissionDenied);

@@ -67,8 +67,6 @@ _INDEX_SEPARATOR = "@index="
 # For how many seconds the index from a response is used for new writes. The cluster accepts it for at least 60 seconds,
 # which leaves time for retries. An older index is safe too, but its refusal would leave the outcome of a retry unknown.
 _INDEX_LIFETIME = 10.0
-# A watch reconnects if nothing arrives for this many seconds. Servers send something at least every 15 seconds.
-_WATCH_READ_TIMEOUT = 30.0
 
 
 class Error(Exception):
@@ -220,6 +218,12 @@ class _ConnectionLost(Exception):
 
 class _NotTrusted(_NotSent):
     pass
+
+
+class _StreamRefused(Exception):
+    def __init__(self, answer: _Response):
+        super().__init__(answer.describe())
+        self.answer = answer
 
 
 @contextlib.contextmanager
@@ -449,57 +453,79 @@ class Client:
         """Returns GET /status of the first node that responds."""
         return self._json(self._send("GET", "/status"))
 
-    def watch(self, prefix: str = "", start: Optional[int] = None, last_id: str = "") -> Generator[Change, None, None]:
+    def watch(
+        self, prefix: str = "", start: Optional[int] = None, last_id: str = "", stale: bool = False
+    ) -> Generator[Change, None, None]:
         """Yields each change exactly once and in log order, even if nodes fail, until the iterator is closed. Starts
         after the change `last_id` or at log index `start`; by default, yields only new changes. Raises Unavailable if
-        no endpoint responds within the deadline. Raises Gone if the changes are no longer stored. To recover from Gone,
-        call list() and watch from the first page's index + 1."""
+        no node that is up to date has served the watch for the length of the deadline. With `stale`, it stays with a
+        node that is cut off, where changes may be late without a limit. Raises Gone if the changes are no longer
+        stored. To recover from Gone, call list() and watch from the first page's index + 1."""
         with _raises_only_error():
-            yield from self._watch(prefix, start, last_id)
+            target = f"/api/watch?prefix={quote(prefix, safe='')}" + (f"&from={start}" if start is not None else "")
+            yield from self._watch(target + ("&consistency=stale" if stale else ""), last_id)
 
-    def _watch(self, prefix: str, start: Optional[int], last_id: str) -> Iterator[Change]:
-        target = f"/api/watch?prefix={quote(prefix, safe='')}" + (f"&from={start}" if start is not None else "")
-        why, gone = "no endpoint is ready", 0
+    def _watch(self, target: str, last_id: str) -> Iterator[Change]:
+        why, status = "every endpoint is in back-off until after the deadline", 0
+        gone: Dict[_Endpoint, Error] = {}  # the endpoints that no longer store the changes that we need
+        distrusted = set()
         give_up = time.monotonic() + self._deadline
-        while True:
-            endpoint = self._next(give_up)
-            if endpoint is None:
-                raise Unavailable(f"no server has provided a stream within the deadline: {why}")
-            connection, opened = None, False
+        while len(self._endpoints) not in (len(gone), len(distrusted)) and (endpoint := self._next(give_up)):
+            served, status, retry_after = False, 0, 0.0
             try:
-                connection = endpoint.connect(self._connect_timeout(self._deadline))
-                connection.sock.settimeout(_WATCH_READ_TIMEOUT)
-                headers = {**self._headers(), **({"Last-Event-ID": last_id} if last_id else {})}
-                connection.request("GET", target, headers=headers)
-                response = endpoint.receive(connection)
-                if response.status != 200:
-                    answer = _Response(response.status, response.read(4096), response.headers)
-                    why = answer.describe()
-                    gone = gone + 1 if answer.status == 410 else 0
-                    if (answer.status < 500 and answer.status not in (410, 429)) or gone == len(self._endpoints):
-                        raise _error_for(answer)
-                else:
-                    gone, opened = 0, True
-                    for name, event_id, data in _events(response):
-                        # A "gone" event means that this server no longer stores the changes that we need next, for
-                        # example because we read too slowly. Another server may still have them, so reconnect.
-                        if name == "gone":
-                            raise _ConnectionLost("the server ended the stream: " + data)
+                with contextlib.closing(self._stream(endpoint, target, last_id, give_up)) as events:
+                    for name, event_id, data in events:
+                        # An event with a name says why this server cannot continue. Another server may be able to.
+                        if name:
+                            raise _ConnectionLost(f"{endpoint.name} ended the stream: {data}")
                         # Remember where to resume after a reconnect, even if this event carries no change.
-                        last_id = event_id or last_id
+                        served, last_id = True, event_id or last_id
                         if data:
                             change = json.loads(data)
                             yield Change(event_id, change["op"], change["key"], change.get("value"), change["version"])
                             self._report_success(endpoint)
-                    raise _ConnectionLost("the stream ended")
-            except (_NotSent, _ConnectionLost, OSError, http.client.HTTPException) as error:
+            except _StreamRefused as refused:
+                why, status, retry_after = str(refused), refused.answer.status, refused.answer.retry_after()
+                if status == 410:
+                    gone[endpoint] = _error_for(refused.answer)
+                elif status < 500 and status != 429:
+                    raise _error_for(refused.answer) from None
+            except (_NotSent, _ConnectionLost) as error:
                 why = str(error)
-                if opened:
-                    give_up = time.monotonic() + self._deadline
-            finally:
-                if connection is not None:
-                    connection.close()
-            self._report_failure(endpoint)
+                if isinstance(error, _NotTrusted):
+                    distrusted.add(endpoint)
+            if served:
+                give_up = time.monotonic() + self._deadline
+                gone.clear()
+            self._report_failure(endpoint, retry_after)
+        # Gone takes precedence even if some endpoints did not respond, because they may never respond again.
+        if gone:
+            raise gone.popitem()[1]
+        raise Unavailable(f"no server has provided a stream within the deadline: {why}", status)
+
+    def _stream(
+        self, endpoint: _Endpoint, target: str, last_id: str, deadline: float
+    ) -> Generator[Tuple[str, str, str], None, None]:
+        """Yields the events of one connection, and raises an exception that says why it has ended."""
+        timeout = self._attempt_timeout(deadline)
+        first_event_by = time.monotonic() + timeout
+        headers = {**self._headers(), **({"Last-Event-ID": last_id} if last_id else {})}
+        with contextlib.closing(endpoint.connect(self._connect_timeout(timeout))) as connection:
+            sock = connection.sock  # the connection passes its socket on to the response
+            try:
+                sock.settimeout(timeout)
+                connection.request("GET", target, headers=headers)
+                with endpoint.receive(connection) as response:
+                    if response.status != 200:
+                        raise _StreamRefused(_Response(response.status, response.read(4096), response.headers))
+                    sock.settimeout(_clamp(first_event_by - time.monotonic()))
+                    for number, event in enumerate(_events(response)):
+                        if number == 0:
+                            sock.settimeout(_MAX_ATTEMPT_TIMEOUT)  # servers send an event at least every five seconds
+                        yield event
+            except (OSError, http.client.HTTPException) as error:
+                raise _ConnectionLost(f"no answer from {endpoint.name}: {error or type(error).__name__}") from error
+        raise _ConnectionLost(f"{endpoint.name} ended the stream")
 
     # ---- Leases. Using a lease that has ended raises an Error with status 404. ----
 
@@ -667,14 +693,11 @@ class Client:
             endpoint = self._next(deadline)
             if endpoint is None:
                 break
-            timeout = deadline - time.monotonic()
-            # Leave time to try another endpoint if this one hangs.
-            if len(self._endpoints) > 1:
-                timeout /= 2
+            timeout = self._attempt_timeout(deadline)
             retry_after = 0.0
             maybe_executed = False
             try:
-                answer = self._try(endpoint, method, target, body, headers or {}, sent_key, _clamp(timeout))
+                answer = self._try(endpoint, method, target, body, headers or {}, sent_key, timeout)
             except _NotTrusted as error:
                 why, status = str(error), 0
                 distrusted.add(endpoint)
@@ -740,6 +763,10 @@ class Client:
 
     def _headers(self) -> Dict[str, str]:
         return {"Authorization": "Bearer " + self._token} if self._token else {}
+
+    def _attempt_timeout(self, deadline: float) -> float:
+        # Leave time to try another endpoint if this one hangs.
+        return _clamp((deadline - time.monotonic()) / min(len(self._endpoints), 2))
 
     def _connect_timeout(self, timeout: float) -> float:
         return min(timeout, _CONNECT_TIMEOUT_WITH_ALTERNATIVES if len(self._endpoints) > 1 else _CONNECT_TIMEOUT)

@@ -6,7 +6,8 @@ import time
 import unittest
 from unittest import mock
 
-from support import RESET, ScriptedServer, foreign_response, main, unused_address, raw_response, raw_event_stream
+from support import HANG, RESET, ScriptedServer, Unfinished, foreign_response, main, unused_address
+from support import raw_response, raw_event_stream
 
 import raftly
 
@@ -313,9 +314,9 @@ class Requests(unittest.TestCase):
 
 
 class Watching(unittest.TestCase):
-    def take(self, endpoints, changes, **options):
+    def take(self, endpoints, changes, deadline=LONG, **options):
         received = []
-        watch = raftly.Client(endpoints, deadline=LONG).watch(**options)
+        watch = raftly.Client(endpoints, deadline=deadline).watch(**options)
         for change in watch:
             received.append((change.id, change.key))
             if len(received) == changes:
@@ -345,6 +346,40 @@ class Watching(unittest.TestCase):
             self.assertEqual(self.take(endpoints, 2), [("4", "a"), ("5", "b")])
             with self.assertRaisesRegex(raftly.Gone, "before index 70"):
                 self.take(endpoints, 1)
+
+    def test_leaves_server_that_cannot_continue(self):
+        cut_off = ScriptedServer(Unfinished(raw_event_stream('id: 3\n\nevent: unavailable\ndata: {"error":"e"}\n\n')))
+        with cut_off, ScriptedServer(raw_event_stream(put("4", "a"))) as other:
+            self.assertEqual(self.take([cut_off.address, other.address], 1), [("4", "a")])
+            self.assertEqual(other.requests[0].headers["last-event-id"], "3")
+
+    @mock.patch.object(raftly, "_MAX_ATTEMPT_TIMEOUT", 0.3)
+    def test_leaves_servers_that_are_silent_from_the_start_or_later(self):
+        silent, only_headers = ScriptedServer(HANG), ScriptedServer(Unfinished(raw_event_stream("")))
+        freezes = ScriptedServer(Unfinished(raw_event_stream("id: 3\n\n")))
+        with silent, only_headers, freezes, ScriptedServer(raw_event_stream(put("4", "a"))) as other:
+            endpoints = [silent.address, only_headers.address, freezes.address, other.address]
+            self.assertEqual(self.take(endpoints, 1, deadline=20), [("4", "a")])
+
+    def test_headers_without_events_do_not_extend_the_deadline(self):
+        for response in raw_event_stream(""), Unfinished(raw_event_stream("")):
+            with ScriptedServer(response) as server, self.assertRaises(raftly.Unavailable):
+                self.take([server.address], 1, deadline=SHORT)
+
+    def test_changes_are_not_gone_while_a_busy_server_may_have_them(self):
+        busy = ScriptedServer(RESET, RESET, RESET, raw_event_stream(put("4", "a")))
+        with busy, ScriptedServer(raw_response(410)) as forgetful:
+            self.assertEqual(self.take([forgetful.address, busy.address], 1), [("4", "a")])
+
+    def test_changes_are_gone_if_only_unreachable_servers_may_have_them(self):
+        with ScriptedServer(raw_response(410)) as forgetful, self.assertRaises(raftly.Gone):
+            self.take([forgetful.address, unused_address(), unused_address()], 1, deadline=2)
+
+    def test_stale_watch_at_a_future_index_resumes_without_an_id(self):
+        with ScriptedServer(raw_event_stream("id: \n\n"), raw_event_stream(put("9", "a"))) as server:
+            self.assertEqual(self.take([server.address], 1, start=9, stale=True), [("9", "a")])
+            self.assertEqual(server.requests[1].line, "GET /api/watch?prefix=&from=9&consistency=stale HTTP/1.1")
+            self.assertNotIn("last-event-id", server.requests[1].headers)
 
     def test_errors_are_raised(self):
         with ScriptedServer(raw_response(403)) as server, self.assertRaises(raftly.NotAllowed):

@@ -41,6 +41,10 @@ def raw_event_stream(events):
     return (head + events).encode()
 
 
+class Unfinished(bytes):
+    """The beginning of a response, after which a ScriptedServer stays silent."""
+
+
 class ReceivedRequest:
     def __init__(self, text, body):
         self.line, *rest = text.split("\r\n")
@@ -120,7 +124,8 @@ class ScriptedServer:
             return
         if answer != HANG:
             connection.sendall(answer)
-            connection.shutdown(socket.SHUT_WR)
+            if not isinstance(answer, Unfinished):
+                connection.shutdown(socket.SHUT_WR)
         while connection.recv(65536):
             pass
 
