@@ -39,7 +39,8 @@ import ssl
 import sys
 import threading
 import time
-from typing import Any, Callable, Deque, Dict, Generator, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Tuple
+from typing import (Any, Callable, Deque, Dict, Generator, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Set,
+                    Tuple)
 from urllib.parse import quote, urlsplit
 
 # Timeout for one attempt at one server: the server's own deadline of five seconds, plus one second for the network.
@@ -390,7 +391,9 @@ class Client:
         has this version; 0: only if it does not exist), `if_absent` (the same as if_version=0), and `idempotency_key`.
         Set the latter if another process may have to repeat the write, which it must do within 60 seconds. With
         `lease`, the key is deleted when that lease ends."""
-        body = {"value": value} if lease == 0 else {"value": value, "lease": lease}  # the server rejects None
+        body: Dict[str, object] = {"value": value}
+        if lease != 0:  # None is sent too, so that the server rejects it
+            body["lease"] = lease
         answer = self._write("PUT", _target(key), body, if_version, if_absent, idempotency_key, key_optional=True)
         return answer.version()
 
@@ -468,7 +471,7 @@ class Client:
     def _watch(self, target: str, last_id: str) -> Iterator[Change]:
         why, status = "every endpoint is in back-off until after the deadline", 0
         gone: Dict[_Endpoint, Error] = {}  # the endpoints that no longer store the changes that we need
-        distrusted = set()
+        distrusted: Set[_Endpoint] = set()
         give_up = time.monotonic() + self._deadline
         while len(self._endpoints) not in (len(gone), len(distrusted)) and (endpoint := self._next(give_up)):
             served, status, retry_after = False, 0, 0.0
