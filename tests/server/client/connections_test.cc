@@ -12,6 +12,7 @@
 #include <set>
 #include <thread>
 
+#include "absl/strings/match.h"
 #include "server/client/commands.h"
 #include "server/client/endpoints.h"
 #include "server/client/raftly_client.h"
@@ -222,6 +223,7 @@ ExitCode RunCommand(const std::vector<std::string>& arguments, std::string& outp
 }
 
 TEST(ForeignResponses, EveryKindOfCommandNamesTheCause) {
+  constexpr char kCause[] = ") does not come from Raftly";
   const test::TemporaryDirectory directory;
   const std::vector<std::vector<std::string>> commands = {
       {"get", "k"}, {"watch"}, {"status"}, {"health"}, {"backup", directory.path() + "/backup"}, {"leader"}};
@@ -229,10 +231,17 @@ TEST(ForeignResponses, EveryKindOfCommandNamesTheCause) {
     for (std::vector<std::string> arguments : commands) {
       const std::string verb = arguments[0];
       const ScriptedServer proxy({ForeignResponse(status, "Welcome")});
-      arguments.insert(arguments.begin(), {"-deadline", "1", proxy.address()});
+      arguments.insert(arguments.begin(), {"-deadline", "", proxy.address()});
       std::string output;
-      EXPECT_EQ(RunCommand(arguments, output), verb == "leader" ? ExitCode::kUnknown : ExitCode::kError) << verb;
-      EXPECT_THAT(output, HasSubstr(") does not come from Raftly")) << verb;
+      ExitCode code = ExitCode::kDone;
+      // The message describes the last attempt, which may have timed out if the machine is overloaded.
+      for (const char* deadline : {"0.2", "2", "5", "10"}) {
+        arguments[1] = deadline;
+        code = RunCommand(arguments, output);
+        if (absl::StrContains(output, kCause)) break;
+      }
+      EXPECT_EQ(code, verb == "leader" ? ExitCode::kUnknown : ExitCode::kError) << verb;
+      EXPECT_THAT(output, HasSubstr(kCause)) << verb;
     }
   }
 }

@@ -233,9 +233,11 @@ class ForeignResponse(unittest.TestCase):
                     raftly.Client([server.address], deadline=LONG).put("k", "v")
 
     def test_error_names_cause_and_has_no_status(self):
-        with ScriptedServer(foreign_response(404)) as proxy:
+        # The back-off ends after the deadline, so there is only one attempt.
+        backoff = mock.patch.multiple(raftly, _INITIAL_BACKOFF=4 * LONG, _MAX_BACKOFF=4 * LONG)
+        with ScriptedServer(foreign_response(404)) as proxy, backoff:
             with self.assertRaisesRegex(raftly.Unavailable, r"\(status 404\) does not come from Raftly") as raised:
-                raftly.Client([proxy.address], deadline=1).get_lease(7)
+                raftly.Client([proxy.address], deadline=LONG).get_lease(7)
         self.assertEqual(raised.exception.status, 0)
 
     def test_watch_continues_at_next_node(self):
