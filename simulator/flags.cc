@@ -41,7 +41,7 @@ std::string Usage(const std::string& program, const RunOptions& defaults, const 
       "                    limit the links in all seeds, or in none (default: in some)\n"
       "%s"
       "exit code: 0 all passed, 1 safety violated, 2 liveness violated,\n"
-      "           3 not deterministic, 4 all histories undecided, 64 bad usage\n",
+      "           3 not deterministic, 4 a history is undecided, 64 bad usage\n",
       program, defaults.first_seed, defaults.last_seed, defaults.max_failures,
       defaults.pages.empty() ? "no pages" : defaults.pages, defaults.verify_every, more_help);
 }

@@ -23,7 +23,7 @@ void ExplainToRaftDevelopers(const RunOptions& options, SeedFailure& failure, st
   out << "  " << failure.violation << "\n  settings: " << ToString(settings)
       << "\n  workload: " << KvApplication(ProfileOf(settings), options.protections).DescribeWorkload()
       << "\n  reproduce: " << failure.replay << std::endl;
-  if (failure.kind == ExitCode::kNotDeterministic) return;
+  if (failure.kind == ExitCode::kNotDeterministic || failure.kind == ExitCode::kUndecided) return;
   if (!options.trace) {
     simulation.trace = true;
     const std::vector<std::string> trace = RunSimulation(simulation).trace;

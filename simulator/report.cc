@@ -114,6 +114,13 @@ void ExplainFailure(const ApplicationFactory& application, const RunOptions& opt
     out << Wrapped("  ", kAdviceOnDeterminism) << "\n";
     return;
   }
+  if (failure.kind == ExitCode::kUndecided) {
+    out << Wrapped("  ",
+                   "The search for an order of the operations has reached its step limit, so the responses are not "
+                   "fully checked. KeysOf() and Model::Hash() make the search shorter.")
+        << "\n";
+    return;
+  }
   // The simulator rejects some applications before any node has started, so there is no run to show.
   if (failure.time == Duration(0)) return;
   // Runs without progress are not shrunk, because a run with too few operations would also make no progress.

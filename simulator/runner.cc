@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <ctime>
 #include <iostream>
@@ -22,11 +23,14 @@ namespace raftly::sim {
 namespace {
 
 const char* NameOfKind(ExitCode kind) {
+  if (kind == ExitCode::kUndecided) return "undecided";
   return kind == ExitCode::kSafety ? "safety" : kind == ExitCode::kLiveness ? "liveness" : "not deterministic";
 }
 
 int SeverityOf(ExitCode kind) {
-  return kind == ExitCode::kSafety ? 3 : kind == ExitCode::kNotDeterministic ? 2 : kind == ExitCode::kLiveness ? 1 : 0;
+  constexpr std::array kAscending = {ExitCode::kPassed, ExitCode::kUndecided, ExitCode::kLiveness,
+                                     ExitCode::kNotDeterministic, ExitCode::kSafety};
+  return static_cast<int>(std::ranges::find(kAscending, kind) - kAscending.begin());
 }
 
 double InSeconds(Duration duration) { return std::chrono::duration<double>(duration).count(); }
@@ -59,7 +63,6 @@ class SeedRunner {
     std::vector<std::thread> threads;
     for (uint64_t i = 0; i < count && i <= last_offset_; ++i) threads.emplace_back([this] { Work(); });
     for (std::thread& thread : threads) thread.join();
-    if (report_.failures.empty() && report_.undecided == report_.passed) report_.exit_code = ExitCode::kUndecided;
     Summarize();
     return report_;
   }
@@ -110,6 +113,8 @@ class SeedRunner {
     if (result.verdict != Verdict::kPassed) {
       outcome.failure = {seed, result.verdict == Verdict::kSafety ? ExitCode::kSafety : ExitCode::kLiveness,
                          result.violation, result.simulated};
+    } else if (result.undecided) {
+      outcome.failure = {seed, ExitCode::kUndecided, "linearizability: " + *result.undecided, result.simulated};
     }
     const uint64_t every = options_.verify_every;
     if (every > 0 && (seed % every == 0 || seed == options_.first_seed || outcome.failure)) {
@@ -125,7 +130,6 @@ class SeedRunner {
     const SimulationResult& result = outcome.result;
     simulated_ += result.simulated + outcome.simulated_again;
     events_ += result.events;
-    if (result.undecided && report_.undecided++ == 0) first_undecided_ = seed;
     report_.operations += result.operations;
     if (result.too_few_copies) ++too_few_copies_;
     if (result.outside_fault_model) ++outside_fault_model_;
@@ -167,17 +171,7 @@ class SeedRunner {
                                        " stopped safely with too few copies, and ", outside_fault_model_,
                                        " left the fault model and ended early."));
     }
-    if (report_.undecided > 0) {
-      out_ << Wrapped("", absl::StrCat(report_.undecided,
-                                       " client histories undecided: the linearizability checker reached its step "
-                                       "limit, first in seed ",
-                                       first_undecided_, ". KeysOf() and Model::Hash() make its search shorter."));
-    }
-    if (report_.exit_code == ExitCode::kUndecided) {
-      out_ << "FAILED: no seed was checked for linearizability" << std::endl;
-    } else {
-      out_ << report_.passed << " passed, " << report_.failures.size() << " failed" << std::endl;
-    }
+    out_ << report_.passed << " passed, " << report_.failures.size() << " failed" << std::endl;
   }
 
   const ApplicationFactory& application_;
@@ -193,7 +187,6 @@ class SeedRunner {
   uint64_t failures_seen_ = 0;
   std::map<uint64_t, Outcome> unreported_;  // finished seeds that wait for the report of an earlier seed
   SeedReport report_;
-  uint64_t first_undecided_ = 0;
   uint64_t too_few_copies_ = 0;
   uint64_t outside_fault_model_ = 0;
   uint64_t events_ = 0;

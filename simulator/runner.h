@@ -15,7 +15,7 @@
 
 namespace raftly::sim {
 
-// kUndecided means that no seed has failed, but that the linearizability checker has given up in every seed.
+// kUndecided means that the linearizability checker has given up, so the responses of a seed were not fully checked.
 enum class ExitCode { kPassed = 0, kSafety = 1, kLiveness = 2, kNotDeterministic = 3, kUndecided = 4, kUsage = 64 };
 
 struct SeedFailure {
@@ -53,7 +53,6 @@ struct RunOptions {
 struct SeedReport {
   uint64_t passed = 0;
   std::vector<SeedFailure> failures;  // sorted by seed
-  uint64_t undecided = 0;             // the number of seeds whose history was too hard for the linearizability checker
   uint64_t operations = 0;            // the number of client operations in all seeds
   ExitCode exit_code = ExitCode::kPassed;
 };

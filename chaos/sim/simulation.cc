@@ -213,7 +213,7 @@ class SimulationRun {
     const sim::History history = workload_.history();
     cluster_.CheckFinalState(history);
     const LinearizabilityVerdict verdict = CheckLinearizable(cluster_.application(), history);
-    result_.undecided = verdict.result == Linearizability::kUnknown;
+    if (verdict.result == Linearizability::kUnknown) result_.undecided = verdict.explanation;
     if (verdict.result != Linearizability::kViolated || !safety_checker_.violation().empty()) return;
     safety_checker_.ReportViolation("linearizability: " + verdict.explanation);
     result_.expected_response = verdict.expected_response;

@@ -58,7 +58,8 @@ struct SimulationResult {
   Duration simulated{};
   size_t operations = 0;
   size_t member_changes = 0;       // number of committed configuration changes
-  bool undecided = false;          // the linearizability checker reached its step limit without a result
+  // Set if the linearizability checker reached its step limit without a result. The text names the keys.
+  std::optional<std::string> undecided;
   std::vector<std::string> trace;  // empty unless SimulationOptions::trace is set
 };
 

@@ -300,15 +300,18 @@ class EndlessModel : public Model {
   const Operation* last_ = nullptr;
 };
 
-TEST_F(Runner, RunInWhichEveryHistoryIsUndecidedDoesNotPass) {
+TEST_F(Runner, OneUndecidedHistoryFailsTheRun) {
   struct Undecidable : JarsSimulation {
-    using JarsSimulation::JarsSimulation;
-    std::unique_ptr<Model> NewModel() override { return std::make_unique<EndlessModel>(); }
+    Undecidable(const Profile& profile, Bug bug) : JarsSimulation(bug), seed(profile.seed) {}
+    std::unique_ptr<Model> NewModel() override {
+      return seed == 1 ? std::make_unique<EndlessModel>() : JarsSimulation::NewModel();
+    }
+    const uint64_t seed;
   };
-  const std::string output = Run<Undecidable>(Bug::kNone, {.last_seed = 1, .verify_every = 0});
+  const std::string output = Run<Undecidable>(Bug::kNone, {.last_seed = 2, .max_failures = 0, .verify_every = 0});
   EXPECT_EQ(report_.exit_code, ExitCode::kUndecided);
-  EXPECT_THAT(output, HasSubstr("first in seed 1."));
-  EXPECT_THAT(output, Not(HasSubstr("passed")));
+  EXPECT_THAT(output, HasSubstr("FAILED seed 1 (undecided)"));
+  EXPECT_THAT(output, HasSubstr("1 passed, 1 failed"));
 }
 
 TEST_F(Runner, HugeTimeLimitDoesNotEndTheRunAtOnce) {
