@@ -7,6 +7,7 @@
 #include "chaos/clients.h"
 #include "chaos/guarantees.h"
 #include "chaos/kv/kv_machine.h"
+#include "chaos/kv/requests.h"
 #include "lab/trace_fields.h"
 #include "server/kv/command.h"
 
@@ -25,6 +26,10 @@ std::string_view TraceNameOf(Operation::Kind kind) {
       return "delete";
     case Operation::Kind::kTransaction:
       return "txn";
+    case Operation::Kind::kGrant:
+    case Operation::Kind::kKeepAlive:
+    case Operation::Kind::kRevoke:
+      return "command";
     case Operation::Kind::kGet:
       break;
   }
@@ -45,10 +50,14 @@ std::string_view TraceNameOf(Operation::Outcome outcome) {
   return "unknown";
 }
 
-std::set<std::string> KeysOf(const Entry& entry) {
+// Returns the keys that `entry` may have changed on `machine`, which has just applied it.
+std::set<std::string> KeysOf(const Entry& entry, const KvMachine& machine) {
   const Command command = entry.type == EntryType::kNormal ? DecodeCommand(entry.data.view()) : Command();
   std::set<std::string> keys;
   if (!command.key.empty()) keys.insert(command.key);
+  if (command.op == Command::Op::kClock || command.op == Command::Op::kRevoke) {
+    for (const Change& change : machine.ChangesAt(entry.index)) keys.insert(change.key);
+  }
   if (command.transaction == nullptr) return keys;
   for (const auto* steps : {&command.transaction->then, &command.transaction->otherwise}) {
     for (const auto& step : *steps) {
@@ -65,7 +74,7 @@ KvTrace::KvTrace(std::vector<NodeId> nodes)
 
 void KvTrace::OnApplied(int node, const Entry& entry, const StateMachine& machine) {
   const Fields fields = {{"node", id(node)}, {"index", entry.index.value}, {"term", entry.term.value}};
-  const std::set<std::string> keys = KeysOf(entry);
+  const std::set<std::string> keys = KeysOf(entry, AsKvMachine(machine));
   for (const std::string& key : keys) {
     const auto value = AsKvMachine(machine).Get(key);
     Fields changed = fields;
@@ -89,11 +98,14 @@ Trace::Fields KvTrace::CallOf(uint64_t op, int attempt, int node, const Operatio
   fields["do"] = verb;
   fields["key"] = operation.key;
   std::string text = absl::StrCat(verb, " ", operation.key);
-  if (operation.transaction) {
+  if (IsLeaseRequest(operation)) {
+    text = EncodedCommandText(CommandOf(operation, ""));
+  } else if (operation.transaction) {
     fields["value"] = text = ToString(*operation.transaction);
   } else if (operation.kind != Operation::Kind::kGet && operation.value) {
     fields["value"] = *operation.value;
     absl::StrAppend(&text, operation.kind == Operation::Kind::kPut ? "=" : "+=", *operation.value);
+    if (operation.lease != 0) absl::StrAppend(&text, " with lease ", operation.lease);
   }
   if (operation.if_version) {
     fields["if_version"] = *operation.if_version;
@@ -108,6 +120,7 @@ Trace::Fields KvTrace::AnswerOf(uint64_t op, const Operation& operation) const {
   Fields fields = {{"op", op}, {"outcome", outcome}};
   if (operation.outcome != Operation::Outcome::kOk) {
     fields["text"] = operation.outcome == Operation::Outcome::kUnknown ? "no answer" : outcome;
+    if (operation.no_such_lease) fields["why"] = "the lease has ended";
   } else if (operation.kind == Operation::Kind::kGet) {
     fields["text"] = Abbreviated(operation.value.value_or("nothing"));
     fields["value"] = operation.value ? Fields(*operation.value) : Fields(nullptr);

@@ -136,11 +136,11 @@ class ClientNarrator {
       return;
     }
     step.tally = {"a request is refused", "$ requests are refused"};
-    if (answer.Text("outcome") == "rejected" && call.fields.contains("if_version")) {
+    const std::string why = answer.Text("why");
+    if (answer.Text("outcome") == "rejected" && call.fields.contains("if_version") && why.empty()) {
       return step.text.Add(absl::StrCat(ResponderOf(call, answer), " rejects ", about.empty() ? "it" : RequestOf(call),
                                         ", because its condition does not hold."));
     }
-    const std::string why = answer.Text("why");
     // A summary may merge refused requests only if their reasons are equal, apart from numbers.
     std::remove_copy_if(why.begin(), why.end(), std::back_inserter(step.variant), absl::ascii_isdigit);
     if (why == "the node is down") return step.text.Add(absl::StrCat(node, " is down, so the request fails."));

@@ -75,6 +75,10 @@ constexpr Translation kTranslations[] = {
     {"exactly once: a response reported index {second} for {command}, but index {first} already contains it",
      "A client has sent its write again, and the cluster has applied it twice: at positions {first} and {second} of "
      "the log."},
+    {"lease: lease {lease} expired {time} ms after a client sent its last acknowledged request, but its time to live "
+     "is {ttl} ms",
+     "Lease {lease} has expired after {time} ms, although the cluster had promised {ttl} ms. Its holder may still rely "
+     "on a lock that another client can now take."},
     {"disjoint quorums: ",
      "Two lists of members are in use at once, and each can form a majority without any node of the other majority. "
      "Both majorities could elect a leader and commit different writes."},
@@ -171,13 +175,16 @@ const TracedOperation* MissedWrite(const std::vector<TracedOperation>& operation
   const std::optional<uint64_t> seen = VersionSeenBy(operation);
   for (auto write = operations.rbegin(); seen && write != operations.rend(); ++write) {
     if (write->is_read() || write->call->Text("key") != key || !write->Precedes(operation)) continue;
-    // An absent key has version 0, so a later deletion would explain that answer.
+    // An absent key has version 0, so a later deletion or the end of a lease would explain that answer.
     const auto may_delete_later = [&](const TracedOperation& other) {
       const std::string verb = other.call->Text("do");
       return (verb == "txn" || (verb == "delete" && other.call->Text("key") == key)) && !other.Precedes(*write) &&
              other.call->position < operation.answer->position;
     };
-    if (*seen == 0 && std::any_of(operations.begin(), operations.end(), may_delete_later)) continue;
+    const bool may_expire = std::ranges::any_of(operations, [&](const TracedOperation& other) {
+      return other.call->Text("key") == key && other.call->Text("text").find(" with lease ") != std::string::npos;
+    });
+    if (*seen == 0 && (may_expire || std::ranges::any_of(operations, may_delete_later))) continue;
     if (write->answer->Number("version") > *seen) return &*write;
   }
   return nullptr;

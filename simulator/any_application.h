@@ -40,6 +40,7 @@ class ErasedApplication final : public AnyApplication {
     return typed_->DescribeState(Cast(machine));
   }
   size_t ExpectedSnapshotBytes() override { return typed_->ExpectedSnapshotBytes(); }
+  void OnClusterCreated(const std::function<Time()>& now) override { typed_->OnClusterCreated(now); }
   absl::Status OnApplied(int node, const Entry& entry, const StateMachine& machine) override {
     return typed_->OnApplied(node, entry, Cast(machine));
   }
@@ -47,6 +48,7 @@ class ErasedApplication final : public AnyApplication {
     return typed_->OnResponse(command, index, response);
   }
   absl::Status OnCompleted(const Operation& operation) override { return typed_->OnCompleted(operation); }
+  absl::Status CheckEventually(const StateMachine& machine) override { return typed_->CheckEventually(Cast(machine)); }
   absl::Status CheckFinalState(const StateMachine& machine, const History& history) override {
     return typed_->CheckFinalState(Cast(machine), history);
   }

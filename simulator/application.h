@@ -17,6 +17,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -61,7 +62,8 @@ struct Profile {
   int complex_clients = 0;
   // A client stops repeating a write within this time. The cluster can commit the last attempt somewhat later.
   Duration retry_window = {};
-  Random random{0};  // a generator for further choices about the run
+  Random random{0};             // a generator for further choices about the run
+  int64_t clock_drift_ppm = 0;  // each node's clock runs fast or slow by up to this many parts per million
 };
 
 // The result of Application::BeforePropose.
@@ -116,6 +118,8 @@ class Application {
 
   // ---- Checks that follow a whole run
 
+  // Runs before the nodes start. `now` returns the true time, as in Operation::invoked. Only checks may use it.
+  virtual void OnClusterCreated(const std::function<Time()>& /*now*/) {}
   // Runs after the node with the number `node` has applied `entry`. Nodes are numbered from 0.
   virtual absl::Status OnApplied(int /*node*/, const Entry&, const Machine&) { return absl::OkStatus(); }
   // Runs when a node responds to a write that was committed at `index`, even if the client no longer waits.
@@ -124,6 +128,9 @@ class Application {
   }
   // Runs when a client receives a response or gives up. Later requests can use what the client has learned.
   virtual absl::Status OnCompleted(const Operation&) { return absl::OkStatus(); }
+  // Checks what background work must achieve once the faults have ended and the clients have stopped. The run continues
+  // until the status is OK. If that takes too long, the run fails for lack of progress.
+  virtual absl::Status CheckEventually(const Machine&) { return absl::OkStatus(); }
   // Runs at the end of a run, on one node that has applied all committed entries, if there is such a node.
   virtual absl::Status CheckFinalState(const Machine&, const History&) { return absl::OkStatus(); }
   // Returns false if the response to a committed write is a refusal, such as a failed condition. A run fails unless

@@ -17,7 +17,7 @@ uint64_t VersionOf(const KvMachine& machine, const std::string& key) {
 std::string Unconditional(const Command& command) {
   switch (command.op) {
     case Command::Op::kPut:
-      return PutCommand(command.key, command.value);
+      return WithLease(PutCommand(command.key, command.value), command.lease);
     case Command::Op::kAppend:
       return AppendCommand(command.key, command.value);
     case Command::Op::kAdd:

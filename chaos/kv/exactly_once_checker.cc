@@ -11,8 +11,8 @@ void ExactlyOnceChecker::OnApplied(const Entry& entry, const KvMachine& machine)
   command_hashes_.push_back(HashOf(entry.data.view()));
   if (entry.type != EntryType::kNormal) return;
   const Command command = DecodeCommand(entry.data.view());
-  // Skip read-only transactions: unlike writes, they may be executed again when a client retries them.
-  if (command.transaction && IsReadOnly(*command.transaction)) return;
+  // Skip keep-alives and read-only transactions: unlike writes, they may be executed again when a client retries them.
+  if (command.op == Command::Op::kKeepAlive || (command.transaction && IsReadOnly(*command.transaction))) return;
   if (!command.idempotency_key.empty()) first_index_by_hash_.try_emplace(command_hashes_.back(), entry.index);
   const bool is_duplicate =
       !command.idempotency_key.empty() && !seen_idempotency_keys_.insert(command.idempotency_key).second;

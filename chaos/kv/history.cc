@@ -29,7 +29,8 @@ std::string ToString(const std::vector<Step>& steps) {
 std::string RequestText(const Operation& operation) {
   switch (operation.kind) {
     case Kind::kPut:
-      return absl::StrCat("put ", operation.key, " = ", Quoted(operation.value));
+      return absl::StrCat("put ", operation.key, " = ", Quoted(operation.value),
+                          operation.lease != 0 ? absl::StrCat(" with lease ", operation.lease) : "");
     case Kind::kAppend:
       return absl::StrCat("append ", operation.key, " + ", Quoted(operation.value));
     case Kind::kAdd:
@@ -38,6 +39,12 @@ std::string RequestText(const Operation& operation) {
       return absl::StrCat("delete ", operation.key);
     case Kind::kGet:
       return absl::StrCat("get ", operation.key, " -> ", Quoted(operation.value));
+    case Kind::kGrant:
+      return absl::StrCat("grant a lease of ", operation.ttl_ms, " ms");
+    case Kind::kKeepAlive:
+      return absl::StrCat("keep lease ", operation.lease, " alive");
+    case Kind::kRevoke:
+      return absl::StrCat("revoke lease ", operation.lease);
     case Kind::kTransaction:
       break;
   }
@@ -47,7 +54,8 @@ std::string RequestText(const Operation& operation) {
 // Describes the response to an operation. For a get, this text omits the returned value.
 std::string ResponseText(const Operation& operation) {
   std::string text;
-  if (operation.outcome == Operation::Outcome::kRejected) text = " rejected";
+  if (operation.outcome == Operation::Outcome::kRejected)
+    text = operation.no_such_lease ? " no such lease" : " rejected";
   if (operation.transaction && operation.outcome == Operation::Outcome::kOk) {
     text = operation.succeeded ? " -> then" : " -> else";
     for (const auto& result : operation.results) {
@@ -60,6 +68,10 @@ std::string ResponseText(const Operation& operation) {
 }
 
 }  // namespace
+
+bool IsLeaseRequest(const Operation& operation) {
+  return operation.kind == Kind::kGrant || operation.kind == Kind::kKeepAlive || operation.kind == Kind::kRevoke;
+}
 
 std::string ToString(const Transaction& transaction) {
   const std::string checks = absl::StrJoin(

@@ -2,6 +2,7 @@
 // linearizability checker.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -14,15 +15,15 @@
 namespace raftly {
 
 struct Operation {
-  enum class Kind { kPut, kDelete, kGet, kAppend, kAdd, kTransaction };
+  enum class Kind { kPut, kDelete, kGet, kAppend, kAdd, kTransaction, kGrant, kKeepAlive, kRevoke };
   enum class Outcome {
     kOk,
     // The client got no response, or an error that leaves the outcome open: the write took effect at some time after
     // `invoked`, or never.
     kUnknown,
     kFailed,  // the operation certainly had no effect
-    // The command was committed but changed nothing: its condition failed, or an addition was impossible because the
-    // value is not a number or the sum overflows.
+    // The command was committed but changed nothing: its condition failed, its lease had ended, or an addition was
+    // impossible because the value is not a number or the sum overflows.
     kRejected,
   };
   // The response to one step of a transaction: the key's state after that step.
@@ -52,9 +53,24 @@ struct Operation {
   std::shared_ptr<const Transaction> transaction = {};
   bool succeeded = false;  // true if this is a committed transaction whose conditions held
   std::vector<Result> results = {};
+
+  // The lease that a keep-alive or a revocation names, or to which a put attaches its key; 0 if there is none. The id
+  // of a lease is the version of its grant.
+  uint64_t lease = 0;
+  uint64_t ttl_ms = 0;         // for a grant
+  bool no_such_lease = false;  // true if the operation was rejected because `lease` had ended
+  // True if the client never learned the outcome, but the simulator knows that no attempt was committed.
+  bool never_committed = false;
 };
 
 using History = std::vector<Operation>;
+
+// The keys that clients attach to leases. They only put, get and delete these keys. Leases connect all of them, so the
+// linearizability checker must check them together.
+inline constexpr std::array<const char*, 3> kLeasedKeys = {"l0", "l1", "l2"};
+
+// Whether the operation is a grant, a keep-alive or a revocation. Such an operation has no key.
+bool IsLeaseRequest(const Operation& operation);
 
 // Formats an operation, for example `client 2 get k1 -> "v7" [1.250000s, 1.262000s]`. The brackets contain the times of
 // the request and the response.

@@ -28,7 +28,8 @@ KvApplication::KvApplication(const sim::Profile& profile, const Protections& pro
       features_(ChooseFeatures(profile)),
       workload_(profile, features_.shares),
       exactly_once_([this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }),
-      watches_([this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }) {}
+      watches_([this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }),
+      leases_(profile.clock_drift_ppm) {}
 
 KvApplication::Features KvApplication::ChooseFeatures(const sim::Profile& profile) {
   Features features;
@@ -36,12 +37,23 @@ KvApplication::Features KvApplication::ChooseFeatures(const sim::Profile& profil
   Random random = profile.random;
   features.shares.condition_permille = static_cast<uint32_t>(random.Between(int64_t{100}, int64_t{500}));
   features.shares.transaction_permille = static_cast<uint32_t>(random.Between(int64_t{50}, int64_t{400}));
+  if (Random leases(Mix64(profile.seed ^ 0x1ea5e5)); leases.Chance(750)) {
+    features.shares.lease_permille = static_cast<uint32_t>(leases.Between(int64_t{200}, int64_t{700}));
+    features.lease_clock_every = leases.Between(100ms, 1s);
+  }
   if (!random.Chance(700)) return features;
   features.clock_every = random.Between(500ms, 5s);
   // The limits are so high that no saved response is evicted while its client may still retry.
   features.saved_responses.keys = static_cast<uint64_t>(random.Between(int64_t{1000}, int64_t{3000}));
   features.saved_responses.ttl_ms = static_cast<uint64_t>((profile.retry_window + random.Between(2s, 5s)) / 1ms);
   return features;
+}
+
+TickIntervals KvApplication::Features::Ticks() const {
+  TickIntervals intervals;
+  if (clock_every != Duration(0)) intervals = {clock_every, clock_every};
+  if (lease_clock_every != Duration(0)) intervals.busy = lease_clock_every;
+  return intervals;
 }
 
 std::string KvApplication::DescribeWorkload() const {
@@ -78,13 +90,14 @@ absl::Status KvApplication::OnCompleted(const sim::Operation& completed) {
     if (completed.request.is_read && (answer->version || !answer->value.empty())) operation.value = answer->value;
   }
   workload_.OnCompleted(operation);
-  return absl::OkStatus();
+  return leases_.OnCompleted(OperationOf(completed));
 }
 
 Operation KvApplication::OperationOf(const sim::Operation& operation) const {
   Operation details = operations_[operation.number - 1];
   details.invoked = operation.invoked;
   details.returned = operation.returned;
+  details.never_committed = operation.index == Index{0};
   return details;
 }
 
@@ -97,6 +110,7 @@ std::string KvApplication::DescribeResponse(const sim::Request& request, std::st
   const absl::StatusOr<WriteOutcome> answer = DecodeOutcome(response, Index{});
   if (!answer.ok()) return std::string(response);
   if (request.is_read && !answer->version) return "nothing";
+  if (answer->kind == WriteOutcome::Kind::kNoSuchLease) return "no such lease";
   const std::string text = answer->kind != WriteOutcome::Kind::kDone ? "rejected"
                            : answer->value.empty()                   ? "OK"
                                                                      : answer->value;
@@ -114,6 +128,7 @@ std::vector<std::string> KvApplication::KeysOf(const sim::Operation& operation) 
 absl::Status KvApplication::OnApplied(int node, const Entry& entry, const KvMachine& machine) {
   exactly_once_.OnApplied(entry, machine);
   watches_.OnApplied(node, entry, machine);
+  violation_.Update(leases_.OnApplied(entry, machine, now_()));
   return std::exchange(violation_, absl::OkStatus());
 }
 
@@ -146,14 +161,13 @@ sim::Proposal KvApplication::BeforePropose(const KvMachine& machine, std::string
 std::shared_ptr<void> KvApplication::StartBackgroundWork(KvMachine& machine, RaftNode& node, EventLoop& loop) {
   struct RunningClock {
     RunningClock(const KvStore& store, RaftNode& raft, EventLoop& timers, const Features& features)
-        : consensus(raft, timers),
-          clock(consensus, store, timers, features.saved_responses, {features.clock_every, features.clock_every}) {
+        : consensus(raft, timers), clock(consensus, store, timers, features.saved_responses, features.Ticks()) {
       clock.Start();
     }
     RaftConsensus consensus;
     ClusterClock clock;
   };
-  if (features_.clock_every == Duration(0)) return nullptr;
+  if (features_.clock_every == Duration(0) && features_.lease_clock_every == Duration(0)) return nullptr;
   return std::make_shared<RunningClock>(machine.store(), node, loop, features_);
 }
 

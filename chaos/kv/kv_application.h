@@ -1,6 +1,7 @@
 // Describes the key-value server to the simulator, through the interface that all applications use.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -12,12 +13,14 @@
 #include "chaos/kv/history.h"
 #include "chaos/kv/kv_machine.h"
 #include "chaos/kv/kv_workload.h"
+#include "chaos/kv/lease_checker.h"
 #include "chaos/kv/watch_checker.h"
+#include "server/kv/cluster_clock.h"
 #include "simulator/application.h"
 
 namespace raftly {
 
-class KvApplication final : public sim::Application<KvMachine> {
+class KvApplication : public sim::Application<KvMachine> {
  public:
   // Some of the `protections` are rules of the key-value server. Tests switch them off to plant a bug.
   KvApplication(const sim::Profile& profile, const Protections& protections);
@@ -40,9 +43,11 @@ class KvApplication final : public sim::Application<KvMachine> {
   std::string DescribeResponse(const sim::Request& request, std::string_view response) override;
   std::map<std::string, std::string> DescribeState(const KvMachine& machine) override { return machine.all(); }
 
+  void OnClusterCreated(const std::function<Time()>& now) override { now_ = now; }
   absl::Status OnApplied(int node, const Entry& entry, const KvMachine& machine) override;
   absl::Status OnResponse(std::string_view command, Index index, std::string_view response) override;
   absl::Status OnCompleted(const sim::Operation& completed) override;
+  absl::Status CheckEventually(const KvMachine& machine) override { return LeaseChecker::CheckAllEnded(machine); }
   absl::Status CheckFinalState(const KvMachine& machine, const sim::History& history) override;
   bool Succeeded(const sim::Operation& operation) override;
 
@@ -62,6 +67,10 @@ class KvApplication final : public sim::Application<KvMachine> {
     // How often the leader advances the replicated clock, which decides when saved responses expire. 0 means never.
     Duration clock_every{};
     IdempotencyLimits saved_responses;
+    // How often the leader advances that clock while leases exist. 0 means that the clients use no leases.
+    Duration lease_clock_every{};
+
+    TickIntervals Ticks() const;
   };
   static Features ChooseFeatures(const sim::Profile& profile);
 
@@ -72,6 +81,8 @@ class KvApplication final : public sim::Application<KvMachine> {
   absl::Status violation_;  // the first violation that a checker has reported since the last call of a check
   ExactlyOnceChecker exactly_once_;
   WatchChecker watches_;
+  LeaseChecker leases_;
+  std::function<Time()> now_;
 };
 
 }  // namespace raftly

@@ -19,7 +19,7 @@ using Operations = std::vector<const Operation*>;
 using Versions = std::map<const Operation*, uint64_t>;
 
 // Speeds up the search: drops each put or append whose outcome is unknown and whose value no client ever read.
-// Drops nothing if a client could have noticed such a write indirectly, for example through a transaction.
+// Drops nothing if a client could have noticed such a write indirectly, for example through a transaction or a lease.
 void LeaveOutUnread(Operations& operations) {
   std::set<std::string> reads;
   std::set<char> append_first_chars;
@@ -28,7 +28,7 @@ void LeaveOutUnread(Operations& operations) {
     if (operation->outcome == Operation::Outcome::kOk && operation->version) known.insert(*operation->version);
   }
   for (const Operation* operation : operations) {
-    if (operation->transaction || operation->kind == Kind::kAdd) return;
+    if (operation->transaction || operation->kind == Kind::kAdd || operation->lease != 0) return;
     const bool rejected = operation->outcome == Operation::Outcome::kRejected;
     if (rejected && (!operation->version || !known.contains(*operation->version))) return;
     const auto& value = operation->kind == Kind::kGet ? operation->value : operation->found;
@@ -123,7 +123,13 @@ class MapState final : public sim::Model {
   // A transaction of unknown outcome gets two steps: variant 0 runs its `then` branch, and variant 1 its `else` branch.
   std::vector<sim::Step> Plan(const std::vector<const sim::Operation*>& partition) override {
     Operations operations;
-    for (const sim::Operation* operation : partition) operations.push_back(&Details(*operation));
+    for (const sim::Operation* operation : partition) {
+      // No response depends on a lease request of unknown outcome: nobody uses a lease without knowing its id, and the
+      // model lets a lease end at any moment anyway.
+      const bool is_invisible =
+          IsLeaseRequest(Details(*operation)) && Details(*operation).outcome == Operation::Outcome::kUnknown;
+      if (!is_invisible && operation->index != Index{0}) operations.push_back(&Details(*operation));
+    }
     LeaveOutUnread(operations);
     const Versions seen = SeenVersions(operations);
     model_ = std::make_shared<MapModel>(operations);
@@ -153,6 +159,7 @@ class MapState final : public sim::Model {
   bool Equals(const sim::Model& other) const override { return state_ == static_cast<const MapState&>(other).state_; }
   uint64_t Hash() const override {
     uint64_t hash = state_.last;
+    for (const uint64_t lease : state_.ended_leases) hash = Mix64(hash ^ lease);
     for (const auto& key : state_.keys)
       hash = Mix64(hash ^ key.value ^ (key.version << 20) ^ (key.version_known ? 1 : 0) << 19);
     return hash;
@@ -168,7 +175,7 @@ class MapState final : public sim::Model {
 
 sim::Operation::Outcome GenericOutcomeOf(const Operation& operation) {
   // A transaction without keys cannot affect any other operation.
-  if (operation.outcome == Operation::Outcome::kFailed || KeysOf(operation).empty())
+  if (operation.outcome == Operation::Outcome::kFailed || operation.never_committed || KeysOf(operation).empty())
     return sim::Operation::Outcome::kFailed;
   return operation.outcome == Operation::Outcome::kUnknown ? sim::Operation::Outcome::kUnknown
                                                            : sim::Operation::Outcome::kOk;
@@ -177,6 +184,7 @@ sim::Operation::Outcome GenericOutcomeOf(const Operation& operation) {
 }  // namespace
 
 std::vector<std::string> KeysOf(const Operation& operation) {
+  if (IsLeaseRequest(operation) || operation.lease != 0) return {kLeasedKeys.begin(), kLeasedKeys.end()};
   if (operation.transaction == nullptr) return {operation.key};
   std::set<std::string> keys;
   for (const auto& check : operation.transaction->checks) keys.insert(check.key);

@@ -4,7 +4,8 @@
 //   if (verdict.result == Linearizability::kViolated) std::cerr << verdict.explanation;
 //
 // This file connects MapModel to the search that serves all applications (chaos/sim/linearizability_checker.h). The
-// model uses only what clients saw, so it also works for clusters that do not run in the simulator.
+// model needs only what clients saw, so it also works for clusters that do not run in the simulator. In the simulator,
+// the search also leaves out the writes that were never committed.
 #pragma once
 
 #include <cstdint>

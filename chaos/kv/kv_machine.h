@@ -33,6 +33,10 @@ class KvMachine : public StateMachine {
   std::optional<VersionedValue> Find(std::string_view key) const { return store_.Find(key); }
   std::optional<std::string> Get(std::string_view key) const { return ValueIn(store_, key); }
   std::map<std::string, std::string> all() const;
+  // Returns what watchers learn about the entry at `index`. Requires that this entry is the last applied one.
+  std::vector<Change> ChangesAt(Index index) const {
+    return store_.changes().Read({index}, {index + 1}, "", SIZE_MAX, SIZE_MAX).changes;
+  }
   const KvStore& store() const { return store_; }
   // Returns a hash of all replicated state, not only of keys and values, so that nodes can be compared. Reuses the
   // hashes of unchanged keys where possible.

@@ -24,7 +24,9 @@ KvWorkload::KvWorkload(const sim::Profile& profile, OperationGenerator::Shares s
 
 KvWorkload::ClientState& KvWorkload::StateOf(int client) {
   const uint64_t seed = Mix64(profile_.seed ^ 0x31511e5) + client;
-  return clients_.try_emplace(client, ClientState{OperationGenerator(shares_, seed)}).first->second;
+  return clients_
+      .try_emplace(client, ClientState{OperationGenerator(shares_, seed), LeaseGenerator(Mix64(seed ^ 0x1ea5e))})
+      .first->second;
 }
 
 Operation KvWorkload::Next(Random& random, const sim::Client& client) {
@@ -41,9 +43,15 @@ Operation KvWorkload::Next(Random& random, const sim::Client& client) {
     ChooseWrite(random, operation);
   }
   if (client.id >= profile_.complex_clients) return operation;
-  OperationGenerator& generator = StateOf(client.id).generator;
-  if (client.is_planned) generator.Reseed(random.Next());
-  generator.Change(operation, ++values_, unknown_adds_ < kUnknownAdds);
+  ClientState& state = StateOf(client.id);
+  if (client.is_planned) {
+    const uint64_t seed = random.Next();
+    state.generator.Reseed(seed);
+    state.leases.Reseed(Mix64(seed));
+  }
+  ++values_;
+  if (!state.leases.MaybeReplace(operation, values_, shares_.lease_permille))
+    state.generator.Change(operation, values_, unknown_adds_ < kUnknownAdds);
   return operation;
 }
 
@@ -70,7 +78,10 @@ std::string KvWorkload::NextIdempotencyKey(int client) {
 std::string KvWorkload::NextValue() { return absl::StrCat("v", ++values_); }
 
 void KvWorkload::OnCompleted(const Operation& operation) {
-  if (operation.client < profile_.complex_clients) StateOf(operation.client).generator.Learn(operation);
+  if (operation.client < profile_.complex_clients) {
+    StateOf(operation.client).generator.Learn(operation);
+    StateOf(operation.client).leases.Learn(operation);
+  }
   const bool may_add = operation.kind == Kind::kAdd || operation.kind == Kind::kTransaction;
   if (operation.outcome == Operation::Outcome::kUnknown && may_add) ++unknown_adds_;
 }
@@ -80,7 +91,7 @@ std::string KvWorkload::Describe() const {
   if (profile_.complex_clients == 0) return text;
   return absl::StrCat(text, "; ", profile_.complex_clients, " of the clients use the whole API, with ",
                       shares_.condition_permille, " conditions and ", shares_.transaction_permille,
-                      " transactions of 1000 writes");
+                      " transactions of 1000 writes, and leases in ", shares_.lease_permille, " of 1000 operations");
 }
 
 }  // namespace raftly

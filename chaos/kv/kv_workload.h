@@ -6,6 +6,7 @@
 #include <string>
 
 #include "chaos/kv/history.h"
+#include "chaos/kv/lease_generator.h"
 #include "chaos/kv/operation_generator.h"
 #include "simulator/application.h"
 
@@ -25,12 +26,13 @@ class KvWorkload {
   // Returns a value that no other write uses.
   std::string NextValue();
   void OnCompleted(const Operation& operation);
-  // Lists the shares of appends, additions, conditions and transactions.
+  // Lists the shares of appends, additions, conditions, transactions and operations with leases.
   std::string Describe() const;
 
  private:
   struct ClientState {
     OperationGenerator generator;
+    LeaseGenerator leases;
     uint64_t operations = 0;
   };
 

@@ -36,6 +36,7 @@ MapModel::MapModel(const std::vector<const Operation*>& operations) : texts_(2) 
   };
   for (const Operation* operation : operations) {
     uses_versions_ = uses_versions_ || operation->version || operation->if_version || operation->transaction;
+    if (IsLeaseRequest(*operation)) continue;
     if (operation->transaction) {
       for (const auto& check : operation->transaction->checks) facts(check.key);
       for (const auto* steps : {&operation->transaction->then, &operation->transaction->otherwise}) {
@@ -88,7 +89,7 @@ bool MapModel::ObserveVersion(Key& key, std::optional<uint64_t> version, State& 
   if (!version) return true;
   if (key.version_known) return key.version == *version;
   if (*version <= key.version) return false;
-  key = {key.value, true, *version};
+  key = {key.value, true, *version, key.lease};
   state.last = std::max(state.last, *version);
   return true;
 }
@@ -106,18 +107,47 @@ void MapModel::Set(Key& key, Value value, std::optional<uint64_t> version, const
   key = {value, version_known, value == kAbsent || !uses_versions_ ? 0 : state.last};
 }
 
+// ---- Leases --------------------------------------------------------------------------------------------------------
+
+bool MapModel::HasEnded(uint64_t lease, const State& state) {
+  return std::ranges::binary_search(state.ended_leases, lease);
+}
+
+void MapModel::EndLease(uint64_t lease, State& state) {
+  if (lease == 0 || HasEnded(lease, state)) return;
+  state.ended_leases.insert(std::ranges::lower_bound(state.ended_leases, lease), lease);
+  for (Key& key : state.keys) {
+    if (key.lease == lease) key = {};
+  }
+}
+
+// Ends the leases that must have expired before `operation`, because it found them or one of their keys gone.
+void MapModel::ExpireLeasesFor(const Operation& operation, State& state) const {
+  if (operation.no_such_lease) return EndLease(operation.lease, state);
+  if (IsLeaseRequest(operation)) return;
+  const bool reports_key = operation.kind == Kind::kGet || operation.outcome == Operation::Outcome::kRejected;
+  const std::optional<uint64_t> version_found = reports_key ? operation.version : operation.if_version;
+  if (version_found == 0u) EndLease(state.keys[IndexOf(operation.key)].lease, state);
+}
+
 // ---- Operations ----------------------------------------------------------------------------------------------------
 
 bool MapModel::Happen(const Move& move, State& state) {
   const Operation& operation = *move.operation;
   if (operation.kind == Kind::kTransaction) return Transact(move, state);
+  ExpireLeasesFor(operation, state);
   if (operation.outcome == Operation::Outcome::kRejected) return Rejected(operation, state);
+  if (HasEnded(operation.lease, state)) return false;
+  if (operation.kind == Kind::kRevoke) EndLease(operation.lease, state);
+  if (IsLeaseRequest(operation)) return AdvanceVersion(move.own_version(), state);
   if (operation.kind != Kind::kGet) return Write(move, state);
   Key& key = state.keys[IndexOf(operation.key)];
   return Is(key, operation.value) && ObserveVersion(key, operation.version, state);
 }
 
 bool MapModel::Rejected(const Operation& operation, State& state) {
+  if (operation.no_such_lease) return operation.lease != 0;
+  if (IsLeaseRequest(operation)) return false;
   Key& key = state.keys[IndexOf(operation.key)];
   if (!ObserveVersion(key, operation.version, state)) return false;
   if (operation.if_version && (!key.version_known || key.version != *operation.if_version)) return true;
@@ -139,6 +169,7 @@ bool MapModel::Write(const Move& move, State& state) {
     value = Intern(key_index, sum);
   }
   Set(key, value, version, state);
+  key.lease = operation.lease;
   return !operation.found || Is(key, operation.found);
 }
 

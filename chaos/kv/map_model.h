@@ -4,6 +4,9 @@
 //
 // A key's version is the log index of its last change. After a write whose version no client learned, the model treats
 // the key's version as unknown until a response reports it.
+//
+// The model has no clock, so a lease may expire at any moment. The model assumes the latest possible one: just before
+// the first operation that sees the lease or one of its keys gone. LeaseChecker checks the times.
 #pragma once
 
 #include <cstddef>
@@ -26,12 +29,14 @@ class MapModel {
     Value value = 0;            // 0 if the key is absent
     bool version_known = true;  // if false, we only know that the key's real version is greater than `version`
     uint64_t version = 0;       // 0 if the key is absent
+    uint64_t lease = 0;         // 0 if the key has no lease
 
     bool operator==(const Key&) const = default;
   };
   struct State {
     std::vector<Key> keys;
     uint64_t last = 0;  // highest version (log index) seen on any key; the next write must have a higher one
+    std::vector<uint64_t> ended_leases = {};  // sorted
 
     bool operator==(const State&) const = default;
   };
@@ -70,6 +75,10 @@ class MapModel {
   bool ObserveVersion(Key& key, std::optional<uint64_t> version, State& state) const;
   bool AdvanceVersion(std::optional<uint64_t> version, State& state) const;
   void Set(Key& key, Value value, std::optional<uint64_t> version, const State& state) const;
+
+  static bool HasEnded(uint64_t lease, const State& state);
+  static void EndLease(uint64_t lease, State& state);
+  void ExpireLeasesFor(const Operation& operation, State& state) const;
 
   bool Rejected(const Operation& operation, State& state);
   bool Write(const Move& move, State& state);

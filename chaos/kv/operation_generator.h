@@ -20,6 +20,7 @@ class OperationGenerator {
   struct Shares {
     uint32_t condition_permille = 0;
     uint32_t transaction_permille = 0;
+    uint32_t lease_permille = 0;  // of all operations, not only of writes; LeaseGenerator chooses these
   };
 
   OperationGenerator(Shares shares, uint64_t seed) : shares_(shares), random_(seed) {}

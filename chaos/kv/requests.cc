@@ -18,13 +18,19 @@ std::string PlainCommand(const Operation& operation) {
   const std::string value = operation.value.value_or("");
   switch (operation.kind) {
     case Kind::kPut:
-      return PutCommand(operation.key, value, operation.if_version);
+      return WithLease(PutCommand(operation.key, value, operation.if_version), LeaseId{operation.lease});
     case Kind::kAppend:
       return AppendCommand(operation.key, value, operation.if_version);
     case Kind::kAdd:
       return EncodeAdd(operation.key, std::stoll(value), operation.if_version);
     case Kind::kTransaction:
       return EncodeTransaction(*operation.transaction).value_or("");
+    case Kind::kGrant:
+      return EncodeGrant(operation.ttl_ms);
+    case Kind::kKeepAlive:
+      return EncodeKeepAlive(LeaseId{operation.lease});
+    case Kind::kRevoke:
+      return EncodeRevoke(LeaseId{operation.lease});
     case Kind::kDelete:
     case Kind::kGet:
       break;
@@ -61,7 +67,8 @@ absl::Status TakeAnswer(const WriteOutcome& answer, Operation& operation) {
   operation.outcome =
       answer.kind == WriteOutcome::Kind::kDone ? Operation::Outcome::kOk : Operation::Outcome::kRejected;
   if (is_transaction && operation.outcome == Operation::Outcome::kOk) return TakeResults(answer.value, operation);
-  if (!is_transaction) operation.version = answer.version.value;
+  operation.no_such_lease = answer.kind == WriteOutcome::Kind::kNoSuchLease;
+  if (!is_transaction && !operation.no_such_lease) operation.version = answer.version.value;
   const bool returns_value = operation.kind == Kind::kAdd || operation.kind == Kind::kAppend;
   if (returns_value && operation.outcome == Operation::Outcome::kOk) operation.found = answer.value;
   return absl::OkStatus();
@@ -73,6 +80,7 @@ std::string EncodedCommandText(std::string_view data) {
   if (command.op == Command::Op::kDelete) text = "delete " + command.key;
   if (command.op == Command::Op::kTransaction) text = ToString(*command.transaction);
   if (command.op == Command::Op::kNoOp) text = data.empty() ? "a no-op" : data;
+  if (command.op == Command::Op::kPut && command.lease) absl::StrAppend(&text, " with lease ", command.lease.value);
   if (command.if_version.one_of) text += " if @" + absl::StrJoin(*command.if_version.one_of, ",");
   return text;
 }

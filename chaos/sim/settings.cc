@@ -328,7 +328,8 @@ sim::Profile ProfileOf(const Settings& settings) {
           .retries = settings.retries,
           .complex_clients = settings.complex_clients,
           .retry_window = settings.client_timeout + CatchUpAllowance(settings),
-          .random = settings.application_random};
+          .random = settings.application_random,
+          .clock_drift_ppm = settings.clock_drift_ppm};
 }
 
 std::string ToString(const Settings& settings) {

@@ -34,6 +34,7 @@ SimCluster::SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, s
       links_(ids_.size() * ids_.size(), settings.links),
       network_(scheduler, settings.bandwidth, settings.ordered_connections),
       endpoints_([this](const InMemEnvelope& envelope, Task deliver) { Carry(envelope, std::move(deliver)); }) {
+  application_.OnClusterCreated([&scheduler] { return scheduler.now(); });
   if (settings.variant > 0) scheduler_.random() = Random(seed_);
   for (size_t i = 0; i < ids_.size(); ++i) {
     machines_.push_back(std::make_unique<Machine>(ids_[i], settings.disks, Mix64(seed_ + 100 + i)));

@@ -107,7 +107,36 @@ class SimulationRun {
       return Fail(Verdict::kLiveness,
                   absl::StrCat("liveness: no write succeeded in the last ", settings_.quiet_duration / 2 / 1ms, " ms, ",
                                settings_.quiet_duration / 2 / 1ms, " ms after all faults had ended", DescribeNodes()));
-    AwaitAgreement();
+    if (AwaitBackgroundWork()) AwaitAgreement();
+  }
+
+  // Waits until Application::CheckEventually accepts the newest state. If that takes too long, fails the simulation and
+  // returns false.
+  bool AwaitBackgroundWork() {
+    const Duration timeout = 2 * settings_.quiet_duration;
+    for (const Time deadline = scheduler_.now() + timeout; !scheduler_.stopped();) {
+      const int node = MostAdvancedNode();
+      const absl::Status status =
+          node < 0 ? absl::OkStatus() : cluster_.application().CheckEventually(cluster_.machine(node));
+      if (status.ok()) return true;
+      if (scheduler_.now() >= deadline) {
+        Fail(Verdict::kLiveness, absl::StrCat("liveness: ", status.message(), ", ", timeout / 1ms,
+                                              " ms after the clients had stopped", DescribeNodes()));
+        break;
+      }
+      scheduler_.RunUntil(scheduler_.now() + 500ms);
+    }
+    return false;
+  }
+
+  // Returns the running node that has applied the most entries, or -1 if all nodes are down.
+  int MostAdvancedNode() const {
+    int best = -1;
+    for (int i = 0; i < cluster_.size(); ++i) {
+      if (cluster_.up(i) && (best < 0 || cluster_.status(i).last_applied > cluster_.status(best).last_applied))
+        best = i;
+    }
+    return best;
   }
 
   void AwaitAgreement() {

@@ -1,0 +1,105 @@
+#include "chaos/kv/lease_checker.h"
+
+#include <algorithm>
+#include <chrono>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+
+namespace raftly {
+namespace {
+
+bool HasLease(const KvMachine& machine, LeaseId id) { return machine.store().FindLease(id, LeaseOwner{}).has_value(); }
+
+// Checks that the entry at `at` has deleted `keys` and changed nothing else, both for readers and for watchers.
+absl::Status CheckDeleted(const std::set<std::string>& keys, Index at, const KvMachine& machine) {
+  const auto violation = [&](const std::string& what) {
+    return absl::InternalError(absl::StrCat("lease: the leases that end at index ", at.value, " have the keys [",
+                                            absl::StrJoin(keys, ", "), "], but ", what));
+  };
+  for (const std::string& key : keys) {
+    if (machine.Find(key)) return violation(key + " still exists");
+  }
+  std::vector<std::string> seen;
+  for (const Change& change : machine.ChangesAt(at))
+    seen.push_back(change.value ? "a put of " + change.key : change.key);
+  if (std::ranges::equal(seen, keys)) return absl::OkStatus();
+  return violation(absl::StrCat("watchers see [", absl::StrJoin(seen, ", "), "]"));
+}
+
+}  // namespace
+
+absl::Status LeaseChecker::OnApplied(const Entry& entry, const KvMachine& machine, Time now) {
+  if (entry.index <= checked_) return absl::OkStatus();
+  checked_ = entry.index;
+  if (live_.empty() && machine.store().stats().leases == 0) return absl::OkStatus();
+  const Command command = entry.type == EntryType::kNormal ? DecodeCommand(entry.data.view()) : Command();
+  FollowCommand(command, entry.index, machine);
+
+  absl::Status status;
+  const size_t ended = std::erase_if(live_, [&](LeaseId id) {
+    if (HasLease(machine, id)) return false;
+    if (command.op != Command::Op::kRevoke || command.lease != id) leases_.at(id).expired = now;
+    status.Update(CheckDuration(id));
+    return true;
+  });
+  const bool writes_keys = !command.key.empty() || command.transaction != nullptr;
+  if (ended == 0 && writes_keys) return status;
+  std::set<std::string> doomed;
+  for (const auto& [key, id] : attached_) {
+    if (!live_.contains(id)) doomed.insert(key);
+  }
+  for (const std::string& key : doomed) attached_.erase(key);
+  status.Update(CheckDeleted(doomed, entry.index, machine));
+  return status;
+}
+
+// The store tells only whether the command took effect. It may be a retry, or its condition may have failed.
+void LeaseChecker::FollowCommand(const Command& command, Index at, const KvMachine& machine) {
+  if (const LeaseId id{at.value}; command.op == Command::Op::kGrant && HasLease(machine, id)) {
+    leases_[id].ttl = std::chrono::milliseconds(command.ttl_ms);
+    live_.insert(id);
+  }
+  const bool replaces_key = command.op == Command::Op::kPut || command.op == Command::Op::kDelete;
+  if (!replaces_key || machine.ChangesAt(at).empty()) return;
+  attached_.erase(command.key);
+  if (command.lease) attached_.emplace(command.key, command.lease);
+}
+
+absl::Status LeaseChecker::OnCompleted(const Operation& operation) {
+  const bool is_grant = operation.kind == Operation::Kind::kGrant;
+  const bool renews =
+      (is_grant || operation.kind == Operation::Kind::kKeepAlive) && operation.outcome == Operation::Outcome::kOk;
+  if (!renews && !operation.no_such_lease) return absl::OkStatus();
+  const LeaseId id{is_grant ? operation.version.value_or(0) : operation.lease};
+  // The linearizability checker accepts that a lease is gone at any time, so this claim must be checked here.
+  if (operation.no_such_lease && !live_.contains(id)) return absl::OkStatus();
+  if (operation.no_such_lease || !leases_.contains(id)) {
+    return absl::InternalError(absl::StrCat("lease: lease ", id.value,
+                                            live_.contains(id) ? " exists" : " does not exist", ", which contradicts ",
+                                            ToString(operation)));
+  }
+  // The response may arrive after the lease has expired.
+  leases_.at(id).renewed = std::max(leases_.at(id).renewed, std::optional(operation.invoked));
+  return CheckDuration(id);
+}
+
+absl::Status LeaseChecker::CheckDuration(LeaseId id) const {
+  const Lease& lease = leases_.at(id);
+  if (!lease.renewed || !lease.expired) return absl::OkStatus();
+  const Duration lasted = *lease.expired - *lease.renewed;
+  if (lasted + lease.ttl * clock_drift_ppm_ / 1'000'000 >= lease.ttl) return absl::OkStatus();
+  constexpr std::chrono::milliseconds kMillisecond(1);
+  return absl::InternalError(
+      absl::StrCat("lease: lease ", id.value, " expired ", lasted / kMillisecond,
+                   " ms after a client sent its last acknowledged request, but its time to live is ",
+                   lease.ttl / kMillisecond, " ms"));
+}
+
+absl::Status LeaseChecker::CheckAllEnded(const KvMachine& machine) {
+  const uint64_t count = machine.store().stats().leases;
+  return count == 0 ? absl::OkStatus() : absl::InternalError(absl::StrCat(count, " leases have not expired"));
+}
+
+}  // namespace raftly

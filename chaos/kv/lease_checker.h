@@ -1,0 +1,50 @@
+// Checks the promises of docs/leases.md:
+// - A lease lasts for at least its time to live, counted from when a client first sent a grant or keep-alive that was
+//   acknowledged. The checker uses the true time, and not the replicated clock.
+// - The entry that ends a lease deletes exactly the keys that are attached to it, and watchers see these deletions.
+// - A lease that nobody keeps alive expires.
+//
+// It sees each committed entry once, in log order, when the first node applies it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "absl/status/status.h"
+#include "chaos/kv/history.h"
+#include "chaos/kv/kv_machine.h"
+
+namespace raftly {
+
+class LeaseChecker {
+ public:
+  // A leader whose clock runs fast by `clock_drift_ppm` may shorten a lease by as much.
+  explicit LeaseChecker(int64_t clock_drift_ppm) : clock_drift_ppm_(clock_drift_ppm) {}
+
+  // Call this after a node has applied `entry` to `machine`.
+  absl::Status OnApplied(const Entry& entry, const KvMachine& machine, Time now);
+  absl::Status OnCompleted(const Operation& operation);
+  // Fails while `machine` has a lease.
+  static absl::Status CheckAllEnded(const KvMachine& machine);
+
+ private:
+  struct Lease {
+    Duration ttl{};
+    std::optional<Time> renewed = {};  // when the latest acknowledged grant or keep-alive was first sent
+    std::optional<Time> expired = {};  // not set if a client revoked the lease
+  };
+
+  void FollowCommand(const Command& command, Index at, const KvMachine& machine);
+  absl::Status CheckDuration(LeaseId id) const;
+
+  const int64_t clock_drift_ppm_;
+  Index checked_;
+  std::map<LeaseId, Lease> leases_;  // includes the leases that have ended
+  std::set<LeaseId> live_;
+  std::map<std::string, LeaseId> attached_;  // the lease of each key, according to the commands
+};
+
+}  // namespace raftly
