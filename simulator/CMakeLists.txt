@@ -5,6 +5,9 @@ target_link_libraries(raftly_simulator PUBLIC raftly_raft
                                        PRIVATE raftly_story absl::strings absl::str_format Threads::Threads)
 
 if(RAFTLY_BUILD_PROGRAMS)
+  add_library(raftly_sim_restorable_kv STATIC restorable_kv_application.cc)
+  target_link_libraries(raftly_sim_restorable_kv PUBLIC raftly_sim_kv PRIVATE raftly_server_lib)
+
   add_executable(raftly-sim main.cc)
-  target_link_libraries(raftly-sim PRIVATE raftly_simulator raftly_sim_kv raftly_lab_server)
+  target_link_libraries(raftly-sim PRIVATE raftly_simulator raftly_sim_restorable_kv raftly_lab_server)
 endif()

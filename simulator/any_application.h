@@ -65,6 +65,17 @@ class ErasedApplication final : public AnyApplication {
   Bytes MemoryToCorrupt(const StateMachine& machine, std::string_view name) override {
     return typed_->MemoryToCorrupt(Cast(machine), name);
   }
+  bool CanRestore() override { return typed_->CanRestore(); }
+  absl::Status Restore(FileSystem& files, const RestoreRequest& request) override {
+    return typed_->Restore(files, request);
+  }
+  absl::Status CheckMayStart(FileSystem& files, const std::string& directory) override {
+    return typed_->CheckMayStart(files, directory);
+  }
+  uint64_t DigestAfterRestore(uint64_t digest, Index index) override {
+    return typed_->DigestAfterRestore(digest, index);
+  }
+  void OnRestored(const StateMachine& machine, Index index) override { typed_->OnRestored(Cast(machine), index); }
 
  private:
   static const Machine& Cast(const StateMachine& machine) { return static_cast<const Machine&>(machine); }

@@ -33,6 +33,7 @@
 
 namespace raftly {
 class EventLoop;
+class FileSystem;
 class RaftNode;
 }  // namespace raftly
 
@@ -71,6 +72,17 @@ struct Proposal {
   std::string command;
   // If set, the node proposes nothing and gives the client this response.
   std::optional<std::string> response = {};
+};
+
+// The arguments of Application::Restore.
+struct RestoreRequest {
+  NodeId node;            // the only member of the new cluster
+  std::string directory;  // the data directory of that node
+  std::string backup;     // the path of a snapshot file of the old cluster
+  // These fields replace the random numbers and the clock that a real restore would use.
+  std::string incarnation;
+  std::string cluster_id;
+  int64_t wall_clock_ms = 0;
 };
 
 template <class Machine>
@@ -160,6 +172,19 @@ class Application {
   // Returns the memory in which the state machine holds the value with this name, or no bytes if there is no such
   // value. The state machine must store the value as Bytes, because a flip in a copy of the data would have no effect.
   virtual Bytes MemoryToCorrupt(const Machine&, std::string_view /*name*/) { return {}; }
+
+  // ---- Restores. If a seed has taken a backup and has passed, a second run begins with a cluster restored from it.
+
+  virtual bool CanRestore() { return false; }
+  // Creates the data directory of a new cluster, whose first snapshot holds the state of the backup. The simulator
+  // interrupts and repeats the call. It also calls the method before each start of the node, which must keep its data.
+  virtual absl::Status Restore(FileSystem&, const RestoreRequest&) { return absl::UnimplementedError("no restores"); }
+  // Must fail while a restore of this directory is incomplete.
+  virtual absl::Status CheckMayStart(FileSystem&, const std::string& /*directory*/) { return absl::OkStatus(); }
+  // Returns the digest that a restore at `index` must produce from a state with the given digest.
+  virtual uint64_t DigestAfterRestore(uint64_t digest, Index /*index*/) { return digest; }
+  // Runs before the second run, whose log continues after `index`. Its times and operation numbers start again.
+  virtual void OnRestored(const Machine&, Index /*index*/) {}
 };
 
 }  // namespace raftly::sim

@@ -6,9 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "chaos/kv/kv_simulation.h"
+#include "chaos/sim/simulation.h"
 #include "lab/page.h"
 #include "lab/shrink.h"
+#include "simulator/restorable_kv_application.h"
 #include "simulator/runner.h"
 #include "simulator/seed.h"
 
@@ -16,6 +17,10 @@ namespace raftly::sim {
 namespace {
 
 constexpr size_t kLinesOfAFailure = 40;
+
+ApplicationFactory ApplicationFor(const RunOptions& options) {
+  return FactoryOf<RestorableKvApplication>(options.protections);
+}
 
 void ExplainToRaftDevelopers(const RunOptions& options, SeedFailure& failure, std::ostream& out) {
   SimulationOptions simulation = SimulationOf(failure.seed, options);
@@ -26,13 +31,13 @@ void ExplainToRaftDevelopers(const RunOptions& options, SeedFailure& failure, st
   if (failure.kind == ExitCode::kNotDeterministic || failure.kind == ExitCode::kUndecided) return;
   if (!options.trace) {
     simulation.trace = true;
-    const std::vector<std::string> trace = RunSimulation(simulation).trace;
+    const std::vector<std::string> trace = RunSimulation(ApplicationFor(options), simulation).trace;
     out << "  the last events:\n";
     for (const std::string& line : std::span(trace).last(std::min(kLinesOfAFailure, trace.size()))) {
       out << "  " << line << "\n";
     }
   }
-  if (options.pages.empty()) return;
+  if (options.pages.empty() || failure.after_restore) return;
   Experiment experiment = ExperimentOf(simulation, failure.time);
   if (options.shrink) {
     if (const auto shrunk = Shrink(experiment); shrunk.ok()) experiment = shrunk->experiment;
@@ -49,7 +54,7 @@ ExitCode RunKeyValueStore(std::vector<std::string> flags) {
   const auto early_exit = ReadFlags("raftly-sim", flags, options,
                                     "  --experiment      print the seed as an experiment for raftly-lab, and exit\n");
   if (early_exit) return *early_exit;
-  if (!experiment) return RunSeeds(FactoryOf<KvApplication>(options.protections), options, std::cout).exit_code;
+  if (!experiment) return RunSeeds(ApplicationFor(options), options, std::cout).exit_code;
   if (options.first_seed != options.last_seed) {
     std::cerr << "raftly-sim: --experiment needs a single seed (--seed N)\n";
     return ExitCode::kUsage;

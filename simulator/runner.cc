@@ -123,6 +123,7 @@ class SeedRunner {
       const std::string difference = DifferenceOf(seed, result, again);
       if (!difference.empty()) outcome.failure = {seed, ExitCode::kNotDeterministic, difference, result.simulated};
     }
+    if (outcome.failure) outcome.failure->after_restore = result.restored;
     return outcome;
   }
 
@@ -130,6 +131,7 @@ class SeedRunner {
     const SimulationResult& result = outcome.result;
     simulated_ += result.simulated + outcome.simulated_again;
     events_ += result.events;
+    if (result.restored) ++report_.restores;
     report_.operations += result.operations;
     if (result.too_few_copies) ++too_few_copies_;
     if (result.outside_fault_model) ++outside_fault_model_;
@@ -171,6 +173,7 @@ class SeedRunner {
                                        " stopped safely with too few copies, and ", outside_fault_model_,
                                        " left the fault model and ended early."));
     }
+    if (report_.restores > 0) out_ << "Seeds that restored a backup: " << report_.restores << "\n";
     out_ << report_.passed << " passed, " << report_.failures.size() << " failed" << std::endl;
   }
 

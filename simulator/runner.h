@@ -22,9 +22,10 @@ struct SeedFailure {
   uint64_t seed = 0;
   ExitCode kind = ExitCode::kSafety;
   std::string violation = {};
-  Duration time = {};       // the simulated time at which the run ended
-  std::string replay = {};  // a shell command that runs this seed again
-  std::string page = {};    // the path of the HTML page that explains the failure; empty if no page was written
+  Duration time = {};          // the simulated time at which the run ended
+  std::string replay = {};     // a shell command that runs this seed again
+  std::string page = {};       // the path of the HTML page that explains the failure; empty if no page was written
+  bool after_restore = false;  // the failure occurred in a restored cluster, which pages cannot show
 };
 
 struct RunOptions {
@@ -53,6 +54,7 @@ struct RunOptions {
 struct SeedReport {
   uint64_t passed = 0;
   std::vector<SeedFailure> failures;  // sorted by seed
+  uint64_t restores = 0;              // the number of seeds that went on with a cluster restored from a backup
   uint64_t operations = 0;            // the number of client operations in all seeds
   ExitCode exit_code = ExitCode::kPassed;
 };

@@ -59,7 +59,7 @@ void ExactlyOnceChecker::OnResponse(const std::string& command, const WriteOutco
 }
 
 void ExactlyOnceChecker::CheckCounter(const History& history, const std::string& key, const std::string& value) {
-  int64_t acknowledged = 0, requested = 0;
+  int64_t acknowledged = sums_[key].restored, requested = acknowledged;
   for (const Operation& operation : history) {
     if (operation.kind != Operation::Kind::kAdd || operation.key != key) continue;
     const int64_t delta = std::stoll(*operation.value);
@@ -70,6 +70,15 @@ void ExactlyOnceChecker::CheckCounter(const History& history, const std::string&
   if (acknowledged <= sum && sum <= requested) return;
   report_violation_(absl::StrCat("exactly once: the final value of ", key, " is ", value,
                                  "; acknowledged additions: ", acknowledged, ", requested additions: ", requested));
+}
+
+void ExactlyOnceChecker::OnRestored(const KvMachine& machine, Index index) {
+  command_hashes_ = {};
+  command_hashes_.SetOffset(index.value - 1);
+  command_hashes_.push_back(0);
+  for (auto& [key, sum] : sums_) {
+    if (sum.only_added_to) sum.value = sum.restored = std::stoll(machine.Get(key).value_or("0"));
+  }
 }
 
 }  // namespace raftly

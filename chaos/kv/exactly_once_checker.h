@@ -9,10 +9,10 @@
 #include <map>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "chaos/kv/history.h"
 #include "chaos/kv/kv_machine.h"
+#include "chaos/sim/offset_vector.h"
 #include "raft/core/types.h"
 #include "server/kv/outcome.h"
 
@@ -30,6 +30,8 @@ class ExactlyOnceChecker {
   // Checks a counter's `value` at the end of a run. It must be at least the sum of the acknowledged additions, and may
   // exceed that only by the additions of unknown outcome. Requires that clients only added positive numbers to `key`.
   void CheckCounter(const History& history, const std::string& key, const std::string& value);
+  // Starts again with the state `machine`, whose log continues after `index`.
+  void OnRestored(const KvMachine& machine, Index index);
 
  private:
   // The expected value of a counter: the sum of all numbers added to its key. It is valid only as long as all writes to
@@ -37,11 +39,12 @@ class ExactlyOnceChecker {
   struct Sum {
     int64_t value = 0;
     bool only_added_to = true;
+    int64_t restored = 0;  // the part of `value` that came from a backup
   };
   void Count(const Command& command, bool is_duplicate, Index at, const KvMachine& machine);
 
   const std::function<void(std::string)> report_violation_;
-  std::vector<uint64_t> command_hashes_;  // element i is the hash of the command committed at index i + 1
+  OffsetVector<uint64_t> command_hashes_;  // element i is the hash of the command committed at index i + 1
   std::set<std::string> seen_idempotency_keys_;
   // Maps a command's hash to the log index at which the command was first committed. Contains only commands that have
   // an idempotency key.

@@ -119,7 +119,7 @@ std::string KvApplication::DescribeResponse(const sim::Request& request, std::st
 
 // ---- Checks --------------------------------------------------------------------------------------------------------
 
-std::unique_ptr<sim::Model> KvApplication::NewModel() { return NewMapModel(operations_); }
+std::unique_ptr<sim::Model> KvApplication::NewModel() { return NewMapModel(operations_, restored_keys_); }
 
 std::vector<std::string> KvApplication::KeysOf(const sim::Operation& operation) {
   return raftly::KeysOf(operations_[operation.number - 1]);
@@ -182,6 +182,20 @@ std::optional<std::string> KvApplication::LargeWrite(size_t bytes) {
 Bytes KvApplication::MemoryToCorrupt(const KvMachine& machine, std::string_view name) {
   const std::optional<VersionedValue> found = machine.Find(name);
   return found ? found->value : Bytes();
+}
+
+// WatchChecker needs no notice. Like a real watcher, it must learn from the store that its position is gone.
+void KvApplication::OnRestored(const KvMachine& machine, Index index) {
+  operations_.clear();
+  machine.store().ForEach([&](std::string_view key, const VersionedValue& found) {
+    restored_keys_.push_back({.kind = Operation::Kind::kPut,
+                              .key = std::string(key),
+                              .value = std::string(found.value.view()),
+                              .version = found.version.value,
+                              .lease = found.lease.value});
+  });
+  exactly_once_.OnRestored(machine, index);
+  leases_.OnRestored(machine);
 }
 
 }  // namespace raftly

@@ -60,6 +60,9 @@ class KvApplication : public sim::Application<KvMachine> {
   std::optional<std::string> WriteToCorrupt(std::string_view name) override { return PutCommand(name, "value"); }
   Bytes MemoryToCorrupt(const KvMachine& machine, std::string_view name) override;
 
+  // The clients keep the versions and leases that they know from the old cluster.
+  void OnRestored(const KvMachine& machine, Index index) override;
+
  private:
   // The settings that only runs with complex clients use.
   struct Features {
@@ -78,6 +81,7 @@ class KvApplication : public sim::Application<KvMachine> {
   const Features features_;
   KvWorkload workload_;
   History operations_;      // The operation with the number n is at position n - 1.
+  History restored_keys_;   // after a restore: one put for each key of the backup
   absl::Status violation_;  // the first violation that a checker has reported since the last call of a check
   ExactlyOnceChecker exactly_once_;
   WatchChecker watches_;

@@ -118,7 +118,7 @@ Versions SeenVersions(const Operations& operations) {
 // One state of a MapModel, in the form that the search needs.
 class MapState final : public sim::Model {
  public:
-  explicit MapState(const History& history) : history_(history) {}
+  MapState(const History& history, const History& initial) : history_(history), initial_(initial) {}
 
   // A transaction of unknown outcome gets two steps: variant 0 runs its `then` branch, and variant 1 its `else` branch.
   std::vector<sim::Step> Plan(const std::vector<const sim::Operation*>& partition) override {
@@ -130,10 +130,16 @@ class MapState final : public sim::Model {
           IsLeaseRequest(Details(*operation)) && Details(*operation).outcome == Operation::Outcome::kUnknown;
       if (!is_invisible && operation->index != Index{0}) operations.push_back(&Details(*operation));
     }
+    const Operations initial = InitialPutsFor(operations);
+    operations.insert(operations.end(), initial.begin(), initial.end());
     LeaveOutUnread(operations);
     const Versions seen = SeenVersions(operations);
     model_ = std::make_shared<MapModel>(operations);
     state_ = model_->Empty();
+    for (const Operation* put : initial) {
+      model_->Happen({.operation = put}, state_);
+      state_.last = 0;  // The puts are not sorted by version.
+    }
 
     std::vector<sim::Step> steps;
     const std::set<const Operation*> kept(operations.begin(), operations.end());
@@ -167,8 +173,17 @@ class MapState final : public sim::Model {
 
  private:
   const Operation& Details(const sim::Operation& operation) const { return history_[operation.number - 1]; }
+  Operations InitialPutsFor(const Operations& operations) const {
+    Operations puts;
+    for (const Operation& put : initial_) {
+      const auto uses_key = [&](const Operation* other) { return std::ranges::count(KeysOf(*other), put.key) > 0; };
+      if (std::ranges::any_of(operations, uses_key)) puts.push_back(&put);
+    }
+    return puts;
+  }
 
   const History& history_;
+  const History& initial_;
   std::shared_ptr<MapModel> model_;
   MapModel::State state_;
 };
@@ -194,7 +209,9 @@ std::vector<std::string> KeysOf(const Operation& operation) {
   return {keys.begin(), keys.end()};
 }
 
-std::unique_ptr<sim::Model> NewMapModel(const History& history) { return std::make_unique<MapState>(history); }
+std::unique_ptr<sim::Model> NewMapModel(const History& history, const History& initial) {
+  return std::make_unique<MapState>(history, initial);
+}
 
 LinearizabilityVerdict CheckLinearizable(const History& history, uint64_t steps_per_part) {
   sim::History generic;
@@ -205,8 +222,9 @@ LinearizabilityVerdict CheckLinearizable(const History& history, uint64_t steps_
                        .invoked = operation.invoked,
                        .returned = operation.returned});
   }
+  const History no_keys;
   const Specification map{
-      .new_model = [&] { return NewMapModel(history); },
+      .new_model = [&] { return NewMapModel(history, no_keys); },
       .keys_of = [&](const sim::Operation& operation) { return KeysOf(history[operation.number - 1]); },
       .describe = [&](const sim::Operation& operation) { return ToString(history[operation.number - 1]); }};
   return CheckLinearizable(map, generic, steps_per_part);

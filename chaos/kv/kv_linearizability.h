@@ -21,9 +21,9 @@ namespace raftly {
 
 // Returns the keys that the operation reads or writes, in sorted order.
 std::vector<std::string> KeysOf(const Operation& operation);
-// Returns the model of an empty map. The operation with the number n must be history[n - 1]. `history` must outlive the
-// model.
-std::unique_ptr<sim::Model> NewMapModel(const History& history);
+// Returns the model of a map that holds the puts in `initial`. The operation with the number n must be history[n - 1].
+// Both arguments must outlive the model.
+std::unique_ptr<sim::Model> NewMapModel(const History& history, const History& initial);
 
 LinearizabilityVerdict CheckLinearizable(const History& history, uint64_t steps_per_part = kDefaultCheckerSteps);
 

@@ -97,6 +97,19 @@ absl::Status LeaseChecker::CheckDuration(LeaseId id) const {
                    lease.ttl / kMillisecond, " ms"));
 }
 
+void LeaseChecker::OnRestored(const KvMachine& machine) {
+  std::erase_if(leases_, [&](const auto& lease) { return !HasLease(machine, lease.first); });
+  live_.clear();
+  attached_.clear();
+  for (auto& [id, lease] : leases_) {
+    lease = {.ttl = lease.ttl};
+    live_.insert(id);
+  }
+  machine.store().ForEach([&](std::string_view key, const VersionedValue& found) {
+    if (found.lease) attached_.emplace(key, found.lease);
+  });
+}
+
 absl::Status LeaseChecker::CheckAllEnded(const KvMachine& machine) {
   const uint64_t count = machine.store().stats().leases;
   return count == 0 ? absl::OkStatus() : absl::InternalError(absl::StrCat(count, " leases have not expired"));

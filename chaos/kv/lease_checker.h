@@ -27,6 +27,8 @@ class LeaseChecker {
   // Call this after a node has applied `entry` to `machine`.
   absl::Status OnApplied(const Entry& entry, const KvMachine& machine, Time now);
   absl::Status OnCompleted(const Operation& operation);
+  // Continues with the leases in `machine`, which holds an earlier state.
+  void OnRestored(const KvMachine& machine);
   // Fails while `machine` has a lease.
   static absl::Status CheckAllEnded(const KvMachine& machine);
 

@@ -192,6 +192,8 @@ void Nemesis::Inject(Fault fault) {
     case Fault::kOldCopy:
     case Fault::kClone:
       return CopyDirectory(fault, AnyNode());
+    case Fault::kBackup:
+      return cluster_.TakeBackup(AnyNode());
     case Fault::kTransferLeadership:
       return TransferLeadership();
     case Fault::kMemoryFlip:

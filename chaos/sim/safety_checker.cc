@@ -31,6 +31,19 @@ void SafetyChecker::ReportViolation(std::string violation) {
   scheduler_.Stop();
 }
 
+void SafetyChecker::OnRestored(const Entry& first, uint64_t state_hash) {
+  first_index_ = first.index;
+  const uint64_t offset = first.index.value - 1;
+  for (Node& node : nodes_) node.terms.SetOffset(offset);
+  known_.SetOffset(offset);
+  committed_.SetOffset(offset);
+  state_hashes_.SetOffset(offset);
+  committed_.push_back({.term = first.term, .seen_in = {}});
+  state_hashes_.push_back(state_hash);
+  members_.OnAppended(first, nodes_[0].id, members_.committed().configuration, [](LogPosition) { return true; });
+  members_.OnCommitted(first.position());
+}
+
 // ---- Durability ----------------------------------------------------------------------------------------------------
 
 void SafetyChecker::OnRecovered(int node_index, const Wal::OpenResult& opened, const Configuration& first) {
@@ -134,7 +147,7 @@ void SafetyChecker::CheckLeader(Node& node, const RaftCore& core) {
   CheckElection(node);
   // Leader Completeness, §5.4.3: the leader must have all entries that were committed in earlier terms. Checking the
   // last of these entries is enough, because of the Log Matching Property.
-  size_t index = committed_.size();
+  uint64_t index = committed_.size();
   while (index > 0 && committed_[index - 1].seen_in >= core.term()) --index;
   if (index == 0) return;
   const Committed& last = committed_[index - 1];
@@ -170,6 +183,8 @@ void SafetyChecker::CheckElection(const Node& node) {
 
 void SafetyChecker::OnStep(int node_index, const RaftCore& core) {
   Node& node = nodes_[node_index];
+  if (const Index last = core.log().last().index; last && last < first_index_)
+    return ReportViolation(absl::StrCat("restore: the log of ", node.id, " ends before the restored snapshot"));
   FollowLog(node, core.log());
   if (core.stable() && core.log().HasTermAt(core.stable())) {
     RecordDurable(node, {core.log().TermAt(core.stable()), core.stable()});
@@ -198,7 +213,7 @@ void SafetyChecker::FollowLog(Node& node, const Log& log) {
         absl::StrCat("durability: ", node.id, " discarded its log, although it matches the snapshot at index ",
                      base.index.value, " and was acknowledged up to index ", node.durable.index.value));
   }
-  size_t common = node.terms.size();
+  uint64_t common = node.terms.size();
   while (common > base.index.value && node.terms[common - 1] != log.TermAt(Index{common})) --common;
   CutTo(node, common);
   for (uint64_t index = node.terms.size() + 1; index <= last; ++index) {
@@ -220,7 +235,7 @@ void SafetyChecker::Push(Node& node, Term term) {
 
 // Truncates the checker's copy of the node's log to the given length. If this removes a cluster configuration, the
 // previous configuration takes effect again (§6).
-void SafetyChecker::CutTo(Node& node, size_t entries) {
+void SafetyChecker::CutTo(Node& node, uint64_t entries) {
   if (node.terms.size() <= entries) return;
   node.terms.resize(entries);
   if (node.changes.empty() || node.changes.back().value <= entries) return;
@@ -252,7 +267,7 @@ bool SafetyChecker::BeginWith(Node& node, LogPosition base) {
                                  base.term.value, "), which does not match the committed log"));
     return false;
   }
-  for (uint64_t i = 0; i < index; ++i) Push(node, committed_[i].term);
+  for (uint64_t i = first_index_.value - 1; i < index; ++i) Push(node, committed_[i].term);
   return true;
 }
 

@@ -20,10 +20,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "chaos/sim/membership_checker.h"
+#include "chaos/sim/offset_vector.h"
 #include "chaos/sim/sim_scheduler.h"
 #include "raft/core/raft_core.h"
 #include "raft/storage/wal.h"
@@ -53,6 +55,8 @@ class SafetyChecker {
   void OnAppendAcknowledged(int node_index, LogPosition up_to);
   // ---- Called by clients and by the simulator
   void OnClientAcknowledged(LogPosition at, const std::string& command);
+  // Call this before a restored cluster starts. `first` has the position and the configuration of its first snapshot.
+  void OnRestored(const Entry& first, uint64_t state_hash);
   void OnDirectoryLost(int node_index);
   // Call this after a removed node's data directory was deleted. A later node with the same name counts as a new one.
   void OnRetired(int node_index);
@@ -65,6 +69,12 @@ class SafetyChecker {
   // Discards the recorded violation, so that the next one is kept.
   void ForgetViolation() { violation_.clear(); }
   Index highest_commit() const { return Index{committed_.size()}; }
+  // The index at which the log begins: 1, or the index of a restored cluster's first snapshot.
+  Index first_index() const { return first_index_; }
+  // Returns the digest of the state at `index`, or nullopt if no node has reported one.
+  std::optional<uint64_t> StateHashAt(Index index) const {
+    return index.value <= state_hashes_.size() ? std::optional(state_hashes_[index.value - 1]) : std::nullopt;
+  }
   // Returns the hash (HashOf) of the data in the committed entry at `index`.
   uint64_t CommittedHash(Index index) const { return committed_[index.value - 1].data; }
   uint64_t HashOfCommandsAndStates() const;
@@ -83,7 +93,7 @@ class SafetyChecker {
     // several, because one input can change the configuration. An election or a commit needs a quorum in at least one
     // of them.
     std::vector<QuorumConfig> quorum_configs = {};
-    std::vector<Term> terms;       // terms of the log entries, starting at index 1
+    OffsetVector<Term> terms;      // element i is the term of the log entry at index i + 1
     LogPosition durable;           // highest entry that the node reported as durable; kept across restarts
     std::map<Term, NodeId> votes;  // votes that the node sent, by term; kept across restarts
     // The highest term in which the node has voted. Kept across restarts, but reset if the data directory is lost.
@@ -120,7 +130,7 @@ class SafetyChecker {
 
   void FollowLog(Node& node, const Log& log);
   void Push(Node& node, Term term);
-  void CutTo(Node& node, size_t entries);
+  void CutTo(Node& node, uint64_t entries);
   const Configuration& ConfigurationOf(const Node& node) const;
   void CheckConfiguration(Node& node, const RaftCore& core);
   bool BeginWith(Node& node, LogPosition base);
@@ -145,9 +155,10 @@ class SafetyChecker {
   std::map<Term, int> leaders_;
   std::map<std::pair<Term, NodeId>, NodeSet> granted_;  // (term, candidate) -> the nodes that voted for it
   // Element i lists every entry that any node has ever had at log index i + 1.
-  std::vector<std::vector<Known>> known_;
-  std::vector<Committed> committed_;    // committed entries; the first element belongs to index 1
-  std::vector<uint64_t> state_hashes_;  // element i is the hash of the state machine after applying index i + 1
+  OffsetVector<std::vector<Known>> known_;
+  OffsetVector<Committed> committed_;    // element i is the committed entry at index i + 1
+  OffsetVector<uint64_t> state_hashes_;  // element i is the hash of the state machine after applying index i + 1
+  Index first_index_{1};
   std::string violation_;
 };
 

@@ -30,6 +30,7 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames = {"isolate",
                                                                    "false-peer-failure",
                                                                    "old-copy",
                                                                    "clone",
+                                                                   "backup",
                                                                    "transfer-leadership",
                                                                    "unreadable-sector",
                                                                    "truncated-file",
@@ -177,6 +178,10 @@ void ChooseCopies(Settings& settings, Random random) {
   settings.record_progress_every = random.Between(500ms, 3s) + 10 * settings.disks.sync_high;
 }
 
+void ChooseBackups(Settings& settings, Random random) {
+  if (random.Chance(250)) settings.faults.push_back(Fault::kBackup);
+}
+
 void ChooseTransfers(Settings& settings, Random random) {
   if (random.Chance(400)) settings.faults.push_back(Fault::kTransferLeadership);
 }
@@ -303,6 +308,7 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   ChooseDiskDamage(settings, Random(Mix64(seed ^ 0xbad5ec7)));
   ChooseForwarding(settings, Random(Mix64(seed ^ 0xf0a3a2d)));
   if (!small) ChooseCopies(settings, Random(Mix64(seed ^ 0xc091e5)));
+  if (!small) ChooseBackups(settings, Random(Mix64(seed ^ 0xbac4c9)));
   ChooseTransfers(settings, Random(Mix64(seed ^ 0x4a4d0e)));
   ChooseScrubbing(settings, Random(Mix64(seed ^ 0x5c2bb)));
   ChooseMembers(settings, Random(Mix64(seed ^ 0x3e3be25)), changing);
@@ -319,6 +325,18 @@ void FitToSnapshotSize(Settings& settings, uint64_t bytes) {
   settings.snapshots.slice_bytes += static_cast<size_t>(bytes / kParts);
   settings.snapshots.chunk_bytes += bytes / kParts;
   settings.quiet_duration += 4 * TransferTime(settings, bytes);
+}
+
+Settings SettingsAfterRestore(Settings settings) {
+  // Keep the addresses of all old nodes, but few others, so that new members often get the address of an old node.
+  settings.spares = std::max(settings.nodes + settings.spares, 4) - 1;
+  settings.nodes = 1;
+  settings.change_every = 500ms;
+  settings.chaos_duration = 6s;
+  settings.quiet_duration = std::max<Duration>(settings.quiet_duration, 16s);
+  std::erase(settings.faults, Fault::kBackup);
+  SpareSmallClusters(settings, Random(Mix64(settings.seed ^ 0x5ba2e2)));
+  return settings;
 }
 
 sim::Profile ProfileOf(const Settings& settings) {

@@ -58,6 +58,7 @@ enum class Fault {
   kFalsePeerFailure,
   kOldCopy,
   kClone,
+  kBackup,  // not a fault, but it happens among them; the cluster is later restored from the last backup
   kTransferLeadership,
   kUnreadableSector,
   kTruncatedFile,
@@ -150,6 +151,9 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipCha
                     BandwidthMode bandwidth = BandwidthMode::kBySeed);
 // Enlarges snapshot chunks and deadlines, so that a correct cluster can take and send snapshots of this size in time.
 void FitToSnapshotSize(Settings& settings, uint64_t bytes);
+// Returns the settings for the cluster that is restored from a backup of a cluster with `settings`. It begins with one
+// node, and then grows and shrinks at random.
+Settings SettingsAfterRestore(Settings settings);
 sim::Profile ProfileOf(const Settings& settings);
 // Returns how long it takes to send `bytes` over a link and then write them to disk. Latencies are not included.
 Duration TransferTime(const Settings& settings, uint64_t bytes);

@@ -50,6 +50,7 @@ SimCluster::Machine::~Machine() = default;
 
 SimCluster::~SimCluster() {
   for (int i = 0; i < size(); ++i) {
+    EndOldNode(i);
     if (up(i)) EndRun(i, SimDisk::Crash::kProcess);
   }
   // Destroy the pending tasks first, because they refer to objects that are destroyed next.
@@ -119,6 +120,8 @@ void SimCluster::Start(int node) {
   machine.paused = false;
   Disturb(node);
   if (machine.repair_failed) WipeDataDirectory(node);
+  EndOldNode(node);
+  RepeatRestore(node);
   CheckFaultModel(node);
   for (int attempt = 0; attempt < 3 && outside_fault_model_.empty(); ++attempt) {
     machine.run = StartRun(node);

@@ -131,6 +131,32 @@ class SimCluster {
   // How many clones (second processes of a running node) have stopped because a peer detected the duplicate.
   int clones_stopped() const { return clones_stopped_; }
 
+  // ---- Backups and restores (restores.cc)
+
+  struct Backup {
+    std::string file;
+    Index index;
+    uint64_t digest = 0;  // of the state that the log had produced at `index`
+  };
+  // The backup and the nodes of a cluster that an operator replaces by a restored one.
+  struct Remains {
+    struct Node {
+      NodeConfig config;
+      std::map<std::string, std::string> files;  // contents by path
+      std::string incarnation;
+    };
+    Backup backup;
+    Index highest_commit;
+    std::map<int, Node> nodes;
+  };
+  // Asks a node for a backup. If it provides one, that backup replaces the previous one.
+  void TakeBackup(int node);
+  // Returns nullopt if there is no backup.
+  std::optional<Remains> remains() const;
+  // Restores the backup on node 0, and starts some old nodes at the other addresses. Returns false after a violation.
+  // Requires: node 0 is the only member, and no node has started yet.
+  bool Restore(const Remains& remains);
+
   // ---- Disks and links
   SimDisk& disk(int node) { return machines_[node]->disk; }
   enum class Files { kAny, kLogAndSnapshots };
@@ -210,6 +236,7 @@ class SimCluster {
   class Observer;
   class Tap;
   class Clone;
+  class OldNode;
   struct NodeRun;
   struct Machine {
     Machine(const NodeId& id, DiskSettings disk_settings, uint64_t seed);
@@ -230,6 +257,7 @@ class SimCluster {
     std::optional<DirectoryCopy> old_copy;
     // Extra processes that run on a copy of this node's data. Ended ones are kept, because timers still refer to them.
     std::vector<std::shared_ptr<Clone>> clones;
+    std::shared_ptr<OldNode> old_node;  // after a restore: the process of the old cluster at this address, if any
   };
 
   NodeConfig ConfigOf(int node) const;
@@ -246,6 +274,11 @@ class SimCluster {
   void WipeDataDirectory(int node);
   void EndClones(int node);
   bool ActsAsOldCopy(int node) const;
+  void DownloadBackup(int node, Index index, Index committed_before);
+  absl::Status RunRestore(Random& random);
+  absl::Status CheckRestoredState(const Remains& remains);
+  void RepeatRestore(int node);
+  void EndOldNode(int node);
   void Carry(const InMemEnvelope& envelope, Task deliver);
   Task TrackDelivery(int from, int to, Task deliver);
   void NotifyProcessEvent(int node, SimObserver::Process what, const std::string& why = {});
@@ -272,7 +305,9 @@ class SimCluster {
   uint64_t runs_ = 0;
   uint64_t repaired_ = 0;
   int clones_stopped_ = 0;
-  int dying_ = -1;  // the node whose process is ending; its messages are dropped
+  std::optional<Backup> backup_;
+  std::optional<sim::RestoreRequest> restore_request_;  // set if this cluster was restored from a backup
+  int dying_ = -1;                                      // the node whose process is ending; its messages are dropped
 
   SimObserver* observer_ = nullptr;
   // The message that a node is sending right now, kept so that it can be reported to observer_.

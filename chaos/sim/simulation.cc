@@ -71,6 +71,15 @@ class SimulationRun {
     return std::move(result_);
   }
 
+  // Like Go(), for a cluster that begins with the restore of a backup.
+  SimulationResult GoFrom(const SimCluster::Remains& remains) {
+    if (cluster_.Restore(remains)) return Go();
+    Fail(Verdict::kSafety, safety_checker_.violation());
+    return std::move(result_);
+  }
+
+  std::optional<SimCluster::Remains> remains() const { return cluster_.remains(); }
+
  private:
   SimCluster::Trace Tracer(bool wanted) {
     if (!wanted) return nullptr;
@@ -261,6 +270,31 @@ class SimulationRun {
   int cut_node_ = -1;
 };
 
+// Runs a cluster. If it passes and leaves a backup, restores that backup and runs the new cluster too.
+SimulationResult RunAndRestore(sim::AnyApplication& application, SimulationOptions options, const Settings& settings) {
+  std::optional<SimulationRun> run(std::in_place, application, options, settings);
+  SimulationResult result = run->Go();
+  if (result.verdict != Verdict::kPassed || result.undecided || !options.quiet_phase || !application.CanRestore())
+    return result;
+  const std::optional<SimCluster::Remains> remains = run->remains();
+  if (!remains) return result;
+
+  options.seed = Mix64(options.seed ^ 0x2e5702ed);
+  options.observer = nullptr;
+  const SimulationResult second = run.emplace(application, options, SettingsAfterRestore(settings)).GoFrom(*remains);
+  result.restored = true;
+  result.verdict = second.verdict;
+  if (second.verdict != Verdict::kPassed) result.violation = "after a restore: " + second.violation;
+  result.undecided = second.undecided;
+  result.outside_fault_model |= second.outside_fault_model;
+  result.too_few_copies |= second.too_few_copies;
+  result.state_hash = Mix64(result.state_hash ^ second.state_hash) ^ second.hash;
+  result.simulated += second.simulated;
+  result.operations += second.operations;
+  result.trace.insert(result.trace.end(), second.trace.begin(), second.trace.end());
+  return result;
+}
+
 // Checks the application's initial state, and fits `settings` to the size of its snapshots. Returns a violation if the
 // application cannot be simulated at all, and otherwise an empty string.
 std::string PrepareFor(sim::AnyApplication* application, Settings& settings) {
@@ -329,7 +363,7 @@ SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const Sim
   SimulationResult result;
   result.violation = PrepareFor(application.get(), chosen);
   result.verdict = Verdict::kSafety;
-  if (result.violation.empty()) result = SimulationRun(*application, options, chosen).Go();
+  if (result.violation.empty()) result = RunAndRestore(*application, options, chosen);
   // If a protection is off, the likely cause is in Raft, so advice about the application would mislead.
   if (options.protections == Protections{}) result.advice = AdviceFor(result.violation);
   return result;

@@ -57,9 +57,12 @@ struct SimulationResult {
   uint64_t events = 0;
   Duration simulated{};
   size_t operations = 0;
-  size_t member_changes = 0;       // number of committed configuration changes
+  size_t member_changes = 0;  // number of committed configuration changes
   // Set if the linearizability checker reached its step limit without a result. The text names the keys.
   std::optional<std::string> undecided;
+  // True if the run passed and a second one followed, with a cluster that was restored from a backup. The verdict is
+  // then that of the second run. `hash`, `events` and `faults` still describe the first, which the lab can repeat.
+  bool restored = false;
   std::vector<std::string> trace;  // empty unless SimulationOptions::trace is set
 };
 

@@ -272,7 +272,7 @@ void Workload::FindUnknownWritesInLog(sim::History& history) const {
   }
   const SafetyChecker& log = cluster_.safety_checker();
   std::set<std::pair<uint64_t, Index>> unclaimed;  // the hash of each entry's command, and the entry's index
-  for (Index index{1}; index <= log.highest_commit(); ++index) {
+  for (Index index = log.first_index(); index <= log.highest_commit(); ++index) {
     if (!claimed.contains(index)) unclaimed.emplace(log.CommittedHash(index), index);
   }
   for (const auto& [number, operation] : unknown) {
