@@ -36,6 +36,9 @@ Bio Reading(const std::string& pem) { return Bio(BIO_new_mem_buf(pem.data(), sta
 // Without a limit, a wrong path such as /dev/zero would make the server run out of memory.
 constexpr size_t kMaxFileBytes = size_t{16} << 20;
 
+constexpr size_t kMaxChainLength = 8;
+constexpr size_t kMaxSubjectBytes = 200;
+
 // Called if a key is encrypted. Prevents OpenSSL from asking for the passphrase on the terminal.
 int NoPassphrase(char*, int, int, void*) { return 0; }
 
@@ -75,14 +78,67 @@ int64_t UnixMs(const ASN1_TIME* time) {
   return ASN1_TIME_to_tm(time, &fields) == 1 ? int64_t{timegm(&fields)} * 1000 : 0;
 }
 
-// Returns the validity periods of all certificates in `pem`, ordered by their ends.
-std::vector<CertificateValidity> ValidityPeriods(const std::string& pem) {
-  std::vector<CertificateValidity> periods;
-  for (const Certificate& one : ParseCertificates(pem))
-    periods.push_back({UnixMs(X509_get0_notBefore(one.get())), UnixMs(X509_get0_notAfter(one.get()))});
-  std::sort(periods.begin(), periods.end(), [](const auto& a, const auto& b) { return a.until_ms < b.until_ms; });
-  return periods;
+CertificateInfo Describe(const X509* certificate, bool is_trusted) {
+  const Bio subject(BIO_new(BIO_s_mem()));
+  X509_NAME_print_ex(subject.get(), X509_get_subject_name(certificate), 0, XN_FLAG_RFC2253);
+  std::array<char, kMaxSubjectBytes> text{};
+  const int size = BIO_read(subject.get(), text.data(), text.size());
+  return {.subject = std::string(text.data(), static_cast<size_t>(std::max(size, 0))),
+          .from_ms = UnixMs(X509_get0_notBefore(certificate)),
+          .until_ms = UnixMs(X509_get0_notAfter(certificate)),
+          .is_trusted = is_trusted};
 }
+
+// Checks the signature too, because an authority and its successor often have the same name.
+bool HasSigned(X509* signer, X509* certificate) {
+  return X509_check_issued(signer, certificate) == X509_V_OK && X509_verify(certificate, X509_get0_pubkey(signer)) == 1;
+}
+
+// Searches for the chain of a certificate. OpenSSL's own search is of no use here, because it stops at the first
+// authority that is valid now, even if a renewed certificate of that authority follows.
+class ChainFinder {
+ public:
+  struct Chain {
+    std::vector<CertificateInfo> certificates;
+    bool complete = false;         // the chain ends with a self-signed certificate
+    int64_t until_ms = INT64_MAX;  // when the first of the certificates expires
+  };
+
+  ChainFinder(const std::vector<Certificate>& sent, const std::vector<Certificate>& trusted)
+      : sent_(sent), trusted_(trusted) {}
+
+  Chain From(X509* certificate, bool is_trusted) {
+    const bool self_signed = X509_self_signed(certificate, /*verify_signature=*/1) == 1;
+    std::optional<Chain> signers;
+    path_.push_back(certificate);
+    if (!(is_trusted && self_signed) && path_.size() < kMaxChainLength) {
+      signers = BestOfSigners(certificate, trusted_);
+      if (!signers && !self_signed) signers = BestOfSigners(certificate, sent_);
+    }
+    path_.pop_back();
+    Chain chain = signers.value_or(Chain{.certificates = {}, .complete = self_signed});
+    chain.certificates.insert(chain.certificates.begin(), Describe(certificate, is_trusted));
+    chain.until_ms = std::min(chain.until_ms, chain.certificates.front().until_ms);
+    return chain;
+  }
+
+ private:
+  std::optional<Chain> BestOfSigners(X509* certificate, const std::vector<Certificate>& candidates) {
+    std::optional<Chain> best;
+    for (const Certificate& one : candidates) {
+      const bool vouches = X509_cmp(one.get(), certificate) == 0 || HasSigned(one.get(), certificate);
+      if (!vouches || std::ranges::count(path_, one.get()) > 0) continue;
+      Chain chain = From(one.get(), &candidates == &trusted_);
+      if (!best || std::pair(chain.complete, chain.until_ms) > std::pair(best->complete, best->until_ms))
+        best = std::move(chain);
+    }
+    return best;
+  }
+
+  const std::vector<Certificate>& sent_;
+  const std::vector<Certificate>& trusted_;
+  std::vector<const X509*> path_;  // the certificates whose signers are being searched; prevents cycles
+};
 
 absl::Status UseCertificate(SSL_CTX* context, const TlsMaterial& material, const TlsFiles& files) {
   std::vector<Certificate> chain = ParseCertificates(material.certificate);
@@ -115,14 +171,22 @@ absl::Status UseCaCertificates(SSL_CTX* context, const TlsMaterial& material, co
 
 }  // namespace
 
-std::optional<CertificateValidity> ValidityOfChain(const std::string& pem) {
-  const std::vector<CertificateValidity> periods = ValidityPeriods(pem);
-  return periods.empty() ? std::nullopt : std::optional(periods.front());
+std::vector<CertificateInfo> FindChain(const std::string& certificates, const std::string& authorities) {
+  const std::vector<Certificate> sent = ParseCertificates(certificates);
+  const std::vector<Certificate> trusted = ParseCertificates(authorities);
+  if (sent.empty()) return {};
+  ChainFinder::Chain chain = ChainFinder(sent, trusted).From(sent.front().get(), /*is_trusted=*/false);
+  ERR_clear_error();
+  return std::move(chain.certificates);
 }
 
-std::optional<CertificateValidity> ValidityOfAuthorities(const std::string& pem) {
-  const std::vector<CertificateValidity> periods = ValidityPeriods(pem);
-  return periods.empty() ? std::nullopt : std::optional(periods.back());
+std::optional<CertificateInfo> FindLastToExpire(const std::string& authorities) {
+  std::optional<CertificateInfo> last;
+  for (const Certificate& one : ParseCertificates(authorities)) {
+    CertificateInfo info = Describe(one.get(), /*is_trusted=*/true);
+    if (!last || info.until_ms > last->until_ms) last = std::move(info);
+  }
+  return last;
 }
 
 absl::Status ConfigureSslContext(ssl_ctx_st* context, const TlsMaterial& material, const TlsFiles& files) {

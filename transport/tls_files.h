@@ -48,18 +48,19 @@ absl::StatusOr<std::string> ReadTlsFile(const TlsFile& file);
 // that does not match the certificate. An expired certificate is accepted, because it may be the only one available.
 absl::StatusOr<TlsMaterial> ReadTlsFiles(const TlsFiles& files);
 
-// The period in which a certificate is valid, as Unix times.
-struct CertificateValidity {
-  int64_t from_ms = 0;
-  int64_t until_ms = 0;
+struct CertificateInfo {
+  std::string subject;      // such as "CN=Example Root"
+  int64_t from_ms = 0;      // the start of the validity period, as Unix time
+  int64_t until_ms = 0;     // the end of the validity period, as Unix time
+  bool is_trusted = false;  // the certificate comes from the list of trusted authorities
 };
 
-// Returns the validity of the PEM certificate that expires first, because a chain needs all its certificates. Returns
-// nullopt if `pem` contains no certificate.
-std::optional<CertificateValidity> ValidityOfChain(const std::string& pem);
-// Returns the validity of the PEM certificate that expires last, because a list of trusted authorities may still
-// contain one that is no longer used. Returns nullopt if `pem` contains no certificate.
-std::optional<CertificateValidity> ValidityOfAuthorities(const std::string& pem);
+// Returns the chain in use: the first certificate in `certificates`, the one that has signed it, and so on. Signers are
+// looked up in the trusted `authorities`, and then in `certificates`; the chain ends where there is none. If an
+// authority has several certificates, returns the chain that is valid longest. Both arguments are in PEM format.
+std::vector<CertificateInfo> FindChain(const std::string& certificates, const std::string& authorities);
+// Returns the PEM certificate that expires last, or nullopt if `authorities` contains none.
+std::optional<CertificateInfo> FindLastToExpire(const std::string& authorities);
 
 using SslContext = std::shared_ptr<ssl_ctx_st>;
 

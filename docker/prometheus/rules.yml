@@ -124,7 +124,7 @@ groups:
           summary: "No majority of the voters is available: writes fail"
 
       - alert: RaftlyDiskNearlyFull
-        expr: max by (job, node) (raftly:health_problem{kind="disk_nearly_full"})
+        expr: max by (job, node) (raftly:health_problem{kind=~"disk_nearly_full|inodes_low"})
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -133,6 +133,28 @@ groups:
             The log needs up to 2.5 times -snapshot-log-mib, and the data directory also holds two snapshots. Check
             whether other programs fill this disk. When it is full, writes fail with status 507, and a leader steps
             down.
+
+      - alert: RaftlyStorageLost
+        expr: max by (job, node) (raftly:health_problem{kind=~"storage_lost|file_damaged"})
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.node }} has lost its data directory, or a file in it"
+          description: "Do not restart the node yet. `raftly-client ADDR health` prints the evidence and what to do."
+
+      - alert: RaftlyCannotRestart
+        expr: max by (job, node) (raftly:health_problem{kind="cannot_restart"})
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A file that {{ $labels.node }} needs to start is missing or invalid"
+
+      - alert: RaftlyProcessNearLimit
+        expr: raftly:health_problem{kind=~"descriptors_low|machine_memory_low"}
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} has the problem {{ $labels.kind }}"
 
       - alert: RaftlyDiskFull
         expr: >-
@@ -150,7 +172,9 @@ groups:
           summary: "The data of {{ $labels.node }} uses more than 80% of -memory-limit-mib"
 
       - alert: RaftlyMemoryFull
-        expr: sum by (job) (increase(raftly_proposals_total{outcome="memory_full"}[5m])) > 0
+        expr: >-
+          max by (job) (raftly:health_problem{kind="memory_full"})
+          or sum by (job) (increase(raftly_proposals_total{outcome="memory_full"}[5m])) > 0
         labels: { severity: critical }
         annotations:
           summary: "The cluster rejects writes because its data has reached -memory-limit-mib"
@@ -224,11 +248,11 @@ groups:
             larger -keep-log-mib on the other nodes it can catch up from the log instead of a snapshot.
 
       - alert: RaftlyCertificateExpires
-        expr: max by (job, node) (raftly:health_problem{kind="certificate_expires"})
+        expr: max by (job, node) (raftly:health_problem{kind=~"certificate_expires|certificate_invalid"})
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A certificate of {{ $labels.node }} expires soon or has expired"
+          summary: "A certificate of {{ $labels.node }} expires soon, has expired or is invalid"
 
       # These kinds of problem are normal for a few minutes, for example during an upgrade or a change of members.
       - alert: RaftlyDegraded

@@ -232,6 +232,47 @@ tests:
                 or the disks, a node that pauses, and a link that loses messages.
 
   # -- After five minutes, node1 reports many problems of node3. Each alert must name node3. --
+  - name: something that a member relies on is gone or used up
+    interval: 1m
+    input_series:
+      - { series: 'raftly_health_state{job="raftly",node="node1"}', values: '0x4 2x25' }
+      - { series: 'raftly_health_failures_tolerated{job="raftly",node="node1"}', values: '0x30' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="storage_lost",member="node3"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="cannot_restart",member="node2"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="descriptors_low",member="node2"}', values: '_x5 1x25' }
+      - { series: 'raftly_health_problem{job="raftly",node="node1",kind="memory_full"}', values: '_x5 1x25' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: RaftlyStorageLost }
+      - eval_time: 11m
+        alertname: RaftlyStorageLost
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node3, severity: critical }
+            exp_annotations:
+              summary: "node3 has lost its data directory, or a file in it"
+              description: >-
+                Do not restart the node yet. `raftly-client ADDR health` prints the evidence and what to do.
+      - { eval_time: 4m, alertname: RaftlyCannotRestart }
+      - eval_time: 11m
+        alertname: RaftlyCannotRestart
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node2, severity: warning }
+            exp_annotations:
+              summary: "A file that node2 needs to start is missing or invalid"
+      - { eval_time: 4m, alertname: RaftlyProcessNearLimit }
+      - eval_time: 11m
+        alertname: RaftlyProcessNearLimit
+        exp_alerts:
+          - exp_labels: { job: raftly, node: node2, kind: descriptors_low, severity: warning }
+            exp_annotations:
+              summary: "node2 has the problem descriptors_low"
+      - { eval_time: 4m, alertname: RaftlyMemoryFull }
+      - eval_time: 11m
+        alertname: RaftlyMemoryFull
+        exp_alerts:
+          - exp_labels: { job: raftly, severity: critical }
+            exp_annotations:
+              summary: "The cluster rejects writes because its data has reached -memory-limit-mib"
+
   - name: problems of a member
     interval: 1m
     input_series:
@@ -331,7 +372,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: raftly, node: node3, severity: warning }
             exp_annotations:
-              summary: "A certificate of node3 expires soon or has expired"
+              summary: "A certificate of node3 expires soon, has expired or is invalid"
       - { eval_time: 4m, alertname: RaftlyStatesDiffer }
       - eval_time: 11m
         alertname: RaftlyStatesDiffer

@@ -45,12 +45,24 @@ class File {
   // Makes all earlier writes durable. After an error the caller must not retry: the kernel may have dropped the
   // unwritten data, so a second Sync could succeed without it (Rebello et al., ATC'20).
   virtual absl::Status Sync() = 0;
+  // Checks that a restarted process would find at `path` what was written to this file. Writes and syncs still succeed
+  // after another program has deleted, renamed, replaced or shortened the file. This function then returns an error.
+  virtual absl::Status CheckStillAt(const std::string& /*path*/) { return absl::OkStatus(); }
 };
 
 // The lock on a directory. Destroying this object releases the lock.
 class FileLock {
  public:
   virtual ~FileLock() = default;
+  // Returns an error if the locked directory is no longer at its path, or is no longer writable.
+  virtual absl::Status CheckDirectory() const { return absl::OkStatus(); }
+};
+
+struct FileInfo {
+  uint64_t size = 0;
+  int64_t changed_ns = 0;  // when the file or its attributes last changed, as Unix time
+
+  bool operator==(const FileInfo&) const = default;
 };
 
 class FileSystem {
@@ -63,6 +75,10 @@ class FileSystem {
   virtual absl::StatusOr<std::string> Read(const std::string& path) = 0;
   // Returns `size` bytes of a file, beginning at `offset`. Returns fewer bytes, or none, at the end of the file.
   virtual absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) = 0;
+  // Describes a file without opening it. Returns PermissionDenied if this process may not read the file.
+  // A file system that no other program can change, such as a simulated one, may return Unimplemented. A node then does
+  // not monitor its files (raft/node/storage_monitor.h).
+  virtual absl::StatusOr<FileInfo> Stat(const std::string& /*path*/) { return absl::UnimplementedError("stat"); }
   // Asks the operating system to forget its cached copy of a file, so that the next read reaches the disk.
   virtual void DropCache(const std::string& /*path*/) {}
   // Returns the names in a directory, sorted, without "." and "..".
@@ -80,5 +96,13 @@ class FileSystem {
   // directory itself. A lock file would be less safe: if someone deleted it, a second process could take the lock.
   virtual absl::StatusOr<std::unique_ptr<FileLock>> Lock(const std::string& path) = 0;
 };
+
+// Returns an error if a file is missing, may not be read, or has fewer than `min_size` bytes.
+inline absl::Status CheckFileSize(FileSystem& files, const std::string& path, uint64_t min_size) {
+  const absl::StatusOr<FileInfo> info = files.Stat(path);
+  if (absl::IsNotFound(info.status()) || absl::IsPermissionDenied(info.status())) return info.status();
+  if (info.ok() && info->size < min_size) return absl::DataLossError(path + ": was shortened by another program");
+  return absl::OkStatus();
+}
 
 }  // namespace raftly

@@ -24,6 +24,7 @@ constexpr mode_t kFileMode = 0600;
 constexpr mode_t kDirectoryMode = 0700;
 constexpr size_t kZeroBlock = size_t{64} << 10;
 constexpr char kLockedPayload[] = "raftly/locked";
+constexpr size_t kSampleBytes = 32;
 
 absl::StatusCode CodeOf(int error) {
   switch (error) {
@@ -103,25 +104,56 @@ absl::StatusOr<std::string> ReadAt(int fd, const std::string& path, uint64_t off
   return contents;
 }
 
+// Returns false and sets errno if the permissions or a read-only file system forbid the access. Other errors do not
+// count, because a sandbox may reject the system call itself.
+bool MayAccess(const std::string& path, int mode) {
+  return faccessat(AT_FDCWD, path.c_str(), mode, AT_EACCESS) == 0 || (errno != EACCES && errno != EROFS);
+}
+
+// Returns an error unless `path` leads to the open file `fd`, and this process may use it as `access_mode` says. An
+// inode number is not reused while its file is open, so the comparison cannot be deceived.
+absl::StatusOr<struct stat> StatIfSameFile(int fd, const std::string& path, int access_mode) {
+  struct stat opened {};
+  struct stat named {};
+  if (stat(path.c_str(), &named) != 0 || fstat(fd, &opened) != 0) return ErrorAt(path, "stat");
+  if (named.st_dev != opened.st_dev || named.st_ino != opened.st_ino)
+    return absl::NotFoundError(absl::StrCat(path, ": was replaced, unmounted or hidden by a mount"));
+  if (!MayAccess(path, access_mode)) return ErrorAt(path, "access");
+  return opened;
+}
+
+// The first bytes of a write to a file.
+struct WriteSample {
+  uint64_t offset = 0;
+  std::string bytes;
+};
+
 class PosixFile : public File {
  public:
   PosixFile(std::string path, Descriptor fd, uint64_t size)
-      : path_(std::move(path)), fd_(std::move(fd)), zeroed_(size) {}
+      : path_(std::move(path)), fd_(std::move(fd)), zeroed_(size), size_(size) {}
 
   absl::Status WriteAt(uint64_t offset, std::string_view data) override {
     absl::Status status = WriteAllAt(fd_.get(), path_, offset, data);
-    if (status.ok()) ZeroAhead(offset + data.size());
-    return PermanentError(status);
+    if (!status.ok()) return PermanentError(status);
+    size_ = std::max<uint64_t>(size_, offset + data.size());
+    if (offset < checked_write_.offset + checked_write_.bytes.size()) checked_write_ = {};
+    last_write_.offset = offset;
+    last_write_.bytes = data.substr(0, kSampleBytes);
+    ZeroAhead(offset + data.size());
+    return absl::OkStatus();
   }
 
   absl::Status Reserve(uint64_t from, uint64_t to) override {
     if (from >= to) return absl::OkStatus();
     struct stat info {};
     if (fstat(fd_.get(), &info) != 0) return ErrorAt(path_, "stat");
+    const auto before = static_cast<uint64_t>(info.st_size);
+    shortened_ |= before < size_;
     absl::Status status = Allocate(from, to);
+    if (status.ok()) size_ = std::max(size_, to);
     if (status.ok() || !absl::IsResourceExhausted(status)) return status;
     // A failed allocation may still have enlarged the file. Restore the old size, so other files can use the space.
-    const auto before = static_cast<uint64_t>(info.st_size);
     if (fstat(fd_.get(), &info) == 0 && static_cast<uint64_t>(info.st_size) == before) return status;
     if (absl::Status undone = Truncate(before); !undone.ok()) return PermanentError(undone);
     return status;
@@ -131,6 +163,8 @@ class PosixFile : public File {
     resized_ = true;
     zeroed_ = std::min(zeroed_, size);
     allocated_ = std::min(allocated_, size);
+    size_ = size;
+    last_write_ = checked_write_ = {};
     if (ftruncate(fd_.get(), static_cast<off_t>(size)) != 0) return ErrorAt(path_, "truncate");
     return absl::OkStatus();
   }
@@ -146,6 +180,22 @@ class PosixFile : public File {
   absl::Status Sync() override {
     const bool resized = std::exchange(resized_, false);
     if ((resized ? fsync(fd_.get()) : fdatasync(fd_.get())) != 0) return PermanentError(ErrorAt(path_, "sync"));
+    return absl::OkStatus();
+  }
+
+  absl::Status CheckStillAt(const std::string& path) override {
+    const absl::StatusOr<struct stat> info = StatIfSameFile(fd_.get(), path, R_OK | W_OK);
+    if (!info.ok()) return info.status();
+    if (shortened_ || static_cast<uint64_t>(info->st_size) < size_)
+      return absl::DataLossError(absl::StrCat(path, ": was shortened by another program"));
+    // Copying an older version over the file keeps its inode, and often its size. But it undoes a recent write.
+    for (const WriteSample* sample : {&checked_write_, &last_write_}) {
+      const absl::StatusOr<std::string> found = ReadAt(fd_.get(), path, sample->offset, sample->bytes.size());
+      if (!found.ok()) return found.status();
+      if (*found != sample->bytes)
+        return absl::DataLossError(absl::StrCat(path, ": was overwritten by another program"));
+    }
+    checked_write_ = last_write_;
     return absl::OkStatus();
   }
 
@@ -194,14 +244,23 @@ class PosixFile : public File {
   // before the offset may hold data and must not be zeroed.
   uint64_t zeroed_;
   uint64_t allocated_ = 0;  // end of the space that Reserve has allocated
+
+  // With the following fields, CheckStillAt notices changes by other programs.
+  uint64_t size_;           // the size that the file should have
+  bool shortened_ = false;  // Reserve has found the file too short, and has then extended it
+  WriteSample last_write_;
+  WriteSample checked_write_;  // the last write before the previous check; empty if we have overwritten it since
 };
 
 // The lock on a directory. The kernel releases it when the descriptor is closed, and also if the process dies.
 class PosixLock : public FileLock {
  public:
-  explicit PosixLock(Descriptor fd) : fd_(std::move(fd)) {}
+  PosixLock(std::string path, Descriptor fd) : path_(std::move(path)), fd_(std::move(fd)) {}
+
+  absl::Status CheckDirectory() const override { return StatIfSameFile(fd_.get(), path_, R_OK | W_OK | X_OK).status(); }
 
  private:
+  const std::string path_;
   const Descriptor fd_;
 };
 
@@ -237,6 +296,13 @@ class PosixFileSystem : public FileSystem {
     struct stat info {};
     if (fstat(fd->get(), &info) != 0) return ErrorAt(path, "stat");
     return ReadAt(fd->get(), path, 0, static_cast<uint64_t>(info.st_size));
+  }
+
+  absl::StatusOr<FileInfo> Stat(const std::string& path) override {
+    struct stat info {};
+    if (stat(path.c_str(), &info) != 0) return ErrorAt(path, "stat");
+    if (!MayAccess(path, R_OK)) return ErrorAt(path, "access");
+    return FileInfo{static_cast<uint64_t>(info.st_size), info.st_ctim.tv_sec * 1'000'000'000 + info.st_ctim.tv_nsec};
   }
 
   void DropCache(const std::string& path) override {
@@ -316,7 +382,7 @@ class PosixFileSystem : public FileSystem {
       return locked;
     }
     if (result != 0) return ErrorAt(path, "lock");
-    return std::make_unique<PosixLock>(*std::move(fd));
+    return std::make_unique<PosixLock>(path, *std::move(fd));
   }
 
  private:

@@ -60,6 +60,7 @@ void RaftNode::Impl::TransferLeadership(NodeId to, Time deadline,
 }
 
 void RaftNode::Impl::ProposeHere(RequestId id, std::string command, Effect effect, uint32_t features) {
+  if (core_->role() == Role::kLeader && WaitsForLostFile()) return pending_.Complete(id, FileLostError());
   if (core_->role() == Role::kLeader && features != 0) {
     if (absl::Status status = CheckFeatures(features); !status.ok()) return pending_.Complete(id, std::move(status));
   }

@@ -87,6 +87,7 @@ void RaftNode::Impl::MaybeTakeSnapshot() {
       self->snapshot_schedule_.OnFailed(self->environment_.loop.Now());
       if (required) self->snapshot_schedule_.Require(self->applier_->applied());
     } else if (!self->halted_) {
+      if (!self->snapshot_schedule_.has_required()) self->file_damage_ = {};
       self->OnSnapshotTaken(*taken);
     }
     for (auto& done : requests) {

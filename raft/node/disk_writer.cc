@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "raft/node/errors.h"
+
 namespace raftly {
 
 DiskWriter::DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Duration space_retry, NodeObserver* observer,
@@ -140,6 +142,21 @@ void DiskWriter::RetireSegment(uint64_t sequence, absl::Status why) {
   });
 }
 
+void DiskWriter::CheckFiles(absl::AnyInvocable<void()> usable) {
+  environment_.disk.Post([self = shared_from_this(), usable = std::move(usable)]() mutable {
+    if (self->finished_) return;
+    const absl::StatusOr<std::vector<LostLogFile>> lost = self->wal_->CheckFiles();
+    if (!lost.ok()) return self->Fail(StorageLostError(lost.status()));
+    for (const LostLogFile& file : *lost) {
+      self->callbacks_.corrupt({.place = file.through ? Corruption::Place::kLog : Corruption::Place::kMetadata,
+                                .why = file.why,
+                                .through = file.through.value_or(Index{}),
+                                .lost = true});
+    }
+    usable();
+  });
+}
+
 void DiskWriter::ReportSpace(DiskSpace space) {
   if (std::exchange(space_, space) != space) callbacks_.space(space);
 }
@@ -156,8 +173,11 @@ void DiskWriter::RetryLater() {
 
 void DiskWriter::Fail(const absl::Status& status) {
   finished_ = true;
-  if (observer_ != nullptr) observer_->OnFatal(status);
-  callbacks_.failed(status);
+  // A write can fail because the directory is gone or read-only before CheckFiles has noticed that.
+  const absl::Status directory = wal_->CheckDirectory();
+  const absl::Status why = directory.ok() ? status : StorageLostError(directory);
+  if (observer_ != nullptr) observer_->OnFatal(why);
+  callbacks_.failed(why);
 }
 
 void DiskWriter::Close(absl::AnyInvocable<void()> closed) {

@@ -47,6 +47,9 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   // Call this when log file number `sequence` is found to be corrupt. Stops writing to that file, and calls
   // Callbacks::corrupt. Does nothing if compaction has already deleted the file. Thread-safe.
   void RetireSegment(uint64_t sequence, absl::Status why);
+  // Looks for lost files (Wal::CheckFiles), and reports them to Callbacks::corrupt. If the log can still be written,
+  // then runs `usable` on the disk executor. Otherwise fails with StorageLostError. Thread-safe.
+  void CheckFiles(absl::AnyInvocable<void()> usable);
   // Completes the queued writes and closes the log. Then runs `closed` on the disk executor. Do not call Push after
   // this.
   void Close(absl::AnyInvocable<void()> closed);

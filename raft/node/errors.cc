@@ -10,6 +10,7 @@ namespace {
 constexpr char kLeaderPayload[] = "raftly/leader";
 constexpr char kDiskFullPayload[] = "raftly/disk-full";
 constexpr char kMemoryFullPayload[] = "raftly/memory-full";
+constexpr char kStorageLostPayload[] = "raftly/storage-lost";
 
 }  // namespace
 
@@ -81,6 +82,10 @@ absl::Status CorruptStateError() {
   return absl::UnavailableError("this node has found corrupt data and waits for a snapshot; use another node");
 }
 
+absl::Status FileLostError() {
+  return absl::AbortedError("the leader has lost a file, and accepts no writes until it has replaced it; try again");
+}
+
 absl::Status RepairingError() {
   return absl::FailedPreconditionError(
       "this node is repairing its corrupt log or snapshot, and accepts no requests until it has finished");
@@ -99,6 +104,14 @@ NodeId LeaderHint(const absl::Status& status) {
 
 bool IsDiskFull(const absl::Status& status) { return status.GetPayload(kDiskFullPayload).has_value(); }
 bool IsMemoryFull(const absl::Status& status) { return status.GetPayload(kMemoryFullPayload).has_value(); }
+
+absl::Status StorageLostError(const absl::Status& cause) {
+  absl::Status status = absl::InternalError(cause.message());
+  status.SetPayload(kStorageLostPayload, absl::Cord("1"));
+  return status;
+}
+
+bool IsStorageLost(const absl::Status& status) { return status.GetPayload(kStorageLostPayload).has_value(); }
 
 absl::Status PeerRejectedError(const std::string& why) { return absl::FailedPreconditionError(why); }
 

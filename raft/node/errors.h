@@ -43,6 +43,7 @@ absl::Status MemoryFullError(const NodeId& node, uint64_t limit);
 absl::Status MemoryFullError(const std::string& message);
 absl::Status RepairingError();
 absl::Status CorruptStateError();
+absl::Status FileLostError();
 absl::Status StoppingError();
 absl::Status TimedOutError();
 
@@ -50,6 +51,10 @@ absl::Status TimedOutError();
 NodeId LeaderHint(const absl::Status& status);
 bool IsDiskFull(const absl::Status& status);
 bool IsMemoryFull(const absl::Status& status);
+
+// The fatal error of a node whose writes would no longer survive a restart (raft/node/storage_monitor.h).
+absl::Status StorageLostError(const absl::Status& cause);
+bool IsStorageLost(const absl::Status& status);
 
 absl::Status PeerRejectedError(const std::string& why);
 bool IsPeerRejected(const absl::Status& status);

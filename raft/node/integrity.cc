@@ -27,10 +27,12 @@ void RaftNode::Impl::OnCorruption(const Corruption& corruption) {
       StepCore(environment_.loop.Now(), StateCorrupted{});
       break;
     case Corruption::Place::kLog:
-      if (!corrupt_segments_.insert(corruption.through).second) return;
+      if (!corrupt_segments_.insert(corruption.through).second && !corruption.lost) return;
       [[fallthrough]];
     case Corruption::Place::kSnapshot:
-      snapshot_schedule_.Require(std::max(corruption.through, core_->snapshot().index));
+      OnFileDamaged(corruption);
+      break;
+    case Corruption::Place::kMetadata:
       break;
   }
   if (observer_ != nullptr) observer_->OnCorruption(corruption);
@@ -38,6 +40,36 @@ void RaftNode::Impl::OnCorruption(const Corruption& corruption) {
 }
 
 // ---- Corrupt files -------------------------------------------------------------------------------------------------
+
+void RaftNode::Impl::StartStorageMonitor() {
+  if (halted_ || !files_may_vanish_) return;
+  const auto save_identity = [&loop = environment_.loop, weak = weak_from_this()] {
+    loop.Post([weak] {
+      if (const auto self = weak.lock(); self != nullptr && !self->halted_) self->SaveIdentity();
+    });
+  };
+  storage_monitor_ =
+      std::make_shared<StorageMonitor>(environment_, config_.data_dir, identity_.identity(), disk_, snapshots_,
+                                       StorageMonitor::Callbacks{NewCorruptionHandler(), save_identity});
+  storage_monitor_->Start();
+}
+
+void RaftNode::Impl::OnFileDamaged(const Corruption& corruption) {
+  const Index snapshot = core_->snapshot().index;
+  snapshot_schedule_.Require(std::max(corruption.through, snapshot));
+  file_damage_.why = std::string(corruption.why.message());
+  if (!corruption.lost || corruption.through < snapshot) return;
+  file_damage_.lost_through = std::max(file_damage_.lost_through.value_or(Index{}), corruption.through);
+  // A large snapshot takes time. If another node can lead, clients need not wait for it.
+  if (core_->role() == Role::kLeader)
+    TransferLeadership({}, environment_.loop.Now() + config_.call_timeout, [](const absl::StatusOr<NodeId>&) {});
+}
+
+// Whether this node must reject commands, because it could not start from its own files until a snapshot has replaced a
+// lost one. After a truncation, the log may be too short for that snapshot. It then has to grow first.
+bool RaftNode::Impl::WaitsForLostFile() const {
+  return file_damage_.lost_through && core_->log().last().index >= *file_damage_.lost_through;
+}
 
 // Deletes the corrupt log files whose entries the new snapshot covers, and all older log files. Updates `taken` so that
 // the Raft core drops the deleted entries too, even if a lagging peer still needs them.

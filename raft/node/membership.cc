@@ -120,6 +120,7 @@ void RaftNode::Impl::FillPeerStatus(const NodeId& peer, const Progress& progress
   peer_status.id = peer;
   peer_status.last_contact = progress.last_contact();
   peer_status.match = progress.match();
+  peer_status.memory_limit = memory_budget_.LimitOf(peer);
   peer_status.progress = progress.snapshot_transfer()                      ? Kind::kSnapshot
                          : progress.state() != Progress::State::kReplicate ? Kind::kProbe
                                                                            : Kind::kReplicate;

@@ -20,6 +20,10 @@ class MemoryBudget {
   // Records how many bytes of memory `node` allows for the replicated state; 0 means unlimited. The limit stays in
   // force while `node` is down, so that the state still fits in its memory when it restarts.
   void SetLimit(const NodeId& node, uint64_t limit) { limits_[node] = limit; }
+  uint64_t LimitOf(const NodeId& node) const {
+    const auto found = limits_.find(node);
+    return found == limits_.end() ? 0 : found->second;
+  }
 
   // Checks that a new command fits within every voter's memory limit. `state_bytes` is the size of the current state.
   // `pending_bytes` is the size of all commands that are not applied yet, including the new one.

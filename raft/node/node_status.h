@@ -31,9 +31,10 @@ struct PeerStatus {
   bool reachable = false;  // the peer has replied within the last election timeout
   // The leader has just begun to send messages to the peer, so it is not known yet whether the peer is reachable.
   bool awaiting_first_reply = false;
-  bool caught_up = false;    // the peer has nearly the whole log; a learner can then become a voter
-  std::string version = {};  // version of the peer's program; empty: not reported yet
-  Time last_contact = {};    // when the peer last replied; valid if it is reachable
+  bool caught_up = false;     // the peer has nearly the whole log; a learner can then become a voter
+  std::string version = {};   // version of the peer's program; empty: not reported yet
+  Time last_contact = {};     // when the peer last replied; valid if it is reachable
+  uint64_t memory_limit = 0;  // the peer's NodeLimits::memory_bytes; 0: no limit, or not reported yet
 
   bool operator==(const PeerStatus&) const = default;
 };
@@ -93,6 +94,11 @@ struct NodeStatus {
   // Why this node and a peer refuse each other's messages, for example because they belong to different clusters. Empty
   // if this has not happened in the last 10 s.
   std::string error = {};
+  // Describes a lost or corrupt log file or snapshot, until a new snapshot has replaced it. Otherwise empty.
+  std::string file_damage = {};
+  // Why the node has lost its storage (see IsStorageLost); empty if it has not. Such a node has stopped for good, so it
+  // reports that it is a follower without a leader.
+  std::string storage_error = {};
 };
 
 }  // namespace raftly

@@ -34,11 +34,13 @@ struct RepairEvent {
 
 // Describes corrupt or unreadable data that a running node has found. For the repair, see raft/node/integrity.cc.
 struct Corruption {
-  enum class Place { kState, kLog, kSnapshot };
+  // kMetadata means the identity file or raft.end. The node simply writes these files again.
+  enum class Place { kState, kLog, kSnapshot, kMetadata };
   Place place = Place::kState;
   absl::Status why;
   // If a log or snapshot file is corrupt: the log index that a new snapshot must cover in order to replace that file.
   Index through = {};
+  bool lost = false;  // another program has deleted, replaced or shortened the file
 };
 // Reports corruption to the node. May be called from any thread.
 using CorruptionHandler = std::function<void(Corruption)>;
@@ -114,7 +116,8 @@ class NodeObserver {
   // Called on any thread when a proposal has its result. `took` is the time since the client proposed it.
   virtual void OnProposalCompleted(const absl::Status&, Duration /*took*/) {}
   // Reports that a fatal error, such as a failed disk, has stopped the node. The status is AlreadyExists if this
-  // process was started from a copy of a running node's data directory. Called on the disk executor or the event loop.
+  // process was started from a copy of a running node's data directory. If the data directory has disappeared or has
+  // become read-only, IsStorageLost is true (errors.h). Called on the disk executor or the event loop.
   virtual void OnFatal(const absl::Status&) {}
 };
 

@@ -32,6 +32,10 @@ class PublishedStatus {
     status_.error = error;
     error_until_ = now + kErrorShownFor;
   }
+  void ShowStorageError(std::string_view error) {
+    MutexLock lock(mutex_);
+    status_.storage_error = error;
+  }
   // Sets the log from which Get() takes NodeStatus::log_bytes. Pass null while no log is open.
   void SetLog(std::shared_ptr<const DiskWriter> log) {
     MutexLock lock(mutex_);
@@ -44,6 +48,11 @@ class PublishedStatus {
     const uint64_t log_bytes = wal_stats().end;
     MutexLock lock(mutex_);
     NodeStatus status = status_;
+    if (!status.storage_error.empty()) {
+      status.role = Role::kFollower;
+      status.leader.clear();
+      status.peers.clear();
+    }
     status.last_applied = std::min(applied, status.commit_index);
     status.log_bytes = log_bytes;
     status.catching_up = !catch_up_target_ || applied < *catch_up_target_;

@@ -71,6 +71,7 @@ void RaftNode::Impl::Halt(const absl::Status& why) {
   if (std::exchange(halted_, true)) return;
   if (repair_ != nullptr) repair_->Stop();
   if (scrubber_ != nullptr) std::exchange(scrubber_, nullptr)->Stop();
+  storage_monitor_.reset();
   snapshots_->Stop();
   std::vector<Item> unhandled = inbox_.Close();
   pending_.FailAll(absl::UnavailableError(why.message()));
@@ -380,6 +381,7 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.members_index = member_table_.index();
   status.log_since_snapshot = log_sizes_.bytes_since_snapshot();
   status.state_corrupt = state_corrupt_;
+  status.file_damage = file_damage_.why;
   status.state_differs_from.assign(state_differs_from_.begin(), state_differs_from_.end());
   status.peers.resize(core_->progress().size());
   status.snapshot_transfers.clear();

@@ -8,6 +8,9 @@
 // RaftNode combines the protocol (raft/core/raft_core.h) with a clock, a disk, a network and a state machine. These
 // come from the caller (Environment), so the same class runs in production, in tests and in the simulator.
 //
+// A node stops if its disk fails, and within a second if its data directory disappears (raft/node/storage_monitor.h).
+// NodeObserver::OnFatal reports both.
+//
 // Threads: every method may be called from any thread, unless its comment says otherwise.
 //
 // Results: each `done` callback runs exactly once, on any thread, possibly before the method returns. It must not

@@ -31,6 +31,7 @@
 #include "raft/node/scrubber.h"
 #include "raft/node/snapshot_schedule.h"
 #include "raft/node/snapshots.h"
+#include "raft/node/storage_monitor.h"
 #include "raft/storage/address_changes.h"
 
 namespace raftly {
@@ -227,6 +228,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   // These functions are defined in integrity.cc.
   CorruptionHandler NewCorruptionHandler();
   void OnCorruption(const Corruption& corruption);
+  void StartStorageMonitor();
+  void OnFileDamaged(const Corruption& corruption);
+  bool WaitsForLostFile() const;
   void DeleteCorruptSegments(SnapshotTaken& taken);
   void RequireSnapshotForPeers();
   void CheckStateReplacement(Time now);
@@ -272,6 +276,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
     std::optional<LogTruncated> truncation;
   };
   StartReport start_report_;
+  bool files_may_vanish_ = false;  // false if the file system is simulated; see FileSystem::Stat
 
   // The following fields are used only on the node's event loop.
   std::shared_ptr<Repair> repair_;
@@ -291,6 +296,14 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   std::shared_ptr<Scrubber> scrubber_;
   // One index per corrupt log file. Compacting the log up to that index deletes the file.
   std::set<Index> corrupt_segments_;
+  std::shared_ptr<StorageMonitor> storage_monitor_;
+  // Describes the damaged log files and snapshots, until a new snapshot has replaced all of them.
+  struct FileDamage {
+    std::string why;
+    // Set if a lost file is needed for a restart: the index that the new snapshot must cover.
+    std::optional<Index> lost_through;
+  };
+  FileDamage file_damage_;
   bool state_corrupt_ = false;  // see NodeStatus::state_corrupt
   // Since when this node has been leading with a corrupt state machine; kNever if it is not doing so.
   Time corrupt_leader_since_ = kNever;

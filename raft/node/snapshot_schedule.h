@@ -31,6 +31,7 @@ class SnapshotSchedule {
   // Forces a new snapshot once the entry at `index` is applied, for example to replace a corrupt file. This works even
   // if automatic snapshots are disabled. An existing snapshot never satisfies the request.
   void Require(Index index) { required_.insert(index); }
+  bool has_required() const { return !required_.empty(); }
   // Returns true if a snapshot that was requested with Require() is due now. The request is then forgotten, so the
   // caller must create the snapshot.
   bool TakeRequired(Time now, Index applied) {

@@ -194,6 +194,17 @@ void Snapshots::Prune(std::set<Index> needed, size_t retained, absl::AnyInvocabl
       });
 }
 
+void Snapshots::CheckFiles() {
+  if (stopping_) return;
+  for (const Index index : std::vector(store_.indexes())) {
+    absl::Status status = store_.CheckFile(index);
+    if (status.ok()) continue;
+    store_.Quarantine(index).IgnoreError();
+    on_corruption_({.place = Corruption::Place::kSnapshot, .why = std::move(status), .through = index, .lost = true});
+  }
+  store_.RestoreMissingReserve();
+}
+
 // ---- Receiving a snapshot ------------------------------------------------------------------------------------------
 
 void Snapshots::Store(InstallSnapshotRequest chunk, std::string cluster_id, EagerLoad eager_load,

@@ -105,6 +105,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // Reads and verifies a part of a snapshot file. A corrupt file is reported and renamed, so that it is never read
   // again. Called on the snapshots executor.
   absl::StatusOr<std::string> ReadVerified(const Range& range);
+  // Reports snapshot files that another program has deleted or shortened. Called on the snapshots executor.
+  void CheckFiles();
   // Gives access to the snapshot files. Call it on the executor that reads and writes those files.
   const SnapshotStore& store() const { return store_; }
 

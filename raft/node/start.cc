@@ -17,6 +17,7 @@ constexpr Duration kFullDiskRetry = std::chrono::seconds(1);
 
 absl::Status RaftNode::Impl::Start() {
   start_report_.started_at = environment_.loop.Now();
+  files_may_vanish_ = !absl::IsUnimplemented(environment_.files.Stat(config_.data_dir).status());
   snapshots_->SetCorruptionHandler(NewCorruptionHandler());
   absl::StatusOr<DirectoryContents> found = ReadDirectory();
   if (!found.ok()) return found.status();
@@ -175,6 +176,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
           .corrupt = NewCorruptionHandler(),
           .failed =
               [this](const absl::Status& why) {
+                if (IsStorageLost(why)) published_.ShowStorageError(std::string(why.message()));
                 environment_.loop.Post([self = shared_from_this(), why] { self->Halt(why); });
               },
       });
@@ -194,6 +196,7 @@ void RaftNode::Impl::StartParticipating() {
     scrubber_ = std::make_shared<Scrubber>(environment_, config_.scrub_interval, disk_, snapshots_, observer_);
     scrubber_->Start();
   }
+  StartStorageMonitor();
   for (const NodeId& peer : core_->configuration().OtherMembers(config_.core.self)) ProbePeerIdentity(peer);
   ProcessOutput();
 }

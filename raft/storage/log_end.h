@@ -49,6 +49,7 @@ class LogEndWriter {
 
   // Stores `end` durably in place of the older record. After an error, the writer must not be used again.
   absl::Status Write(const LogEnd& end);
+  absl::Status CheckStillAt(const std::string& path) { return file_->CheckStillAt(path); }
 
  private:
   LogEndWriter(std::unique_ptr<File> file, int newest_slot) : file_(std::move(file)), newest_slot_(newest_slot) {}

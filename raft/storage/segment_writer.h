@@ -47,6 +47,7 @@ class SegmentWriter {
   // Frees the unused, preallocated space at the end of the file. After the last Append(), the caller must have called
   // Sync().
   absl::Status ReleasePreallocation();
+  absl::Status CheckStillAt(const std::string& path) { return file_->CheckStillAt(path); }
 
   uint64_t end() const { return end_; }            // where the records in the file end
   uint64_t reserved() const { return reserved_; }  // size of the file, including preallocated space

@@ -58,7 +58,18 @@ absl::Status SnapshotStore::List() {
     if (const auto index = IndexOf(name)) indexes_.push_back(*index);
   }
   std::sort(indexes_.begin(), indexes_.end());
+  for (const Index index : indexes_) RememberSize(index);
   return absl::OkStatus();
+}
+
+void SnapshotStore::RememberSize(Index index) {
+  std::erase_if(sizes_, [this](const auto& one) { return !std::ranges::binary_search(indexes_, one.first); });
+  if (const absl::StatusOr<FileInfo> info = files_.Stat(PathOf(index)); info.ok()) sizes_[index] = info->size;
+}
+
+absl::Status SnapshotStore::CheckFile(Index index) const {
+  const auto size = sizes_.find(index);
+  return CheckFileSize(files_, PathOf(index), size == sizes_.end() ? 0 : size->second);
 }
 
 absl::Status SnapshotStore::Open() {
@@ -76,6 +87,10 @@ void SnapshotStore::RestoreReserve() {
   for (uint64_t bytes = reserve_bytes_; file.ok() && bytes > 0; bytes = bytes * 7 / 8) {
     if ((*file)->Reserve(0, bytes).ok()) return (*file)->Truncate(bytes).IgnoreError();
   }
+}
+
+void SnapshotStore::RestoreMissingReserve() {
+  if (absl::IsNotFound(files_.Stat(ReservePath()).status())) RestoreReserve();
 }
 
 absl::Status SnapshotStore::RemoveFilesEndingWith(std::string_view suffix) {
@@ -123,6 +138,7 @@ absl::Status SnapshotStore::RenameIntoPlace(const std::string& temporary, Index 
   if (absl::Status status = files_.SyncDirectory(directory_); !status.ok()) return status;
   const auto position = std::lower_bound(indexes_.begin(), indexes_.end(), index);
   if (position == indexes_.end() || *position != index) indexes_.insert(position, index);
+  RememberSize(index);
   return absl::OkStatus();
 }
 

@@ -76,12 +76,17 @@ class SnapshotStore {
   // has renamed the file.
   absl::StatusOr<std::string> ReadReceived(Index index, uint64_t offset, uint64_t size) const;
 
+  // Checks, without reading the snapshot, that its file still exists and was not shortened.
+  absl::Status CheckFile(Index index) const;
+
   // Deletes all snapshots except the newest `retained` ones and those in `needed`.
   // If disk space is short, set `retained` below kRetainedSnapshots. This also deletes the corrupt snapshots that
   // Quarantine() has kept for inspection.
   absl::Status Prune(const std::set<Index>& needed = {}, size_t retained = kRetainedSnapshots);
   // Sets disk space aside for the next snapshot. On a full disk this may be less than `reserve_bytes`.
   void RestoreReserve();
+  // Calls RestoreReserve if another program has deleted the file that holds the space.
+  void RestoreMissingReserve();
   // Renames the file of a corrupt snapshot, so that it is not loaded again but can still be examined.
   absl::Status Quarantine(Index index);
 
@@ -96,6 +101,7 @@ class SnapshotStore {
   std::string ReceivedPathOf(Index index) const;
   std::string ReservePath() const { return directory_ + "/snapshot.reserve"; }
   absl::Status RemoveFilesEndingWith(std::string_view suffix);
+  void RememberSize(Index index);
   absl::Status RenameIntoPlace(const std::string& temporary, Index index);
 
   FileSystem& files_;
@@ -105,6 +111,7 @@ class SnapshotStore {
   bool writing_ = false;  // whether a Writer exists
   bool receiver_has_reserve_ = false;
   std::vector<Index> indexes_;
+  std::map<Index, uint64_t> sizes_;  // the size of each snapshot's file when it was written or first listed
   // For each `reader` name passed to ReadVerified(): how much of the snapshot file has been verified so far.
   std::map<std::string, Verification> verifications_;
 };

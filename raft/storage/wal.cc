@@ -24,8 +24,10 @@ constexpr uint64_t kMarkersPerBatch = 2;
 struct ClosedSegment {
   uint64_t sequence = 0;
   std::string path;
-  Index last;          // index of the log's last entry when this segment was completed
-  uint64_t bytes = 0;  // where the records end; after a crash, preallocated zeros can follow
+  Index last;              // index of the log's last entry when this segment was completed
+  uint64_t bytes = 0;      // where the records end; after a crash, preallocated zeros can follow
+  absl::Status loss = {};  // how the file was lost, if it was
+  bool loss_reported = false;
 };
 
 class SegmentedWal : public Wal {
@@ -62,11 +64,16 @@ class SegmentedWal : public Wal {
   absl::StatusOr<Entries> Read(Index from, size_t max_entries, size_t max_bytes, uint64_t* corrupt_segment) override;
   std::vector<WalSegment> Segments() const override;
   std::optional<Index> RetireSegment(uint64_t sequence) override;
+  absl::Status CheckDirectory() const override { return lock_->CheckDirectory(); }
+  absl::StatusOr<std::vector<LostLogFile>> CheckFiles() override;
   WalStats stats() const override { return {end_, reserved_, segments_}; }
 
  private:
   wal::LogEnd CurrentEnd() const { return {sequence_, file_->end(), wal::EncodeSummary(hard_state_, last_)}; }
   absl::Status RecordEnd();
+  absl::Status ReplaceEndFile();
+  absl::Status LeaveLostSegment();
+  std::optional<LostLogFile> FindLostClosedSegment();
   absl::Status RemoveClosedSegments(Index through);
   bool ShouldStartSegment() const;
   absl::Status StartSegment(wal::SegmentHeader segment);
@@ -202,8 +209,10 @@ absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
     closed_segments_.clear();
     entry_offsets_.Clear();
   } else {
+    // Only an open file can be checked exactly, so this is the last chance.
+    absl::Status loss = file_->CheckStillAt(path_);
     if (absl::Status status = file_->ReleasePreallocation(); !status.ok()) return status;
-    closed_segments_.push_back({sequence_, path_, last_.index, file_->end()});
+    closed_segments_.push_back({sequence_, path_, last_.index, file_->end(), std::move(loss)});
   }
   entry_offsets_.StartSegment(segment.sequence);
   file_ = *std::move(writer);
@@ -295,6 +304,54 @@ std::optional<Index> SegmentedWal::RetireSegment(uint64_t sequence) {
   if (sequence != sequence_) return std::nullopt;
   retired_ = sequence;
   return std::max(through, last_.index);
+}
+
+// ---- Lost files ----------------------------------------------------------------------------------------------------
+
+absl::StatusOr<std::vector<LostLogFile>> SegmentedWal::CheckFiles() {
+  const absl::Status end_loss = end_writer_ ? end_writer_->CheckStillAt(wal::LogEndPath(directory_)) : absl::OkStatus();
+  const absl::Status segment_loss = file_->CheckStillAt(path_);
+  // Check the directory after its files, so that a lost directory is never mistaken for lost files.
+  if (absl::Status status = CheckDirectory(); !status.ok()) return status;
+  const auto give_up = [this](const absl::Status& loss, const absl::Status& why) {
+    return file_->Fail(absl::InternalError(absl::StrCat(loss.message(), "; cannot replace the file: ", why.message())));
+  };
+  std::vector<LostLogFile> lost;
+  if (!end_loss.ok()) {
+    if (absl::Status status = ReplaceEndFile(); !status.ok()) return give_up(end_loss, status);
+    lost.push_back({end_loss, std::nullopt});
+  }
+  if (!segment_loss.ok()) {
+    if (absl::Status status = LeaveLostSegment(); !status.ok()) return give_up(segment_loss, status);
+    if (closed_segments_.empty()) lost.push_back({segment_loss, last_.index});
+  }
+  if (std::optional<LostLogFile> segment = FindLostClosedSegment()) lost.push_back(*std::move(segment));
+  return lost;
+}
+
+absl::Status SegmentedWal::ReplaceEndFile() {
+  end_writer_.reset();  // frees the space of a deleted file
+  const absl::Status removed = files_.Remove(wal::LogEndPath(directory_));
+  return removed.ok() ? StartRecordingEnd() : removed;
+}
+
+// Continues the log in a new file. Unless the lost segment had no entries, it becomes a closed segment.
+absl::Status SegmentedWal::LeaveLostSegment() {
+  if (closed_segments_.empty() && path_ == wal::SegmentPath(directory_, last_.index + 1)) return ResetTo(last_);
+  retired_ = sequence_;
+  if (!ShouldStartSegment()) return absl::AlreadyExistsError("the name of the next segment is taken");
+  return UpdateStatsAndReturn(StartSegment({.sequence = sequence_ + 1, .previous = last_}));
+}
+
+// Returns only the newest lost segment, because the compaction that deletes it deletes all older ones too.
+std::optional<LostLogFile> SegmentedWal::FindLostClosedSegment() {
+  for (auto segment = closed_segments_.rbegin(); segment != closed_segments_.rend(); ++segment) {
+    if (segment->loss.ok()) segment->loss = CheckFileSize(files_, segment->path, segment->bytes);
+    if (segment->loss.ok()) continue;
+    if (std::exchange(segment->loss_reported, true)) break;
+    return LostLogFile{segment->loss, RetireSegment(segment->sequence)};
+  }
+  return std::nullopt;
 }
 
 // ---- Reading back --------------------------------------------------------------------------------------------------

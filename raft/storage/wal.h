@@ -66,6 +66,13 @@ struct WalSegment {
   uint64_t bytes = 0;
 };
 
+// A file of the log that another program has deleted, replaced or shortened.
+struct LostLogFile {
+  absl::Status why;
+  // For a segment: the index to pass to Wal::CompactTo, once a snapshot covers it. Not set for raft.end.
+  std::optional<Index> through;
+};
+
 class Wal {
  public:
   struct OpenResult;
@@ -117,6 +124,12 @@ class Wal {
   // If the corrupt file is still being written, the next Reserve() starts a new file. If that is not possible yet, a
   // later Reserve() tries again.
   virtual std::optional<Index> RetireSegment(uint64_t sequence) = 0;
+  // Returns an error if the log's directory is no longer at its path, or is no longer writable.
+  virtual absl::Status CheckDirectory() const = 0;
+  // Checks that a restart would find the directory and all files, and returns the files that were lost since the last
+  // call. Replaces a lost raft.end, and continues in a new segment if the current one is lost. After an error, nothing
+  // more may be acknowledged. Requires: all appended records are durable.
+  virtual absl::StatusOr<std::vector<LostLogFile>> CheckFiles() = 0;
   // Syncs and closes the log. No other method may be called afterwards. Frees the unused preallocated space, unless the
   // disk is full or nearly full: the node might then not get that space back after a restart.
   virtual absl::Status Close() = 0;

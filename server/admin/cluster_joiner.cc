@@ -73,9 +73,13 @@ absl::Status ClusterJoiner::SendJoinRequest() const {
   httplib::Client& client = **created;
   client.set_connection_timeout(kTimeout);
   client.set_read_timeout(kTimeout);
-  httplib::Headers headers;
-  if (!token_.empty()) headers.emplace("Authorization", absl::StrCat("Bearer ", token_));
-  const auto answer = client.Post("/api/cluster/members", headers, body_, "application/json");
+  httplib::Request request;
+  request.method = "POST";
+  request.path = "/api/cluster/members";
+  request.body = body_;
+  request.set_header("Content-Type", "application/json");
+  if (!token_.empty()) request.set_header("Authorization", absl::StrCat("Bearer ", token_));
+  const auto answer = SendToNode(client, std::move(request));
   if (!answer) {
     const char* tls = TlsErrorMessage(answer.error());
     return absl::UnavailableError(tls != nullptr ? std::string(tls)

@@ -1,5 +1,7 @@
 #include "server/admin/credentials.h"
 
+#include <algorithm>
+#include <filesystem>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,6 +22,21 @@ std::vector<std::string> PathsOf(const TlsFiles& files) {
   return paths;
 }
 
+CertificateReport ReportOf(const TlsFile& file, const CertificateInfo& certificate, bool is_authority) {
+  return {.flag = file.flag,
+          .lifetime_ms = certificate.until_ms - certificate.from_ms,
+          .expires_in_ms = certificate.until_ms,
+          .authority = is_authority ? certificate.subject : ""};
+}
+
+// Watches a file that the server needs only when it starts, so that its loss is noticed before the next start.
+FileWatch::Files NeededToStart(const TlsFile& file) {
+  return {"-" + file.flag, {file.path}, [file]() -> absl::StatusOr<bool> {
+            if (const auto text = ReadTlsFile(file); !text.ok()) return text.status();
+            return false;
+          }};
+}
+
 }  // namespace
 
 Credentials::Credentials(const Options& options, const Logger& log) : options_(options), log_(log) {
@@ -37,24 +54,36 @@ Credentials::Credentials(const Options& options, const Logger& log) : options_(o
 Credentials::~Credentials() { Stop(); }
 
 void Credentials::UpdateValidity() {
-  std::map<std::string, CertificateValidity> validity;
-  const auto add = [&](const TlsFile& file, std::optional<CertificateValidity> period) {
-    if (period) validity.emplace(file.flag, *period);
+  std::vector<CertificateReport> reports;
+  const auto add_chain = [&](const TlsFile& file, const std::vector<CertificateInfo>& chain) {
+    for (const CertificateInfo& one : chain) {
+      const TlsFile& source = one.is_trusted ? options_.tls.ca_certificates : file;
+      reports.push_back(ReportOf(source, one, /*is_authority=*/&one != &chain.front()));
+    }
   };
-  add(options_.tls.certificate, ValidityOfChain(peer_material_.certificate));
-  add(options_.tls.ca_certificates, ValidityOfAuthorities(peer_material_.ca_certificates));
-  add(options_.http_tls.certificate, ValidityOfChain(http_material_.certificate));
+  const std::vector<CertificateInfo> chain = FindChain(peer_material_.certificate, peer_material_.ca_certificates);
+  add_chain(options_.tls.certificate, chain);
+  if (!chain.empty()) reports.front().untrusted = std::ranges::none_of(chain, &CertificateInfo::is_trusted);
+  // Other nodes check the certificate for HTTPS against -tls-ca. Its authority may also be one that the machine trusts.
+  add_chain(options_.http_tls.certificate, FindChain(http_material_.certificate, peer_material_.ca_certificates));
+  // We do not know which authority has signed the certificates of clients. But none is valid after the last one
+  // expires.
+  if (const auto last = FindLastToExpire(http_material_.ca_certificates))
+    reports.push_back(ReportOf(options_.http_tls.ca_certificates, *last, /*is_authority=*/true));
   MutexLock lock(mutex_);
-  validity_ = std::move(validity);
+  certificates_ = std::move(reports);
 }
 
 std::vector<CertificateReport> Credentials::DescribeCertificates(int64_t now_ms) const {
   MutexLock lock(mutex_);
-  std::vector<CertificateReport> reports;
-  reports.reserve(validity_.size());
-  for (const auto& [flag, period] : validity_)
-    reports.push_back({flag, period.until_ms - period.from_ms, period.until_ms - now_ms});
+  std::vector<CertificateReport> reports = certificates_;
+  for (CertificateReport& report : reports) report.expires_in_ms -= now_ms;
   return reports;
+}
+
+std::string Credentials::file_error() const {
+  MutexLock lock(mutex_);
+  return file_error_;
 }
 
 absl::Status Credentials::ReadPeers() {
@@ -148,7 +177,17 @@ void Credentials::Watch(std::function<void(std::shared_ptr<const TokenTable>)> o
   if (!options_.tokens.path.empty()) {
     files.push_back({"tokens (-tokens)", {options_.tokens.path}, [this] { return ReloadTokens(); }});
   }
-  watch_ = std::make_unique<FileWatch>(std::move(files), log_);
+  const auto config = std::ranges::find(options_.flags.rbegin(), options_.flags.rend(), "config", &FlagValue::name);
+  for (const TlsFile& file :
+       {options_.join_token, TlsFile{"config", config == options_.flags.rend() ? "" : config->value}}) {
+    // A pipe, such as /dev/stdin, cannot be read a second time.
+    std::error_code error;
+    if (!file.path.empty() && !std::filesystem::is_other(file.path, error)) files.push_back(NeededToStart(file));
+  }
+  watch_ = std::make_unique<FileWatch>(std::move(files), log_, [this](std::string error) {
+    MutexLock lock(mutex_);
+    file_error_ = std::move(error);
+  });
   // The files may have changed since the constructor read them, and FileWatch notices only later changes.
   watch_->ReadNow();
   watch_->Start();

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,8 +40,10 @@ class Credentials {
   // case the others are assumed to do so too. Thread-safe.
   std::shared_ptr<const TlsMaterial> peer_http_tls() const;
 
-  // Returns how long the certificates that this node has loaded remain valid at the Unix time `now_ms`. Thread-safe.
+  // Returns how long each certificate of the chains in use remains valid at the Unix time `now_ms`. Thread-safe.
   std::vector<CertificateReport> DescribeCertificates(int64_t now_ms) const;
+  // Returns why one of the watched files could not be loaded at a restart, or an empty string. Thread-safe.
+  std::string file_error() const;
 
   // Returns the access tokens and their roles, or null if authentication is off.
   std::shared_ptr<const TokenTable> tokens() const { return tokens_; }
@@ -75,8 +76,9 @@ class Credentials {
   std::unique_ptr<TlsContext> http_;
   mutable Mutex mutex_;
   std::shared_ptr<const TlsMaterial> peer_http_tls_ ABSL_GUARDED_BY(mutex_);
-  // The validity periods of the loaded certificates. The key is the flag that names the file, such as "tls-cert".
-  std::map<std::string, CertificateValidity> validity_ ABSL_GUARDED_BY(mutex_);
+  // The certificates of the chains in use, as described at the Unix time 0.
+  std::vector<CertificateReport> certificates_ ABSL_GUARDED_BY(mutex_);
+  std::string file_error_ ABSL_GUARDED_BY(mutex_);
   // Contents of the -tokens file. Once Watch has been called, only the file-watching thread uses this field.
   std::string token_text_;
   std::shared_ptr<const TokenTable> tokens_;

@@ -1,6 +1,7 @@
 // Reads files such as certificates and tokens again when they change, or when ReadNow is called.
 //
-//   FileWatch watch({{"the certificates of -tls-cert", {"node1.crt", "node1.key"}, [] { return ReadThem(); }}}, log);
+//   FileWatch watch({{"the certificates of -tls-cert", {"node1.crt", "node1.key"}, [] { return ReadThem(); }}}, log,
+//                   [](std::string error) { ... });
 //   watch.Start();
 //   watch.ReadNow();   // SIGHUP
 //
@@ -28,8 +29,8 @@ class FileWatch {
   };
 
   // Create this object right after reading the files for the first time, because it notices only later changes. `log`
-  // must outlive it.
-  FileWatch(std::vector<Files> files, const Logger& log);
+  // must outlive it. After files were read, `on_error` receives why some file is unusable, or an empty string.
+  FileWatch(std::vector<Files> files, const Logger& log, std::function<void(std::string)> on_error);
   ~FileWatch() { Stop(); }
 
   // Starts checking for changes. Call once.
@@ -46,12 +47,14 @@ class FileWatch {
     std::string read;
     // The files' inodes, sizes and modification times at the previous check. Shows whether they are still changing.
     std::string seen;
+    std::string error = {};  // why the files could not be used when they were last read
   };
 
   void CheckForChanges();
   void Read(Watched& watched) const;
 
   const Logger& log_;
+  const std::function<void(std::string)> on_error_;
   std::vector<Watched> watched_;  // used only on the thread of loop_
   ThreadLoop loop_{"raftly-files"};
 };

@@ -1,13 +1,16 @@
 #include "server/admin/node_reporter.h"
 
+#include <sys/statvfs.h>
+
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "raft/env/clock.h"
+#include "raft/node/errors.h"
+#include "server/admin/memory_size.h"
 #include "server/api/health/assessment.h"
 #include "server/api/readable.h"
 
@@ -21,6 +24,8 @@ constexpr char kDashboardHeader[] = "Raftly-Dashboard";
 constexpr Duration kSyncPeriod = std::chrono::seconds(10);
 // A mean over fewer syncs than this is not reported, because a single slow sync would dominate it.
 constexpr uint64_t kMinSyncs = 5;
+// A brief event, such as a rejected write or a lost file that was replaced at once, is reported for this long.
+constexpr Duration kReportEventFor = std::chrono::seconds(10);
 
 // Returns the milliseconds from `then` to `now`. Returns 0 if `then` is kNever.
 int64_t MsSince(Time then, Time now) { return then >= now ? 0 : (now - then) / std::chrono::milliseconds(1); }
@@ -134,9 +139,21 @@ void NodeReporter::OnStep(Time now, const RaftCore& core) {
 
 void NodeReporter::OnSynced(size_t, Duration took) { syncs_.Add(took); }
 
+void NodeReporter::OnProposalCompleted(const absl::Status& status, Duration) {
+  if (status.ok() || !IsMemoryFull(status)) return;
+  memory_rejected_with_ = replica_.store().memory_bytes();
+  memory_rejected_at_ = SteadyNow();
+}
+
+void NodeReporter::OnFatal(const absl::Status&) { leaderless_since_ = SteadyNow(); }
+
 void NodeReporter::OnCorruption(const Corruption& corruption) {
   Record({"corruption_found", options_.id,
           absl::StrCat(options_.id, " found corrupt data: ", corruption.why.message(), "."), Severity::kWarning});
+  if (corruption.place == Corruption::Place::kState) return;
+  MutexLock lock(mutex_);
+  last_file_damage_ = std::string(corruption.why.message());
+  file_damaged_at_ = SteadyNow();
 }
 
 void NodeReporter::OnSnapshotTaken(LogPosition last_included, uint64_t bytes, Duration, const absl::Status& status) {
@@ -206,7 +223,8 @@ std::map<NodeId, PeerReport> NodeReporter::DescribePeers(Time now, const NodeSta
                       .responding = peer.reachable,
                       .silent_ms = MsSince(peer.last_contact, now),
                       .lagging = earlier.term == status.term && peer.match < earlier.commit,
-                      .state_differs = std::find(differing.begin(), differing.end(), peer.id) != differing.end()};
+                      .state_differs = std::find(differing.begin(), differing.end(), peer.id) != differing.end(),
+                      .memory_limit = peer.memory_limit};
   }
   return peers;
 }
@@ -223,6 +241,29 @@ FailedRequests NodeReporter::DescribeFailures(const Reading& current) const {
   failed.answered = failed.count + (current.reads - first->reads) + (current.writes - first->writes);
   if (failed.count > 0) failed.last_status = last_error_status_;
   return failed;
+}
+
+FilesReport NodeReporter::DescribeFiles(Time now, const NodeStatus& status) const {
+  const bool repaired = status.file_damage.empty() && now < file_damaged_at_ + kReportEventFor;
+  return {.storage_error = status.storage_error,
+          .damage = repaired ? last_file_damage_ : status.file_damage,
+          .damage_repaired = repaired,
+          .settings_error = credentials_.file_error()};
+}
+
+// Counting thousands of descriptors is slow, so a measurement is reused: for a second, or up to five after a slow one.
+ProcessReport NodeReporter::DescribeProcess() {
+  MutexLock lock(process_mutex_);
+  const Time begin = SteadyNow();
+  if (begin < measure_process_at_) return process_;
+  const auto number = [](std::optional<double> value) { return static_cast<uint64_t>(value.value_or(0)); };
+  process_ = {.open_descriptors = number(process_metrics_.CountDescriptors()),
+              .descriptor_limit = number(ProcessMetrics::MaxDescriptors()),
+              .resident_bytes = number(process_metrics_.ResidentBytes()),
+              .usable_bytes = UsableMemory()};
+  const Duration took = SteadyNow() - begin;
+  measure_process_at_ = begin + std::clamp<Duration>(200 * took, std::chrono::seconds(1), std::chrono::seconds(5));
+  return process_;
 }
 
 NodeReport NodeReporter::Report() {
@@ -243,11 +284,13 @@ NodeReport NodeReporter::Report() {
       .certificates = credentials_.DescribeCertificates(WallClockMs()),
       .faults = api_.faults().Report(),
       .clients = {.watchers = replica_.watch_hub().watchers(), .leases = replica_.store().stats().leases}};
-  std::error_code error;
-  if (const auto space = std::filesystem::space(options_.data_dir, error); !error) {
-    report.disk.free_bytes = space.available;
-    report.disk.size_bytes = space.capacity;
+  if (struct statvfs disk{}; statvfs(options_.data_dir.c_str(), &disk) == 0) {
+    report.disk.free_bytes = disk.f_bavail * disk.f_frsize;
+    report.disk.size_bytes = disk.f_blocks * disk.f_frsize;
+    report.disk.free_inodes = disk.f_favail;
+    report.disk.inodes = disk.f_files;
   }
+  report.process = DescribeProcess();
   const bool follows = !status.leader.empty() && status.leader != options_.id;
   const bool leader_unreachable = follows && !check_connection_(status.leader);
   const auto health = api_.health();
@@ -258,6 +301,9 @@ NodeReport NodeReporter::Report() {
   Store(reading);
   if (status.leader.empty()) report.leaderless_ms = MsSince(leaderless_since_, now);
   report.peers = DescribePeers(now, status);
+  report.files = DescribeFiles(now, status);
+  report.memory_rejects_writes =
+      now < memory_rejected_at_.load() + kReportEventFor && status.memory.bytes >= memory_rejected_with_;
   const Reading& minute_ago = ReadingBefore(now, std::chrono::minutes(1));
   report.terms_last_minute = reading.terms - minute_ago.terms;
   report.clients.requests_last_minute = reading.requests - minute_ago.requests;

@@ -13,6 +13,7 @@
 #include "raft/env/mutex.h"
 #include "raft/node/observer.h"
 #include "server/admin/credentials.h"
+#include "server/admin/metrics/process_metrics.h"
 #include "server/admin/options.h"
 #include "server/api/api.h"
 #include "server/kv/kv_replica.h"
@@ -36,6 +37,8 @@ class NodeReporter : public NodeObserver {
   void OnEvent(Time now, const NodeEvent& event) override;
   void OnStep(Time now, const RaftCore& core) override;
   void OnSynced(size_t entries, Duration took) override;
+  void OnProposalCompleted(const absl::Status& status, Duration took) override;
+  void OnFatal(const absl::Status& why) override;
   void OnCorruption(const Corruption& corruption) override;
   void OnSnapshotTaken(LogPosition last_included, uint64_t bytes, Duration took, const absl::Status& status) override;
 
@@ -62,6 +65,8 @@ class NodeReporter : public NodeObserver {
   std::map<NodeId, PeerReport> DescribePeers(Time now, const NodeStatus& status) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   FailedRequests DescribeFailures(const Reading& current) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  FilesReport DescribeFiles(Time now, const NodeStatus& status) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  ProcessReport DescribeProcess();
   void Record(HistoryEvent event);
 
   const Options& options_;
@@ -83,6 +88,9 @@ class NodeReporter : public NodeObserver {
   Tally syncs_;
   std::atomic<Time> leaderless_since_;          // kNever while this node knows a leader
   std::atomic<Time> disk_busy_since_ = kNever;  // kNever while the disk has nothing to write
+  // When this node last rejected a write because of a memory limit, and how much memory its data needed then.
+  std::atomic<Time> memory_rejected_at_ = Time::min();
+  std::atomic<uint64_t> memory_rejected_with_ = 0;
 
   // The following five fields hold what the Raft node last showed to this observer. Only the node's loop uses them.
   std::optional<Term> term_;
@@ -99,6 +107,13 @@ class NodeReporter : public NodeObserver {
   Time leader_unreachable_since_ ABSL_GUARDED_BY(mutex_) = kNever;
   Time snapshot_due_since_ ABSL_GUARDED_BY(mutex_) = kNever;
   std::string snapshot_error_ ABSL_GUARDED_BY(mutex_);
+  std::string last_file_damage_ ABSL_GUARDED_BY(mutex_);
+  Time file_damaged_at_ ABSL_GUARDED_BY(mutex_) = Time::min();
+
+  const ProcessMetrics process_metrics_;
+  Mutex process_mutex_;
+  ProcessReport process_ ABSL_GUARDED_BY(process_mutex_);
+  Time measure_process_at_ ABSL_GUARDED_BY(process_mutex_) = Time::min();
 };
 
 }  // namespace raftly

@@ -9,6 +9,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "raft/node/errors.h"
 #include "server/admin/cluster_joiner.h"
 #include "server/admin/credentials.h"
 #include "server/admin/node_environment.h"
@@ -77,7 +78,9 @@ class Server::Impl {
             options_, credentials_, replica_, api_, [this] { return environment_.peer_port().error; },
             [this](const NodeId& peer) { return environment_.CheckConnection(peer); }),
         telemetry_(options_, log, environment_, replica_, api_),
-        fatal_(std::move(on_fatal)),
+        fatal_([this, on_fatal = std::move(on_fatal)](const absl::Status& why) {
+          IsStorageLost(why) ? RejectClients() : on_fatal(why);
+        }),
         http_({.listen = options_.http,
                .headers = {{"Raftly-Node", options_.id}},
                .tls = credentials_.http(),
@@ -141,6 +144,13 @@ class Server::Impl {
     config.own_report = [this] { return reporter_.Report(); };
     config.on_rejected = [this](const HttpRequest& request, int status) { telemetry_.OnRejected(request, status); };
     return config;
+  }
+
+  // A node that has lost its storage does not exit. Its memory may hold the last copy of the data, the health
+  // assessment needs its report, and a supervisor would restart it on an empty or wrong directory.
+  void RejectClients() {
+    replica_.service().Stop();
+    replica_.watch_hub().Stop();
   }
 
   Time Now() { return environment_.loop().Now(); }

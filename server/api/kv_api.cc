@@ -149,6 +149,8 @@ void KvApi::Execute(const HttpRequest& request, HttpResponder reply, Batching ba
   if (kv_request->kind == KvRequest::Kind::kReadStale) {
     return SendResult(std::move(reply), kv_request, service_.GetStale(kv_request->key));
   }
+  if (kv_request->kind == KvRequest::Kind::kReadTransaction)
+    return HandleReadTransaction(kv_request, deadline, std::move(reply), batching);
   auto done = [this, deadline, kv_request, reply = std::move(reply)](std::optional<KvResult> result) mutable {
     if (result) return SendResult(std::move(reply), kv_request, *std::move(result));
     reply.RunOnWorker(
@@ -156,6 +158,20 @@ void KvApi::Execute(const HttpRequest& request, HttpResponder reply, Batching ba
   };
   kv_request->is_read() ? service_.TryGet(kv_request->key, deadline, std::move(done))
                         : service_.TryWrite(kv_request->write, deadline, std::move(done), batching);
+}
+
+void KvApi::HandleReadTransaction(const std::shared_ptr<const KvRequest>& kv_request, Time deadline,
+                                  HttpResponder reply, Batching batching) {
+  const auto send = [this, kv_request](HttpResponder to, const KvResult& readable) {
+    if (readable.code != KvResult::Code::kOk) return to(ToErrorResponse(readable));
+    KvStore::Page page = service_.FindKeysOf(kv_request->transaction);
+    size_t bytes = 0;
+    for (const auto& [key, found] : page.keys) bytes += key.size() + found.value.size();
+    to.Encode(bytes, [kv_request, keys = std::move(page)] {
+      return ToHttpResponse(*kv_request, ExecuteReadOnly(kv_request->transaction, keys));
+    });
+  };
+  AfterReadBarrier(service_, deadline, std::move(reply), send, KvService::Kind::kRead, batching);
 }
 
 void KvApi::HandleList(const HttpRequest& request, HttpResponder reply) {
@@ -195,14 +211,15 @@ void KvApi::HandleGetIndex(const HttpRequest& request, HttpResponder reply) {
 }
 
 void AfterReadBarrier(KvService& service, Time deadline, HttpResponder reply,
-                      std::function<void(HttpResponder, const KvResult&)> send, KvService::Kind kind) {
+                      std::function<void(HttpResponder, const KvResult&)> send, KvService::Kind kind,
+                      Batching batching) {
   auto done = [&service, deadline, send, kind, reply = std::move(reply)](std::optional<KvResult> result) mutable {
     if (result) return send(std::move(reply), *result);
     reply.ContinueOnWorker([&service, deadline, send, kind](HttpResponder later) {
       send(std::move(later), service.ReadBarrier(deadline, kind));
     });
   };
-  service.TryReadBarrier(deadline, std::move(done));
+  service.TryReadBarrier(deadline, std::move(done), batching);
 }
 
 HttpResponse KvApi::Reject(const HttpRequest& request, const absl::Status& why) const {

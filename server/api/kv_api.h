@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <utility>
 
 #include "server/api/kv_request.h"
@@ -15,7 +16,7 @@ namespace raftly {
 // thread, and must not block.
 void AfterReadBarrier(KvService& service, Time deadline, HttpResponder reply,
                       std::function<void(HttpResponder, const KvResult&)> send,
-                      KvService::Kind kind = KvService::Kind::kRead);
+                      KvService::Kind kind = KvService::Kind::kRead, Batching batching = Batching::kBatched);
 
 class KvApi {
  public:
@@ -33,6 +34,8 @@ class KvApi {
  private:
   void Handle(const HttpRequest& request, HttpResponder reply);
   void Execute(const HttpRequest& request, HttpResponder reply, Batching batching);
+  void HandleReadTransaction(const std::shared_ptr<const KvRequest>& kv_request, Time deadline, HttpResponder reply,
+                             Batching batching);
   void HandleList(const HttpRequest& request, HttpResponder reply);
   void HandleGetLease(const HttpRequest& request, HttpResponder reply);
   void HandleGetIndex(const HttpRequest& request, HttpResponder reply);

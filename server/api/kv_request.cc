@@ -46,6 +46,7 @@ std::string DroppedValueJson(const KvRequest& kv_request, const KvResult& result
 }
 
 std::string SuccessBody(const KvRequest& kv_request, const KvResult& result) {
+  if (kv_request.kind == KvRequest::Kind::kReadTransaction) return std::string(result.value.view());
   if (kv_request.is_read()) return PairJson(kv_request.key, result.value.view(), result.lease);
   if (result.value_dropped) return DroppedValueJson(kv_request, result);
   switch (kv_request.response_body) {
@@ -66,9 +67,9 @@ std::string SuccessBody(const KvRequest& kv_request, const KvResult& result) {
 // Returns a strong ETag (RFC 9110, section 8.8.3), such as "17" with its quotes.
 std::string ETag(Index version) { return absl::StrCat("\"", version.value, "\""); }
 
-absl::StatusOr<KvWrite> ParseTransactionOf(const HttpRequest& request) {
+absl::StatusOr<KvRequest> ParseTransactionOf(const HttpRequest& request) {
   StrictJsonDocument body(request.body);
-  const Transaction transaction = ReadTransaction(body.object());
+  Transaction transaction = ReadTransaction(body.object());
   if (absl::Status status = body.Finish(); !status.ok()) return status;
   const auto allowed = [&](const auto& step) {
     return request.caller == nullptr || request.caller->MayAccess(step.key);
@@ -77,7 +78,17 @@ absl::StatusOr<KvWrite> ParseTransactionOf(const HttpRequest& request) {
       !std::ranges::all_of(transaction.otherwise, allowed)) {
     return absl::PermissionDeniedError(absl::StrCat(request.caller->name, " may only access keys with its prefixes"));
   }
-  return MakeTransaction(transaction);
+  KvRequest kv_request{.kind = KvRequest::Kind::kWrite, .key = {}, .response_body = KvRequest::ResponseBody::kJson};
+  // A transaction that only reads needs no log entry, so it also works while the disk or the memory is full.
+  if (IsReadOnly(transaction)) {
+    kv_request.kind = KvRequest::Kind::kReadTransaction;
+    kv_request.transaction = std::move(transaction);
+    return kv_request;
+  }
+  auto write = MakeTransaction(transaction);
+  if (!write.ok()) return write.status();
+  kv_request.write = *std::move(write);
+  return kv_request;
 }
 
 // The response to a read of an existing key if its If-Match or If-None-Match header does not hold.
@@ -144,14 +155,7 @@ int ToHttpStatus(KvResult::Code code) {
 
 absl::StatusOr<KvRequest> ParseWithoutIdempotencyKey(const HttpRequest& request) {
   if (request.path().starts_with(kLeasesPath)) return ParseLeaseWrite(request);
-  if (request.path() == kTransactionPath) {
-    auto write = ParseTransactionOf(request);
-    if (!write.ok()) return write.status();
-    return KvRequest{.kind = KvRequest::Kind::kWrite,
-                     .key = {},
-                     .write = *std::move(write),
-                     .response_body = KvRequest::ResponseBody::kJson};
-  }
+  if (request.path() == kTransactionPath) return ParseTransactionOf(request);
   auto preconditions = ParsePreconditions(request);
   if (!preconditions.ok()) return preconditions.status();
   const Condition& condition = preconditions->all;

@@ -17,7 +17,7 @@ inline constexpr char kTransactionPath[] = "/api/txn";
 inline constexpr char kIndexPath[] = "/api/index";
 
 struct KvRequest {
-  enum class Kind { kRead, kReadStale, kWrite };
+  enum class Kind { kRead, kReadStale, kReadTransaction, kWrite };
 
   Kind kind = Kind::kRead;
   std::string key;
@@ -27,6 +27,7 @@ struct KvRequest {
   Preconditions preconditions = {};                   // set for reads; the condition of a write is part of its command
   uint64_t ttl_ms = 0;                                // for kNewLease: the time to live
   bool has_idempotency_key = false;
+  Transaction transaction = {};  // set if `kind` is kReadTransaction
 
   bool is_read() const { return kind != Kind::kWrite; }
 };

@@ -320,6 +320,7 @@ paths:
       description: |
         If every key in `if` has the given version (0: absent), the steps in `then` run, otherwise those in `else`. Each
         list has at most 128 steps. Later steps see the changes of earlier ones. If a step fails, nothing is changed.
+        A transaction whose steps are all `get` is a linearizable read, and ignores `Idempotency-Key`.
       requestBody:
         required: true
         content:
@@ -2303,7 +2304,9 @@ components:
         repairing, state_corrupt, peer_error, disk_full, disk_free_bytes, disk_size_bytes, disk_stalled_ms,
         mean_sync_ms, memory_bytes, memory_limit_bytes, snapshot_due_ms, snapshot_error, certificates, faults,
         faults_end_in_ms, requests_last_minute, watchers, leases, failed_requests, answered_requests, failing_seconds,
-        last_failure_status, leader_unreachable_ms, peers]
+        last_failure_status, leader_unreachable_ms, disk_free_inodes, disk_inodes, memory_rejects_writes, storage_error,
+        file_damage, file_damage_repaired, settings_error, open_descriptors, descriptor_limit, resident_memory_bytes,
+        usable_memory_bytes, peers]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
         version: { type: string }
@@ -2348,6 +2351,19 @@ components:
           type: integer
           minimum: 0
           description: 'how long a follower has been unable to connect to the leader''s gRPC port'
+        disk_free_inodes: { $ref: '#/components/schemas/Count' }
+        disk_inodes: { type: integer, minimum: 0, description: '0 if unknown or unlimited' }
+        memory_rejects_writes:
+          type: boolean
+          description: 'a write was rejected at a memory limit within the last 10 s, and the data has not shrunk since'
+        storage_error: { type: string, description: 'why the data directory is lost; the node has then stopped' }
+        file_damage: { type: string, description: 'what is wrong with a data file, or was within the last 10 s' }
+        file_damage_repaired: { type: boolean }
+        settings_error: { type: string, description: 'why a file with certificates, keys, tokens or flags is unusable' }
+        open_descriptors: { $ref: '#/components/schemas/Count' }
+        descriptor_limit: { type: integer, minimum: 0, description: '0 if unknown or unlimited' }
+        resident_memory_bytes: { $ref: '#/components/schemas/Count' }
+        usable_memory_bytes: { type: integer, minimum: 0, description: 'of the machine, or of the control group' }
         peers:
           type: array
           items: { $ref: '#/components/schemas/PeerReport' }
@@ -2355,16 +2371,19 @@ components:
     CertificateReport:
       type: object
       additionalProperties: false
-      required: [flag, lifetime_ms, expires_in_ms]
+      required: [flag, lifetime_ms, expires_in_ms, authority, untrusted]
       properties:
         flag: { type: string, description: 'the flag that names the file' }
         lifetime_ms: { type: integer }
         expires_in_ms: { type: integer, description: 'negative if the certificate has expired' }
+        authority: { type: string, description: 'the subject of an authority; empty for the node''s own certificate' }
+        untrusted: { type: boolean, description: 'no authority in `-tls-ca` has signed this certificate for peers' }
     PeerReport:
       type: object
       additionalProperties: false
-      required: [id, match_index, responding, silent_ms, lagging, state_differs]
+      required: [id, match_index, responding, silent_ms, lagging, state_differs, memory_limit_bytes]
       properties:
+        memory_limit_bytes: { $ref: '#/components/schemas/Count' }
         id: { $ref: '#/components/schemas/NodeId' }
         match_index: { $ref: '#/components/schemas/Count' }
         responding: { type: boolean, description: 'the peer has answered within an election timeout' }

@@ -50,6 +50,7 @@ void RegisterStatusApi(Router& router, const std::function<NodeStatus()>& status
     const std::string error = peer_port_error ? peer_port_error() : "";
     if (!error.empty()) return ErrorResponse(503, "peers cannot connect to this node: " + error);
     const NodeStatus now = status();
+    if (!now.storage_error.empty()) return ErrorResponse(503, "this node has lost its storage: " + now.storage_error);
     if (now.repairing) return ErrorResponse(503, "this node is repairing its log with entries from its peers");
     if (now.removed) return ErrorResponse(503, "this node was removed from the cluster");
     if (now.state_corrupt) return ErrorResponse(503, "this node has found corrupt data and waits for a snapshot");

@@ -22,6 +22,18 @@ std::string DescribeForeignResponse(int status) {
   return absl::StrCat("the response (status ", status, ") does not come from Raftly: it has no header Raftly-Node");
 }
 
+httplib::Result SendToNode(httplib::Client& client, httplib::Request request) {
+  std::string body;
+  request.content_receiver = [&body](const char* data, size_t size, auto /*offset*/, auto /*total*/) {
+    if (body.size() + size > kMaxNodeResponseBytes) return false;
+    body.append(data, size);
+    return true;
+  };
+  httplib::Result result = client.send(request);
+  if (result) result->body = std::move(body);
+  return result;
+}
+
 std::string ParseErrorMessage(std::string_view body) {
   JsonDocument document(body);
   return document.object().Get<std::string>("error", "");
@@ -32,7 +44,7 @@ const char* TlsErrorMessage(httplib::Error error) {
     case httplib::Error::SSLConnection:
       return "TLS handshake failed: the server does not use TLS, or it rejects our certificate";
     case httplib::Error::SSLServerVerification:
-      return "the server's certificate is for another name, or its authority is not trusted";
+      return "the server's certificate has expired, is for another name, or its authority is not trusted";
     case httplib::Error::SSLLoadingCerts:
       return "cannot load the CA certificates";
     default:

@@ -1,6 +1,7 @@
 // Creates HTTP clients (cpp-httplib) for connections to Raftly servers, with TLS if the server uses it.
 #pragma once
 
+#include <cstddef>
 #include <memory>
 
 #include "absl/status/statusor.h"
@@ -10,7 +11,9 @@
 namespace httplib {
 class Client;
 enum class Error;
+struct Request;
 struct Response;
+class Result;
 }  // namespace httplib
 
 namespace raftly {
@@ -25,6 +28,12 @@ absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& se
 bool ComesFromRaftly(const httplib::Response& response);
 // Describes a response with this HTTP status that does not come from Raftly.
 std::string DescribeForeignResponse(int status);
+
+// The limit on the body of a response from another node. The largest regular one, a page of the log, is far smaller.
+inline constexpr size_t kMaxNodeResponseBytes = size_t{8} << 20;
+
+// Sends a request to a node. Fails with Error::Canceled as soon as the response's body exceeds kMaxNodeResponseBytes.
+httplib::Result SendToNode(httplib::Client& client, httplib::Request request);
 
 // Returns the field "error" of a response body, or an empty string if there is none.
 std::string ParseErrorMessage(std::string_view body);

@@ -90,7 +90,9 @@ class TransactionRunner {
   std::string results_;
 };
 
-WriteOutcome RunTransaction(const Transaction& transaction, Index at, const StoreView& store, Effects& effects) {
+}  // namespace
+
+WriteOutcome EvaluateTransaction(const Transaction& transaction, Index at, const StoreView& store, Effects& effects) {
   bool holds = true;
   for (const Transaction::Check& check : transaction.checks) {
     const VersionedValue* const found = store.find(check.key);
@@ -109,10 +111,8 @@ WriteOutcome RunTransaction(const Transaction& transaction, Index at, const Stor
   return {.version = at, .value = std::move(json)};
 }
 
-}  // namespace
-
 WriteOutcome EvaluateWrite(Command& command, Index at, const StoreView& store, Effects& effects) {
-  if (command.op == Command::Op::kTransaction) return RunTransaction(*command.transaction, at, store, effects);
+  if (command.op == Command::Op::kTransaction) return EvaluateTransaction(*command.transaction, at, store, effects);
   WriteOutcome outcome = EvaluateCommand(command, store.find(command.key), store);
   if (outcome.kind != WriteOutcome::Kind::kDone) return outcome;
   outcome.version = at;

@@ -49,5 +49,7 @@ struct StoreView {
 // Computes the outcome of a put, delete, add, append or transaction, without changing the store. On success, adds the
 // resulting changes to `effects`. `at` is the command's log index. Moves the key and the value out of `command`.
 WriteOutcome EvaluateWrite(Command& command, Index at, const StoreView& store, Effects& effects);
+// The same for a transaction.
+WriteOutcome EvaluateTransaction(const Transaction& transaction, Index at, const StoreView& store, Effects& effects);
 
 }  // namespace raftly

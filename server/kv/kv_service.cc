@@ -29,6 +29,10 @@ KvResult Failure(KvResult::Code code, std::string message) { return {code, {}, {
 
 std::string Text(const absl::Status& status) { return std::string(status.message()); }
 
+std::string WhyStopped(const NodeStatus& status) {
+  return status.storage_error.empty() ? "the node is stopping" : "this node has lost its storage; use another node";
+}
+
 // A result that one thread waits for and another thread provides.
 class PendingResult {
  public:
@@ -148,6 +152,16 @@ absl::StatusOr<KvWrite> MakeDelete(std::string_view key, Condition condition) {
   return KvWrite{EncodeDelete(key, condition), Effect::kShrinksState};
 }
 
+KvResult ExecuteReadOnly(const Transaction& transaction, const KvStore::Page& keys) {
+  const auto find = [&](std::string_view key) -> const VersionedValue* {
+    const auto found = std::ranges::find(keys.keys, key, &KvStore::KeyValue::key);
+    return found == keys.keys.end() ? nullptr : &found->found;
+  };
+  const auto may_attach = [](LeaseId) { return false; };
+  Effects none;
+  return ResultOf(EvaluateTransaction(transaction, keys.applied, {find, may_attach}, none));
+}
+
 KvService::KvService(Consensus& consensus, const KvStore& store, LeaderTracker& leaders)
     : consensus_(consensus), store_(store), leaders_(leaders) {}
 
@@ -218,10 +232,10 @@ void KvService::TryGet(std::string key, Time deadline, TryDone done) {
                  });
 }
 
-void KvService::TryReadBarrier(Time deadline, TryDone done) {
+void KvService::TryReadBarrier(Time deadline, TryDone done, Batching batching) {
   if (!HasLeader()) return done(std::nullopt);
   auto answer = [done = std::move(done)](const absl::Status& status) mutable { done(Outcome(Kind::kRead, status)); };
-  consensus_.Read(deadline, std::move(answer), Batching::kBatched);
+  consensus_.Read(deadline, std::move(answer), batching);
 }
 
 void KvService::TryWrite(KvWrite write, Time deadline, TryDone done, Batching batching) {
@@ -261,7 +275,7 @@ KvResult KvService::RetryUntilDecided(Kind kind, Time deadline,
                                       const std::function<absl::StatusOr<Applied>()>& attempt) const {
   while (true) {
     const LeaderTracker::View view = leaders_.view();
-    if (view.stopped) return Failure(KvResult::Code::kUnavailable, "the node is stopping");
+    if (view.stopped) return Failure(KvResult::Code::kUnavailable, WhyStopped(consensus_.status()));
     if (view.removed) return Failure(KvResult::Code::kUnavailable, kRemovedMessage);
     if (!view.leader.empty()) {
       const absl::StatusOr<Applied> applied = attempt();

@@ -75,6 +75,9 @@ KvWrite WithIdempotencyKey(KvWrite write, std::string_view key, std::optional<In
 absl::StatusOr<KvWrite> MakeTransaction(const Transaction& transaction);
 absl::StatusOr<KvWrite> MakeAppend(std::string_view key, std::string_view value, Condition condition = {});
 
+// Executes a transaction that only reads. `keys` is the result of KvService::FindKeysOf for that transaction.
+KvResult ExecuteReadOnly(const Transaction& transaction, const KvStore::Page& keys);
+
 class KvService {
  public:
   // A read that a client needs for a write fails like that write if the disk is full and there is no leader.
@@ -100,6 +103,7 @@ class KvService {
     return store_.List(prefix, after, limit, bytes);
   }
   Index applied() const { return store_.digest().applied; }
+  KvStore::Page FindKeysOf(const Transaction& transaction) const { return store_.FindKeysOf(transaction); }
   std::optional<LeaseInfo> FindLease(LeaseId id, LeaseOwner caller) const { return store_.FindLease(id, caller); }
 
   // The callback of TryWrite, TryGet and TryReadBarrier. It runs exactly once, on any thread, possibly before the Try
@@ -108,7 +112,7 @@ class KvService {
   using TryDone = absl::AnyInvocable<void(std::optional<KvResult>)>;
   void TryWrite(KvWrite write, Time deadline, TryDone done, Batching batching = Batching::kBatched);
   void TryGet(std::string key, Time deadline, TryDone done);
-  void TryReadBarrier(Time deadline, TryDone done);
+  void TryReadBarrier(Time deadline, TryDone done, Batching batching = Batching::kBatched);
 
   Time Now() const { return consensus_.Now(); }
   NodeStatus status() const { return consensus_.status(); }

@@ -338,6 +338,22 @@ KvStore::Page KvStore::List(std::string_view prefix, std::string_view after, siz
   return page;
 }
 
+KvStore::Page KvStore::FindKeysOf(const Transaction& transaction) const {
+  Page page;
+  MutexLock lock(mutex_);
+  page.applied = digest_.applied;
+  const auto add = [&page, &keys = state_->keys](const auto& items) {
+    for (const auto& item : items) {
+      if (const VersionedValue* const found = keys.Find(std::string_view(item.key)))
+        page.keys.push_back({item.key, *found});
+    }
+  };
+  add(transaction.checks);
+  add(transaction.then);
+  add(transaction.otherwise);
+  return page;
+}
+
 std::optional<LeaseInfo> KvStore::FindLease(LeaseId id, LeaseOwner caller) const {
   MutexLock lock(mutex_);
   const LeaseTable::Lease* const lease = state_->leases.Find(id, caller);

@@ -64,6 +64,8 @@ class KvStore : public StateMachine {
   // Lists the keys that begin with `prefix` and sort after the key `after`, in byte order. The list ends once it has
   // `limit` keys, or once the total size of its keys and values reaches `bytes`.
   Page List(std::string_view prefix, std::string_view after, size_t limit, size_t bytes) const;
+  // Returns those keys of a transaction that exist, all as of the same log index. A key may appear more than once.
+  Page FindKeysOf(const Transaction& transaction) const;
   size_t size() const;
   // Calls `visit` for each key, in byte order. Holds the lock, so the store does not change meanwhile.
   void ForEach(absl::FunctionRef<void(std::string_view key, const VersionedValue&)> visit) const;

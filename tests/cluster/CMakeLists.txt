@@ -44,7 +44,7 @@ target_compile_definitions(cluster_security_test PRIVATE RAFTLY_PYTHON="${Python
 foreach(test cluster_membership_test cluster_security_test cluster_test cluster_client_test cluster_recovery_test cluster_crash_test cluster_control_test cluster_chaos_test)
   add_dependencies(${test} raftly-server raftly-client)
 endforeach()
-raftly_test(cluster_health_test SLOW SOURCES event_stream.cc health_test.cc health_of_nodes_test.cc ../support/certificates.cc
+raftly_test(cluster_health_test SLOW SOURCES event_stream.cc health_test.cc health_of_nodes_test.cc lost_storage_test.cc ../support/certificates.cc
             LIBS test_cluster raftly_link raftly_storage nlohmann_json::nlohmann_json absl::strings OpenSSL::SSL)
 target_compile_definitions(cluster_health_test PRIVATE RAFTLY_SLOW_SYNC="$<TARGET_FILE:slow_sync>")
 add_dependencies(cluster_health_test raftly-server raftly-client slow_sync)

@@ -1,5 +1,6 @@
 // Tests that real clusters report the problems of single nodes: disks, memory, certificates, versions and damaged data.
 #include <gmock/gmock.h>
+#include <sys/resource.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -43,6 +44,13 @@ int CorruptMemory(const Process& process) {
   return copies;
 }
 
+void ExpectThatReadsWork(const TestCluster& cluster, int node, const std::string& key) {
+  EXPECT_EQ(cluster.Get(node, key).status, 200);
+  const Answer read = cluster.Ask(node, "POST", "/api/txn", R"({"then":[{"op":"get","key":")" + key + R"("}]})");
+  EXPECT_EQ(read.status, 200) << read.body;
+  EXPECT_THAT(read.body, HasSubstr(R"("value":"v)"));
+}
+
 TEST(NodeHealth, DiskIsFirstNearlyFullAndThenFull) {
   SmallDisk disk("40m");
   if (!disk.ok()) GTEST_SKIP() << "mounting a tmpfs is not permitted here: run as root to test a full disk";
@@ -59,6 +67,50 @@ TEST(NodeHealth, DiskIsFirstNearlyFullAndThenFull) {
   ASSERT_TRUE(
       Eventually([&] { return cluster.Put(1, std::to_string(++keys), std::string(1 << 20, 'v')).status == 507; }));
   EXPECT_EQ(AwaitProblems(cluster, 1, {"disk_full node1", "no_quorum"})["state"], "critical");
+  ExpectThatReadsWork(cluster, 1, "key");
+}
+
+TEST(NodeHealth, LackOfInodesIsReported) {
+  SmallDisk disk("80m,nr_inodes=100");
+  if (!disk.ok()) GTEST_SKIP() << "mounting a tmpfs is not permitted here: run as root to test a full disk";
+  TestCluster cluster(1);
+  cluster.SetDataDirectory(1, disk.path() + "/data");
+  cluster.StartAll();
+  AwaitProblems(cluster, 1, {});
+
+  for (int i = 0; i < 88; ++i) WriteFile(disk.path() + "/" + std::to_string(i), "");
+  AwaitProblems(cluster, 1, {"inodes_low node1"});
+}
+
+TEST(NodeHealth, LackOfDescriptorsIsReportedBeforeTheLastOneIsGone) {
+  TestCluster cluster(1);
+  cluster.StartAll();
+  AwaitProblems(cluster, 1, {});
+  const pid_t pid = cluster.process(1).pid();
+  const auto open =
+      static_cast<rlim_t>(std::distance(fs::directory_iterator("/proc/" + std::to_string(pid) + "/fd"), {}));
+  const rlimit limit{open + 4, open + 4};
+  ASSERT_EQ(prlimit(pid, RLIMIT_NOFILE, &limit, nullptr), 0);
+
+  AwaitProblems(cluster, 1, {"descriptors_low node1"});
+}
+
+TEST(NodeHealth, MissingFileIsReportedBeforeARestartFailsWithoutIt) {
+  const CertificateFiles files;
+  files.Write("node1", files.ours.Sign({.names = CertificateFiles::NamesOf("node1")}));
+  files.Write("raftly.conf", "heartbeat = 40\n");
+  TestCluster cluster(1, files.PeerFlags("node1") + std::vector<std::string>{"-config", files.Path("raftly.conf")});
+  cluster.StartAll();
+  AwaitProblems(cluster, 1, {});
+
+  for (const char* name : {"node1.key", "raftly.conf"}) fs::rename(files.Path(name), files.Path(name) + ".moved");
+  for (const char* name : {"node1.key", "raftly.conf"}) {
+    EXPECT_TRUE(Eventually([&] {
+      return ProblemField(HealthOf(cluster, 1), "cannot_restart", "evidence").find(name) != std::string::npos;
+    }));
+    fs::rename(files.Path(name) + ".moved", files.Path(name));
+  }
+  AwaitProblems(cluster, 1, {});
 }
 
 TEST(NodeHealth, FollowerWithASlowAndThenStalledDiskLags) {
@@ -92,14 +144,22 @@ TEST(NodeHealth, FollowerWithASlowAndThenStalledDiskLags) {
   AwaitProblems(cluster, 2, {});
 }
 
-TEST(NodeHealth, DataCloseToTheMemoryLimitIsReported) {
+TEST(NodeHealth, MemoryIsFirstNearlyFullAndThenFullButReadsWork) {
   TestCluster cluster(1, {"-memory-limit-mib", "2"});
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
   int keys = 0;
-  ASSERT_TRUE(
-      Eventually([&] { return cluster.Put(1, std::to_string(++keys), std::string(100'000, 'v')).status == 507; }));
+  const auto put = [&](size_t bytes) { return cluster.Put(1, std::to_string(++keys), std::string(bytes, 'v')).status; };
+  while (keys < 18) ASSERT_EQ(put(100'000), 200);
+  AwaitProblems(cluster, 1, {"memory_nearly_full node1"});
 
+  for (const size_t bytes : {100'000U, 5'000U, 200U, 1U}) ASSERT_TRUE(Eventually([&] { return put(bytes) == 507; }));
+  const auto health = AwaitProblems(cluster, 1, {"memory_full"});
+  EXPECT_EQ(health["state"], "critical");
+  EXPECT_THAT(health["summary"].get<std::string>(), HasSubstr("rejects writes"));
+  ExpectThatReadsWork(cluster, 1, "1");
+
+  ASSERT_EQ(cluster.Delete(1, "1").status, 200);
   AwaitProblems(cluster, 1, {"memory_nearly_full node1"});
 }
 

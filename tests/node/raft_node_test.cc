@@ -29,6 +29,18 @@ TEST(RaftNode, ASingleNodeCommitsWithoutPeers) {
   EXPECT_TRUE(cluster.Read("node1").ok());
 }
 
+TEST(RaftNode, StopsAcknowledgingWhenItsDirectoryIsRenamed) {
+  NodeCluster cluster(1);
+  cluster.ProposeUntilDone("a");
+  std::filesystem::rename(cluster.directory("node1"), cluster.directory("moved"));
+
+  ASSERT_TRUE(Eventually([&] { return !cluster.Propose("node1", "b").ok(); }));
+  const NodeStatus status = cluster.at("node1").node.status();
+  EXPECT_NE(status.storage_error.find(cluster.directory("node1").string()), std::string::npos);
+  EXPECT_EQ(status.role, Role::kFollower);
+  EXPECT_FALSE(status.ready);
+}
+
 // Runs each task immediately on the calling thread, so that the client gets its result as early as possible.
 struct InlineExecutor : Executor {
   void Post(Task task) override { task(); }

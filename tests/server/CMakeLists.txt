@@ -13,6 +13,7 @@ raftly_test(kv_test
 raftly_test(api_test
   SOURCES api/access_test.cc api/leader_proxy_test.cc api/control_test.cc api/events_test.cc api/request_filter_test.cc api/http_handler_test.cc
           api/http_test.cc api/http_writing_test.cc api/kv_conditions_test.cc api/lease_api_test.cc api/health_test.cc
+          api/peer_client_test.cc
   LIBS raftly_api raftly_json absl::strings)
 
 raftly_test(server_fuzz_test SOURCES api/fuzz_client.cc api/fuzz_requests.cc api/http_fuzz_test.cc
@@ -22,7 +23,8 @@ raftly_test(admin_test
   SOURCES admin/log_test.cc admin/node_logger_test.cc admin/data_dir_tools_test.cc admin/options_test.cc admin/local_address_test.cc
           admin/interruption_test.cc admin/cluster_joiner_test.cc
           admin/memory_size_test.cc ../support/process.cc admin/flag_sources_test.cc admin/credentials_test.cc
-  LIBS raftly_server_lib PkgConfig::httplib absl::strings)
+          ../support/certificates.cc
+  LIBS raftly_server_lib PkgConfig::httplib absl::strings OpenSSL::SSL)
 
 raftly_test(metrics_test
   SOURCES admin/member_metrics_test.cc admin/metrics_test.cc ../core/driver.cc ../core/notation.cc ../node/node_cluster.cc

@@ -53,14 +53,23 @@ struct Authority::Keys {
   Certificate certificate{nullptr, X509_free};
 };
 
-Authority::Authority(const std::string& name) : keys_(std::make_unique<Keys>()) {
-  keys_->certificate = Blank(name, keys_->key.get(), -7200, 7200);
+Authority::Authority(const std::string& name, long valid_until, const Authority* parent)
+    : keys_(std::make_unique<Keys>()) {
+  keys_->certificate = Blank(name, keys_->key.get(), -7200, valid_until);
   X509* const own = keys_->certificate.get();
-  X509_set_issuer_name(own, X509_get_subject_name(own));
+  const Keys& signer = parent != nullptr ? *parent->keys_ : *keys_;
+  X509_set_issuer_name(own, X509_get_subject_name(signer.certificate.get()));
   Extend(own, own, NID_basic_constraints, "critical,CA:TRUE");
   Extend(own, own, NID_subject_key_identifier, "hash");
-  X509_sign(own, keys_->key.get(), EVP_sha256());
+  X509_sign(own, signer.key.get(), EVP_sha256());
   certificate_ = Pem([&](BIO* out) { return PEM_write_bio_X509(out, own); });
+}
+
+std::string Authority::Renew(long valid_until) const {
+  const Certificate renewed(X509_dup(keys_->certificate.get()), X509_free);
+  X509_gmtime_adj(X509_getm_notAfter(renewed.get()), valid_until);
+  X509_sign(renewed.get(), keys_->key.get(), EVP_sha256());
+  return Pem([&](BIO* out) { return PEM_write_bio_X509(out, renewed.get()); });
 }
 
 Authority::~Authority() = default;

@@ -23,10 +23,13 @@ class Authority {
     long valid_until = 3600;
   };
 
-  explicit Authority(const std::string& name);
+  // Creates a root authority, or an intermediate one if `parent` is given. `valid_until` is in seconds from now.
+  explicit Authority(const std::string& name, long valid_until = 7200, const Authority* parent = nullptr);
   ~Authority();
 
   const std::string& certificate() const { return certificate_; }
+  // Returns another self-signed certificate for the same name and key.
+  std::string Renew(long valid_until) const;
   Signed Sign(const Options& options) const;
 
  private:

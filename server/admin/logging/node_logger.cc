@@ -139,6 +139,11 @@ void NodeLogger::OnFatal(const absl::Status& why) {
   if (absl::IsAlreadyExists(why)) {
     return log_.Error("this process is a clone of a running node: it stops", {{"reason", std::string(why.message())}});
   }
+  if (IsStorageLost(why)) {
+    return log_.Error(
+        "data directory is lost or read-only: this node takes no part in the cluster until it is restarted",
+        {{"reason", std::string(why.message())}});
+  }
   const bool other_cluster = absl::IsFailedPrecondition(why);
   log_.Error(other_cluster ? "data directory does not match this node, cluster or version: the node stops"
                            : "disk failed or data is unreadable: the node stops",
@@ -307,6 +312,8 @@ void NodeLogger::OnSnapshotDamaged(const absl::Status& why) {
 }
 
 void NodeLogger::OnCorruption(const Corruption& corruption) {
+  if (corruption.place == Corruption::Place::kMetadata)
+    return log_.Warn("file is lost or corrupt: writing it again", {{"reason", std::string(corruption.why.message())}});
   log_.Error(corruption.place == Corruption::Place::kState
                  ? "state in memory is corrupt: this node serves no reads until it has a snapshot from the leader"
                  : "file is corrupt or unreadable: a new snapshot replaces it",

@@ -231,6 +231,7 @@ void NodeMetrics::OnMisdirected(const NodeId&, const std::string&) { rejected_.I
 void NodeMetrics::OnStep(Time now, const RaftCore& core) {
   current_term_.Set(core.term().value);
   state_.Set(StateNumber(core.role()));
+  if (disk_failed_) state_.Set(StateNumber(Role::kFollower));  // OnFatal may have run on another thread
   if (core.role() == Role::kLeader) {
     WatchPeers(now, core);
   } else if (leads_) {
@@ -293,6 +294,9 @@ void NodeMetrics::OnProposalCompleted(const absl::Status& status, Duration took)
   if (status.ok()) proposal_duration_.Observe(Seconds(took));
 }
 
-void NodeMetrics::OnFatal(const absl::Status&) { disk_failed_.store(true, std::memory_order_relaxed); }
+void NodeMetrics::OnFatal(const absl::Status&) {
+  disk_failed_ = true;
+  state_.Set(StateNumber(Role::kFollower));
+}
 
 }  // namespace raftly

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <fstream>
 #include <iterator>
 #include <memory>
@@ -44,12 +45,6 @@ std::optional<double> ReadBootTime(const std::string& path) {
   return std::nullopt;
 }
 
-std::optional<double> MaxDescriptors() {
-  rlimit limit{};
-  if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return std::nullopt;
-  return static_cast<double>(limit.rlim_cur);
-}
-
 // Parses the fields of /proc/self/stat, which are separated by spaces. A field that is not a number, such as the
 // process state "S", becomes 0.
 std::vector<double> Numbers(std::string_view text) {
@@ -81,11 +76,22 @@ std::optional<ProcessMetrics::Stat> ProcessMetrics::ReadStat() const {
               .resident_bytes = fields[kResident] * page};
 }
 
+std::optional<double> ProcessMetrics::MaxDescriptors() {
+  rlimit limit{};
+  if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return std::nullopt;
+  return static_cast<double>(limit.rlim_cur);
+}
+
+std::optional<double> ProcessMetrics::ResidentBytes() const {
+  const std::optional<Stat> stat = ReadStat();
+  return stat ? std::optional(stat->resident_bytes) : std::nullopt;
+}
+
 // Counts the entries of /proc/self/fd, which are the open file descriptors. Does not use std::filesystem, which would
 // allocate a path for each of thousands of entries.
 std::optional<double> ProcessMetrics::CountDescriptors() const {
   const std::unique_ptr<DIR, int (*)(DIR*)> descriptors(opendir((proc_ + "/self/fd").c_str()), closedir);
-  if (descriptors == nullptr) return std::nullopt;
+  if (descriptors == nullptr) return errno == EMFILE ? MaxDescriptors() : std::nullopt;
   double count = 0;
   while (const dirent* entry = readdir(descriptors.get())) {
     if (entry->d_name[0] != '.') ++count;

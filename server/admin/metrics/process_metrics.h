@@ -18,6 +18,11 @@ class ProcessMetrics : public prometheus::Collectable {
 
   std::vector<prometheus::MetricFamily> Collect() const override;
 
+  // The next three functions return nullopt if the value is unknown.
+  std::optional<double> CountDescriptors() const;
+  static std::optional<double> MaxDescriptors();
+  std::optional<double> ResidentBytes() const;
+
  private:
   // Values from /proc/self/stat.
   struct Stat {
@@ -29,7 +34,6 @@ class ProcessMetrics : public prometheus::Collectable {
   };
 
   std::optional<Stat> ReadStat() const;
-  std::optional<double> CountDescriptors() const;
 
   const std::string proc_;
   const std::optional<double> booted_at_;  // when the machine booted, in seconds since 1970

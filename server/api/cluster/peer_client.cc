@@ -3,13 +3,14 @@
 #include <httplib.h>
 
 #include <algorithm>
+#include <atomic>
 #include <map>
-#include <set>
 #include <utility>
 #include <vector>
 
 #include "raft/core/check.h"
 #include "raft/env/mutex.h"
+#include "raft/env/thread_loop.h"
 #include "server/api/access/access_control.h"
 #include "server/http/http_client.h"
 
@@ -25,7 +26,7 @@ constexpr std::chrono::seconds kReuseWithin{20};
 constexpr size_t kMaxIdlePerPeer = 64;
 constexpr milliseconds kConnectTimeout{500};
 
-using Connection = std::unique_ptr<httplib::Client>;
+using Connection = std::shared_ptr<httplib::Client>;
 
 PeerResponse Failure(PeerResponse::Outcome outcome, std::string error) { return {outcome, {}, std::move(error)}; }
 
@@ -42,6 +43,8 @@ const char* Explain(httplib::Error error) {
       return "the connection broke while the request was sent";
     case httplib::Error::Read:
       return "no answer in time, or the connection broke";
+    case httplib::Error::Canceled:
+      return "the response is too large";
     default:
       return "the HTTP exchange failed";
   }
@@ -66,10 +69,13 @@ class PeerClient::Impl {
       return Failure(PeerResponse::Outcome::kNotSent, "the HTTP address of " + peer + " is unknown");
     }
     const Destination to{*address, tls_ ? tls_() : nullptr};
-    Connection connection = Acquire(peer, to);
+    const uint64_t call = ++calls_;
+    const Connection connection = Acquire(peer, to, call);
     if (connection == nullptr) return Failure(PeerResponse::Outcome::kNotSent, "the node is stopping");
+    // httplib's timeout applies to each read, so it does not stop a peer that keeps sending, for example headers.
+    deadlines_.PostAt(deadlines_.Now() + kConnectTimeout + timeout, [this, call] { Cancel(call); });
     PeerResponse answer = Send(*connection, request, timeout);
-    Release(peer, to, std::move(connection));
+    Release(peer, to, call);
     return answer;
   }
 
@@ -77,7 +83,7 @@ class PeerClient::Impl {
     MutexLock lock(mutex_);
     stopped_ = true;
     idle_.clear();
-    for (httplib::Client* client : in_use_) client->stop();
+    for (const auto& [call, connection] : in_use_) connection->stop();
   }
 
  private:
@@ -104,14 +110,24 @@ class PeerClient::Impl {
     for (const auto& [name, value] : request.headers) out.headers.emplace(name, value);
     if (request.caller != nullptr) out.set_header(kCallerHeader, CallerHeader(*request.caller));
     out.body = request.body;
-    auto result = client.send(out);
+    auto result = SendToNode(client, std::move(out));
     if (result && !ComesFromRaftly(*result)) {
       return Failure(PeerResponse::Outcome::kNoResponse, DescribeForeignResponse(result->status));
     }
     if (result) return {PeerResponse::Outcome::kResponded, Convert(*result), {}};
     const auto outcome =
         CertainlyNotSent(result.error()) ? PeerResponse::Outcome::kNotSent : PeerResponse::Outcome::kNoResponse;
-    return Failure(outcome, Explain(result.error()));
+    return {outcome, {}, Explain(result.error()), result.error() == httplib::Error::SSLServerVerification};
+  }
+
+  // Ends a call that is still in progress. Its connection is not reused.
+  void Cancel(uint64_t call) {
+    Connection connection;
+    {
+      MutexLock lock(mutex_);
+      if (auto found = in_use_.extract(call)) connection = std::move(found.mapped());
+    }
+    if (connection != nullptr) connection->stop();  // may wait for a TLS handshake, so the lock must not be held
   }
 
   static Connection Connect(const Destination& to) {
@@ -128,7 +144,7 @@ class PeerClient::Impl {
 
   // Returns an idle connection to `peer`, or a new one if there is none. Prefers the most recently used one, so that
   // surplus connections expire. Returns nullptr after Stop.
-  Connection Acquire(const NodeId& peer, const Destination& to) {
+  Connection Acquire(const NodeId& peer, const Destination& to, uint64_t call) {
     MutexLock lock(mutex_);
     if (stopped_) return nullptr;
     std::vector<Idle>& idle = idle_[peer];
@@ -141,19 +157,19 @@ class PeerClient::Impl {
       connection = std::move(idle.back().connection);
       idle.pop_back();
     }
-    in_use_.insert(connection.get());
+    in_use_.emplace(call, connection);
     return connection;
   }
 
   // Keeps an httplib client for reuse, even after a failed request: httplib has then closed the socket, and connects
   // again when needed. Creating an HTTPS client is expensive, and a peer that is down is asked several times per
   // second.
-  void Release(const NodeId& peer, const Destination& to, Connection connection) {
+  void Release(const NodeId& peer, const Destination& to, uint64_t call) {
     MutexLock lock(mutex_);
-    in_use_.erase(connection.get());
+    auto used = in_use_.extract(call);
     std::vector<Idle>& idle = idle_[peer];
-    if (stopped_ || idle.size() >= kMaxIdlePerPeer) return;
-    idle.push_back({std::move(connection), to, steady_clock::now()});
+    if (used.empty() || stopped_ || idle.size() >= kMaxIdlePerPeer) return;
+    idle.push_back({std::move(used.mapped()), to, steady_clock::now()});
   }
 
   const Addresses addresses_;
@@ -161,7 +177,9 @@ class PeerClient::Impl {
   Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
   std::map<NodeId, std::vector<Idle>> idle_ ABSL_GUARDED_BY(mutex_);
-  std::set<httplib::Client*> in_use_ ABSL_GUARDED_BY(mutex_);
+  std::atomic<uint64_t> calls_ = 0;
+  std::map<uint64_t, Connection> in_use_ ABSL_GUARDED_BY(mutex_);  // by the number of the call
+  ThreadLoop deadlines_{"raftly-deadline"};
 };
 
 PeerClient::PeerClient(Addresses addresses, Tls tls, std::function<std::string()> cluster_id)

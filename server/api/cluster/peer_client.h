@@ -23,7 +23,8 @@ struct PeerResponse {
 
   Outcome outcome = Outcome::kNotSent;
   HttpResponse response = {};
-  std::string error = {};  // set unless `outcome` is kResponded
+  std::string error = {};             // set unless `outcome` is kResponded
+  bool certificate_rejected = false;  // the request failed because this node does not accept the peer's certificate
 };
 
 // Sends a request to another node and waits for the response. Thread-safe.
@@ -31,7 +32,8 @@ class PeerClientInterface {
  public:
   virtual ~PeerClientInterface() = default;
   // Sends `request` once, without retries. If `request.caller` is set, adds a header that tells the peer on whose
-  // behalf the request is made. The rest of the request is sent unchanged.
+  // behalf the request is made. The rest of the request is sent unchanged. Fails if the response is too large, or if
+  // it is still incomplete shortly after `timeout`.
   virtual PeerResponse Call(const NodeId& peer, const HttpRequest& request, std::chrono::milliseconds timeout) = 0;
 };
 

@@ -8,16 +8,13 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
+#include "server/api/health/cluster_problems.h"
 #include "server/api/health/local_problems.h"
 #include "server/api/readable.h"
 
 namespace raftly {
 namespace {
 
-// A rolling restart of five nodes needs up to five elections, and should not count as a problem.
-constexpr uint64_t kMaxTermsPerMinute = 5;
-constexpr size_t kMaxFaultsListed = 4;
 // A follower may need this long to connect to a new leader, because gRPC pauses between its attempts.
 constexpr int64_t kConnectToLeaderMs = 5'000;
 
@@ -67,11 +64,10 @@ class Assessment {
       // Leases are replicated, so every node reports the same ones.
       health_.clients.leases = std::max(health_.clients.leases, report->clients.leases);
     }
-    CheckElections();
-    CheckVoters();
-    CheckVersions();
-    CheckFaults();
+    CheckMemoryLimits();
+    for (HealthProblem& problem : FindClusterProblems(seen_.configuration, reports_)) Add(std::move(problem));
     for (const auto& [id, report] : reports_) CheckRequests(*report);
+    PointToCertificates(seen_, health_);
     Conclude();
     return std::move(health_);
   }
@@ -188,7 +184,8 @@ class Assessment {
     MemberHealth member{.id = id, .reachable = report != nullptr};
     member.role = configuration.voters.contains(id) ? "voter" : configuration.IsVoter(id) ? "leaving" : "learner";
     const bool heard_of = member.reachable || id == health_.leader_id || (progress != nullptr && progress->responding);
-    member.acknowledging = heard_of && !LacksLeader() && SilenceOf(id) < limit_ms_;
+    const bool stopped = report != nullptr && !report->files.storage_error.empty();
+    member.acknowledging = heard_of && !stopped && !LacksLeader() && SilenceOf(id) < limit_ms_;
     member.available = member.acknowledging && (progress == nullptr || !progress->lagging) &&
                        (report == nullptr || CanStoreEntries(*report, seen_.election_timeout));
     if (report != nullptr) member.version = report->version;
@@ -231,6 +228,14 @@ class Assessment {
                          health_.voters_available < health_.voters;
   }
 
+  // Whether so many voters have lost their storage that the others are no majority.
+  bool StorageExplainsOutage() const {
+    const auto has_storage = [this](const NodeId& id) {
+      return ReportOf(id) != nullptr && ReportOf(id)->files.storage_error.empty();
+    };
+    return !HasQuorum(seen_.configuration, has_storage);
+  }
+
   void CheckMajority() {
     if (health_.failures_tolerated >= 0) return;
     const NodeId& self = seen_.self;
@@ -245,7 +250,7 @@ class Assessment {
       problem.action = absl::StrCat("Ask another node for the cluster's health. If that node has a leader, ", self,
                                     " is cut off: repair its network. Otherwise start the nodes that are down.");
       problem.docs = "docs/operations/recovery.md";
-    } else if (LacksLeader()) {
+    } else if (LacksLeader() && !StorageExplainsOutage()) {
       problem.kind = "no_leader";
       problem.title = "the cluster has no leader";
       problem.evidence = absl::StrCat("The nodes are running, but have had no leader for ",
@@ -272,9 +277,10 @@ class Assessment {
       const bool running = member.acknowledging || (observation.rejected && progress == nullptr);
       if (!first_request_pending) Add(running ? NoReport(member) : Unreachable(member));
     } else if (!member.acknowledging && !health_.leader_id.empty()) {
-      // A node is expected to be silent if it is repairing its log or has lost its right to vote. FindLocalProblems
-      // reports both cases.
-      if (!observation.report->repairing && !observation.report->lost_vote) Add(NotAcknowledging(member));
+      // A node is expected to be silent if it is repairing its log, or has lost its storage or its right to vote.
+      // FindLocalProblems reports these cases.
+      const NodeReport& report = *observation.report;
+      if (!report.repairing && !report.lost_vote && report.files.storage_error.empty()) Add(NotAcknowledging(member));
     }
     if (member.reachable && member.acknowledging) CheckLinkToLeader(*observation.report);
     if (progress == nullptr) return;
@@ -379,65 +385,13 @@ class Assessment {
             .docs = "docs/operations/corruption.md#nodes-that-differ"};
   }
 
-  void CheckElections() {
-    uint64_t terms = 0;
-    for (const auto& [id, report] : reports_) terms = std::max(terms, report->terms_last_minute);
-    if (terms <= kMaxTermsPerMinute) return;
-    Add({.kind = "frequent_elections",
-         .title = "elections are frequent",
-         .evidence = absl::StrCat(terms, " terms began within the last minute. Each election interrupts writes."),
-         .action = "Find the node or link that pauses, or raise `-election-timeout` on all nodes.",
-         .docs = "docs/operations/networks.md#choose-the-timeouts"});
-  }
-
-  void CheckVoters() {
-    if (health_.voters != 2) return;
-    Add({.kind = "two_voters",
-         .title = "the cluster has only two voters",
-         .evidence = absl::StrCat("Every write needs both ", absl::StrJoin(seen_.configuration.voters, " and "),
-                                  ", so the cluster survives no failure."),
-         .action = "Add a third voter.",
-         .docs = "docs/operations/members.md#add-a-node"});
-  }
-
-  void CheckVersions() {
-    std::map<std::string, std::vector<NodeId>> nodes_by_version;
-    for (const auto& [id, report] : reports_) nodes_by_version[report->version].push_back(id);
-    if (nodes_by_version.size() < 2) return;
-    std::vector<std::string> groups;
-    groups.reserve(nodes_by_version.size());
-    for (const auto& [version, ids] : nodes_by_version)
-      groups.push_back(absl::StrCat(version, " on ", absl::StrJoin(ids, ", ")));
-    Add({.kind = "versions_differ",
-         .title = "the nodes run different versions",
-         .evidence = absl::StrCat("The versions are ", absl::StrJoin(groups, "; "), "."),
-         .action = "Finish the upgrade, one node at a time.",
-         .docs = "docs/operations/upgrade.md#while-versions-are-mixed"});
-  }
-
-  void CheckFaults() {
-    std::set<std::string> distinct;
-    int64_t end_in_ms = 0;
-    bool permanent = false;
-    for (const auto& [id, report] : reports_) {
-      const FaultReport& faults = report->faults;
-      distinct.insert(faults.descriptions.begin(), faults.descriptions.end());
-      end_in_ms = std::max(end_in_ms, faults.end_in_ms);
-      permanent |= !faults.descriptions.empty() && faults.end_in_ms == 0;
-    }
-    if (distinct.empty()) return;
-    std::vector<std::string> listed(distinct.begin(), distinct.end());
-    if (listed.size() > kMaxFaultsListed) {
-      listed.resize(kMaxFaultsListed);
-      listed.emplace_back("and more");
-    }
-    Add({.kind = "fault_injected",
-         .title = "somebody has injected network faults",
-         .evidence = absl::StrCat("Injected faults are active: ", absl::StrJoin(listed, "; "), ". ",
-                                  permanent ? "They stay until somebody removes them."
-                                            : "They expire in " + ReadableDuration(end_in_ms) + "."),
-         .action = "If nobody is testing this cluster, remove the faults with `POST /api/cluster/chaos/heal`.",
-         .docs = "docs/operations/monitor.md#injected-faults"});
+  void CheckMemoryLimits() {
+    auto full = FindFullMemory(seen_.configuration, reports_, leader_ != nullptr ? *leader_ : *ReportOf(seen_.self));
+    if (!full) return;
+    std::erase_if(health_.problems, [](const HealthProblem& problem) { return problem.kind == "memory_nearly_full"; });
+    Add(*std::move(full));
+    if (health_.failures_tolerated >= 0)
+      health_.summary = "The cluster rejects writes at its memory limit. Reads and deletes still work.";
   }
 
   void Conclude() {
@@ -459,11 +413,11 @@ class Assessment {
 
   const ClusterObservation& seen_;
   const std::vector<HealthProblem>& earlier_;
-  const int64_t limit_ms_;                       // the result of SilenceLimit, in milliseconds
-  std::map<NodeId, const NodeReport*> reports_;  // the reports that are recent enough to be trusted
-  const NodeReport* leader_ = nullptr;           // null if there is no leader, or if the leader has sent no report
-  int64_t leaderless_ms_ = 0;                    // how long none of the reporting nodes has known a leader
-  bool tolerance_unknown_ = false;               // the cluster may tolerate more failures than the reports prove
+  const int64_t limit_ms_;              // the result of SilenceLimit, in milliseconds
+  Reports reports_;                     // the reports that are recent enough to be trusted
+  const NodeReport* leader_ = nullptr;  // null if there is no leader, or if the leader has sent no report
+  int64_t leaderless_ms_ = 0;           // how long none of the reporting nodes has known a leader
+  bool tolerance_unknown_ = false;      // the cluster may tolerate more failures than the reports prove
   ClusterHealth health_;
 };
 
@@ -475,9 +429,9 @@ Duration SilenceLimit(Duration election_timeout) {
 
 bool ExplainsFailedRequests(const ClusterHealth& health, const NodeId& node) {
   static constexpr std::string_view kCauses[] = {
-      "no_quorum",          "no_leader",          "fault_injected", "removed",   "members_unknown",
-      "not_acknowledging",  "leader_unreachable", "lagging",        "disk_full", "disk_slow",
-      "memory_nearly_full", "state_corrupt",      "repairing"};
+      "no_quorum",          "no_leader",   "fault_injected", "removed",      "members_unknown",    "not_acknowledging",
+      "leader_unreachable", "lagging",     "disk_full",      "disk_slow",    "memory_nearly_full", "state_corrupt",
+      "repairing",          "memory_full", "storage_lost",   "file_damaged", "descriptors_low"};
   return std::any_of(health.problems.begin(), health.problems.end(), [&](const HealthProblem& problem) {
     const bool affects_node = problem.node.empty() || problem.node == node || problem.node == health.leader_id;
     return affects_node && std::find(std::begin(kCauses), std::end(kCauses), problem.kind) != std::end(kCauses);

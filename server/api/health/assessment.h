@@ -21,6 +21,7 @@ struct NodeObservation {
   int64_t age_ms = 0;                     // time since the node last sent a report, or since it was first asked
   std::string error = {};                 // why the latest request for a report failed; empty if it did not fail
   bool rejected = false;                  // the node answered the latest request for a report with an HTTP error
+  bool certificate_rejected = false;      // the latest request failed because the node's certificate is not acceptable
 };
 
 // Everything that one node knows about its cluster at one moment.

@@ -16,11 +16,14 @@ constexpr std::chrono::milliseconds kCollectReports{50};
 constexpr Duration kMaxPauseAfterRejection = std::chrono::seconds(30);
 // The history omits a problem that disappears within this time. Such problems are normal while a node is starting.
 constexpr Duration kRecordProblemAfter = std::chrono::seconds(1);
+// A report has about 1 KiB, plus 150 bytes per member. Texts from it are copied into each assessment.
+constexpr size_t kMaxReportBytes = size_t{64} << 10;
 
 absl::StatusOr<NodeReport> ReportFrom(const NodeId& node, const PeerResponse& answer) {
   if (answer.outcome != PeerResponse::Outcome::kResponded) return absl::UnavailableError(answer.error);
   if (answer.response.status != 200)
     return absl::PermissionDeniedError(absl::StrCat("HTTP status ", answer.response.status));
+  if (answer.response.body.size() > kMaxReportBytes) return absl::UnavailableError("the response is too large");
   auto report = ParseNodeReport(answer.response.body);
   if (!report.ok()) return absl::UnavailableError(absl::StrCat("invalid response: ", report.status().message()));
   if (report->id != node) return absl::UnavailableError(absl::StrCat(report->id, " responds at its address"));
@@ -79,6 +82,7 @@ void HealthMonitor::OnResponse(const NodeId& node, const PeerResponse& answer) {
   }
   peer.request_in_flight = false;
   peer.error = std::string(report.status().message());
+  peer.certificate_rejected = answer.certificate_rejected;
   peer.rejected = absl::IsPermissionDenied(report.status());
   // A peer logs each request that it rejects. Ask such a peer less and less often, to avoid flooding its log.
   if (peer.rejected) peer.next_request = now + std::min((now - peer.heard_at) / 4, kMaxPauseAfterRejection);
@@ -108,7 +112,7 @@ std::shared_ptr<const ClusterHealth> HealthMonitor::Assess() {
                                  .configuration = status.members->configuration};
   for (const auto& [node, peer] : peers_)
     observation.nodes[node] = {peer.report, (now - peer.heard_at) / std::chrono::milliseconds(1), peer.error,
-                               peer.rejected};
+                               peer.rejected, peer.certificate_rejected};
   observation.nodes[observation.self] = {.report = dependencies_.own_report()};
   const auto earlier = health();
   auto assessed = std::make_shared<const ClusterHealth>(

@@ -49,6 +49,7 @@ class HealthMonitor {
     std::optional<NodeReport> report = {};
     std::string error = {};
     bool rejected = false;
+    bool certificate_rejected = false;
   };
   struct TrackedProblem {
     HealthProblem problem;

@@ -16,6 +16,8 @@ using Finding = std::optional<HealthProblem>;
 
 // A disk is nearly full if its free space is below both a tenth of its size and this many bytes plus two snapshots.
 constexpr uint64_t kAmpleDiskBytes = uint64_t{4} << 30;
+// A disk is short of inodes if fewer than a tenth of them and fewer than this many are free.
+constexpr uint64_t kAmpleInodes = 1000;
 constexpr int64_t kSnapshotOverdueMs = int64_t{60} * 60 * 1000;
 constexpr int64_t kCertificateNoticeMs = int64_t{30} * 24 * 60 * 60 * 1000;
 // One burst of failed requests is no problem. Requests must fail in at least this many different seconds.
@@ -43,6 +45,7 @@ Finding CheckDiskSpace(const NodeReport& report) {
     condition = " has no free space";
     consequence = ", and will reject writes when its preallocated log space is used up.";
   }
+  const bool has_other_limit = disk.full && !nearly_full;
   const bool keys_fill_disk = report.memory.bytes >= disk.size_bytes / 20;
   return HealthProblem{.kind = disk.full ? "disk_full" : "disk_nearly_full",
                        .severity = disk.full ? Severity::kCritical : Severity::kWarning,
@@ -50,8 +53,97 @@ Finding CheckDiskSpace(const NodeReport& report) {
                        .evidence = absl::StrCat(report.id, " has ", ReadableSize(disk.free_bytes), " of ",
                                                 ReadableSize(disk.size_bytes), " free", consequence),
                        .action = absl::StrCat("Free space on the disk of the data directory, or enlarge the disk.",
+                                              has_other_limit ? " Also check quotas and `ulimit -f`." : "",
                                               keys_fill_disk ? " Deleting keys also frees space." : ""),
                        .docs = "docs/operations/disks.md#a-full-disk"};
+}
+
+Finding CheckInodes(const NodeReport& report) {
+  const DiskReport& disk = report.disk;
+  if (disk.free_inodes >= std::min(disk.inodes / 10, kAmpleInodes)) return std::nullopt;
+  return HealthProblem{
+      .kind = "inodes_low",
+      .title = absl::StrCat("the disk of ", report.id, disk.free_inodes == 0 ? " has no" : " has few", " inodes left"),
+      .evidence = absl::StrCat(report.id, " has ", disk.free_inodes, " of ", disk.inodes,
+                               " inodes free. Without inodes, it can neither take snapshots nor shorten its log."),
+      .action = "Delete files of other programs on the disk of the data directory. `df -i` shows the inodes.",
+      .docs = "docs/operations/disks.md#a-full-disk"};
+}
+
+Finding CheckStorage(const NodeReport& report) {
+  if (report.files.storage_error.empty()) return std::nullopt;
+  return HealthProblem{
+      .kind = "storage_lost",
+      .severity = Severity::kCritical,
+      .node = report.id,
+      .title = report.id + " has lost its storage",
+      .evidence = absl::StrCat("Writes of ", report.id, " would not survive a restart, so it has stopped taking part (",
+                               report.files.storage_error, ")."),
+      .action = absl::StrCat("Put the data directory back, make it writable, and restart ", report.id,
+                             ". If the directory is gone, replace the member. If no other node has the data, first ",
+                             "copy the keys with stale reads."),
+      .docs = "docs/operations/disks.md#lost-files"};
+}
+
+Finding CheckFileDamage(const NodeReport& report) {
+  const FilesReport& files = report.files;
+  if (files.damage.empty()) return std::nullopt;
+  return HealthProblem{
+      .kind = "file_damaged",
+      .severity = files.damage_repaired ? Severity::kWarning : Severity::kCritical,
+      .title = absl::StrCat("a file of ", report.id, files.damage_repaired ? " was" : " is", " lost or damaged"),
+      .evidence = absl::StrCat(report.id, files.damage_repaired ? " has just replaced" : " has not yet replaced",
+                               " a file of its data directory (", files.damage, ")."),
+      .action =
+          absl::StrCat(files.damage_repaired
+                           ? ""
+                           : "Do not restart the node: it replaces the file with a snapshot, which needs disk space. ",
+                       "Keep other programs away from the data directory, and check the disk."),
+      .docs = "docs/operations/disks.md#lost-files"};
+}
+
+Finding CheckSettings(const NodeReport& report) {
+  if (report.files.settings_error.empty()) return std::nullopt;
+  return HealthProblem{
+      .kind = "cannot_restart",
+      .title = report.id + " could not start again",
+      .evidence =
+          absl::StrCat(report.id, " keeps using the previous contents of a file that is now missing or invalid (",
+                       report.files.settings_error, ")."),
+      .action = "Restore or correct the file before the node restarts. The node notices that automatically.",
+      .docs = "docs/security.md#certificates"};
+}
+
+Finding CheckDescriptors(const NodeReport& report) {
+  const ProcessReport& process = report.process;
+  if (process.descriptor_limit == 0 || process.open_descriptors <= process.descriptor_limit / 10 * 9)
+    return std::nullopt;
+  const bool none_left = process.open_descriptors >= process.descriptor_limit;
+  return HealthProblem{
+      .kind = "descriptors_low",
+      .severity = none_left ? Severity::kCritical : Severity::kWarning,
+      .title = absl::StrCat(report.id, none_left ? " has no" : " has few", " file descriptors left"),
+      .evidence = absl::StrCat(report.id, " uses ", process.open_descriptors, " of ", process.descriptor_limit,
+                               " file descriptors. Without a free one, it accepts no connections."),
+      .action = "Raise `ulimit -n` or `LimitNOFILE`, or find the clients that keep many connections open.",
+      .docs = "docs/operations/monitor.md#limits-of-the-process"};
+}
+
+Finding CheckProcessMemory(const NodeReport& report) {
+  const ProcessReport& process = report.process;
+  const bool data_too_large = report.memory.bytes > process.usable_bytes / 3;
+  if (process.usable_bytes == 0 || (process.resident_bytes <= process.usable_bytes / 10 * 9 && !data_too_large))
+    return std::nullopt;
+  return HealthProblem{
+      .kind = "machine_memory_low",
+      .title = report.id + " may run out of memory",
+      .evidence = absl::StrCat("The process of ", report.id, " uses ", ReadableSize(process.resident_bytes), " of the ",
+                               ReadableSize(process.usable_bytes), " that its machine or control group has.",
+                               data_too_large ? " A start needs several times the size of the data, which is " +
+                                                    ReadableSize(report.memory.bytes) + "."
+                                              : ""),
+      .action = "Give the node more memory, or delete keys and lower `-memory-limit-mib`.",
+      .docs = "docs/operations/monitor.md#limits-of-the-process"};
 }
 
 Finding CheckDiskSpeed(const NodeReport& report, Duration election_timeout, int64_t now_ms) {
@@ -71,7 +163,7 @@ Finding CheckDiskSpeed(const NodeReport& report, Duration election_timeout, int6
 
 Finding CheckMemory(const NodeReport& report) {
   const MemoryUse& memory = report.memory;
-  if (memory.limit == 0 || memory.bytes <= memory.limit / 5 * 4) return std::nullopt;
+  if (!IsNearLimit(memory)) return std::nullopt;
   return HealthProblem{
       .kind = "memory_nearly_full",
       .title = absl::StrCat(report.id, " is close to its memory limit"),
@@ -109,12 +201,38 @@ Finding CheckCertificates(const NodeReport& report) {
       .kind = "certificate_expires",
       .severity = expired ? Severity::kCritical : Severity::kWarning,
       .title = absl::StrCat("a certificate of ", report.id, expired ? " has expired" : " expires soon"),
-      .evidence = absl::StrCat("The certificate in `-", first->flag, "` of ", report.id,
-                               expired ? " expired " + ReadableDuration(-first->expires_in_ms) + " ago"
-                                       : " expires in " + ReadableDuration(first->expires_in_ms),
-                               ". New connections fail with an expired certificate."),
-      .action = "Replace the file. The node loads the new certificate without a restart.",
+      .evidence =
+          absl::StrCat("The certificate", first->authority.empty() ? "" : " of the authority " + first->authority,
+                       " in `-", first->flag, "` of ", report.id,
+                       expired ? " expired " + ReadableDuration(-first->expires_in_ms) + " ago"
+                               : " expires in " + ReadableDuration(first->expires_in_ms),
+                       ". New connections fail with an expired certificate."),
+      .action =
+          first->authority.empty()
+              ? "Replace the file. The node loads the new certificate without a restart."
+              : "Renew the authority on all nodes, or add a new one and replace the certificates that the old one "
+                "has signed. The nodes load changed files without a restart.",
       .docs = "docs/security.md#certificates"};
+}
+
+Finding CheckCertificateUse(const NodeReport& report) {
+  for (const CertificateReport& one : report.certificates) {
+    // An authority may be listed before it becomes valid, to succeed one that is still in use.
+    const int64_t valid_in_ms = one.authority.empty() ? one.expires_in_ms - one.lifetime_ms : 0;
+    if (!one.untrusted && valid_in_ms <= 0) continue;
+    return HealthProblem{
+        .kind = "certificate_invalid",
+        .severity = Severity::kCritical,
+        .title = absl::StrCat("a certificate of ", report.id, one.untrusted ? " is not trusted" : " is not valid yet"),
+        .evidence = absl::StrCat("The certificate in `-", one.flag, "` of ", report.id,
+                                 one.untrusted ? " is signed by no authority in its `-tls-ca`"
+                                               : " becomes valid only in " + ReadableDuration(valid_in_ms),
+                                 ". New connections fail with such a certificate."),
+        .action = one.untrusted ? "Add the authority to `-tls-ca` on all nodes, or replace the certificate."
+                                : "Correct the clock of the machine, or replace the certificate.",
+        .docs = "docs/security.md#certificates"};
+  }
+  return std::nullopt;
 }
 
 Finding CheckState(const NodeReport& report) {
@@ -149,10 +267,14 @@ Finding CheckVotingRight(const NodeReport& report) {
 }  // namespace
 
 std::vector<HealthProblem> FindLocalProblems(const NodeReport& report, Duration election_timeout, int64_t now_ms) {
+  // A node without storage has stopped, so its other facts are out of date.
+  if (Finding lost = CheckStorage(report)) return {*std::move(lost)};
   std::vector<HealthProblem> problems;
   for (Finding finding :
-       {CheckDiskSpace(report), CheckDiskSpeed(report, election_timeout, now_ms), CheckMemory(report),
-        CheckSnapshots(report, now_ms), CheckCertificates(report), CheckState(report), CheckVotingRight(report)}) {
+       {CheckDiskSpace(report), CheckInodes(report), CheckDiskSpeed(report, election_timeout, now_ms),
+        CheckFileDamage(report), CheckSettings(report), CheckMemory(report), CheckProcessMemory(report),
+        CheckDescriptors(report), CheckSnapshots(report, now_ms), CheckCertificates(report),
+        CheckCertificateUse(report), CheckState(report), CheckVotingRight(report)}) {
     if (!finding) continue;
     finding->node = report.id;
     problems.push_back(*std::move(finding));
@@ -176,6 +298,8 @@ std::optional<HealthProblem> FindFailingRequests(const NodeReport& report) {
           forwards ? ", and whether it can reach the gRPC port of the leader, " + report.leader_id : "", "."),
       .docs = "docs/operations/monitor.md#failing-requests"};
 }
+
+bool IsNearLimit(const MemoryUse& memory) { return memory.limit > 0 && memory.bytes > memory.limit / 5 * 4; }
 
 bool CanStoreEntries(const NodeReport& report, Duration election_timeout) {
   return !report.disk.full && !IsDiskStalled(report.disk, election_timeout) && !report.repairing && !report.lost_vote;

@@ -1,5 +1,5 @@
-// The part of the health assessment that needs only one node's report: disk, memory, snapshots, certificates,
-// damaged data and failing requests.
+// The part of the health assessment that needs only one node's report: files, disk, memory, descriptors,
+// snapshots, certificates, damaged data and failing requests.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +18,9 @@ std::vector<HealthProblem> FindLocalProblems(const NodeReport& report, Duration 
 
 // Returns the problem "requests_failing" if the node keeps failing client requests, whatever the cause.
 std::optional<HealthProblem> FindFailingRequests(const NodeReport& report);
+
+// Whether the data needs more than 80% of the limit.
+bool IsNearLimit(const MemoryUse& memory);
 
 // Whether the node could store and acknowledge a new log entry, if the network delivered one.
 bool CanStoreEntries(const NodeReport& report, Duration election_timeout);

@@ -17,6 +17,7 @@ std::string PeerReportJson(const std::pair<const NodeId, PeerReport>& entry) {
       .Number("silent_ms", peer.silent_ms)
       .Bool("lagging", peer.lagging)
       .Bool("state_differs", peer.state_differs)
+      .Number("memory_limit_bytes", peer.memory_limit)
       .Close();
 }
 
@@ -25,6 +26,8 @@ std::string CertificateJson(const CertificateReport& certificate) {
       .Text("flag", certificate.flag)
       .Number("lifetime_ms", certificate.lifetime_ms)
       .Number("expires_in_ms", certificate.expires_in_ms)
+      .Text("authority", certificate.authority)
+      .Bool("untrusted", certificate.untrusted)
       .Close();
 }
 
@@ -70,6 +73,17 @@ std::string ToJson(const NodeReport& report) {
       .Number("failing_seconds", report.failed.seconds)
       .Number("last_failure_status", report.failed.last_status)
       .Number("leader_unreachable_ms", report.leader_unreachable_ms)
+      .Number("disk_free_inodes", report.disk.free_inodes)
+      .Number("disk_inodes", report.disk.inodes)
+      .Bool("memory_rejects_writes", report.memory_rejects_writes)
+      .Text("storage_error", report.files.storage_error)
+      .Text("file_damage", report.files.damage)
+      .Bool("file_damage_repaired", report.files.damage_repaired)
+      .Text("settings_error", report.files.settings_error)
+      .Number("open_descriptors", report.process.open_descriptors)
+      .Number("descriptor_limit", report.process.descriptor_limit)
+      .Number("resident_memory_bytes", report.process.resident_bytes)
+      .Number("usable_memory_bytes", report.process.usable_bytes)
       .List("peers", report.peers, PeerReportJson)
       .Close();
 }
@@ -95,24 +109,33 @@ absl::StatusOr<NodeReport> ParseNodeReport(const std::string& json) {
                              .free_bytes = number("disk_free_bytes"),
                              .size_bytes = number("disk_size_bytes"),
                              .stalled_ms = ReadMs(object, "disk_stalled_ms"),
-                             .mean_sync_ms = ReadMs(object, "mean_sync_ms")},
+                             .mean_sync_ms = ReadMs(object, "mean_sync_ms"),
+                             .free_inodes = number("disk_free_inodes"),
+                             .inodes = number("disk_inodes")},
                     .memory = {.bytes = number("memory_bytes"), .limit = number("memory_limit_bytes")},
                     .snapshot = {.due_ms = ReadMs(object, "snapshot_due_ms"), .error = text("snapshot_error")},
                     .faults = {object.Get<std::vector<std::string>>("faults"), ReadMs(object, "faults_end_in_ms")},
                     .clients = {number("requests_last_minute"), number("watchers"), number("leases")},
                     .failed = {number("failed_requests"), number("answered_requests"), number("failing_seconds"),
                                number("last_failure_status")},
-                    .leader_unreachable_ms = ReadMs(object, "leader_unreachable_ms")};
+                    .leader_unreachable_ms = ReadMs(object, "leader_unreachable_ms"),
+                    .memory_rejects_writes = object.Get<bool>("memory_rejects_writes"),
+                    .files = {text("storage_error"), text("file_damage"), object.Get<bool>("file_damage_repaired"),
+                              text("settings_error")},
+                    .process = {number("open_descriptors"), number("descriptor_limit"), number("resident_memory_bytes"),
+                                number("usable_memory_bytes")}};
   for (const JsonObject& one : object.Get<std::vector<JsonObject>>("certificates")) {
-    report.certificates.push_back(
-        {one.Get<std::string>("flag"), ReadMs(one, "lifetime_ms"), ReadMs(one, "expires_in_ms")});
+    report.certificates.push_back({one.Get<std::string>("flag"), ReadMs(one, "lifetime_ms"),
+                                   ReadMs(one, "expires_in_ms"), one.Get<std::string>("authority"),
+                                   one.Get<bool>("untrusted")});
   }
   for (const JsonObject& one : object.Get<std::vector<JsonObject>>("peers")) {
     report.peers[one.Get<std::string>("id")] = {.match_index = one.Get<uint64_t>("match_index"),
                                                 .responding = one.Get<bool>("responding"),
                                                 .silent_ms = ReadMs(one, "silent_ms"),
                                                 .lagging = one.Get<bool>("lagging"),
-                                                .state_differs = one.Get<bool>("state_differs")};
+                                                .state_differs = one.Get<bool>("state_differs"),
+                                                .memory_limit = one.Get<uint64_t>("memory_limit_bytes")};
   }
   if (!document.ok()) return document.status();
   return report;

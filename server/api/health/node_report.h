@@ -25,6 +25,7 @@ struct PeerReport {
   int64_t silent_ms = 0;    // time since the peer last answered, or since the election if the peer never answered
   bool lagging = false;     // the peer lacks an entry that was committed kMaxLagMs ago
   bool state_differs = false;
+  uint64_t memory_limit = 0;  // the limit that the leader applies on behalf of the peer, even if it is down; 0: none
 
   bool operator==(const PeerReport&) const = default;
 };
@@ -35,6 +36,8 @@ struct DiskReport {
   uint64_t size_bytes = 0;   // size of the filesystem of the data directory; 0: unknown
   int64_t stalled_ms = 0;    // how long the node has waited for its disk to complete a write; 0: no write is pending
   int64_t mean_sync_ms = 0;  // mean duration of the recent syncs of the log; 0 if there were too few syncs to tell
+  uint64_t free_inodes = 0;
+  uint64_t inodes = 0;  // how many files the filesystem can hold; 0: unknown or unlimited
 
   bool operator==(const DiskReport&) const = default;
 };
@@ -47,11 +50,33 @@ struct PendingSnapshot {
 };
 
 struct CertificateReport {
-  std::string flag;           // the command-line flag that names the certificate's file, such as "tls-cert"
-  int64_t lifetime_ms = 0;    // length of the certificate's whole validity period
-  int64_t expires_in_ms = 0;  // negative if the certificate has expired
+  std::string flag;            // the command-line flag that names the certificate's file, such as "tls-cert"
+  int64_t lifetime_ms = 0;     // length of the certificate's whole validity period
+  int64_t expires_in_ms = 0;   // negative if the certificate has expired
+  std::string authority = {};  // the subject of an authority's certificate; empty for the node's own certificate
+  bool untrusted = false;      // the certificate is for other nodes, but no authority in -tls-ca has signed it
 
   bool operator==(const CertificateReport&) const = default;
+};
+
+// The state of the files that a node needs for a restart. Each text is empty if there is nothing to report.
+struct FilesReport {
+  std::string storage_error = {};  // why the data directory is lost; the node has then stopped
+  std::string damage = {};         // what is or recently was wrong with a file in the data directory
+  bool damage_repaired = false;
+  std::string settings_error = {};  // why a file with certificates, keys, tokens or flags cannot be loaded
+
+  bool operator==(const FilesReport&) const = default;
+};
+
+// The resources that the node's process uses, and the operating system's limits on them. 0 means unknown.
+struct ProcessReport {
+  uint64_t open_descriptors = 0;
+  uint64_t descriptor_limit = 0;
+  uint64_t resident_bytes = 0;
+  uint64_t usable_bytes = 0;  // the memory of the machine, or the limit of the control group if that is less
+
+  bool operator==(const ProcessReport&) const = default;
 };
 
 // The network faults that were injected into one node through the API.
@@ -105,6 +130,10 @@ struct NodeReport {
   std::map<NodeId, PeerReport> peers = {};  // empty unless the node is the leader
   FailedRequests failed = {};
   int64_t leader_unreachable_ms = 0;  // how long a follower has been unable to connect to the leader's gRPC port
+  // The node has just rejected a write because of a memory limit, and its data has not shrunk since then.
+  bool memory_rejects_writes = false;
+  FilesReport files = {};
+  ProcessReport process = {};
 
   bool operator==(const NodeReport&) const = default;
 };

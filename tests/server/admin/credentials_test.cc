@@ -1,12 +1,15 @@
-// Tests that the server notices changes of its certificate and token files.
+// Tests that the server notices changes of its certificate and token files, and knows which certificates it needs.
 #include "server/admin/credentials.h"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include <chrono>
 #include <future>
 #include <string>
 
+#include "absl/strings/str_cat.h"
+#include "raft/env/clock.h"
+#include "tests/support/certificates.h"
 #include "tests/support/process.h"
 
 namespace raftly {
@@ -32,6 +35,65 @@ TEST(Credentials, AFileThatChangesWhileTheNodeStartsIsReloaded) {
   std::future<size_t> count = reloaded_tokens.get_future();
   ASSERT_EQ(count.wait_for(std::chrono::seconds(60)), std::future_status::ready);
   EXPECT_EQ(count.get(), 1u);
+}
+
+class CertificatesInUse : public ::testing::Test {
+ protected:
+  static constexpr long kDay = 24 * 3600;
+
+  // Loads a certificate of `signer` that is valid for 100 days, followed by `intermediates`, for peers, and also for
+  // HTTPS if `http` is set. Returns the reports as "flag authority days".
+  std::vector<std::string> Describe(const test::Authority& signer, const std::string& intermediates,
+                                    const std::string& trusted, bool http = false) const {
+    const test::Signed node = signer.Sign({.names = "URI:raftly:node1", .valid_until = 100 * kDay});
+    const auto file = [&](const TlsFile& flag, const std::string& text) {
+      test::WriteFile(directory_.path() + "/" + flag.flag, text);
+      return TlsFile{flag.flag, directory_.path() + "/" + flag.flag};
+    };
+    Options options;
+    options.tls = {file({"tls-cert"}, node.certificate + intermediates), file({"tls-key"}, node.key),
+                   file({"tls-ca"}, trusted)};
+    if (http) options.http_tls = {file({"http-tls-cert"}, node.certificate + intermediates), options.tls.key};
+    const Logger log("node1", LogLevel::kError);
+    const Credentials credentials(options, log);
+    EXPECT_TRUE(credentials.status().ok()) << credentials.status();
+    std::vector<std::string> lines;
+    for (const CertificateReport& one : credentials.DescribeCertificates(WallClockMs())) {
+      const int64_t days = (one.expires_in_ms / 1000 + kDay / 2) / kDay;
+      lines.push_back(absl::StrCat(one.flag, " ", one.authority, " ", days, one.untrusted ? " untrusted" : ""));
+    }
+    return lines;
+  }
+
+  const test::TemporaryDirectory directory_;
+  const test::Authority root_{"root", 3000 * kDay};
+  const test::Authority old_{"old", 5 * kDay};
+  const test::Authority intermediate_{"intermediate", 5 * kDay, &root_};
+};
+
+TEST_F(CertificatesInUse, OnlyTheAuthorityThatHasSignedCounts) {
+  const std::string both = old_.certificate() + root_.certificate();
+  EXPECT_THAT(Describe(old_, "", both), ::testing::ElementsAre("tls-cert  100", "tls-ca CN=old 5"));
+  EXPECT_THAT(Describe(root_, "", both), ::testing::ElementsAre("tls-cert  100", "tls-ca CN=root 3000"));
+}
+
+TEST_F(CertificatesInUse, SuccessorWithTheSameNameCountsOnlyIfItHasTheSameKey) {
+  const test::Authority other_key("old", 3000 * kDay);
+  EXPECT_THAT(Describe(old_, "", other_key.certificate() + old_.certificate()), ::testing::Contains("tls-ca CN=old 5"));
+  EXPECT_THAT(Describe(old_, "", old_.certificate() + old_.Renew(900 * kDay)),
+              ::testing::ElementsAre("tls-cert  100", "tls-ca CN=old 900"));
+}
+
+TEST_F(CertificatesInUse, IntermediateIsFoundInEitherFileForPeersAndForHttps) {
+  EXPECT_THAT(Describe(intermediate_, "", intermediate_.certificate() + root_.certificate()),
+              ::testing::ElementsAre("tls-cert  100", "tls-ca CN=intermediate 5", "tls-ca CN=root 3000"));
+  EXPECT_THAT(Describe(intermediate_, intermediate_.certificate(), root_.certificate(), /*http=*/true),
+              ::testing::ElementsAre("tls-cert  100", "tls-cert CN=intermediate 5", "tls-ca CN=root 3000",
+                                     "http-tls-cert  100", "http-tls-cert CN=intermediate 5", "tls-ca CN=root 3000"));
+}
+
+TEST_F(CertificatesInUse, CertificateOfAnUnlistedAuthorityIsUntrusted) {
+  EXPECT_THAT(Describe(old_, "", root_.certificate()), ::testing::ElementsAre("tls-cert  100 untrusted"));
 }
 
 }  // namespace

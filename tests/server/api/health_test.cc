@@ -159,6 +159,61 @@ TEST_F(Assessing, ShortLivedCertificateIsAProblemOnlyInTheLastFifthOfItsLife) {
   EXPECT_THAT(Assess(), ElementsAre("certificate_expires:node3"));
 }
 
+TEST_F(Assessing, ExpiredAuthorityAndNotTheNetworkIsBlamedForASilentNode) {
+  ReportOf("node1").peers["node3"] = {.match_index = 500, .silent_ms = 5'000};
+  ReportOf("node3").certificates = {{"tls-cert", 100'000, 90'000}, {"tls-ca", 100'000, -5'000, "CN=old"}};
+  ASSERT_THAT(Assess(), ElementsAre("certificate_expires:node3", "not_acknowledging:node3"));
+  EXPECT_THAT(health_.problems[0].evidence, HasSubstr("authority CN=old in `-tls-ca` of node3 expired 5 s ago"));
+  EXPECT_THAT(health_.problems[1].action, HasSubstr("A certificate of node3 has expired"));
+}
+
+TEST_F(Assessing, RejectedCertificateIsBlamedForAMissingReport) {
+  seen_.nodes["node3"] = {.age_ms = 5'000, .error = "TLS", .certificate_rejected = true};
+  ASSERT_THAT(Assess(), ElementsAre("no_report:node3"));
+  EXPECT_THAT(health_.problems[0].action, HasSubstr("A certificate of node3"));
+}
+
+TEST_F(Assessing, CertificateThatIsUntrustedOrNotYetValidIsCritical) {
+  ReportOf("node1").certificates = {{"tls-cert", 100'000, 90'000, "", true}};
+  ReportOf("node3").certificates = {{"tls-cert", 100'000, 160'000}};
+  EXPECT_THAT(Assess(), ElementsAre("certificate_invalid:node1", "certificate_invalid:node3"));
+  EXPECT_EQ(health_.severity, Severity::kCritical);
+}
+
+TEST_F(Assessing, MemoryIsFullAtTheLimitOfAVoterThatIsDownButNotOfALearner) {
+  ReportOf("node1").memory = {.bytes = 1'000'000, .limit = 9'000'000};
+  seen_.configuration.learners = {"node4"};
+  seen_.nodes["node4"].report =
+      NodeReport{.id = "node4", .term = 4, .leader_id = "node1", .memory = {1'000'000, 1'000}};
+  EXPECT_THAT(Assess(), ElementsAre("memory_nearly_full:node4"));
+  ReportOf("node1").peers["node3"] = {.match_index = 500, .silent_ms = 5'000, .memory_limit = 1'000'100};
+  StopAnswering("node3", 5'000);
+  ASSERT_THAT(Assess(), ElementsAre("memory_full:", "node_unreachable:node3"));
+  EXPECT_EQ(health_.problems[0].action, "Delete keys, or raise `-memory-limit-mib` on node3.");
+}
+
+TEST_F(Assessing, RejectedWriteMeansFullMemoryOnlyNearTheLimit) {
+  ReportOf("node1").memory_rejects_writes = true;
+  ReportOf("node1").memory = {.bytes = 600'000, .limit = 1'000'000};
+  EXPECT_THAT(Assess(), IsEmpty());
+  ReportOf("node1").memory.bytes = 900'000;
+  EXPECT_THAT(Assess(), ElementsAre("memory_full:"));
+}
+
+TEST_F(Assessing, MachineWithTooLittleMemoryToRunOrToStartIsReported) {
+  ReportOf("node1").process = {.resident_bytes = 950, .usable_bytes = 1'000};
+  ReportOf("node2").process = ReportOf("node3").process = {.resident_bytes = 500, .usable_bytes = 1'000};
+  ReportOf("node3").memory.bytes = 400;
+  EXPECT_THAT(Assess(), ElementsAre("machine_memory_low:node1", "machine_memory_low:node3"));
+}
+
+TEST_F(Assessing, LostStorageAndNotTheNetworkIsBlamedForAMissingLeader) {
+  for (const NodeId& id : seen_.configuration.voters) LoseLeader(id, 5'000);
+  ReportOf("node1").files.storage_error = ReportOf("node3").files.storage_error = "gone";
+  ASSERT_THAT(Assess(), ElementsAre("no_quorum:", "storage_lost:node1", "storage_lost:node3"));
+  EXPECT_THAT(health_.problems[0].action, HasSubstr("individual nodes"));
+}
+
 TEST_F(Assessing, SnapshotWithoutAnErrorIsOverdueAfterAnHour) {
   ReportOf("node3").snapshot.due_ms = 3'599'999;
   EXPECT_THAT(Assess(), IsEmpty());
@@ -221,15 +276,18 @@ TEST(NodeReportJson, RoundTripKeepsEveryField) {
                           true,
                           true,
                           "error",
-                          {true, 7, 8, 9, 10},
+                          {true, 7, 8, 9, 10, 27, 28},
                           {11, 12},
                           {13, "failed"},
-                          {{"tls-cert", 14, -15}},
+                          {{"tls-cert", 14, -15, "CN=root", true}},
                           {{"fault"}, 16},
                           {17, 18, 19},
-                          {{"node2", {20, true, 21, true, true}}},
+                          {{"node2", {20, true, 21, true, true, 29}}},
                           {22, 23, 24, 25},
-                          26};
+                          26,
+                          true,
+                          {"gone", "damage", true, "invalid"},
+                          {30, 31, 32, 33}};
   EXPECT_EQ(*ParseNodeReport(ToJson(report)), report);
   EXPECT_FALSE(ParseNodeReport("{}").ok());
 }
