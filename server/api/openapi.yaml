@@ -1029,7 +1029,9 @@ paths:
       operationId: keepLeaseAlive
       security: [{ token: [write] }, { session: [write] }]
       summary: Restart the time to live of a lease
-      description: A keep-alive is always safe to repeat. It is executed again even if it has an `Idempotency-Key`.
+      description: >-
+        A keep-alive is always safe to repeat. It is executed again even if it has an `Idempotency-Key`. While the disks
+        are full, it gets 507 and no lease expires, so keep trying.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:

@@ -66,12 +66,12 @@ TEST(Lab, FullDisksAcceptADelete) {
   Experiment experiment = FindIncident("disk-full")->document.experiment;
   experiment.actions.back().what = Action::Type::kDelete;
   const json trace = json::parse(RunExperiment(experiment).trace);
-  std::vector<json> answers;
+  std::vector<std::string> outcomes;
   for (const json& event : trace.at("events")) {
-    if (event.at("e") == "answer") answers.push_back(event);
+    const double ms = event.at("t").get<double>();
+    if (event.at("e") == "answer" && ms >= 2600 && ms < 3000) outcomes.push_back(event.value("why", "ok"));
   }
-  EXPECT_EQ(answers.at(answers.size() - 2).value("why", ""), "the disk is full");
-  EXPECT_TRUE(answers.back().contains("index")) << answers.back();
+  EXPECT_THAT(outcomes, ::testing::ElementsAre("the disk is full", "ok")) << "a put, and then the delete";
 }
 
 TEST(Lab, EqualDocumentsGiveEqualTraces) {
