@@ -301,6 +301,7 @@ NodeReport NodeReporter::Report() {
   Store(reading);
   if (status.leader.empty()) report.leaderless_ms = MsSince(leaderless_since_, now);
   report.peers = DescribePeers(now, status);
+  if (!status.file_damage.empty()) file_damaged_at_ = now;
   report.files = DescribeFiles(now, status);
   report.memory_rejects_writes =
       now < memory_rejected_at_.load() + kReportEventFor && status.memory.bytes >= memory_rejected_with_;

@@ -315,7 +315,8 @@ TEST_F(KvConditions, TransactionIsAllOrNothing) {
   EXPECT_EQ(rejected.status, 409);
   EXPECT_THAT(rejected.body, HasSubstr(R"(key \"b\")"));
   EXPECT_EQ(Status("GET", "/keys/c"), 404);
-  EXPECT_EQ(HandleLocally("POST", "/api/txn", R"({"then":[]})").body, R"({"succeeded":true,"index":5,"results":[]})");
+  EXPECT_EQ(HandleLocally("POST", "/api/txn", R"({"then":[]})").body, R"({"succeeded":true,"index":4,"results":[]})")
+      << "a transaction without writes needs no log entry";
 }
 
 TEST_F(KvConditions, InvalidTransactionErrorNamesField) {
