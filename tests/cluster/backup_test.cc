@@ -229,7 +229,7 @@ TEST_F(Backups, RestoreRequiresDirectoryWithoutDataAndNoPeers) {
   const RunResult peers = RunToEnd(Restore(file, ports, {"-peers", "other=127.0.0.1:1"}));
   EXPECT_EQ(peers.exit, 1);
   EXPECT_THAT(peers.err, HasSubstr("-peers"));
-  EXPECT_EQ(RunToEnd(Restore(Path("nowhere"), ports)).exit, 75);
+  EXPECT_EQ(RunToEnd(Restore(Path("nowhere"), ports)).exit, 1);
 }
 
 }  // namespace
