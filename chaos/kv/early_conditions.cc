@@ -50,8 +50,8 @@ std::variant<std::string, WriteOutcome> DecideNow(const std::string& command, co
   } else {
     return command;
   }
-  return requested.idempotency_key.empty() ? decided
-                                           : WithIdempotencyKey(std::move(decided), requested.idempotency_key);
+  if (requested.idempotency_key.empty()) return decided;
+  return WithIdempotencyKey(std::move(decided), requested.idempotency_key, requested.idempotency_index);
 }
 
 }  // namespace raftly

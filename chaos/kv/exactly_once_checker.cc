@@ -13,6 +13,8 @@ void ExactlyOnceChecker::OnApplied(const Entry& entry, const KvMachine& machine)
   const Command command = DecodeCommand(entry.data.view());
   // Skip keep-alives and read-only transactions: unlike writes, they may be executed again when a client retries them.
   if (command.op == Command::Op::kKeepAlive || (command.transaction && IsReadOnly(*command.transaction))) return;
+  // A refused attempt must have no effect, so it adds nothing to the sums.
+  if (machine.refused_last_command()) return;
   if (!command.idempotency_key.empty()) first_index_by_hash_.try_emplace(command_hashes_.back(), entry.index);
   const bool is_duplicate =
       !command.idempotency_key.empty() && !seen_idempotency_keys_.insert(command.idempotency_key).second;

@@ -1,5 +1,6 @@
 #include "chaos/kv/kv_application.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 #include <variant>
@@ -69,7 +70,9 @@ sim::Request KvApplication::NextRequest(Random& random, const sim::Client& clien
   const Operation& operation = operations_.emplace_back(workload_.Next(random, client));
   const std::string idempotency_key = workload_.NextIdempotencyKey(client.id);
   const bool is_read = operation.kind == Operation::Kind::kGet;
-  return {.command = is_read ? operation.key : CommandOf(operation, idempotency_key),
+  // Records expire only if `clock_every` is set. The other runs cover the keys that have no index.
+  const auto index = features_.clock_every == Duration(0) ? std::nullopt : std::optional(applied_);
+  return {.command = is_read ? operation.key : CommandOf(operation, idempotency_key, index),
           .is_read = is_read,
           .retry = !idempotency_key.empty()};
 }
@@ -85,6 +88,10 @@ absl::Status KvApplication::OnCompleted(const sim::Operation& completed) {
   if (completed.outcome == sim::Operation::Outcome::kFailed) operation.outcome = Operation::Outcome::kFailed;
   if (completed.outcome == sim::Operation::Outcome::kOk) {
     const absl::StatusOr<WriteOutcome> answer = DecodeOutcome(completed.response, completed.index.value_or(Index{}));
+    if (answer.ok() && answer->kind == WriteOutcome::Kind::kTooLate) {
+      return absl::InternalError(absl::StrCat("exactly once: the cluster refused ", completed.request.command,
+                                              " as too late, although its record cannot have expired yet"));
+    }
     const absl::Status taken = answer.ok() ? TakeAnswer(*answer, operation) : answer.status();
     if (!taken.ok()) return MalformedResponse(taken);
     if (completed.request.is_read && (answer->version || !answer->value.empty())) operation.value = answer->value;
@@ -126,6 +133,7 @@ std::vector<std::string> KvApplication::KeysOf(const sim::Operation& operation) 
 }
 
 absl::Status KvApplication::OnApplied(int node, const Entry& entry, const KvMachine& machine) {
+  applied_ = std::max(applied_, entry.index);
   exactly_once_.OnApplied(entry, machine);
   watches_.OnApplied(node, entry, machine);
   violation_.Update(leases_.OnApplied(entry, machine, now_()));
@@ -187,6 +195,7 @@ Bytes KvApplication::MemoryToCorrupt(const KvMachine& machine, std::string_view 
 // WatchChecker needs no notice. Like a real watcher, it must learn from the store that its position is gone.
 void KvApplication::OnRestored(const KvMachine& machine, Index index) {
   operations_.clear();
+  applied_ = index;
   machine.store().ForEach([&](std::string_view key, const VersionedValue& found) {
     restored_keys_.push_back({.kind = Operation::Kind::kPut,
                               .key = std::string(key),

@@ -80,6 +80,7 @@ class KvApplication : public sim::Application<KvMachine> {
   const Protections protections_;
   const Features features_;
   KvWorkload workload_;
+  Index applied_;           // the highest index that any node has applied, which GET /api/index would return
   History operations_;      // The operation with the number n is at position n - 1.
   History restored_keys_;   // after a restore: one put for each key of the backup
   absl::Status violation_;  // the first violation that a checker has reported since the last call of a check

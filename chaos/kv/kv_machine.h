@@ -23,7 +23,7 @@ class KvMachine : public StateMachine {
  public:
   explicit KvMachine(const Protections& protections = {}) : store_(protections, /*change_bytes=*/size_t{1} << 20) {}
 
-  std::string Apply(const Entry& entry) override { return store_.Apply(entry); }
+  std::string Apply(const Entry& entry) override { return last_result_ = store_.Apply(entry); }
   Format format() const override { return store_.format(); }
   std::optional<uint64_t> running_digest() const override { return store_.running_digest(); }
   bool FreesSpace(std::string_view command) const override { return store_.FreesSpace(command); }
@@ -37,6 +37,8 @@ class KvMachine : public StateMachine {
   std::vector<Change> ChangesAt(Index index) const {
     return store_.changes().Read({index}, {index + 1}, "", SIZE_MAX, SIZE_MAX).changes;
   }
+  // Whether the latest call of Apply refused its command as too late.
+  bool refused_last_command() const { return last_result_ == EncodeOutcome({WriteOutcome::Kind::kTooLate, {}}); }
   const KvStore& store() const { return store_; }
   // Returns a hash of all replicated state, not only of keys and values, so that nodes can be compared. Reuses the
   // hashes of unchanged keys where possible.
@@ -53,6 +55,7 @@ class KvMachine : public StateMachine {
   };
 
   KvStore store_;
+  std::string last_result_;
   mutable std::vector<CachedHash> cached_hashes_;  // one element per key, sorted by key, from the last call of hash()
 };
 

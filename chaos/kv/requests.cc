@@ -57,9 +57,9 @@ absl::Status TakeResults(const std::string& json, Operation& operation) {
 
 }  // namespace
 
-std::string CommandOf(const Operation& operation, const std::string& idempotency_key) {
+std::string CommandOf(const Operation& operation, const std::string& idempotency_key, std::optional<Index> index) {
   std::string command = PlainCommand(operation);
-  return idempotency_key.empty() ? command : WithIdempotencyKey(std::move(command), idempotency_key);
+  return idempotency_key.empty() ? command : WithIdempotencyKey(std::move(command), idempotency_key, index);
 }
 
 absl::Status TakeAnswer(const WriteOutcome& answer, Operation& operation) {

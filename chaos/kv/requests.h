@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -11,8 +12,9 @@
 
 namespace raftly {
 
-// Encodes a write operation as a state machine command. Attaches `idempotency_key` unless it is empty.
-std::string CommandOf(const Operation& operation, const std::string& idempotency_key);
+// Encodes a write operation as a state machine command. Attaches `idempotency_key` and `index`, unless the key
+// is empty.
+std::string CommandOf(const Operation& operation, const std::string& idempotency_key, std::optional<Index> index = {});
 // Copies the outcome, version and values of a response to `operation`. Returns DataLoss if the response is invalid.
 absl::Status TakeAnswer(const WriteOutcome& answer, Operation& operation);
 // Describes an encoded command in a few words, such as "delete k if @7".

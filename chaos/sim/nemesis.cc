@@ -15,6 +15,8 @@ using namespace std::chrono_literals;
 // Faults and leadership transfers are numbered separately, but Settings::skipped_faults can list both. This offset is
 // added to the number of a transfer, to keep the two apart.
 constexpr uint64_t kTransfers = 1'000'000;
+// The number of Settings::long_pause in Settings::skipped_faults.
+constexpr uint64_t kLongPause = kTransfers - 1;
 
 // About as many syncs as a start needs if it repairs the log.
 constexpr uint64_t kSyncsPerStart = 12;
@@ -64,6 +66,17 @@ void Nemesis::Begin() {
   membership_nemesis_.Begin();
   if (std::erase(settings_.faults, Fault::kTransferLeadership) > 0) PlanTransfers();
   if (!settings_.faults.empty()) ScheduleNext();
+  if (settings_.long_pause > Duration(0) && !settings_.skipped_faults.contains(kLongPause)) PlanLongPause();
+}
+
+void Nemesis::PlanLongPause() {
+  Random random(Mix64(seed_ ^ Mix64(kLongPause)));
+  const int node = static_cast<int>(random.Below(static_cast<uint64_t>(settings_.nodes)));
+  Later(random.Between(500ms, 2s), [this, node] {
+    if (SimObserver* observer = cluster_.observer()) observer->OnFault(kLongPause, ToString(Fault::kPause));
+    cluster_.Pause(node);
+    Later(settings_.long_pause, [this, node] { cluster_.Resume(node); });
+  });
 }
 
 void Nemesis::PlanTransfers() {

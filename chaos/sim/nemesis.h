@@ -32,6 +32,7 @@ class Nemesis {
   void ScheduleNext();
   void PlanTransfers();
   void TransferLeadership();
+  void PlanLongPause();
   void Next();
   void Inject(Fault fault);
   // Tells the trace and the observer what a fault does. The lab's stories use `what` as a sentence. If its last word is

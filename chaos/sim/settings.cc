@@ -257,6 +257,22 @@ void ChooseBandwidth(Settings& settings, Random random, BandwidthMode mode) {
   FitTimesToBandwidth(settings);
 }
 
+// Pauses a node until an application may have forgotten the responses that it keeps for retries. Most pauses last less
+// than half a minute, because simulated minutes are expensive.
+void ChooseLongPause(Settings& settings, Random random) {
+  if (settings.complex_clients == 0 || settings.nodes < 3) return;
+  settings.forward = true;
+  settings.long_pause = ProfileOf(settings).retry_window + random.Between(10s, 20s);
+  if (random.Chance(50)) {
+    // Keep the number of other faults about as low as in a short run. A crash would end the pause.
+    constexpr int kSlowdown = 8;
+    settings.long_pause = random.Between(2min, 3min);
+    settings.fault_interval *= kSlowdown;
+    settings.change_every *= kSlowdown;
+  }
+  settings.chaos_duration = std::max<Duration>(settings.chaos_duration, settings.long_pause + 2s);
+}
+
 std::string DescribeBandwidth(const Settings& settings) {
   if (!settings.bandwidth.limited()) return "";
   const ByteRate disks = settings.disks.throughput;
@@ -314,6 +330,7 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   ChooseMembers(settings, Random(Mix64(seed ^ 0x3e3be25)), changing);
   SpareSmallClusters(settings, Random(Mix64(seed ^ 0x5ba2e)));
   ChooseBandwidth(settings, Random(Mix64(seed ^ 0xba2d71d)), bandwidth);
+  ChooseLongPause(settings, Random(Mix64(seed ^ 0x1a7e)));
   return settings;
 }
 
@@ -333,6 +350,7 @@ Settings SettingsAfterRestore(Settings settings) {
   settings.nodes = 1;
   settings.change_every = 500ms;
   settings.chaos_duration = 6s;
+  settings.long_pause = {};
   settings.quiet_duration = std::max<Duration>(settings.quiet_duration, 16s);
   std::erase(settings.faults, Fault::kBackup);
   SpareSmallClusters(settings, Random(Mix64(settings.seed ^ 0x5ba2e2)));
@@ -375,6 +393,7 @@ std::string ToString(const Settings& settings) {
           : std::string(),
       "disk timeout ", ms(settings.limits.disk_timeout), ", ", "faults for ", ms(settings.chaos_duration),
       ", a fault every ", ms(settings.fault_interval),
+      settings.long_pause > Duration(0) ? absl::StrCat(", a pause of ", ms(settings.long_pause)) : std::string(),
       settings.cut_leader_inbound ? ", then a leader that receives no messages:" : ":");
   for (const Fault fault : settings.faults) absl::StrAppend(&text, " ", ToString(fault));
   return text;

@@ -134,6 +134,9 @@ struct Settings {
   Duration fault_interval = std::chrono::milliseconds(1000);  // average time between faults
   Duration fault_duration = std::chrono::milliseconds(1000);
   Duration chaos_duration = std::chrono::seconds(20);  // after this time all faults end
+  // If not 0, one node is paused for this long, in addition to `faults`. Writes wait in that node, and it proposes them
+  // when it continues, long after their clients have succeeded elsewhere or given up.
+  Duration long_pause{};
   // Length of the quiet phase after the faults, in which the cluster must make progress.
   Duration quiet_duration = std::chrono::seconds(8);
   // If true, all messages to the leader are blocked after the random faults have ended. The leader can still send. The

@@ -154,7 +154,9 @@ void Workload::Client::Propose(uint64_t attempt) {
   // Without Request::retry, a client makes another attempt only if the previous attempt certainly failed.
   if (!retries()) hashes.clear();
   hashes.push_back(HashOf(proposal.command));
-  cluster().Propose(node_, proposal.command, Timeout(), respond);
+  // A real node starts the deadline of a request when it reads the request from its socket, which is after the pause.
+  const Duration in_socket = cluster().paused(node_) ? workload_.settings_.long_pause : Duration(0);
+  cluster().Propose(node_, proposal.command, in_socket + Timeout(), respond);
 }
 
 void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<Applied>& applied) {

@@ -52,6 +52,15 @@ TEST_F(Writes, ThatAreRetriedButAppliedOnceAreAccepted) {
   EXPECT_THAT(violations_, IsEmpty());
 }
 
+TEST_F(Writes, ThatAreRefusedAsTooLateAreNotCounted) {
+  Apply(kAdd);
+  for (uint64_t now_ms = 0; now_ms < 2; ++now_ms) Apply(EncodeClock({now_ms, 1, {.ttl_ms = 1}}));
+  Apply(WithIdempotencyKey(EncodeAdd("n", 2), "c2.1", Index{0}));
+  Apply(EncodeAdd("n", 1));
+  EXPECT_EQ(machine_.Get("n"), "6");
+  EXPECT_THAT(violations_, IsEmpty());
+}
+
 TEST_F(WithoutDeduplication, AnAdditionThatIsAppliedTwiceIsReported) {
   Apply(kAdd);
   EXPECT_THAT(violations_, IsEmpty());

@@ -41,6 +41,14 @@ TEST_F(Machine, AppliesOneCommandPerIdempotencyKey) {
   EXPECT_THAT(machine_.Get("n"), Optional(std::string("6")));
 }
 
+TEST_F(Machine, RefusesARetryAfterItsRecordHasExpired) {
+  const std::string add = WithIdempotencyKey(EncodeAdd("n", 3), "c1.1", Index{0});
+  Apply(add);
+  for (uint64_t now_ms = 0; now_ms < 2; ++now_ms) Apply(EncodeClock({now_ms, 1, {.ttl_ms = 1}}));
+  Apply(add);
+  EXPECT_EQ(machine_.Get("n"), "3");
+}
+
 TEST_F(Machine, RepeatsItsResponseToARetryAfterLoadingASnapshot) {
   const std::string add = WithIdempotencyKey(EncodeAdd("n", 3), "c1.1");
   const std::string first = Apply(add);

@@ -111,6 +111,8 @@ const std::vector<Mutation> kMutations = {
     {"idempotency_table_in_snapshots",
      NamedTest{"chaos_test", "Machine.RepeatsItsResponseToARetryAfterLoadingASnapshot"}},
     {"idempotency_table_in_snapshots", Simulator{"equal states", 40}},
+    {"reject_late_requests", NamedTest{"chaos_test", "Machine.RefusesARetryAfterItsRecordHasExpired"}},
+    {"reject_late_requests", Simulator{"exactly once", 300}},
     {"evaluate_conditions_on_apply", NamedTest{"chaos_test", "Conditions.AreEvaluatedWhenAppliedNotWhenProposed"}},
     {"evaluate_conditions_on_apply", Simulator{"linearizability", 40}},
 };
