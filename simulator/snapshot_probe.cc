@@ -24,7 +24,7 @@ bool SnapshotProbe::Restores(Index snapshot, Index compared_at, const Conditions
   bool more = true;
   for (int reads = 0; more; ++reads) {
     if (reads == kMaxReads) return false;
-    if (reads == conditions.reads_before_later_entries) Apply(*source, snapshot, Index{UINT64_MAX});
+    if (reads == conditions.reads_before_later_entries) Apply(*source, snapshot, snapshot + conditions.later_entries);
     std::string part;
     more = exporter->Read(wanted, part);
     // An exporter may append nothing until it is asked for enough bytes to hold its next record.
@@ -48,8 +48,12 @@ SnapshotBug SnapshotProbe::FindBug(Index snapshot, Index replaced, Index compare
   if (fails({})) return SnapshotBug::kRoundTrip;
   if (fails({.part_bytes = 1})) return SnapshotBug::kSmallParts;
   if (fails({.replaced = replaced})) return SnapshotBug::kOldState;
-  if (fails({.reads_before_later_entries = 0}) || fails({.part_bytes = 1, .reads_before_later_entries = 1})) {
-    return SnapshotBug::kLaterEntries;
+  // Try several numbers of later entries, because their effects may cancel out.
+  for (const uint64_t count : {kMaxIndex.value, uint64_t{1}, uint64_t{4}}) {
+    if (fails({.reads_before_later_entries = 0, .later_entries = count}) ||
+        fails({.part_bytes = 1, .reads_before_later_entries = 1, .later_entries = count})) {
+      return SnapshotBug::kLaterEntries;
+    }
   }
   return SnapshotBug::kNotFound;
 }

@@ -37,6 +37,7 @@ class SnapshotProbe {
     size_t part_bytes = kLargePartBytes;
     Index replaced = {};
     int reads_before_later_entries = -1;  // A negative number means that no later entries are applied.
+    uint64_t later_entries = 0;           // how many entries are applied then, at most
   };
 
   void Apply(StateMachine& machine, Index after, Index through) const;
