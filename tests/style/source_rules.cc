@@ -228,7 +228,7 @@ void CheckFunctionLengths(const Source& source, const std::vector<std::string>& 
   }
 }
 
-void CheckShape(const Source& source, const std::vector<std::string>& lines, std::vector<Violation>& violations) {
+void CheckShape(const Source& source, std::vector<Violation>& violations) {
   if (IsHeader(source.path) && !StartsWith(source.text, "// ")) {
     violations.push_back({source.path, 1, "a header must begin with a comment that describes it"});
   }
@@ -312,7 +312,7 @@ std::vector<Violation> Check(const Source& source) {
   const std::vector<std::string> lines = LinesOf(source.text);
   std::vector<std::string> code = LinesOf(CodeOf(source.text));
   code.resize(lines.size());
-  CheckShape(source, lines, violations);
+  CheckShape(source, violations);
   CheckIncludes(source, lines, violations);
   CheckWords(source, code, lines, violations);
   CheckFunctionLengths(source, code, violations);
