@@ -120,13 +120,13 @@ void SimCluster::CheckGivingUp(int node, const absl::Status& why) {
   if (!machines_[node]->damaged) {
     return ReportViolation(absl::StrCat("recovery: a log is corrupt, although no fault corrupted it: ", why.message()));
   }
-  if (!CanBeRepaired(node) || FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_damaged) return;
+  if (!CanBeRepaired(node) || FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_unknown) return;
   ReportViolation(absl::StrCat("recovery: ", id(node), " gives up, although intact copies exist: ", why.message()));
 }
 
 void SimCluster::CheckGivingUpVote(int node) {
-  if (FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_damaged) return;
-  ReportViolation(absl::StrCat("recovery: ", id(node), " gives up its vote, although raft.end is intact"));
+  if (FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_unknown) return;
+  ReportViolation(absl::StrCat("recovery: ", id(node), " gives up its vote, although raft.end shows it"));
 }
 
 bool SimCluster::HasTooFewCopies() {

@@ -231,7 +231,9 @@ void SimCluster::OnFatal(NodeRun& run, const absl::Status& why) {
   if (machine.repair_failed) CheckGivingUp(run.index, why);
   scheduler_.At(scheduler_.now() + std::chrono::milliseconds(1), 0, [this, &run] {
     if (!run.alive) return;
-    Crash(run.index, SimDisk::Crash::kPower);
+    // If only the process ends, the next one reads what a failed sync has left in the page cache.
+    const bool only_process = settings_.syncs_during_crash > 0 && crash_random_.Chance(500);
+    Crash(run.index, only_process ? SimDisk::Crash::kProcess : SimDisk::Crash::kPower);
     if (ended_) ended_(run.index);
   });
 }

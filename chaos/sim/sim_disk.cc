@@ -192,6 +192,8 @@ absl::Status SimDisk::Remove(const std::string& path) {
 
 absl::Status SimDisk::ReplaceAtomically(const std::string& path, std::string_view contents) {
   auto inode = std::make_shared<Inode>();
+  if (!CanGrow(*inode, contents.size()))
+    return absl::ResourceExhaustedError(absl::StrCat(path, ": write: No space left on device"));
   Record(*inode, {.offset = 0, .data = std::string(contents)});
   absl::Status synced = SyncInode(path, *inode);
   if (!synced.ok()) return synced;

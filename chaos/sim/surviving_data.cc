@@ -76,7 +76,12 @@ SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
   for (const auto& [path, contents] : disk.UndamagedContents()) undamaged.Put(path, contents);
   const std::optional<wal::LogEnd> true_end = wal::ReadLogEnd(undamaged, directory)->newest;
   const wal::RecordedEnd found_end = *wal::ReadLogEnd(disk, directory);
-  SurvivingData data{.end_is_damaged = !found_end.damage.ok(), .snapshot = NewestIntactSnapshot(disk, directory)};
+  const auto files = disk.Contents();
+  const bool has_bad_sector = std::any_of(files.begin(), files.end(), [&](const auto& file) {
+    return file.first.ends_with(".wal") && !disk.Read(file.first).ok();
+  });
+  SurvivingData data{.end_is_unknown = !found_end.newest || (!found_end.damage.ok() && has_bad_sector),
+                     .snapshot = NewestIntactSnapshot(disk, directory)};
 
   // During a repair, raft.end can name a segment that does not exist yet.
   undamaged.Remove(wal::LogEndPath(directory)).IgnoreError();

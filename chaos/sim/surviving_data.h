@@ -1,7 +1,8 @@
 // Finds out what disk damage has left of a node's data. The simulator damages files without regard to the consequences,
 // and uses this to decide what Raftly still promises (docs/faults.md).
 //
-// The answers come from comparing the files with their undamaged contents, and not from the recovery code under test.
+// It compares the files with their undamaged contents. The log's recovery code reads only those contents, so a mistake
+// in its handling of damage cannot hide itself.
 #pragma once
 
 #include <set>
@@ -17,8 +18,10 @@ struct SurvivingData {
   // True if the node has lost both the newest record in raft.end and a part of the batch that this record covers. It
   // cannot notice that, so the run is outside the fault model.
   bool loss_is_invisible = false;
-  bool end_is_damaged = false;  // raft.end has fewer than two valid records
-  Index snapshot;               // the last index in the newest intact snapshot
+  // True if nothing proves where the log ends: raft.end has no valid record, or it is damaged and a sector of the log
+  // is unreadable. The node may then give up its vote.
+  bool end_is_unknown = false;
+  Index snapshot;  // the last index in the newest intact snapshot
   // The log as it would be without damage.
   LogPosition base;
   std::vector<LogPosition> log;

@@ -31,8 +31,7 @@ std::string EncodeLogEnd(const LogEnd& end) {
 }
 
 std::optional<LogEnd> DecodeLogEnd(std::string_view slot) {
-  if (slot.size() != kLogEndSlotBytes || slot.find_first_not_of('\0', kLogEndBytes) != std::string_view::npos)
-    return std::nullopt;
+  if (slot.size() < kLogEndBytes) return std::nullopt;
   const std::string_view fields = slot.substr(sizeof(uint32_t), kLogEndFieldBytes);
   if (GetBigEndian<uint32_t>(slot, 0) != Checksum(fields)) return std::nullopt;
   return LogEnd{.sequence = GetBigEndian<uint64_t>(fields, 0),
@@ -56,10 +55,12 @@ absl::StatusOr<RecordedEnd> ReadLogEnd(FileSystem& files, const std::string& dir
     if (absl::IsNotFound(bytes.status())) return RecordedEnd{.damage = absl::DataLossError(path + ": is missing")};
     if (!bytes.ok() && !absl::IsDataLoss(bytes.status())) return bytes.status();
     std::optional<LogEnd> end = DecodeLogEnd(bytes.value_or(""));
-    if (!end) {
+    // Damage to the rest of the slot is reported too, but leaves the record usable.
+    if (!end || *bytes != EncodeLogEnd(*end)) {
       const char* what = found.damage.ok() ? ": one of its two records is corrupt" : ": both its records are corrupt";
       found.damage = absl::DataLossError(absl::StrCat(path, what));
-    } else if (!found.newest || IsLater(*end, *found.newest)) {
+    }
+    if (end && (!found.newest || IsLater(*end, *found.newest))) {
       found.newest = std::move(end);
       found.slot = slot;
     }

@@ -189,9 +189,12 @@ absl::Status LogRepair::Finish() {
   // Write the repaired log as one new segment file. A flag in its header makes the node delete all older segments when
   // it next opens the log.
   const std::string path = wal::SegmentPath(directory_, base().index + 1);
-  const wal::SegmentHeader segment{
-      .sequence = found_.segments.back().sequence + 1, .previous = base(), .discarded_log = true};
+  const wal::SegmentHeader segment{.sequence = found_.next_sequence, .previous = base(), .discarded_log = true};
   const std::string temporary_path = absl::StrCat(path, std::string(wal::kTemporarySuffix));
+  for (const std::string& leftover : found_.obsolete_files) {
+    if (!leftover.ends_with(wal::kTemporarySuffix)) continue;
+    if (absl::Status status = files_.Remove(leftover); !status.ok()) return status;
+  }
   const absl::StatusOr<wal::LogEnd> end = Write(temporary_path, segment);
   absl::Status status = end.status();
   // Segments that lost their header are deleted below. Back them up first if the repaired log may lack some of their
@@ -201,8 +204,8 @@ absl::Status LogRepair::Finish() {
     status = files_.ReplaceAtomically(absl::StrCat(damaged.path, ".", segment.sequence, ".damaged"), damaged.bytes);
   }
   // Record the new end before the new segment replaces the old ones. Otherwise a crash would leave acknowledged entries
-  // that raft.end does not cover. After a crash between the two steps, the segment counts as missing, and the repair
-  // begins again.
+  // that raft.end does not cover. After a crash between the two steps, Wal::Open renames the segment.
+  if (status.ok()) status = files_.SyncDirectory(directory_);
   if (status.ok() && options_.record_log_end) status = wal::LogEndWriter::Open(files_, directory_, *end).status();
   if (status.ok()) status = files_.Rename(temporary_path, path);
   if (status.ok()) status = files_.SyncDirectory(directory_);

@@ -52,12 +52,14 @@ struct SegmentBytes {
 // never form a valid record.
 absl::StatusOr<SegmentBytes> ReadAroundErrors(FileSystem& files, const std::string& path) {
   constexpr uint64_t kBlockBytes = 4096;
-  // Give up after this many unreadable blocks. If every read fails, we would otherwise never find the end of the file.
+  // After this many unreadable blocks, the rest of the file counts as lost. If every read fails, we would otherwise
+  // never find its end.
   constexpr int kMaxUnreadableBlocks = 4096;
   absl::StatusOr<std::string> whole = files.Read(path);
   if (whole.ok()) return SegmentBytes{*std::move(whole)};
+  if (!absl::IsDataLoss(whole.status())) return whole.status();
   SegmentBytes read;
-  for (int errors = 0; absl::IsDataLoss(whole.status()) && errors < kMaxUnreadableBlocks;) {
+  for (int errors = 0; errors < kMaxUnreadableBlocks;) {
     const absl::StatusOr<std::string> block = files.ReadPart(path, read.bytes.size(), kBlockBytes);
     if (block.ok()) {
       read.bytes += *block;
@@ -69,7 +71,7 @@ absl::StatusOr<SegmentBytes> ReadAroundErrors(FileSystem& files, const std::stri
       return block.status();
     }
   }
-  return whole.status();
+  return read;
 }
 
 std::string EncodeFirstRecords(const SegmentHeader& header) {
@@ -171,6 +173,8 @@ class LogReader {
   absl::StatusOr<RecoveredLog> Run(const std::string& directory) {
     auto segments = ListSegments(files_, directory, found_);
     if (!segments.ok()) return segments.status();
+    found_.next_sequence =
+        1 + std::max(segments->empty() ? 0 : segments->back().header.sequence, end_ ? end_->sequence : 0);
     if (absl::Status status = CheckUnrecordedSegment(*segments); !status.ok()) return status;
     for (const HeaderlessSegment& segment : found_.headerless) {
       if (absl::Status status = OnHeaderCorrupt(segment.path); !status.ok()) return status;

@@ -37,6 +37,7 @@ struct RecoveredLog {
   std::vector<std::string> obsolete_files;
   // Log files whose header is lost. Filled only if RecoverLog() is called with OnCorruption::kCollect.
   std::vector<HeaderlessSegment> headerless;
+  uint64_t next_sequence = 1;  // higher than the sequence number in any file of the directory
   // DataLoss if raft.end is missing or damaged, although the log has records.
   absl::Status end_damage;
   bool exists = false;  // there is at least one segment file, even if it is empty

@@ -397,6 +397,25 @@ absl::Status SegmentedWal::ReadRange(const wal::EntryOffsetIndex::LocationRange&
 
 // ---- Opening -------------------------------------------------------------------------------------------------------
 
+// A repair records the end of its new segment before it renames the segment (log_repair.cc). If a crash came between
+// the two steps, this function takes the second one. Returns whether it did.
+absl::StatusOr<bool> RenameRepairedSegment(FileSystem& files, const std::string& directory) {
+  const absl::StatusOr<wal::RecordedEnd> end = wal::ReadLogEnd(files, directory);
+  const absl::StatusOr<std::vector<std::string>> names = files.List(directory);
+  if (!end.ok() || !names.ok()) return end.ok() ? names.status() : end.status();
+  for (std::string_view name : *names) {
+    if (!end->newest || !name.ends_with(wal::kTemporarySuffix)) continue;
+    const std::string path = absl::StrCat(directory, "/", std::string(name));
+    const auto header = wal::ReadSegmentHeader(
+        files.ReadPart(path, 0, wal::kMarkerRecordBytes + wal::kSegmentRecordBytes).value_or(""));
+    if (!header || !header->discarded_log || header->sequence != end->newest->sequence) continue;
+    if (absl::Status status = files.Rename(path, wal::SegmentPath(directory, header->previous.index + 1)); !status.ok())
+      return status;
+    return true;
+  }
+  return false;
+}
+
 // Opens the last log file at startup and makes all its records durable. Records after the recorded end may not be on
 // disk yet, so they are written again and then synced. A sync alone could skip them: if a sync failed before the
 // restart, the kernel may have marked their cached pages as clean without writing them.
@@ -430,8 +449,15 @@ absl::StatusOr<Wal::OpenResult> Wal::Open(FileSystem& files, const std::string& 
   if (!lock.ok()) return lock.status();
 
   absl::StatusOr<wal::RecoveredLog> found = wal::RecoverLog(files, directory, options);
+  if (absl::IsDataLoss(found.status())) {
+    const absl::StatusOr<bool> renamed = RenameRepairedSegment(files, directory);
+    if (!renamed.ok()) return renamed.status();
+    if (*renamed) found = wal::RecoverLog(files, directory, options);
+  }
   if (!found.ok()) return found.status();
   const wal::RecoveredSegment& last = found->segments.back();
+  // The segment that has made other files obsolete may not have a durable name yet.
+  if (absl::Status status = files.SyncDirectory(directory); !status.ok()) return status;
   for (const std::string& path : found->obsolete_files) {
     if (absl::Status status = files.Remove(path); !status.ok()) return status;
   }

@@ -185,11 +185,35 @@ TEST_F(LogEndTest, SyncFailsIfAnyOfItsStepsFails) {
 // The node crashes before raft.end names the new segment, which holds the only copy of the vote in the log.
 TEST_F(LogEndTest, DamagedVoteInANewSegmentIsNotAnInterruptedWrite) {
   WriteAndCrash(1);
-  const std::string end = files_.Contents(kEndFile), segment = wal::SegmentPath(kDirectory, {10});
+  const auto before = files_.Everything();
+  const std::string segment = wal::SegmentPath(kDirectory, {10});
   ASSERT_TRUE(Open(files_, options_).log->ResetTo({{1}, {9}}).ok());
-  files_.Put(kEndFile, end);
+  for (const auto& [path, contents] : before) files_.Put(path, contents);
   Flip(segment, files_.Contents(segment).find_last_not_of('\0'));
   ExpectRepairUpTo(1);
+  // The damaged segment is still there after a crash at the end of the repair.
+  const std::string damaged = files_.Contents(segment);
+  ASSERT_TRUE(Repair()->Finish().ok());
+  files_.Put(segment, damaged);
+  EXPECT_EQ(Open(files_, options_).hard_state, Vote(1, "a"));
+}
+
+TEST_F(LogEndTest, RecordWithDamagedPaddingStillCoversTheLastBatch) {
+  WriteAndCrash(3);
+  for (const uint64_t slot : {0, 1}) Flip(kEndFile, slot * wal::kLogEndSlotBytes + 2000);
+  Flip(kLog, files_.Contents(kLog).rfind("xxx"));
+  ExpectRepairUpTo(3);
+}
+
+TEST_F(LogEndTest, SegmentOfWhichNoBlockIsReadableIsRepaired) {
+  struct Unreadable : FaultyFiles {
+    absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) override {
+      return path == kLog ? absl::DataLossError("Input/output error") : FaultyFiles::ReadPart(path, offset, size);
+    }
+  } files;
+  WriteAndCrash(3);
+  for (const auto& [path, contents] : files_.Everything()) files.Put(path, contents);
+  EXPECT_EQ(LogRepair::Open(files, kDirectory, options_).value()->anchor().index, Index{3});
 }
 
 TEST_F(LogEndTest, PowerLossAtAnyStepIsNotMistakenForDamage) {

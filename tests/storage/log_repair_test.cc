@@ -353,6 +353,30 @@ TEST_F(LogRepairTest, CrashAtAnyStepLeavesCorruptOrRepairedLog) {
   }
 }
 
+TEST_F(LogRepairTest, RepairThatNeedsNoPeerSurvivesACrashAtAnyStep) {
+  std::mt19937_64 random(1);
+  bool finished = false;
+  for (int steps = 0; !finished; ++steps) {
+    SCOPED_TRACE(steps);
+    files_ = FaultyFiles();
+    WriteSix();
+    std::string bytes = files_.Contents(kLog);
+    bytes[bytes.rfind(wal::kMagic)] ^= 1;
+    files_.Put(kLog, bytes);
+    {
+      auto repair = Repair();
+      files_.operations_until_power_loss = steps;
+      finished = repair->Finish().ok();
+    }
+    files_.Crash(random, 512);
+    if (absl::IsDataLoss(TryOpen(files_, WithEnd()))) {
+      auto repair = Repair();
+      ASSERT_TRUE(repair->complete() && repair->Finish().ok());
+    }
+    EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
+  }
+}
+
 // ---- Corruption at every position -----------------------------------------------------------------------------------
 
 // Fixture for a log that spans several files, and in which new leaders have overwritten entries twice. The node has
