@@ -61,6 +61,8 @@ constexpr Simplification kSimplifications[] = {
     {"no_late_messages", [](Settings& s) { return Cap(s.links.late_permille, 0); }},
     {"fast_network", [](Settings& s) { return Cap(s.links.latency_high, LinkSettings().latency_high); }},
     {"fast_disks", UseFastDisks},
+    {"atomic_sectors", [](Settings& s) { return Cap(s.disks.garbled_permille, 0); }},
+    {"no_long_pause", [](Settings& s) { return Cap(s.long_pause, Duration(0)); }},
     {"exact_clocks", [](Settings& s) { return Cap(s.clock_drift_ppm, 0); }},
     {"large_appends", UseLargeAppends},
     {"no_forwarding", [](Settings& s) { return Cap(s.forward, false); }},

@@ -68,6 +68,8 @@ void SafetyChecker::OnRecovered(int node_index, const Wal::OpenResult& opened, c
   // The node may have installed a snapshot just before it crashed. That can discard entries that it had reported as
   // durable (Figure 13, rule 7). In that case, require only the snapshot's position to survive.
   if (node.durable.index <= opened.base.index || node.durable.term < opened.base.term) node.durable = opened.base;
+  // If such a snapshot is damaged before the node has acknowledged it, the node may return with its old log.
+  if (node.durable == node.unacknowledged_snapshot && !node.Holds(node.durable)) node.durable = {};
   if (!node.Holds(node.durable)) {
     ReportViolation(absl::StrCat("durability: ", node.id, " had reported its log as durable up to index ",
                                  node.durable.index.value, " (term ", node.durable.term.value,
@@ -98,7 +100,9 @@ void SafetyChecker::RecordDurable(Node& node, LogPosition position) {
 }
 
 void SafetyChecker::OnAppendAcknowledged(int node_index, LogPosition up_to) {
-  RecordDurable(nodes_[node_index], up_to);
+  Node& node = nodes_[node_index];
+  if (up_to.index >= node.unacknowledged_snapshot.index) node.unacknowledged_snapshot = {};
+  RecordDurable(node, up_to);
 }
 
 void SafetyChecker::OnTruncated(int node_index, Index from) {
@@ -204,7 +208,7 @@ void SafetyChecker::FollowLog(Node& node, const Log& log) {
   if (!node.Holds(base)) {
     // The node discarded its whole log to install a snapshot (Figure 13, rule 7), so clear the checker's copy too.
     CutTo(node, 0);
-    node.durable = base;
+    node.durable = node.unacknowledged_snapshot = base;
     if (!BeginWith(node, base)) return;
   }
   CutTo(node, last);

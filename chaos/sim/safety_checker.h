@@ -93,8 +93,10 @@ class SafetyChecker {
     // several, because one input can change the configuration. An election or a commit needs a quorum in at least one
     // of them.
     std::vector<QuorumConfig> quorum_configs = {};
-    OffsetVector<Term> terms;      // element i is the term of the log entry at index i + 1
-    LogPosition durable;           // highest entry that the node reported as durable; kept across restarts
+    OffsetVector<Term> terms;  // element i is the term of the log entry at index i + 1
+    LogPosition durable;       // highest entry that the node reported as durable; kept across restarts
+    // A snapshot that has replaced the log, until the node acknowledges it. Kept across restarts.
+    LogPosition unacknowledged_snapshot;
     std::map<Term, NodeId> votes;  // votes that the node sent, by term; kept across restarts
     // The highest term in which the node has voted. Kept across restarts, but reset if the data directory is lost.
     Term last_vote_term;
