@@ -86,8 +86,11 @@ absl::Status CheckUnknownVariable(const std::string& variable, const std::string
   if (!absl::StartsWithIgnoreCase(variable, "RAFTLY")) return absl::OkStatus();
   if (DescribesService(variable, value) || BelongsToTools(variable)) return absl::OkStatus();
   const std::string name = variable.substr(strlen("RAFTLY"));
-  const std::string nearest = cli::Nearest(name, settings);
-  if (cli::Compare(name, nearest).first != cli::Similarity::kNone) {
+  const auto mentions = [letters = cli::LettersOf(name)](const char* word) { return absl::StrContains(letters, word); };
+  const bool means_tokens = (mentions("token") || mentions("auth")) && !mentions("join");
+  const std::string nearest = means_tokens ? "tokens" : cli::Nearest(name, settings);
+  const bool protects = means_tokens || mentions("cert") || mentions("conf") || mentions("cafile");
+  if (protects || cli::Compare(name, nearest).first != cli::Similarity::kNone) {
     return absl::InvalidArgumentError(
         absl::StrCat("unknown variable \"", variable, "\"; did you mean ", VariableOf(nearest), "?"));
   }
@@ -148,6 +151,8 @@ absl::StatusOr<std::vector<FlagValue>> CollectFlags(const std::vector<FlagValue>
   auto environment = FlagsInEnvironment(has_command ? FlagSources() : sources, known, warnings);
   if (!environment.ok()) return environment;
   std::vector<FlagValue> flags = *std::move(environment);
+  if (std::ranges::count(command_line, "config", &FlagValue::name) > 1)
+    return WithOrigin("flag -config", absl::InvalidArgumentError("the server reads only one file"));
   flags.insert(flags.end(), command_line.begin(), command_line.end());
   const auto config = std::ranges::find(flags.rbegin(), flags.rend(), "config", &FlagValue::name);
   if (config == flags.rend()) return flags;

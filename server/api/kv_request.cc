@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "raft/json/json.h"
@@ -104,6 +105,8 @@ absl::StatusOr<KvWrite> ParsePut(const HttpRequest& request, const std::string& 
   StrictJsonDocument body(request.body);
   const auto value = body.object().Get<std::string_view>("value");
   const LeaseId lease{body.object().Get<uint64_t>("lease", 0)};
+  // A variable that was never set must not create a key that stays forever.
+  if (!lease && body.object().Has("lease")) body.object().Fail("lease", "must be the id of a lease");
   if (absl::Status status = body.Finish(); !status.ok()) return status;
   auto write = MakePut(key, value, condition);
   if (write.ok()) write->command = WithLease(std::move(write->command), lease);
@@ -186,6 +189,9 @@ absl::Status AddIdempotencyKey(std::string_view value, KvRequest& kv_request) {
   if (key.empty() || key.size() > kMaxIdempotencyKeyBytes || !IsUtf8(key)) {
     return absl::InvalidArgumentError(absl::StrCat("Idempotency-Key: want 1 to ", kMaxIdempotencyKeyBytes, " bytes"));
   }
+  const std::string lower = absl::AsciiStrToLower(std::string(key));
+  if (absl::StrContains(lower, "index=") || absl::StrContains(lower, "@idx="))
+    return absl::InvalidArgumentError("Idempotency-Key: want the log index as \"KEY@index=N\"");
   std::optional<Index> index;
   if (key.size() < value.size()) {
     const auto number = ParseNumber<uint64_t>(value.substr(key.size() + kIndexSeparator.size()));

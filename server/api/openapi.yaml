@@ -185,7 +185,7 @@ paths:
               required: [value]
               properties:
                 value: { type: string, description: 'UTF-8, at most 1 MiB' }
-                lease: { type: integer, format: int64, minimum: 0, description: the key's new lease; 0 or absent for none }
+                lease: { type: integer, format: int64, minimum: 1, description: the key's new lease; absent for none }
             example: { value: world }
       responses:
         '200': { $ref: '#/components/responses/Written' }
@@ -1880,7 +1880,7 @@ components:
         key: { type: string, minLength: 1 }
         value: { type: string, description: 'required for put and append, and not allowed otherwise' }
         by: { type: integer, format: int64, description: 'required for add, and not allowed otherwise' }
-        lease: { type: integer, format: int64, minimum: 0, description: only for put }
+        lease: { type: integer, format: int64, minimum: 1, description: only for put }
     ValueDropped:
       type: boolean
       description: >-

@@ -186,11 +186,10 @@ class ArgumentReader {
 
   // Parses the rest of the command line. Stores the flags that `verb` accepts, and returns all other words as operands.
   // Negative numbers such as -5, and all words after "--", are operands. Any other word that looks like a flag is an
-  // operand only if the command would otherwise have too few operands.
+  // error: after an unset shell variable, as in "put k $value -ttl=5", it would become the value.
   absl::StatusOr<std::vector<std::string>> TakeOperands(const VerbSpec& spec) {
     const Verb verb = spec.verb;
     std::vector<std::string> operands;
-    std::string suspect;  // the last operand that looks like a flag
     while (at_ < words_.size()) {
       if (words_[at_] == "--") {
         operands.insert(operands.end(), words_.begin() + static_cast<std::ptrdiff_t>(at_) + 1, words_.end());
@@ -200,15 +199,16 @@ class ArgumentReader {
       const bool accepted =
           flag != nullptr && (flag->verbs.empty() || std::count(flag->verbs.begin(), flag->verbs.end(), verb) > 0);
       if (!accepted) {
-        if (LooksLikeFlag(words_[at_])) suspect = words_[at_];
-        operands.push_back(words_[at_++]);
+        const std::string& word = words_[at_++];
+        if (flag != nullptr)
+          return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(word), " does not apply to this command"));
+        if (LooksLikeFlag(word)) return UnknownFlag(word);
+        operands.push_back(word);
       } else if (absl::Status status = TakeFlag(*flag); !status.ok()) {
         return status;
       }
     }
-    if (suspect.empty() || operands.size() <= spec.min_operands) return operands;
-    if (FlagOf(suspect) == nullptr) return UnknownFlag(suspect);
-    return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(suspect), " does not apply to this command"));
+    return operands;
   }
 
   size_t left() const { return words_.size() - at_; }
@@ -246,7 +246,7 @@ class ArgumentReader {
       value = word.substr(equals + 1);
     } else if (!flag.boolean) {
       // After an unset shell variable, as in "-idempotency-key $key -if-absent", the next flag is not the value.
-      if (at_ == words_.size() || FlagOf(words_[at_]) != nullptr) {
+      if (at_ == words_.size() || LooksLikeFlag(words_[at_])) {
         const bool file = NameIn(word) == "ca" || NameIn(word) == "token-file";
         return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(word), " needs a ", file ? "file" : "value"));
       }

@@ -127,6 +127,11 @@ class Runner {
 
   ExitCode Run() {
     if (absl::Status status = Execute(); !status.ok()) return PrintError(status);
+    // After a write, a failure status would say that it was not executed.
+    const bool only_reads =
+        command_.verb == Verb::kGet || command_.verb == Verb::kList || command_.verb == Verb::kWatch;
+    if (only_reads && (std::fflush(out_) != 0 || std::ferror(out_) != 0))
+      return PrintError(absl::InternalError("cannot write the output"));
     return code_;
   }
 

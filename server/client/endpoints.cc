@@ -162,11 +162,11 @@ absl::StatusOr<Response> Endpoints::Send(Request request, Clock::time_point dead
   return SendInPlace(request, deadline);
 }
 
-absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_point deadline) {
+absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_point deadline, bool is_retry) {
   using Verdict = Attempt::Verdict;
   const Clock::time_point begin = Clock::now();
   const bool read = request.idempotency_key.empty() && !request.at_most_once;
-  bool unknown = false;  // whether a server may have executed the request in an earlier attempt
+  bool unknown = is_retry;  // whether a server may have executed the request in an earlier attempt
   std::set<size_t> distrusted;
   std::string why = "every endpoint is in back-off until after the deadline";
   while (const auto index = Next(deadline)) {
@@ -175,7 +175,10 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
     switch (attempt.verdict) {
       case Verdict::kFinal:
         ReportSuccess(*index);
+        if (is_retry && attempt.answer.status == 410) return std::move(attempt.answer);
         if (unknown && RejectsOnlyThisAttempt(attempt.answer.status)) return Unknown(why);
+        // This 404 says nothing about a key or a lease. For example, a proxy has changed the path.
+        if (attempt.answer.body.starts_with(R"({"error":"no such path")")) return absl::InvalidArgumentError(why);
         return std::move(attempt.answer);
       case Verdict::kNotDone:
         break;
@@ -205,7 +208,9 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
 }
 
 absl::StatusOr<Response> Endpoints::SendWrite(Request& request, Clock::time_point deadline) {
-  if (absl::StrContains(request.idempotency_key, kIndexSeparator)) return SendInPlace(request, deadline);
+  // A key with an index comes from the error of an earlier call, whose outcome stays unknown if this one fails.
+  if (absl::StrContains(request.idempotency_key, kIndexSeparator))
+    return SendInPlace(request, deadline, /*is_retry=*/true);
   std::optional<uint64_t> index = RecentIndex();
   if (!index) {
     auto answer = Send({.target = "/api/index"}, deadline);

@@ -92,7 +92,8 @@ class Endpoints {
   absl::StatusOr<Response> Send(Request request, Clock::time_point deadline);
   // Like Send, but may modify `request`. If the cluster does not support idempotency keys, the request may be resent
   // without its key (see Request::key_optional). The caller then finds `request.idempotency_key` empty.
-  absl::StatusOr<Response> SendInPlace(Request& request, Clock::time_point deadline);
+  // `is_retry` says that an earlier call may already have executed the request.
+  absl::StatusOr<Response> SendInPlace(Request& request, Clock::time_point deadline, bool is_retry = false);
   // Like SendInPlace, but first appends a recent log index to the request's idempotency key, unless the key has one.
   // With that index, the cluster refuses an attempt that arrives after it has dropped the write's record. Returns the
   // response 410 only if the key had an index already.

@@ -100,7 +100,9 @@ class HeldLease::Impl {
   }
 
   void ReportLoss(const std::stop_token& stop) {
-    while (WaitBriefly(safe_until(), stop)) {
+    // Check once more after a stop: a holder that sees the flag and lets go at once must get its callback too.
+    for (bool held = true; held;) {
+      held = WaitBriefly(safe_until(), stop);
       if (const absl::Status loss = Loss(); !loss.ok()) return on_lost_(loss);
     }
   }
@@ -133,8 +135,13 @@ const Lease& HeldLease::lease() const { return impl_->lease(); }
 bool HeldLease::may_be_lost() const { return impl_->inherited() || !impl_->Loss().ok(); }
 
 absl::StatusOr<std::unique_ptr<HeldLease>> Client::HoldLease(uint64_t id, HeldLease::OnLost on_lost) {
-  const BootClock::time_point sent = BootClock::now();
+  BootClock::time_point sent = BootClock::now();
   auto lease = KeepAlive(id);
+  // A node that hangs may have used up much of the time that we can rely on.
+  if (lease.ok() && BootClock::now() > sent + lease->ttl / 3) {
+    sent = BootClock::now();
+    lease = KeepAlive(id);
+  }
   if (!lease.ok()) return lease.status();
   return std::unique_ptr<HeldLease>(
       new HeldLease(std::make_unique<HeldLease::Impl>(*this, *std::move(lease), sent, std::move(on_lost))));

@@ -1,6 +1,7 @@
 #include "server/http/accepted_input.h"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 
 #include "absl/strings/match.h"
@@ -16,8 +17,11 @@ namespace {
 // Whether a header is meant to restrict an action, even if it is misspelled, as in "If_Match" or "X-Idempotency-Key".
 // Other unknown headers must pass, because browsers and proxies add their own.
 bool RestrictsAction(absl::string_view header) {
-  if (absl::StartsWithIgnoreCase(header, "X-")) header.remove_prefix(2);
-  return absl::StartsWithIgnoreCase(header, "If") || absl::StartsWithIgnoreCase(header, "Idempoten");
+  for (const absl::string_view prefix : {"X-", "Raftly-"}) {
+    if (absl::StartsWithIgnoreCase(header, prefix)) header.remove_prefix(prefix.size());
+  }
+  return std::ranges::any_of(std::array{"If", "Idem", "Index", "Lease", "TTL"},
+                             [&](const char* start) { return absl::StartsWithIgnoreCase(header, start); });
 }
 
 absl::Status CheckHeader(const std::string& name, const std::string& value, const AcceptedInput& accepted) {

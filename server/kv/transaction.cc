@@ -27,6 +27,7 @@ Step ReadStep(const JsonObject& object) {
   if (step.op == Op::kPut || step.op == Op::kAppend) step.value = object.Get<std::string>("value");
   if (step.op == Op::kAdd) step.delta = object.Get<int64_t>("by");
   if (step.op == Op::kPut) step.lease = {object.Get<uint64_t>("lease", 0)};
+  if (step.op == Op::kPut && !step.lease && object.Has("lease")) object.Fail("lease", "must be the id of a lease");
   object.Fail("key", CheckKey(step.key));
   object.Fail("value", CheckValue(step.value));
   return step;

@@ -83,7 +83,8 @@ TEST_F(Disaster, RemovalThatWouldLoseTheMajorityCannotBeForced) {
   const int leader = cluster_.Leader().value_or(1), dead = leader % 3 + 1, removed = dead % 3 + 1;
   cluster_.Kill(dead);
   ASSERT_TRUE(Eventually([&] { return cluster_.Put(leader, "other", "x").status == 200; }));
-  const std::string path = "/api/cluster/members/" + cluster_.Name(removed) + "?force=true";
+  const std::string path = "/api/cluster/members/" + cluster_.Name(removed);
+  EXPECT_EQ(cluster_.Ask(leader, "DELETE", path + "?force=true").status, 400);
   EXPECT_TRUE(Eventually([&] { return cluster_.Ask(leader, "DELETE", path).status == 412; }));
   EXPECT_TRUE(ServesKey(cluster_, leader));
 }

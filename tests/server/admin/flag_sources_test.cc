@@ -69,10 +69,15 @@ TEST(FlagSources, VariablesOfKubernetesAndOfOurToolsAreIgnored) {
 }
 
 TEST(FlagSources, MisspelledVariableStopsTheStart) {
-  for (const std::string name : {"RAFTLY_TOKENS_FILE", "RAFTLY_TOKEN", "raftly_tokens"}) {
+  for (const std::string name :
+       {"RAFTLY_TOKENS_FILE", "RAFTLY_TOKEN", "raftly_tokens", "RAFTLY_TOKEN_FILE", "RAFTLY_AUTH_TOKEN"}) {
     EXPECT_EQ(MessageOf(ParseWithFile("", {}, {{name, "tokens.json"}})),
               "unknown variable \"" + name + "\"; did you mean RAFTLY_TOKENS?");
   }
+}
+
+TEST(FlagSources, SecondFileDoesNotSilentlyReplaceTheFirst) {
+  EXPECT_EQ(MessageOf(ParseWithFile("", {"-config=a", "-config=b"})), "flag -config: the server reads only one file");
 }
 
 TEST(FlagSources, VariableThatResemblesNoFlagCausesAWarning) {

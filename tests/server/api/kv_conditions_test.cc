@@ -160,6 +160,10 @@ TEST_F(KvConditions, HeadersThatCannotRestrictAWriteAreRejectedButReadsFollowRfc
       {{{"If-Range", R"("7")"}}, 200},
       {{{"If_Match", R"("7")"}}, 200},
       {{{"X-Idempotency-Key", "a"}}, 200},
+      {{{"Idempotancy-Key", "a"}}, 200},
+      {{{"Raftly-Index", "1"}}, 200},
+      {{{"X-TTL", "5"}}, 200},
+      {{{"Lease", "5"}}, 200},
       {{{"Idempotency-Key", "a"}, {"idempotency-key", "b"}}, 200}};
   for (const auto& [headers, read] : headers_and_status_of_read) {
     SCOPED_TRACE(::testing::PrintToString(headers));
@@ -407,9 +411,14 @@ TEST_F(KvConditions, IndexGets507IfTheDiskIsFullAndThereIsNoLeader) {
   EXPECT_EQ(Status("GET", "/api/index"), 507);
 }
 
+TEST_F(KvConditions, LeaseZeroDoesNotCreateAPermanentKey) {
+  EXPECT_EQ(Status("PUT", "/keys/k", R"({"value":"v","lease":0})"), 400);
+  EXPECT_EQ(Status("POST", "/api/txn", R"({"if":[],"then":[{"op":"put","key":"k","value":"v","lease":0}]})"), 400);
+}
+
 TEST_F(KvConditions, InvalidIdempotencyKeyGets400) {
   for (const std::string& key : std::vector<std::string>{"", std::string(65, 'x'), "\xFF", "@index=0",
-                                                         "k@index=", "k@index=-1", "k@index=0@index=0"}) {
+                                                         "k@index=", "k@index=-1", "k@index=0@index=0", "k@Index=0"}) {
     EXPECT_EQ(Status("PUT", "/keys/k", R"({"value":"v"})", {{"Idempotency-Key", key}}), 400) << key;
   }
   EXPECT_EQ(Status("GET", "/keys/k", "", {{"Idempotency-Key", std::string(65, 'x')}}), 404)

@@ -82,7 +82,9 @@ TEST(CommandLine, DeadlineFlagRemovesFirstContactTimeout) {
 TEST(CommandLine, ArgumentsMayLookLikeFlags) {
   EXPECT_EQ(Parsed(":8001 list -- -al"), At8001(Verb::kList, "-al"));
   EXPECT_EQ(Parsed(":8001 put k -5"), At8001(Verb::kPut, "k", "-5"));
-  EXPECT_EQ(Parsed(":8001 put -k -limit"), At8001(Verb::kPut, "-k", "-limit")) << "\"put\" has no flag -limit";
+  for (const char* flag : {"-ttl=5", "-limit", "-if-absnt"})
+    EXPECT_FALSE(ParseClientCommand({":8001", "put", "k", flag}).ok()) << flag;
+  EXPECT_FALSE(ParseClientCommand({":8001", "put", "k", "v", "-idempotency-key", "-if-absnt"}).ok());
   EXPECT_EQ(Parsed(":8001 put -- -json -if-absent"), At8001(Verb::kPut, "-json", "-if-absent"));
   EXPECT_EQ(Parsed(":8001 get -"), At8001(Verb::kGet, "-"));
   EXPECT_EQ(Parsed(":8001 add k -5").delta, -5);

@@ -88,6 +88,13 @@ TEST_F(HoldLease, RevocationByThisClientSetsFlagAtOnce) {
   EXPECT_TRUE(absl::IsNotFound(loss_.get_future().get()));
 }
 
+TEST_F(HoldLease, HolderThatLetsGoAtOnceStillGetsItsCallback) {
+  Hold({Renewed(86'400'000), RawResponse(200)});
+  ASSERT_TRUE(client_->RevokeLease(7).ok());
+  held_.reset();
+  EXPECT_EQ(loss_.get_future().wait_for(std::chrono::seconds(0)), std::future_status::ready);
+}
+
 TEST_F(HoldLease, DestructorStopsWithoutCallbackAndWithoutWaitingForNextRenewal) {
   Hold({Renewed(86'400'000)});
   held_.reset();

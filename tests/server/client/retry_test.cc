@@ -114,6 +114,16 @@ TEST(Retry, RefusedRetryNeverGetsANewIndex) {
   EXPECT_EQ(KeyOf(server, 2), key);
 }
 
+TEST(Retry, ManualRetryThatReachesNoNodeLeavesTheOutcomeUnknown) {
+  const auto add = ClientOf({UnusedAddress()}, kShort)->Add("k", 1, {.idempotency_key = "a@index=5"});
+  EXPECT_EQ(add.status().code(), absl::StatusCode::kDeadlineExceeded) << add.status();
+}
+
+TEST(Retry, UnknownPathIsNotAMissingKey) {
+  const ScriptedServer server({RawResponse(404, R"({"error":"no such path"})")});
+  EXPECT_EQ(ClientOf({server.address()})->Get("k").status().code(), absl::StatusCode::kInvalidArgument);
+}
+
 TEST(Retry, NoReachableNodeUntilDeadlineIsUnavailable) {
   const std::string first = UnusedAddress(), second = UnusedAddress();
   const auto put = ClientOf({first, second}, kShort)->Put("k", "v");

@@ -117,6 +117,7 @@ class HeldLease(int):
     _holder = 0  # the id of the process that sends the keep-alives
     _safe_until = 0.0  # the lease cannot expire before this time of _lease_clock
     _lost = False
+    _lost_while_held = False  # the value of may_be_lost when the holder let go
     _failure: Optional[Error] = None  # set if the lease has ended, or if the last keep-alive has failed
 
     @property
@@ -136,7 +137,7 @@ class HeldLease(int):
     def _report_loss(self, on_lost: Callable[[Error], object], done: threading.Event) -> None:
         while not self.may_be_lost and not done.is_set():
             done.wait(min(self._safe_until - _lease_clock(), _LEASE_POLL_INTERVAL))
-        if done.is_set():
+        if done.is_set() and not self._lost_while_held:
             return
         failure = self._failure
         if failure and failure.status == 404:
@@ -460,7 +461,8 @@ class Client:
         self, prefix: str = "", start: Optional[int] = None, last_id: str = "", stale: bool = False
     ) -> Generator[Change, None, None]:
         """Yields each change exactly once and in log order, even if nodes fail, until the iterator is closed. Starts
-        after the change `last_id` or at log index `start`; by default, yields only new changes. Raises Unavailable if
+        after the change `last_id` or at log index `start`; by default, yields the changes after its first iteration.
+        Raises Unavailable if
         no node that is up to date has served the watch for the length of the deadline. With `stale`, it stays with a
         node that is cut off, where changes may be late without a limit. Raises Gone if the changes are no longer
         stored. To recover from Gone, call list() and watch from the first page's index + 1."""
@@ -565,9 +567,13 @@ class Client:
         for example if the network fails, and the block is not interrupted then. It must check `may_be_lost`, or pass
         `on_lost`: another thread calls this function once with the reason when `may_be_lost` becomes true.
 
-        The end of the block revokes the lease. After a fork, the lease stays with the parent."""
+        The end of the block revokes the lease, and waits for `on_lost` to return. After a fork, the lease stays with
+        the parent."""
         sent = _lease_clock()
         lease = HeldLease(self.grant_lease(ttl))
+        if _lease_clock() > sent + ttl / 3:  # a node that hangs has used up much of the time that we can rely on
+            sent = _lease_clock()
+            self.keep_alive(lease)
         lease._holder, lease._safe_until = os.getpid(), sent + ttl
         done = threading.Event()
         threads = [threading.Thread(target=self._renew, args=(lease, ttl, sent, done), daemon=True)]
@@ -580,6 +586,7 @@ class Client:
             yield lease
         finally:
             if os.getpid() == lease._holder:
+                lease._lost_while_held = lease.may_be_lost
                 done.set()
                 with contextlib.suppress(Error):  # if revoking fails, the lease expires by itself
                     self.revoke_lease(lease)
@@ -644,12 +651,8 @@ class Client:
         """Like _send, but first appends a recent log index to the idempotency key, unless the key has one. With that
         index, the cluster refuses an attempt that arrives after it has dropped the write's record."""
         if _INDEX_SEPARATOR in key:
-            answer = self._send(method, target, body, headers, key)
-            if answer.status != 410:
-                return answer
-            error = OutcomeUnknown(answer.describe(), answer.status)
-            error.idempotency_key = key
-            raise error
+            # Such a key comes from the error of an earlier call, whose outcome stays unknown if this one fails.
+            return self._send(method, target, body, headers, key, unknown=True)
         deadline = time.monotonic() + self._deadline
         index, expires = self._recent_index
         if index is None or time.monotonic() >= expires:
@@ -681,14 +684,15 @@ class Client:
         key: str = "",
         key_optional: bool = False,
         time_limit: Optional[float] = None,
+        unknown: bool = False,
     ) -> _Response:
         """Retries the request until a server responds with success or a permanent error. `key` is a write's idempotency
-        key. If `key_optional` is true, the key is dropped when the cluster does not support it."""
+        key. If `key_optional` is true, the key is dropped when the cluster does not support it. `unknown` says that a
+        server may already have executed the write."""
         begin = time.monotonic()
         deadline = begin + (time_limit or self._deadline)
         read = not key
         sent_key = key
-        unknown = False  # whether a server may have executed an earlier attempt
         distrusted = set()
         why = "every endpoint is in back-off until after the deadline"
         status = 0
@@ -727,6 +731,9 @@ class Client:
                     self._report_success(endpoint)
                     if unknown and answer.status in _REJECTS_ONLY_THIS_ATTEMPT:
                         break
+                    # This 404 says nothing about a key or a lease. For example, a proxy has changed the path.
+                    if answer.body.startswith(b'{"error":"no such path"'):
+                        raise Error(why, 400)
                     return answer
             if maybe_executed and not read:
                 unknown = True

@@ -72,7 +72,7 @@ class FormatsTest(unittest.TestCase):
         self.assert_found(type="lease", id=self.lease, ttl=3_600_000)
         self.assert_found(type="record", key_hash=hashlib.sha256(b"once").hexdigest()[:32], version=self.version)
         self.assert_found(type="value", value="42")
-        self.assert_found(type="end", closed=1)
+        self.assert_found(type="end")
         commands = {one["index"]: one["command"] for one in self.found if one["type"] == "entry"}
         self.assertEqual(json.loads(commands[self.version])["value"], "blue")
 

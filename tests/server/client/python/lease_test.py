@@ -86,6 +86,23 @@ class Holder(unittest.TestCase):
             self.assertTrue(lease.may_be_lost)
             self.assertEqual(self.losses.get(timeout=TIMEOUT).status, 404)
 
+    def test_holder_that_lets_go_at_once_still_gets_its_callback(self):
+        with self.hold(GRANTED, REVOKED):
+            self.client.revoke_lease(7)
+        self.assertEqual(self.losses.get_nowait().status, 404)
+
+    def test_slow_grant_is_followed_by_a_keep_alive(self):
+        with self.hold(self.reset_at(TTL), GRANTED, RENEWED) as lease:
+            self.assertFalse(lease.may_be_lost)
+
+    def test_unknown_path_is_not_a_missing_lease(self):
+        self.hold(raw_response(404, '{"error":"no such path"}'))
+        self.assertRaisesRegex(raftly.Error, "no such path", self.client.get_lease, 7)
+
+    def test_failed_manual_retry_of_a_revocation_leaves_the_outcome_unknown(self):
+        self.hold(raw_response(507))
+        self.assertRaises(raftly.OutcomeUnknown, self.client.revoke_lease, 7, idempotency_key="a@index=5")
+
     def test_end_of_block_sets_flag_without_callback(self):
         with self.hold(GRANTED, REVOKED) as lease:
             self.assertFalse(lease.may_be_lost)
