@@ -14,6 +14,15 @@ constexpr int kStallElectionTimeouts = 4;
 // How long the leader waits before each attempt to send a snapshot to a peer whose disk is full.
 constexpr Duration kFullDiskPause = std::chrono::seconds(10);
 
+// Whether new entries should wait for the reply to the previous append. Each append costs the peer two syncs. On a
+// short link, a small append is answered as soon as its syncs end, so a second one would only halve the batches.
+bool CollectsEntries(const SendWindow& window) {
+  constexpr Duration kShortRoundTrip = std::chrono::milliseconds(1);
+  constexpr size_t kSmallAppendBytes = 16 << 10;
+  const bool short_link = window.round_trip() > Duration::zero() && window.round_trip() < kShortRoundTrip;
+  return short_link && !window.empty() && window.bytes_in_flight() < kSmallAppendBytes;
+}
+
 // Returns when a reply would have arrived if the peer had answered instantly. Used to measure the network's speed
 // without counting the peer's processing time.
 Time AnsweredAt(Time now, const PendingCall& call, Duration processing_time) {
@@ -58,7 +67,8 @@ Progress::Action Progress::Next(Time now, const Log& log) const {
 
 Time Progress::NextSendTime(const Log& log) const {
   if ((space_ == DiskSpace::kNone && !snapshot_) || (probing_ && !window_.empty())) return kNever;
-  if (!snapshot_) return log.Contains(next_) ? std::max(window_.NextSlot(), paused_until_) : kNever;
+  if (!snapshot_)
+    return log.Contains(next_) && !CollectsEntries(window_) ? std::max(window_.NextSlot(), paused_until_) : kNever;
   if (snapshot_->next_offset >= snapshot_->size || !window_.HasRoomFor(SendWindow::kMinBytes / 2)) return kNever;
   return std::max({window_.NextSlot(), paused_until_, snapshot_->next_chunk_at});
 }

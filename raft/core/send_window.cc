@@ -9,7 +9,6 @@ namespace {
 // On a high-latency link, messages are paced so that about this many are sent per round-trip time.
 constexpr int kMessagesPerRoundTrip = 32;
 constexpr Duration kMinSpacing = std::chrono::milliseconds(1);
-constexpr size_t kMinPipelinedBytes = 16 << 10;
 // Limits how fast the send window grows: by at most this many bytes per acknowledged byte. Early bandwidth estimates
 // can be far too high, because some networks slow a sender down only after an initial burst.
 constexpr size_t kMaxGrowth = 16;
@@ -28,10 +27,6 @@ SendWindow::SendWindow(Duration heartbeat, const Limits& limits)
 // Returns the earliest time at which the next message may be sent, or kNever if a reply must arrive first.
 // While many messages are unacknowledged, the leader waits, so that it can collect more entries into one message.
 Time SendWindow::NextSlot() const {
-  // Each message costs the peer two syncs. On a short link, a small message is answered almost as soon as its syncs
-  // end, so a second one would gain little time, and only halve the batches.
-  const bool short_link = round_trip_ && *round_trip_ < kMinSpacing;
-  if (short_link && !empty() && bytes_in_flight_ < kMinPipelinedBytes) return kNever;
   if (in_flight_.size() < unpaced_messages_) return Time::min();
   const Duration spacing = std::max(round_trip() / kMessagesPerRoundTrip, kMinSpacing);
   const size_t slots = unpaced_messages_ * static_cast<size_t>(round_trip() / spacing);

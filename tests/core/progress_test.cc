@@ -42,6 +42,19 @@ TEST_F(ProgressTest, ProbesWithOneAppendUntilItIsAccepted) {
   EXPECT_EQ(peer.Next(now, log), Action::kSendEntries);
 }
 
+TEST_F(ProgressTest, OnAShortLinkOnlyALargeAppendIsFollowedBeforeItsReply) {
+  peer.Accepted(now, SendEntry(), {}, log);
+  PendingCall heartbeat{.id = ++last_call, .sent_at = now};
+  heartbeat.bytes_ahead = 0;
+  now += std::chrono::microseconds(200);
+  peer.Answered(now, heartbeat, AppendReply{});
+  const PendingCall small = SendEntry();
+  EXPECT_EQ(peer.Next(now, log), Action::kWait);
+  peer.Accepted(now, small, {}, log);
+  SendEntry(/*bytes=*/16 << 10);
+  EXPECT_EQ(peer.Next(now, log), Action::kSendEntries);
+}
+
 TEST_F(ProgressTest, ContinuesWhereARejectionSuggests) {
   EXPECT_FALSE(peer.Rejected(now, SendEntry(), {.conflict_index = Index{3}}, log));
   EXPECT_EQ(peer.next(), Index{3});
