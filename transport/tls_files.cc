@@ -62,7 +62,8 @@ absl::StatusOr<std::string> Read(const TlsFile& file) {
   const int error = errno == 0 ? EIO : errno;
   const absl::Status status = FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(error)));
   // Another service may be about to create the file, or to mount its volume.
-  return error == ENOENT ? absl::NotFoundError(status.message()) : status;
+  if (error == ENOENT) return absl::NotFoundError(status.message());
+  return error == EIO || error == ESTALE ? absl::UnavailableError(status.message()) : status;
 }
 
 std::vector<Certificate> ParseCertificates(const std::string& pem) {

@@ -60,7 +60,13 @@ void RaftNode::Impl::TransferLeadership(NodeId to, Time deadline,
 }
 
 void RaftNode::Impl::ProposeHere(RequestId id, std::string command, Effect effect, uint32_t features) {
-  if (core_->role() == Role::kLeader && WaitsForLostFile()) return pending_.Complete(id, FileLostError());
+  // The snapshot that replaces a lost file may need the space that a deletion frees.
+  if (core_->role() == Role::kLeader && WaitsForLostFile() &&
+      !(effect == Effect::kShrinksState && applier_->FreesSpace(command))) {
+    // The first transfer may have failed, or this node may have been elected again.
+    TransferLeadership({}, environment_.loop.Now() + config_.call_timeout, [](const absl::StatusOr<NodeId>&) {});
+    return pending_.Complete(id, FileLostError());
+  }
   if (core_->role() == Role::kLeader && features != 0) {
     if (absl::Status status = CheckFeatures(features); !status.ok()) return pending_.Complete(id, std::move(status));
   }

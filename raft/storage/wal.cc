@@ -387,6 +387,7 @@ absl::Status SegmentedWal::ReadRange(const wal::EntryOffsetIndex::LocationRange&
   if (end && end->sequence == begin.sequence) to = std::min(to, end->offset);
   absl::StatusOr<std::string> bytes = files_.ReadPart(path, begin.offset, to - begin.offset);
   if (absl::IsNotFound(bytes.status())) return wal::DurableDataLossError(path, "is missing");
+  if (absl::IsPermissionDenied(bytes.status())) return wal::DurableDataLossError(path, "is no longer readable");
   if (!bytes.ok()) return bytes.status();
   const Index until = end ? std::min(end->index, written_ + 1) : written_ + 1;
   absl::Status read_status =
