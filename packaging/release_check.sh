@@ -47,8 +47,8 @@ last_release() {
   local tag commits
   tag=$(git tag --list 'v*' --merged HEAD --no-contains HEAD --sort=-version:refname | sed -n 1p)
   [[ -z $tag ]] || { echo "$tag"; return; }
-  # A copy of the repository may have no tags. Then use the last commit that added a release date to the changelog.
-  commits=$(git log --format=%H --pickaxe-regex -S "$dated_heading" -- CHANGELOG.md)
+  # A copy of the repository may have no tags. Then use the last commit that set a release date in the changelog.
+  commits=$(git log --format=%H -G "$dated_heading" -- CHANGELOG.md)
   grep -vx -m 1 "$(git rev-parse HEAD)" <<<"$commits" || echo "$commits"
 }
 
