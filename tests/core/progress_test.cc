@@ -47,7 +47,7 @@ TEST_F(ProgressTest, OnAShortLinkOnlyALargeAppendIsFollowedBeforeItsReply) {
   PendingCall heartbeat{.id = ++last_call, .sent_at = now};
   heartbeat.bytes_ahead = 0;
   now += std::chrono::microseconds(200);
-  peer.Answered(now, heartbeat, AppendReply{});
+  peer.Accepted(now, heartbeat, {}, log);
   const PendingCall small = SendEntry();
   EXPECT_EQ(peer.Next(now, log), Action::kWait);
   peer.Accepted(now, small, {}, log);
