@@ -116,7 +116,7 @@ TEST_F(Client, FailedConditionIsExitStatusFour) {
   EXPECT_EQ(json.exit, 4);
   EXPECT_THAT(json.err, HasSubstr("\"version\":" + bare + "}\n"));
   EXPECT_EQ(Call({"put", "k", "2", "-if-version=" + bare}).out, "OK: k = 2\n");
-  EXPECT_EQ(Call({"put", "-k", "-5"}).out, "OK: -k = -5\n");
+  EXPECT_EQ(Call({"put", "--", "-k", "-5"}).out, "OK: -k = -5\n");
 }
 
 TEST_F(Client, RefusedRetryHasAnUnknownOutcomeAndIsNotRepeated) {

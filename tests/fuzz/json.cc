@@ -81,7 +81,9 @@ void CheckTimings(const std::string& body) {
   RAFTLY_CHECK(timings.heartbeat < timings.election_timeout,
                "the heartbeat interval must be shorter than the election timeout");
   if (answer.status != 200) return;
-  const HttpResponse again = router.HandleLocally({.method = "POST", .target = "/api/config", .body = answer.body});
+  // A request cannot name a node.
+  const std::string only_timings = "{" + answer.body.substr(answer.body.find(',') + 1);
+  const HttpResponse again = router.HandleLocally({.method = "POST", .target = "/api/config", .body = only_timings});
   RAFTLY_CHECK(again.status == 200 && again.body == answer.body,
                "the response with the timings is not accepted as a request");
 }

@@ -52,9 +52,9 @@ std::vector<std::string> EvidenceOfLoss(const LabResult& result) {
 }
 
 TEST(Verdicts, LostWritesAreCountedEvenIfTheNodesNeverAgree) {
-  // This single node gives up its log, because nobody can repair it.
-  Experiment experiment = WithoutProtection("failed-sync-retried");
-  std::erase(experiment.off, "record_log_end");
+  // Without the record of the log's end, the nodes take the bad sector for a torn write, and go on.
+  Experiment experiment = WithoutProtection("latent-sector-error");
+  experiment.off.push_back("record_log_end");
   const LabResult result = RunExperiment(experiment);
   EXPECT_THAT(FindingBy(result, "agreement").text, HasSubstr("did not agree"));
   EXPECT_EQ(result.summary.lost, 1u);

@@ -223,7 +223,7 @@ TEST(GrpcTransportNames, FindsPeerAtItsNewAddress) {
 TEST_F(GrpcTransportTest, PortInUseReturnsErrorWithAddress) {
   Node second({}, b->address());
   const absl::Status status = second.Start();
-  EXPECT_EQ(status.code(), kUnavailable);
+  EXPECT_TRUE(absl::IsInvalidArgument(status)) << "this process has the port itself, so waiting would not help";
   EXPECT_THAT(std::string(status.message()), HasSubstr(b->address()));
   ExpectRoundTrip(Vote("a"), Granted());  // node b, which already listens on the port, is unaffected
 }

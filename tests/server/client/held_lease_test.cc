@@ -57,9 +57,11 @@ TEST_F(HoldLease, KeepAlivesPostponeTheLoss) {
 }
 
 TEST_F(HoldLease, TimeToLiveCountsFromFirstAttemptAndFlagStaysTrue) {
-  Hold({RawResponse(503, "", "Retry-After: 1\r\n"), Renewed(900)});
+  // HoldLease repeats a slow keep-alive once, so two of them must be slow.
+  const std::string busy = RawResponse(503, "", "Retry-After: 1\r\n");
+  Hold({busy, Renewed(900), busy, Renewed(900)});
   EXPECT_TRUE(held_->may_be_lost());
-  AwaitRequests(4);
+  AwaitRequests(6);
   EXPECT_TRUE(held_->may_be_lost());
 }
 
