@@ -247,7 +247,7 @@ describe("a write", () => {
     await row("n").getByLabel("Number to add").fill("2");
     await press("Add", row("n"));
     await expect.poll(() => ids.length).toBe(3);
-    expect(new Set(ids)).toEqual(new Set([expect.stringMatching(/^[0-9a-f]{32}$/)]));
+    expect(new Set(ids)).toEqual(new Set([expect.stringMatching(/^[0-9a-f]{32}@index=\d+$/)]));
     await row("n").getByText("42").first().waitFor();
     await dashboard.waitForTimelineEvent("kv", "added, version");
     await expect.poll(() => valueOf("n")).toBe("42");

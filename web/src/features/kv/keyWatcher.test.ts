@@ -132,10 +132,10 @@ it("treats silence as a lost connection", async () => {
   const server = new FakeKeys({ a: "1" });
   await follow();
   for (let i = 0; i < 5; ++i) {
-    await advanceTime(15_000);
+    await advanceTime(4_000);
     server.say("id: 1\n\n");
   }
   expect([watchedKeys.mode, server.count("GET /api/watch")]).toEqual(["watching", 1]);
-  await advanceTime(45_000);
+  await advanceTime(9_000);
   expect([watchedKeys.mode, server.count("GET /api/watch")]).toEqual(["watching", 2]);
 });
