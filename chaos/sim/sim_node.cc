@@ -85,10 +85,9 @@ void SimCluster::Observer::OnRecovered(const Wal::OpenResult& opened, Duration) 
         opened.torn_tail ? absl::StrCat(", and cuts a torn tail of ", opened.torn_tail->bytes, " bytes") : ""));
   }
   // Damage that the recovery has removed no longer explains a later report of corruption.
-  if (Machine& machine = *cluster_.machines_[run_.index]; machine.damaged && !run_.disk_was_damaged) {
-    machine.disk.ForgetDeletedFiles();
-    machine.damaged = cluster_.HasDamagedFile(run_.index);
-  }
+  Machine& machine = *cluster_.machines_[run_.index];
+  machine.disk.ForgetDeletedFiles();
+  if (machine.damaged && !run_.disk_was_damaged) machine.damaged = cluster_.HasDamagedFile(run_.index);
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnRecovered(run_.index, opened);
   cluster_.safety_checker_.OnRecovered(run_.index, opened, cluster_.InitialConfiguration(run_.index));
 }

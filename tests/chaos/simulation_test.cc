@@ -52,6 +52,11 @@ TEST(Simulation, ClientsThatOnlyReadCauseNoLivenessViolation) {
 // Regression test: with this seed, the simulator tried to corrupt a byte beyond the end of a log file.
 TEST(Simulation, OnlyDurablePartsOfALogAreCorrupted) { EXPECT_TRUE(KvSeedsPass(938232, 938232)); }
 
+// Regression test: with these seeds, a file disappears from a node that is damaged again before its repair ends.
+TEST(Simulation, RepairedNodeDoesNotCountAsDamagedByADeletedFile) {
+  for (const uint64_t seed : {100805, 100909}) EXPECT_TRUE(KvSeedsPass(seed, seed));
+}
+
 // Three nodes without clients, so that nothing is committed after the leader's first entry.
 struct Idle {
   explicit Idle(Protections protections = {}) : settings(SettingsFor(protections)) {}
