@@ -70,6 +70,10 @@ void SafetyChecker::OnRecovered(int node_index, const Wal::OpenResult& opened, c
   if (node.durable.index <= opened.base.index || node.durable.term < opened.base.term) node.durable = opened.base;
   // If such a snapshot is damaged before the node has acknowledged it, the node may return with its old log.
   if (node.durable == node.unacknowledged_snapshot && !node.Holds(node.durable)) node.durable = {};
+  // A repair may replace entries that a later leader has overwritten with the committed ones.
+  const Index at = node.durable.index;
+  if (at >= first_index_ && at <= highest_commit() && node.Holds({committed_[at.value - 1].term, at}))
+    node.durable.term = committed_[at.value - 1].term;
   if (!node.Holds(node.durable)) {
     ReportViolation(absl::StrCat("durability: ", node.id, " had reported its log as durable up to index ",
                                  node.durable.index.value, " (term ", node.durable.term.value,
