@@ -38,7 +38,8 @@ engine_part(lab lab/*.cc EXCEPT main.cc page.cc page_file.cc perfetto.cc serve.c
 engine_part(checkers chaos/clients.cc chaos/guarantees.cc)
 engine_part(kv_application chaos/kv/*.cc)
 engine_part(simulator chaos/sim/*.cc)
-engine_part(kv server/kv/*.cc EXCEPT fingerprint.cc kv_replica.cc kv_service.cc leader_tracker.cc watch_hub.cc)
+engine_part(kv server/kv/*.cc
+            EXCEPT fingerprint.cc kv_replica.cc kv_service.cc leader_tracker.cc watch_hub.cc watch_monitor.cc)
 engine_part(transport transport/inmem_transport.cc transport/network_*.cc transport/open_calls.cc)
 engine_part(node raft/node/*.cc)
 engine_part(storage raft/storage/*.cc EXCEPT checksum.cc)
