@@ -119,6 +119,9 @@ TEST_P(OpenConnection, ChildNeitherUsesNorEndsConnectionOfParent) {
 }
 
 TEST_P(OpenConnection, ChildContinuesWatchOnItsOwnConnection) {
+#ifdef __SANITIZE_THREAD__
+  GTEST_SKIP() << "ThreadSanitizer does not support new threads in the child of a process that has threads";
+#endif
   pid_t child = -1;
   std::vector<uint64_t> versions;
   const absl::Status end = client_->Watch({}, [&](const Change& change) {
