@@ -43,6 +43,8 @@ struct Operation {
   // The log index of a write, if the simulator knows it. Index 0 means that the write was never committed. For a
   // repeated write, this is the index of the attempt that got the response.
   std::optional<Index> index = {};
+  // For a write of unknown outcome: the committed entries that may be its attempts, in ascending order.
+  std::vector<Index> attempts = {};
 };
 
 using History = std::vector<Operation>;

@@ -115,12 +115,14 @@ Versions SeenVersions(const Operations& operations) {
   return versions;
 }
 
+// What a write of unknown outcome may have done. Only transactions have an `else` branch.
+enum Variant { kRuns, kRunsElseBranch, kHasNoEffect };
+
 // One state of a MapModel, in the form that the search needs.
 class MapState final : public sim::Model {
  public:
   MapState(const History& history, const History& initial) : history_(history), initial_(initial) {}
 
-  // A transaction of unknown outcome gets two steps: variant 0 runs its `then` branch, and variant 1 its `else` branch.
   std::vector<sim::Step> Plan(const std::vector<const sim::Operation*>& partition) override {
     Operations operations;
     for (const sim::Operation* operation : partition) {
@@ -149,15 +151,26 @@ class MapState final : public sim::Model {
       sim::Step step{operation, details.kind == Kind::kGet || details.outcome == Operation::Outcome::kRejected};
       if (const auto version = seen.find(&details); version != seen.end()) step.index = Index{version->second};
       if (!step.read_only && details.version) step.index = Index{*details.version};
+      // A write with a single attempt in the log has its place there. Its condition may have failed, though.
+      const bool placed_by_log = !step.index && operation->attempts.size() == 1;
+      if (placed_by_log) step.index = operation->attempts.front();
       steps.push_back(step);
-      step.variant = 1;
+      step.variant = kRunsElseBranch;
       if (details.kind == Kind::kTransaction && details.outcome == Operation::Outcome::kUnknown) steps.push_back(step);
+      step.variant = kHasNoEffect;
+      if (placed_by_log) steps.push_back(step);
     }
     return steps;
   }
 
   bool Take(const sim::Step& step) override {
-    MapModel::Move move{.operation = &Details(*step.operation), .otherwise = step.variant == 1};
+    if (step.variant == kHasNoEffect) return true;
+    // A write of unknown outcome can take effect only between its first and its last attempt in the log.
+    if (const std::vector<Index>& attempts = step.operation->attempts; !attempts.empty()) {
+      if (attempts.back().value <= state_.last) return false;
+      state_.last = std::max(state_.last, attempts.front().value - 1);
+    }
+    MapModel::Move move{.operation = &Details(*step.operation), .otherwise = step.variant == kRunsElseBranch};
     if (step.index) move.version = step.index->value;
     return model_->Happen(move, state_);
   }

@@ -54,6 +54,7 @@ class Search {
   struct Guess {
     const sim::Step* step;
     size_t time_rank = 0;  // position of the write's call among all calls and returns, sorted by time
+    size_t write = 0;      // the bit in guessed_, which all variants of one write share
   };
   struct Choice {
     const sim::Step* step;
@@ -99,7 +100,7 @@ class Search {
   std::vector<Choice> choices_;
   State state_;
   Bits done_;     // bit i is set if operations_[i] has been linearized
-  Bits guessed_;  // bit i is set if guesses_[i], a write of unknown outcome, has been linearized
+  Bits guessed_;  // bit i is set if write i of unknown outcome has been linearized
   uint64_t done_hash_ = 0;
   std::unordered_map<uint64_t, std::vector<Seen>> seen_;  // visited search states, grouped by hash
   size_t remaining_ = 0;  // number of elements of operations_ that are not linearized yet
@@ -138,7 +139,7 @@ void Search::Prepare() {
     const bool is_first_variant = i == 0 || plan_[i - 1].operation != step.operation;
     if (step.index && !is_return && is_first_variant) pending_indexes_.insert(*step.index);
     if (!has_response(step)) {
-      guesses_.push_back({&step, time_rank});
+      guesses_.push_back({&step, time_rank, is_first_variant ? guesses_.size() : guesses_.back().write});
       continue;
     }
     events_.push_back(
@@ -233,16 +234,8 @@ bool Search::Take(Event* call) {
 }
 
 bool Search::TryGuess(size_t guess, Event* blocked) {
-  const sim::Step& step = *guesses_[guess].step;
-  const auto is_variant = [&](size_t i) {
-    return i < guesses_.size() && guesses_[i].step->operation == step.operation;
-  };
-  size_t first = guess;
-  while (is_variant(first - 1)) --first;
-  for (size_t i = first; is_variant(i); ++i) {
-    if (Has(guessed_, i)) return false;
-  }
-  if (!Enter(step, guessed_, guess)) return false;
+  const auto& [step, time_rank, write] = guesses_[guess];
+  if (Has(guessed_, write) || !Enter(*step, guessed_, write)) return false;
   choices_.back().event = blocked;
   choices_.back().guess = guess;
   return true;
@@ -261,7 +254,7 @@ Search::Choice Search::Backtrack() {
 void Search::Undo(const Choice& choice) {
   state_ = choice.before;
   if (choice.step->index) pending_indexes_.insert(*choice.step->index);
-  if (choice.guess != kNone) return Flip(guessed_, choice.guess);
+  if (choice.guess != kNone) return Flip(guessed_, guesses_[choice.guess].write);
   Flip(done_, choice.event->operation);
   Restore(choice.event->match);
   Restore(choice.event);

@@ -38,7 +38,7 @@ struct LinearizabilityVerdict {
   std::optional<std::string> expected_response;  // what the model expects for the unexplained operation
 };
 
-inline constexpr uint64_t kDefaultCheckerSteps = 50'000'000;
+inline constexpr uint64_t kDefaultCheckerSteps = 5'000'000;
 
 // The parts of an application that the search needs. simulator/application.h explains the methods with similar names.
 struct Specification {

@@ -279,16 +279,21 @@ void Workload::FindUnknownWritesInLog(sim::History& history) const {
   }
   for (const auto& [number, operation] : unknown) {
     const Attempts& attempts = attempts_.at(number);
-    operation->index = Index{0};
+    std::vector<Index>& found = operation->attempts;
     for (const uint64_t hash : attempts.hashes) {
-      const auto entry = unclaimed.upper_bound({hash, attempts.committed_before});
-      if (entry == unclaimed.end() || entry->first != hash) continue;
+      auto entry = unclaimed.upper_bound({hash, attempts.committed_before});
       if (operation->request.retry) {
-        operation->index = std::nullopt;
-      } else {
-        operation->index = entry->second;
+        for (; entry != unclaimed.end() && entry->first == hash; ++entry) found.push_back(entry->second);
+      } else if (entry != unclaimed.end() && entry->first == hash) {
+        found = {entry->second};
         unclaimed.erase(entry);
       }
+    }
+    std::ranges::sort(found);
+    if (found.empty()) {
+      operation->index = Index{0};
+    } else if (!operation->request.retry) {
+      operation->index = found.front();
     }
   }
 }
