@@ -291,6 +291,8 @@ pb::FetchEntriesResponse Encode(const FetchEntriesReply& reply) {
   message.set_first_log_index(reply.first_index.value);
   message.set_snapshot_index(reply.snapshot.index.value);
   message.set_snapshot_term(reply.snapshot.term.value);
+  message.set_held_index(reply.held.index.value);
+  message.set_held_term(reply.held.term.value);
   for (const Entry& entry : reply.entries) EncodeEntry(entry, message.add_entries());
   return message;
 }
@@ -304,7 +306,8 @@ absl::StatusOr<FetchEntriesReply> Decode(pb::FetchEntriesResponse&& message) {
                            .previous = {.term = {message.prev_log_term()}, .index = previous},
                            .entries = *std::move(entries),
                            .first_index = {message.first_log_index()},
-                           .snapshot = {.term = {message.snapshot_term()}, .index = {message.snapshot_index()}}};
+                           .snapshot = {.term = {message.snapshot_term()}, .index = {message.snapshot_index()}},
+                           .held = {.term = {message.held_term()}, .index = {message.held_index()}}};
 }
 
 pb::FetchSnapshotRequest Encode(const FetchSnapshotRequest& request) {

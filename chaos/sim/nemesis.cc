@@ -445,7 +445,9 @@ void Nemesis::SetBackLater(int node, SimCluster::DirectoryCopy copy) {
 // correct node serves a corrupt value until its next integrity check, so a read would cause a false alarm.
 void Nemesis::FlipMemoryBit(int node) {
   if (cluster_.leader() < 0) return;
-  const std::string name = absl::StrCat("unread", faults_);
+  // A restored cluster may still have the values of the first one. Overwriting a flipped bit would hide it.
+  const bool restored = cluster_.safety_checker().first_index() > Index{1};
+  const std::string name = absl::StrCat("unread", faults_, restored ? "b" : "");
   const std::optional<std::string> command = cluster_.application().WriteToCorrupt(name);
   if (!command) return;
   cluster_.Propose(cluster_.leader(), *command, 1s, [](const absl::StatusOr<Applied>&) {});

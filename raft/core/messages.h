@@ -228,9 +228,10 @@ struct FetchEntriesReply {
   AnchorStatus anchor = AnchorStatus::kMissing;
   // Position of the entry just before `entries`. Set only if the field `anchor` is kHeld or kReplaced.
   LogPosition previous;
-  Entries entries;       // as many of the requested entries as fit into one message
-  Index first_index;     // the first index in the peer's log
-  LogPosition snapshot;  // last entry that the peer's newest snapshot covers; index 0 if it has no snapshot
+  Entries entries;        // as many of the requested entries as fit into one message
+  Index first_index;      // the first index in the peer's log
+  LogPosition snapshot;   // last entry that the peer's newest snapshot covers; index 0 if it has no snapshot
+  LogPosition held = {};  // like MessageHeader::to_held: an entry that the sender of the request is known to have had
 
   bool operator==(const FetchEntriesReply&) const = default;
 };

@@ -143,6 +143,11 @@ void RaftNode::Impl::KeepOnlySnapshot(Index snapshot) {
 void RaftNode::Impl::DeleteCompactedFiles(LogCompacted compacted) {
   if (config_.snapshots.log_bytes == 0) return;
   const size_t retained = core_->snapshot().index == sole_snapshot_ ? 1 : SnapshotStore::kRetainedSnapshots;
+  const Time now = environment_.loop.Now();
+  const bool short_of_space = retained == 1;
+  std::erase_if(downloads_, [&](const auto& download) { return short_of_space || download.second.expires <= now; });
+  for (const auto& [peer, download] : downloads_)
+    compacted.snapshots_in_use.insert(download.snapshot.last_included.index);
   snapshots_->Prune(
       std::move(compacted.snapshots_in_use), retained,
       [disk = disk_, through = compacted.through](Index oldest) { disk->CompactTo(std::min(oldest, through)); });

@@ -119,7 +119,7 @@ void DiskWriter::Read(LogReadRequest request, absl::AnyInvocable<void(LogReadDon
     uint64_t segment = 0;
     absl::StatusOr<Entries> entries = self->wal_->Read(request.from, request.entries, request.bytes, &segment);
     const bool corrupt = absl::IsDataLoss(entries.status());
-    if (corrupt) self->RetireSegment(segment, entries.status());
+    if (corrupt) self->RetireSegment(segment, entries.status(), /*needed=*/true);
     if (corrupt || absl::IsNotFound(entries.status())) entries = Entries{};
     if (!entries.ok()) return self->Fail(entries.status());
     done({request.reader, *std::move(entries), corrupt});
@@ -132,13 +132,13 @@ void DiskWriter::ListSegments(absl::AnyInvocable<void(std::vector<WalSegment>)> 
   });
 }
 
-void DiskWriter::RetireSegment(uint64_t sequence, absl::Status why) {
-  environment_.disk.Post([self = shared_from_this(), sequence, why = std::move(why)] {
+void DiskWriter::RetireSegment(uint64_t sequence, absl::Status why, bool needed) {
+  environment_.disk.Post([self = shared_from_this(), sequence, why = std::move(why), needed] {
     if (self->finished_) return;
     const std::optional<Index> through = self->wal_->RetireSegment(sequence);
     if (!through) return;
     self->Drain();  // starts a new log file if necessary, even if there is nothing to write
-    self->callbacks_.corrupt({Corruption::Place::kLog, why, *through});
+    self->callbacks_.corrupt({.place = Corruption::Place::kLog, .why = why, .through = *through, .needed = needed});
   });
 }
 

@@ -46,7 +46,7 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   void ListSegments(absl::AnyInvocable<void(std::vector<WalSegment>)> done);
   // Call this when log file number `sequence` is found to be corrupt. Stops writing to that file, and calls
   // Callbacks::corrupt. Does nothing if compaction has already deleted the file. Thread-safe.
-  void RetireSegment(uint64_t sequence, absl::Status why);
+  void RetireSegment(uint64_t sequence, absl::Status why, bool needed = false);
   // Looks for lost files (Wal::CheckFiles), and reports them to Callbacks::corrupt. If the log can still be written,
   // then runs `usable` on the disk executor. Otherwise fails with StorageLostError. Thread-safe.
   void CheckFiles(absl::AnyInvocable<void()> usable);

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "raft/node/raft_node_impl.h"
 
 namespace raftly {
@@ -27,6 +28,7 @@ void RaftNode::Impl::OnCorruption(const Corruption& corruption) {
       StepCore(environment_.loop.Now(), StateCorrupted{});
       break;
     case Corruption::Place::kLog:
+      if (corruption.needed && StallsCluster(corruption)) return StopForRepair(corruption);
       if (!corrupt_segments_.insert(corruption.through).second && !corruption.lost) return;
       [[fallthrough]];
     case Corruption::Place::kSnapshot:
@@ -63,6 +65,24 @@ void RaftNode::Impl::OnFileDamaged(const Corruption& corruption) {
   // A large snapshot takes time. If another node can lead, clients need not wait for it.
   if (core_->role() == Role::kLeader)
     TransferLeadership({}, environment_.loop.Now() + config_.call_timeout, [](const absl::StatusOr<NodeId>&) {});
+}
+
+// A snapshot can replace a corrupt log file only once all its entries are committed. But a commit may need a peer that
+// is waiting for these very entries. Returns true if reads have failed for `repair_timeout` without any new commit.
+bool RaftNode::Impl::StallsCluster(const Corruption& corruption) {
+  const Time now = environment_.loop.Now();
+  if (core_->commit() >= corruption.through) return false;
+  if (!failing_reads_ || failing_reads_->commit != core_->commit()) failing_reads_ = {core_->commit(), now};
+  return now - failing_reads_->since >= config_.repair_timeout;
+}
+
+// Only a starting node fetches its missing entries from peers, and offers them the intact ones around the damage.
+void RaftNode::Impl::StopForRepair(const Corruption& corruption) {
+  const absl::Status why = absl::InternalError(
+      absl::StrCat(std::string(corruption.why.message()),
+                   "; the cluster commits nothing without these entries; start this node again to repair its log"));
+  if (observer_ != nullptr) observer_->OnFatal(why);
+  Halt(why);
 }
 
 // Whether this node must reject commands, because it could not start from its own files until a snapshot has replaced a

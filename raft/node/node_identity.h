@@ -57,7 +57,10 @@ class NodeIdentity {
   void BeginNextIncarnation(HardState& state) const;
   // Gives the running node's data directory a new id (incarnation). A directory's ids are ordered, and the new one
   // comes after `known`. The caller must write the new id to disk.
-  void AdvanceIncarnation(const std::string& known) { identity_.incarnation = NextIncarnation(known, start()); }
+  void AdvanceIncarnation(const std::string& known) {
+    identity_.node_id = self_;
+    identity_.incarnation = NextIncarnation(known, start());
+  }
 
   uint64_t start() const { return fresh_.start; }
   const std::string& cluster_id() const { return identity_.cluster_id; }

@@ -40,7 +40,8 @@ struct Corruption {
   absl::Status why;
   // If a log or snapshot file is corrupt: the log index that a new snapshot must cover in order to replace that file.
   Index through = {};
-  bool lost = false;  // another program has deleted, replaced or shortened the file
+  bool lost = false;    // another program has deleted, replaced or shortened the file
+  bool needed = false;  // found while reading entries for a peer or the state machine, and not by a routine check
 };
 // Reports corruption to the node. May be called from any thread.
 using CorruptionHandler = std::function<void(Corruption)>;

@@ -139,13 +139,14 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void BeginRepair(DirectoryDamage damage);
   void OnFetched(const absl::Status& status, DirectoryDamage damage);
   absl::StatusOr<DirectoryContents> RepairLog(DirectoryDamage& damage);
+  void RepairOldCopy(const std::string& evidence, DirectoryDamage damage);
   void OnLogRepaired(absl::StatusOr<DirectoryContents> found, DirectoryDamage damage);
   void AbortStart(const absl::Status& why);
 
   // These functions are defined in serve_repair.cc.
   void ServeEntries(const FetchEntriesRequest& request, ReplyFn reply, const Entries* read = nullptr);
   void ServeFetchSnapshot(const FetchSnapshotRequest& request, ReplyFn reply);
-  void SendSnapshotChunk(FetchSnapshotRequest request, ReplyFn reply);
+  void SendSnapshotChunk(const FetchSnapshotRequest& request, SnapshotInfo snapshot, ReplyFn reply);
 
   static NodeConfig WithDefaults(NodeConfig config, uint64_t seed);
   void Enqueue(Item item, Batching batching = Batching::kImmediate);
@@ -230,6 +231,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void OnCorruption(const Corruption& corruption);
   void StartStorageMonitor();
   void OnFileDamaged(const Corruption& corruption);
+  bool StallsCluster(const Corruption& corruption);
+  void StopForRepair(const Corruption& corruption);
   bool WaitsForLostFile() const;
   void DeleteCorruptSegments(SnapshotTaken& taken);
   void RequireSnapshotForPeers();
@@ -304,6 +307,18 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
     std::optional<Index> lost_through;
   };
   FileDamage file_damage_;
+  // Since when reads of a corrupt log file have been failing while the commit index has stayed the same.
+  struct FailingReads {
+    Index commit;
+    Time since;
+  };
+  std::optional<FailingReads> failing_reads_;
+  // The snapshots that repairing peers are fetching. Each is kept until `expires`, even if newer ones are taken.
+  struct Download {
+    SnapshotInfo snapshot;
+    Time expires;
+  };
+  std::map<NodeId, Download> downloads_;
   bool state_corrupt_ = false;  // see NodeStatus::state_corrupt
   // Since when this node has been leading with a corrupt state machine; kNever if it is not doing so.
   Time corrupt_leader_since_ = kNever;

@@ -18,6 +18,10 @@ constexpr Duration kReportInterval = std::chrono::minutes(1);
 // (100 KiB/s).
 constexpr Duration kMaxReplyTime = std::chrono::minutes(5);
 
+// How often a chunk of a snapshot is requested without a reply before the next peer is asked. That peer's snapshot is
+// another file, so the download would begin again.
+constexpr int kChunkAttempts = 8;
+
 std::string At(LogPosition position) {
   return absl::StrCat("index ", position.index.value, " of term ", position.term.value);
 }
@@ -60,9 +64,12 @@ void Repair::Begin(DirectoryDamage damage) {
 
 MessageHeader Repair::HeaderForPeer() const {
   MessageHeader header = identity_.HeaderFor(peer());
-  // If the identity file is damaged too, the log must tell the peers who this node is.
-  if (header.cluster_id.empty() && !header.to.empty()) header.cluster_id = damage_.cluster_id;
-  if (header.incarnation.empty()) header.incarnation = damage_.log->hard_state().owner.incarnation;
+  // If the identity file is damaged too, the log must tell the peers who this node is. An intact file knows better: a
+  // cluster id that is only in the log may never have been committed.
+  if (header.incarnation.empty()) {
+    header.cluster_id = damage_.cluster_id;
+    header.incarnation = damage_.log->hard_state().owner.incarnation;
+  }
   return header;
 }
 
@@ -75,12 +82,15 @@ void Repair::AskPeer() {
 }
 
 void Repair::FetchEntries() {
+  chunk_attempts_ = kChunkAttempts;
   Send(FetchEntriesRequest{
       .from = config_.self, .first = damage_.log->first(), .anchor = damage_.log->anchor(), .header = HeaderForPeer()});
 }
 
-void Repair::FetchChunk(LogPosition snapshot, uint64_t offset) {
+void Repair::FetchChunk(LogPosition snapshot, uint64_t offset, int attempt) {
+  snapshot_ = snapshot;
   offset_ = offset;
+  chunk_attempts_ = attempt;
   Send(FetchSnapshotRequest{.from = config_.self,
                             .at_least = MinSnapshotIndex(),
                             .last_included = snapshot,
@@ -117,6 +127,8 @@ void Repair::OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& 
 
 void Repair::On(const absl::StatusOr<Reply>& reply) {
   if (stopped_) return;
+  if (absl::IsDeadlineExceeded(reply.status()) && chunk_attempts_ < kChunkAttempts)
+    return FetchChunk(snapshot_, offset_, chunk_attempts_ + 1);
   if (!reply.ok()) return SkipPeer(PeerFailure::kTemporary, std::string(reply.status().message()));
   if (const auto* entries = std::get_if<FetchEntriesReply>(&*reply)) return On(*entries);
   if (const auto* chunk = std::get_if<FetchSnapshotReply>(&*reply)) return On(*chunk);
@@ -125,6 +137,10 @@ void Repair::On(const absl::StatusOr<Reply>& reply) {
 
 void Repair::On(const FetchEntriesReply& reply) {
   LogRepair& log = *damage_.log;
+  if (config_.detects_old_copies && !log.may_have_forgotten() && log.last_before_repair() < reply.held) {
+    return Finish(absl::AbortedError(absl::StrCat("the data directory of ", config_.self, " is an old copy: ", peer(),
+                                                  " knows that it held the entry at index ", reply.held.index.value)));
+  }
   switch (reply.anchor) {
     case AnchorStatus::kHeld:
     case AnchorStatus::kReplaced: {

@@ -67,11 +67,13 @@ class Repair : public std::enable_shared_from_this<Repair> {
     Duration call_timeout{};
     // If every peer keeps answering that it lacks the missing data, the repair fails after this time.
     Duration timeout{};
-    uint64_t chunk_bytes = 0;                  // the maximum number of snapshot bytes in one reply
+    uint64_t chunk_bytes = 0;  // the maximum number of snapshot bytes in one reply
+    bool detects_old_copies = true;
     Duration retry = std::chrono::seconds(1);  // after all peers have failed, wait this long before asking again
   };
   // Called on the event loop when the repair ends. The status is OK if all missing data was fetched from peers. It is
-  // DataLoss if no peer has the data; the error message then lists the peers' answers.
+  // DataLoss if no peer has the data; the error message then lists the peers' answers. It is Aborted if a peer's answer
+  // shows that the data directory is an old copy. The caller must record that, because the peer's data would hide it.
   using Done = std::function<void(absl::Status, DirectoryDamage)>;
 
   Repair(Environment environment, Config config, const NodeIdentity& identity, std::shared_ptr<Snapshots> snapshots,
@@ -99,7 +101,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   MessageHeader HeaderForPeer() const;
   void AskPeer();
   void FetchEntries();
-  void FetchChunk(LogPosition snapshot, uint64_t offset);
+  void FetchChunk(LogPosition snapshot, uint64_t offset, int attempt = 1);
   void Send(Request request);
   void OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& reply);
   void On(const absl::StatusOr<Reply>& reply);
@@ -128,7 +130,10 @@ class Repair : public std::enable_shared_from_this<Repair> {
   // How long to wait for a reply before asking the next peer. At least twice the slowest response time seen so far.
   Duration reply_timeout_ = config_.call_timeout;
   size_t peer_index_ = 0;
-  uint64_t offset_ = 0;  // offset of the requested chunk in the snapshot
+  // The requested chunk, and how often it has been requested. While entries are fetched, no attempts are left.
+  LogPosition snapshot_;
+  uint64_t offset_ = 0;
+  int chunk_attempts_ = 0;
   // How each peer answered our request for the lost data, for example "sent data". Shown in progress reports and error
   // messages. Cleared before all peers are asked again.
   std::map<NodeId, std::string> peer_answers_;

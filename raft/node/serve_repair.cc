@@ -8,6 +8,9 @@
 namespace raftly {
 namespace {
 
+// How long a snapshot is kept for a repairing peer after its last request for a chunk.
+constexpr Duration kDownloadLifetime = std::chrono::minutes(1);
+
 // Whether the log still contains these entries. It may have changed while they were read from disk.
 bool ContainsAll(const Log& log, const Entries& entries) {
   return std::all_of(entries.begin(), entries.end(), [&](const Entry& entry) { return log.Matches(entry.position()); });
@@ -23,6 +26,8 @@ void RaftNode::Impl::ServeEntries(const FetchEntriesRequest& request, ReplyFn re
   if (!request.first || anchor.index < request.first)
     return reply(PeerRejectedError("the request for entries contains an invalid range"));
   FetchEntriesReply answer{.term = core_->term(), .first_index = log.first(), .snapshot = core_->snapshot()};
+  if (const MessageHeader known = HeaderFor(request.from); known.to_incarnation == request.header.incarnation)
+    answer.held = known.to_held;
   const bool held =
       log.Matches(anchor) || (!config_.core.protections.repair_log_matching && log.Contains(anchor.index));
   // The peer asks for entries up to `anchor`. If our log lacks that entry, a later leader may have replaced it. We can
@@ -39,7 +44,8 @@ void RaftNode::Impl::ServeEntries(const FetchEntriesRequest& request, ReplyFn re
     answer.previous = {log.TermAt(first - 1), first - 1};
     const size_t count = std::min<uint64_t>(last + 1 - first, kMaxFetchEntries);
     if (read != nullptr) {
-      if (read->empty() || read->front().index != first || read->size() > count || !ContainsAll(log, *read))
+      if (read->empty()) return reply(absl::UnavailableError("it cannot read these entries from its disk"));
+      if (read->front().index != first || read->size() > count || !ContainsAll(log, *read))
         return reply(absl::UnavailableError("the log has changed, try again"));
       answer.entries = *read;
     } else if (!log.IsInMemory(first)) {
@@ -63,8 +69,11 @@ void RaftNode::Impl::ServeFetchSnapshot(const FetchSnapshotRequest& request, Rep
   const LogPosition newest = core_->snapshot();
   const bool wants_specific = bool{request.last_included.index};
   if (wants_specific ? request.last_included == newest : newest.index && newest.index >= request.at_least) {
-    return SendSnapshotChunk(request, std::move(reply));
+    return SendSnapshotChunk(request, {newest, core_->snapshot_size()}, std::move(reply));
   }
+  const auto download = downloads_.find(request.from);
+  if (download != downloads_.end() && download->second.snapshot.last_included == request.last_included)
+    return SendSnapshotChunk(request, download->second.snapshot, std::move(reply));
   if (wants_specific || applier_->applied() < request.at_least)
     return reply(Reply(FetchSnapshotReply{.term = core_->term()}));
   snapshot_schedule_.AddRequest([self = shared_from_this(), request,
@@ -72,18 +81,16 @@ void RaftNode::Impl::ServeFetchSnapshot(const FetchSnapshotRequest& request, Rep
     if (!taken.ok()) return reply(taken.status());
     self->environment_.loop.Post([self, request, reply = std::move(reply)]() mutable {
       if (self->halted_) return reply(StoppingError());
-      self->SendSnapshotChunk(request, std::move(reply));
+      self->SendSnapshotChunk(request, {self->core_->snapshot(), self->core_->snapshot_size()}, std::move(reply));
     });
   });
 }
 
-void RaftNode::Impl::SendSnapshotChunk(FetchSnapshotRequest request, ReplyFn reply) {
-  request.last_included = core_->snapshot();
-  FetchSnapshotReply answer{
-      .term = core_->term(), .last_included = request.last_included, .size = core_->snapshot_size()};
-  ReplyWithChunk(*snapshots_,
-                 {request.last_included.index, request.offset, config_.snapshots.chunk_bytes, request.from},
-                 std::move(answer), std::move(reply));
+void RaftNode::Impl::SendSnapshotChunk(const FetchSnapshotRequest& request, SnapshotInfo snapshot, ReplyFn reply) {
+  downloads_[request.from] = {snapshot, environment_.loop.Now() + kDownloadLifetime};
+  ReplyWithChunk(
+      *snapshots_, {snapshot.last_included.index, request.offset, config_.snapshots.chunk_bytes, request.from},
+      {.term = core_->term(), .last_included = snapshot.last_included, .size = snapshot.bytes}, std::move(reply));
 }
 
 }  // namespace raftly

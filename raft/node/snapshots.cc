@@ -50,6 +50,10 @@ absl::StatusOr<std::optional<Snapshots::Info>> Snapshots::Open(LogPosition log_b
     if (observer_ != nullptr) observer_->OnSnapshotDamaged(info.status());
     if (absl::Status status = store_.Quarantine(index); !status.ok()) return status;
   }
+  // A repair calls this function several times. A state machine cannot be emptied, so the log's entries would be
+  // applied a second time on top of the snapshot that an earlier call has loaded.
+  if (!log_base.index && applier_->applied())
+    return absl::InternalError("a snapshot was damaged or deleted during the repair; start this node again");
   if (!log_base.index) return std::nullopt;
   return absl::DataLossError(absl::StrCat(
       newest_damage.ok() ? absl::StrCat("no snapshot includes the entries before the log, which starts after index ",

@@ -211,17 +211,18 @@ void RaftNode::Impl::BeginRepair(DirectoryDamage damage) {
   for (const auto& [node, member] : damage.members) known_members.insert_or_assign(node, member);
   environment_.transport.SetPeers(AddressesOf(known_members));
   if (repair_ == nullptr) {
-    repair_ = std::make_shared<Repair>(environment_,
-                                       Repair::Config{.self = config_.core.self,
-                                                      .peers = config_.core.peers,
-                                                      .call_timeout = config_.call_timeout,
-                                                      .timeout = config_.repair_timeout,
-                                                      .chunk_bytes = config_.snapshots.chunk_bytes},
-                                       identity_, snapshots_, observer_,
-                                       [weak = weak_from_this()](const absl::Status& status, DirectoryDamage repaired) {
-                                         if (const auto self = weak.lock())
-                                           self->OnFetched(status, std::move(repaired));
-                                       });
+    repair_ =
+        std::make_shared<Repair>(environment_,
+                                 Repair::Config{.self = config_.core.self,
+                                                .peers = config_.core.peers,
+                                                .call_timeout = config_.call_timeout,
+                                                .timeout = config_.repair_timeout,
+                                                .chunk_bytes = config_.snapshots.chunk_bytes,
+                                                .detects_old_copies = config_.core.protections.old_copy_detection},
+                                 identity_, snapshots_, observer_,
+                                 [weak = weak_from_this()](const absl::Status& status, DirectoryDamage repaired) {
+                                   if (const auto self = weak.lock()) self->OnFetched(status, std::move(repaired));
+                                 });
   }
   repair_->Begin(std::move(damage));
 }
@@ -230,6 +231,7 @@ void RaftNode::Impl::BeginRepair(DirectoryDamage damage) {
 // to disk and reads the data directory again. On failure, aborts the startup.
 void RaftNode::Impl::OnFetched(const absl::Status& status, DirectoryDamage damage) {
   if (halted_) return;
+  if (absl::IsAborted(status)) return RepairOldCopy(std::string(status.message()), std::move(damage));
   if (!status.ok()) return AbortStart(status);
   environment_.disk.Post([self = shared_from_this(), damage = std::make_shared<DirectoryDamage>(std::move(damage))] {
     absl::StatusOr<DirectoryContents> found = self->RepairLog(*damage);
@@ -237,6 +239,21 @@ void RaftNode::Impl::OnFetched(const absl::Status& status, DirectoryDamage damag
         [self, damage, found = std::make_shared<absl::StatusOr<DirectoryContents>>(std::move(found))] {
           self->OnLogRepaired(std::move(*found), std::move(*damage));
         });
+  });
+}
+
+// Writes a later incarnation to the identity file, and then continues the repair. When the log is opened afterwards, it
+// is older than that file, so the node gives up its vote (NodeIdentity::CheckAgainstLog).
+void RaftNode::Impl::RepairOldCopy(const std::string& evidence, DirectoryDamage damage) {
+  if (observer_ != nullptr) observer_->OnOldCopy(evidence);
+  identity_.AdvanceIncarnation(damage.log->hard_state().owner.incarnation);
+  environment_.disk.Post([self = shared_from_this(), identity = identity_.identity(),
+                          damage = std::make_shared<DirectoryDamage>(std::move(damage))] {
+    const absl::Status written = WriteIdentity(self->environment_.files, self->config_.data_dir, identity);
+    self->environment_.loop.Post([self, written, damage] {
+      if (self->halted_) return;
+      written.ok() ? self->BeginRepair(std::move(*damage)) : self->AbortStart(written);
+    });
   });
 }
 

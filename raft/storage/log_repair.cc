@@ -38,7 +38,8 @@ bool CannotPrecede(LogPosition committed, LogPosition ours) {
 std::vector<LogFragment> SalvageEntries(const wal::HeaderlessSegment& segment) {
   wal::WalContents contents;
   contents.follows_base = false;
-  if (!wal::Recover(segment.bytes, segment.path, {}, /*last=*/false, contents, wal::OnCorruption::kCollect).ok())
+  const wal::LogEnd end{.offset = segment.end};
+  if (!wal::Recover(segment.bytes, segment.path, {}, /*last=*/false, contents, wal::OnCorruption::kCollect, &end).ok())
     return {};
   contents.EndFragment();
   return std::move(contents.fragments);
@@ -92,6 +93,7 @@ LogRepair::LogRepair(FileSystem& files, std::string directory, WalOptions option
   }
   InferPreviousPositions(found_.contents.fragments);
   repaired_ = fragments()[last_fragment];
+  last_in_log_ = repaired_.last();
   UseOwnData();
 }
 

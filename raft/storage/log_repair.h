@@ -43,6 +43,7 @@
 // (server/admin/remedy.h).
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -81,6 +82,8 @@ class LogRepair {
   bool may_have_forgotten() const { return may_have_forgotten_; }
   HardState& hard_state() { return found_.contents.hard_state; }
 
+  // The last entry that this node had before the repair, in its log or its snapshot.
+  LogPosition last_before_repair() const { return std::max(last_in_log_, base_); }
   // The repaired log begins after this position.
   LogPosition base() const { return base_; }
   // Whether the repair has recovered all entries. While this is false, the caller should ask a peer for the entries in
@@ -121,6 +124,7 @@ class LogRepair {
   std::unique_ptr<FileLock> lock_;
   wal::RecoveredLog found_;
   const bool may_have_forgotten_;
+  LogPosition last_in_log_;
   LogPosition base_;
   // The entries restored so far. The repair begins at the end of the log and works backwards.
   LogFragment repaired_;

@@ -182,8 +182,10 @@ class LogReader {
     found_.exists = !segments->empty();
     if (!found_.exists) segments->push_back({FirstSegmentPath(directory), {}, false});
     SkipDiscardedSegments(*segments, found_);
-    if (end_ && end_->sequence > segments->back().header.sequence)
+    if (end_ && end_->sequence > segments->back().header.sequence) {
       segments->push_back({directory + ": the last segment of the log", {.sequence = end_->sequence}, false});
+      if (!found_.headerless.empty()) found_.headerless.back().end = end_->offset;
+    }
     found_.contents.base = segments->front().header.previous;
     for (const SegmentFile& file : *segments) {
       if (absl::Status status = Connect(file); !status.ok()) return status;

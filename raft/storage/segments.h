@@ -26,6 +26,7 @@ struct RecoveredSegment {
 struct HeaderlessSegment {
   std::string path;
   std::string bytes;  // contents of the file, as far as they are readable
+  uint64_t end = 0;   // where its records end, if raft.end shows that
 };
 
 struct RecoveredLog {

@@ -261,10 +261,10 @@ class Reader {
     const bool had_hard_state = contents_.has_hard_state;
     contents_.AddCorruptRange(has_data ? std::string(CorruptionError("is corrupt, although it was durable").message())
                                        : DescribeMissingEnd());
-    // The next offset at which a record is certain to begin.
+    // The next offset at which a record is certain to end. A closed segment has no space after its last record.
     const auto marker = NextMarker(offset_ + 1);
-    const uint64_t boundary =
-        std::min(marker ? marker->offset : UINT64_MAX, IsBeforeKnownEnd() ? known_end_->offset : UINT64_MAX);
+    const uint64_t end = IsBeforeKnownEnd() ? known_end_->offset : last_ ? UINT64_MAX : bytes_.size();
+    const uint64_t boundary = std::min(marker ? marker->offset : UINT64_MAX, end);
     // Try to skip only the corrupt record. Its length field may be corrupt too, so trust that field only if:
     // - the record is a log entry, and the length agrees with the command size stored inside the record, and
     // - an intact record begins where this one claims to end.

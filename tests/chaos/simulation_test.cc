@@ -57,6 +57,25 @@ TEST(Simulation, RepairedNodeDoesNotCountAsDamagedByADeletedFile) {
   for (const uint64_t seed : {100805, 100909}) EXPECT_TRUE(KvSeedsPass(seed, seed));
 }
 
+// A running node cannot read uncommitted entries that a peer needs. It must stop, so that it is started and repaired.
+TEST(Simulation, UnreadableEntriesDoNotStallTheCluster) {
+  for (const uint64_t seed : {102467, 104530, 104943}) EXPECT_TRUE(KvSeedsPass(seed, seed));
+}
+
+// The network loses chunks, and the peer takes newer snapshots during the download.
+TEST(Simulation, RepairFinishesTheDownloadOfASnapshot) { EXPECT_TRUE(KvSeedsPass(103964, 103964)); }
+
+// An old copy is also damaged, and a peer's snapshot would make its log look recent.
+TEST(Simulation, RepairDoesNotHideAnOldCopy) { EXPECT_TRUE(KvSeedsPass(105857, 105857)); }
+
+TEST(Simulation, RepairDoesNotUseAnUncommittedClusterId) { EXPECT_TRUE(KvSeedsPass(107814, 107814)); }
+
+TEST(Simulation, EntriesAreNotAppliedAgainIfASnapshotIsLostDuringARepair) { EXPECT_TRUE(KvSeedsPass(108424, 108424)); }
+
+TEST(Simulation, HistoriesWithManyUnknownOutcomesAreDecided) {
+  for (const uint64_t seed : {100717, 103535, 105132, 106281}) EXPECT_TRUE(KvSeedsPass(seed, seed));
+}
+
 // Three nodes without clients, so that nothing is committed after the leader's first entry.
 struct Idle {
   explicit Idle(Protections protections = {}) : settings(SettingsFor(protections)) {}

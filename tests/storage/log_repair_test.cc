@@ -255,6 +255,34 @@ TEST_F(LogRepairTest, CorruptByteHidesOnlyItsOwnRecord) {
   }
 }
 
+// No marker follows the last batch of a segment, so the search for intact entries needs the segment's end.
+TEST_F(LogRepairTest, LastBatchOfASegmentIsSalvagedAfterItsBeginningIsDestroyed) {
+  for (const bool closed : {false, true}) {
+    for (const bool header_too : {false, true}) {
+      FaultyFiles files;
+      WalOptions options = WithEnd();
+      if (closed) options.segment_bytes = 300;
+      const Entries batch{E(11, 2, "eleven"), E(12, 2, std::string(300, 'x')), E(13, 2, "thirteen")};
+      {
+        auto opened = Open(files, options);
+        ASSERT_TRUE(Store(*opened.log, Vote(2, "a"), {}).ok());
+        ASSERT_TRUE(opened.log->ResetTo({{2}, {10}}).ok());
+        ASSERT_TRUE(Store(*opened.log, std::nullopt, batch).ok());
+        if (closed) Write(*opened.log, {E(14, 2, "fourteen")});
+      }
+      const std::string path = wal::SegmentPath(kDirectory, {11});
+      std::string bytes = files.Contents(path);
+      const size_t first = bytes.find(Record(batch[0])), from = header_too ? 0 : first;
+      files.Put(path, bytes.replace(from, first + 8 - from, first + 8 - from, '?'));
+
+      const auto repair = LogRepair::Open(files, kDirectory, options);
+      ASSERT_TRUE(repair.ok()) << repair.status();
+      const auto has_the_rest = [](const LogFragment& fragment) { return fragment.LeadsTo({{2}, {13}}); };
+      EXPECT_TRUE(std::ranges::any_of((*repair)->fragments(), has_the_rest)) << closed << header_too;
+    }
+  }
+}
+
 TEST_F(LogRepairTest, RecordInsideACorruptCommandIsNotSalvaged) {
   const Entry outer = E(2, 2, Record(E(2, 2, "inner")));
   ASSERT_TRUE(Store(*Open(files_, WithEnd()).log, Vote(2, "a"), {six_[0], outer, six_[2]}).ok());

@@ -124,6 +124,7 @@ TEST(Wire, FetchEntries) {
                                          "08 04  10 02");
   ExpectGolden<pb::FetchEntriesResponse>(FetchEntriesReply{.anchor = AnchorStatus::kCompacted}, "10 03");
   ExpectGolden<pb::FetchEntriesResponse>(FetchEntriesReply{.anchor = AnchorStatus::kMissing}, "");
+  ExpectGolden<pb::FetchEntriesResponse>(FetchEntriesReply{.held = {{3}, {4}}}, "48 04  50 03");
 }
 
 TEST(Wire, InvalidFetchEntriesMessagesAreRejected) {
