@@ -3,8 +3,11 @@ project(raftly VERSION 0.1.0 LANGUAGES CXX)
 
 include(CMakeDependentOption)
 include(GNUInstallDirs)
-option(RAFTLY_BUILD_PROGRAMS "Build the server, the command-line client and the lab" ${PROJECT_IS_TOP_LEVEL})
-cmake_dependent_option(RAFTLY_BUILD_TESTS "Build the tests and the benchmarks" OFF RAFTLY_BUILD_PROGRAMS OFF)
+option(RAFTLY_BUILD_PROGRAMS "Build the lab, the simulator and the scenarios" ${PROJECT_IS_TOP_LEVEL})
+cmake_dependent_option(RAFTLY_BUILD_SERVER "Also build the server and its client, which need gRPC" ON
+                       RAFTLY_BUILD_PROGRAMS OFF)
+cmake_dependent_option(RAFTLY_BUILD_TESTS "Build the tests and the benchmarks" OFF RAFTLY_BUILD_SERVER OFF)
+option(RAFTLY_PORTABLE "Use the POSIX variants of raft/os, as on macOS, instead of those for Linux" OFF)
 
 include(cmake/options.cmake)
 include(cmake/dependencies.cmake)
@@ -28,13 +31,18 @@ include(cmake/library.cmake)
 
 if(RAFTLY_BUILD_PROGRAMS)
   add_subdirectory(scenarios)
+endif()
+if(RAFTLY_BUILD_SERVER)
   add_subdirectory(packaging)
 endif()
 
 if(RAFTLY_BUILD_TESTS)
   enable_testing()
   add_subdirectory(bench)
-  add_subdirectory(tests)
+  # The tests watch and disturb processes with means that only Linux has.
+  if(CMAKE_SYSTEM_NAME STREQUAL Linux)
+    add_subdirectory(tests)
+  endif()
 endif()
 
 # Keep clang-tidy quiet about generated code, by giving the build directory a configuration with almost no checks.

@@ -7,7 +7,7 @@ SHELL := /bin/bash
 NODES ?= 3
 DATA ?= data
 HOST ?= 127.0.0.1
-JOBS ?= $(shell nproc)
+JOBS ?= $(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
 SEED ?= 1
 SEEDS ?= 1-1000
 MESSAGES ?= 10000000
@@ -24,8 +24,8 @@ endif
 .PHONY: install package freeze release-check test-engine engine site conformance conformance-deep
 
 help:
-	@echo 'make build             build everything; installs missing Debian packages first'
-	@echo 'make test              build and run all tests except those of the dashboard'
+	@echo 'make build             build everything; installs missing packages first'
+	@echo 'make test              build and run all tests except those of the dashboard (RAFTLY_PORTABLE=ON: as on macOS)'
 	@echo 'make test-short        the same without slow tests'
 	@echo 'make test-web          run the dashboard tests, also in Chromium; installs Node and Chromium if missing'
 	@echo 'make test-engine       compare the traces of g++, clang and WebAssembly; test the site and saved pages'
@@ -64,14 +64,14 @@ help:
 	@echo 'make release-check     run everything that a release must pass, for hours (STEPS="debian upgrade" RELEASE=rev)'
 	@echo 'make fmt               format the C++ files'
 	@echo 'make lint              check format, dashboard (with Node), clang-tidy, thread safety and style'
-	@echo 'make deps              install the Debian packages that are needed for building and testing'
+	@echo 'make deps              install the packages that are needed for building and testing'
 	@echo 'make clean             delete build/ and bin/, but not data/'
 
 # `$(BUILD) PROGRAM...` builds the given programs. Without arguments, it builds everything.
 BUILD := cmake/build.sh release $(JOBS)
 
 deps:
-	@cmake/deps.sh build test
+	@cmake/deps.sh server test
 
 build:
 	@$(BUILD)
@@ -228,7 +228,7 @@ screenshots:
 	@cmake/web.sh screenshots
 
 lint:
-	@cmake/deps.sh build test lint
+	@cmake/deps.sh server test lint
 	@cmake/lint.sh $(JOBS)
 
 clean:

@@ -6,6 +6,8 @@ add_executable(raftly-bench local_cluster.cc log_bench.cc propose_bench.cc raw_s
 target_link_libraries(raftly-bench PRIVATE gRPC::grpc++ raftly_grpc raftly_node raftly_transport raftly_bench_table
                                            absl::statusor)
 
-add_subdirectory(link)
-add_subdirectory(load)
-add_subdirectory(soak)
+if(CMAKE_SYSTEM_NAME STREQUAL Linux)
+  add_subdirectory(link)
+  add_subdirectory(load)
+  add_subdirectory(soak)
+endif()

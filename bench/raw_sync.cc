@@ -9,6 +9,7 @@
 
 #include "raft/core/check.h"
 #include "raft/env/clock.h"
+#include "raft/os/os.h"
 
 namespace raftly::bench {
 
@@ -29,7 +30,7 @@ RawSyncFile::RawSyncFile(const std::string& path)
   RAFTLY_CHECK(fd_ >= 0, "cannot create the file");
   RAFTLY_CHECK(pwrite(fd_, zeros_.data(), zeros_.size(), 0) == static_cast<ssize_t>(zeros_.size()),
                "the file cannot be filled");
-  RAFTLY_CHECK(fsync(fd_) == 0, "the file cannot be synced");
+  RAFTLY_CHECK(os::Sync(fd_) == 0, "the file cannot be synced");
 }
 
 RawSyncFile::~RawSyncFile() { close(fd_); }
@@ -40,7 +41,7 @@ Duration RawSyncFile::WriteAndSync(size_t bytes) {
   const Time begin = SteadyNow();
   RAFTLY_CHECK(pwrite(fd_, data.data(), bytes, static_cast<off_t>(end_)) == static_cast<ssize_t>(bytes),
                "a record cannot be written");
-  RAFTLY_CHECK(fdatasync(fd_) == 0, "a record cannot be synced");
+  RAFTLY_CHECK(os::SyncData(fd_) == 0, "a record cannot be synced");
   const Duration took = SteadyNow() - begin;
   end_ += bytes;
   return took;

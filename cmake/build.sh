@@ -1,22 +1,26 @@
 #!/bin/bash
 # Installs missing packages, then configures and builds a preset: build.sh <preset> <jobs> [target...]. Without targets
 # it builds everything. CMake's output is shown only if it fails. For the release preset, updates the links in bin/.
-set -euo pipefail
+#
+# RAFTLY_PORTABLE=ON selects the system calls that macOS uses (raft/os/os.h).
+set -eo pipefail
 cd "$(dirname "$0")/.."
 
 preset=$1 jobs=$2
 shift 2
 
-# The programs that users run need neither the test libraries nor the benchmark library.
-with_tests=
-[[ $preset == release && $# -gt 0 ]] || with_tests=yes
+# Install and look for only those libraries that the targets need.
+with_server= with_tests=
+[[ $preset == release && $# -gt 0 ]] || with_server=yes with_tests=yes
 for target in "$@"; do
   case $target in
-    raftly-server | raftly-client | raftly-lab | raftly-scenarios | raftly-sim | library | programs | launcher) ;;
-    *) with_tests=yes ;;
+    raftly-lab | raftly-scenarios | raftly-sim) ;;
+    raftly-server | raftly-client | library | programs | launcher) with_server=yes ;;
+    *) with_server=yes with_tests=yes ;;
   esac
 done
-cmake/deps.sh build ${with_tests:+test}
+groups=(build ${with_server:+server} ${with_tests:+test})
+cmake/deps.sh "${groups[@]}"
 
 # A build directory contains absolute paths, so it is useless after the checkout was copied or renamed.
 cache=build/$preset/CMakeCache.txt
@@ -25,14 +29,39 @@ if [[ -e $cache && ! $(sed -n 's/^CMAKE_HOME_DIRECTORY:INTERNAL=//p' "$cache") -
   rm -rf "build/$preset"
 fi
 
+# Runs a command, and reports every few seconds that it is still running.
+patiently() {
+  "$@" &
+  local pid=$! started=$SECONDS next=$((SECONDS + 3))
+  while kill -0 $pid 2>/dev/null; do
+    sleep 0.1
+    ((SECONDS < next)) || { echo "Looking for the compiler and the libraries ($((SECONDS - started)) s)"; next=$((SECONDS + 5)); }
+  done
+  wait $pid
+}
+
+# A build directory keeps the parts that it has, so that switching between targets rebuilds nothing.
+options=("-DRAFTLY_PORTABLE=${RAFTLY_PORTABLE:-OFF}" ${with_tests:+-DRAFTLY_BUILD_TESTS=ON})
+if [[ -n $with_server ]]; then
+  options+=(-DRAFTLY_BUILD_SERVER=ON)
+elif [[ ! -e build/$preset/build.ninja || -e build/$preset/configure.failed ]]; then
+  options+=(-DRAFTLY_BUILD_SERVER=OFF)
+fi
+configure() { cmake --preset "$preset" "${options[@]}" >"build/$preset/configure.log" 2>&1; }
 mkdir -p "build/$preset"
-cmake --preset "$preset" ${with_tests:+-DRAFTLY_BUILD_TESTS=ON} >"build/$preset/configure.log" 2>&1 ||
-  { cat "build/$preset/configure.log" >&2; exit 1; }
+rm -f "build/$preset/configure.failed"
+if ! patiently configure; then
+  touch "build/$preset/configure.failed"
+  cat "build/$preset/configure.log" >&2
+  ! grep -q 'Raftly needs these libraries' "build/$preset/configure.log" ||
+    printf 'This command installs the libraries:\n\n  %s\n\n' "$(cmake/deps.sh --print "${groups[@]}")" >&2
+  exit 1
+fi
 cmake --build "build/$preset" --parallel "$jobs" ${1:+--target "$@"}
 
 [[ $preset == release ]] || exit 0
 mkdir -p bin
-find -L bin -maxdepth 1 -type l -delete
+for link in bin/*; do [[ ! -L $link || -e $link ]] || rm "$link"; done
 for program in build/release/bin/raftly-*; do
   [[ ! -x $program ]] || ln -sfn "../$program" bin/
 done

@@ -7,7 +7,8 @@
 # nodes and for clients. Existing files are kept. Files get their names only when they are complete, so an
 # interrupted run can be repeated.
 set -euo pipefail
-directory=$1 server=$(realpath "$2")
+directory=$1 server=$2
+[[ $server == /* ]] || server=$PWD/$server
 shift 2
 umask 077
 mkdir -p "$directory"
@@ -33,9 +34,9 @@ if [[ ! -e tokens.json ]]; then
   lines=()
   for role in read write operate chaos read,write,operate,chaos; do
     name=${role/*,*/all}
-    mapfile -t made < <("$server" -new-token "$name" "$role")
-    echo "${made[0]}" >"$name.token"
-    lines+=("${made[1]}")
+    made=$("$server" -new-token "$name" "$role")
+    sed -n 1p <<<"$made" >"$name.token"
+    lines+=("$(sed -n 2p <<<"$made")")
   done
   (IFS=,; echo "[${lines[*]}]") >incomplete
   mv incomplete tokens.json

@@ -6,7 +6,9 @@
 # node1 listens on ports 7001 (gRPC) and 8001 (HTTP), node2 on 7002 and 8002, and so on. The data directory contains
 # node1/, node1.conf, node1.log and node1.pid for node1, and the same for the other nodes. If the directory already holds
 # a smaller cluster, the additional nodes join that cluster. RAFTLY_BIN names the folder of the programs.
-set -uo pipefail
+#
+# The script must also run on macOS, with bash 3.2 and without GNU's tools. There, `set -u` rejects empty arrays.
+set -o pipefail
 cd "$(dirname "$0")/.."
 
 nodes=$1 data=${2%/} host=${3:-127.0.0.1} tls=${4:-}
@@ -19,6 +21,7 @@ unset RAFTLY_{ID,DATA_DIR,GRPC_ADDR,HTTP_ADDR,PEERS,HTTP_PEERS,JOIN,RESTORE,INIT
 
 fail() { printf '%s\n' "$@" >&2; exit 1; }
 quoted() { printf %q "$1"; }
+last() { echo "${!#}"; }
 
 # ---- Checks before the start -----------------------------------------------------------------------------------------
 
@@ -27,7 +30,7 @@ quoted() { printf %q "$1"; }
 listen_error() {
   local scratch
   scratch=$(mktemp -d)
-  timeout 60 env -i "$server" -grpc-addr "$host:$1" -http-addr "$host:$1" -data-dir "$scratch" 2>&1 | tail -n 1
+  env -i "$server" -grpc-addr "$host:$1" -http-addr "$host:$1" -data-dir "$scratch" 2>&1 | tail -n 1
   rm -rf "$scratch"
 }
 
@@ -45,6 +48,13 @@ check_addresses() {
   done
 }
 
+# Locks the data directory. The servers inherit the lock, so it lasts as long as any of them runs. macOS lacks the
+# program flock, but has Perl.
+lock_data() {
+  exec 9<"$data"
+  if command -v flock >/dev/null; then flock -n 9; else perl -MFcntl=:flock -e 'exit !flock(STDIN, LOCK_EX | LOCK_NB)' <&9; fi
+}
+
 # Inspects the data directories of an earlier run, and sets these variables:
 #   report   the output of `raftly-server -inspect` for each node number
 #   members  the numbers of the members, according to the Raft log with the highest index
@@ -56,10 +66,10 @@ inspect_data() {
   for i in {1..9}; do
     [[ -d $data/node$i && -n $(ls -A "$data/node$i") ]] || continue
     report[i]=$("$server" -inspect "$data/node$i" 2>/dev/null) || damaged=$i
-    position=$(sed -n 's/^\(last entry\|starts after\) *index \([0-9]*\).*/\2/p' <<<"${report[i]}" | sort -n | tail -n 1)
+    position=$(sed -En 's/^(last entry|starts after) *index ([0-9]*).*/\2/p' <<<"${report[i]}" | sort -n | tail -n 1)
     ((${position:-0} > newest)) || continue
     newest=$position
-    mapfile -t members < <(members_in "${report[i]}")
+    members=($(members_in "${report[i]}"))
   done
   for i in "${members[@]}"; do [[ -z $(members_in "${report[i]:-}") ]] || contact=${contact:-$i}; done
 }
@@ -70,7 +80,7 @@ is_member() { [[ " ${members[*]} " == *" $1 "* ]]; }
 check_single_cluster() {
   local i id ids=() lines=()
   for i in "${!report[@]}"; do
-    id=$(sed -n 's/^cluster *\([0-9a-f]\+\)$/\1/p' <<<"${report[i]}")
+    id=$(sed -En 's/^cluster *([0-9a-f]+)$/\1/p' <<<"${report[i]}")
     [[ -z $id ]] || ids+=("$id") lines+=("  node$i  cluster $id")
   done
   (($(printf '%s\n' "${ids[@]}" | sort -u | wc -l) > 1)) || return 0
@@ -79,9 +89,11 @@ check_single_cluster() {
 }
 
 check_no_member_is_left_out() {
-  ((${#members[@]} > 0 && members[-1] > nodes)) || return 0
-  fail "The cluster in $data/ includes node${members[-1]}, which NODES=$nodes would not start. You can" \
-    "  start all of its nodes:  make cluster NODES=${members[-1]} DATA=$(quoted "$data")" \
+  local highest
+  highest=$(last 0 "${members[@]}")
+  ((highest > nodes)) || return 0
+  fail "The cluster in $data/ includes node$highest, which NODES=$nodes would not start. You can" \
+    "  start all of its nodes:  make cluster NODES=$highest DATA=$(quoted "$data")" \
     "  start another cluster:   make cluster NODES=$nodes DATA=$(quoted "$data/cluster$nodes")" \
     "  delete all of its data:  rm -r $(quoted "$data")/node[1-9]"
 }
@@ -101,7 +113,7 @@ move_to_host() {
   local i known old
   [[ -n $contact ]] || return 0
   for i in "${!report[@]}"; do
-    mapfile -t known < <(members_in "${report[i]}")
+    known=($(members_in "${report[i]}"))
     ((${#known[@]})) || continue
     # Errors are ignored here, because the server reports a damaged data directory when it starts.
     "$server" -recover "$data/node$i" -peers "$(addresses 7000 "${known[@]}")" \
@@ -152,9 +164,11 @@ start_node() {
   configuration "$i" >"$files.conf"
   touch "$files.log"
   log_start[i]=$(($(wc -c <"$files.log") + 1))
-  # Start each server in its own session, so that Ctrl-C reaches only this script, which then sends SIGTERM. A server
-  # that received both signals would abort its clean shutdown.
-  setsid "$server" -config "$files.conf" >>"$files.log" 2>&1 &
+  # Job control puts the server into a process group of its own, so that Ctrl-C reaches only this script, which then
+  # sends SIGTERM. A server that received both signals would abort its clean shutdown.
+  set -m
+  "$server" -config "$files.conf" </dev/null >>"$files.log" 2>&1 &
+  set +m
   pids[i]=$!
   echo $! >"$files.pid"
 }
@@ -220,7 +234,7 @@ await_ready() {
 print_banner() {
   local i numbers=("${!pids[@]}") name=$host curl=curl
   [[ $host != 127.0.0.1 && $host != 0.0.0.0 ]] || name=localhost
-  local first=$scheme://$name:$((8000 + numbers[0])) last=$scheme://$name:$((8000 + numbers[-1]))
+  local first=$scheme://$name:$((8000 + numbers[0])) last=$scheme://$name:$((8000 + $(last "${numbers[@]}")))
   [[ -z $tls ]] || curl="curl --cacert $(quoted "$secrets/ca.crt") --oauth2-bearer \"\$(cat $(quoted "$secrets/all.token"))\" \\"$'\n   '
   printf '\nThe cluster is ready.\n\n'
   for i in "${numbers[@]}"; do echo "  node$i  $name:$((8000 + i))  log: $data/node$i.log  pid: ${pids[i]}"; done
@@ -245,9 +259,7 @@ END
   fail 'TLS=1 creates certificates only for HOST=127.0.0.1. For other hosts, see docs/security.md.'
 check_addresses
 mkdir -p "$data" || exit 1
-# Lock the data directory. The servers inherit the lock, so it lasts as long as any of them runs.
-exec 9<"$data"
-flock -n 9 || fail "A cluster is already running in $data/. Stop it, or choose another DATA."
+lock_data || fail "A cluster is already running in $data/. Stop it, or choose another DATA."
 inspect_data
 check_single_cluster
 check_no_member_is_left_out

@@ -1,6 +1,6 @@
 # Finds the libraries that the build needs, and decides which components to build.
 #
-# The programs need all components, so a missing library is an error. Without the programs, the build leaves out each
+# The programs need certain components, so a missing library is an error. Without the programs, the build leaves out each
 # component that lacks a library.
 include(${CMAKE_CURRENT_LIST_DIR}/components.cmake)
 
@@ -12,7 +12,7 @@ set(about_isal "ISA-L 2.30, with pkg-config (libisal-dev)")
 set(about_OpenSSL "OpenSSL 3.0 (libssl-dev)")
 set(about_Protobuf "Protocol Buffers 3.21 (libprotobuf-dev protobuf-compiler)")
 set(about_gRPC "gRPC 1.51 (libgrpc++-dev protobuf-compiler-grpc)")
-set(about_httplib "cpp-httplib 0.11, with pkg-config (libcpp-httplib-dev)")
+set(about_httplib "cpp-httplib 0.11, with OpenSSL (libcpp-httplib-dev)")
 set(about_nlohmann_json "JSON for Modern C++ 3.11 (nlohmann-json3-dev)")
 set(about_mimalloc "mimalloc 2.0 (libmimalloc-dev)")
 set(about_prometheus-cpp "prometheus-cpp 1.0 (prometheus-cpp-dev)")
@@ -22,7 +22,12 @@ set(about_yaml-cpp "yaml-cpp 0.7 (libyaml-cpp-dev)")
 set(about_Python3 "Python 3.9 (python3)")
 
 if(RAFTLY_BUILD_PROGRAMS)
-  set(needed ${raftly_grpc_NEEDS} ${raftly_client_NEEDS} nlohmann_json mimalloc prometheus-cpp)
+  set(RAFTLY_COMPONENTS core raft simulator)
+  set(needed ${raftly_simulator_NEEDS} OpenSSL nlohmann_json)
+  if(RAFTLY_BUILD_SERVER)
+    list(APPEND RAFTLY_COMPONENTS grpc client)
+    list(APPEND needed ${raftly_grpc_NEEDS} ${raftly_client_NEEDS} mimalloc prometheus-cpp)
+  endif()
   if(RAFTLY_BUILD_TESTS)
     list(APPEND needed GTest benchmark yaml-cpp Python3)
   endif()
@@ -33,10 +38,12 @@ if(RAFTLY_BUILD_PROGRAMS)
     foreach(library IN LISTS missing)
       string(APPEND lines "  ${about_${library}}\n")
     endforeach()
-    message(FATAL_ERROR "Raftly needs these libraries. Install them with their headers, and build again. The versions "
-                        "and package names are those of Debian 12.\n${lines}")
+    message(FATAL_ERROR "Raftly needs these libraries. Install them with their headers, and build again. These are the "
+                        "oldest versions that work, with the names of Debian's packages.\n${lines}")
   endif()
-  set(RAFTLY_COMPONENTS core raft grpc client simulator)
+  if(TARGET yaml-cpp AND NOT TARGET yaml-cpp::yaml-cpp)
+    add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)  # the name from version 0.8 on
+  endif()
 else()
   set(RAFTLY_COMPONENTS core)
   foreach(component raft grpc client simulator)

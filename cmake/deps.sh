@@ -1,21 +1,61 @@
 #!/bin/bash
-# Installs the Debian 12 packages for the given groups of targets: deps.sh GROUP...
+# Installs the packages for the given groups of targets: deps.sh [--print] GROUP...
 #
-# Uses apt only if a package is missing. Without root permissions and sudo, it prints the command to run and fails.
-# On other distributions, the script installs nothing: it names missing tools, and CMake names missing libraries.
-set -euo pipefail
+#   build    the lab, the simulator and the scenarios
+#   server   also the server and its client
+#   test     what the tests and the benchmarks need in addition
+#
+# With apt, the script installs what is missing. Without root permissions and sudo, it prints the command and fails.
+# With dnf, pacman or Homebrew, it installs nothing: it prints the command if a program is missing. --print only prints
+# the command. The other groups are for developers, and name the packages of Debian 12.
+set -eo pipefail
+
+print=
+[[ $1 != --print ]] || { print=yes; shift; }
+manager=
+for manager in apt-get dnf pacman brew ''; do ! command -v "$manager" >/dev/null || break; done
 
 packages=() tools=()
+# need DEBIAN FEDORA ARCH HOMEBREW adds the packages that provide one thing. "-" means that the system includes it.
+need() {
+  case $manager in dnf) shift 1 ;; pacman) shift 2 ;; brew) shift 3 ;; esac
+  [[ $1 == - ]] || packages+=($1)
+}
+
+[[ " $* " != *' server '* || " $* " == *' build '* ]] || set -- build "$@"
 for group in "$@"; do
   case $group in
     build)
-      tools+=(g++ cmake ninja pkg-config)
-      packages+=(g++ cmake ninja-build pkg-config zlib1g-dev libisal-dev libmimalloc-dev libabsl-dev libgrpc++-dev
-                 protobuf-compiler protobuf-compiler-grpc libprotobuf-dev nlohmann-json3-dev libcpp-httplib-dev
-                 prometheus-cpp-dev curl openssl) ;;
+      tools+=(g++ cmake ninja pkg-config gzip)
+      need g++ gcc-c++ gcc -
+      need cmake cmake cmake cmake
+      need ninja-build ninja-build ninja ninja
+      need pkg-config pkgconf-pkg-config pkgconf pkgconf
+      need gzip gzip gzip -
+      need zlib1g-dev zlib-devel zlib -
+      need libisal-dev isa-l-devel isa-l isa-l
+      need libssl-dev openssl-devel openssl openssl
+      need libabsl-dev abseil-cpp-devel abseil-cpp abseil
+      need nlohmann-json3-dev json-devel nlohmann-json nlohmann-json
+      ;;
+    server)
+      tools+=(protoc curl openssl)
+      need 'libgrpc++-dev protobuf-compiler-grpc' 'grpc-devel grpc-plugins' grpc grpc
+      need 'libprotobuf-dev protobuf-compiler' 'protobuf-devel protobuf-compiler' protobuf protobuf
+      need libcpp-httplib-dev cpp-httplib-devel cpp-httplib cpp-httplib
+      need libmimalloc-dev mimalloc-devel mimalloc mimalloc
+      need prometheus-cpp-dev prometheus-cpp-devel prometheus-cpp prometheus-cpp
+      need curl curl curl -
+      need openssl openssl - -
+      ;;
     test)
-      tools+=(curl openssl pgrep python3)
-      packages+=(libgtest-dev libgmock-dev libbenchmark-dev libyaml-cpp-dev procps python3) ;;
+      tools+=(pgrep python3)
+      need 'libgtest-dev libgmock-dev' 'gtest-devel gmock-devel' gtest googletest
+      need libbenchmark-dev google-benchmark-devel benchmark google-benchmark
+      need libyaml-cpp-dev yaml-cpp-devel yaml-cpp yaml-cpp
+      need procps procps-ng procps-ng -
+      need python3 python3 python -
+      ;;
     package) tools+=(dpkg-shlibdeps file) packages+=(dpkg-dev file) ;;
     debian) tools+=(debootstrap systemd-nspawn) packages+=(debootstrap systemd-container) ;;
     ci) tools+=(git make zsh) packages+=(git make zsh) ;;
@@ -40,23 +80,32 @@ for group in "$@"; do
   esac
 done
 
+sudo=
+((EUID == 0)) || sudo='sudo '
+case $manager in
+  apt-get) install="${sudo}apt-get update && ${sudo}apt-get install -y --no-install-recommends" ;;
+  dnf) install="${sudo}dnf install -y" ;;
+  pacman) install="${sudo}pacman -S --needed" ;;
+  brew) install='brew install' ;;
+  *) install='# Install what your system offers for these packages of Debian:' ;;
+esac
+if [[ -n $print ]]; then
+  echo "$install ${packages[*]}"
+  exit
+fi
+
 missing=()
-if ! grep -qsx VERSION_CODENAME=bookworm "${OS_RELEASE:-/etc/os-release}"; then
+if [[ $manager != apt-get ]]; then
   for tool in "${tools[@]}"; do command -v "$tool" >/dev/null || missing+=("$tool"); done
   ((${#missing[@]})) || exit 0
-  {
-    echo "These programs are missing: ${missing[*]}"
-    echo 'Raftly installs packages only on Debian 12. Please install what your'
-    echo 'distribution offers for these Debian packages, and try again:'
-    echo "${packages[*]}" | fold -s -w 76 | sed 's/^/  /'
-  } >&2
+  printf 'These programs are missing: %s\nPlease run this command, and try again:\n\n  %s\n\n' \
+    "${missing[*]}" "$install ${packages[*]}" >&2
   exit 1
 fi
 
-for package in "${packages[@]}"; do
-  status=$(dpkg-query -W -f='${Status}' "$package" 2>/dev/null || true)
-  [[ $status == 'install ok installed' ]] || missing+=("$package")
-done
+# A package may have been renamed, in which case its successor provides the old name.
+installed=" $(dpkg-query -W -f='${db:Status-Abbrev} ${Package} ${Provides} \n' | grep '^.i ' | tr ',\n' '  ') "
+for package in "${packages[@]}"; do [[ $installed == *" $package "* ]] || missing+=("$package"); done
 ((${#missing[@]})) || exit 0
 
 as_root=()
@@ -65,17 +114,12 @@ if ((EUID != 0)); then
   if command -v sudo >/dev/null && { sudo -n true 2>/dev/null || [[ -t 0 ]]; }; then
     as_root=(sudo)
   else
-    echo "These Debian packages are missing. Please run, as root:" >&2
-    echo "  apt-get update && apt-get install -y --no-install-recommends ${missing[*]}" >&2
+    printf 'Packages are missing. Please run this command, and try again:\n\n  %s\n\n' "$install ${missing[*]}" >&2
     exit 1
   fi
 fi
 
-echo "Installing: ${missing[*]}"
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
-run() {
-  "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive "$@" >"$log" 2>&1 || { cat "$log" >&2; exit 1; }
-}
-run apt-get -q update
-run apt-get -q install -y --no-install-recommends "${missing[@]}"
+echo "Installing: ${missing[*]}" | fold -s -w 80
+apt_get() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -q "$@"; }
+apt_get update
+apt_get install -y --no-install-recommends "${missing[@]}"

@@ -15,8 +15,8 @@ set(files "")
 foreach(path IN LISTS FILES)
   read_as_literal(${path} fields)
   if(GZIP)
-    # --no-name also leaves out the time stamp, so that the build is reproducible.
-    execute_process(COMMAND gzip --best --no-name INPUT_FILE ${path} OUTPUT_FILE ${OUT}.gz COMMAND_ERROR_IS_FATAL ANY)
+    # -n also leaves out the time stamp, so that the build is reproducible.
+    execute_process(COMMAND gzip -9 -n INPUT_FILE ${path} OUTPUT_FILE ${OUT}.gz COMMAND_ERROR_IS_FATAL ANY)
     read_as_literal(${OUT}.gz compressed)
     string(APPEND fields ", ${compressed}")
   endif()

@@ -66,7 +66,7 @@ merge() {
   done
 }
 
-cmake/deps.sh build test fuzz
+cmake/deps.sh server test fuzz
 mkdir -p $build/logs $build/findings
 jobs=${2:-$(nproc)}
 cmake --preset fuzz >"$build/configure.log" 2>&1 || { cat "$build/configure.log" >&2; exit 1; }

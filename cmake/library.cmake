@@ -19,13 +19,13 @@ endfunction()
 set(exported_targets "")
 set(exported_headers "")
 raftly_export(core TARGETS raftly_core raftly_options HEADERS raft/core/*.h)
-raftly_export(raft TARGETS raftly_raft raftly_node raftly_storage raftly_env raftly_json raftly_transport
-  HEADERS raft/env/*.h raft/node/*.h raft/storage/*.h transport/gate.h transport/inmem_transport.h transport/network_*.h
+raftly_export(raft TARGETS raftly_raft raftly_node raftly_storage raftly_env raftly_json raftly_os raftly_transport
+  HEADERS raft/env/*.h raft/os/os.h raft/node/*.h raft/storage/*.h transport/gate.h transport/inmem_transport.h transport/network_*.h
           transport/open_calls.h)
 raftly_export(grpc TARGETS raftly_grpc raftly_listener raftly_proto raftly_proto_grpc raftly_tls
   HEADERS transport/grpc_acceptor.h transport/grpc_credentials.h transport/grpc_limits.h transport/grpc_resolver.h
-          transport/grpc_transport.h transport/peer_probe.h transport/tls_files.h)
-raftly_export(client TARGETS raftly_client raftly_http_client raftly_json raftly_tls
+          transport/grpc_transport.h transport/grpc_versions.h transport/peer_probe.h transport/tls_files.h)
+raftly_export(client TARGETS raftly_client raftly_http_client raftly_url raftly_json raftly_os raftly_tls
   HEADERS server/client/raftly_client.h)
 raftly_export(simulator TARGETS raftly_simulator raftly_story raftly_sim
   HEADERS simulator/any_application.h simulator/application.h simulator/gtest.h simulator/model.h simulator/operation.h

@@ -8,6 +8,10 @@ cd "$(dirname "$0")/.."
 
 preset=$1 build=build/$1 jobs=$2
 shift 2
+if [[ $(uname) != Linux ]]; then
+  echo 'The tests need Linux. Here you can run make scenarios, make sim and make cluster.' >&2
+  exit 1
+fi
 case "$preset$*" in
   release) minutes='7 minutes to build everything, 5 for the tests (make test-short: 3)' ;;
   release*) minutes='7 minutes to build everything, 3 for the tests' ;;

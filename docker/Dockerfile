@@ -7,7 +7,7 @@ FROM ${BASE} AS build
 WORKDIR /src
 # Install the packages in a separate layer, which is rebuilt only when deps.sh changes.
 COPY cmake/deps.sh cmake/
-RUN cmake/deps.sh build && rm -rf /var/lib/apt/lists/*
+RUN cmake/deps.sh server && rm -rf /var/lib/apt/lists/*
 COPY . .
 ARG JOBS=
 # The dashboard comes from the committed folder web/dist, so the build needs no Node.js.

@@ -28,7 +28,7 @@ target_link_libraries(raftly_lab PUBLIC raftly_story raftly_chaos PRIVATE absl::
 
 # Serves the lab's web page without a cluster, and exports the page as a standalone HTML file.
 add_library(raftly_lab_server STATIC page.cc serve.cc)
-target_link_libraries(raftly_lab_server PUBLIC raftly_lab raftly_api PRIVATE absl::strings)
+target_link_libraries(raftly_lab_server PUBLIC raftly_lab raftly_web PRIVATE absl::strings)
 
 add_executable(raftly-lab main.cc commands.cc)
 target_link_libraries(raftly-lab PRIVATE raftly_lab raftly_lab_server absl::strings)

@@ -2,6 +2,7 @@
 add_subdirectory(core)
 if("raft" IN_LIST RAFTLY_COMPONENTS OR "client" IN_LIST RAFTLY_COMPONENTS)
   add_subdirectory(json)
+  add_subdirectory(os)
 endif()
 if("raft" IN_LIST RAFTLY_COMPONENTS)
   add_subdirectory(env)

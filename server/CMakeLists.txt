@@ -1,6 +1,9 @@
-# The server and its clients. README.md lists which folders may depend on which.
-if("client" IN_LIST RAFTLY_COMPONENTS)
+# The server and its clients. README.md lists which folders may depend on which. The lab and the simulator use parts of
+# the server that need neither gRPC nor cpp-httplib.
+if(RAFTLY_BUILD_PROGRAMS OR "client" IN_LIST RAFTLY_COMPONENTS)
   add_subdirectory(http)
+endif()
+if("client" IN_LIST RAFTLY_COMPONENTS)
   add_subdirectory(client)
 endif()
 if(RAFTLY_BUILD_PROGRAMS)

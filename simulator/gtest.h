@@ -6,7 +6,6 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
-#include <filesystem>
 #include <iostream>
 #include <iterator>
 #include <sstream>
@@ -14,6 +13,7 @@
 #include <system_error>
 #include <vector>
 
+#include "raft/os/os.h"
 #include "simulator/runner.h"
 
 namespace raftly::sim {
@@ -25,9 +25,7 @@ inline testing::AssertionResult SeedsPass(const ApplicationFactory& application,
                                           SeedReport* report = nullptr) {
   const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();
   const std::string name = std::string(test.test_suite_name()) + "." + test.name();
-  std::error_code error;
-  options.replay = "RAFTLY_SIM='--seed {seed}{flags}' " +
-                   QuotedForShell(std::filesystem::read_symlink("/proc/self/exe", error)) +
+  options.replay = "RAFTLY_SIM='--seed {seed}{flags}' " + QuotedForShell(os::ProgramPath()) +
                    " --gtest_filter=" + QuotedForShell(name);
   if (name.find("DISABLED_") != name.npos) options.replay += " --gtest_also_run_disabled_tests";
   if (!options.pages.empty()) options.pages += "/" + name;

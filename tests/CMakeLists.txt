@@ -3,19 +3,28 @@
 # Compile the tests with -O1, because GoogleTest's macros take 50% longer with -O2. The code under test is unaffected.
 add_compile_options($<$<CONFIG:RelWithDebInfo,Release>:-O1>)
 
-# raftly_test(<name> [SLOW] SOURCES … LIBS …) adds a GoogleTest binary, with one ctest entry for all its tests.
+# raftly_test(<name> [SLOW] [PORTABLE_TOO] SOURCES … LIBS …) adds a GoogleTest binary, with one ctest entry for all its tests.
 # `make test` counts the individual tests. `make test-short` skips binaries that are marked SLOW.
+# PORTABLE_TOO links the same tests a second time, as <name>_portable, with the variant of raft/os that macOS uses.
 function(raftly_test name)
-  cmake_parse_arguments(ARG "SLOW" "" "SOURCES;LIBS" ${ARGN})
+  cmake_parse_arguments(ARG "SLOW;PORTABLE_TOO" "" "SOURCES;LIBS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE ${ARG_LIBS} GTest::gmock_main)
   target_compile_definitions(${name} PRIVATE RAFTLY_TEST_SOURCE_DIR="${CMAKE_CURRENT_SOURCE_DIR}"
                                              RAFTLY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
-  add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 600)
-  if(ARG_SLOW)
-    set_tests_properties(${name} PROPERTIES LABELS slow TIMEOUT 1200)
+  set(programs ${name})
+  if(ARG_PORTABLE_TOO AND NOT RAFTLY_PORTABLE)
+    add_executable(${name}_portable $<TARGET_OBJECTS:${name}> $<TARGET_OBJECTS:raftly_os_portable>)
+    set_target_properties(${name}_portable PROPERTIES LINKER_LANGUAGE CXX)
+    list(APPEND programs ${name}_portable)
   endif()
+  foreach(program IN LISTS programs)
+    target_link_libraries(${program} PRIVATE ${ARG_LIBS} GTest::gmock_main)
+    add_test(NAME ${program} COMMAND ${program})
+    set_tests_properties(${program} PROPERTIES TIMEOUT 600)
+    if(ARG_SLOW)
+      set_tests_properties(${program} PROPERTIES LABELS slow TIMEOUT 1200)
+    endif()
+  endforeach()
 endfunction()
 
 # raftly_python_test(<file>) adds a test program in Python, which may import server/client/python/support.py.

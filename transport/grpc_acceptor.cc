@@ -1,11 +1,9 @@
 #include "transport/grpc_acceptor.h"
 
 #include <fcntl.h>
-#include <linux/tcp.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <poll.h>
-#include <pthread.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -28,7 +26,6 @@ namespace {
 
 constexpr int kExpiryIntervalMs = 100;
 constexpr int kAcceptRetryMs = 10;
-constexpr int kTcpEstablished = 1;  // TCP_ESTABLISHED, which <linux/tcp.h> does not define
 // Limits the bytes received on all unauthenticated connections together. Otherwise they could exhaust our memory,
 // because gRPC buffers unfinished messages.
 constexpr uint64_t kMaxUnauthenticatedBytes = uint64_t{64} << 20;
@@ -48,18 +45,6 @@ void HangUp(int duplicate) {
   close(duplicate);
 }
 
-tcp_info TcpInfoOf(int fd) {
-  tcp_info info{};
-  socklen_t size = sizeof info;
-  getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size);
-  return info;
-}
-
-bool IsClosedOrSilent(int fd, std::chrono::milliseconds timeout) {
-  const tcp_info info = TcpInfoOf(fd);
-  return info.tcpi_state != kTcpEstablished || std::chrono::milliseconds(info.tcpi_last_data_recv) >= timeout;
-}
-
 }  // namespace
 
 absl::Status GrpcAcceptor::Open(const std::string& address) {
@@ -68,6 +53,8 @@ absl::Status GrpcAcceptor::Open(const std::string& address) {
       port_ > UINT16_MAX) {
     return absl::InvalidArgumentError(absl::StrCat("cannot listen on \"", address, "\": no port"));
   }
+  if (stop_.fd() < 0)
+    return absl::ResourceExhaustedError(absl::StrCat("cannot listen on ", address, ": no file descriptors are left"));
   // Like gRPC, treat 0.0.0.0 as all interfaces, including those with IPv6.
   std::vector<std::string> ips = {wanted.host == "0.0.0.0" ? "" : wanted.host};
   if (!ips.front().empty()) ips = SystemLookup(wanted.host).value_or(ips);
@@ -78,10 +65,8 @@ absl::Status GrpcAcceptor::Open(const std::string& address) {
     if (!fd.ok()) continue;
     listeners_.push_back(*fd);
     port_ = LocalPort(*fd);
-    fcntl(*fd, F_SETFL, O_NONBLOCK);
     // Accepted connections inherit this timeout. It ends them if the peer's machine stops acknowledging data.
-    const auto timeout_ms = static_cast<unsigned>(kMaxDataSilence.count());
-    setsockopt(*fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
+    os::SetAcknowledgementTimeout(*fd, kMaxDataSilence);
     if (absl::Status listening = Listen(*fd, ip); !listening.ok()) return listening;
   }
   return listeners_.empty() ? first_error : absl::OkStatus();
@@ -92,22 +77,22 @@ void GrpcAcceptor::Start(OnAccepted on_accepted) {
 }
 
 void GrpcAcceptor::Stop() {
-  for (const int fd : listeners_) shutdown(fd, SHUT_RDWR);
+  stop_.Signal();
   if (thread_.joinable()) thread_.join();
-  for (const int fd : std::exchange(listeners_, {})) close(fd);
+  for (const int fd : std::exchange(listeners_, {})) StopListening(fd);
   MutexLock lock(mutex_);
   for (const Connection& connection : std::exchange(unauthenticated_, {})) close(connection.fd);
 }
 
 void GrpcAcceptor::Run(const OnAccepted& on_accepted) {
-  pthread_setname_np(pthread_self(), "raftly-accept");
-  std::vector<pollfd> sockets;
+  os::NameThisThread("raftly-accept");
+  std::vector<pollfd> sockets = {{.fd = stop_.fd(), .events = POLLIN, .revents = 0}};
   for (const int fd : listeners_) sockets.push_back({.fd = fd, .events = POLLIN, .revents = 0});
   Time next_expiry = SteadyNow();
   while (true) {
     poll(sockets.data(), sockets.size(), status().unauthenticated == 0 ? -1 : kExpiryIntervalMs);
+    if (sockets.front().revents != 0) return;
     for (const pollfd& listener : sockets) {
-      if ((listener.revents & POLLHUP) != 0) return;  // Stop() has shut the socket down
       if ((listener.revents & POLLIN) != 0) Accept(listener.fd, on_accepted);
     }
     if (const Time now = SteadyNow(); now >= next_expiry) {
@@ -125,8 +110,8 @@ void GrpcAcceptor::Accept(int listener, const OnAccepted& on_accepted) {
   sockaddr_storage storage{};
   auto* const from = reinterpret_cast<sockaddr*>(&storage);
   socklen_t size = sizeof storage;
-  const int fd = accept4(listener, from, &size, SOCK_CLOEXEC | SOCK_NONBLOCK);
-  if (fd < 0 || dup3(fd, duplicate, O_CLOEXEC) < 0) {
+  const int fd = os::Accept(listener, from, &size);
+  if (fd < 0 || os::DuplicateOnto(fd, duplicate) != 0) {
     const int error = errno;
     close(duplicate);
     if (fd >= 0) close(fd);
@@ -141,7 +126,7 @@ void GrpcAcceptor::Accept(int listener, const OnAccepted& on_accepted) {
     if (unauthenticated_.size() > config_.max_unauthenticated) EvictOne();
   }
   SetError("");
-  on_accepted(fd);
+  on_accepted(fd, listener);
 }
 
 void GrpcAcceptor::OnOutOfResources(int error) {
@@ -178,15 +163,17 @@ void GrpcAcceptor::EvictOne() {
 
 void GrpcAcceptor::CloseExpired(Time now) {
   MutexLock lock(mutex_);
-  std::erase_if(unauthenticated_, [&](const Connection& connection) {
-    const bool expired =
-        now - connection.accepted_at >= config_.max_age || IsClosedOrSilent(connection.fd, config_.timeout);
-    if (expired) HangUp(connection.fd);
-    return expired;
-  });
+  for (Connection& connection : unauthenticated_) {
+    const os::TcpStatus tcp = os::TcpStatusOf(connection.fd);
+    if (std::exchange(connection.bytes_received, tcp.bytes_received) != tcp.bytes_received) connection.heard_at = now;
+    const bool silent = now - connection.heard_at >= config_.timeout;
+    if (!tcp.established || silent || now - connection.accepted_at >= config_.max_age)
+      HangUp(std::exchange(connection.fd, -1));
+  }
+  std::erase_if(unauthenticated_, [](const Connection& connection) { return connection.fd < 0; });
   std::multimap<uint64_t, int> by_bytes_received;
   for (const Connection& connection : unauthenticated_)
-    by_bytes_received.emplace(TcpInfoOf(connection.fd).tcpi_bytes_received, connection.fd);
+    by_bytes_received.emplace(connection.bytes_received, connection.fd);
   uint64_t total = 0;
   for (const auto& [bytes, fd] : by_bytes_received) {
     total += bytes;

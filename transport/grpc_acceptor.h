@@ -17,6 +17,7 @@
 #include "absl/status/status.h"
 #include "raft/core/time.h"
 #include "raft/env/mutex.h"
+#include "raft/os/os.h"
 
 namespace raftly {
 
@@ -41,8 +42,8 @@ struct GrpcAcceptorStatus {
 
 class GrpcAcceptor {
  public:
-  // Takes ownership of the socket of a new connection. Runs on the acceptor's thread.
-  using OnAccepted = std::function<void(int fd)>;
+  // Takes ownership of `fd`, a new connection to the socket `listener`. Runs on the acceptor's thread.
+  using OnAccepted = std::function<void(int fd, int listener)>;
 
   explicit GrpcAcceptor(GrpcAcceptorConfig config) : config_(std::move(config)) {}
   ~GrpcAcceptor() { Stop(); }
@@ -70,6 +71,8 @@ class GrpcAcceptor {
     std::string host;
     std::string port;
     Time accepted_at;
+    uint64_t bytes_received = 0;
+    Time heard_at = accepted_at;  // when CloseExpired last saw `bytes_received` grow
   };
 
   void Run(const OnAccepted& on_accepted);
@@ -80,6 +83,7 @@ class GrpcAcceptor {
   void CloseExpired(Time now);
 
   const GrpcAcceptorConfig config_;
+  const os::Wakeup stop_;
   std::vector<int> listeners_;
   int port_ = 0;
   mutable Mutex mutex_;

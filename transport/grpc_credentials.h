@@ -15,6 +15,7 @@
 #include "absl/status/statusor.h"
 #include "raft/core/types.h"
 #include "raft/env/mutex.h"
+#include "raft/os/os.h"
 #include "transport/tls_files.h"
 
 namespace grpc::experimental {
@@ -25,10 +26,9 @@ namespace raftly {
 
 class PeerCredentials {
  public:
-  // Requires: `material` was checked by ReadTlsFiles. Returns ResourceExhausted if the process has no file descriptors
-  // left.
+  // Requires: `material` was checked by ReadTlsFiles. Returns ResourceExhausted if it cannot be passed to gRPC, for
+  // example because the process has no file descriptors left.
   static absl::StatusOr<std::shared_ptr<PeerCredentials>> Create(const TlsMaterial& material);
-  ~PeerCredentials();
 
   // Replaces the certificates. New connections use them within two seconds; open connections are not affected.
   // Thread-safe.
@@ -42,9 +42,9 @@ class PeerCredentials {
   PeerCredentials() = default;
 
   Mutex mutex_;
-  // An in-memory file from which gRPC reads this node's key and certificate.
-  int identity_fd_ = -1;
-  int ca_fd_ = -1;  // in-memory file with the certificates of the trusted authorities
+  os::PrivateFile identity_;     // this node's key and certificate
+  os::PrivateFile authorities_;  // the certificates of the trusted authorities
+  // Rereads both files for as long as it exists, so it is declared after them.
   std::shared_ptr<grpc::experimental::CertificateProviderInterface> provider_;
 };
 

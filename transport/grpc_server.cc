@@ -1,9 +1,6 @@
 #include "transport/grpc_server.h"
 
-#include <grpc/support/log.h>
-
 #include <chrono>
-#include <cstdlib>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -20,12 +17,6 @@ namespace {
 // How many incoming calls the server is ready to accept at once for each of RequestVote, PreVote and AppendEntries.
 // Further calls queue inside gRPC.
 constexpr int kAwaitedPerMethod = 16;
-
-// Turns off gRPC's log on stderr: it only repeats errors that gRPC also returns, such as a port in use. Set the
-// environment variable GRPC_VERBOSITY to keep the log.
-void SilenceGrpc() {
-  if (std::getenv("GRPC_VERBOSITY") == nullptr) gpr_set_log_function([](gpr_log_func_args*) {});
-}
 
 void SetOptions(grpc::ServerBuilder& builder) {
   builder.SetMaxReceiveMessageSize(kMaxReceiveBytes);
@@ -152,16 +143,16 @@ void GrpcServer::Serve(Transport::Handler handler, OnStreamBroken on_broken) {
   on_broken_ = std::move(on_broken);
   AwaitEach();
   thread_ = std::thread([this] { ServeCompletions(); });
-  acceptor_.Start([this](int fd) {
+  acceptor_.Start([this](int fd, int listener) {
     grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
     connection.fd = fd;
+    connection.listener_fd = listener;
     connection_sink_->HandleNewConnection(&connection);
   });
 }
 
 absl::Status GrpcServer::Listen(const std::string& address) {
   if (absl::Status status = acceptor_.Open(address); !status.ok()) return status;
-  SilenceGrpc();
   grpc::ServerBuilder builder;
   SetOptions(builder);
   builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS,

@@ -12,9 +12,7 @@ namespace raftly {
 GrpcTransport::GrpcTransport(GrpcTransportConfig config)
     : config_(std::move(config)),
       peers_(config_.peers),
-      server_(std::make_unique<GrpcServer>(config_.credentials, config_.on_identity_mismatch, config_.acceptor)) {
-  SilenceProtobuf();
-}
+      server_(std::make_unique<GrpcServer>(config_.credentials, config_.on_identity_mismatch, config_.acceptor)) {}
 
 GrpcTransport::~GrpcTransport() { Stop(); }
 

@@ -13,6 +13,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "raft/os/os.h"
 #include "transport/port_owner.h"
 
 namespace raftly {
@@ -38,7 +39,7 @@ void SetOption(int fd, int level, int name, int value) { setsockopt(fd, level, n
 
 // Returns a bound socket. On an error, returns -1 and sets errno.
 int TryBind(const addrinfo& candidate) {
-  const int fd = socket(candidate.ai_family, candidate.ai_socktype | SOCK_CLOEXEC, candidate.ai_protocol);
+  const int fd = os::NewTcpSocket(candidate.ai_family);
   if (fd < 0) return -1;
   // SO_REUSEADDR allows binding the port soon after an earlier run of the server. SO_REUSEPORT is not set, because it
   // would let two servers share one port unnoticed.
@@ -85,6 +86,12 @@ absl::Status Listen(int fd, const std::string& host) {
   socklen_t size = sizeof address;
   getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size);
   return ExplainError(host, LocalPort(fd), error, reinterpret_cast<const sockaddr&>(address));
+}
+
+void StopListening(int fd) {
+  // Closing alone is not enough on Linux: a child process that is just starting may hold a copy of the descriptor.
+  shutdown(fd, SHUT_RDWR);
+  close(fd);
 }
 
 int LocalPort(int fd) {

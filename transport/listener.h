@@ -8,14 +8,18 @@
 
 namespace raftly {
 
-// Binds the port and returns the socket. Until Listen is called, connections are refused. Port 0 picks a free port. An
-// empty host means all interfaces, IPv6 and IPv4. Error messages contain the address and the cause. The code is
-// Unavailable if the cause may pass: the port is in use by another process, or the address or name does not exist yet.
+// Binds the port and returns the non-blocking socket. Until Listen is called, connections are refused. Port 0 picks a
+// free port. An empty host means all interfaces, IPv6 and IPv4. Error messages contain the address and the cause. The
+// code is Unavailable if the cause may pass: the port is in use by another process, or the address or name does not
+// exist yet.
 absl::StatusOr<int> BindTo(const std::string& host, int port);
 
 // Starts listening on a socket from BindTo(). This can still fail because the port is in use: two processes can bind
 // the same port, but only one can listen on it.
 absl::Status Listen(int fd, const std::string& host);
+
+// Closes a socket from BindTo(), and frees its port.
+void StopListening(int fd);
 
 // Returns the port that the socket is bound to, or 0 on an error.
 int LocalPort(int fd);

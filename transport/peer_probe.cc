@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
+#include "raft/os/os.h"
 #include "transport/grpc_resolver.h"
 
 namespace raftly {
@@ -36,7 +37,7 @@ bool Refuses(const HostAndPort& endpoint) {
   addrinfo* found = nullptr;
   if (endpoint.port.empty() || getaddrinfo(endpoint.host.c_str(), endpoint.port.c_str(), &hints, &found) != 0)
     return false;
-  const int fd = socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  const int fd = os::NewTcpSocket(found->ai_family);
   const bool refuses = fd >= 0 && Refuses(fd, *found);
   if (fd >= 0) close(fd);
   freeaddrinfo(found);

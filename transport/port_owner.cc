@@ -5,6 +5,8 @@
 #include <netinet/in.h>
 #include <unistd.h>
 
+#include <array>
+#include <bit>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
@@ -37,7 +39,8 @@ HexAddress ToHex(const sockaddr& address) {
   }
   const auto& v6 = reinterpret_cast<const sockaddr_in6&>(address);
   HexAddress hex{.host = {}, .port = absl::StrFormat("%04X", ntohs(v6.sin6_port))};
-  for (const uint32_t word : v6.sin6_addr.s6_addr32) absl::StrAppendFormat(&hex.host, "%08X", word);
+  for (const uint32_t word : std::bit_cast<std::array<uint32_t, 4>>(v6.sin6_addr))
+    absl::StrAppendFormat(&hex.host, "%08X", word);
   return hex;
 }
 

@@ -199,6 +199,15 @@ absl::Status ConfigureSslContext(ssl_ctx_st* context, const TlsMaterial& materia
   return UseCaCertificates(context, material, files);
 }
 
+void ExpectHostName(ssl_ctx_st* client_context, const std::string& host) {
+  X509_VERIFY_PARAM* const expected = SSL_CTX_get0_param(client_context);
+  X509_VERIFY_PARAM_set_hostflags(expected, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+  if (X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1) return;
+  // An empty or invalid name would switch the check off. Expect a name that no certificate can have instead.
+  if (host.empty() || X509_VERIFY_PARAM_set1_host(expected, host.data(), host.size()) != 1)
+    X509_VERIFY_PARAM_set1_host(expected, "invalid host name", 0);
+}
+
 absl::StatusOr<SslContext> NewSslContext(const TlsMaterial& material, const TlsFiles& files, bool server) {
   SslContext context(SSL_CTX_new(server ? TLS_server_method() : TLS_client_method()), SSL_CTX_free);
   if (auto status = ConfigureSslContext(context.get(), material, files); !status.ok()) return status;

@@ -71,6 +71,9 @@ absl::StatusOr<SslContext> NewSslContext(const TlsMaterial& material, const TlsF
 // setting of the context remains.
 absl::Status ConfigureSslContext(ssl_ctx_st* context, const TlsMaterial& material, const TlsFiles& files);
 
+// Makes OpenSSL refuse a server whose certificate is not for `host`, which is a DNS name or an IP address.
+void ExpectHostName(ssl_ctx_st* client_context, const std::string& host);
+
 // Extracts the node id from a certificate's URIs: "raftly:node1" gives "node1". Returns an empty id if there is no
 // "raftly:" URI, or more than one.
 NodeId NodeIdFromUris(const std::vector<std::string>& uris);

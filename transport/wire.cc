@@ -1,8 +1,6 @@
 #include "transport/wire.h"
 #include "transport/wire_header.h"
 
-#include <google/protobuf/stubs/logging.h>
-
 #include <algorithm>
 #include <chrono>
 #include <limits>
@@ -489,7 +487,5 @@ void EncodeReply(const Reply& reply, pb::ReplicateResponse& message) {
     *message.mutable_forward() = Encode(*forward);
   }
 }
-
-void SilenceProtobuf() { google::protobuf::SetLogHandler(nullptr); }
 
 }  // namespace raftly

@@ -55,8 +55,4 @@ absl::StatusOr<Reply> DecodeReply(pb::ReplicateResponse& message);
 void EncodeRequest(const Request& request, pb::ReplicateRequest& message);
 void EncodeReply(const Reply& reply, pb::ReplicateResponse& message);
 
-// Disables protobuf's log messages in the whole process. Protobuf logs every string that is not valid UTF-8, so a
-// malicious client could fill the disk with log messages.
-void SilenceProtobuf();
-
 }  // namespace raftly

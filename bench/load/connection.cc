@@ -19,6 +19,7 @@ std::shared_ptr<SSL> Handshake(const SslContext& tls, int fd) {
   const int flags = fcntl(fd, F_GETFL);
   fcntl(fd, F_SETFL, flags & ~O_NONBLOCK);
   SSL_set_fd(ssl.get(), fd);
+  SSL_set_verify(ssl.get(), SSL_VERIFY_PEER, nullptr);
   const bool agreed = SSL_connect(ssl.get()) == 1;
   fcntl(fd, F_SETFL, flags);
   return agreed ? ssl : nullptr;

@@ -55,13 +55,15 @@ class Generator {
   // Opens all connections. Returns when every attempt has succeeded or failed, or after kFirstConnect.
   absl::Status ConnectAll() {
     connections_.resize(options_.connections);
-    if (!options_.ca_certificates.empty()) {
+    std::vector<SslContext> tls(options_.endpoints.size());
+    for (size_t i = 0; i < tls.size() && !options_.ca_certificates.empty(); ++i) {
       const TlsFiles trusted{.ca_certificates = {"ca", options_.ca_certificates}};
       const auto material = ReadTlsFiles(trusted);
       if (!material.ok()) return material.status();
       auto made = NewSslContext(*material, trusted, /*server=*/false);
       if (!made.ok()) return made.status();
-      tls_ = *std::move(made);
+      tls[i] = *std::move(made);
+      ExpectHostName(tls[i].get(), options_.endpoints[i].host);
     }
     std::vector<std::vector<SocketAddress>> addresses;
     for (const Address& address : options_.endpoints) addresses.push_back(Resolve(address));
@@ -69,7 +71,7 @@ class Generator {
       const size_t endpoint = i % options_.endpoints.size();
       connections_[i].host = ToString(options_.endpoints[endpoint]);
       connections_[i].addresses = addresses[endpoint];
-      connections_[i].tls = tls_;
+      connections_[i].tls = tls[i % tls.size()];
       Open(connections_[i]);
     }
     const auto timeout = Clock::now() + kFirstConnect;
@@ -240,7 +242,6 @@ class Generator {
   const std::function<void(const Progress&)>& progress_;
   Requests requests_;
   const int epoll_;
-  SslContext tls_;
   std::vector<Connection> connections_;
   Clock::time_point begin_, counts_from_, end_, next_report_;
   uint64_t operations_ = 0;

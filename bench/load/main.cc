@@ -14,6 +14,7 @@
 #include "bench/load/options.h"
 #include "bench/load/watchers.h"
 #include "raft/json/json.h"
+#include "server/http/http_client.h"
 
 namespace raftly::load {
 namespace {
@@ -23,9 +24,11 @@ double Seconds(std::chrono::nanoseconds duration) { return static_cast<double>(d
 
 bool Leads(const Address& address, const Options& options) {
   const Options::Api api = options.api;
-  const std::string scheme = options.ca_certificates.empty() ? "http://" : "https://";
-  httplib::Client client(scheme + ToString(address));
-  if (!options.ca_certificates.empty()) client.set_ca_cert_path(options.ca_certificates.c_str());
+  const auto trusted = ReadTlsFiles({.ca_certificates = {"ca", options.ca_certificates}});
+  if (!trusted.ok()) return false;
+  const auto created = NewHttpClient(address, options.ca_certificates.empty() ? nullptr : &*trusted);
+  if (!created.ok()) return false;
+  httplib::Client& client = **created;
   if (!options.token.empty()) client.set_bearer_token_auth(options.token.c_str());
   client.set_read_timeout(2);
   const bool etcd = api == Options::Api::kEtcd;

@@ -1,7 +1,7 @@
 #include "raft/env/descriptor_reserve.h"
 
+#include <fcntl.h>
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <array>
@@ -34,9 +34,9 @@ bool ReleaseReservedDescriptor() {
 void FillDescriptorReserve() {
   MutexLock lock(reserve_mutex);
   while (reserved_count < reserved_descriptors.size()) {
-    // Hold a spare descriptor that we can close when we run out. Unlike dup(), eventfd() also takes a slot in the
+    // Hold a spare descriptor that we can close when we run out. Unlike dup(), open() also takes a slot in the
     // machine-wide table of open files. So closing the spare helps even when that table is full (ENFILE).
-    const int fd = eventfd(0, EFD_CLOEXEC);
+    const int fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
     if (fd < 0) return;
     reserved_descriptors[reserved_count++] = fd;
   }

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <memory>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "raft/env/descriptor_reserve.h"
+#include "raft/os/os.h"
 
 namespace raftly {
 namespace {
@@ -62,9 +64,17 @@ class Descriptor {
     FillDescriptorReserve();
   }
   int get() const { return fd_; }
+  int Release() { return std::exchange(fd_, -1); }
 
  private:
   int fd_;
+};
+
+struct CloseDirectory {
+  void operator()(DIR* directory) const {
+    closedir(directory);
+    FillDescriptorReserve();
+  }
 };
 
 absl::StatusOr<Descriptor> OpenPath(const std::string& path, int flags) {
@@ -93,9 +103,7 @@ absl::StatusOr<std::string> ReadAt(int fd, const std::string& path, uint64_t off
   while (have < contents.size()) {
     const ssize_t n = pread(fd, contents.data() + have, contents.size() - have, static_cast<off_t>(offset + have));
     if (n < 0 && errno == EINTR) continue;
-    // File systems report their own failed checksums as EBADMSG or EUCLEAN.
-    if (n < 0 && (errno == EIO || errno == EBADMSG || errno == EUCLEAN))
-      return absl::DataLossError(ErrorAt(path, "read").message());
+    if (n < 0 && os::MeansDamagedData(errno)) return absl::DataLossError(ErrorAt(path, "read").message());
     if (n < 0) return ErrorAt(path, "read");
     if (n == 0) break;
     have += static_cast<size_t>(n);
@@ -169,17 +177,11 @@ class PosixFile : public File {
     return absl::OkStatus();
   }
 
-  void RangeSync(uint64_t from, uint64_t to) override {
-    // Ignore errors: this call only makes the following Sync faster.
-    (void)sync_file_range(fd_.get(), static_cast<off64_t>(from), static_cast<off64_t>(to - from),
-                          SYNC_FILE_RANGE_WRITE);
-  }
+  void RangeSync(uint64_t from, uint64_t to) override { os::StartWriteback(fd_.get(), from, to); }
 
-  // Normally uses the faster fdatasync. After Truncate it uses fsync, because fdatasync may not make a smaller file
-  // size durable.
   absl::Status Sync() override {
     const bool resized = std::exchange(resized_, false);
-    if ((resized ? fsync(fd_.get()) : fdatasync(fd_.get())) != 0) return PermanentError(ErrorAt(path_, "sync"));
+    if ((resized ? os::Sync(fd_.get()) : os::SyncData(fd_.get())) != 0) return PermanentError(ErrorAt(path_, "sync"));
     return absl::OkStatus();
   }
 
@@ -200,18 +202,18 @@ class PosixFile : public File {
   }
 
  private:
-  // Allocates disk space with fallocate, which reports a full disk before anything is written. Writes zeros if the file
-  // system does not support fallocate.
+  // Allocates disk space, so that a full disk is reported before anything is written. Writes zeros if the system has
+  // no better way.
   absl::Status Allocate(uint64_t from, uint64_t to) {
     int result = 0;
     do {
-      result = fallocate(fd_.get(), 0, static_cast<off_t>(from), static_cast<off_t>(to - from));
+      result = os::Allocate(fd_.get(), from, to);
     } while (result != 0 && errno == EINTR);
     if (result == 0) {
       allocated_ = to;
       return absl::OkStatus();
     }
-    if (errno != EOPNOTSUPP && errno != ENOSYS) return ErrorAt(path_, "allocate");
+    if (errno != EOPNOTSUPP) return ErrorAt(path_, "allocate");
     return ZeroFill(from, to);
   }
 
@@ -302,12 +304,12 @@ class PosixFileSystem : public FileSystem {
     struct stat info {};
     if (stat(path.c_str(), &info) != 0) return ErrorAt(path, "stat");
     if (!MayAccess(path, R_OK)) return ErrorAt(path, "access");
-    return FileInfo{static_cast<uint64_t>(info.st_size), info.st_ctim.tv_sec * 1'000'000'000 + info.st_ctim.tv_nsec};
+    return FileInfo{static_cast<uint64_t>(info.st_size), os::ChangedAtNs(info)};
   }
 
   void DropCache(const std::string& path) override {
     const absl::StatusOr<Descriptor> fd = OpenPath(path, O_RDONLY);
-    if (fd.ok()) posix_fadvise(fd->get(), 0, 0, POSIX_FADV_DONTNEED);
+    if (fd.ok()) os::DropCache(fd->get());
   }
 
   absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) override {
@@ -319,17 +321,16 @@ class PosixFileSystem : public FileSystem {
   absl::StatusOr<std::vector<std::string>> List(const std::string& directory) override {
     absl::StatusOr<Descriptor> fd = OpenPath(directory, O_RDONLY | O_DIRECTORY);
     if (!fd.ok()) return fd.status();
+    const std::unique_ptr<DIR, CloseDirectory> entries(fdopendir(fd->get()));
+    if (entries == nullptr) return ErrorAt(directory, "list");
+    fd->Release();
     std::vector<std::string> names;
-    alignas(dirent64) char buffer[8192];
-    while (const ssize_t size = getdents64(fd->get(), buffer, sizeof buffer)) {
-      if (size < 0) return ErrorAt(directory, "list");
-      for (ssize_t offset = 0; offset < size;) {
-        const auto* entry = reinterpret_cast<const dirent64*>(buffer + offset);
-        const std::string_view name = entry->d_name;
-        if (name != "." && name != "..") names.emplace_back(name);
-        offset += entry->d_reclen;
-      }
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread uses this stream.
+    for (errno = 0; const dirent* entry = readdir(entries.get()); errno = 0) {
+      const std::string_view name = entry->d_name;
+      if (name != "." && name != "..") names.emplace_back(name);
     }
+    if (errno != 0) return ErrorAt(directory, "list");
     std::sort(names.begin(), names.end());
     return names;
   }
@@ -362,7 +363,7 @@ class PosixFileSystem : public FileSystem {
   absl::Status SyncDirectory(const std::string& path) override {
     absl::StatusOr<Descriptor> fd = OpenPath(path, O_RDONLY | O_DIRECTORY);
     if (!fd.ok()) return fd.status();
-    if (fsync(fd->get()) != 0) return ErrorAt(path, "sync directory");
+    if (os::Sync(fd->get()) != 0) return ErrorAt(path, "sync directory");
     return absl::OkStatus();
   }
 
@@ -408,7 +409,7 @@ class PosixFileSystem : public FileSystem {
     absl::StatusOr<Descriptor> fd = OpenPath(path, O_WRONLY | O_CREAT | O_TRUNC);
     if (!fd.ok()) return fd.status();
     if (absl::Status status = WriteAllAt(fd->get(), path, 0, contents); !status.ok()) return status;
-    if (fsync(fd->get()) != 0) return ErrorAt(path, "sync");
+    if (os::Sync(fd->get()) != 0) return ErrorAt(path, "sync");
     return absl::OkStatus();
   }
 };

@@ -1,7 +1,5 @@
 #include "raft/env/thread_loop.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -13,11 +11,10 @@
 #include "raft/core/check.h"
 #include "raft/env/clock.h"
 #include "raft/env/mutex.h"
+#include "raft/os/os.h"
 
 namespace raftly {
 namespace {
-
-constexpr size_t kMaxThreadNameLength = 15;  // limit of pthread_setname_np on Linux
 
 using SteadyTime = std::chrono::steady_clock::time_point;
 
@@ -37,9 +34,11 @@ thread_local const void* running_here = nullptr;
 
 class ThreadLoop::Impl {
  public:
-  explicit Impl(const std::string& name) : thread_([this] { Run(); }) {
-    pthread_setname_np(thread_.native_handle(), name.substr(0, kMaxThreadNameLength).c_str());
-  }
+  explicit Impl(const std::string& name)
+      : thread_([this, name] {
+          os::NameThisThread(name);
+          Run();
+        }) {}
 
   // Runs `task` on the calling thread if the loop is idle. Otherwise queues it.
   void RunHere(Task task) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/os/os.h"
 
 namespace raftly {
 namespace {
@@ -20,8 +21,8 @@ std::string Fingerprint(const std::vector<std::string>& paths) {
   for (const std::string& path : paths) {
     struct stat found {};
     if (stat(path.c_str(), &found) != 0) found = {};
-    absl::StrAppend(&fingerprint, found.st_dev, "/", found.st_ino, "/", found.st_size, "/", found.st_ctim.tv_sec, "/",
-                    found.st_ctim.tv_nsec, " ");
+    absl::StrAppend(&fingerprint, found.st_dev, "/", found.st_ino, "/", found.st_size, "/", os::ChangedAtNs(found),
+                    " ");
   }
   return fingerprint;
 }

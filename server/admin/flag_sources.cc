@@ -16,6 +16,8 @@
 #include "cli/unknown_name.h"
 #include "transport/tls_files.h"
 
+extern char** environ;  // NOLINT(readability-redundant-declaration): no header of macOS declares it
+
 namespace raftly {
 namespace {
 

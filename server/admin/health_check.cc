@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "server/http/connect_error.h"
 #include "server/http/http_client.h"
+#include "server/http/httplib_versions.h"
 #include "server/http/server_url.h"
 
 namespace raftly {
@@ -28,7 +29,7 @@ absl::Status CheckHealth(const std::string& url, const TlsFile& ca_certificates)
   httplib::Client& client = **created;
   client.set_connection_timeout(kTimeoutSeconds);
   client.set_read_timeout(kTimeoutSeconds);
-  client.set_url_encode(false);
+  SendPathsAsTheyAre(client);
   const auto result = client.Get(where->path);
   if (!result) {
     if (const char* tls = TlsErrorMessage(result.error())) return absl::UnavailableError(absl::StrCat(url, ": ", tls));

@@ -12,6 +12,7 @@
 #include <future>
 #include <iostream>
 #include <new>
+#include <optional>
 #include <string>
 #include <system_error>
 #include <thread>
@@ -26,6 +27,7 @@
 #include "server/admin/exit_status.h"
 #include "server/admin/health_check.h"
 #include "server/admin/logging/log.h"
+#include "server/admin/logging/log_rate_limiter.h"
 #include "server/admin/memory_size.h"
 #include "server/admin/options.h"
 #include "server/admin/randomness.h"
@@ -34,11 +36,12 @@
 #include "server/admin/server.h"
 #include "server/api/access/tokens.h"
 #include "server/http/fd_limit.h"
+#include "transport/grpc_versions.h"
 
 namespace raftly {
 namespace {
 
-constexpr std::chrono::nanoseconds kStopTimeout = std::chrono::seconds(5);
+constexpr std::chrono::seconds kStopTimeout{5};
 // Before the process exits, it waits at most this long for its last log lines to be written.
 constexpr std::chrono::nanoseconds kLogFlushTimeout = std::chrono::seconds(1);
 
@@ -81,7 +84,9 @@ sigset_t BlockSignals() {
   sigaddset(&stop, SIGINT);
   sigaddset(&stop, SIGTERM);
   sigaddset(&stop, SIGHUP);
-  pthread_sigmask(SIG_BLOCK, &stop, nullptr);
+  sigset_t blocked = stop;
+  sigaddset(&blocked, SIGALRM);  // for ExitOnSecondSignal()
+  pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
   std::signal(SIGPIPE, SIG_IGN);
   // Ignore the signal that is sent when a file reaches the size limit (ulimit -f). The write then fails with an error,
   // which the Raft log handles like a full disk.
@@ -106,17 +111,24 @@ bool StopsOnHangUp() {
 // During a graceful shutdown, forces an exit if another stop signal arrives or kStopTimeout passes, for example because
 // the disk hangs. This is safe, because every acknowledged write is already on disk.
 void ExitOnSecondSignal(sigset_t stop) {
+  sigaddset(&stop, SIGALRM);
+  alarm(static_cast<unsigned>(kStopTimeout.count()));
   std::thread([stop] {
-    const auto deadline = std::chrono::steady_clock::now() + kStopTimeout;
-    // Retry sigtimedwait() after EINTR, which is no reason to exit: attaching a debugger or suspending the process can
-    // cause it.
-    for (auto left = kStopTimeout; left.count() > 0;) {
-      const timespec timeout{.tv_sec = left.count() / 1'000'000'000, .tv_nsec = left.count() % 1'000'000'000};
-      if (sigtimedwait(&stop, nullptr, &timeout) != -1 || errno != EINTR) break;
-      left = deadline - std::chrono::steady_clock::now();
-    }
+    int signal = 0;
+    sigwait(&stop, &signal);
     std::_Exit(1);
   }).detach();
+}
+
+// Logs the errors of gRPC and Protobuf, at most one per minute from each place in their code.
+GrpcErrorHandler GrpcErrorsTo(const Logger& log) {
+  return [&log, limit = LogRateLimiter(std::chrono::minutes(1))](const std::string& source,
+                                                                 const std::string& message) mutable {
+    const auto suppressed_count = limit.Allow(source, SteadyNow());
+    if (!suppressed_count) return;
+    log.Warn("gRPC reports an error",
+             {{"error", message}, {"source", source}, {"not_logged", std::to_string(*suppressed_count)}});
+  };
 }
 
 NewCluster DrawNewCluster() {
@@ -148,6 +160,8 @@ int Serve(const Options& options) {
   const sigset_t signals = BlockSignals();
   const Logger log(options.id, options.log_level);
   for (const std::string& warning : options.warnings) log.Warn(warning);
+  std::optional<GrpcLogRedirection> grpc_log;
+  if (std::getenv("GRPC_VERBOSITY") == nullptr) grpc_log.emplace(GrpcErrorsTo(log));
   const auto flush_log = [&log] { log.Flush(kLogFlushTimeout); };
   const auto files = NewPosixFileSystem();
   const auto print_remedy = [&](const absl::Status& why) { std::fputs(RemedyFor(why, options).c_str(), stderr); };

@@ -17,6 +17,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
+#include "raft/os/os.h"
 #include "raft/storage/identity.h"
 #include "server/client/endpoints.h"
 #include "server/http/http_client.h"
@@ -72,7 +73,7 @@ absl::Status WriteFully(int fd, const std::string& path, std::string_view data) 
 
 // Pipes and terminals have nothing to sync. They report EINVAL, which counts as success.
 absl::Status SyncIfPossible(int fd, const std::string& path) {
-  return fsync(fd) == 0 || errno == EINVAL ? absl::OkStatus() : FileError(path, "cannot be synced");
+  return os::Sync(fd) == 0 || errno == EINVAL ? absl::OkStatus() : FileError(path, "cannot be synced");
 }
 
 // Interrupts a download from a server that is frozen. A timeout cannot tell such a server from one that is taking a

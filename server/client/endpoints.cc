@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "server/http/connect_error.h"
 #include "server/http/http_client.h"
+#include "server/http/httplib_versions.h"
 
 namespace raftly::client {
 namespace {
@@ -51,7 +52,7 @@ httplib::Request ToHttplib(const Request& request, Clock::time_point end) {
   out.body = request.body;
   // Limit the time for the whole response. httplib's timeouts apply to each read separately, so a response that
   // trickles in could take much longer.
-  out.progress = [end](uint64_t, uint64_t) { return Clock::now() < end; };
+  DownloadProgressOf(out) = [end](uint64_t, uint64_t) { return Clock::now() < end; };
   return out;
 }
 
@@ -322,7 +323,7 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
   client->set_connection_timeout(std::chrono::ceil<std::chrono::microseconds>(connect));
   client->set_read_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
   client->set_write_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
-  auto result = client->send(ToHttplib(request, Clock::now() + timeout));
+  auto result = SendOnce(*client, ToHttplib(request, Clock::now() + timeout));
   if (!IsConnectError(result.error())) ReportContact();
   if (!result) {
     const bool distrust = IsUntrustedCertificate(result.error());
@@ -369,7 +370,7 @@ std::unique_ptr<httplib::Client> Endpoints::Connect(size_t index) const {
   client->set_connection_timeout(std::chrono::ceil<std::chrono::microseconds>(ConnectTimeout()));
   client->set_keep_alive(true);
   client->set_tcp_nodelay(true);
-  client->set_url_encode(false);  // the request targets are already encoded
+  SendPathsAsTheyAre(*client);
   client->set_follow_location(false);
   if (!token_.empty()) client->set_bearer_token_auth(token_.c_str());
   return client;

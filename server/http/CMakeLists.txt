@@ -1,7 +1,12 @@
 # The HTTP server and client. They do not depend on the key-value store or on Raft.
-add_library(raftly_http_client STATIC address.cc connect_error.cc http_client.cc server_url.cc url.cc)
-target_link_libraries(raftly_http_client PUBLIC raftly_tls PkgConfig::httplib absl::status absl::statusor
-                                         PRIVATE raftly_json absl::strings Threads::Threads)
+add_library(raftly_url STATIC address.cc server_url.cc url.cc)
+target_link_libraries(raftly_url PUBLIC raftly_options absl::status absl::statusor PRIVATE absl::strings)
+
+if("client" IN_LIST RAFTLY_COMPONENTS)
+  add_library(raftly_http_client STATIC connect_error.cc http_client.cc)
+  target_link_libraries(raftly_http_client PUBLIC raftly_tls raftly_url httplib::httplib
+                                           PRIVATE raftly_json raftly_os absl::strings Threads::Threads)
+endif()
 
 if(NOT RAFTLY_BUILD_PROGRAMS)
   return()
@@ -10,5 +15,5 @@ add_library(raftly_http STATIC
   accepted_input.cc client_socket.cc connections.cc fd_limit.cc http_connection.cc http_message.cc http_handler.cc http_server.cc
   response_stream.cc poller.cc request_head.cc request_reader.cc response_writer.cc router.cc tls_context.cc
   tls_socket.cc worker_pool.cc)
-target_link_libraries(raftly_http PUBLIC raftly_env raftly_http_client absl::any_invocable
+target_link_libraries(raftly_http PUBLIC raftly_env raftly_os raftly_tls raftly_url absl::any_invocable
                                   PRIVATE raftly_json raftly_listener absl::strings Threads::Threads)

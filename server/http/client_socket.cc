@@ -46,6 +46,7 @@ ClientSocket::ClientSocket(int fd) : fd_(fd), address_(RemoteAddress(fd)) {
 ClientSocket::~ClientSocket() { close(fd_); }
 
 ClientSocket::IoResult ClientSocket::Receive(char* buffer, size_t size) {
+  awaited_.input = true;
   const ssize_t got = recv(fd_, buffer, size, 0);
   if (got == 0) return {0, IoStatus::kClosed};
   if (got < 0) return {0, IoStatusFromError()};
@@ -55,7 +56,9 @@ ClientSocket::IoResult ClientSocket::Receive(char* buffer, size_t size) {
 
 ClientSocket::IoResult ClientSocket::Send(std::string_view data) {
   const ssize_t sent = send(fd_, data.data(), data.size(), MSG_NOSIGNAL);
-  return sent < 0 ? IoResult{0, IoStatusFromError()} : IoResult{static_cast<size_t>(sent), IoStatus::kReady};
+  if (sent >= 0) return {static_cast<size_t>(sent), IoStatus::kReady};
+  awaited_.space = true;
+  return {0, IoStatusFromError()};
 }
 
 void ClientSocket::ShutdownWrite() { shutdown(fd_, SHUT_WR); }

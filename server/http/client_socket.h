@@ -1,5 +1,5 @@
 // The socket of one client. No function blocks: an operation that cannot continue returns kWouldBlock, and the caller
-// retries it when epoll reports an event for the socket.
+// retries it when the poller reports an event for the socket.
 //
 // A subclass adds TLS by overriding Receive(), Send() and ShutdownWrite(). With TLS, receiving may require a write to
 // the socket, and sending may require a read. So the caller must retry on every event, whether readable or writable.
@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "raft/os/os.h"
+
 namespace raftly {
 
 class ClientSocket {
@@ -17,7 +19,7 @@ class ClientSocket {
   enum class IoStatus {
     // Receive or Send may be called again immediately.
     kReady,
-    // Wait for the socket's next epoll event before calling Receive or Send again.
+    // Wait for the socket's next event before calling Receive or Send again.
     kWouldBlock,
     kClosed,  // the client has disconnected, or Receive has reached the end of the input
   };
@@ -37,6 +39,7 @@ class ClientSocket {
   ClientSocket& operator=(const ClientSocket&) = delete;
 
   int fd() const { return fd_; }
+  os::AwaitedEvents& awaited() { return awaited_; }
 
   virtual IoResult Receive(char* buffer, size_t size);
   virtual IoResult Send(std::string_view data);
@@ -56,6 +59,7 @@ class ClientSocket {
  private:
   const int fd_;
   const std::string address_;
+  os::AwaitedEvents awaited_;
 };
 
 }  // namespace raftly

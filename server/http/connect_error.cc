@@ -12,6 +12,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "raft/os/os.h"
 
 namespace raftly {
 namespace {
@@ -20,7 +21,7 @@ using std::chrono::milliseconds;
 
 // Returns 0 if the connection succeeded, otherwise the errno.
 int TryToConnect(const addrinfo& address, milliseconds timeout) {
-  const int fd = socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  const int fd = os::NewTcpSocket(address.ai_family);
   if (fd < 0) return errno;
   int error = connect(fd, address.ai_addr, address.ai_addrlen) == 0 ? 0 : errno;
   if (error == EINPROGRESS) {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "raft/os/os.h"
+
 namespace raftly {
 namespace {
 
@@ -17,7 +19,7 @@ constexpr size_t kMaxDescriptors = size_t{1} << 16;
 void RaiseDescriptorLimit() {
   rlimit limit{};
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  limit.rlim_cur = limit.rlim_max;
+  limit.rlim_cur = os::HighestDescriptorLimit();
   setrlimit(RLIMIT_NOFILE, &limit);
 }
 

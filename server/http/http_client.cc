@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "raft/json/json.h"
+#include "server/http/httplib_versions.h"
 
 namespace raftly {
 
@@ -12,7 +13,10 @@ absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& se
   if (tls == nullptr) return std::make_unique<httplib::Client>(address.host, address.port);
   auto client = std::make_unique<httplib::Client>(absl::StrCat("https://", ToString(address)));
   client->enable_server_certificate_verification(true);
-  if (auto status = ConfigureSslContext(client->ssl_context(), *tls, {}); !status.ok()) return status;
+  // Some versions of httplib accept a certificate that names ::1 at every IPv4 address.
+  SkipOwnHostNameCheck(*client);
+  ExpectHostName(SslContextOf(*client), address.host);
+  if (auto status = ConfigureSslContext(SslContextOf(*client), *tls, {}); !status.ok()) return status;
   return client;
 }
 
@@ -29,7 +33,7 @@ httplib::Result SendToNode(httplib::Client& client, httplib::Request request) {
     body.append(data, size);
     return true;
   };
-  httplib::Result result = client.send(request);
+  httplib::Result result = SendOnce(client, request);
   if (result) result->body = std::move(body);
   return result;
 }

@@ -42,7 +42,7 @@ HttpConnection::HttpConnection(std::unique_ptr<ClientSocket> socket, bool over_l
       reader_({shared.config.max_line_bytes, shared.config.max_head_bytes, shared.config.max_body_bytes}) {}
 
 void HttpConnection::Begin() {
-  if (!poller_.Watch(fd(), *this)) return Remove();
+  if (!poller_.Watch(fd(), socket_->awaited(), *this)) return Remove();
   socket_->handshake_done() ? WaitForNextRequest() : AwaitHandshake();
   // If memory is short, try to make room by closing other connections. Keep this new connection even if that fails,
   // because it may carry a health check. The server can still evict it later.
@@ -97,7 +97,7 @@ void HttpConnection::Read() {
     const auto [bytes, status] = socket_->Receive(buffer.data(), buffer.size());
     if (in_handshake_ && socket_->handshake_done()) OnHandshakeDone();
     if (status == ClientSocket::IoStatus::kClosed) return OnEnd();
-    // If the client has hung up, keep reading until Receive() returns kClosed. We cannot wait for another epoll event,
+    // If the client has hung up, keep reading until Receive() returns kClosed. We cannot wait for another event,
     // because a hang-up is reported only once.
     readable_ = status == ClientSocket::IoStatus::kReady || (hung_up_ && bytes > 0);
     if (bytes > 0 && !ProcessBytes({buffer.data(), bytes})) return;

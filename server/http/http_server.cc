@@ -45,6 +45,7 @@ HttpServer::HttpServer(HttpServerConfig config, const HttpApplication& applicati
 
 absl::Status HttpServer::Bind() {
   if (config_.max_connections == 0) config_.max_connections = DescriptorsForConnections(config_.reserved_connections);
+  if (stop_accepting_.fd() < 0) return absl::ResourceExhaustedError("no file descriptors are left");
   auto fd = BindTo(config_.listen.host, config_.listen.port);
   if (!fd.ok()) return fd.status();
   listen_fd_ = *fd;
@@ -67,19 +68,18 @@ absl::Status HttpServer::Start() {
 
 void HttpServer::Accept() {
   while (true) {
-    pollfd waiting{.fd = listen_fd_, .events = POLLIN, .revents = 0};
+    pollfd waiting[] = {{.fd = listen_fd_, .events = POLLIN, .revents = 0},
+                        {.fd = stop_accepting_.fd(), .events = POLLIN, .revents = 0}};
     // WaitForCapacity() may close an existing connection to make room. So call it only once a new client is waiting.
-    poll(&waiting, 1, -1);
+    poll(waiting, 2, -1);
     if (!WaitForCapacity()) return;
-    const int fd = accept4(listen_fd_, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
+    const int fd = os::Accept(listen_fd_, nullptr, nullptr);
     if (fd >= 0) {
       Admit(fd);
     } else if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) {
       // No file descriptor or memory is left, so accept would fail again at once. Close a connection and pause.
       connections_.EnforceLimit(Connections::kConnections, 0);
       poll(nullptr, 0, kNoDescriptorsPauseMs);
-    } else if (errno == EINVAL || errno == EBADF) {
-      return;  // StopAccepting has shut the socket down
     }
   }
 }
@@ -106,9 +106,9 @@ void HttpServer::Admit(int fd) {
 void HttpServer::StopAccepting() {
   if (listen_fd_ < 0) return;
   accepting_ = false;
-  shutdown(listen_fd_, SHUT_RDWR);  // wakes the thread that accepts connections
+  stop_accepting_.Signal();
   if (acceptor_.joinable()) acceptor_.join();
-  close(listen_fd_);
+  StopListening(listen_fd_);
   listen_fd_ = -1;
 }
 

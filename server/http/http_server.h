@@ -23,6 +23,7 @@
 
 #include "absl/status/status.h"
 #include "raft/core/time.h"
+#include "raft/os/os.h"
 #include "server/http/address.h"
 #include "server/http/connections.h"
 #include "server/http/http_application.h"
@@ -105,6 +106,7 @@ class HttpServer {
   HttpConnection::ServerState shared_;
   int listen_fd_ = -1;
   std::atomic<bool> accepting_ = true;
+  const os::Wakeup stop_accepting_;
   int port_ = 0;
   std::vector<std::unique_ptr<Poller>> pollers_;
   // Selects the event loop for the next new connection, round-robin. Only the `acceptor_` thread uses it.

@@ -5,11 +5,13 @@
 #include <memory>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "raft/env/executor.h"
 #include "raft/env/mutex.h"
+#include "raft/os/os.h"
 
 namespace raftly {
 
@@ -35,7 +37,7 @@ class Poller : public Executor {
   // Calls `handler` whenever `fd` becomes readable or writable. Each such change is reported only once
   // (edge-triggered). So a handler that stops before the socket would block must Post() a task to continue. Returns
   // false if the kernel cannot watch another descriptor. Must be called on the poller's thread.
-  bool Watch(int fd, EventHandler& handler) const;
+  bool Watch(int fd, os::AwaitedEvents& awaited, EventHandler& handler) const;
   // Stops reporting the events of `fd`. Call it on the poller's thread before closing `fd`. Closing alone is not
   // enough: a child process that is just starting may hold a copy of the descriptor, and events would continue.
   void Unwatch(int fd) const;
@@ -46,16 +48,16 @@ class Poller : public Executor {
   void Stop();
 
  private:
-  Poller(int epoll, std::shared_ptr<const int> wake, Handlers handlers);
+  explicit Poller(Handlers handlers) : handlers_(std::move(handlers)) {}
   void Loop();
   // Runs the posted tasks. Returns false if the poller is stopped.
   bool RunPosted();
 
   const Handlers handlers_;
-  const int epoll_;
-  // An eventfd that Post() writes to in order to wake the poller's thread. It is a shared_ptr so that Post() can keep
-  // it open, even if another thread destroys the poller just before the write.
-  const std::shared_ptr<const int> wake_;
+  // Post() signals this to wake the poller's thread. It is a shared_ptr so that Post() can keep it alive, even if
+  // another thread destroys the poller just before the signal.
+  const std::shared_ptr<const os::Wakeup> wake_ = std::make_shared<os::Wakeup>();
+  std::unique_ptr<os::SocketWatcher> sockets_;
   Mutex mutex_;
   std::vector<Task> posted_ ABSL_GUARDED_BY(mutex_);
   bool asleep_ ABSL_GUARDED_BY(mutex_) = false;

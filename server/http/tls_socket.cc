@@ -97,7 +97,7 @@ ClientSocket::IoResult TlsSocket::Receive(char* buffer, size_t size) {
   const int max_bytes = static_cast<int>(std::min<size_t>(size, INT_MAX));
   int got = SSL_read(ssl_, buffer, max_bytes);
   // OpenSSL may lack data only because ReadWire() assumed that the socket was empty and skipped a read. In that case,
-  // retry with a real read. Otherwise we could miss that the client has hung up, which epoll reports only once.
+  // retry with a real read. Otherwise we could miss that the client has hung up, which is reported only once.
   while (got <= 0 && drain_assumed_ && SSL_get_error(ssl_, got) == SSL_ERROR_WANT_READ) {
     drained_ = drain_assumed_ = false;
     got = SSL_read(ssl_, buffer, max_bytes);

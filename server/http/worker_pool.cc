@@ -1,10 +1,9 @@
 #include "server/http/worker_pool.h"
 
-#include <sys/resource.h>
-#include <unistd.h>
-
 #include <system_error>
 #include <utility>
+
+#include "raft/os/os.h"
 
 namespace raftly {
 
@@ -62,11 +61,7 @@ bool WorkerPool::WaitForTask(Task& task) {
 }
 
 void WorkerPool::Work(Threads::iterator self) {
-  // Set this thread's nice value to the main thread's plus `niceness_`. Do not add to our own value: Linux copied it
-  // from the thread that started us, so it may already be raised.
-  if (niceness_ != 0)
-    setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()),
-                getpriority(PRIO_PROCESS, static_cast<id_t>(getpid())) + niceness_);
+  if (niceness_ != 0) os::LowerPriorityOfThisThread(niceness_);
   while (true) {
     Task task;
     {

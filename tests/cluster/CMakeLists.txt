@@ -1,6 +1,6 @@
 # End-to-end tests with real server processes. The binaries under test come from the same build.
 add_library(test_cluster STATIC test_cluster.cc ../support/process.cc)
-target_link_libraries(test_cluster PUBLIC raftly_options PRIVATE PkgConfig::httplib nlohmann_json::nlohmann_json
+target_link_libraries(test_cluster PUBLIC raftly_options PRIVATE httplib::httplib nlohmann_json::nlohmann_json
                                                                  Threads::Threads)
 target_compile_definitions(test_cluster PRIVATE RAFTLY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 
@@ -35,11 +35,11 @@ foreach(test cluster_crash_test cluster_recovery_test)
   add_dependencies(${test} slow_sync)
 endforeach()
 raftly_test(cluster_control_test SOURCES openapi_spec.cc control_plane_test.cc event_stream.cc events_test.cc openapi_test.cc
-            LIBS test_cluster raftly_server_lib nlohmann_json::nlohmann_json yaml-cpp)
+            LIBS test_cluster raftly_server_lib nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp)
 raftly_test(cluster_chaos_test SLOW SOURCES chaos_effect_test.cc event_stream.cc streams_test.cc
             LIBS test_cluster nlohmann_json::nlohmann_json)
 raftly_test(cluster_security_test SOURCES openapi_spec.cc event_stream.cc exhaustion_test.cc https_test.cc peer_tls_test.cc roles_test.cc ../support/certificates.cc
-            LIBS test_cluster raftly_server_lib nlohmann_json::nlohmann_json yaml-cpp OpenSSL::SSL)
+            LIBS test_cluster raftly_server_lib nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp OpenSSL::SSL)
 target_compile_definitions(cluster_security_test PRIVATE RAFTLY_PYTHON="${Python3_EXECUTABLE}")
 foreach(test cluster_membership_test cluster_security_test cluster_test cluster_client_test cluster_recovery_test cluster_crash_test cluster_control_test cluster_chaos_test)
   add_dependencies(${test} raftly-server raftly-client)

@@ -14,6 +14,8 @@
 #include <nlohmann/json.hpp>
 #include <random>
 
+#include "server/http/httplib_versions.h"
+
 namespace raftly::test {
 namespace {
 
@@ -64,7 +66,7 @@ Answer Ask(int port, const std::string& method, const std::string& path, const s
   httplib::Client client(scheme + access.host + ":" + std::to_string(port), access.certificate, access.key);
   if (!access.ca_certificates.empty()) client.set_ca_cert_path(access.ca_certificates.c_str());
   client.set_tcp_nodelay(true);
-  client.set_url_encode(false);
+  SendPathsAsTheyAre(client);
   client.set_connection_timeout(timeout);
   client.set_read_timeout(timeout);
   client.set_write_timeout(timeout);

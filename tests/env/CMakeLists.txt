@@ -1,3 +1,3 @@
-raftly_test(env_test
-  SOURCES parallel_test.cc posix_files_test.cc thread_loop_test.cc
-  LIBS raftly_env Threads::Threads)
+raftly_test(env_test PORTABLE_TOO
+  SOURCES os_test.cc parallel_test.cc posix_files_test.cc thread_loop_test.cc
+  LIBS raftly_env raftly_os Threads::Threads)

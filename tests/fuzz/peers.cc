@@ -13,6 +13,7 @@
 #include "tests/core/driver.h"
 #include "tests/fuzz/input.h"
 #include "tests/fuzz/targets.h"
+#include "transport/grpc_versions.h"
 #include "transport/wire.h"
 
 namespace raftly::fuzz {
@@ -220,7 +221,7 @@ AppendRequest AppendOf(uint64_t term, LogPosition prev, std::vector<Term> terms,
 }  // namespace
 
 void FuzzPeers(std::string_view input) {
-  [[maybe_unused]] static const bool silent = (SilenceProtobuf(), true);
+  static const GrpcLogRedirection silent(nullptr);
   Input bytes(input);
   const NodeSetup start = StartOf(bytes);
   CoreFuzzer fuzzer(start);

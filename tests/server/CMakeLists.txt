@@ -1,9 +1,9 @@
 # Each folder of server/ has one test program, linked with that folder's library. So building http_test also proves that
 # the HTTP library does not depend on the rest of the server.
-raftly_test(http_test
+raftly_test(http_test PORTABLE_TOO
   SOURCES http/connect_error_test.cc http/http_server_test.cc http/https_test.cc http/limits_test.cc http/request_grammar_test.cc
           ../support/certificates.cc
-  LIBS raftly_http absl::strings)
+  LIBS raftly_http raftly_http_client absl::strings)
 
 raftly_test(kv_test
   SOURCES kv/command_test.cc kv/kv_service_test.cc kv/kv_store_test.cc kv/idempotency_table_test.cc kv/watch_test.cc
@@ -24,7 +24,7 @@ raftly_test(admin_test
           admin/interruption_test.cc admin/cluster_joiner_test.cc
           admin/memory_size_test.cc ../support/process.cc admin/flag_sources_test.cc admin/credentials_test.cc
           ../support/certificates.cc
-  LIBS raftly_server_lib PkgConfig::httplib absl::strings OpenSSL::SSL)
+  LIBS raftly_server_lib httplib::httplib absl::strings OpenSSL::SSL)
 
 raftly_test(metrics_test
   SOURCES admin/member_metrics_test.cc admin/metrics_test.cc ../core/driver.cc ../core/notation.cc ../node/node_cluster.cc

@@ -151,6 +151,7 @@ TEST_F(GrpcTls, ServerRejectsOldTlsVersions) {
 TEST_F(GrpcTls, ClientDoesNotOfferOldTlsVersions) {
   const int listener = BindTo("127.0.0.1", 0).value();
   ASSERT_TRUE(Listen(listener, "127.0.0.1").ok());
+  fcntl(listener, F_SETFL, 0);  // blocking
   Voter a(Credentials(authority, authority.Sign({.names = "URI:raftly:a"})),
           {{"old", absl::StrCat("127.0.0.1:", LocalPort(listener))}});
   a.transport.Call("old", VoteOf("a"), kTlsTimeout, [](const absl::StatusOr<Reply>&) {});

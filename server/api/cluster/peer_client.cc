@@ -13,6 +13,7 @@
 #include "raft/env/thread_loop.h"
 #include "server/api/access/access_control.h"
 #include "server/http/http_client.h"
+#include "server/http/httplib_versions.h"
 
 namespace raftly {
 namespace {
@@ -136,7 +137,7 @@ class PeerClient::Impl {
     Connection client = *std::move(made);
     client->set_keep_alive(true);
     client->set_tcp_nodelay(true);
-    client->set_url_encode(false);  // our request paths are already percent-encoded
+    SendPathsAsTheyAre(*client);
     client->set_follow_location(false);
     client->set_decompress(false);
     return client;

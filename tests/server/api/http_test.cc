@@ -11,6 +11,7 @@
 #include "server/api/kv_api.h"
 #include "server/api/status_api.h"
 #include "server/http/http_server.h"
+#include "server/http/httplib_versions.h"
 #include "server/kv/command.h"
 #include "server/kv/kv_service.h"
 #include "tests/server/http/raw_client.h"
@@ -43,7 +44,7 @@ class TestNode {
                                   const httplib::Headers& headers = {}) {
     httplib::Client client("127.0.0.1", port());
     client.set_tcp_nodelay(true);
-    client.set_url_encode(false);
+    SendPathsAsTheyAre(client);
     client.set_read_timeout(60);
     httplib::Request request;
     request.method = method;

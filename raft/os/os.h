@@ -1,0 +1,130 @@
+// The calls to the operating system that differ between Linux and macOS. All other code uses only what both have.
+//
+// linux.cc has the variants that only Linux offers, and portable.cc has POSIX variants. The CMake option
+// RAFTLY_PORTABLE selects the latter on Linux too. common.cc has the calls for which POSIX has no variant.
+//
+// Like system calls, functions that return int return -1 and set errno if they fail. New descriptors are closed on
+// exec. Everything is thread-safe, except for the classes that say otherwise.
+#pragma once
+
+#include <sys/socket.h>
+#include <sys/stat.h>
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+
+namespace raftly::os {
+
+// ---- Files ---------------------------------------------------------------------------------------------------------
+
+// Makes a file or directory durable, so that it survives a power failure.
+int Sync(int fd);
+// Like Sync, but may omit what is not needed to read the data, such as times. It may also omit a smaller file size.
+int SyncData(int fd);
+// Allocates disk space for the bytes [from, to) without writing them. Fails with EOPNOTSUPP if that is not possible.
+int Allocate(int fd, uint64_t from, uint64_t to);
+// A hint: start to write the bytes [from, to) to the disk, so that a later sync is faster.
+void StartWriteback(int fd, uint64_t from, uint64_t to);
+// A hint: read the file from the disk next time, instead of from memory.
+void DropCache(int fd);
+// When the file or its attributes changed last, in nanoseconds since 1970.
+int64_t ChangedAtNs(const struct stat& info);
+// Whether this errno from a read means that the stored data is damaged.
+bool MeansDamagedData(int error);
+
+// Offers a secret to a library that accepts only paths. No other user can read it. Not thread-safe.
+class PrivateFile {
+ public:
+  PrivateFile() = default;
+  ~PrivateFile();
+  PrivateFile(const PrivateFile&) = delete;
+  PrivateFile& operator=(const PrivateFile&) = delete;
+
+  // Creates or replaces the file. A reader sees either the old or the new contents.
+  int Write(std::string_view contents);
+  // The path stays the same until this object is destroyed. Requires: Write has succeeded once.
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+  [[maybe_unused]] int fd_ = -1;
+};
+
+// ---- Sockets -------------------------------------------------------------------------------------------------------
+
+// Returns a new non-blocking TCP socket.
+int NewTcpSocket(int family);
+// Returns the next connection as a non-blocking socket. `from` and `size` may be null.
+int Accept(int listener, sockaddr* from, socklen_t* size);
+// Makes `target` a second descriptor for the file or socket `fd`, and closes what `target` was before.
+int DuplicateOnto(int fd, int target);
+// Ends the connection if the peer has not acknowledged our data after this time.
+void SetAcknowledgementTimeout(int fd, std::chrono::milliseconds timeout);
+
+struct TcpStatus {
+  bool established = false;  // false once either side has closed the connection
+  uint64_t bytes_received = 0;
+};
+TcpStatus TcpStatusOf(int fd);
+
+// A descriptor that becomes readable on request. It wakes a thread that waits for sockets.
+class Wakeup {
+ public:
+  Wakeup();
+  ~Wakeup();
+  Wakeup(const Wakeup&) = delete;
+  Wakeup& operator=(const Wakeup&) = delete;
+
+  // Returns -1 if the constructor has failed and set errno.
+  int fd() const { return read_fd_; }
+  void Signal() const;
+  void Clear() const;
+
+ private:
+  int read_fd_ = -1;
+  int write_fd_ = -1;
+};
+
+// What the owner of a socket waits for. The owner sets `input` after every read, and `space` after a write that would
+// block. SocketWatcher may clear a flag when it reports the event. epoll tracks this itself, but poll cannot.
+struct AwaitedEvents {
+  bool input = true;
+  bool space = true;
+};
+
+// Waits for many non-blocking sockets. Each change of a socket may be reported only once, so its owner must read or
+// write until the socket would block. Not thread-safe.
+class SocketWatcher {
+ public:
+  struct Event {
+    void* tag;
+    bool hung_up;  // the remote side has closed its end, or this process has shut the socket down
+  };
+
+  // Returns null and sets errno if the process has no descriptors left. `wakeup` must outlive the watcher.
+  static std::unique_ptr<SocketWatcher> Create(const Wakeup& wakeup);
+  virtual ~SocketWatcher() = default;
+
+  // `awaited` must exist until Unwatch is called. `tag` must not be null.
+  virtual int Watch(int fd, AwaitedEvents& awaited, void* tag) = 0;
+  virtual void Unwatch(int fd) = 0;
+  // Waits for events, for the Wakeup, which it clears, or until the timeout. The result is valid until the next call.
+  virtual std::span<const Event> Wait(std::chrono::milliseconds timeout) = 0;
+};
+
+// ---- Threads and the process ---------------------------------------------------------------------------------------
+
+// Sets the name that debuggers and `top` show for the calling thread. Only the first 15 characters count.
+void NameThisThread(const std::string& name);
+// Gives the calling thread a lower priority than the main thread. On Linux, `niceness` is the difference.
+void LowerPriorityOfThisThread(int niceness);
+// The highest limit on open files that this process may set for itself.
+uint64_t HighestDescriptorLimit();
+// The absolute path of the running program, or an empty string if it is unknown.
+std::string ProgramPath();
+
+}  // namespace raftly::os
