@@ -40,13 +40,13 @@ patiently() {
   wait $pid
 }
 
-# A build directory keeps the parts that it has, so that switching between targets rebuilds nothing.
-options=("-DRAFTLY_PORTABLE=${RAFTLY_PORTABLE:-OFF}" ${with_tests:+-DRAFTLY_BUILD_TESTS=ON})
-if [[ -n $with_server ]]; then
-  options+=(-DRAFTLY_BUILD_SERVER=ON)
-elif [[ ! -e build/$preset/build.ninja || -e build/$preset/configure.failed ]]; then
-  options+=(-DRAFTLY_BUILD_SERVER=OFF)
+# A build directory keeps the parts that it has, so that switching between targets rebuilds nothing. But if it is new, or
+# if the last configuration has failed, it gets only the parts that are needed.
+options=("-DRAFTLY_PORTABLE=${RAFTLY_PORTABLE:-OFF}")
+if [[ ! -e build/$preset/build.ninja || -e build/$preset/configure.failed ]]; then
+  options+=(-DRAFTLY_BUILD_SERVER=OFF -DRAFTLY_BUILD_TESTS=OFF)
 fi
+options+=(${with_server:+-DRAFTLY_BUILD_SERVER=ON} ${with_tests:+-DRAFTLY_BUILD_TESTS=ON})
 configure() { cmake --preset "$preset" "${options[@]}" >"build/$preset/configure.log" 2>&1; }
 mkdir -p "build/$preset"
 rm -f "build/$preset/configure.failed"

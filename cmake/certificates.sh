@@ -6,7 +6,7 @@
 # The certificates are for a cluster on this machine: they are valid for localhost, 127.0.0.1 and ::1, both between
 # nodes and for clients. Existing files are kept. Files get their names only when they are complete, so an
 # interrupted run can be repeated.
-set -euo pipefail
+set -eo pipefail
 directory=$1 server=$2
 [[ $server == /* ]] || server=$PWD/$server
 shift 2

@@ -21,7 +21,7 @@ unset RAFTLY_{ID,DATA_DIR,GRPC_ADDR,HTTP_ADDR,PEERS,HTTP_PEERS,JOIN,RESTORE,INIT
 
 fail() { printf '%s\n' "$@" >&2; exit 1; }
 quoted() { printf %q "$1"; }
-last() { echo "${!#}"; }
+last() { echo "${@: -1}"; }
 
 # ---- Checks before the start -----------------------------------------------------------------------------------------
 
@@ -167,7 +167,7 @@ start_node() {
   # Job control puts the server into a process group of its own, so that Ctrl-C reaches only this script, which then
   # sends SIGTERM. A server that received both signals would abort its clean shutdown.
   set -m
-  "$server" -config "$files.conf" </dev/null >>"$files.log" 2>&1 &
+  nohup "$server" -config "$files.conf" </dev/null >>"$files.log" 2>&1 &
   set +m
   pids[i]=$!
   echo $! >"$files.pid"

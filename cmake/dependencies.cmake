@@ -41,6 +41,10 @@ if(RAFTLY_BUILD_PROGRAMS)
     message(FATAL_ERROR "Raftly needs these libraries. Install them with their headers, and build again. These are the "
                         "oldest versions that work, with the names of Debian's packages.\n${lines}")
   endif()
+  if(absl_VERSION VERSION_GREATER_EQUAL 20240116)
+    # Abseil is built with NDEBUG. From this version on, its headers otherwise call functions that the library lacks.
+    add_compile_definitions(NDEBUG)
+  endif()
   if(TARGET yaml-cpp AND NOT TARGET yaml-cpp::yaml-cpp)
     add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)  # the name from version 0.8 on
   endif()

@@ -15,7 +15,7 @@ print=
 manager=
 for manager in apt-get dnf pacman brew ''; do ! command -v "$manager" >/dev/null || break; done
 
-packages=() tools=()
+packages=() tools=() remark=
 # need DEBIAN FEDORA ARCH HOMEBREW adds the packages that provide one thing. "-" means that the system includes it.
 need() {
   case $manager in dnf) shift 1 ;; pacman) shift 2 ;; brew) shift 3 ;; esac
@@ -44,7 +44,8 @@ for group in "$@"; do
       need 'libprotobuf-dev protobuf-compiler' 'protobuf-devel protobuf-compiler' protobuf protobuf
       need libcpp-httplib-dev cpp-httplib-devel cpp-httplib cpp-httplib
       need libmimalloc-dev mimalloc-devel mimalloc mimalloc
-      need prometheus-cpp-dev prometheus-cpp-devel prometheus-cpp prometheus-cpp
+      need prometheus-cpp-dev prometheus-cpp-devel - prometheus-cpp
+      [[ $manager != pacman ]] || remark='  # and prometheus-cpp, from the AUR'
       need curl curl curl -
       need openssl openssl - -
       ;;
@@ -90,7 +91,7 @@ case $manager in
   *) install='# Install what your system offers for these packages of Debian:' ;;
 esac
 if [[ -n $print ]]; then
-  echo "$install ${packages[*]}"
+  echo "$install ${packages[*]}$remark"
   exit
 fi
 
@@ -99,7 +100,7 @@ if [[ $manager != apt-get ]]; then
   for tool in "${tools[@]}"; do command -v "$tool" >/dev/null || missing+=("$tool"); done
   ((${#missing[@]})) || exit 0
   printf 'These programs are missing: %s\nPlease run this command, and try again:\n\n  %s\n\n' \
-    "${missing[*]}" "$install ${packages[*]}" >&2
+    "${missing[*]}" "$install ${packages[*]}$remark" >&2
   exit 1
 fi
 

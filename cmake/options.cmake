@@ -29,6 +29,11 @@ add_library(raftly_options INTERFACE)
 target_include_directories(raftly_options INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
                                                     $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/raftly>)
 target_compile_features(raftly_options INTERFACE cxx_std_20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL AppleClang)
+  # Xcode 16 has std::jthread and std::stop_token only with this flag.
+  target_compile_options(raftly_options INTERFACE -fexperimental-library)
+  target_link_options(raftly_options INTERFACE -fexperimental-library)
+endif()
 
 # Warnings are errors only in CI (RAFTLY_WERROR in CMakePresets.json), so that a newer compiler cannot break the build.
 if(PROJECT_IS_TOP_LEVEL)

@@ -6,7 +6,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(version ci lint files debian upgrade openapi sanitizers mutants sim conformance hostile fuzz soak)
+steps=(version ci lint files debian upgrade openapi portable debian13 newest macos sanitizers mutants sim conformance hostile fuzz soak)
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
 dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
 
@@ -60,7 +60,7 @@ step_upgrade() {
   git worktree add --quiet --force --detach "$worktree" "$release"
   trap 'git worktree remove --force build/last-release' EXIT
   "$worktree/cmake/build.sh" release "$(nproc)" raftly-server
-  cmake/deps.sh test
+  cmake/deps.sh server test
   cmake/build.sh release "$(nproc)" raftly-server raftly-client
   tests/python.sh tests/compatibility/rolling_upgrade.py "$worktree/bin/raftly-server"
 }
@@ -70,6 +70,11 @@ step_openapi() {
   cmake/build.sh release "$(nproc)" raftly-server
   PATH=$PWD/build/openapi-venv/bin:$PATH tests/python.sh tests/openapi/openapi_test.py
 }
+
+step_portable() { make test RAFTLY_PORTABLE=ON; }
+step_debian13() { tests/platforms/debian13.sh; }
+step_newest() { tests/platforms/newest.sh "$(nproc)"; }
+step_macos() { tests/platforms/macos.sh "$(nproc)"; }
 
 step_sanitizers() { make test-asan; make test-tsan; }
 step_mutants() { make mutants; }

@@ -1,6 +1,7 @@
 #include "transport/grpc_client.h"
 
 #include <chrono>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -289,7 +290,7 @@ void GrpcClient::CallOnStream(const PeerPtr& peer, const Request& request, Durat
   const auto encode = [&](uint64_t number) {
     message.set_number(number);
     grpc_slice bytes = grpc_slice_malloc(message.ByteSizeLong());
-    message.SerializeWithCachedSizesToArray(GRPC_SLICE_START_PTR(bytes));
+    std::ignore = message.SerializeWithCachedSizesToArray(GRPC_SLICE_START_PTR(bytes));
     const grpc::Slice slice(bytes, grpc::Slice::STEAL_REF);
     return grpc::ByteBuffer(&slice, 1);
   };

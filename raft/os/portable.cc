@@ -40,7 +40,7 @@ bool InputHasEnded(int fd) {
 }
 
 // poll reports a socket for as long as it is ready. So this class asks only for the events that the owner awaits. It
-// notices a hang-up only after the owner has read the input before it.
+// notices a hang-up only after the owner has read the input before it, such as the last message of TLS.
 class PollWatcher final : public SocketWatcher {
  public:
   explicit PollWatcher(const Wakeup& wakeup) : wakeup_(wakeup) {}

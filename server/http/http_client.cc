@@ -33,7 +33,7 @@ httplib::Result SendToNode(httplib::Client& client, httplib::Request request) {
     body.append(data, size);
     return true;
   };
-  httplib::Result result = SendOnce(client, request);
+  httplib::Result result = SendOnce(client, std::move(request));
   if (result) result->body = std::move(body);
   return result;
 }

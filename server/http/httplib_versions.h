@@ -45,25 +45,33 @@ void SkipOwnHostNameCheck(auto& client) {
 
 // Like client.send(), but never sends the request twice. Newer versions of httplib do that if a TLS connection closes
 // just after the request was written. The server may have executed it, so this function returns Error::Read instead.
-httplib::Result SendOnce(auto& client, const httplib::Request& request) {
+// Afterwards, `client` may send further requests only through this function.
+httplib::Result SendOnce(auto& client, httplib::Request request) {
+  using Error = decltype(client.send(request).error());
   if constexpr (requires { client.set_header_writer(nullptr); }) {
-    const auto attempts = std::make_shared<int>(0);
-    client.set_header_writer([attempts](httplib::Stream& stream, httplib::Headers& headers) -> ssize_t {
-      if (++*attempts > 1) {
-        shutdown(stream.socket(), SHUT_RDWR);  // some versions ignore the result, and would send the request anyway
-        return -1;
-      }
+    // An empty header keeps httplib from adding "Expect: 100-continue", which would cost a round trip.
+    request.headers.erase("Expect");
+    request.headers.emplace("Expect", "");
+    // Only an exception stops the second attempt, because some versions ignore the result of the header writer.
+    struct SecondAttempt {};
+    const auto written = std::make_shared<bool>(false);
+    client.set_header_writer([written](httplib::Stream& stream, httplib::Headers& headers) {
+      if (std::exchange(*written, true)) throw SecondAttempt();
       std::string text;
-      for (const auto& [name, value] : headers) text.append(name).append(": ").append(value).append("\r\n");
+      for (const auto& [name, value] : headers) {
+        if (name != "Expect") text.append(name).append(": ").append(value).append("\r\n");
+      }
       return stream.write(text.append("\r\n"));
     });
-    httplib::Result result = client.send(request);
-    if (result || *attempts == 0) return result;
-    const httplib::Error error = result.error();
-    const bool from_first_attempt =
-        *attempts == 1 && (error == httplib::Error::Write || error == httplib::Error::Canceled);
-    return from_first_attempt ? std::move(result) : httplib::Result(nullptr, httplib::Error::Read);
+    try {
+      httplib::Result result = client.send(request);
+      if (result || !*written || result.error() == Error::Write || result.error() == Error::Canceled) return result;
+    } catch (const SecondAttempt&) {  // NOLINT(bugprone-empty-catch)
+    }
+    return httplib::Result(nullptr, Error::Read);
   } else {
+    static_assert(
+        !requires { Error::SSLPeerCouldBeClosed_; }, "cpp-httplib 0.12 to 0.14.0 may send a request twice");
     return client.send(request);
   }
 }

@@ -93,6 +93,7 @@ ClientSocket::IoStatus TlsSocket::IoStatusFromError(int result) {
 
 ClientSocket::IoResult TlsSocket::Receive(char* buffer, size_t size) {
   if (failed_) return {0, IoStatus::kClosed};
+  drained_ = drain_assumed_ = false;  // more data may have arrived since the last call
   ERR_clear_error();
   const int max_bytes = static_cast<int>(std::min<size_t>(size, INT_MAX));
   int got = SSL_read(ssl_, buffer, max_bytes);

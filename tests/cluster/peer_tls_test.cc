@@ -3,6 +3,7 @@
 
 #include <csignal>
 #include <future>
+#include <sstream>
 
 #include "tests/cluster/certificate_files.h"
 #include "tests/cluster/test_cluster.h"
@@ -104,6 +105,34 @@ TEST_F(PeerTls, CertificateOfANonMemberGetsNothing) {
   for (int node = 1; node <= 3; ++node) EXPECT_EQ(CountAcceptedRequests("shop", node, cluster_id_), 0);
   EXPECT_EQ(cluster_.Get(1, "forged").status, 404);
   EXPECT_GT(CountAcceptedRequests("node3", 1, cluster_id_), 0) << "the same requests must succeed for a member";
+}
+
+TEST_F(PeerTls, ErrorsOfGrpcReachTheLogButCannotFloodIt) {
+  Start(1);
+  ASSERT_TRUE(Eventually([&] { return cluster_.Status(1).status == 200; }));
+  const Signed own = files_.ours.Sign({.names = CertificateFiles::NamesOf("node2")});
+  GrpcTransport transport(
+      {.listen_address = "127.0.0.1:0",
+       .peers = {{"node1", Local(cluster_.grpc_port(1))}},
+       .credentials = *PeerCredentials::Create({own.certificate, own.key, files_.ours.certificate()})});
+  ASSERT_TRUE(transport.Start([](Request&&, ReplyFn&&) {}).ok());
+  const auto send_invalid_text = [&] {
+    std::promise<void> answered;
+    transport.Call("node1", VoteRequest{.candidate = "\xff"}, kTimeout, [&](const auto&) { answered.set_value(); });
+    answered.get_future().wait();
+    return cluster_.ErrorOutput(1).find("UTF-8") != std::string::npos;
+  };
+  ASSERT_TRUE(Eventually(send_invalid_text)) << cluster_.ErrorOutput(1);
+  for (int i = 0; i < 10; ++i) send_invalid_text();
+
+  int lines = 0;
+  std::istringstream log(cluster_.ErrorOutput(1));
+  for (std::string line; std::getline(log, line);) {
+    if (line.find("UTF-8") == std::string::npos) continue;
+    EXPECT_THAT(line, ::testing::HasSubstr(" WARN node1 gRPC reports an error "));
+    ++lines;
+  }
+  EXPECT_LT(lines, 10);
 }
 
 TEST_F(PeerTls, NodeOfAnotherClusterWithAMembersIdGetsNothing) {

@@ -1,2 +1,3 @@
 # The other tests in this folder build projects or need packages. .ci/run and `make release-check` run them.
 raftly_python_test(manuals_test.py)
+raftly_python_test(scripts_test.py)

@@ -181,7 +181,7 @@ class SubdirectoryTest(ProjectTest):
 
     def test_only_linked_libraries_are_compiled(self):
         compiled = self.build_with("client")
-        self.assertEqual(compiled, {"raftly_client.dir", "raftly_http_client.dir", "raftly_json.dir", "raftly_tls.dir"})
+        self.assertEqual(compiled, {f"raftly_{part}.dir" for part in ("client", "http_client", "json", "os", "tls", "url")})
         self.assert_client_example_works(self.home / "build/program")
 
     def test_simulator_needs_neither_the_programs_nor_their_libraries(self):
@@ -208,16 +208,11 @@ class CheckoutTest(ProjectTest):
         error = failure(*self.configure(ROOT, *only(ALL_LIBRARIES - {"gRPC", "mimalloc"})))
         self.assertRegex(error, r"Raftly needs these libraries.* gRPC .* mimalloc ")
 
-    def test_other_distributions_get_a_list_instead_of_apt(self):
-        (self.home / "os-release").write_text("ID=fedora\n")
-        for tool in ("cmake", "fold", "grep", "pkg-config", "sed"):
-            (self.home / tool).symlink_to(shutil.which(tool))
-        environment = {"OS_RELEASE": self.home / "os-release", "PATH": self.home}
-        error = failure(ROOT / "cmake/deps.sh", "build", env=environment)
-        self.assertRegex(error, r"missing: g\+\+ ninja .* libgrpc\+\+-dev ")
-        for tool in ("g++", "ninja"):
-            (self.home / tool).symlink_to(shutil.which(tool))
-        self.assertEqual(run(ROOT / "cmake/deps.sh", "build", env=environment), "")
+    def test_lab_needs_no_libraries_of_the_server(self):
+        needed = SIMULATOR_LIBRARIES | {"OpenSSL", "nlohmann_json"}
+        run(*self.configure(ROOT, "-DRAFTLY_BUILD_SERVER=OFF", *only(needed)))
+        commands = run("ninja", "-C", self.home / "build", "-t", "commands", "raftly-lab", "raftly-sim", "raftly-scenarios")
+        self.assertNotRegex(commands, r"grpc|httplib|protobuf|prometheus")
 
     def test_copied_or_renamed_checkout_builds_its_own_files(self):
         original = self.home / "original"

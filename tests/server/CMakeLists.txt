@@ -1,9 +1,9 @@
 # Each folder of server/ has one test program, linked with that folder's library. So building http_test also proves that
 # the HTTP library does not depend on the rest of the server.
 raftly_test(http_test PORTABLE_TOO
-  SOURCES http/connect_error_test.cc http/http_server_test.cc http/https_test.cc http/limits_test.cc http/request_grammar_test.cc
+  SOURCES http/connect_error_test.cc http/http_client_test.cc http/http_server_test.cc http/https_test.cc http/limits_test.cc http/request_grammar_test.cc
           ../support/certificates.cc
-  LIBS raftly_http raftly_http_client absl::strings)
+  LIBS raftly_http raftly_http_client raftly_listener absl::strings)
 
 raftly_test(kv_test
   SOURCES kv/command_test.cc kv/kv_service_test.cc kv/kv_store_test.cc kv/idempotency_table_test.cc kv/watch_test.cc

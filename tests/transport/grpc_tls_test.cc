@@ -1,4 +1,5 @@
 // Tests mutual TLS between nodes (docs/security.md).
+#include <fcntl.h>
 #include <gmock/gmock.h>
 
 #include <chrono>

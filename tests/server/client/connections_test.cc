@@ -174,6 +174,52 @@ TEST(Fork, HeldLeaseStaysWithParent) {
   EXPECT_FALSE(held->may_be_lost());
 }
 
+// Tries a write at `host`, where the server has a certificate for `names`. Returns whether the server got the request.
+bool ReachesServerWith(const std::string& names, const std::string& host) {
+  const test::TemporaryDirectory directory;
+  const test::Authority authority("test");
+  const test::Signed node = authority.Sign({.names = names});
+  const std::string pem = directory.path() + "/node.pem", ca = directory.path() + "/ca.pem";
+  test::WriteFile(pem, node.certificate + node.key);
+  test::WriteFile(ca, authority.certificate());
+  httplib::SSLServer server(pem.c_str(), pem.c_str());
+  std::atomic<bool> reached = false;
+  const auto answer = [&](const httplib::Request&, httplib::Response& response) {
+    reached = true;
+    response.headers = {{"Raftly-Node", "node1"}, {"Raftly-Index", "1"}};
+    response.set_content(R"({"version":1,"index":1})", "application/json");
+  };
+  server.Get(".*", answer).Put(".*", answer);
+  const std::string port = std::to_string(server.bind_to_any_port("127.0.0.1"));
+  const std::jthread thread([&] { server.listen_after_bind(); });
+  while (!server.is_running()) std::this_thread::yield();
+
+  // The deadline is so far away that the test would time out if the client kept trying.
+  const auto result =
+      (*Client::Open(
+           {.endpoints = {"https://" + host + ":" + port}, .ca_certificates = ca, .deadline = std::chrono::hours(1)}))
+          ->Put("key", "value");
+  server.stop();
+  EXPECT_EQ(result.ok(), reached) << result.status();
+  if (!reached) {
+    EXPECT_THAT(std::string(result.status().message()), ::testing::HasSubstr("is for another name"));
+    EXPECT_FALSE(absl::IsDeadlineExceeded(result.status())) << "the outcome is known";
+  }
+  return reached;
+}
+
+TEST(HostName, CertificateForTheHostIsAccepted) {
+  EXPECT_TRUE(ReachesServerWith("IP:127.0.0.1", "127.0.0.1"));
+  EXPECT_TRUE(ReachesServerWith("IP:127.0.0.2,DNS:localhost", "localhost"));
+}
+
+TEST(HostName, CertificateForAnotherHostIsRefusedAtOnce) {
+  for (const char* names : {"IP:127.0.0.2", "IP:127.0.0.2,IP:::1", "DNS:localhost", "DNS:127.0.0.1", "DNS:*.0.0.1"})
+    EXPECT_FALSE(ReachesServerWith(names, "127.0.0.1")) << names;
+  for (const char* names : {"IP:127.0.0.1,IP:::1", "DNS:other", "DNS:local*"})
+    EXPECT_FALSE(ReachesServerWith(names, "localhost")) << names;
+}
+
 TEST(ReusedConnection, ResponseThatArrivesWhileItIsIdleIsNotReturned) {
   const auto value = [](const std::string& text) { return RawResponse(200, R"({"value":")" + text + R"("})"); };
   ScriptedServer server({KeepOpen(value("first")), value("next")});
