@@ -23,16 +23,13 @@ compose() {
   fi
 }
 
-# Builds the image. Docker's classic builder ignores docker/Dockerfile.dockerignore, so this function packs the build
-# context itself and leaves out the paths listed in that file.
 build() {
-  local version revision excluded=()
+  local version revision
   version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
   revision=$(git rev-parse HEAD 2>/dev/null || echo unknown)
-  while read -r path; do excluded+=("--exclude=./$path"); done < <(grep -v '^#' docker/Dockerfile.dockerignore)
-  tar "${excluded[@]}" -c . | docker build -f docker/Dockerfile -t "raftly:$version" -t raftly:latest \
+  docker build -f docker/Dockerfile -t "raftly:$version" -t raftly:latest \
     --build-arg "BASE=${RAFTLY_BASE:-debian:12-slim}" --build-arg "JOBS=${JOBS:-}" \
-    --build-arg "VERSION=$version" --build-arg "REVISION=$revision" -
+    --build-arg "VERSION=$version" --build-arg "REVISION=$revision" .
 }
 
 # Waits until the cluster has a leader. Uses `raftly-server -health-check`, so that curl is not needed.
