@@ -6,6 +6,7 @@
 # host name, because the other nodes use this address to reach the new node.
 x-node: &node
   image: raftly:${RAFTLY_VERSION:-latest}
+  pull_policy: never
   restart: unless-stopped
   stop_grace_period: 10s
   read_only: true

@@ -1,4 +1,5 @@
 # Three Raftly nodes, Prometheus and Grafana: docker compose -f docker/docker-compose.yml up
+# `docker compose up` in the root folder does the same, because compose.yaml includes this file.
 #
 #   http://localhost:8001   Raftly's dashboard; 8002 and 8003 are the other nodes
 #   http://localhost:9090   Prometheus
@@ -10,11 +11,8 @@
 # docs/operations/containers.md explains how to add nodes, and how to replace a node whose volume was lost.
 x-node: &node
   image: raftly:${RAFTLY_VERSION:-latest}
-  build:
-    context: ..
-    dockerfile: docker/Dockerfile
-    args:
-      BASE: ${RAFTLY_BASE:-debian:12-slim}
+  # No registry has this image. Without this line, Compose would try to pull it before node1 has built it.
+  pull_policy: never
   restart: unless-stopped
   stop_grace_period: 10s
   read_only: true
@@ -29,6 +27,14 @@ x-settings: &settings
 services:
   node1:
     <<: *node
+    # Only node1 builds the image, because parallel builds of one image name can collide. Compose builds all images
+    # before it creates any container, so the other nodes need no `depends_on`.
+    build:
+      context: ..
+      dockerfile: docker/Dockerfile
+      args:
+        BASE: ${RAFTLY_BASE:-debian:12-slim}
+        JOBS: ${JOBS:-}
     environment:
       <<: *settings
       RAFTLY_ID: node1
