@@ -1,0 +1,73 @@
+"""Checks the files for Docker, Compose and Grafana as text. containers.sh runs them, which takes much longer."""
+
+import json
+import re
+import unittest
+from pathlib import Path
+
+from support import main
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def lines(path):
+    """Returns the lines of a file of the repository, without comments and empty lines."""
+    return [line for line in (ROOT / path).read_text().splitlines() if line and not line.lstrip().startswith("#")]
+
+
+def panels(**wanted):
+    dashboard = json.loads((ROOT / "docker/grafana/dashboards/raftly.json").read_text())
+    return [panel for panel in dashboard["panels"] if wanted.items() <= panel.items()]
+
+
+class BuildContextTest(unittest.TestCase):
+    def test_secrets_and_data_are_ignored(self):
+        patterns = lines(".dockerignore")
+        for pattern in ("docker/tls", "data", "**/*.key", "**/*.token"):
+            self.assertIn(pattern, patterns)
+        self.assertEqual([pattern for pattern in patterns if pattern.startswith("!")], [])
+
+    def test_no_other_file_replaces_the_ignore_file(self):
+        # BuildKit and Podman prefer these files to .dockerignore.
+        self.assertEqual([*ROOT.glob("docker/*ignore"), *ROOT.glob(".containerignore")], [])
+
+
+class ComposeTest(unittest.TestCase):
+    def test_root_file_only_includes_the_definition_under_the_same_project_name(self):
+        self.assertEqual(lines("compose.yaml"), ["name: raftly", "include:", "  - docker/docker-compose.yml"])
+        self.assertIn("COMPOSE_PROJECT_NAME=raftly", lines("docker/.env"))
+
+    def test_only_one_service_builds_the_image(self):
+        # The indentation tells a service from a template, which several services would share.
+        builds = [line for file in ROOT.glob("docker/*.yml") for line in lines(file) if re.match(r" *build:", line)]
+        self.assertEqual(builds, ["    build:"])
+
+    def test_image_of_the_nodes_is_never_pulled(self):
+        for file in ROOT.glob("docker/*.yml"):
+            text = "\n".join(lines(file))
+            never_pulled = re.findall(r"image: raftly.*\n *pull_policy: never", text)
+            self.assertEqual(len(never_pulled), text.count("image: raftly"), file)
+
+
+class DashboardTest(unittest.TestCase):
+    def test_timelines_show_their_mappings(self):
+        # With the colour mode "thresholds", which is the default, Grafana shows ranges such as "2+" instead.
+        modes = {panel["fieldConfig"]["defaults"]["color"]["mode"] for panel in panels(type="state-timeline")}
+        self.assertEqual(modes, {"fixed"})
+
+    def test_node_state_names_each_state(self):
+        [panel] = panels(title="Node state")
+        [mapping] = panel["fieldConfig"]["defaults"]["mappings"]
+        names = {value: shown["text"] for value, shown in mapping["options"].items()}
+        self.assertEqual(names, {"0": "Follower", "1": "Candidate", "2": "Leader"})
+
+    def test_leader_is_a_red_none_without_a_leader(self):
+        # The panel shows the name of a series, so it would be blank if the query returned none.
+        [panel] = panels(title="Leader")
+        self.assertIn('or on () label_replace(vector(0), "node", "none"', panel["targets"][0]["expr"])
+        steps = panel["fieldConfig"]["defaults"]["thresholds"]["steps"]
+        self.assertEqual([(step["value"], step["color"]) for step in steps], [(None, "red"), (2, "green")])
+
+
+if __name__ == "__main__":
+    main()
