@@ -41,6 +41,8 @@ END
 driver = "overlay"
 graphroot = "$work/storage"
 runroot = "$run/storage"
+[storage.options.overlay]
+skip_mount_home = "true"  # a remaining mount would make "make clean" fail
 END
 }
 
@@ -139,7 +141,7 @@ clean_up() {
 
 remove_containers() {
   # Without systemd, Podman logs an error for the timer of each health check.
-  podman --log-level fatal rm --all --force --time 0 >/dev/null
+  podman rm --all --force --time 0 &>"$work/remove.log" || { cat "$work/remove.log" >&2; return 1; }
   podman volume rm --all >/dev/null
   podman network prune --force >/dev/null
 }
