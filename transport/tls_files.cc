@@ -205,7 +205,7 @@ void ExpectHostName(ssl_ctx_st* client_context, const std::string& host) {
   if (X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1) return;
   // An empty or invalid name would switch the check off. Expect a name that no certificate can have instead.
   if (host.empty() || X509_VERIFY_PARAM_set1_host(expected, host.data(), host.size()) != 1)
-    X509_VERIFY_PARAM_set1_host(expected, "invalid host name", 0);
+    X509_VERIFY_PARAM_set1_host(expected, "invalid!", 0);
 }
 
 absl::StatusOr<SslContext> NewSslContext(const TlsMaterial& material, const TlsFiles& files, bool server) {

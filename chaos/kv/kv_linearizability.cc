@@ -115,7 +115,7 @@ Versions SeenVersions(const Operations& operations) {
   return versions;
 }
 
-// What a write of unknown outcome may have done. Only transactions have an `else` branch.
+// The possible effects of a write of unknown outcome. Only transactions have an `else` branch.
 enum Variant { kRuns, kRunsElseBranch, kHasNoEffect };
 
 // One state of a MapModel, in the form that the search needs.

@@ -89,7 +89,7 @@ class Wakeup {
   int write_fd_ = -1;
 };
 
-// What the owner of a socket waits for. The owner sets `input` after every read, and `space` after a write that would
+// The events that a socket's owner waits for. It sets `input` after every read, and `space` after a write that would
 // block. SocketWatcher may clear a flag when it reports the event. epoll tracks this itself, but poll cannot.
 struct AwaitedEvents {
   bool input = true;

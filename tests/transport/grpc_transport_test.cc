@@ -15,6 +15,7 @@
 #include "proto/raft.grpc.pb.h"
 #include "tests/transport/inbox.h"
 #include "tests/transport/requests.h"
+#include "transport/grpc_versions.h"
 #include "transport/wire.h"
 
 namespace raftly {
@@ -402,13 +403,16 @@ TEST_F(PlainStubTest, TheThreeUnaryRpcsAreServed) {
 
 // By default, Protobuf logs an error for each text that is not valid UTF-8. An attacker could fill the disk with such
 // messages.
-TEST_F(PlainStubTest, InvalidUtf8IsRejectedWithoutLogMessage) {
+TEST_F(PlainStubTest, InvalidUtf8IsRejectedAndReportedToTheProgramInsteadOfStandardError) {
+  std::atomic<int> errors = 0;
+  const GrpcLogRedirection redirection([&](const std::string&, const std::string&) { ++errors; });
   pb::VoteRequest request;
   request.set_candidate_id("\xFF");
   pb::VoteResponse response;
   testing::internal::CaptureStderr();
   const grpc::Status status = stub->RequestVote(&context, request, &response);
   EXPECT_EQ(testing::internal::GetCapturedStderr(), "");
+  EXPECT_GT(errors, 0);
   EXPECT_EQ(status.error_code(), grpc::StatusCode::INTERNAL);
 }
 
