@@ -31,6 +31,18 @@ install(FILES ../LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright CO
 # Only the Debian package contains the component `debian`.
 install(FILES raftly@.service DESTINATION lib/systemd/system COMPONENT debian EXCLUDE_FROM_ALL)
 install(FILES example.conf DESTINATION /etc/raftly COMPONENT debian EXCLUDE_FROM_ALL)
+install(CODE "execute_process(COMMAND [[${CMAKE_CURRENT_SOURCE_DIR}/bundle.sh]] debian
+                                      \$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX} COMMAND_ERROR_IS_FATAL ANY)"
+        COMPONENT debian EXCLUDE_FROM_ALL)
+# The Debian package has its own libraries in lib/raftly. The option --disable-new-dtags makes the dynamic loader search
+# that folder also for the libraries that those libraries need. The options are in a file, because CMake 3.25 garbles
+# the $ on a command line.
+if(LINUX)
+  file(CONFIGURE OUTPUT rpath.options CONTENT "--disable-new-dtags -rpath $ORIGIN/../lib/raftly\n")
+  foreach(program IN LISTS programs)
+    target_link_options(${program} PRIVATE LINKER:@${CMAKE_CURRENT_BINARY_DIR}/rpath.options)
+  endforeach()
+endif()
 
 # Only the tarball contains the component `tarball`.
 add_executable(launcher EXCLUDE_FROM_ALL launcher.cc)
@@ -40,7 +52,7 @@ foreach(program IN LISTS programs)
 endforeach()
 install(TARGETS ${programs} DESTINATION libexec COMPONENT tarball EXCLUDE_FROM_ALL)
 install(FILES raftly@.service example.conf DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT tarball EXCLUDE_FROM_ALL)
-install(CODE "execute_process(COMMAND [[${CMAKE_CURRENT_SOURCE_DIR}/bundle.sh]] \${CMAKE_INSTALL_PREFIX}
+install(CODE "execute_process(COMMAND [[${CMAKE_CURRENT_SOURCE_DIR}/bundle.sh]] tarball \${CMAKE_INSTALL_PREFIX}
                               COMMAND_ERROR_IS_FATAL ANY)" COMPONENT tarball EXCLUDE_FROM_ALL)
 
 set(CPACK_GENERATOR DEB TGZ)
@@ -58,8 +70,7 @@ the command-line client, and a lab that replays incidents of consensus systems."
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_COMPRESSION_TYPE xz)
 set(CPACK_DEBIAN_PACKAGE_SECTION database)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS passwd)
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS ca-certificates)
 file(GLOB CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA debian/*)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 include(CPack)
