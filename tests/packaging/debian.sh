@@ -1,43 +1,45 @@
 #!/bin/bash
-# Tests the Debian package in a clean Debian 12 that runs systemd. Needs root. Run `make package` first.
+# Tests the Debian package and the tarball in clean systems that run systemd: debian.sh [CODENAME...]
 #
-# debootstrap creates the system in build/debian-root, from the mirror that this machine's apt uses. Each run works in
-# a copy of that system.
+# Needs root. Run `make package` first. Without arguments, the script tests Debian 12 (bookworm) and 13 (trixie).
+# debootstrap creates each system in build/debian-CODENAME, from the mirror that this machine's apt uses. Each run works
+# in a copy of that system.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
 ((EUID == 0)) || { echo 'This test needs root, for debootstrap and systemd-nspawn.' >&2; exit 1; }
+(($#)) || set -- bookworm trixie
 cmake/deps.sh debian
 
-if [[ ! -d build/debian-root ]]; then
+scratch=$(mktemp -d)
+trap 'rm -rf --one-file-system "$scratch"' EXIT
+
+# create_system CODENAME
+create_system() {
+  local mirror system=build/debian-$1
   apt-get -qq update
-  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Codename: bookworm' 'Label: Debian' | sed -n 1p)
-  echo "Creating a minimal Debian 12 from ${mirror:?apt knows no mirror of Debian 12}"
-  rm -rf build/debian-root.new
-  debootstrap --variant=minbase --include=systemd-sysv,dbus bookworm build/debian-root.new "$mirror" \
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+  echo "Creating a minimal system from ${mirror:?apt knows no mirror of Debian}"
+  rm -rf "$system.new"
+  debootstrap --variant=minbase --include=systemd-sysv,dbus "$1" "$system.new" "$mirror" \
     >build/debootstrap.log 2>&1 || { tail build/debootstrap.log >&2; exit 1; }
-  mv build/debian-root.new build/debian-root
-fi
+  mv "$system.new" "$system"
+}
 
-root=$(mktemp -d)
-trap 'rm -rf --one-file-system "$root"' EXIT
-cp -a build/debian-root/. "$root"
-echo '127.0.0.1 localhost' >"$root/etc/hosts"
-# The test system reaches the mirror with this machine's settings for apt, such as a proxy.
-apt-config dump Acquire >"$root/etc/apt/apt.conf.d/90host"
-cp tests/packaging/debian_inside.sh "$root/"
+# test_system CODENAME
+test_system() {
+  local root=$scratch/$1 status=0
+  local container=(systemd-nspawn --quiet --register=no --keep-unit --console=pipe --directory="$root")
+  cp -a "build/debian-$1" "$root"
+  echo '127.0.0.1 localhost' >"$root/etc/hosts"
+  # The test system reaches the mirror with this machine's settings for apt, such as a proxy.
+  apt-config dump Acquire >"$root/etc/apt/apt.conf.d/90host"
+  cp tests/packaging/debian_inside.sh "$scratch"/{old,new}.deb "$root/"
+  cp build/package/raftly-*-linux-*.tar.gz "$root/raftly.tar.gz"
+  "${container[@]}" /debian_inside.sh install_package </dev/null
 
-# The upgrade starts from a package that has the same files and a lower version.
-cp build/package/raftly_*.deb "$root/new.deb"
-dpkg-deb --raw-extract "$root/new.deb" "$root/old"
-sed -i '/^Version:/s/$/~old/' "$root/old/DEBIAN/control"
-dpkg-deb -Zgzip --build "$root/old" "$root/old.deb" >/dev/null
-
-container() { systemd-nspawn --quiet --register=no --keep-unit --console=pipe --directory="$root" "$@" </dev/null; }
-container /debian_inside.sh install_package
-
-# The services run in a network of their own, so they cannot disturb other programs on this machine.
-cat >"$root/etc/systemd/system/test.service" <<'END'
+  # The services run in a network of their own, so they cannot disturb other programs on this machine.
+  cat >"$root/etc/systemd/system/test.service" <<'END'
 [Unit]
 After=multi-user.target
 SuccessAction=exit
@@ -47,7 +49,19 @@ Type=oneshot
 ExecStart=/debian_inside.sh use_package
 StandardOutput=file:/test.log
 END
-status=0
-container --private-network --boot -- systemd.wants=test.service >/dev/null || status=$?
-cat "$root/test.log"
-((status == 0)) && grep -qx 'The package works.' "$root/test.log"
+  "${container[@]}" --private-network --boot -- systemd.wants=test.service </dev/null >/dev/null || status=$?
+  cat "$root/test.log"
+  ((status == 0)) && grep -qx 'The package works.' "$root/test.log"
+}
+
+# The upgrade starts from a package that has the same files and a lower version.
+cp build/package/raftly_*.deb "$scratch/new.deb"
+dpkg-deb --raw-extract "$scratch/new.deb" "$scratch/old"
+sed -i '/^Version:/s/$/~old/' "$scratch/old/DEBIAN/control"
+dpkg-deb -Zgzip --build "$scratch/old" "$scratch/old.deb" >/dev/null
+
+for codename in "$@"; do
+  echo "--- Debian $codename"
+  [[ -d build/debian-$codename ]] || create_system "$codename"
+  test_system "$codename"
+done

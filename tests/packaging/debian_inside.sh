@@ -25,10 +25,39 @@ as_newcomer() {
 
 install_package() {
   apt_get update
-  apt_get install /old.deb
+  apt_get install /old.deb openssl
   grep -q 'run raftly-server and open http://localhost:8001/' /apt.log
   [[ -s /usr/share/man/man1/raftly-server.1.gz && -s /usr/share/bash-completion/completions/raftly-client ]]
   echo "ok: apt-get update and the installation took $SECONDS s"
+}
+
+tarball_works() {
+  mkdir /opt/raftly
+  tar xf /raftly.tar.gz -C /opt/raftly --strip-components 1 --no-same-owner
+  programs_work /opt/raftly/bin
+  rm -r /opt/raftly
+  echo 'ok: the programs of the tarball run, also with TLS and a host name'
+}
+
+# programs_work BIN checks that the programs in BIN work with the system's OpenSSL settings and name lookup.
+programs_work() {
+  local home client
+  home=$(mktemp -d)
+  client=("$1/raftly-client" -ca "$home/tls.crt" https://localhost:8001)
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=localhost \
+    -addext subjectAltName=DNS:localhost -keyout "$home/tls.key" -out "$home/tls.crt" 2>/dev/null
+  systemd-run --quiet --unit tls --working-directory "$home" \
+    "$1/raftly-server" -http-tls-cert tls.crt -http-tls-key tls.key
+  eventually "${client[@]}" put hello world
+  [[ $("${client[@]}" get hello) == 'hello = world' ]]
+  systemctl stop tls
+  [[ $("$1/raftly-lab" show ack-before-quorum) == *'is gone'* ]]
+}
+
+package_uses_the_openssl_of_the_system() {
+  [[ $(ldd /usr/bin/raftly-server) =~ libssl.so.3\ =\>\ (/usr)?/lib/[a-z0-9_]+-linux-gnu/ ]]
+  programs_work /usr/bin
+  echo "ok: the programs of the package run, with the system's $(openssl version | cut -d ' ' -f 1,2)"
 }
 
 newcomer_reaches_the_dashboard() {
@@ -124,6 +153,8 @@ removal_stops_the_nodes_and_keeps_the_data() {
 }
 
 use_package() {
+  tarball_works
+  package_uses_the_openssl_of_the_system
   newcomer_reaches_the_dashboard
   cluster_starts
   reload_keeps_the_process
