@@ -60,6 +60,7 @@ for group in "$@"; do
     package) tools+=(dpkg-shlibdeps file) packages+=(dpkg-dev file) ;;
     debian) tools+=(debootstrap systemd-nspawn) packages+=(debootstrap systemd-container) ;;
     containers) tools+=(podman debootstrap ip curl python3) packages+=(podman runc netavark aardvark-dns iptables iproute2 debootstrap ca-certificates curl python3 $(docker compose version &>/dev/null || command -v docker-compose >/dev/null || echo docker-compose)) ;;
+    arm64) tools+=(aarch64-linux-gnu-g++ qemu-aarch64) packages+=(g++-aarch64-linux-gnu qemu-user python3) ;;
     ci) tools+=(git make zsh) packages+=(git make zsh) ;;
     web)
       tools+=(node npm) packages+=(ca-certificates)

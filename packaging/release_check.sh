@@ -6,8 +6,8 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(version ci lint files debian containers upgrade openapi portable debian13 newest macos sanitizers mutants sim
-       conformance hostile fuzz soak)
+steps=(version ci lint files debian containers arm64 upgrade openapi portable debian13 newest macos sanitizers mutants
+       sim conformance hostile fuzz soak)
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
 dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
 
@@ -44,6 +44,7 @@ step_debian() {
 }
 
 step_containers() { tests/packaging/containers.sh; }
+step_arm64() { tests/packaging/arm64.sh "$(nproc)"; }
 
 # Prints the revision of the last release. A commit that is being released is compared with the release before it.
 last_release() {
