@@ -1,5 +1,6 @@
 # Tests each push and pull request. A tag such as v0.1.0 must pass all steps of `make release-check`, and then gets a
-# release with the Debian package, the tarball, the site and their checksums. The workflow needs no secrets.
+# release with the Debian packages and the tarballs for x86-64 and arm64, the site, and their checksums. The workflow
+# needs no secrets.
 name: CI
 
 on:
@@ -17,12 +18,13 @@ jobs:
       matrix:
         steps: >-
           ${{ fromJSON(startsWith(github.ref, 'refs/tags/v')
-          && '["ci", "lint", "version files debian upgrade openapi", "sanitizers", "mutants sim hostile", "conformance", "fuzz soak"]'
+          && '["ci", "lint", "version files debian upgrade openapi", "sanitizers", "mutants sim hostile", "conformance", "fuzz soak",
+          "arm64", "containers", "portable", "debian13", "newest macos"]'
           || '["ci"]') }}
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      # The tests create namespaces, and start systemd in a container.
+      # The tests create namespaces, start systemd in a container, and run Podman.
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git make
@@ -31,17 +33,111 @@ jobs:
           fetch-depth: 0 # the rolling upgrade builds the last release
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: contains(matrix.steps, 'newest')
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: make release-check STEPS='${{ matrix.steps }}'
       - if: contains(matrix.steps, 'files')
         uses: actions/upload-artifact@v4
         with:
-          name: release
+          name: release-x86-64
           path: build/package
           if-no-files-found: error
 
+  packages-arm64:
+    if: startsWith(github.ref, 'refs/tags/v')
+    runs-on: ubuntu-24.04-arm
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Build the Debian package and the tarball, and test them on Debian 12 and 13
+        run: make release-check STEPS=debian
+      - run: sha256sum raftly* >SHA256SUMS
+        working-directory: build/package
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release-arm64
+          path: build/package
+          if-no-files-found: error
+
+  ubuntu:
+    name: ubuntu (${{ matrix.processor }})
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { processor: x86-64, runner: ubuntu-24.04 }
+          - { processor: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: make test
+
+  fedora:
+    runs-on: ubuntu-latest
+    container:
+      image: fedora:latest
+      options: --privileged --init
+    steps:
+      - run: dnf install --assumeyes git make
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Install the packages with the command that users are shown
+        run: |
+          install=$(cmake/deps.sh --print server test)
+          sh -exc "$install"
+      - run: make test
+
+  # `make test` needs Linux, so this job tries the targets that a learner uses, with the bash 3.2 of macOS.
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 90
+    defaults:
+      run:
+        shell: /bin/bash -e {0}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Install the packages with the command that users are shown
+        run: |
+          install=$(cmake/deps.sh --print server test)
+          sh -exc "$install"
+      - run: make scenario NAME=split-brain-2011
+      - run: make sim SEEDS=1-20
+      - run: make bench ThreeNodePropose REPETITIONS=1
+      - name: make lab
+        run: |
+          set -m # gives make and its children a process group of their own
+          make lab &
+          until curl --silent --fail --output /dev/null http://localhost:8000/; do kill -0 $! && sleep 1 || exit 1; done
+          kill -- -$!
+      - name: make cluster
+        run: |
+          set -m
+          make cluster >cluster.log 2>&1 &
+          trap 'cat cluster.log' EXIT
+          until grep -q 'The cluster is ready' cluster.log; do kill -0 $! && sleep 1 || exit 1; done
+          curl --silent --show-error --fail -X PUT localhost:8001/keys/hello -d '{"value":"world"}'
+          curl --silent --show-error --fail localhost:8003/keys/hello | grep world
+          kill -- -$!
+          until grep -q 'The cluster has stopped' cluster.log; do sleep 1; done
+
   publish:
     if: startsWith(github.ref, 'refs/tags/v')
-    needs: check
+    needs: [check, packages-arm64]
     runs-on: ubuntu-latest
     permissions:
       contents: write
@@ -49,8 +145,8 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
         with:
-          name: release
+          pattern: release-*
           path: build/package
-      - run: packaging/publish.sh "$GITHUB_REF_NAME" build/package
+      - run: packaging/publish.sh "$GITHUB_REF_NAME" build/package/release-{x86-64,arm64}
         env:
           GH_TOKEN: ${{ github.token }}
