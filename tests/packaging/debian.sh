@@ -16,13 +16,9 @@ trap 'rm -rf --one-file-system "$scratch"' EXIT
 
 # create_system CODENAME
 create_system() {
-  local mirror system=build/debian-$1
-  apt-get -qq update
-  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
-  echo "Creating a minimal system from ${mirror:?apt knows no mirror of Debian}"
+  local system=build/debian-$1
   rm -rf "$system.new"
-  debootstrap --variant=minbase --include=systemd-sysv,dbus "$1" "$system.new" "$mirror" \
-    >build/debootstrap.log 2>&1 || { tail build/debootstrap.log >&2; exit 1; }
+  tests/platforms/debian_root.sh "$1" "$system.new" systemd-sysv,dbus
   mv "$system.new" "$system"
 }
 
@@ -32,8 +28,6 @@ test_system() {
   local container=(systemd-nspawn --quiet --register=no --keep-unit --console=pipe --directory="$root")
   cp -a "build/debian-$1" "$root"
   echo '127.0.0.1 localhost' >"$root/etc/hosts"
-  # The test system reaches the mirror with this machine's settings for apt, such as a proxy.
-  apt-config dump Acquire >"$root/etc/apt/apt.conf.d/90host"
   cp tests/packaging/debian_inside.sh "$scratch"/{old,new}.deb "$root/"
   cp build/package/raftly-*-linux-*.tar.gz "$root/raftly.tar.gz"
   "${container[@]}" /debian_inside.sh install_package </dev/null
