@@ -29,17 +29,6 @@ if [[ -e $cache && ! $(sed -n 's/^CMAKE_HOME_DIRECTORY:INTERNAL=//p' "$cache") -
   rm -rf "build/$preset"
 fi
 
-# Runs a command, and reports every few seconds that it is still running.
-patiently() {
-  "$@" &
-  local pid=$! started=$SECONDS next=$((SECONDS + 3))
-  while kill -0 $pid 2>/dev/null; do
-    sleep 0.1
-    ((SECONDS < next)) || { echo "Looking for the compiler and the libraries ($((SECONDS - started)) s)"; next=$((SECONDS + 5)); }
-  done
-  wait $pid
-}
-
 # A build directory keeps the parts that it has, so that switching between targets rebuilds nothing. But if it is new, or
 # if the last configuration has failed, it gets only the parts that are needed.
 options=("-DRAFTLY_PORTABLE=${RAFTLY_PORTABLE:-OFF}")
@@ -47,17 +36,17 @@ if [[ ! -e build/$preset/build.ninja || -e build/$preset/configure.failed ]]; th
   options+=(-DRAFTLY_BUILD_SERVER=OFF -DRAFTLY_BUILD_TESTS=OFF)
 fi
 options+=(${with_server:+-DRAFTLY_BUILD_SERVER=ON} ${with_tests:+-DRAFTLY_BUILD_TESTS=ON})
-configure() { cmake --preset "$preset" "${options[@]}" >"build/$preset/configure.log" 2>&1; }
+[[ -e build/$preset/build.ninja ]] || echo 'Looking for the compiler and the libraries.'
 mkdir -p "build/$preset"
 rm -f "build/$preset/configure.failed"
-if ! patiently configure; then
+if ! cmake/with_dots.sh bash -c 'cmake "$@" >"$0" 2>&1' "build/$preset/configure.log" --preset "$preset" "${options[@]}"; then
   touch "build/$preset/configure.failed"
   cat "build/$preset/configure.log" >&2
   ! grep -q 'Raftly needs these libraries' "build/$preset/configure.log" ||
     printf 'This command installs the libraries:\n\n  %s\n\n' "$(cmake/deps.sh --print "${groups[@]}")" >&2
   exit 1
 fi
-cmake --build "build/$preset" --parallel "$jobs" ${1:+--target "$@"}
+cmake/with_dots.sh cmake --build "build/$preset" --parallel "$jobs" ${1:+--target "$@"}
 
 [[ $preset == release ]] || exit 0
 mkdir -p bin
