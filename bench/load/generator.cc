@@ -1,10 +1,12 @@
 #include "bench/load/generator.h"
 
+#include <poll.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <string>
 #include <vector>
 
@@ -165,9 +167,15 @@ class Generator {
 
   void Poll(nanoseconds timeout) {
     const auto left = std::max(nanoseconds(0), timeout);
-    const timespec wait{.tv_sec = left.count() / 1'000'000'000, .tv_nsec = left.count() % 1'000'000'000};
+    // epoll_wait counts whole milliseconds. So ppoll does the waiting if less than one is left.
+    const auto whole = std::chrono::floor<std::chrono::milliseconds>(left);
+    if (whole.count() == 0 && left.count() > 0) {
+      pollfd any_event{.fd = epoll_, .events = POLLIN, .revents = 0};
+      const timespec rest{.tv_sec = 0, .tv_nsec = left.count()};
+      ppoll(&any_event, 1, &rest, nullptr);
+    }
     epoll_event events[256];
-    const int ready = epoll_pwait2(epoll_, events, 256, &wait, nullptr);
+    const int ready = epoll_wait(epoll_, events, 256, static_cast<int>(std::min<int64_t>(whole.count(), INT_MAX)));
     for (int i = 0; i < ready; ++i) {
       Connection& one = *static_cast<Connection*>(events[i].data.ptr);
       if (one.connecting) {

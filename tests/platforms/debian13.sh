@@ -13,11 +13,14 @@ as_newcomer() {
   if dpkg-query --show 'libgrpc*' 2>/dev/null; then echo 'make scenario has installed gRPC.' >&2; exit 1; fi
 
   set -m
-  make cluster HOST=127.0.0.13 > >(tee cluster.log) &
-  until grep -qs 'The cluster is ready' cluster.log; do kill -0 $!; sleep 1; done
-  curl --fail -X PUT 127.0.0.13:8001/keys/hello -d '{"value":"world"}'
-  curl --fail 127.0.0.13:8003/keys/hello | grep world
-  kill -INT -- -$!
+  touch cluster.log
+  make cluster HOST=127.0.0.13 >cluster.log 2>&1 &
+  local cluster=$!
+  tail --follow --pid $cluster cluster.log &
+  until grep -qs 'The cluster is ready' cluster.log; do kill -0 $cluster; sleep 1; done
+  curl --silent --show-error --fail -X PUT 127.0.0.13:8001/keys/hello -d '{"value":"world"}'
+  curl --silent --show-error --fail 127.0.0.13:8003/keys/hello | grep world
+  kill -- -$cluster
   until grep -qs 'The cluster has stopped' cluster.log; do sleep 1; done
 
   make test
