@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "transport/grpc_limits.h"
+#include "transport/grpc_versions.h"
 
 namespace raftly {
 namespace {
@@ -45,6 +46,7 @@ grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, static_cast<int>(keepalive.silence.count()));
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, static_cast<int>(keepalive.timeout.count()));
+  arguments.SetInt(kPingTimeoutMsArgument, static_cast<int>(keepalive.timeout.count()));
   // Connect directly even if the variable http_proxy is set.
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   // Give each gRPC channel its own TCP connection. By default, channels to the same address may share one.

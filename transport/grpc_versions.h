@@ -13,6 +13,10 @@ class TlsServerCredentialsOptions;
 
 namespace raftly {
 
+// Newer versions wait a minute for the answer to a ping, whatever the keepalive timeout is, unless this channel
+// argument is set too. Older ones ignore it.
+inline constexpr char kPingTimeoutMsArgument[] = "grpc.http2.ping_timeout_ms";
+
 using CertificateProvider = std::shared_ptr<grpc::experimental::CertificateProviderInterface>;
 
 // Return options that take our certificate and the trusted authorities from `provider`, and follow its changes.

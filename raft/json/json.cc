@@ -43,9 +43,11 @@ std::string_view WithoutZeroFraction(std::string_view number) {
 // Extracts the reason, such as "unexpected end of input", from a JSON parser's error message. Leaves out the input that
 // the message quotes, which may be secret or invalid.
 std::string ReasonIn(std::string_view message) {
+  if (message.starts_with("[json.exception.out_of_range")) return "a number is too large";
   message = message.substr(0, message.find("; last read"));
   const size_t begin = message.rfind(" - ");
-  return std::string(begin == message.npos ? "a number is too large" : message.substr(begin + 3));
+  // Newer versions of the parser give no reason in this form for an empty text.
+  return std::string(begin == message.npos ? "unexpected end of input" : message.substr(begin + 3));
 }
 
 // Says which fields an object may have instead of the field `unknown`.
