@@ -85,7 +85,7 @@ void SendTheBeginning(DrivenNode& d) {
 TEST(LostDataDirectory, AnOldConfigurationDoesNotMakeANewDirectoryAVoter) {
   auto d = Follower({.self = "d", .servers = 1, .joins = true});
   ASSERT_NO_FATAL_FAILURE(SendTheBeginning(d));
-  EXPECT_EQ(d.core().role(), Role::kFollower);
+  ASSERT_EQ(d.core().role(), Role::kFollower);
   EXPECT_EQ(d.core().term(), Term{1});
   const auto whole =
       d.Ask(Append({.term = 2, .leader = "a", .prev = "1:3", .entries = "1:4=a/d 1:5=a 1:6=a+d", .commit = 6}));
