@@ -320,7 +320,7 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
   using Verdict = Attempt::Verdict;
   auto client = Acquire(index);
   const Clock::duration connect = std::min<Clock::duration>(timeout, ConnectTimeout());
-  client->set_connection_timeout(std::chrono::ceil<std::chrono::microseconds>(connect));
+  SetConnectTimeout(*client, std::chrono::ceil<std::chrono::microseconds>(connect));
   client->set_read_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
   client->set_write_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
   auto result = SendOnce(*client, ToHttplib(request, Clock::now() + timeout));
@@ -367,7 +367,7 @@ std::unique_ptr<httplib::Client> Endpoints::Connect(size_t index) const {
   auto created = NewHttpClient(endpoint.address, endpoint.tls ? &trust_ : nullptr);
   // No error check is needed: NewHttpClient() fails only on invalid certificates, and `trust_` was already validated.
   auto client = *std::move(created);
-  client->set_connection_timeout(std::chrono::ceil<std::chrono::microseconds>(ConnectTimeout()));
+  SetConnectTimeout(*client, std::chrono::ceil<std::chrono::microseconds>(ConnectTimeout()));
   client->set_keep_alive(true);
   client->set_tcp_nodelay(true);
   SendPathsAsTheyAre(*client);

@@ -1,9 +1,10 @@
-// Everything that differs between the versions of cpp-httplib, from 0.11 on. The functions are templates only so that
+// Everything that differs between the versions of cpp-httplib, from 0.11 on. Most functions are templates only so that
 // the compiler can choose a branch.
 #pragma once
 
 #include <httplib.h>
 
+#include <chrono>
 #include <memory>
 #include <string>
 #include <utility>
@@ -17,6 +18,16 @@ void SendPathsAsTheyAre(auto& client) {
   } else {
     client.set_url_encode(false);
   }
+}
+
+// Sets the timeout for connecting, in a way that also works after a fork.
+inline void SetConnectTimeout(httplib::Client& client, std::chrono::microseconds timeout) {
+#ifdef CPPHTTPLIB_USE_NON_BLOCKING_GETADDRINFO
+  // Given whole seconds, httplib would resolve names with getaddrinfo_a, whose threads are missing in a child process.
+  client.set_connection_timeout(/*sec=*/0, /*usec=*/timeout.count());
+#else
+  client.set_connection_timeout(timeout);
+#endif
 }
 
 // The callback that a request calls while its response arrives. It can cancel the request.

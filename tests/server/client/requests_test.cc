@@ -88,7 +88,9 @@ TEST_F(Requests, ListReturnsPageOfKeys) {
                       R"({"keys":[{"key":"a","value":"1","version":3},{"key":"b","version":4}],"next":"b","index":9})"))
           .List({.prefix = "p/", .after = "a b", .limit = 2});
   ASSERT_TRUE(page.ok()) << page.status();
-  EXPECT_EQ(asked().line, "GET /keys?limit=2&prefix=p%2F&after=a%20b HTTP/1.1");
+  // Newer versions of cpp-httplib encode the query again, in another but equivalent way.
+  EXPECT_THAT(asked().line, ::testing::AnyOf("GET /keys?limit=2&prefix=p%2F&after=a%20b HTTP/1.1",
+                                             "GET /keys?limit=2&prefix=p/&after=a+b HTTP/1.1"));
   ASSERT_EQ(page->keys.size(), 2U);
   EXPECT_EQ(page->keys[0].value, "1");
   EXPECT_EQ(page->keys[1].key, "b");

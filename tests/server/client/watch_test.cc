@@ -72,7 +72,8 @@ TEST_F(Watching, ReportsPutsAndDeletes) {
                                               "id: 5\ndata: {\"op\":\"delete\",\"key\":\"b\",\"version\":5}\n\n")});
   EXPECT_EQ(Watch({server.address()}, 2, {.prefix = "p/", .from = 4}), absl::OkStatus());
   EXPECT_THAT(received_, ElementsAre("4 put a=v", "5 delete b="));
-  EXPECT_EQ(server.requests()[0].line, "GET /api/watch?prefix=p%2F&from=4 HTTP/1.1");
+  EXPECT_THAT(server.requests()[0].line, ::testing::AnyOf("GET /api/watch?prefix=p%2F&from=4 HTTP/1.1",
+                                                          "GET /api/watch?prefix=p/&from=4 HTTP/1.1"));
   EXPECT_EQ(server.requests()[0].Header("last-event-id"), "");
 }
 
