@@ -21,6 +21,7 @@
 #include "raft/storage/identity.h"
 #include "server/client/endpoints.h"
 #include "server/http/http_client.h"
+#include "server/http/sigpipe_blocker.h"
 
 namespace raftly {
 namespace {
@@ -132,6 +133,7 @@ class Download {
     if (bytes_ > 0 && !decoder_.has_header()) status_ = Restart();
     if (!status_.ok()) return status_;
     const uint64_t resumed_at = bytes_;
+    const SigpipeBlocker no_sigpipe;
     const auto connection = endpoints.Connect(index);
     connection->set_read_timeout(kAnswerSeconds);
     FrozenServerCheck check(*connection, endpoints.Connect(index));

@@ -15,6 +15,7 @@
 #include "server/http/connect_error.h"
 #include "server/http/http_client.h"
 #include "server/http/httplib_versions.h"
+#include "server/http/sigpipe_blocker.h"
 
 namespace raftly::client {
 namespace {
@@ -318,6 +319,7 @@ void Endpoints::ReportFailure(size_t index, Clock::duration backoff) {
 
 Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, Clock::duration timeout) {
   using Verdict = Attempt::Verdict;
+  const SigpipeBlocker no_sigpipe;
   auto client = Acquire(index);
   const Clock::duration connect = std::min<Clock::duration>(timeout, ConnectTimeout());
   SetConnectTimeout(*client, std::chrono::ceil<std::chrono::microseconds>(connect));

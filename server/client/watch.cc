@@ -14,6 +14,7 @@
 #include "server/client/responses.h"
 #include "server/client/sse_parser.h"
 #include "server/http/http_client.h"
+#include "server/http/sigpipe_blocker.h"
 #include "server/http/url.h"
 
 namespace raftly::client {
@@ -49,8 +50,11 @@ class Stream {
       retry_after_ = RetryAfter(response);
       return !stop.stop_requested();
     };
+    std::optional<SigpipeBlocker> no_sigpipe(std::in_place);
     const auto on_data = [&](const char* data, size_t size) {
+      no_sigpipe.reset();  // `on_change_` is the program's own code
       const bool more = !stop.stop_requested() && Take({data, size});
+      no_sigpipe.emplace();
       if (!origin_.inherited()) return more;
       // `on_change_` has forked, and this is the child. It would take changes away from the parent, so it reconnects.
       DetachSocket(client.socket());

@@ -46,11 +46,11 @@ TEST(BenchTable, MarksFewSamplesAndMissingLimit) {
 TEST(BenchTable, ProgramPrintsTheTableOnlyWithItsFlag) {
   const std::string program = RAFTLY_BIN_DIR "/raftly-bench";
   const std::string filter = "--benchmark_filter=Recovery/entries:10000/";
-  const test::RunResult table = test::RunToEnd({program, "--table", filter, "--benchmark_min_time=0.01"});
+  const test::RunResult table = test::RunToEnd({program, "--table", filter});
   EXPECT_THAT(table.out,
               ::testing::ContainsRegex("^operation +median +p99 +limit +ratio\nWAL: open[^\n]* [0-9.]+\n\nlimit:"));
   EXPECT_EQ(table.err, "");
-  const test::RunResult plain = test::RunToEnd({program, filter, "--benchmark_min_time=0.01"});
+  const test::RunResult plain = test::RunToEnd({program, filter});
   EXPECT_THAT(plain.out, AllOf(HasSubstr("Iterations"), Not(HasSubstr("operation"))));
 }
 

@@ -5,6 +5,7 @@
 
 #include "tests/cluster/test_cluster.h"
 #include "tests/server/http/raw_client.h"
+#include "tests/support/process.h"
 
 namespace raftly::test {
 namespace {
@@ -64,7 +65,9 @@ TEST_F(Api, StaticFilesAreCompressedIfClientAcceptsGzip) {
   EXPECT_EQ(plain.Header("content-encoding"), "");
   EXPECT_EQ(plain.Header("vary"), "Accept-Encoding");
   EXPECT_LT(std::stoul(compressed.Header("content-length")), plain.body.size() / 2);
-  EXPECT_TRUE(compressed.body == plain.body) << "the client must decompress the same file";
+  const std::string url = "127.0.0.1:" + std::to_string(cluster().http_port(1)) + "/api/openapi.yaml";
+  const RunResult curl = RunToEnd({"/usr/bin/env", "curl", "--silent", "--noproxy", "*", "--compressed", url});
+  EXPECT_TRUE(curl.out == plain.body) << "the client must decompress the same file";
 }
 
 TEST_F(Api, BackupsAnnounceTheirEndAndAreRateLimited) {

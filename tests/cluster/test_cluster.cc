@@ -15,6 +15,7 @@
 #include <random>
 
 #include "server/http/httplib_versions.h"
+#include "server/http/sigpipe_blocker.h"
 
 namespace raftly::test {
 namespace {
@@ -66,6 +67,8 @@ Answer Ask(int port, const std::string& method, const std::string& path, const s
   httplib::Client client(scheme + access.host + ":" + std::to_string(port), access.certificate, access.key);
   if (!access.ca_certificates.empty()) client.set_ca_cert_path(access.ca_certificates.c_str());
   client.set_tcp_nodelay(true);
+  client.set_decompress(!headers.contains("Accept-Encoding"));  // some builds of httplib lack gzip
+  const SigpipeBlocker no_sigpipe;
   SendPathsAsTheyAre(client);
   client.set_connection_timeout(timeout);
   client.set_read_timeout(timeout);
