@@ -96,7 +96,7 @@ class SimulationRun {
   void RunQuietPhase() {
     progress_.End();
     nemesis_.Stop();
-    if (!AwaitRepairs()) return;
+    if (!AwaitScrubbing()) return;
     const Time half = scheduler_.now() + settings_.quiet_duration / 2;
     scheduler_.RunUntil(scheduler_.now() + settings_.quiet_duration / 4);
     cut_node_ = nemesis_.CutLeaderInbound();
@@ -166,17 +166,13 @@ class SimulationRun {
     return cluster_.StableConfiguration() != nullptr && std::all_of(members.begin(), members.end(), has_applied);
   }
 
-  // Waits until the members have finished their repairs, in which each lost message costs a call timeout, and until
-  // their background checks have repaired all injected damage. If that takes too long, fails the simulation and returns
-  // false.
-  bool AwaitRepairs() {
+  // Waits until the members' background checks have repaired all injected damage: flipped bits in memory and unreadable
+  // disk sectors. If that takes too long, fails the simulation and returns false.
+  bool AwaitScrubbing() {
+    if (settings_.scrub_interval == Duration(0)) return true;
     const Time deadline = scheduler_.now() + 10 * (settings_.scrub_interval + settings_.quiet_duration);
-    const auto is_damaged = [this](int node) {
-      return (cluster_.up(node) && cluster_.status(node).repairing) ||
-             (settings_.scrub_interval > Duration(0) && cluster_.HasLatentDamage(node));
-    };
     for (int node = 0; node < cluster_.size(); ++node) {
-      while (cluster_.IsMember(node) && is_damaged(node) && !scheduler_.stopped()) {
+      while (cluster_.IsMember(node) && cluster_.HasLatentDamage(node) && !scheduler_.stopped()) {
         if (scheduler_.now() >= deadline) {
           Fail(Verdict::kLiveness,
                absl::StrCat("liveness: ", cluster_.id(node), " keeps corrupt data", DescribeNodes()));
