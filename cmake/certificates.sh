@@ -17,7 +17,9 @@ cd "$directory"
 key() { openssl ecparam -name prime256v1 -genkey -noout -out "$1"; }
 if [[ ! -e ca.crt ]]; then
   key ca.key
-  openssl req -x509 -new -key ca.key -sha256 -days 3650 -subj '/CN=raftly authority' -out incomplete
+  # From version 3.13 on, Python accepts only an authority that states its key usage.
+  openssl req -x509 -new -key ca.key -sha256 -days 3650 -subj '/CN=raftly authority' -out incomplete \
+    -addext keyUsage=critical,keyCertSign
   mv incomplete ca.crt
 fi
 for node in "$@"; do

@@ -1,8 +1,8 @@
 # Prints the blocks that parse_help.awk has found as sections of a man page.
 
 function escaped(words) {
-  gsub(/\\/, "\\\\e", words)
-  gsub(/-/, "\\\\-", words)
+  gsub(/\\/, "\\e", words)
+  gsub(/-/, "\\-", words)
   return "\\&" words
 }
 

@@ -60,6 +60,7 @@ Authority::Authority(const std::string& name, long valid_until, const Authority*
   const Keys& signer = parent != nullptr ? *parent->keys_ : *keys_;
   X509_set_issuer_name(own, X509_get_subject_name(signer.certificate.get()));
   Extend(own, own, NID_basic_constraints, "critical,CA:TRUE");
+  Extend(own, own, NID_key_usage, "critical,keyCertSign");
   Extend(own, own, NID_subject_key_identifier, "hash");
   X509_sign(own, signer.key.get(), EVP_sha256());
   certificate_ = Pem([&](BIO* out) { return PEM_write_bio_X509(out, own); });
@@ -79,6 +80,7 @@ Signed Authority::Sign(const Options& options) const {
   const Certificate certificate = Blank(options.common_name, key.get(), options.valid_from, options.valid_until);
   X509_set_issuer_name(certificate.get(), X509_get_subject_name(keys_->certificate.get()));
   Extend(certificate.get(), keys_->certificate.get(), NID_basic_constraints, "critical,CA:FALSE");
+  Extend(certificate.get(), keys_->certificate.get(), NID_authority_key_identifier, "keyid");
   if (!options.names.empty()) {
     Extend(certificate.get(), keys_->certificate.get(), NID_subject_alt_name, options.names);
   }
