@@ -16,7 +16,6 @@
 #ifdef __APPLE__
 #include <mach-o/dyld.h>
 #include <netinet/tcp.h>
-#include <netinet/tcp_fsm.h>
 #include <pthread/qos.h>
 #else
 #include <linux/tcp.h>
@@ -55,10 +54,11 @@ void SetAcknowledgementTimeout(int fd, std::chrono::milliseconds timeout) {
 }
 
 TcpStatus TcpStatusOf(int fd) {
+  constexpr int kEstablished = 4;  // TCPS_ESTABLISHED
   tcp_connection_info info{};
   socklen_t size = sizeof info;
   getsockopt(fd, IPPROTO_TCP, TCP_CONNECTION_INFO, &info, &size);
-  return {.established = info.tcpi_state == TCPS_ESTABLISHED, .bytes_received = info.tcpi_rxbytes};
+  return {.established = info.tcpi_state == kEstablished, .bytes_received = info.tcpi_rxbytes};
 }
 
 void NameThisThread(const std::string& name) { pthread_setname_np(name.substr(0, kMaxThreadNameLength).c_str()); }

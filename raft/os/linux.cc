@@ -1,4 +1,6 @@
 // The variants that only Linux offers. They are faster than those in portable.cc, or keep secrets off the disk.
+#ifdef __linux__
+
 #include <fcntl.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
@@ -117,3 +119,5 @@ std::unique_ptr<SocketWatcher> SocketWatcher::Create(const Wakeup& wakeup) {
 }
 
 }  // namespace raftly::os
+
+#endif

@@ -27,8 +27,8 @@ std::string Numeric(const std::string& host) {
 bool IsWildcardAddress(const std::string& host) { return host.empty() || host == "0.0.0.0" || host == "::"; }
 
 std::string MachineName() {
-  char name[HOST_NAME_MAX + 1] = {};
-  return gethostname(name, HOST_NAME_MAX) == 0 ? name : "";
+  char name[_POSIX_HOST_NAME_MAX + 1] = {};
+  return gethostname(name, _POSIX_HOST_NAME_MAX) == 0 ? name : "";
 }
 
 std::set<std::string> InterfaceAddresses() {

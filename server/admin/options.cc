@@ -417,8 +417,8 @@ std::vector<std::string> DefaultAllowedHosts(const Options& options) {
   std::vector<std::string> names = {"localhost"};
   if (!options.http.host.empty()) names.push_back(options.http.host);
   for (const auto& [id, address] : options.http_peers) names.push_back(address.host);
-  char machine[HOST_NAME_MAX + 1] = {};
-  if (gethostname(machine, HOST_NAME_MAX) != 0 || machine[0] == '\0') return names;
+  char machine[_POSIX_HOST_NAME_MAX + 1] = {};
+  if (gethostname(machine, _POSIX_HOST_NAME_MAX) != 0 || machine[0] == '\0') return names;
   const std::string name = machine;
   names.push_back(name);
   names.push_back(name.substr(0, name.find('.')));

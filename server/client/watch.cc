@@ -14,6 +14,7 @@
 #include "server/client/responses.h"
 #include "server/client/sse_parser.h"
 #include "server/http/http_client.h"
+#include "server/http/httplib_versions.h"
 #include "server/http/sigpipe_blocker.h"
 #include "server/http/url.h"
 
@@ -137,8 +138,8 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
   while (const auto index = endpoints_->Next(give_up, stop)) {
     const auto connection = endpoints_->Connect(*index);
     const Clock::duration timeout = endpoints_->AttemptTimeout(give_up);
-    connection->set_connection_timeout(
-        std::chrono::ceil<std::chrono::microseconds>(std::min(timeout, endpoints_->ConnectTimeout())));
+    SetConnectTimeout(*connection,
+                      std::chrono::ceil<std::chrono::microseconds>(std::min(timeout, endpoints_->ConnectTimeout())));
     Stream stream(last_id, on_change);
     absl::Status end = stream.Run(*connection, target, timeout, stop);
     if (!absl::IsUnavailable(end) && !absl::IsOutOfRange(end)) return end;

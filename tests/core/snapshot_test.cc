@@ -222,9 +222,9 @@ TEST(InstallSnapshot, ANewerSnapshotDoesNotReplaceATransferThatMakesProgress) {
   auto a = Compacted();
   FindEmpty(a, "b");
   a.TakeSnapshot(10, 10);
-  ASSERT_EQ(a.log(), "1:9 2:10") << "b will need these entries";
+  EXPECT_EQ(a.log(), "1:9 2:10") << "b will need these entries";
   AnswerChunks(a, "b", Stored(2, 40));
-  EXPECT_EQ(ChunksTo(a, "b").back().last_included, PositionOf("1:8"));
+  ASSERT_EQ(ChunksTo(a, "b").back().last_included, PositionOf("1:8"));
   AnswerChunks(a, "b", Installed(2));
   EXPECT_EQ(Text(AppendIn(a.TakeCallsTo("b").back()).entries), "1:9 2:10");
 }
