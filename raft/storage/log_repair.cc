@@ -228,8 +228,13 @@ absl::StatusOr<wal::LogEnd> LogRepair::Write(const std::string& path, const wal:
   wal::EntryOffsetIndex entry_offsets;
   const Entries& entries = repaired_.entries;
   const auto write = [&](absl::Span<const Entry> batch) -> absl::Status {
-    if (absl::Status status = log.Reserve(Wal::MaxEncodedSize(std::nullopt, batch)); !status.ok()) return status;
-    if (absl::Status status = log.Append(std::nullopt, batch, entry_offsets); !status.ok()) return status;
+    const uint64_t bytes = Wal::MaxEncodedSize(std::nullopt, batch) + batch.size() * wal::kMarkerRecordBytes;
+    if (absl::Status status = log.Reserve(bytes); !status.ok()) return status;
+    for (const Entry& entry : batch) {
+      // Without markers between the entries, two damaged places would hide all the entries between them.
+      if (&entry != &batch.front()) log.AddMarker();
+      if (absl::Status status = log.Append(std::nullopt, {&entry, 1}, entry_offsets); !status.ok()) return status;
+    }
     return log.Sync();
   };
   absl::Status begun = log.Reserve(wal::kSegmentRecordBytes + Wal::MaxEncodedSize(hard_state, {}));

@@ -105,9 +105,11 @@ absl::Status SegmentWriter::CheckSizes(const std::optional<HardState>& hard_stat
 
 absl::Status SegmentWriter::BeginBatch() {
   if (absl::Status status = WriteFirstMarker(); !status.ok()) return status;
-  AppendMarker(buffer_, {.offset = end_, .synced_to = durable_});
+  AddMarker();
   return absl::OkStatus();
 }
+
+void SegmentWriter::AddMarker() { AppendMarker(buffer_, {.offset = end_ + buffer_.size(), .synced_to = durable_}); }
 
 absl::Status SegmentWriter::Sync() {
   if (!status_.ok()) return status_;

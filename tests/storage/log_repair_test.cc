@@ -283,6 +283,22 @@ TEST_F(LogRepairTest, LastBatchOfASegmentIsSalvagedAfterItsBeginningIsDestroyed)
   }
 }
 
+TEST_F(LogRepairTest, EntriesBetweenTwoDamagedPlacesOfARepairedLogAreSalvaged) {
+  WriteSix();
+  CorruptEntry(2);
+  auto repair = Repair();
+  ASSERT_TRUE((Peer{six_}.HelpToTheEnd(*repair).ok()));
+  ASSERT_TRUE(repair->Finish().ok());
+  Open(files_, WithEnd());
+  const std::string path = wal::SegmentPath(kDirectory, {1});
+  std::string bytes = files_.Contents(path);
+  for (const Entry& entry : {six_[1], six_[4]}) bytes.replace(bytes.find(Record(entry)), 8, 8, '?');
+  files_.Put(path, bytes);
+
+  const Entries between{six_[2], six_[3]};
+  EXPECT_THAT(Repair()->fragments(), ::testing::Contains(::testing::Field(&LogFragment::entries, between)));
+}
+
 TEST_F(LogRepairTest, RecordInsideACorruptCommandIsNotSalvaged) {
   const Entry outer = E(2, 2, Record(E(2, 2, "inner")));
   ASSERT_TRUE(Store(*Open(files_, WithEnd()).log, Vote(2, "a"), {six_[0], outer, six_[2]}).ok());
