@@ -7,7 +7,7 @@ option(RAFTLY_BUILD_PROGRAMS "Build the lab, the simulator and the scenarios" ${
 cmake_dependent_option(RAFTLY_BUILD_SERVER "Also build the server and its client, which need gRPC" ON
                        RAFTLY_BUILD_PROGRAMS OFF)
 cmake_dependent_option(RAFTLY_BUILD_TESTS "Build the tests and the benchmarks" OFF RAFTLY_BUILD_SERVER OFF)
-option(RAFTLY_PORTABLE "Use the POSIX variants of raft/os, as on macOS, instead of those for Linux" OFF)
+option(RAFTLY_PORTABLE "Use the POSIX variants of base/os, as on macOS, instead of those for Linux" OFF)
 
 include(cmake/options.cmake)
 include(cmake/dependencies.cmake)
@@ -18,18 +18,18 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   set_directory_properties(PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
-# The folders are listed from the lowest architectural layer to the highest (see raft/README.md).
+# The folders are listed from the lowest layer to the highest (see docs/architecture.md).
+add_subdirectory(base)
 add_subdirectory(raft)
 add_subdirectory(transport)
 add_subdirectory(server)
 if("simulator" IN_LIST RAFTLY_COMPONENTS)
   add_subdirectory(chaos)
-  add_subdirectory(lab)
-  add_subdirectory(simulator)
 endif()
 include(cmake/library.cmake)
 
 if(RAFTLY_BUILD_PROGRAMS)
+  add_subdirectory(lab)
   add_subdirectory(scenarios)
 endif()
 if(RAFTLY_BUILD_SERVER)

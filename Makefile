@@ -68,32 +68,32 @@ help:
 	@echo 'make clean             delete build/ and bin/, but not data/'
 
 # `$(BUILD) PROGRAM...` builds the given programs. Without arguments, it builds everything.
-BUILD := cmake/build.sh release $(JOBS)
+BUILD := tools/build.sh release $(JOBS)
 
 deps:
-	@cmake/deps.sh server test
+	@tools/deps.sh server test
 
 build:
 	@$(BUILD)
 
 test:
-	@cmake/test.sh release $(JOBS)
+	@tools/test.sh release $(JOBS)
 
 test-short:
-	@cmake/test.sh release $(JOBS) --label-exclude slow
+	@tools/test.sh release $(JOBS) --label-exclude slow
 
 test-debug test-asan test-tsan: test-%:
-	@cmake/test.sh $* $(JOBS) $(if $(SHORT),--label-exclude slow)
+	@tools/test.sh $* $(JOBS) $(if $(SHORT),--label-exclude slow)
 
 test-web:
-	@cmake/deps.sh web
+	@tools/deps.sh web
 	@$(BUILD) raftly-server raftly-lab
-	@cmake/web.sh test
+	@tools/web.sh test
 
 test-engine: site
-	@cmake/deps.sh firefox
+	@tools/deps.sh firefox
 	@$(BUILD) raftly-lab raftly-sim
-	@cmake/engine.sh test $(JOBS)
+	@tools/engine.sh test $(JOBS)
 
 # The table omits LatencyPercentiles, which repeats ThreeNodePropose, and CopyOverGrpc, which measures only the machine.
 BENCH_ARGS ?= --table $(if $(FILTER),,--benchmark_filter='-LatencyPercentiles|CopyOverGrpc')
@@ -105,43 +105,43 @@ bench:
 
 load:
 	@$(BUILD) raftly-server raftly-load raftly-trivial-http
-	@cmake/load.sh $(JSON)
+	@bench/scripts/load.sh $(JSON)
 
 context-switches:
 	@$(BUILD) raftly-server raftly-load
-	@bench/context_switches.sh $(or $(CONNECTIONS),1)
+	@bench/scripts/context_switches.sh $(or $(CONNECTIONS),1)
 
 follower-load:
 	@$(BUILD) raftly-server raftly-load
-	@bench/follower_load.sh $(or $(CONNECTIONS),64)
+	@bench/scripts/follower_load.sh $(or $(CONNECTIONS),64)
 
 slow-links:
 	@$(BUILD) raftly-link raftly-load $(if $(BIN),,raftly-server)
-	@bench/slow_links.py $(if $(BIN),--bin '$(BIN)') $(if $(SCALE),--scale $(SCALE)) $(ROWS)
+	@bench/scripts/slow_links.py $(if $(BIN),--bin '$(BIN)') $(if $(SCALE),--scale $(SCALE)) $(ROWS)
 
 failover:
 	@$(BUILD) raftly-server
-	@cmake/failover.sh $(or $(TIMES),30)
+	@bench/scripts/failover.sh $(or $(TIMES),30)
 
 startup:
 	@$(BUILD) raftly-server raftly-load
-	@cmake/startup.sh $(ENTRIES)
+	@bench/scripts/startup.sh $(ENTRIES)
 
 damage:
 	@$(BUILD) raftly-server raftly-client raftly-soak bad_sector
-	@cmake/damage.sh $(or $(MINUTES),10)
+	@bench/scripts/damage.sh $(or $(MINUTES),10)
 
 soak: damage
 	@$(BUILD) raftly-server raftly-soak
-	@cmake/soak.sh $(or $(MINUTES),10)
+	@bench/scripts/soak.sh $(or $(MINUTES),10)
 
 years:
 	@$(BUILD) raftly-server raftly-load raftly-bench
-	@cmake/years.sh $(WRITES) $(MIB)
+	@bench/scripts/years.sh $(WRITES) $(MIB)
 
 cluster:
 	@$(BUILD) raftly-server raftly-client
-	@exec cmake/cluster.sh "$(NODES)" "$(DATA)" "$(HOST)" "$(TLS)"
+	@exec tools/cluster.sh "$(NODES)" "$(DATA)" "$(HOST)" "$(TLS)"
 
 # Without a NAME, or with an unknown one, prints the names of all scenarios.
 scenario:
@@ -159,7 +159,7 @@ scenarios:
 
 lab-speed:
 	@$(BUILD) raftly-lab raftly-sim
-	@bench/lab.sh
+	@bench/scripts/lab.sh
 
 sim:
 	@$(BUILD) raftly-sim
@@ -170,24 +170,24 @@ mutants:
 	@build/release/bin/mutants
 
 conformance:
-	@cmake/deps.sh tla
+	@tools/deps.sh tla
 	@$(BUILD) record_steps raftly-sim
 	@tests/tla/conformance.py --jobs $(JOBS) quick $(if $(UPDATE),--update)
 
 conformance-deep:
-	@cmake/deps.sh tla
+	@tools/deps.sh tla
 	@$(BUILD) record_steps raftly-sim
 	@tests/tla/conformance.py --jobs $(JOBS) deep --minutes $(or $(MINUTES),60)
 
 docker-build docker-up docker-down docker-logs: docker-%:
-	@cmake/docker.sh $*
+	@tools/docker.sh $*
 
 hostile:
 	@$(BUILD) core_test
 	@RAFTLY_FUZZ_MESSAGES=$(MESSAGES) build/release/bin/core_test --gtest_filter='Fuzz.*'
 
 fuzz:
-	@cmake/fuzz.sh $(or $(MINUTES),1) $(JOBS) $(TARGET)
+	@tools/fuzz.sh $(or $(MINUTES),1) $(JOBS) $(TARGET)
 
 install:
 	@$(BUILD) programs library
@@ -205,31 +205,31 @@ release-check:
 	@RELEASE='$(RELEASE)' packaging/release_check.sh $(STEPS)
 
 fmt:
-	@cmake/deps.sh format
+	@tools/deps.sh format
 	@git ls-files --cached --others --exclude-standard '*.h' '*.cc' | xargs -r clang-format-14 -i
 
 web:
-	@cmake/web.sh build
+	@tools/web.sh build
 
 engine:
-	@cmake/deps.sh web
-	@cmake/engine.sh build $(JOBS)
-	@cmake/web.sh build
+	@tools/deps.sh web
+	@tools/engine.sh build $(JOBS)
+	@tools/web.sh build
 
 docs:
-	@cmake/docs.sh
+	@tools/docs.sh
 
 site: docs
-	@cmake/deps.sh web
-	@cmake/web.sh site
+	@tools/deps.sh web
+	@tools/web.sh site
 
 screenshots:
 	@$(BUILD) raftly-server raftly-lab
-	@cmake/web.sh screenshots
+	@tools/web.sh screenshots
 
 lint:
-	@cmake/deps.sh server test lint
-	@cmake/lint.sh $(JOBS)
+	@tools/deps.sh server test lint
+	@tools/lint.sh $(JOBS)
 
 clean:
 	rm -rf build bin

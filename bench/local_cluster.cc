@@ -4,8 +4,8 @@
 #include <future>
 #include <thread>
 
-#include "raft/core/check.h"
-#include "raft/env/clock.h"
+#include "base/check.h"
+#include "base/clock.h"
 
 namespace raftly::bench {
 namespace {

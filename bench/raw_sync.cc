@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <thread>
 
-#include "raft/core/check.h"
-#include "raft/env/clock.h"
-#include "raft/os/os.h"
+#include "base/check.h"
+#include "base/clock.h"
+#include "base/os/os.h"
 
 namespace raftly::bench {
 

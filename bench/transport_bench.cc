@@ -15,13 +15,13 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.h"
+#include "base/clock.h"
+#include "base/mutex.h"
 #include "bench/raw_sync.h"
 #include "bench/samples.h"
-#include "raft/core/check.h"
-#include "raft/env/clock.h"
-#include "raft/env/mutex.h"
 #include "raft/env/posix_files.h"
-#include "transport/grpc_transport.h"
+#include "transport/grpc/grpc_transport.h"
 
 namespace raftly::bench {
 namespace {

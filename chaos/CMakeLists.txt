@@ -1,9 +1,11 @@
-# Test clusters and fault injection, used by scenarios/ and lab/.
+# The simulator. Only kv/ and harness/ know the key-value store, so raftly::simulator does not link them.
+add_subdirectory(env)
+add_subdirectory(checkers)
 add_subdirectory(sim)
-if(NOT RAFTLY_BUILD_PROGRAMS)
-  return()
+add_subdirectory(trace)
+add_subdirectory(story)
+add_subdirectory(runner)
+if(RAFTLY_BUILD_PROGRAMS)
+  add_subdirectory(kv)
+  add_subdirectory(harness)
 endif()
-add_subdirectory(kv)
-
-add_library(raftly_chaos STATIC clients.cc crashable_files.cc guarantees.cc fault_injector.cc sim_harness.cc cluster_harness.cc thread_harness.cc)
-target_link_libraries(raftly_chaos PUBLIC raftly::raft raftly_sim_kv PRIVATE absl::strings Threads::Threads)

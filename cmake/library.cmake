@@ -18,18 +18,20 @@ endfunction()
 
 set(exported_targets "")
 set(exported_headers "")
-raftly_export(core TARGETS raftly_core raftly_options HEADERS raft/core/*.h)
-raftly_export(raft TARGETS raftly_raft raftly_node raftly_storage raftly_env raftly_json raftly_os raftly_transport
-  HEADERS raft/env/*.h raft/os/os.h raft/node/*.h raft/storage/*.h transport/gate.h transport/inmem_transport.h transport/network_*.h
-          transport/open_calls.h)
+raftly_export(core TARGETS raftly_core raftly_options HEADERS base/check.h base/time.h raft/core/*.h)
+raftly_export(raft
+  TARGETS raftly_raft raftly_node raftly_repair raftly_membership raftly_state raftly_storage raftly_env raftly_base
+          raftly_json raftly_os raftly_transport
+  HEADERS base/big_endian.h base/checksum.h base/clock.h base/mutex.h base/os/os.h raft/env/*.h raft/storage/*.h
+          raft/storage/wal/*.h raft/state/*.h raft/membership/*.h raft/repair/*.h raft/node/*.h transport/*.h)
 raftly_export(grpc TARGETS raftly_grpc raftly_listener raftly_proto raftly_proto_grpc raftly_tls
-  HEADERS transport/grpc_acceptor.h transport/grpc_credentials.h transport/grpc_limits.h transport/grpc_resolver.h
-          transport/grpc_transport.h transport/grpc_versions.h transport/peer_probe.h transport/tls_files.h)
+  HEADERS base/net/tls_files.h transport/grpc/grpc_acceptor.h transport/grpc/grpc_credentials.h
+          transport/grpc/grpc_limits.h transport/grpc/grpc_resolver.h transport/grpc/grpc_transport.h
+          transport/grpc/grpc_versions.h transport/grpc/peer_probe.h)
 raftly_export(client TARGETS raftly_client raftly_http_client raftly_url raftly_json raftly_os raftly_tls
   HEADERS server/client/raftly_client.h)
-raftly_export(simulator TARGETS raftly_simulator raftly_story raftly_sim
-  HEADERS simulator/any_application.h simulator/application.h simulator/gtest.h simulator/model.h simulator/operation.h
-          simulator/random.h simulator/runner.h)
+raftly_export(simulator TARGETS raftly_simulator raftly_story raftly_trace raftly_sim raftly_checkers raftly_sim_env
+  HEADERS include/raftly/sim/*.h)
 
 # A project that includes Raftly with add_subdirectory installs only its own files.
 if(NOT PROJECT_IS_TOP_LEVEL)
@@ -40,6 +42,7 @@ list(REMOVE_DUPLICATES exported_targets)
 install(TARGETS ${exported_targets} EXPORT raftly ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}/raftly COMPONENT library)
 foreach(header IN LISTS exported_headers)
   cmake_path(GET header PARENT_PATH folder)
+  string(REGEX REPLACE "^include/raftly/" "" folder ${folder})
   install(FILES ${header} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/raftly/${folder} COMPONENT library)
 endforeach()
 add_custom_target(library)

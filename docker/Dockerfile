@@ -6,8 +6,8 @@ ARG BASE=debian:12-slim
 FROM ${BASE} AS build
 WORKDIR /src
 # Install the packages in a separate layer, which is rebuilt only when deps.sh changes.
-COPY cmake/deps.sh cmake/
-RUN cmake/deps.sh server && rm -rf /var/lib/apt/lists/*
+COPY tools/deps.sh cmake/
+RUN tools/deps.sh server && rm -rf /var/lib/apt/lists/*
 COPY . .
 ARG JOBS=
 # The dashboard comes from the committed folder web/dist, so the build needs no Node.js.

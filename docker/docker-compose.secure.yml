@@ -1,6 +1,6 @@
 # Adds TLS and access tokens to the three nodes of docker-compose.yml:
 #
-#   cmake/certificates.sh docker/tls bin/raftly-server node1 node2 node3    creates certificates and tokens
+#   tools/certificates.sh docker/tls bin/raftly-server node1 node2 node3    creates certificates and tokens
 #   sudo chown -R 10001:10001 docker/tls                                    the nodes run as this user
 #   docker compose -f docker/docker-compose.yml -f docker/docker-compose.secure.yml up
 #

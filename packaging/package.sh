@@ -3,8 +3,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-cmake/deps.sh package
-cmake/build.sh release "$1" programs launcher
+tools/deps.sh package
+tools/build.sh release "$1" programs launcher
 
 # The files in both packages get the time of the last commit, so that equal programs give equal packages.
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || date +%s)

@@ -63,15 +63,15 @@ step_upgrade() {
   rm -rf "$worktree"
   git worktree add --quiet --force --detach "$worktree" "$release"
   trap 'git worktree remove --force build/last-release' EXIT
-  "$worktree/cmake/build.sh" release "$(nproc)" raftly-server
-  cmake/deps.sh server test
-  cmake/build.sh release "$(nproc)" raftly-server raftly-client
+  "$worktree/tools/build.sh" release "$(nproc)" raftly-server
+  tools/deps.sh server test
+  tools/build.sh release "$(nproc)" raftly-server raftly-client
   tests/python.sh tests/compatibility/rolling_upgrade.py "$worktree/bin/raftly-server"
 }
 
 step_openapi() {
-  cmake/venv.sh build/openapi-venv tests/openapi/requirements.txt
-  cmake/build.sh release "$(nproc)" raftly-server
+  tools/venv.sh build/openapi-venv tests/openapi/requirements.txt
+  tools/build.sh release "$(nproc)" raftly-server
   PATH=$PWD/build/openapi-venv/bin:$PATH tests/python.sh tests/openapi/openapi_test.py
 }
 

@@ -1,12 +1,11 @@
 # The Raft library, on which the transport and the server are built.
 add_subdirectory(core)
-if("raft" IN_LIST RAFTLY_COMPONENTS OR "client" IN_LIST RAFTLY_COMPONENTS)
-  add_subdirectory(json)
-  add_subdirectory(os)
-endif()
 if("raft" IN_LIST RAFTLY_COMPONENTS)
   add_subdirectory(env)
   add_subdirectory(storage)
+  add_subdirectory(state)
+  add_subdirectory(membership)
+  add_subdirectory(repair)
   add_subdirectory(node)
 
   add_library(raftly_raft INTERFACE)

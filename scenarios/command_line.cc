@@ -6,8 +6,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "cli/unknown_name.h"
-#include "lab/catalogue.h"
+#include "base/unknown_name.h"
+#include "lab/course/catalogue.h"
 #include "scenarios/scenario.h"
 
 namespace raftly {

@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/clients.h"
-#include "chaos/cluster_harness.h"
-#include "chaos/fault_injector.h"
-#include "chaos/guarantees.h"
+#include "chaos/harness/clients.h"
+#include "chaos/harness/cluster_harness.h"
+#include "chaos/harness/fault_injector.h"
+#include "chaos/kv/guarantees.h"
 
 namespace raftly {
 

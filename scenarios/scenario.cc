@@ -8,10 +8,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "chaos/sim_harness.h"
-#include "chaos/thread_harness.h"
-#include "lab/catalogue.h"
-#include "raft/core/check.h"
+#include "base/check.h"
+#include "chaos/harness/sim_harness.h"
+#include "chaos/harness/thread_harness.h"
+#include "lab/course/catalogue.h"
 #include "raft/core/protections.h"
 
 namespace raftly {
@@ -158,8 +158,7 @@ Report Perform(const Scenario& scenario, const PerformOptions& options) {
 }
 
 const std::vector<Scenario>& Scenarios() {
-  static const auto& scenarios = *new std::vector<Scenario>{SplitBrain(), LeaderIsolation(), TornWrite(),
-                                                            StaleLog(),   AmnesiacVoter(),   SingleServerChange()};
+  static const auto& scenarios = *new std::vector<Scenario>{SplitBrain(), LeaderIsolation(), TornWrite(), StaleLog()};
   return scenarios;
 }
 

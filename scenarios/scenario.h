@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "chaos/cluster_harness.h"
+#include "chaos/harness/cluster_harness.h"
 #include "scenarios/run.h"
 
 namespace raftly {
@@ -55,7 +55,5 @@ Scenario SplitBrain();
 Scenario LeaderIsolation();
 Scenario TornWrite();
 Scenario StaleLog();
-Scenario AmnesiacVoter();
-Scenario SingleServerChange();
 
 }  // namespace raftly

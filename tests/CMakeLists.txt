@@ -5,7 +5,7 @@ add_compile_options($<$<CONFIG:RelWithDebInfo,Release>:-O1>)
 
 # raftly_test(<name> [SLOW] [PORTABLE_TOO] SOURCES … LIBS …) adds a GoogleTest binary, with one ctest entry for all its tests.
 # `make test` counts the individual tests. `make test-short` skips binaries that are marked SLOW.
-# PORTABLE_TOO links the same tests a second time, as <name>_portable, with the variant of raft/os that macOS uses.
+# PORTABLE_TOO links the same tests a second time, as <name>_portable, with the variant of base/os that macOS uses.
 function(raftly_test name)
   cmake_parse_arguments(ARG "SLOW;PORTABLE_TOO" "" "SOURCES;LIBS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
@@ -36,9 +36,7 @@ function(raftly_python_test file)
   set_tests_properties(python_${name} PROPERTIES TIMEOUT 600 ENVIRONMENT "${environment}")
 endfunction()
 
-foreach(folder core env json storage node transport chaos scenarios lab mutations server fuzz style cluster bench
-               compatibility packaging simulator tla)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
-    add_subdirectory(${folder})
-  endif()
+foreach(folder base core env storage node transport server chaos chaos/runner lab scenarios bench cluster compatibility
+               fuzz mutations packaging style tla)
+  add_subdirectory(${folder})
 endforeach()

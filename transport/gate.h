@@ -8,7 +8,7 @@
 
 #include <cstdint>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 
 namespace raftly {
 

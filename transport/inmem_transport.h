@@ -12,8 +12,8 @@
 #include <map>
 #include <memory>
 
+#include "base/mutex.h"
 #include "raft/env/executor.h"
-#include "raft/env/mutex.h"
 #include "raft/env/transport.h"
 #include "transport/open_calls.h"
 

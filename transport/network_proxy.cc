@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 #include "transport/gate.h"
 #include "transport/open_calls.h"
 

@@ -18,9 +18,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/time.h"
+#include "base/mutex.h"
+#include "base/time.h"
 #include "raft/core/types.h"
-#include "raft/env/mutex.h"
 
 namespace raftly {
 

@@ -10,9 +10,9 @@
 #include <set>
 #include <utility>
 
+#include "base/mutex.h"
 #include "raft/core/types.h"
 #include "raft/env/executor.h"
-#include "raft/env/mutex.h"
 #include "raft/env/transport.h"
 #include "transport/gate.h"
 

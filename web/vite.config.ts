@@ -41,7 +41,7 @@ export default defineConfig(({ mode }) => ({
       ...(mode === "lab" && PREACT),
     },
   },
-  // server/api/assets.cc and lab/page.cc recognize the lab's worker and its module by the prefix "engine-".
+  // server/api/assets.cc and lab/cli/page.cc recognize the lab's worker and its module by the prefix "engine-".
   worker: { rollupOptions: { output: { entryFileNames: "assets/engine-[hash].js", hashCharacters: "hex" } } },
   build: {
     // `npm run build` writes the dashboard and then the lab to one directory, so the lab's build must not empty it.
@@ -57,7 +57,7 @@ export default defineConfig(({ mode }) => ({
           return `assets/${mode === "lab" ? "lab" : "dashboard"}-[hash][extname]`;
         },
         hashCharacters: "hex",
-        // lab/page.cc takes the only script with the prefix "lab-" for a saved page, so lazy scripts need another one.
+        // lab/cli/page.cc takes the only script with the prefix "lab-" for a saved page, so lazy scripts need another one.
         chunkFileNames: mode === "lab" ? "assets/page-[name]-[hash].js" : "assets/dashboard-tabs-[hash].js",
       },
     },

@@ -96,7 +96,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install the packages with the command that users are shown
         run: |
-          install=$(cmake/deps.sh --print server test)
+          install=$(tools/deps.sh --print server test)
           sh -exc "$install"
       - run: make test
 
@@ -113,7 +113,7 @@ jobs:
           persist-credentials: false
       - name: Install the packages with the command that users are shown
         run: |
-          install=$(cmake/deps.sh --print server test)
+          install=$(tools/deps.sh --print server test)
           sh -exc "$install"
       - run: make scenario NAME=split-brain-2011
       - run: make sim SEEDS=1-20

@@ -43,7 +43,7 @@ jobs:
           else
             git switch --orphan gh-pages
           fi
-          ../../cmake/pages.sh ../site "$GITHUB_REF_NAME" .
+          ../../tools/pages.sh ../site "$GITHUB_REF_NAME" .
           git add --all
           git commit --quiet --allow-empty --message "Publish $GITHUB_REF_NAME"
           git push origin HEAD:refs/heads/gh-pages

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "raft/env/clock.h"
+#include "base/clock.h"
 
 namespace raftly {
 namespace {

@@ -13,7 +13,7 @@
 #include <thread>
 
 #include "absl/status/statusor.h"
-#include "raft/core/time.h"
+#include "base/time.h"
 
 namespace raftly {
 

@@ -10,11 +10,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "base/json.h"
 #include "bench/load/generator.h"
 #include "bench/load/options.h"
 #include "bench/load/watchers.h"
-#include "raft/json/json.h"
-#include "server/http/http_client.h"
+#include "server/http/client/http_client.h"
 
 namespace raftly::load {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "cli/unknown_name.h"
+#include "base/unknown_name.h"
 
 namespace raftly::load {
 namespace {

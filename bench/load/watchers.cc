@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "bench/load/connection.h"
-#include "server/http/fd_limit.h"
+#include "server/http/engine/fd_limit.h"
 
 namespace raftly::load {
 namespace {

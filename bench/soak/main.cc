@@ -14,8 +14,8 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "base/check.h"
 #include "bench/load/options.h"
-#include "raft/core/check.h"
 #include "server/client/raftly_client.h"
 
 namespace raftly::soak {

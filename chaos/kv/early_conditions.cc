@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "chaos/kv/requests.h"
-#include "server/kv/command.h"
+#include "server/kv/store/command.h"
 
 namespace raftly {
 namespace {

@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "chaos/kv/kv_machine.h"
-#include "server/kv/outcome.h"
+#include "server/kv/store/outcome.h"
 
 namespace raftly {
 

@@ -1,8 +1,8 @@
 #include "chaos/kv/exactly_once_checker.h"
 
 #include "absl/strings/str_cat.h"
-#include "server/kv/command.h"
-#include "simulator/random.h"
+#include "raftly/sim/random.h"
+#include "server/kv/store/command.h"
 
 namespace raftly {
 

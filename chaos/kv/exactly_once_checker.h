@@ -10,11 +10,11 @@
 #include <set>
 #include <string>
 
+#include "chaos/checkers/offset_vector.h"
 #include "chaos/kv/history.h"
 #include "chaos/kv/kv_machine.h"
-#include "chaos/sim/offset_vector.h"
 #include "raft/core/types.h"
-#include "server/kv/outcome.h"
+#include "server/kv/store/outcome.h"
 
 namespace raftly {
 

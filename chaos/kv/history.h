@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "raft/core/time.h"
-#include "server/kv/transaction.h"
+#include "base/time.h"
+#include "server/kv/store/transaction.h"
 
 namespace raftly {
 

@@ -11,7 +11,7 @@
 #include "chaos/kv/requests.h"
 #include "server/kv/cluster_clock.h"
 #include "server/kv/consensus.h"
-#include "server/kv/outcome.h"
+#include "server/kv/store/outcome.h"
 
 namespace raftly {
 namespace {

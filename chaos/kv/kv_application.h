@@ -15,8 +15,8 @@
 #include "chaos/kv/kv_workload.h"
 #include "chaos/kv/lease_checker.h"
 #include "chaos/kv/watch_checker.h"
+#include "raftly/sim/application.h"
 #include "server/kv/cluster_clock.h"
-#include "simulator/application.h"
 
 namespace raftly {
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "chaos/kv/map_model.h"
-#include "simulator/random.h"
+#include "raftly/sim/random.h"
 
 namespace raftly {
 namespace {

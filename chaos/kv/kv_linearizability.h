@@ -3,9 +3,9 @@
 //   const LinearizabilityVerdict verdict = CheckLinearizable(history);
 //   if (verdict.result == Linearizability::kViolated) std::cerr << verdict.explanation;
 //
-// This file connects MapModel to the search that serves all applications (chaos/sim/linearizability_checker.h). The
-// model needs only what clients saw, so it also works for clusters that do not run in the simulator. In the simulator,
-// the search also leaves out the writes that were never committed.
+// This file connects MapModel to the search that serves all applications (chaos/checkers/linearizability_checker.h).
+// The model needs only what clients saw, so it also works for clusters that do not run in the simulator. In the
+// simulator, the search also leaves out the writes that were never committed.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
+#include "chaos/checkers/linearizability_checker.h"
 #include "chaos/kv/history.h"
-#include "chaos/sim/linearizability_checker.h"
-#include "simulator/model.h"
+#include "raftly/sim/model.h"
 
 namespace raftly {
 

@@ -1,6 +1,6 @@
 #include "chaos/kv/kv_machine.h"
 
-#include "simulator/random.h"
+#include "raftly/sim/random.h"
 
 namespace raftly {
 

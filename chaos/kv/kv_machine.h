@@ -11,8 +11,8 @@
 
 #include "raft/core/config.h"
 #include "raft/env/state_machine.h"
-#include "server/kv/command.h"
-#include "server/kv/kv_store.h"
+#include "server/kv/store/command.h"
+#include "server/kv/store/kv_store.h"
 
 namespace raftly {
 
@@ -62,8 +62,8 @@ class KvMachine : public StateMachine {
 // Requires that `machine` is a KvMachine.
 inline const KvMachine& AsKvMachine(const StateMachine& machine) { return static_cast<const KvMachine&>(machine); }
 
-// Shorthands for the encoders in server/kv/command.h. They return an empty string instead of an error, so use them only
-// with keys and values that are known to be valid.
+// Shorthands for the encoders in server/kv/store/command.h. They return an empty string instead of an error, so use
+// them only with keys and values that are known to be valid.
 std::string PutCommand(std::string_view key, std::string_view value, Condition condition = {});
 std::string AppendCommand(std::string_view key, std::string_view word, Condition condition = {});
 

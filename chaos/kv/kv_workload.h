@@ -8,7 +8,7 @@
 #include "chaos/kv/history.h"
 #include "chaos/kv/lease_generator.h"
 #include "chaos/kv/operation_generator.h"
-#include "simulator/application.h"
+#include "raftly/sim/application.h"
 
 namespace raftly {
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "server/kv/lease.h"
+#include "server/kv/store/lease.h"
 
 namespace raftly {
 

@@ -7,7 +7,7 @@
 #include <cstdint>
 
 #include "chaos/kv/history.h"
-#include "simulator/random.h"
+#include "raftly/sim/random.h"
 
 namespace raftly {
 

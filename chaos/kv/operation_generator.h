@@ -10,7 +10,7 @@
 #include <string>
 
 #include "chaos/kv/history.h"
-#include "simulator/random.h"
+#include "raftly/sim/random.h"
 
 namespace raftly {
 

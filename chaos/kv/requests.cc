@@ -4,10 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "base/json.h"
 #include "chaos/kv/kv_machine.h"
-#include "raft/json/json.h"
-#include "server/kv/command.h"
-#include "server/kv/command_text.h"
+#include "server/kv/store/command.h"
+#include "server/kv/store/command_text.h"
 
 namespace raftly {
 namespace {

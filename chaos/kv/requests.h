@@ -8,7 +8,7 @@
 
 #include "absl/status/status.h"
 #include "chaos/kv/history.h"
-#include "server/kv/outcome.h"
+#include "server/kv/store/outcome.h"
 
 namespace raftly {
 

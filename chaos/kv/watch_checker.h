@@ -12,7 +12,7 @@
 
 #include "chaos/kv/kv_machine.h"
 #include "raft/core/types.h"
-#include "server/kv/change_log.h"
+#include "server/kv/store/change_log.h"
 
 namespace raftly {
 

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/check.h"
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/sim_node.h"
-#include "raft/core/check.h"
-#include "raft/storage/directory_report.h"
+#include "raft/repair/directory_report.h"
 
 namespace raftly {
 namespace {

@@ -4,11 +4,11 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/checkers/surviving_data.h"
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/sim_node.h"
-#include "chaos/sim/surviving_data.h"
-#include "raft/storage/segments.h"
-#include "raft/storage/wal_record.h"
+#include "raft/storage/wal/segments.h"
+#include "raft/storage/wal/wal_record.h"
 
 namespace raftly {
 namespace {

@@ -1,7 +1,7 @@
 #include "chaos/sim/membership_change_plan.h"
 
 #include "chaos/sim/settings.h"
-#include "raft/node/membership_steps.h"
+#include "raft/membership/membership_steps.h"
 
 namespace raftly {
 

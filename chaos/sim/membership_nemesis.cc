@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "raft/node/membership_steps.h"
+#include "raft/membership/membership_steps.h"
 
 namespace raftly {
 namespace {

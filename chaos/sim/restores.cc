@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/sim_node.h"
-#include "raft/node/state_loader.h"
+#include "raft/state/state_loader.h"
 #include "raft/storage/snapshot_store.h"
 
 namespace raftly {

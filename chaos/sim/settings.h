@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "chaos/sim/sim_disk.h"
-#include "chaos/sim/sim_scheduler.h"
+#include "chaos/env/sim_disk.h"
+#include "chaos/env/sim_scheduler.h"
 #include "raft/core/config.h"
-#include "raft/node/snapshot_policy.h"
-#include "simulator/application.h"
+#include "raft/state/snapshot_policy.h"
+#include "raftly/sim/application.h"
 
 namespace raftly {
 

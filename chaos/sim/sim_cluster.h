@@ -20,15 +20,15 @@
 #include <string>
 #include <vector>
 
-#include "chaos/sim/safety_checker.h"
+#include "chaos/checkers/safety_checker.h"
+#include "chaos/env/sim_disk.h"
+#include "chaos/env/sim_network.h"
+#include "chaos/env/sim_scheduler.h"
 #include "chaos/sim/settings.h"
-#include "chaos/sim/sim_disk.h"
-#include "chaos/sim/sim_network.h"
 #include "chaos/sim/sim_observer.h"
-#include "chaos/sim/sim_scheduler.h"
 #include "raft/node/node_status.h"
 #include "raft/node/raft_node.h"
-#include "simulator/any_application.h"
+#include "raftly/sim/any_application.h"
 #include "transport/inmem_transport.h"
 #include "transport/network_rules.h"
 

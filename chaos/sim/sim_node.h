@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "chaos/sim/checked_machine.h"
+#include "chaos/checkers/checked_machine.h"
 #include "chaos/sim/sim_cluster.h"
 #include "transport/network_proxy.h"
 

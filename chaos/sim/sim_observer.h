@@ -9,13 +9,13 @@
 #include <variant>
 
 #include "absl/status/statusor.h"
-#include "chaos/sim/sim_disk.h"
+#include "chaos/env/sim_disk.h"
 #include "raft/core/node_event.h"
 #include "raft/core/raft_core.h"
 #include "raft/env/state_machine.h"
-#include "raft/node/observer.h"
-#include "raft/storage/wal.h"
-#include "simulator/operation.h"
+#include "raft/state/observer.h"
+#include "raft/storage/wal/wal.h"
+#include "raftly/sim/operation.h"
 
 namespace raftly {
 

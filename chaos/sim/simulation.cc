@@ -4,13 +4,13 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/sim/checked_machine.h"
-#include "chaos/sim/linearizability_checker.h"
+#include "chaos/checkers/checked_machine.h"
+#include "chaos/checkers/linearizability_checker.h"
+#include "chaos/checkers/safety_checker.h"
+#include "chaos/env/sim_scheduler.h"
 #include "chaos/sim/liveness_checker.h"
 #include "chaos/sim/nemesis.h"
-#include "chaos/sim/safety_checker.h"
 #include "chaos/sim/sim_cluster.h"
-#include "chaos/sim/sim_scheduler.h"
 #include "chaos/sim/workload.h"
 
 namespace raftly {

@@ -14,7 +14,7 @@
 
 #include "chaos/sim/settings.h"
 #include "raft/core/config.h"
-#include "simulator/any_application.h"
+#include "raftly/sim/any_application.h"
 
 namespace raftly {
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <utility>
 
-#include "chaos/sim/operation_text.h"
-#include "raft/node/errors.h"
+#include "chaos/checkers/operation_text.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {

@@ -16,7 +16,7 @@ declare -A pods=()
 scheme=http as=()
 if [[ -n ${TLS:-} ]]; then
   scheme=https tls=$home/tls
-  ../../cmake/certificates.sh "$tls" "$(command -v raftly-server)" raftly-{0..4}
+  ../../tools/certificates.sh "$tls" "$(command -v raftly-server)" raftly-{0..4}
   mapfile -t made < <(raftly-server -new-token pods read,operate)
   echo "${made[0]}" >"$tls/pods.token"
   python3 -c 'import json, sys; t = json.load(open(sys.argv[1])); json.dump(t + [json.loads(sys.argv[2])], open(sys.argv[1], "w"))' \

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "bank.h"
-#include "simulator/application.h"
+#include "raftly/sim/application.h"
 
 namespace bank {
 

@@ -16,7 +16,7 @@
 #include "raft/env/string_state.h"
 #include "raft/env/thread_loop.h"
 #include "raft/node/raft_node.h"
-#include "transport/grpc_transport.h"
+#include "transport/grpc/grpc_transport.h"
 
 namespace {
 

@@ -3,7 +3,7 @@
 #include <bit>
 #include <string>
 
-#include "raft/storage/big_endian.h"
+#include "base/big_endian.h"
 
 namespace raftly::portable {
 namespace {

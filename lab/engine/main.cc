@@ -1,7 +1,7 @@
 // The lab's engine: the commands of raftly-lab that the lab's page runs in a browser (see README.md in this folder).
 #include <optional>
 
-#include "lab/commands.h"
+#include "lab/cli/commands.h"
 
 int main(int argc, char** argv) {
   raftly::ExitWhenMemoryRunsOut();

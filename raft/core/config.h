@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
+#include "base/time.h"
 #include "raft/core/membership.h"
 #include "raft/core/protections.h"
-#include "raft/core/time.h"
 #include "raft/core/types.h"
 
 namespace raftly {

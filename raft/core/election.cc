@@ -2,7 +2,7 @@
 // §4.2.3).
 #include <algorithm>
 
-#include "raft/core/check.h"
+#include "base/check.h"
 #include "raft/core/raft_core.h"
 
 namespace raftly {

@@ -4,7 +4,7 @@
 // immediately (TimeoutNow). The usual election rules apply, so a transfer cannot endanger committed entries.
 #include <utility>
 
-#include "raft/core/check.h"
+#include "base/check.h"
 #include "raft/core/raft_core.h"
 
 namespace raftly {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "raft/core/check.h"
+#include "base/check.h"
 
 namespace raftly {
 

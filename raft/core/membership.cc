@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "raft/core/check.h"
+#include "base/check.h"
 #include "raft/core/raft_core.h"
 
 namespace raftly {

@@ -11,13 +11,13 @@
 #include <variant>
 #include <vector>
 
-#include "raft/core/time.h"
+#include "base/time.h"
 #include "raft/core/types.h"
 
 namespace raftly {
 
 // Lets the receiver of a request check that the request is meant for it and comes from its own cluster. The code in
-// raft/node/node_identity.h fills in and checks this header; RaftCore ignores it.
+// raft/membership/node_identity.h fills in and checks this header; RaftCore ignores it.
 struct MessageHeader {
   // The id of the sender's cluster, or empty if the sender does not know it yet.
   std::string cluster_id;
@@ -28,7 +28,7 @@ struct MessageHeader {
   std::string to_incarnation = {};
   bool wants_peer_info = false;  // asks the receiver to set `peer_info` in its AppendReply or VoteReply
   // Secret keys that prove that the sender is a cluster member. They are needed if the receiver's log does not list the
-  // sender yet (raft/node/admission.h).
+  // sender yet (raft/membership/admission.h).
   std::vector<std::string> admission_keys = {};
   // Identifies the sender's process: a random number that is chosen again after each restart.
   uint64_t start = 0;
@@ -73,9 +73,9 @@ struct VoteReply {
   // that lists the candidate. An older one may date from before the candidate joined.
   Index excluded_at = {};
   // Tells a lagging candidate who the voters are, so that it can accept requests from newly added ones. The candidate
-  // needs this only until it has a committed admission key, the usual proof of membership (raft/node/admission.h).
-  // Set only if the vote is rejected and the candidate is a member. During a membership change, both old and new voters
-  // are listed. Learners are never listed.
+  // needs this only until it has a committed admission key, the usual proof of membership
+  // (raft/membership/admission.h). Set only if the vote is rejected and the candidate is a member. During a membership
+  // change, both old and new voters are listed. Learners are never listed.
   std::set<NodeId> members = {};
   std::optional<PeerInfo> peer_info = {};  // set if the request has MessageHeader::wants_peer_info
   // True if the candidate is a duplicate of a running node and must shut down. The voter has called the candidate's
@@ -197,8 +197,8 @@ struct TimeoutNowReply {
   bool operator==(const TimeoutNowReply&) const = default;
 };
 
-// A node with a corrupt log asks a peer for the entries that it has lost (raft/storage/log_repair.h). This status says
-// whether the peer can supply them. The last requested entry is called the "anchor".
+// A node with a corrupt log asks a peer for the entries that it has lost (raft/storage/wal/log_repair.h). This status
+// says whether the peer can supply them. The last requested entry is called the "anchor".
 enum class AnchorStatus {
   // The peer can help: it has the last requested entry, so all its earlier entries match the requester's log too (Log
   // Matching, §5.3). A peer that is repairing its own log may omit entries at the start of the requested range.
@@ -279,7 +279,7 @@ struct ForwardRequest {
 
 struct ForwardReply {
   // The outcome of one forwarded command. On success, holds the command's log position and the state machine's
-  // response. On failure, holds an error (raft/node/errors.h).
+  // response. On failure, holds an error (raft/state/errors.h).
   struct Result {
     // An absl::StatusCode. 0 (OK) means that the leader has committed and applied the command.
     uint32_t code = 0;

@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "raft/core/time.h"
+#include "base/time.h"
 #include "raft/core/types.h"
 
 namespace raftly {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "raft/core/check.h"
+#include "base/check.h"
 
 namespace raftly {
 namespace {

@@ -29,6 +29,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/time.h"
 #include "raft/core/config.h"
 #include "raft/core/configuration_history.h"
 #include "raft/core/input_output.h"
@@ -41,7 +42,6 @@
 #include "raft/core/read_only.h"
 #include "raft/core/role_state.h"
 #include "raft/core/snapshot_receiver.h"
-#include "raft/core/time.h"
 #include "raft/core/types.h"
 
 namespace raftly {

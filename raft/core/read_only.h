@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "raft/core/time.h"
+#include "base/time.h"
 #include "raft/core/types.h"
 
 namespace raftly {

@@ -3,7 +3,7 @@
 #include <iterator>
 #include <utility>
 
-#include "raft/core/check.h"
+#include "base/check.h"
 #include "raft/core/raft_core.h"
 
 namespace raftly {

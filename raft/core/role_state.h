@@ -5,8 +5,8 @@
 #include <set>
 #include <vector>
 
+#include "base/time.h"
 #include "raft/core/node_event.h"
-#include "raft/core/time.h"
 #include "raft/core/types.h"
 
 namespace raftly {

@@ -1,6 +1,6 @@
 #include "raft/core/types.h"
 
-#include "raft/core/check.h"
+#include "base/check.h"
 #include "raft/core/raft_core.h"
 
 namespace raftly {

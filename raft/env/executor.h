@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/functional/any_invocable.h"
-#include "raft/core/time.h"
+#include "base/time.h"
 
 namespace raftly {
 

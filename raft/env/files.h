@@ -77,7 +77,7 @@ class FileSystem {
   virtual absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) = 0;
   // Describes a file without opening it. Returns PermissionDenied if this process may not read the file.
   // A file system that no other program can change, such as a simulated one, may return Unimplemented. A node then does
-  // not monitor its files (raft/node/storage_monitor.h).
+  // not monitor its files (raft/repair/storage_monitor.h).
   virtual absl::StatusOr<FileInfo> Stat(const std::string& /*path*/) { return absl::UnimplementedError("stat"); }
   // Asks the operating system to forget its cached copy of a file, so that the next read reaches the disk.
   virtual void DropCache(const std::string& /*path*/) {}

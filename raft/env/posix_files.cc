@@ -16,8 +16,8 @@
 
 #include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
-#include "raft/env/descriptor_reserve.h"
-#include "raft/os/os.h"
+#include "base/descriptor_reserve.h"
+#include "base/os/os.h"
 
 namespace raftly {
 namespace {

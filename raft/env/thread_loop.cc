@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "raft/core/check.h"
-#include "raft/env/clock.h"
-#include "raft/env/mutex.h"
-#include "raft/os/os.h"
+#include "base/check.h"
+#include "base/clock.h"
+#include "base/mutex.h"
+#include "base/os/os.h"
 
 namespace raftly {
 namespace {

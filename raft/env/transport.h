@@ -8,8 +8,8 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "base/time.h"
 #include "raft/core/messages.h"
-#include "raft/core/time.h"
 
 namespace raftly {
 

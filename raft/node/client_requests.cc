@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "raft/node/errors.h"
 #include "raft/node/raft_node_impl.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 

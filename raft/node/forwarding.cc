@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/node/errors.h"
 #include "raft/node/raft_node_impl.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {

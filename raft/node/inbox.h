@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 #include "raft/node/raft_node.h"
 
 namespace raftly {

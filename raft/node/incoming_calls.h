@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "raft/core/check.h"
+#include "base/check.h"
 #include "raft/env/transport.h"
 
 namespace raftly {

@@ -1,14 +1,14 @@
 // Keeps the list of cluster members up to date, and carries out membership changes step by step (§6, thesis chapter 4).
-// raft/node/membership_steps.h computes the steps, and the core decides whether each one is allowed.
+// raft/membership/membership_steps.h computes the steps, and the core decides whether each one is allowed.
 #include <algorithm>
 #include <random>
 #include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "raft/node/errors.h"
-#include "raft/node/membership_steps.h"
+#include "raft/membership/membership_steps.h"
 #include "raft/node/raft_node_impl.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {

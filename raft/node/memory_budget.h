@@ -9,7 +9,7 @@
 #include "absl/status/status.h"
 #include "raft/core/membership.h"
 #include "raft/core/types.h"
-#include "raft/node/errors.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 

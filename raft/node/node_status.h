@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "base/time.h"
 #include "raft/core/config.h"
 #include "raft/core/membership.h"
-#include "raft/core/time.h"
 #include "raft/core/types.h"
 #include "raft/storage/members.h"
 

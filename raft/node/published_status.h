@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
-#include "raft/env/mutex.h"
-#include "raft/node/disk_writer.h"
+#include "base/mutex.h"
 #include "raft/node/node_status.h"
+#include "raft/state/disk_writer.h"
 
 namespace raftly {
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <variant>
 
-#include "raft/node/errors.h"
 #include "raft/node/raft_node_impl.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {

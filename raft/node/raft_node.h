@@ -8,7 +8,7 @@
 // RaftNode combines the protocol (raft/core/raft_core.h) with a clock, a disk, a network and a state machine. These
 // come from the caller (Environment), so the same class runs in production, in tests and in the simulator.
 //
-// A node stops if its disk fails, and within a second if its data directory disappears (raft/node/storage_monitor.h).
+// A node stops if its disk fails, and within a second if its data directory disappears (raft/repair/storage_monitor.h).
 // NodeObserver::OnFatal reports both.
 //
 // Threads: every method may be called from any thread, unless its comment says otherwise.
@@ -31,12 +31,13 @@
 #include "raft/core/config.h"
 #include "raft/env/environment.h"
 #include "raft/env/state_machine.h"
-#include "raft/node/admission.h"
-#include "raft/node/node_identity.h"
+#include "raft/membership/admission.h"
+#include "raft/membership/node_identity.h"
 #include "raft/node/node_status.h"
-#include "raft/node/observer.h"
-#include "raft/node/snapshot_policy.h"
-#include "raft/storage/wal.h"
+#include "raft/state/observer.h"
+#include "raft/state/results.h"
+#include "raft/state/snapshot_policy.h"
+#include "raft/storage/wal/wal.h"
 
 namespace raftly {
 
@@ -96,20 +97,6 @@ struct NodeConfig {
   Duration record_progress_every = std::chrono::minutes(1);
 };
 
-// The result of a proposal that was committed and applied.
-struct Applied {
-  LogPosition at;
-  std::string result;  // the return value of StateMachine::Apply
-  // The id of the leader to which this node forwarded the command; empty if it was not forwarded. That leader has
-  // applied the command, but this node may not have done so yet.
-  NodeId by = {};
-};
-
-struct SnapshotInfo {
-  LogPosition last_included;
-  uint64_t bytes = 0;
-};
-
 // Chooses when a node processes a request. kImmediate wakes the node's event loop at once. With kBatched, the request
 // may wait until EndBatch() is called, so that several requests can share one disk sync.
 enum class Batching { kImmediate, kBatched };
@@ -150,7 +137,7 @@ class RaftNode {
   void Stop();
 
   // Proposes `command` for the replicated log. `done` receives the result once the command is committed and applied, or
-  // an error from raft/node/errors.h. The error's code tells whether the command may still take effect.
+  // an error from raft/state/errors.h. The error's code tells whether the command may still take effect.
   //
   // `features` is a bit mask of the optional features that the command uses (see CoreConfig::features). If any cluster
   // member does not support them all, the proposal fails with Unimplemented.
@@ -160,12 +147,12 @@ class RaftNode {
   // contains every write that was acknowledged before this call. The state machine needs its own lock, because the node
   // may apply further entries while `done` reads the state.
   //
-  // Fails with an error of raft/node/errors.h. It is always safe to try again.
+  // Fails with an error of raft/state/errors.h. It is always safe to try again.
   void Read(Time deadline, absl::AnyInvocable<void(absl::Status)> done, Batching batching = Batching::kImmediate);
   // Wakes the node so that it processes the requests queued with Batching::kBatched. Call it at the end of each batch.
   void EndBatch();
-  // Computes the desired members from the current ones (examples: raft/node/membership_steps.h). Runs on the node's
-  // event loop. If the function returns an error, ChangeMembers() fails with that error.
+  // Computes the desired members from the current ones (examples: raft/membership/membership_steps.h). Runs on the
+  // node's event loop. If the function returns an error, ChangeMembers() fails with that error.
   //
   // The function must not create a joint configuration (§6), but may receive one while an earlier change is in
   // progress.
@@ -174,7 +161,7 @@ class RaftNode {
   // and later making it a voter. `done` receives OK once the first step is committed and applied. The leader completes
   // the remaining steps automatically.
   //
-  // Fails with AlreadyExists if another change is in progress. For other errors, see raft/node/errors.h.
+  // Fails with AlreadyExists if another change is in progress. For other errors, see raft/state/errors.h.
   void ChangeMembers(MembersChange change, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done);
   // Lets this node accept vote requests and entries from `members`, even if its log does not list them yet. Each call
   // replaces the previous set. Once this node has caught up, pass an empty set. Otherwise it could keep trusting nodes

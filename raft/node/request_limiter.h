@@ -5,8 +5,8 @@
 #include <cstddef>
 
 #include "absl/status/status.h"
-#include "raft/node/errors.h"
 #include "raft/node/raft_node.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 

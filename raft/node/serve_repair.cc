@@ -1,9 +1,9 @@
-// Sends log entries and snapshots to a peer that repairs its corrupt log or snapshots (raft/node/repair.h).
+// Sends log entries and snapshots to a peer that repairs its corrupt log or snapshots (raft/repair/repair.h).
 #include <algorithm>
 #include <utility>
 
-#include "raft/node/errors.h"
 #include "raft/node/raft_node_impl.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {

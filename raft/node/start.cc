@@ -1,11 +1,11 @@
 // Starts a node: loads the log and the newest snapshot from its data directory. If they are corrupt, first fetches the
-// missing parts from peers (raft/node/repair.h).
+// missing parts from peers (raft/repair/repair.h).
 #include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/node/errors.h"
 #include "raft/node/raft_node_impl.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {

@@ -4,8 +4,8 @@
 #include <charconv>
 
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
-#include "raft/storage/checksum.h"
+#include "base/checksum.h"
+#include "base/json.h"
 
 namespace raftly {
 namespace {

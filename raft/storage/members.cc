@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 
 namespace raftly {
 namespace {

@@ -47,7 +47,7 @@ struct Members {
   // New nodes that will replace a current member with the same id. Each stays in this map until the old member has been
   // removed. Otherwise two nodes with different data could act as the same member.
   std::map<NodeId, Member> joining = {};
-  // Secret keys with which members prove their membership, oldest first (raft/node/admission.h).
+  // Secret keys with which members prove their membership, oldest first (raft/membership/admission.h).
   std::vector<std::string> admission_keys = {};
   // The leader that generated a new admission key for this configuration. Empty if this configuration does not change
   // the key, or introduces the cluster's first key.

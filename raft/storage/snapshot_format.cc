@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/core/check.h"
-#include "raft/storage/big_endian.h"
-#include "raft/storage/checksum.h"
+#include "base/big_endian.h"
+#include "base/check.h"
+#include "base/checksum.h"
 
 namespace raftly {
 namespace {

@@ -8,10 +8,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 #include "server/api/members_api.h"
-#include "server/http/connect_error.h"
-#include "server/http/http_client.h"
+#include "server/http/client/connect_error.h"
+#include "server/http/client/http_client.h"
 
 namespace raftly {
 namespace {

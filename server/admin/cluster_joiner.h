@@ -8,10 +8,10 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "base/net/tls_files.h"
 #include "raft/env/thread_loop.h"
+#include "server/admin/config/options.h"
 #include "server/admin/logging/log.h"
-#include "server/admin/options.h"
-#include "transport/tls_files.h"
 
 namespace raftly {
 

@@ -5,9 +5,9 @@
 #include <chrono>
 
 #include "absl/strings/str_cat.h"
-#include "server/http/connect_error.h"
-#include "server/http/http_client.h"
-#include "server/http/httplib_versions.h"
+#include "server/http/client/connect_error.h"
+#include "server/http/client/http_client.h"
+#include "server/http/client/httplib_versions.h"
 #include "server/http/server_url.h"
 
 namespace raftly {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "transport/tls_files.h"
+#include "base/net/tls_files.h"
 
 namespace raftly {
 

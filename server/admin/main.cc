@@ -19,24 +19,24 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
+#include "base/clock.h"
 #include "raft/env/posix_files.h"
-#include "raft/storage/directory_report.h"
-#include "server/admin/addresses.h"
-#include "server/admin/data_dir_tools.h"
+#include "raft/repair/directory_report.h"
+#include "server/admin/config/memory_size.h"
+#include "server/admin/config/options.h"
 #include "server/admin/exit_status.h"
 #include "server/admin/health_check.h"
 #include "server/admin/logging/log.h"
 #include "server/admin/logging/log_rate_limiter.h"
-#include "server/admin/memory_size.h"
-#include "server/admin/options.h"
+#include "server/admin/offline/addresses.h"
+#include "server/admin/offline/data_dir_tools.h"
+#include "server/admin/offline/restore.h"
 #include "server/admin/randomness.h"
 #include "server/admin/remedy.h"
-#include "server/admin/restore.h"
 #include "server/admin/server.h"
 #include "server/api/access/tokens.h"
-#include "server/http/fd_limit.h"
-#include "transport/grpc_versions.h"
+#include "server/http/engine/fd_limit.h"
+#include "transport/grpc/grpc_versions.h"
 
 namespace raftly {
 namespace {

@@ -9,9 +9,9 @@
 #include "raft/env/environment.h"
 #include "raft/env/files.h"
 #include "raft/env/thread_loop.h"
+#include "server/admin/config/options.h"
 #include "server/admin/logging/log.h"
-#include "server/admin/options.h"
-#include "transport/grpc_transport.h"
+#include "transport/grpc/grpc_transport.h"
 #include "transport/network_proxy.h"
 #include "transport/network_rules.h"
 

@@ -8,11 +8,11 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
-#include "raft/node/errors.h"
-#include "server/admin/memory_size.h"
+#include "base/clock.h"
+#include "base/readable.h"
+#include "raft/state/errors.h"
+#include "server/admin/config/memory_size.h"
 #include "server/api/health/assessment.h"
-#include "server/api/readable.h"
 
 namespace raftly {
 namespace {

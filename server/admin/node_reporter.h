@@ -10,11 +10,11 @@
 #include <optional>
 #include <string>
 
-#include "raft/env/mutex.h"
-#include "raft/node/observer.h"
-#include "server/admin/credentials.h"
+#include "base/mutex.h"
+#include "raft/state/observer.h"
+#include "server/admin/config/credentials.h"
+#include "server/admin/config/options.h"
 #include "server/admin/metrics/process_metrics.h"
-#include "server/admin/options.h"
 #include "server/api/api.h"
 #include "server/kv/kv_replica.h"
 

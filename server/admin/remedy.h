@@ -4,7 +4,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "server/admin/options.h"
+#include "server/admin/config/options.h"
 
 namespace raftly {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "raft/env/clock.h"
-#include "server/admin/addresses.h"
+#include "base/clock.h"
+#include "server/admin/offline/addresses.h"
 #include "server/admin/randomness.h"
 
 namespace raftly {

@@ -1,7 +1,7 @@
 // Translates the flags into the configuration of this node's replica of the key-value store.
 #pragma once
 
-#include "server/admin/options.h"
+#include "server/admin/config/options.h"
 #include "server/kv/kv_replica.h"
 
 namespace raftly {

@@ -4,12 +4,12 @@
 #include <string>
 
 #include "raft/core/types.h"
-#include "server/admin/addresses.h"
+#include "server/admin/config/options.h"
 #include "server/admin/logging/log.h"
 #include "server/admin/logging/node_logger.h"
 #include "server/admin/metrics/metrics.h"
 #include "server/admin/node_environment.h"
-#include "server/admin/options.h"
+#include "server/admin/offline/addresses.h"
 #include "server/api/access/request_filter.h"
 #include "server/api/api.h"
 #include "server/kv/kv_replica.h"

@@ -3,15 +3,15 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
+#include "base/clock.h"
 #include "server/api/assets.h"
 #include "server/api/cluster_api.h"
 #include "server/api/event_api.h"
 #include "server/api/health_api.h"
+#include "server/api/kv/watch_api.h"
 #include "server/api/leader_api.h"
 #include "server/api/log_api.h"
 #include "server/api/status_api.h"
-#include "server/api/watch_api.h"
 
 namespace raftly {
 

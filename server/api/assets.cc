@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "server/http/request_head.h"
+#include "server/http/engine/request_head.h"
 
 namespace raftly {
 namespace {

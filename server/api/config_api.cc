@@ -5,7 +5,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 #include "server/api/cluster/cluster_view.h"
 
 namespace raftly {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "base/mutex.h"
 #include "raft/core/config.h"
-#include "raft/env/mutex.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/http/router.h"
 

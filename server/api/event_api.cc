@@ -8,8 +8,8 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
-#include "raft/json/utf8.h"
+#include "base/clock.h"
+#include "base/utf8.h"
 #include "server/http/response_stream.h"
 #include "server/http/url.h"
 

@@ -1,9 +1,9 @@
 #include "server/api/health_api.h"
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
+#include "base/clock.h"
+#include "base/parse_number.h"
 #include "server/http/url.h"
-#include "server/kv/parse_number.h"
 
 namespace raftly {
 namespace {

@@ -3,13 +3,13 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
-#include "raft/json/utf8.h"
+#include "base/json.h"
+#include "base/parse_number.h"
+#include "base/readable.h"
+#include "base/utf8.h"
 #include "raft/storage/members.h"
-#include "server/api/readable.h"
 #include "server/http/url.h"
-#include "server/kv/command_text.h"
-#include "server/kv/parse_number.h"
+#include "server/kv/store/command_text.h"
 
 namespace raftly {
 namespace {

@@ -7,12 +7,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "raft/env/clock.h"
-#include "raft/json/json.h"
-#include "raft/node/membership_steps.h"
+#include "base/clock.h"
+#include "base/json.h"
+#include "base/json_fields.h"
+#include "raft/membership/membership_steps.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/node_id.h"
-#include "server/api/json_fields.h"
 #include "server/http/address.h"
 #include "server/http/url.h"
 

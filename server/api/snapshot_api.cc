@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
+#include "base/json.h"
+#include "base/parse_number.h"
 #include "raft/storage/snapshot_format.h"
-#include "server/api/kv_request.h"
+#include "server/api/kv/kv_request.h"
 #include "server/http/response_stream.h"
 #include "server/http/url.h"
-#include "server/kv/parse_number.h"
 
 namespace raftly {
 namespace {

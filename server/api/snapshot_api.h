@@ -6,7 +6,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 #include "raft/node/raft_node.h"
 #include "server/http/router.h"
 #include "server/kv/kv_service.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 #include "server/api/cluster/cluster_view.h"
 
 namespace raftly {

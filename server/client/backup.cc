@@ -17,11 +17,11 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
-#include "raft/os/os.h"
+#include "base/os/os.h"
 #include "raft/storage/identity.h"
 #include "server/client/endpoints.h"
-#include "server/http/http_client.h"
-#include "server/http/sigpipe_blocker.h"
+#include "server/http/client/http_client.h"
+#include "server/http/client/sigpipe_blocker.h"
 
 namespace raftly {
 namespace {

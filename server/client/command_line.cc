@@ -14,7 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "cli/unknown_name.h"
+#include "base/unknown_name.h"
 #include "raft/storage/node_id.h"
 #include "server/client/endpoints.h"
 

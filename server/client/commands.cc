@@ -15,14 +15,14 @@
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 #include "server/client/backup.h"
 #include "server/client/endpoints.h"
 #include "server/client/health.h"
 #include "server/client/members.h"
 #include "server/client/raftly_client.h"
 #include "server/client/responses.h"
-#include "server/http/http_client.h"
+#include "server/http/client/http_client.h"
 
 namespace raftly {
 namespace {

@@ -12,10 +12,10 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "server/http/connect_error.h"
-#include "server/http/http_client.h"
-#include "server/http/httplib_versions.h"
-#include "server/http/sigpipe_blocker.h"
+#include "server/http/client/connect_error.h"
+#include "server/http/client/http_client.h"
+#include "server/http/client/httplib_versions.h"
+#include "server/http/client/sigpipe_blocker.h"
 
 namespace raftly::client {
 namespace {

@@ -20,10 +20,10 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
+#include "base/net/tls_files.h"
 #include "server/client/fork.h"
 #include "server/http/address.h"
-#include "transport/tls_files.h"
 
 namespace httplib {
 class Client;

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 
 namespace raftly::client {
 

@@ -9,7 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 #include "server/client/responses.h"
 #include "server/client/table.h"
 

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 #include "server/client/table.h"
 #include "server/http/url.h"
 

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
+#include "base/json.h"
+#include "base/net/tls_files.h"
 #include "server/client/endpoints.h"
 #include "server/client/responses.h"
 #include "server/http/url.h"
-#include "transport/tls_files.h"
 
 namespace raftly::client {
 namespace {

@@ -6,7 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 
 namespace raftly::client {
 namespace {

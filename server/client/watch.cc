@@ -13,9 +13,9 @@
 #include "server/client/raftly_client.h"
 #include "server/client/responses.h"
 #include "server/client/sse_parser.h"
-#include "server/http/http_client.h"
-#include "server/http/httplib_versions.h"
-#include "server/http/sigpipe_blocker.h"
+#include "server/http/client/http_client.h"
+#include "server/http/client/httplib_versions.h"
+#include "server/http/client/sigpipe_blocker.h"
 #include "server/http/url.h"
 
 namespace raftly::client {

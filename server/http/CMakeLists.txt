@@ -3,7 +3,7 @@ add_library(raftly_url STATIC address.cc server_url.cc url.cc)
 target_link_libraries(raftly_url PUBLIC raftly_options absl::status absl::statusor PRIVATE absl::strings)
 
 if("client" IN_LIST RAFTLY_COMPONENTS)
-  add_library(raftly_http_client STATIC connect_error.cc http_client.cc)
+  add_library(raftly_http_client STATIC client/connect_error.cc client/http_client.cc)
   target_link_libraries(raftly_http_client PUBLIC raftly_tls raftly_url httplib::httplib
                                            PRIVATE raftly_json raftly_os absl::strings Threads::Threads)
 endif()
@@ -12,8 +12,8 @@ if(NOT RAFTLY_BUILD_PROGRAMS)
   return()
 endif()
 add_library(raftly_http STATIC
-  accepted_input.cc client_socket.cc connections.cc fd_limit.cc http_connection.cc http_message.cc http_handler.cc http_server.cc
-  response_stream.cc poller.cc request_head.cc request_reader.cc response_writer.cc router.cc tls_context.cc
-  tls_socket.cc worker_pool.cc)
+  accepted_input.cc engine/client_socket.cc engine/connections.cc engine/fd_limit.cc engine/http_connection.cc http_message.cc http_handler.cc engine/http_server.cc
+  response_stream.cc engine/poller.cc engine/request_head.cc engine/request_reader.cc engine/response_writer.cc router.cc engine/tls_context.cc
+  engine/tls_socket.cc engine/worker_pool.cc)
 target_link_libraries(raftly_http PUBLIC raftly_env raftly_os raftly_tls raftly_url absl::any_invocable
                                   PRIVATE raftly_json raftly_listener absl::strings Threads::Threads)

@@ -7,8 +7,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "cli/unknown_name.h"
-#include "raft/json/json.h"
+#include "base/json.h"
+#include "base/unknown_name.h"
 #include "server/http/url.h"
 
 namespace raftly {

@@ -1,7 +1,7 @@
 #include "server/http/http_message.h"
 
 #include "absl/strings/match.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 
 namespace raftly {
 

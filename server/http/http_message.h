@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "raft/core/time.h"
+#include "base/time.h"
 
 namespace raftly {
 

@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 
 namespace raftly {
 namespace {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
-#include "raft/env/mutex.h"
-#include "server/kv/command.h"
+#include "base/mutex.h"
+#include "server/kv/store/command.h"
 
 namespace raftly {
 

@@ -11,7 +11,7 @@
 
 #include "raft/env/executor.h"
 #include "server/kv/consensus.h"
-#include "server/kv/kv_store.h"
+#include "server/kv/store/kv_store.h"
 
 namespace raftly {
 

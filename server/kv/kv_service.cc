@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/node/errors.h"
-#include "server/kv/outcome.h"
+#include "raft/state/errors.h"
+#include "server/kv/store/outcome.h"
 
 namespace raftly {
 namespace {

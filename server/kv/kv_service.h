@@ -16,12 +16,12 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/time.h"
+#include "base/time.h"
 #include "raft/core/types.h"
-#include "server/kv/command.h"
 #include "server/kv/consensus.h"
-#include "server/kv/kv_store.h"
 #include "server/kv/leader_tracker.h"
+#include "server/kv/store/command.h"
+#include "server/kv/store/kv_store.h"
 
 namespace raftly {
 

@@ -3,10 +3,10 @@
 
 #include <cstdint>
 
-#include "raft/core/time.h"
+#include "base/mutex.h"
+#include "base/time.h"
 #include "raft/core/types.h"
-#include "raft/env/mutex.h"
-#include "raft/node/observer.h"
+#include "raft/state/observer.h"
 
 namespace raftly {
 

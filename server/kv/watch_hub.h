@@ -24,10 +24,10 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/statusor.h"
-#include "raft/core/time.h"
+#include "base/mutex.h"
+#include "base/time.h"
 #include "raft/env/executor.h"
-#include "raft/env/mutex.h"
-#include "server/kv/change_log.h"
+#include "server/kv/store/change_log.h"
 
 namespace raftly {
 

@@ -10,10 +10,10 @@
 #include <chrono>
 #include <memory>
 
-#include "raft/core/time.h"
+#include "base/time.h"
 #include "raft/env/executor.h"
 #include "server/kv/consensus.h"
-#include "server/kv/kv_store.h"
+#include "server/kv/store/kv_store.h"
 #include "server/kv/watch_hub.h"
 
 namespace raftly {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "chaos/sim/linearizability_checker.h"
+#include "chaos/checkers/linearizability_checker.h"
 #include "chaos/sim/sim_observer.h"
 #include "chaos/sim/simulation.h"
 #include "tests/chaos/journal_application.h"

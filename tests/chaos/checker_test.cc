@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "simulator/random.h"
+#include "raftly/sim/random.h"
 #include "tests/chaos/histories.h"
 
 namespace raftly {

@@ -9,10 +9,10 @@
 #include "chaos/kv/kv_simulation.h"
 #include "chaos/sim/sim_cluster.h"
 #include "raft/storage/identity.h"
-#include "raft/storage/log_end.h"
-#include "raft/storage/segments.h"
-#include "raft/storage/wal_record.h"
-#include "server/kv/command.h"
+#include "raft/storage/wal/log_end.h"
+#include "raft/storage/wal/segments.h"
+#include "raft/storage/wal/wal_record.h"
+#include "server/kv/store/command.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {

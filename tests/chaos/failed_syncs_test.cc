@@ -6,9 +6,9 @@
 #include <memory>
 #include <string>
 
-#include "chaos/sim/sim_disk.h"
-#include "raft/storage/wal.h"
-#include "simulator/random.h"
+#include "chaos/env/sim_disk.h"
+#include "raft/storage/wal/wal.h"
+#include "raftly/sim/random.h"
 
 namespace raftly {
 namespace {

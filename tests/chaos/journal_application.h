@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "simulator/application.h"
+#include "raftly/sim/application.h"
 
 namespace raftly::test {
 

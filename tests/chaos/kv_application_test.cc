@@ -4,8 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "chaos/sim/linearizability_checker.h"
-#include "server/kv/outcome.h"
+#include "chaos/checkers/linearizability_checker.h"
+#include "server/kv/store/outcome.h"
 
 namespace raftly {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "server/kv/kv_state.h"
+#include "server/kv/store/kv_state.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {

@@ -1,6 +1,6 @@
 // Tests MembershipChecker. It must report a violation if two cluster configurations can both commit entries although
 // their quorums need not overlap. It must stay silent if only one of them can commit.
-#include "chaos/sim/membership_checker.h"
+#include "chaos/checkers/membership_checker.h"
 
 #include <gtest/gtest.h>
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "chaos/sim/linearizability_checker.h"
+#include "chaos/checkers/linearizability_checker.h"
 
 namespace raftly {
 namespace {

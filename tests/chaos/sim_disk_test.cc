@@ -1,5 +1,5 @@
 // Tests that the simulated disk keeps synced data, and can lose or corrupt everything else.
-#include "chaos/sim/sim_disk.h"
+#include "chaos/env/sim_disk.h"
 
 #include <gtest/gtest.h>
 

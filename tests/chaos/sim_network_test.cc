@@ -1,5 +1,5 @@
 // Tests the arrival times of messages in the simulated network, and how a lost message affects its connection.
-#include "chaos/sim/sim_network.h"
+#include "chaos/env/sim_network.h"
 
 #include <gtest/gtest.h>
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "chaos/sim/liveness_checker.h"
-#include "simulator/gtest.h"
+#include "raftly/sim/gtest.h"
 
 namespace raftly {
 namespace {

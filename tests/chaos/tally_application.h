@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "simulator/application.h"
+#include "raftly/sim/application.h"
 
 namespace raftly::test {
 

@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "server/kv/kv_state.h"
+#include "server/kv/store/kv_state.h"
 
 namespace raftly {
 namespace {

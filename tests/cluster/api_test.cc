@@ -3,7 +3,7 @@
 
 #include <csignal>
 
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/test_cluster.h"
 #include "tests/server/http/raw_client.h"
 #include "tests/support/process.h"
 

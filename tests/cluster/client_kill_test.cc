@@ -8,7 +8,7 @@
 #include <stop_token>
 #include <thread>
 
-#include "tests/cluster/adders.h"
+#include "tests/cluster/support/adders.h"
 
 namespace raftly::test {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <csignal>
 
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
 namespace {

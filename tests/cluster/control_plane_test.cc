@@ -1,7 +1,7 @@
 // Runs the script control_plane.sh, which controls a cluster of three nodes with nothing but curl.
 #include <gtest/gtest.h>
 
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
 namespace {

@@ -6,8 +6,8 @@
 #include <set>
 #include <vector>
 
-#include "tests/cluster/event_stream.h"
-#include "tests/cluster/openapi_spec.h"
+#include "tests/cluster/support/event_stream.h"
+#include "tests/cluster/support/openapi_spec.h"
 
 namespace raftly::test {
 namespace {

@@ -10,9 +10,9 @@
 #include "absl/strings/str_replace.h"
 #include "raft/env/posix_files.h"
 #include "raft/storage/snapshot_store.h"
-#include "tests/cluster/certificate_files.h"
-#include "tests/cluster/health_fixture.h"
-#include "tests/cluster/small_disk.h"
+#include "tests/cluster/support/certificate_files.h"
+#include "tests/cluster/support/health_fixture.h"
+#include "tests/cluster/support/small_disk.h"
 
 namespace raftly::test {
 namespace {

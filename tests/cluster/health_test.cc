@@ -9,9 +9,9 @@
 #include <thread>
 
 #include "bench/link/slow_link.h"
-#include "tests/cluster/certificate_files.h"
-#include "tests/cluster/event_stream.h"
-#include "tests/cluster/health_fixture.h"
+#include "tests/cluster/support/certificate_files.h"
+#include "tests/cluster/support/event_stream.h"
+#include "tests/cluster/support/health_fixture.h"
 
 namespace raftly::test {
 namespace {

@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
 namespace {

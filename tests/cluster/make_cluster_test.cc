@@ -1,4 +1,4 @@
-// Tests cmake/cluster.sh, the script behind `make cluster`.
+// Tests tools/cluster.sh, the script behind `make cluster`.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
 namespace {
@@ -36,7 +36,7 @@ class MakeCluster : public ::testing::Test {
   std::vector<std::string> Command(int nodes, const std::string& data) const {
     return {"/usr/bin/env",
             "RAFTLY_BIN=" RAFTLY_BIN_DIR,
-            RAFTLY_TEST_SOURCE_DIR "/../../cmake/cluster.sh",
+            RAFTLY_TEST_SOURCE_DIR "/../../tools/cluster.sh",
             std::to_string(nodes),
             data,
             host_};

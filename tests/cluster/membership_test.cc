@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "tests/cluster/adders.h"
+#include "tests/cluster/support/adders.h"
 
 namespace raftly::test {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "server/admin/logging/log.h"
 #include "server/admin/server.h"
-#include "tests/cluster/openapi_spec.h"
+#include "tests/cluster/support/openapi_spec.h"
 
 namespace raftly::test {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
 namespace {
@@ -19,7 +19,7 @@ TEST(Programs, WrongFlagCausesOneLineWithTheNearestValidFlag) {
       {{"raftly-server", "-verison"}, R"(unknown flag "-verison"; did you mean -version?)"},
       {{"raftly-server", "-colours"}, R"(unknown flag "-colours"; the nearest is -chaos, see --help)"},
       {{"raftly-client", ":1", "get", "k", "-stal"}, R"(unknown flag "-stal"; did you mean -stale?)"},
-      {{"raftly-lab", "run", "--perfeto"}, R"(unknown flag "--perfeto"; did you mean --perfetto?)"},
+      {{"raftly-lab", "run", "--progres"}, R"(unknown flag "--progres"; did you mean --progress?)"},
       {{"raftly-lab", "catalog"}, R"(unknown command "catalog"; did you mean catalogue?)"},
       {{"raftly-sim", "--trcae"}, R"(unknown flag "--trcae"; did you mean --trace?)"},
       {{"raftly-scenarios", "--sed", "1"}, R"(unknown flag "--sed"; did you mean --seed?)"},
@@ -59,7 +59,7 @@ TEST(Programs, ReadmeScriptComparesOutputsWithThePage) {
   const std::string page = directory.path() + "/page.md";
   const auto check = [&](const std::string& text) {
     WriteFile(page, text);
-    return RunToEnd({RAFTLY_TEST_SOURCE_DIR "/../../cmake/readme.sh", page});
+    return RunToEnd({RAFTLY_TEST_SOURCE_DIR "/../../tools/readme.sh", page});
   };
   const std::string command = "```sh\necho took 17 ms\n```\n";
   const std::string output = "```text\ntook 3 ms\n```\n";

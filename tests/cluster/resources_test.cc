@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/cluster/event_stream.h"
+#include "tests/cluster/support/event_stream.h"
 
 namespace raftly::test {
 namespace {

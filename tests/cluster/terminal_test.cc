@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
 namespace {

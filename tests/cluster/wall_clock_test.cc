@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/test_cluster.h"
 #include "tests/support/process.h"
 
 namespace raftly::test {

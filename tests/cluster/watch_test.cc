@@ -8,8 +8,8 @@
 #include <thread>
 #include <vector>
 
-#include "tests/cluster/event_stream.h"
-#include "tests/cluster/test_cluster.h"
+#include "tests/cluster/support/event_stream.h"
+#include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
 namespace {

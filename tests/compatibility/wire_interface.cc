@@ -8,9 +8,9 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "raft/core/check.h"
+#include "base/check.h"
 #include "tests/compatibility/interface.h"
-#include "transport/wire.h"
+#include "transport/grpc/wire.h"
 
 namespace raftly::compatibility {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tests/core/driver.h"
+#include "tests/core/support/driver.h"
 
 namespace raftly {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-#include "tests/core/virtual_cluster.h"
+#include "tests/core/support/virtual_cluster.h"
 
 namespace raftly {
 namespace {

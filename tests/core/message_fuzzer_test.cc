@@ -1,7 +1,7 @@
 // Sends random messages to one core: 100,000 in this test, ten million with `make hostile`.
 //
 // The test consists of numbered episodes. RAFTLY_FUZZ_EPISODE=<number> runs only the one with that number.
-#include "tests/core/message_fuzzer.h"
+#include "tests/core/support/message_fuzzer.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

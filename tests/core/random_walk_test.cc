@@ -6,7 +6,7 @@
 #include <map>
 #include <random>
 
-#include "tests/core/virtual_cluster.h"
+#include "tests/core/support/virtual_cluster.h"
 
 namespace raftly {
 namespace {

@@ -1,7 +1,7 @@
 // Tests that nodes can elect a leader even if their disks are slower than the election timeout.
 #include <gtest/gtest.h>
 
-#include "tests/core/driver.h"
+#include "tests/core/support/driver.h"
 
 namespace raftly {
 namespace {

@@ -4,7 +4,7 @@
 #include <map>
 #include <variant>
 
-#include "tests/core/driver.h"
+#include "tests/core/support/driver.h"
 
 namespace raftly {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "tests/core/driver.h"
+#include "tests/core/support/driver.h"
 
 namespace raftly {
 namespace {

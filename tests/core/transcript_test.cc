@@ -1,4 +1,4 @@
-#include "tests/core/transcript.h"
+#include "tests/core/support/transcript.h"
 
 #include <gtest/gtest.h>
 

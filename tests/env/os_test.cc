@@ -1,5 +1,5 @@
-// Both variants of raft/os must pass these tests.
-#include "raft/os/os.h"
+// Both variants of base/os must pass these tests.
+#include "base/os/os.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "raft/env/parallel.h"
+#include "base/parallel.h"
 
 #include <gtest/gtest.h>
 

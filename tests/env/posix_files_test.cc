@@ -11,9 +11,9 @@
 #include <filesystem>
 #include <vector>
 
+#include "base/descriptor_reserve.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "raft/env/descriptor_reserve.h"
 
 // The paths of all files and directories for which fsync was called, in order.
 static std::vector<std::string> synced_paths;

@@ -2,7 +2,7 @@
 # target is also built as a libFuzzer program, fuzz_<target>.
 add_library(raftly_fuzz_targets STATIC
   command.cc experiment.cc http.cc json.cc peers.cc settings.cc snapshot.cc wal.cc
-  ../core/core_checker.cc ../core/driver.cc ../core/notation.cc)
+  ../core/support/core_checker.cc ../core/support/driver.cc ../core/support/notation.cc)
 target_link_libraries(raftly_fuzz_targets PUBLIC raftly_lab raftly_server_lib raftly_grpc)
 
 raftly_test(fuzz_test

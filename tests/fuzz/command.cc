@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "raft/core/check.h"
-#include "raft/json/json.h"
-#include "server/kv/command.h"
-#include "server/kv/kv_store.h"
-#include "server/kv/outcome.h"
-#include "server/kv/transaction.h"
+#include "base/check.h"
+#include "base/json.h"
+#include "server/kv/store/command.h"
+#include "server/kv/store/kv_store.h"
+#include "server/kv/store/outcome.h"
+#include "server/kv/store/transaction.h"
 #include "tests/fuzz/input.h"
 #include "tests/fuzz/targets.h"
 

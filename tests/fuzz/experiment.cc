@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "lab/catalogue.h"
-#include "lab/experiment.h"
-#include "lab/experiment_runner.h"
-#include "raft/core/check.h"
-#include "raft/json/utf8.h"
-#include "raft/storage/checksum.h"
+#include "base/check.h"
+#include "base/checksum.h"
+#include "base/utf8.h"
+#include "chaos/trace/experiment.h"
+#include "lab/course/catalogue.h"
+#include "lab/run/experiment_runner.h"
 #include "tests/fuzz/targets.h"
 
 namespace raftly::fuzz {

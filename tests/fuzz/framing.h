@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "raft/storage/big_endian.h"
-#include "raft/storage/checksum.h"
+#include "base/big_endian.h"
+#include "base/checksum.h"
 
 namespace raftly::fuzz {
 

@@ -6,13 +6,13 @@
 #include <vector>
 
 #include "absl/strings/match.h"
-#include "raft/core/check.h"
-#include "raft/json/utf8.h"
+#include "base/check.h"
+#include "base/utf8.h"
 #include "server/api/access/allowed_hosts.h"
-#include "server/api/kv_request.h"
-#include "server/http/request_reader.h"
+#include "server/api/kv/kv_request.h"
+#include "server/http/engine/request_reader.h"
 #include "server/http/url.h"
-#include "server/kv/command.h"
+#include "server/kv/store/command.h"
 #include "tests/fuzz/input.h"
 #include "tests/fuzz/targets.h"
 

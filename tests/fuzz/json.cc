@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "raft/core/check.h"
-#include "raft/json/json.h"
-#include "raft/json/utf8.h"
-#include "server/api/chaos_rules.h"
+#include "base/check.h"
+#include "base/json.h"
+#include "base/utf8.h"
+#include "server/api/chaos/chaos_rules.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/config_api.h"
 #include "server/http/router.h"

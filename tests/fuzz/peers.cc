@@ -8,13 +8,13 @@
 #include <variant>
 #include <vector>
 
-#include "raft/core/check.h"
-#include "tests/core/core_checker.h"
-#include "tests/core/driver.h"
+#include "base/check.h"
+#include "tests/core/support/core_checker.h"
+#include "tests/core/support/driver.h"
 #include "tests/fuzz/input.h"
 #include "tests/fuzz/targets.h"
-#include "transport/grpc_versions.h"
-#include "transport/wire.h"
+#include "transport/grpc/grpc_versions.h"
+#include "transport/grpc/wire.h"
 
 namespace raftly::fuzz {
 namespace {

@@ -2,10 +2,10 @@
 #include <string>
 #include <vector>
 
-#include "raft/core/check.h"
-#include "raft/json/utf8.h"
+#include "base/check.h"
+#include "base/utf8.h"
 #include "raft/storage/identity.h"
-#include "server/admin/options.h"
+#include "server/admin/config/options.h"
 #include "server/api/access/allowed_hosts.h"
 #include "server/api/access/tokens.h"
 #include "server/http/address.h"

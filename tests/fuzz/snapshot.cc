@@ -2,11 +2,11 @@
 #include <string>
 #include <vector>
 
-#include "raft/core/check.h"
+#include "base/check.h"
 #include "raft/storage/snapshot_format.h"
-#include "server/kv/command.h"
-#include "server/kv/kv_state.h"
-#include "server/kv/kv_store.h"
+#include "server/kv/store/command.h"
+#include "server/kv/store/kv_state.h"
+#include "server/kv/store/kv_store.h"
 #include "tests/fuzz/framing.h"
 #include "tests/fuzz/input.h"
 #include "tests/fuzz/targets.h"

@@ -1,14 +1,15 @@
 // Tests the lab's catalogue of known failures. For each of 20 seeds, a failure must occur if the rules that protect
 // against it are disabled, and must not occur if they are enabled. Each sentence about the failure must have a step
 // that proves it.
-#include "lab/catalogue.h"
+#include "lab/course/catalogue.h"
 
 #include <gmock/gmock.h>
 
 #include <set>
 
 #include "absl/strings/str_replace.h"
-#include "lab/comparison.h"
+#include "chaos/story/comparison.h"
+#include "lab/run/experiment_runner.h"
 #include "raft/core/protections.h"
 
 namespace raftly {
@@ -56,7 +57,7 @@ TEST_P(EveryIncident, ShowsWhatItsSentencesSayInAllSeeds) {
   for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     document.experiment.seed = seed;
-    const Comparison runs = CompareRuns(document);
+    const Comparison runs = CompareRuns(document, RunExperiment);
     EXPECT_THAT(UnmetExpectation(incident, true, runs.on.result), IsEmpty());
     EXPECT_THAT(UnmetExpectation(incident, false, runs.off->result), IsEmpty());
     for (size_t i = 0; i < document.screens.size(); ++i) {
@@ -77,7 +78,7 @@ INSTANTIATE_TEST_SUITE_P(Catalogue, EveryIncident, testing::Range(size_t{0}, Inc
 
 TEST(Catalogue, UnmetExpectationNamesWhatIsMissing) {
   const Incident& incident = *FindIncident("ack-before-quorum");
-  const Comparison runs = CompareRuns(incident.document);
+  const Comparison runs = CompareRuns(incident.document, RunExperiment);
   EXPECT_THAT(UnmetExpectation(incident, false, runs.on.result),
               HasSubstr("the checker of durability found no violation"));
   EXPECT_THAT(UnmetExpectation(incident, true, runs.off->result),

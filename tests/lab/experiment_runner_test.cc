@@ -1,10 +1,10 @@
 // Tests running lab experiments. The same experiment must always give the same trace of events. Editing one of its
 // steps must not change earlier events. A check's verdict must refer to the events that prove it.
-#include "lab/experiment_runner.h"
+#include "lab/run/experiment_runner.h"
 
 #include <gmock/gmock.h>
 
-#include "lab/catalogue.h"
+#include "lab/course/catalogue.h"
 
 namespace raftly {
 namespace {

@@ -1,5 +1,5 @@
 // Tests how documents that describe experiments are parsed and written, and the errors for invalid ones.
-#include "lab/experiment.h"
+#include "chaos/trace/experiment.h"
 
 #include <gmock/gmock.h>
 

@@ -1,9 +1,10 @@
 // Tests how lessons are parsed, and how attempts at their exercises are graded.
-#include "lab/grading.h"
+#include "lab/course/grading.h"
 
 #include <gmock/gmock.h>
 
 #include "absl/strings/str_replace.h"
+#include "lab/course/catalogue.h"
 #include "tests/support/process.h"
 
 namespace raftly {

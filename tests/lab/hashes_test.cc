@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 #include <isa-l/crc64.h>
 
-#include "raft/storage/checksum.h"
-#include "server/kv/fingerprint.h"
-#include "simulator/random.h"
+#include "base/checksum.h"
+#include "raftly/sim/random.h"
+#include "server/kv/store/fingerprint.h"
 
 namespace raftly {
 namespace {

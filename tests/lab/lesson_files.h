@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "lab/lesson.h"
+#include "lab/course/lesson.h"
 #include "tests/support/process.h"
 
 namespace raftly::test {

@@ -8,8 +8,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "lab/comparison.h"
-#include "lab/grading.h"
+#include "chaos/story/comparison.h"
+#include "lab/course/grading.h"
+#include "lab/run/experiment_runner.h"
 #include "tests/lab/lesson_files.h"
 
 namespace raftly {
@@ -82,7 +83,7 @@ TEST_P(EveryLesson, HasTheNameOfItsFile) {
 
 TEST_P(EveryLesson, EachScreenFindsItsStepAndNoRunGoesBackInTime) {
   for (const LabDocument& part : lesson_.parts) {
-    const Comparison comparison = CompareRuns(part);
+    const Comparison comparison = CompareRuns(part, RunExperiment);
     for (size_t i = 0; i < part.screens.size(); ++i) {
       const Screen& screen = part.screens[i];
       ASSERT_TRUE(comparison.screen_rows[i]) << "no step " << screen.step << " says \"" << screen.says << "\"";

@@ -3,8 +3,9 @@
 #include <gmock/gmock.h>
 
 #include "absl/strings/str_cat.h"
-#include "lab/catalogue.h"
-#include "lab/shrink.h"
+#include "chaos/story/shrink.h"
+#include "lab/course/catalogue.h"
+#include "lab/run/experiment_runner.h"
 #include "raft/core/protections.h"
 #include "tests/support/mutation.h"
 
@@ -181,7 +182,7 @@ TEST(MemberIncidents, ARemovedNodeDoesNotDeposeTheLeader) {
 TEST(MemberIncidents, ShrinkToFewerActionsWithTheSameViolation) {
   for (const char* name : {"single-server-change", "amnesiac-voter"}) {
     const Experiment experiment = Unprotected(FindIncident(name)->document);
-    const auto shrunk = Shrink(experiment);
+    const auto shrunk = Shrink(experiment, RunExperiment);
     ASSERT_TRUE(shrunk.ok()) << shrunk.status();
     EXPECT_EQ(shrunk->checker, "durability") << name;
     EXPECT_LT(shrunk->experiment.actions.size(), experiment.actions.size()) << name;

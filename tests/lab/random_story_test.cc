@@ -7,9 +7,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "chaos/kv/kv_simulation.h"
-#include "lab/comparison.h"
-#include "lab/plain_findings.h"
-#include "lab/shrink.h"
+#include "chaos/story/comparison.h"
+#include "chaos/story/plain_findings.h"
+#include "chaos/story/shrink.h"
+#include "lab/course/catalogue.h"
+#include "lab/run/experiment_runner.h"
 #include "raft/core/protections.h"
 #include "tests/support/process.h"
 
@@ -57,7 +59,7 @@ struct ExpectedStory {
 class ShrunkSeed : public ::testing::TestWithParam<ExpectedStory> {};
 
 TEST_P(ShrunkSeed, HasAShortStoryThatEndsWithWhatWentWrong) {
-  const auto shrunk = Shrink(FailingExperiment(GetParam().off));
+  const auto shrunk = Shrink(FailingExperiment(GetParam().off), RunExperiment);
   ASSERT_TRUE(shrunk.ok()) << shrunk.status();
   EXPECT_LE(shrunk->after.faults, 3u);
   EXPECT_LE(shrunk->after.operations, GetParam().max_operations);
@@ -67,7 +69,7 @@ TEST_P(ShrunkSeed, HasAShortStoryThatEndsWithWhatWentWrong) {
   ASSERT_TRUE(experiment.ok()) << experiment.status();
   EXPECT_EQ(*experiment, shrunk->experiment);
 
-  const Comparison runs = CompareRuns(DocumentOf(*experiment));
+  const Comparison runs = CompareRuns(DocumentOf(*experiment), RunExperiment);
   EXPECT_FALSE(runs.on.story.bad) << runs.on.story.outcome;
   EXPECT_LE(runs.on.story.steps.size(), kMaxShrunkStorySteps);
   const Story& story = runs.off->story;
@@ -94,12 +96,13 @@ INSTANTIATE_TEST_SUITE_P(Protections, ShrunkSeed,
 TEST(RandomShrinking, IsRepeatableAndReportsItsProgress) {
   const Experiment experiment = FailingExperiment({"vote_persistence"});
   std::vector<int> percents;
-  const auto shrunk = Shrink(experiment, {}, [&](int percent, const Shrunk&) { percents.push_back(percent); });
+  const auto shrunk =
+      Shrink(experiment, RunExperiment, {}, [&](int percent, const Shrunk&) { percents.push_back(percent); });
   ASSERT_TRUE(shrunk.ok()) << shrunk.status();
   EXPECT_GT(percents.size(), 5u);
   EXPECT_TRUE(std::ranges::is_sorted(percents));
   EXPECT_LT(shrunk->after.operations, shrunk->before.operations);
-  EXPECT_EQ(Shrink(experiment)->experiment, shrunk->experiment);
+  EXPECT_EQ(Shrink(experiment, RunExperiment)->experiment, shrunk->experiment);
 }
 
 TEST(RandomRun, ABriefTraceDoesNotChangeTheRun) {

@@ -4,8 +4,8 @@
 
 #include <map>
 
-#include "lab/experiment_runner.h"
-#include "lab/story.h"
+#include "chaos/story/story.h"
+#include "lab/run/experiment_runner.h"
 
 namespace raftly {
 namespace {

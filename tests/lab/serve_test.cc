@@ -1,11 +1,11 @@
 // Tests the lab's HTTP server, which runs without a cluster, and the export of an experiment as a self-contained page.
-#include "lab/serve.h"
+#include "lab/cli/serve.h"
 
 #include <gmock/gmock.h>
 #include <httplib.h>
 
-#include "lab/catalogue.h"
-#include "lab/page.h"
+#include "lab/cli/page.h"
+#include "lab/course/catalogue.h"
 
 namespace raftly {
 namespace {

@@ -1,9 +1,10 @@
 // Tests the minimization of experiments: it removes everything that the violation does not need.
-#include "lab/shrink.h"
+#include "chaos/story/shrink.h"
 
 #include <gmock/gmock.h>
 
-#include "lab/catalogue.h"
+#include "lab/course/catalogue.h"
+#include "lab/run/experiment_runner.h"
 
 namespace raftly {
 namespace {
@@ -30,7 +31,7 @@ Experiment Inflated() {
 }
 
 TEST(Shrink, RemovesEverythingThatTheViolationDoesNotNeed) {
-  const auto shrunk = Shrink(Inflated());
+  const auto shrunk = Shrink(Inflated(), RunExperiment);
   ASSERT_TRUE(shrunk.ok()) << shrunk.status();
   EXPECT_EQ(shrunk->checker, "durability");
   EXPECT_LE(shrunk->experiment.actions.size(), 3u) << ToJson(shrunk->experiment).dump();
@@ -45,24 +46,25 @@ TEST(Shrink, RemovesEverythingThatTheViolationDoesNotNeed) {
 }
 
 TEST(Shrink, EqualExperimentsGiveEqualResults) {
-  EXPECT_EQ(Shrink(Inflated())->experiment, Shrink(Inflated())->experiment);
+  EXPECT_EQ(Shrink(Inflated(), RunExperiment)->experiment, Shrink(Inflated(), RunExperiment)->experiment);
 }
 
 TEST(Shrink, StopsAtTheMaximumNumberOfRuns) {
-  const auto shrunk = Shrink(Inflated(), {.runs = 3});
+  const auto shrunk = Shrink(Inflated(), RunExperiment, {.runs = 3});
   ASSERT_TRUE(shrunk.ok());
   EXPECT_LE(shrunk->runs, 3u);
 }
 
 TEST(Shrink, StopsWhenItsWorkIsUsedUp) {
-  const auto shrunk = Shrink(Inflated(), {.work = 1});
+  const auto shrunk = Shrink(Inflated(), RunExperiment, {.work = 1});
   ASSERT_TRUE(shrunk.ok());
   EXPECT_EQ(shrunk->runs, 1u);
   EXPECT_EQ(shrunk->experiment, Inflated());
 }
 
 TEST(Shrink, FailsIfTheExperimentViolatesNoGuarantee) {
-  EXPECT_TRUE(absl::IsFailedPrecondition(Shrink(FindIncident("ack-before-quorum")->document.experiment).status()));
+  EXPECT_TRUE(absl::IsFailedPrecondition(
+      Shrink(FindIncident("ack-before-quorum")->document.experiment, RunExperiment).status()));
 }
 
 // The "swarm" field makes the experiment generate random clients and faults instead of following a script. Its value
@@ -71,7 +73,7 @@ TEST(Shrinking, ShortensARandomExperiment) {
   const auto failing = ParseExperiment(
       R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 10000, "swarm": 6, "off": ["vote_persistence"], "actions": []})");
   ASSERT_TRUE(failing.ok()) << failing.status();
-  const auto shrunk = Shrink(*failing);
+  const auto shrunk = Shrink(*failing, RunExperiment);
   ASSERT_TRUE(shrunk.ok()) << shrunk.status();
   EXPECT_EQ(shrunk->checker, "raft-safety");
   EXPECT_LT(shrunk->experiment.duration, failing->duration);

@@ -1,12 +1,13 @@
 // Tests the stories that the lab derives from runs, the comparison of two runs, and the documents that describe them.
-#include "lab/story.h"
+#include "chaos/story/story.h"
 
 #include <gmock/gmock.h>
 
 #include "absl/strings/str_cat.h"
-#include "lab/catalogue.h"
-#include "lab/comparison.h"
-#include "lab/wording.h"
+#include "chaos/story/comparison.h"
+#include "chaos/trace/wording.h"
+#include "lab/course/catalogue.h"
+#include "lab/run/experiment_runner.h"
 
 namespace raftly {
 namespace {
@@ -17,12 +18,12 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-Comparison Compared(const char* incident) { return CompareRuns(FindIncident(incident)->document); }
+Comparison Compared(const char* incident) { return CompareRuns(FindIncident(incident)->document, RunExperiment); }
 
 Comparison ComparedText(std::string_view text) {
   const auto document = ParseLabDocument(text);
   EXPECT_TRUE(document.ok()) << document.status();
-  return CompareRuns(*document);
+  return CompareRuns(*document, RunExperiment);
 }
 
 std::vector<std::string> StepTexts(const Story& story) {
@@ -203,7 +204,7 @@ TEST(Comparison, MarksTheStepsOfFigure8) {
 TEST(Comparison, ASentenceHasNoRowIfAnEditRemovesItsStep) {
   LabDocument document = FindIncident("ack-before-quorum")->document;
   document.experiment.actions.erase(document.experiment.actions.begin());
-  EXPECT_EQ(CompareRuns(document).screen_rows[2], std::nullopt);
+  EXPECT_EQ(CompareRuns(document, RunExperiment).screen_rows[2], std::nullopt);
 }
 
 TEST(Comparison, OfARunWithoutStepsIsValidJson) {

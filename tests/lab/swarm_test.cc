@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "chaos/kv/kv_simulation.h"
-#include "lab/experiment_runner.h"
+#include "lab/run/experiment_runner.h"
 #include "tests/support/process.h"
 
 namespace raftly {

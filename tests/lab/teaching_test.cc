@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "lab/grading.h"
+#include "lab/course/grading.h"
 #include "tests/lab/lesson_files.h"
 
 namespace raftly {

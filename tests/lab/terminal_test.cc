@@ -1,5 +1,5 @@
 // Tests the text that the lab prints to a terminal.
-#include "lab/terminal.h"
+#include "lab/cli/terminal.h"
 
 #include <gmock/gmock.h>
 

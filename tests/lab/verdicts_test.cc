@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "lab/catalogue.h"
-#include "lab/story.h"
+#include "chaos/story/story.h"
+#include "lab/course/catalogue.h"
 
 namespace raftly {
 namespace {

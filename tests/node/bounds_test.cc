@@ -4,8 +4,8 @@
 
 #include <future>
 
-#include "raft/node/errors.h"
 #include "raft/node/raft_node.h"
+#include "raft/state/errors.h"
 #include "tests/node/node_cluster.h"
 
 namespace raftly::testing {

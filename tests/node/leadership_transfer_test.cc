@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "raft/node/errors.h"
+#include "raft/state/errors.h"
 #include "tests/node/node_cluster.h"
 
 namespace raftly::testing {

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 #include "raft/env/posix_files.h"
 #include "raft/env/string_state.h"
 #include "raft/env/thread_loop.h"

@@ -10,7 +10,7 @@
 #include <set>
 #include <thread>
 
-#include "raft/node/errors.h"
+#include "raft/state/errors.h"
 #include "tests/node/faulty_disk.h"
 #include "tests/node/node_cluster.h"
 

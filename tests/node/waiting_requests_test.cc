@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "raft/node/errors.h"
-#include "raft/node/membership_steps.h"
+#include "raft/membership/membership_steps.h"
+#include "raft/state/errors.h"
 #include "tests/node/scripted_node.h"
 #include "tests/support/faulty_files.h"
 

@@ -60,8 +60,8 @@ traces() {
     grep -v 'simulated seconds per second'
 }
 
-cmake/deps.sh arm64
-cmake/build.sh release "$jobs" raftly-server raftly-client raftly-sim
+tools/deps.sh arm64
+tools/build.sh release "$jobs" raftly-server raftly-client raftly-sim
 [[ -d $root ]] || unpack_libraries
 
 echo 'Building for arm64'

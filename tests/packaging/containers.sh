@@ -201,7 +201,7 @@ if [[ ${1:-} == --in-namespace ]]; then
   check_build_context
   test_cluster
 else
-  cmake/deps.sh containers
+  tools/deps.sh containers
   configure_podman
   build_images
   unshare --net tests/packaging/containers.sh --in-namespace

@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../.."
 
 ((EUID == 0)) || { echo 'This test needs root, for debootstrap and systemd-nspawn.' >&2; exit 1; }
 (($#)) || set -- bookworm trixie
-cmake/deps.sh debian
+tools/deps.sh debian
 
 scratch=$(mktemp -d)
 trap 'rm -rf --one-file-system "$scratch"' EXIT

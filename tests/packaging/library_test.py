@@ -218,14 +218,14 @@ class CheckoutTest(ProjectTest):
         original = self.home / "original"
         ignored = shutil.ignore_patterns(".git", "bin", "build", "data", "node_modules")
         shutil.copytree(ROOT, original, ignore=ignored, symlinks=True)
-        run(original / "cmake/build.sh", "release", "2", "launcher")
+        run(original / "tools/build.sh", "release", "2", "launcher")
 
         copy = shutil.copytree(original, self.home / "a copy", symlinks=True)
         (original / "packaging/launcher.cc").write_text("#error the copy must not compile this file")
-        run(copy / "cmake/build.sh", "release", "2", "launcher")
+        run(copy / "tools/build.sh", "release", "2", "launcher")
 
         renamed = copy.rename(self.home / "renamed")
-        run(renamed / "cmake/build.sh", "release", "2", "launcher")
+        run(renamed / "tools/build.sh", "release", "2", "launcher")
 
 
 if __name__ == "__main__":

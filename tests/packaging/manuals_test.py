@@ -20,7 +20,7 @@ COMPLETIONS = {
     "raftly-client localhost:8001 put key value -if": {"-if-absent", "-if-version"},
     "raftly-client localhost:8001 get key -if": set(),
     "raftly-lab sh": {"show", "shrink"},
-    "raftly-lab run --p": {"--perfetto", "--progress"},
+    "raftly-lab run --p": {"--progress"},
 }
 
 BASH = """source "$1"; read -ra COMP_WORDS <<<"$2."; COMP_CWORD=$((${#COMP_WORDS[@]} - 1))

@@ -25,7 +25,7 @@ class DependenciesTest(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             for program in programs:
                 pathlib.Path(folder, program).symlink_to(shutil.which("false"))
-            return subprocess.run([ROOT / "cmake/deps.sh", *arguments], env={"PATH": folder}, text=True, capture_output=True)
+            return subprocess.run([ROOT / "tools/deps.sh", *arguments], env={"PATH": folder}, text=True, capture_output=True)
 
     def test_each_package_manager_gets_its_own_command(self):
         commands = {

@@ -3,7 +3,7 @@
 set -euo pipefail
 suite=$1 root=$2 packages=$3
 
-"$(dirname "$0")/../../cmake/deps.sh" debian
+"$(dirname "$0")/../../tools/deps.sh" debian
 apt-get -qq update
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
 echo "Creating a minimal Debian ($suite) from ${mirror:?apt knows no mirror of Debian}"

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 
 jobs=$1 prefix=${LIBRARIES:-$PWD/build/newest-libraries}
 [[ -d $prefix && -d build/newest/generated ]] || { echo 'Run tests/platforms/newest.sh first.' >&2; exit 1; }
-cmake/venv.sh build/zig-venv tests/platforms/requirements.txt
+tools/venv.sh build/zig-venv tests/platforms/requirements.txt
 
 compile() {
   build/zig-venv/bin/python -m ziglang c++ -target aarch64-macos -std=c++20 -O0 -g0 -w -DNDEBUG -I. \
@@ -20,5 +20,5 @@ export prefix
 mkdir -p build/macos
 "$prefix/bin/ninja" -C build/newest -t commands raftly-{server,client,lab,sim,scenarios,bench} |
   sed -n 's/.* -c \([^ ]*\)$/\1/p' | sed "s|^$PWD/||" | grep -v '/raftly_os\.dir/' |
-  cat - <(printf '%s\n' raft/os/{common,portable}.cc) | xargs -P "$jobs" -n 1 bash -c 'compile "$0"'
+  cat - <(printf '%s\n' base/os/{common,portable}.cc) | xargs -P "$jobs" -n 1 bash -c 'compile "$0"'
 echo 'All sources of the programs compile for macOS.'

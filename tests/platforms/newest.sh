@@ -13,4 +13,4 @@ if [[ ! -d $prefix ]]; then
     openssl libgrpc libprotobuf libabseil cpp-httplib prometheus-cpp nlohmann_json isa-l mimalloc gtest gmock benchmark \
     yaml-cpp
 fi
-PATH=$prefix/bin:$PATH CMAKE_PREFIX_PATH=$prefix exec cmake/test.sh newest "$1"
+PATH=$prefix/bin:$PATH CMAKE_PREFIX_PATH=$prefix exec tools/test.sh newest "$1"

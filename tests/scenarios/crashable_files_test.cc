@@ -1,5 +1,5 @@
 // Tests which contents of real files survive a simulated power failure.
-#include "chaos/crashable_files.h"
+#include "chaos/harness/crashable_files.h"
 
 #include <gtest/gtest.h>
 

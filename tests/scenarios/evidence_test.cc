@@ -1,6 +1,6 @@
 // Tests the functions that find violations in logs and histories: they describe each violation, and report none for a
 // correct cluster.
-#include "chaos/guarantees.h"
+#include "chaos/kv/guarantees.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

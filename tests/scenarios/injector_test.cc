@@ -1,12 +1,12 @@
 // Tests the effect of each fault, and that it can be healed independently of the others. All tests run in the simulator
 // and on real threads.
-#include "chaos/fault_injector.h"
+#include "chaos/harness/fault_injector.h"
 
 #include <gtest/gtest.h>
 
+#include "chaos/harness/sim_harness.h"
+#include "chaos/harness/thread_harness.h"
 #include "chaos/kv/kv_machine.h"
-#include "chaos/sim_harness.h"
-#include "chaos/thread_harness.h"
 #include "scenarios/run.h"
 
 namespace raftly {

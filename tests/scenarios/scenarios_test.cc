@@ -50,14 +50,6 @@ TEST(TestChaosStaleElection, CommittedEntriesAreLostOnlyIfAStaleNodeCanBecomeLea
   ExpectShownBothWays("stale-log-elected-leader");
 }
 
-TEST(TestChaosAmnesiacVoter, ANodeThatLostItsDataDirectoryCannotVoteUntilItHasCaughtUp) {
-  ExpectShownBothWays("amnesiac-voter-2016");
-}
-
-TEST(TestChaosSingleServerChange, MajoritiesOverlapIfANewLeaderCommitsAnEntryBeforeItChangesTheMembers) {
-  ExpectShownBothWays("single-server-change-2015");
-}
-
 TEST(TestChaosSplitBrain, SummaryHasTheRequiredKeys) {
   ExpectKeys("split-brain-2011", {"old_leader_term", "new_leader_term", "entries_overwritten", "observation"});
 }

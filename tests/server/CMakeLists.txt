@@ -27,7 +27,7 @@ raftly_test(admin_test
   LIBS raftly_server_lib httplib::httplib absl::strings OpenSSL::SSL)
 
 raftly_test(metrics_test
-  SOURCES admin/member_metrics_test.cc admin/metrics_test.cc ../core/driver.cc ../core/notation.cc ../node/node_cluster.cc
+  SOURCES admin/member_metrics_test.cc admin/metrics_test.cc ../core/support/driver.cc ../core/support/notation.cc ../node/node_cluster.cc
   LIBS raftly_server_lib raftly_node raftly_transport absl::strings)
 
 add_subdirectory(client)

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
-#include "raft/storage/checksum.h"
+#include "base/checksum.h"
 #include "tests/support/faulty_files.h"
 
 namespace raftly {

@@ -1,5 +1,5 @@
 // Tests the file raft.end, which lets a node tell damage at the end of its log from an interrupted write.
-#include "raft/storage/log_end.h"
+#include "raft/storage/wal/log_end.h"
 
 #include <functional>
 #include <memory>
@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "raft/storage/log_repair.h"
-#include "raft/storage/segments.h"
+#include "raft/storage/wal/log_repair.h"
+#include "raft/storage/wal/segments.h"
 #include "tests/storage/wal_fixture.h"
 
 namespace raftly::testing {

@@ -1,12 +1,12 @@
-// Tests the repair of a corrupt log, as the table in log_repair.h describes it. tests/node/repair_test.cc tests the
-// cases that need peers.
-#include "raft/storage/log_repair.h"
+// Tests the repair of a corrupt log, as the table in log_repair.h describes it. tests/node/repair/repair_test.cc tests
+// the cases that need peers.
+#include "raft/storage/wal/log_repair.h"
 
 #include <algorithm>
 #include <functional>
 #include <vector>
 
-#include "raft/storage/segments.h"
+#include "raft/storage/wal/segments.h"
 #include "tests/storage/wal_fixture.h"
 
 namespace raftly::testing {

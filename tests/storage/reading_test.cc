@@ -1,8 +1,8 @@
 // Tests reading entries from a log file while the log is open for writing.
 #include <random>
 
-#include "raft/storage/entry_offset_index.h"
-#include "raft/storage/segments.h"
+#include "raft/storage/wal/entry_offset_index.h"
+#include "raft/storage/wal/segments.h"
 #include "tests/storage/wal_fixture.h"
 
 namespace raftly::testing {

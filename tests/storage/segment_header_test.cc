@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "raft/storage/log_repair.h"
-#include "raft/storage/segments.h"
+#include "raft/storage/wal/log_repair.h"
+#include "raft/storage/wal/segments.h"
 #include "tests/storage/wal_fixture.h"
 
 namespace raftly::testing {

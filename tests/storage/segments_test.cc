@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <random>
 
-#include "raft/storage/segments.h"
+#include "raft/storage/wal/segments.h"
 #include "tests/storage/wal_fixture.h"
 
 namespace raftly::testing {

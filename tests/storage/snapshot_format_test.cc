@@ -2,7 +2,7 @@
 #include "raft/storage/snapshot_format.h"
 
 #include "absl/strings/str_cat.h"
-#include "raft/storage/checksum.h"
+#include "base/checksum.h"
 
 #include "tests/storage/wal_fixture.h"
 

@@ -1,4 +1,4 @@
-// Helper functions for tests of the write-ahead log (raft/storage/wal.h).
+// Helper functions for tests of the write-ahead log (raft/storage/wal/wal.h).
 #pragma once
 
 #include <cctype>
@@ -9,8 +9,8 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "raft/storage/wal.h"
-#include "raft/storage/wal_record.h"
+#include "raft/storage/wal/wal.h"
+#include "raft/storage/wal/wal_record.h"
 #include "tests/support/faulty_files.h"
 #include "tests/support/mutation.h"
 

@@ -1,5 +1,5 @@
 // Tests the encoding and parsing of log records. The expected bytes were derived from the specification by hand.
-#include "raft/storage/wal_record.h"
+#include "raft/storage/wal/wal_record.h"
 
 #include "tests/storage/wal_fixture.h"
 

@@ -1,4 +1,4 @@
-// Tests the operations on an open write-ahead log (raft/storage/wal.h).
+// Tests the operations on an open write-ahead log (raft/storage/wal/wal.h).
 #include "tests/storage/wal_fixture.h"
 
 namespace raftly::testing {

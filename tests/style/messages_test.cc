@@ -17,33 +17,36 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 // The source files and folders that contain the error messages for a failed server start or a data repair.
-constexpr const char* kSourcesOfStartErrors[] = {"cli/unknown_name.h",
+constexpr const char* kSourcesOfStartErrors[] = {"base/unknown_name.h",
                                                  "raft/env",
                                                  "raft/json",
-                                                 "raft/node/node_identity.cc",
-                                                 "raft/node/repair.cc",
-                                                 "raft/node/snapshots.cc",
-                                                 "raft/node/state_loader.cc",
+                                                 "raft/membership/node_identity.cc",
+                                                 "raft/repair/repair.cc",
+                                                 "raft/state/snapshots.cc",
+                                                 "raft/state/state_loader.cc",
                                                  "raft/storage",
                                                  "server/admin",
                                                  "server/api/access/tokens.cc",
                                                  "server/http/address.cc",
-                                                 "server/http/connect_error.cc",
-                                                 "server/http/http_client.cc",
-                                                 "server/http/poller.cc",
+                                                 "server/http/client/connect_error.cc",
+                                                 "server/http/client/http_client.cc",
+                                                 "server/http/engine/poller.cc",
                                                  "server/http/server_url.cc",
-                                                 "server/kv/kv_store.cc",
-                                                 "transport/grpc_acceptor.cc",
-                                                 "transport/grpc_credentials.cc",
-                                                 "transport/grpc_server.cc",
-                                                 "transport/listener.cc",
-                                                 "transport/port_owner.cc",
-                                                 "transport/tls_files.cc"};
+                                                 "server/kv/store/kv_store.cc",
+                                                 "transport/grpc/grpc_acceptor.cc",
+                                                 "transport/grpc/grpc_credentials.cc",
+                                                 "transport/grpc/grpc_server.cc",
+                                                 "base/net/listener.cc",
+                                                 "base/net/port_owner.cc",
+                                                 "base/net/tls_files.cc"};
 
 // These files are exempt from the search for start errors. They print help, advice, reports or the results of commands.
-const std::set<std::string> kFilesWithOtherTexts = {"server/admin/addresses.cc",    "server/admin/data_dir_tools.cc",
-                                                    "server/admin/health_check.cc", "server/admin/node_reporter.cc",
-                                                    "server/admin/remedy.cc",       "server/admin/usage.cc"};
+const std::set<std::string> kFilesWithOtherTexts = {"server/admin/offline/addresses.cc",
+                                                    "server/admin/offline/data_dir_tools.cc",
+                                                    "server/admin/health_check.cc",
+                                                    "server/admin/node_reporter.cc",
+                                                    "server/admin/remedy.cc",
+                                                    "server/admin/config/usage.cc"};
 
 fs::path Root() { return fs::canonical(fs::path(RAFTLY_TEST_SOURCE_DIR) / "../.."); }
 

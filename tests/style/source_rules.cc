@@ -20,7 +20,7 @@ constexpr std::array kLayers = {Layer{"raft/core/", 0},
                                 Layer{"cli/", 1},
                                 Layer{"raft/env/", 1},
                                 Layer{"raft/json/", 1},
-                                Layer{"raft/os/", 1},
+                                Layer{"base/os/", 1},
                                 Layer{"raft/storage/", 1},
                                 Layer{"raft/node/", 2},
                                 Layer{"transport/", 3},
@@ -33,15 +33,15 @@ constexpr std::array kLayers = {Layer{"raft/core/", 0},
                                 Layer{"scenarios/", 5},
                                 Layer{"scenarios/main.cc", 6},
                                 Layer{"lab/", 5},
-                                Layer{"lab/main.cc", 6},
+                                Layer{"lab/cli/lab_main.cc", 6},
                                 Layer{"lab/page", 6},
                                 Layer{"lab/serve", 6},
                                 Layer{"simulator/", 6},
-                                Layer{"simulator/any_application.h", 3},
-                                Layer{"simulator/application.h", 3},
-                                Layer{"simulator/model.h", 3},
-                                Layer{"simulator/operation.h", 3},
-                                Layer{"simulator/random.h", 3},
+                                Layer{"include/raftly/sim/any_application.h", 3},
+                                Layer{"include/raftly/sim/application.h", 3},
+                                Layer{"include/raftly/sim/model.h", 3},
+                                Layer{"include/raftly/sim/operation.h", 3},
+                                Layer{"include/raftly/sim/random.h", 3},
                                 Layer{"bench/", 6},
                                 Layer{"tests/", 6}};
 
@@ -49,10 +49,10 @@ constexpr std::array kLayers = {Layer{"raft/core/", 0},
 const std::map<std::string_view, std::vector<std::string_view>>& ServerParts() {
   static const std::map<std::string_view, std::vector<std::string_view>> parts = {
       {"server/http/",
-       {"server/http/", "cli/", "raft/core/time.h", "raft/env/", "raft/json/", "raft/os/", "transport/listener.h",
-        "transport/tls_files.h"}},
+       {"server/http/", "cli/", "base/time.h", "raft/env/", "raft/json/", "base/os/", "base/net/listener.h",
+        "base/net/tls_files.h"}},
       {"server/kv/", {"server/kv/", "raft/"}},
-      {"server/client/", {"server/client/", "server/http/", "cli/", "raft/", "transport/tls_files.h"}},
+      {"server/client/", {"server/client/", "server/http/", "cli/", "raft/", "base/net/tls_files.h"}},
       {"server/api/", {"server/api/", "server/kv/", "server/http/", "raft/", "transport/"}},
       {"server/admin/", {"server/admin/", "server/api/", "server/kv/", "server/http/", "cli/", "raft/", "transport/"}},
   };
@@ -94,12 +94,12 @@ const std::vector<Ban>& Bans() {
        {"raft/storage/big_endian", "raft/storage/snapshot_format", "raft/json/utf8", "tests/"}},
       {"",
        R"(epoll_\w+|eventfd|accept4|dup3|pipe2|memfd_create|SOCK_CLOEXEC|SOCK_NONBLOCK|fsync|fdatasync|posix_fadvise|sync_file_range|pthread_setname_np|sigtimedwait|gettid|st_[acm]tim|POLLRDHUP)",
-       "this call differs on macOS; use raft/os/os.h",
-       {"raft/os/", "tests/", "bench/link/", "bench/load/"}},
+       "this call differs on macOS; use base/os/os.h",
+       {"base/os/", "tests/", "bench/link/", "bench/load/"}},
       {"",
        R"(set_url_encode|set_path_encode|ssl_context)",
-       "this differs between the versions of cpp-httplib; use server/http/httplib_versions.h",
-       {"server/http/httplib_versions.h", "tests/style/"}},
+       "this differs between the versions of cpp-httplib; use server/http/client/httplib_versions.h",
+       {"server/http/client/httplib_versions.h", "tests/style/"}},
       {"raft/env/", kProtocolWord, "raft/env must not depend on the Raft protocol"},
       {"raft/storage/", R"(std::(thread|jthread|mutex|condition_variable)|grpc|httplib)",
        "the storage layer must not use the network or threads"},
@@ -163,7 +163,7 @@ std::string BrokenInclude(std::string_view path, std::string_view included) {
   const bool knows_key_values =
       StartsWith(included, "server/") || (StartsWith(included, "chaos/") && !StartsWith(included, "chaos/sim/"));
   if (StartsWith(path, "chaos/sim/") && knows_key_values)
-    return quoted + "the simulator must know applications only through simulator/application.h";
+    return quoted + "the simulator must know applications only through include/raftly/sim/application.h";
   const bool generated = included.find(".pb.h") != std::string_view::npos;
   if (generated && !StartsWith(included, "google/") && !StartsWith(path, "transport/") &&
       !StartsWith(path, "tests/transport/")) {

@@ -27,26 +27,28 @@ std::string Lines(size_t n, const std::string& line) {
 }
 
 TEST(Layers, AFileIncludesFromItsOwnLayerOrBelow) {
-  EXPECT_THAT(Including("raft/node/raft_node.cc", "raft/storage/wal.h"), IsEmpty());
-  EXPECT_THAT(Including("raft/storage/wal.cc", "raft/env/files.h"), IsEmpty());
-  EXPECT_THAT(Including("server/admin/main.cc", "server/http/http_server.h"), IsEmpty());
-  EXPECT_THAT(Including("tests/node/node_test.cc", "server/http/http_server.h"), IsEmpty());
+  EXPECT_THAT(Including("raft/node/raft_node.cc", "raft/storage/wal/wal.h"), IsEmpty());
+  EXPECT_THAT(Including("raft/storage/wal/wal.cc", "raft/env/files.h"), IsEmpty());
+  EXPECT_THAT(Including("server/admin/main.cc", "server/http/engine/http_server.h"), IsEmpty());
+  EXPECT_THAT(Including("tests/node/node_test.cc", "server/http/engine/http_server.h"), IsEmpty());
 }
 
 TEST(Layers, IncludingAHigherLayerIsRejected) {
-  EXPECT_THAT(Including("raft/storage/wal.cc", "raft/node/errors.h"),
+  EXPECT_THAT(Including("raft/storage/wal/wal.cc", "raft/state/errors.h"),
               ElementsAre(HasSubstr("layer 2 is above layer 1")));
-  EXPECT_THAT(Including("raft/node/raft_node.cc", "transport/wire.h"), ElementsAre(HasSubstr("layer 3")));
-  EXPECT_THAT(Including("server/kv/kv_service.cc", "server/api/kv_api.h"), ElementsAre(HasSubstr("layer 5")));
-  EXPECT_THAT(Including("server/api/kv_api.cc", "tests/support/eventually.h"), ElementsAre(HasSubstr("layer 6")));
+  EXPECT_THAT(Including("raft/node/raft_node.cc", "transport/grpc/wire.h"), ElementsAre(HasSubstr("layer 3")));
+  EXPECT_THAT(Including("server/kv/kv_service.cc", "server/api/kv/kv_api.h"), ElementsAre(HasSubstr("layer 5")));
+  EXPECT_THAT(Including("server/api/kv/kv_api.cc", "tests/support/eventually.h"), ElementsAre(HasSubstr("layer 6")));
 }
 
 TEST(Layers, PartsOfTheServerIncludeOnlyPermittedParts) {
   EXPECT_THAT(Including("server/http/router.cc", "raft/env/executor.h"), IsEmpty());
   EXPECT_THAT(Including("server/http/router.cc", "raft/core/types.h"), ElementsAre(HasSubstr("must not include")));
-  EXPECT_THAT(Including("server/http/router.cc", "server/kv/command.h"), ElementsAre(HasSubstr("must not include")));
-  EXPECT_THAT(Including("server/client/watch.cc", "server/api/kv_api.h"), ElementsAre(HasSubstr("must not include")));
-  EXPECT_THAT(Including("server/api/kv_api.cc", "server/kv/kv_service.h"), IsEmpty());
+  EXPECT_THAT(Including("server/http/router.cc", "server/kv/store/command.h"),
+              ElementsAre(HasSubstr("must not include")));
+  EXPECT_THAT(Including("server/client/watch.cc", "server/api/kv/kv_api.h"),
+              ElementsAre(HasSubstr("must not include")));
+  EXPECT_THAT(Including("server/api/kv/kv_api.cc", "server/kv/kv_service.h"), IsEmpty());
 }
 
 TEST(Layers, TheCoreIncludesTheStandardLibraryOnly) {
@@ -56,22 +58,23 @@ TEST(Layers, TheCoreIncludesTheStandardLibraryOnly) {
 }
 
 TEST(Layers, TheSimulatorDoesNotKnowTheKeyValueServer) {
-  EXPECT_THAT(Including("chaos/sim/workload.cc", "server/kv/command.h"), ElementsAre(HasSubstr("applications only")));
+  EXPECT_THAT(Including("chaos/sim/workload.cc", "server/kv/store/command.h"),
+              ElementsAre(HasSubstr("applications only")));
   EXPECT_THAT(Including("chaos/sim/workload.cc", "chaos/kv/history.h"), ElementsAre(HasSubstr("applications only")));
-  EXPECT_THAT(Including("chaos/sim/workload.cc", "simulator/application.h"), IsEmpty());
-  EXPECT_THAT(Including("simulator/application.h", "chaos/sim/settings.h"),
+  EXPECT_THAT(Including("chaos/sim/workload.cc", "include/raftly/sim/application.h"), IsEmpty());
+  EXPECT_THAT(Including("include/raftly/sim/application.h", "chaos/sim/settings.h"),
               ::testing::Contains(HasSubstr("above layer 3")));
 }
 
 TEST(Layers, RulesForSingleFoldersAndLibrariesAreChecked) {
-  EXPECT_THAT(Including("server/api/chaos_api.cc", "chaos/fault_injector.h"),
+  EXPECT_THAT(Including("server/api/chaos/chaos_api.cc", "chaos/harness/fault_injector.h"),
               ElementsAre(HasSubstr("must not include")));
-  EXPECT_THAT(Including("transport/wire.cc", "raft/node/node_status.h"),
+  EXPECT_THAT(Including("transport/grpc/wire.cc", "raft/node/node_status.h"),
               ElementsAre(HasSubstr("must not depend on raft/node/")));
   EXPECT_THAT(Including("raft/node/raft_node.cc", "proto/raft.pb.h"), ElementsAre(HasSubstr("only transport/")));
-  EXPECT_THAT(Including("transport/wire.cc", "proto/raft.pb.h"), IsEmpty());
+  EXPECT_THAT(Including("transport/grpc/wire.cc", "proto/raft.pb.h"), IsEmpty());
   EXPECT_THAT(Including("chaos/cluster.cc", "gtest/gtest.h"), ElementsAre(HasSubstr("gtest")));
-  EXPECT_THAT(Including("server/kv/kv_store.cc", "httplib.h"), ElementsAre(HasSubstr("HTTP")));
+  EXPECT_THAT(Including("server/kv/store/kv_store.cc", "httplib.h"), ElementsAre(HasSubstr("HTTP")));
 }
 
 TEST(Words, SleepingIsRejected) {
@@ -84,7 +87,8 @@ TEST(Words, ReadingTheClockIsRejectedInCodeThatRunsInVirtualTime) {
   EXPECT_THAT(WhatIsWrong("raft/node/raft_node.cc", line), ElementsAre(HasSubstr("clock")));
   EXPECT_THAT(WhatIsWrong("transport/network_proxy.cc", line), ElementsAre(HasSubstr("clock")));
   EXPECT_THAT(WhatIsWrong("server/kv/kv_service.cc", line), ElementsAre(HasSubstr("clock")));
-  EXPECT_THAT(WhatIsWrong("transport/grpc_client.cc", line), IsEmpty()) << "gRPC requires deadlines in wall-clock time";
+  EXPECT_THAT(WhatIsWrong("transport/grpc/grpc_client.cc", line), IsEmpty())
+      << "gRPC requires deadlines in wall-clock time";
   EXPECT_THAT(WhatIsWrong("raft/env/thread_loop.cc", line), IsEmpty());
   EXPECT_THAT(WhatIsWrong("tests/env/loop_test.cc", line), IsEmpty());
 }

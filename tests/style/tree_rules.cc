@@ -82,8 +82,8 @@ void CheckTypeNames(const std::map<std::string, std::vector<TypeDefinition>>& ty
 // ---- Random draws --------------------------------------------------------------------------------------------------
 
 // Finds expressions such as F(random(), random()), whose result depends on the compiler's order of evaluation. In this
-// class, a "draw" is a call that generates a random number, with Random (simulator/random.h) or a standard engine.
-// Calling a function that contains a draw is a draw, too.
+// class, a "draw" is a call that generates a random number, with Random (include/raftly/sim/random.h) or a standard
+// engine. Calling a function that contains a draw is a draw, too.
 class DrawFinder {
  public:
   // The set `drawing` names the functions known to generate random numbers. Find() adds those that `code` defines.

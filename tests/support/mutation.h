@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "raft/core/check.h"
+#include "base/check.h"
 #include "raft/core/protections.h"
 
 namespace raftly {

@@ -68,7 +68,7 @@ AsFollower(s) ==
 InTerm(s, term) ==
   IF term > s.term THEN [AsFollower(s) EXCEPT !.term = term, !.vote = Nobody, !.leader = Nobody] ELSE s
 
-\* ---- Which requests a server accepts (raft/node/node_identity.cc, raft/node/copies.cc, admission.cc) ----
+\* ---- Which requests a server accepts (raft/membership/node_identity.cc, raft/node/copies.cc, admission.cc) ----
 
 \* ConfigurationHistory::MayBeMember. An uncommitted configuration may be rolled back, so the previous one counts too.
 MayBeMember(s, j) ==
@@ -184,7 +184,7 @@ TakeOver(i, m) ==
 
 \* ---- Membership (section 6, thesis chapter 4) ----
 
-\* CheckMembershipChange; raft/node/membership_steps.cc.
+\* CheckMembershipChange; raft/membership/membership_steps.cc.
 MayChangeTo(s, new) ==
   LET old == Config(s) IN
   /\ Rule("no_op_before_membership_change",
@@ -378,7 +378,7 @@ MaySend(m) ==
          /\ Rule("transfer_after_catch_up", "A leader transfers leadership only to a voter that has its whole log.",
                  m.to \in Voters(Config(s)) /\ s.match[m.to] = Len(s.log))
 
-\* ---- Disks and restarts (raft/node/disk_writer.cc, raft/node/start.cc) ----
+\* ---- Disks and restarts (raft/state/disk_writer.cc, raft/node/start.cc) ----
 
 \* The oldest n writes become durable. PersistentState::OnWriteDone.
 Sync(i, n) ==

@@ -16,7 +16,7 @@
 #include <utility>
 #include <variant>
 
-#include "lab/experiment_runner_impl.h"
+#include "lab/run/experiment_runner_impl.h"
 #include "raft/storage/members.h"
 
 namespace raftly {

@@ -1,5 +1,5 @@
 // Tests the limits on connections to the gRPC port that do not come from a member.
-#include "transport/grpc_acceptor.h"
+#include "transport/grpc/grpc_acceptor.h"
 
 #include <gtest/gtest.h>
 
@@ -8,10 +8,10 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
+#include "base/clock.h"
 #include "tests/support/idle_connections.h"
 #include "tests/transport/inbox.h"
-#include "transport/grpc_transport.h"
+#include "transport/grpc/grpc_transport.h"
 
 namespace raftly {
 namespace {

@@ -12,11 +12,11 @@
 #include <thread>
 #include <vector>
 
+#include "base/clock.h"
 #include "bench/link/slow_link.h"
-#include "raft/env/clock.h"
 #include "tests/transport/inbox.h"
 #include "tests/transport/requests.h"
-#include "transport/grpc_transport.h"
+#include "transport/grpc/grpc_transport.h"
 
 namespace raftly {
 namespace {

@@ -1,6 +1,6 @@
 // Tests the Replicate stream: the order of requests, how responses are matched to them, and which messages are lost
 // when the stream breaks. Also tests how a node detects that a peer's process is dead.
-#include "transport/grpc_peer_stream.h"
+#include "transport/grpc/grpc_peer_stream.h"
 
 #include <gmock/gmock.h>
 #include <grpcpp/grpcpp.h>
@@ -13,10 +13,10 @@
 #include "absl/strings/str_cat.h"
 #include "tests/transport/inbox.h"
 #include "tests/transport/requests.h"
-#include "transport/append_encoder.h"
-#include "transport/grpc_transport.h"
-#include "transport/peer_probe.h"
-#include "transport/wire.h"
+#include "transport/grpc/append_encoder.h"
+#include "transport/grpc/grpc_transport.h"
+#include "transport/grpc/peer_probe.h"
+#include "transport/grpc/wire.h"
 
 namespace raftly {
 namespace {

@@ -1,5 +1,5 @@
 // Tests that the resolver reports addresses and their changes, and retries after failures.
-#include "transport/grpc_resolver.h"
+#include "transport/grpc/grpc_resolver.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 #include "tests/transport/inbox.h"
 
 namespace raftly {

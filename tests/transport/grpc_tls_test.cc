@@ -6,12 +6,12 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
+#include "base/net/listener.h"
 #include "tests/server/http/tls_client.h"
 #include "tests/support/certificates.h"
 #include "tests/transport/inbox.h"
-#include "transport/grpc_credentials.h"
-#include "transport/grpc_transport.h"
-#include "transport/listener.h"
+#include "transport/grpc/grpc_credentials.h"
+#include "transport/grpc/grpc_transport.h"
 
 namespace raftly {
 namespace {

@@ -1,4 +1,4 @@
-#include "transport/grpc_transport.h"
+#include "transport/grpc/grpc_transport.h"
 
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
@@ -15,8 +15,8 @@
 #include "proto/raft.grpc.pb.h"
 #include "tests/transport/inbox.h"
 #include "tests/transport/requests.h"
-#include "transport/grpc_versions.h"
-#include "transport/wire.h"
+#include "transport/grpc/grpc_versions.h"
+#include "transport/grpc/wire.h"
 
 namespace raftly {
 namespace {

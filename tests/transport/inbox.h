@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 
 namespace raftly {
 

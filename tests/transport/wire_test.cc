@@ -3,7 +3,7 @@
 // - Numbers are varints (wire type 0).
 // - Strings, bytes and messages begin with their length (wire type 2).
 // - Default values are omitted.
-#include "transport/wire.h"
+#include "transport/grpc/wire.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -74,7 +74,7 @@ describe("the editor", () => {
   );
 
   it("has an input for every field that the engine reads from an action", async () => {
-    const source = readFileSync(inRepository("lab/experiment.cc"), "utf8");
+    const source = readFileSync(inRepository("chaos/trace/experiment.cc"), "utf8");
     const writer = /ToJson\(const Action& action\) \{.*?\n\}/s.exec(source)![0];
     const names = [...ACTION_KINDS.values()].flatMap(({ fields }) => fields.map(({ name }) => name));
     expect(new Set(names)).toEqual(new Set([...writer.matchAll(/json\["(\w+)"\]/g)].map(([, name]) => name)));

@@ -2,10 +2,10 @@
 #include "absl/base/internal/sysinfo.h"
 #include "absl/debugging/stacktrace.h"
 #include "absl/time/clock.h"
+#include "base/checksum.h"
+#include "base/parallel.h"
 #include "lab/engine/hashes.h"
-#include "raft/env/parallel.h"
-#include "raft/storage/checksum.h"
-#include "server/kv/fingerprint.h"
+#include "server/kv/store/fingerprint.h"
 
 namespace raftly {
 

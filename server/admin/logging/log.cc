@@ -6,8 +6,8 @@
 #include <ctime>
 
 #include "absl/strings/str_format.h"
-#include "raft/env/clock.h"
-#include "raft/json/utf8.h"
+#include "base/clock.h"
+#include "base/utf8.h"
 
 namespace raftly {
 namespace {

@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "raft/core/time.h"
+#include "base/time.h"
 
 namespace raftly {
 

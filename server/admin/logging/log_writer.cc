@@ -10,7 +10,7 @@
 #include <thread>
 #include <utility>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 
 namespace raftly {
 namespace {

@@ -10,7 +10,7 @@
 #include <memory>
 #include <string>
 
-#include "raft/core/time.h"
+#include "base/time.h"
 
 namespace raftly {
 

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "raft/node/errors.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {

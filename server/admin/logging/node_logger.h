@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "raft/node/observer.h"
+#include "raft/state/observer.h"
 #include "server/admin/logging/log.h"
 #include "server/admin/logging/log_rate_limiter.h"
 

@@ -12,8 +12,8 @@
 #include <tuple>
 #include <vector>
 
-#include "raft/core/time.h"
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
+#include "base/time.h"
 #include "server/admin/metrics/prometheus_helpers.h"
 
 namespace raftly {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "raft/node/node_status.h"
-#include "raft/node/observer.h"
+#include "raft/state/observer.h"
 #include "server/admin/metrics/node_metrics.h"
 
 namespace raftly {

@@ -7,7 +7,7 @@
 #include <iterator>
 #include <utility>
 
-#include "raft/env/clock.h"
+#include "base/clock.h"
 
 namespace raftly {
 namespace {

@@ -15,7 +15,7 @@
 
 #include "raft/core/types.h"
 #include "raft/node/node_status.h"
-#include "raft/storage/wal.h"
+#include "raft/storage/wal/wal.h"
 #include "server/admin/metrics/health_metrics.h"
 #include "server/admin/metrics/http_metrics.h"
 #include "server/admin/metrics/integrity_metrics.h"
@@ -23,8 +23,8 @@
 #include "server/admin/metrics/process_metrics.h"
 #include "server/admin/metrics/prometheus_helpers.h"
 #include "server/admin/metrics/snapshot_metrics.h"
-#include "server/kv/kv_stats.h"
-#include "transport/grpc_acceptor.h"
+#include "server/kv/store/kv_stats.h"
+#include "transport/grpc/grpc_acceptor.h"
 
 namespace raftly {
 

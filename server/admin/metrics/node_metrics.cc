@@ -5,8 +5,8 @@
 #include <utility>
 #include <variant>
 
-#include "raft/core/check.h"
-#include "raft/node/errors.h"
+#include "base/check.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "raft/core/types.h"
-#include "raft/node/observer.h"
+#include "raft/state/observer.h"
 #include "server/admin/metrics/prometheus_helpers.h"
 
 namespace raftly {

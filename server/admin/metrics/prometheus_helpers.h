@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "raft/core/time.h"
+#include "base/time.h"
 
 namespace raftly {
 

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "raft/env/clock.h"
+#include "base/clock.h"
 
 namespace raftly {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "raft/core/types.h"
-#include "raft/node/observer.h"
+#include "raft/state/observer.h"
 #include "server/admin/metrics/node_metrics.h"
 
 namespace raftly {

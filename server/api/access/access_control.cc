@@ -8,8 +8,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "raft/env/clock.h"
-#include "raft/json/json.h"
+#include "base/clock.h"
+#include "base/json.h"
 #include "server/http/url.h"
 
 namespace raftly {

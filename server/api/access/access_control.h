@@ -14,8 +14,8 @@
 #include <set>
 #include <string>
 
+#include "base/mutex.h"
 #include "raft/core/types.h"
-#include "raft/env/mutex.h"
 #include "server/api/access/sessions.h"
 #include "server/api/access/tokens.h"
 #include "server/http/http_message.h"

@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "raft/core/time.h"
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
+#include "base/time.h"
 
 namespace raftly {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "absl/strings/match.h"
-#include "raft/env/clock.h"
+#include "base/clock.h"
 
 namespace raftly {
 namespace {

@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "raft/core/time.h"
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
+#include "base/time.h"
 #include "server/api/access/tokens.h"
 
 namespace raftly {

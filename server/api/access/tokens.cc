@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
+#include "base/json.h"
 
 namespace raftly {
 namespace {

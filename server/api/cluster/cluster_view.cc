@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
-#include "raft/json/json.h"
+#include "base/clock.h"
+#include "base/json.h"
 
 namespace raftly {
 namespace {

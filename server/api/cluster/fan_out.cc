@@ -4,7 +4,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "server/http/http_client.h"
+#include "server/http/client/http_client.h"
 #include "server/http/http_handler.h"
 
 namespace raftly {

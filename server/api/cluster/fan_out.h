@@ -15,11 +15,11 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "base/mutex.h"
 #include "raft/core/types.h"
-#include "raft/env/mutex.h"
 #include "server/api/cluster/peer_client.h"
+#include "server/http/engine/worker_pool.h"
 #include "server/http/http_message.h"
-#include "server/http/worker_pool.h"
 
 namespace raftly {
 

@@ -7,9 +7,9 @@
 #include <optional>
 #include <vector>
 
+#include "base/mutex.h"
 #include "raft/core/types.h"
-#include "raft/env/mutex.h"
-#include "raft/node/observer.h"
+#include "raft/state/observer.h"
 #include "raft/storage/members.h"
 #include "server/http/address.h"
 

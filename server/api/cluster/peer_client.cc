@@ -8,12 +8,12 @@
 #include <utility>
 #include <vector>
 
-#include "raft/core/check.h"
-#include "raft/env/mutex.h"
+#include "base/check.h"
+#include "base/mutex.h"
 #include "raft/env/thread_loop.h"
 #include "server/api/access/access_control.h"
-#include "server/http/http_client.h"
-#include "server/http/httplib_versions.h"
+#include "server/http/client/http_client.h"
+#include "server/http/client/httplib_versions.h"
 
 namespace raftly {
 namespace {

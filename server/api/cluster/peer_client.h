@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
+#include "base/net/tls_files.h"
 #include "raft/core/types.h"
 #include "server/http/address.h"
 #include "server/http/http_message.h"
-#include "transport/tls_files.h"
 
 namespace raftly {
 

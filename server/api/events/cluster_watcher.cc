@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
+#include "base/clock.h"
 #include "server/api/cluster/cluster_view.h"
 #include "server/api/cluster/leader_proxy.h"
 

@@ -16,7 +16,7 @@
 #include <string>
 #include <thread>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/events/cluster_changes.h"
 #include "server/api/events/event_log.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "raft/json/json.h"
-#include "server/kv/parse_number.h"
+#include "base/json.h"
+#include "base/parse_number.h"
 
 namespace raftly {
 namespace {

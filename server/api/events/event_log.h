@@ -18,8 +18,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/mutex.h"
 #include "raft/core/types.h"
-#include "raft/env/mutex.h"
 
 namespace raftly {
 

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/readable.h"
 #include "server/api/health/cluster_problems.h"
 #include "server/api/health/local_problems.h"
-#include "server/api/readable.h"
 
 namespace raftly {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "base/readable.h"
 #include "server/api/health/local_problems.h"
-#include "server/api/readable.h"
 
 namespace raftly {
 namespace {

@@ -3,7 +3,7 @@
 #include <array>
 
 #include "absl/strings/str_cat.h"
-#include "server/api/json_fields.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {

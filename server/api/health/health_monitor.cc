@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
-#include "server/api/readable.h"
+#include "base/clock.h"
+#include "base/readable.h"
 
 namespace raftly {
 namespace {

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "base/mutex.h"
 #include "raft/env/executor.h"
-#include "raft/env/mutex.h"
 #include "raft/node/node_status.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/health/assessment.h"

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/readable.h"
 #include "server/api/health/assessment.h"
-#include "server/api/readable.h"
 
 namespace raftly {
 namespace {

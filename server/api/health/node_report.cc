@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "raft/json/json.h"
-#include "server/api/json_fields.h"
+#include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {

@@ -5,10 +5,10 @@
 #include <set>
 #include <vector>
 
-#include "raft/env/clock.h"
-#include "raft/json/json.h"
-#include "server/api/json_fields.h"
-#include "server/api/readable.h"
+#include "base/clock.h"
+#include "base/json.h"
+#include "base/json_fields.h"
+#include "base/readable.h"
 
 namespace raftly {
 namespace {

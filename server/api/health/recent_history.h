@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "raft/core/time.h"
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
+#include "base/time.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/health/health.h"
 

@@ -1,5 +1,5 @@
 // Tests that the server notices changes of its certificate and token files, and knows which certificates it needs.
-#include "server/admin/credentials.h"
+#include "server/admin/config/credentials.h"
 
 #include <gmock/gmock.h>
 
@@ -8,7 +8,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
+#include "base/clock.h"
 #include "tests/support/certificates.h"
 #include "tests/support/process.h"
 

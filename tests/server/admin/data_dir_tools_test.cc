@@ -1,10 +1,10 @@
 // Tests the server's flags -inspect and -recover, and the advice that it prints for a corrupt data directory.
-#include "server/admin/data_dir_tools.h"
+#include "server/admin/offline/data_dir_tools.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "raft/storage/wal.h"
+#include "raft/storage/wal/wal.h"
 #include "server/admin/remedy.h"
 #include "tests/support/faulty_files.h"
 

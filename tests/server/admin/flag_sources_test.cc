@@ -1,5 +1,5 @@
 // Tests how raftly-server reads flags from a configuration file and from the environment.
-#include "server/admin/flag_sources.h"
+#include "server/admin/config/flag_sources.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "server/admin/options.h"
+#include "server/admin/config/options.h"
 
 namespace raftly {
 namespace {

@@ -12,9 +12,9 @@
 
 #include "raft/storage/address_changes.h"
 #include "raft/storage/snapshot_store.h"
-#include "server/admin/addresses.h"
-#include "server/admin/restore.h"
-#include "server/kv/kv_store.h"
+#include "server/admin/offline/addresses.h"
+#include "server/admin/offline/restore.h"
+#include "server/kv/store/kv_store.h"
 #include "tests/node/scripted_node.h"
 #include "tests/support/faulty_files.h"
 

@@ -1,4 +1,4 @@
-#include "server/admin/local_address.h"
+#include "server/admin/config/local_address.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

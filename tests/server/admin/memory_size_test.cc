@@ -1,5 +1,5 @@
 // Tests how the server finds out how much memory it may use.
-#include "server/admin/memory_size.h"
+#include "server/admin/config/memory_size.h"
 
 #include <gtest/gtest.h>
 

@@ -15,8 +15,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "raft/node/errors.h"
-#include "tests/core/driver.h"
+#include "raft/state/errors.h"
+#include "tests/core/support/driver.h"
 #include "tests/node/node_cluster.h"
 
 namespace raftly {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "raft/node/errors.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {

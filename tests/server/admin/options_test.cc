@@ -1,5 +1,5 @@
 // Tests the command line of raftly-server.
-#include "server/admin/options.h"
+#include "server/admin/config/options.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -9,7 +9,7 @@
 #include "server/api/access/request_filter.h"
 #include "server/api/assets.h"
 #include "server/api/snapshot_api.h"
-#include "server/http/http_server.h"
+#include "server/http/engine/http_server.h"
 #include "server/http/response_stream.h"
 #include "tests/server/http/raw_client.h"
 

@@ -8,16 +8,16 @@
 #include <string>
 #include <vector>
 
-#include "raft/json/json.h"
+#include "base/json.h"
 #include "server/api/access/request_filter.h"
-#include "server/api/chaos_api.h"
-#include "server/api/chaos_rules.h"
+#include "server/api/chaos/chaos_api.h"
+#include "server/api/chaos/chaos_rules.h"
 #include "server/api/cluster/cluster_view.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/config_api.h"
 #include "server/api/log_api.h"
-#include "server/http/worker_pool.h"
-#include "server/kv/command.h"
+#include "server/http/engine/worker_pool.h"
+#include "server/kv/store/command.h"
 #include "tests/server/api/fixed_members.h"
 #include "tests/support/manual_loop.h"
 

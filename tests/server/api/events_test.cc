@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 #include "server/api/events/cluster_changes.h"
 #include "server/api/events/cluster_watcher.h"
 #include "server/api/events/event_log.h"

@@ -1,9 +1,9 @@
 // Tests the health assessment, the history and expiring faults without processes, in situations that depend on timing.
 #include <gmock/gmock.h>
 
+#include "server/api/chaos/injected_faults.h"
 #include "server/api/health/assessment.h"
 #include "server/api/health/recent_history.h"
-#include "server/api/injected_faults.h"
 #include "tests/support/manual_loop.h"
 
 namespace raftly {

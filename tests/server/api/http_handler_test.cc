@@ -12,13 +12,13 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "server/api/kv_api.h"
+#include "server/api/kv/kv_api.h"
+#include "server/api/kv/watch_api.h"
 #include "server/api/log_api.h"
-#include "server/api/watch_api.h"
+#include "server/http/engine/http_server.h"
 #include "server/http/http_handler.h"
-#include "server/http/http_server.h"
 #include "server/http/response_stream.h"
-#include "server/kv/command.h"
+#include "server/kv/store/command.h"
 #include "tests/server/kv/fake_consensus.h"
 #include "tests/support/manual_loop.h"
 

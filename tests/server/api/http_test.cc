@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "server/api/kv_api.h"
+#include "server/api/kv/kv_api.h"
 #include "server/api/status_api.h"
-#include "server/http/http_server.h"
-#include "server/http/httplib_versions.h"
-#include "server/kv/command.h"
+#include "server/http/client/httplib_versions.h"
+#include "server/http/engine/http_server.h"
 #include "server/kv/kv_service.h"
+#include "server/kv/store/command.h"
 #include "tests/server/http/raw_client.h"
 #include "tests/server/kv/fake_consensus.h"
 

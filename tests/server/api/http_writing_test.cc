@@ -12,13 +12,13 @@
 #include <utility>
 #include <vector>
 
-#include "raft/env/clock.h"
-#include "raft/env/mutex.h"
+#include "base/clock.h"
+#include "base/mutex.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/event_api.h"
 #include "server/api/events/cluster_watcher.h"
 #include "server/api/events/event_log.h"
-#include "server/http/http_server.h"
+#include "server/http/engine/http_server.h"
 #include "server/http/response_stream.h"
 #include "tests/server/api/fixed_members.h"
 #include "tests/server/http/raw_client.h"

@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "server/api/access/roles.h"
-#include "server/api/kv_api.h"
+#include "server/api/kv/kv_api.h"
 #include "server/kv/kv_service.h"
 #include "tests/server/kv/fake_consensus.h"
 

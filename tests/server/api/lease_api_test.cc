@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "server/api/access/roles.h"
-#include "server/api/kv_api.h"
+#include "server/api/kv/kv_api.h"
 #include "tests/server/kv/fake_consensus.h"
 
 namespace raftly {

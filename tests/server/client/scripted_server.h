@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "raft/env/mutex.h"
+#include "base/mutex.h"
 
 namespace raftly::client {
 

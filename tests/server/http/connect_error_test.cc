@@ -1,5 +1,5 @@
 // Tests the error messages for connections that cannot be established.
-#include "server/http/connect_error.h"
+#include "server/http/client/connect_error.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "server/http/http_client.h"
+#include "server/http/client/http_client.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
@@ -9,8 +9,8 @@
 #include <csignal>
 #include <thread>
 
+#include "base/net/listener.h"
 #include "tests/support/certificates.h"
-#include "transport/listener.h"
 
 namespace raftly {
 namespace {

@@ -1,5 +1,5 @@
 // Tests how HttpServer manages connections, threads and limits. The test decides when the handlers respond.
-#include "server/http/http_server.h"
+#include "server/http/engine/http_server.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -12,9 +12,9 @@
 #include <thread>
 #include <vector>
 
-#include "raft/env/clock.h"
-#include "raft/env/mutex.h"
-#include "server/http/fd_limit.h"
+#include "base/clock.h"
+#include "base/mutex.h"
+#include "server/http/engine/fd_limit.h"
 #include "server/http/router.h"
 #include "tests/server/http/raw_client.h"
 

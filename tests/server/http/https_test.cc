@@ -9,9 +9,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "server/http/http_server.h"
+#include "server/http/engine/http_server.h"
+#include "server/http/engine/tls_context.h"
 #include "server/http/router.h"
-#include "server/http/tls_context.h"
 #include "tests/server/http/raw_client.h"
 #include "tests/server/http/tls_client.h"
 

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "raft/env/clock.h"
-#include "server/http/http_server.h"
+#include "base/clock.h"
+#include "server/http/engine/http_server.h"
 #include "server/http/response_stream.h"
 #include "server/http/router.h"
 #include "tests/server/http/raw_client.h"

@@ -14,9 +14,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "server/http/http_server.h"
-#include "server/http/request_reader.h"
-#include "server/http/response_writer.h"
+#include "server/http/engine/http_server.h"
+#include "server/http/engine/request_reader.h"
+#include "server/http/engine/response_writer.h"
 #include "server/http/router.h"
 #include "tests/server/http/raw_client.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "raft/node/errors.h"
+#include "raft/state/errors.h"
 #include "tests/server/kv/test_store.h"
 #include "tests/support/manual_loop.h"
 

@@ -1,6 +1,6 @@
 // Tests the encoding and decoding of commands, the limits for keys and values, and the order in which the store applies
 // commands.
-#include "server/kv/command.h"
+#include "server/kv/store/command.h"
 
 #include <gtest/gtest.h>
 
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "server/kv/kv_store.h"
+#include "server/kv/store/kv_store.h"
 
 namespace raftly {
 namespace {

@@ -7,12 +7,12 @@
 #include <string>
 #include <utility>
 
-#include "raft/env/clock.h"
-#include "raft/env/mutex.h"
-#include "raft/node/errors.h"
+#include "base/clock.h"
+#include "base/mutex.h"
+#include "raft/state/errors.h"
 #include "server/kv/consensus.h"
-#include "server/kv/kv_store.h"
 #include "server/kv/leader_tracker.h"
+#include "server/kv/store/kv_store.h"
 
 namespace raftly {
 

@@ -1,5 +1,5 @@
 // Tests how long the store remembers writes with an Idempotency-Key, and what it returns to their retries.
-#include "server/kv/idempotency_table.h"
+#include "server/kv/store/idempotency_table.h"
 
 #include <gtest/gtest.h>
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <thread>
 
-#include "server/kv/command.h"
+#include "server/kv/store/command.h"
 #include "tests/server/kv/fake_consensus.h"
 
 namespace raftly {

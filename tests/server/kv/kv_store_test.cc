@@ -1,5 +1,5 @@
 // Tests the key-value store: conditional writes, listing keys, and saving and loading its state for snapshots.
-#include "server/kv/kv_store.h"
+#include "server/kv/store/kv_store.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,8 +9,8 @@
 #include <string>
 
 #include "absl/strings/escaping.h"
-#include "server/kv/kv_state.h"
-#include "server/kv/outcome.h"
+#include "server/kv/store/kv_state.h"
+#include "server/kv/store/outcome.h"
 
 namespace raftly {
 namespace {

@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <string>
 
-#include "server/kv/kv_state.h"
-#include "server/kv/kv_store.h"
+#include "server/kv/store/kv_state.h"
+#include "server/kv/store/kv_store.h"
 
 namespace raftly {
 

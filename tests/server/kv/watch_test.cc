@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "server/kv/change_log.h"
-#include "server/kv/kv_store.h"
+#include "server/kv/store/change_log.h"
+#include "server/kv/store/kv_store.h"
 #include "server/kv/watch_hub.h"
 #include "server/kv/watch_monitor.h"
 #include "tests/server/kv/fake_consensus.h"

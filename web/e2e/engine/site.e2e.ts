@@ -61,7 +61,7 @@ describe.each(BROWSERS)("in $name", ({ start }) => {
   it("a link with a changed experiment opens under the path of its release", async () => {
     const releases = temporaryFolder();
     for (const tag of ["v0.10.0", "v0.9.0", "v0.11.0-rc1"]) {
-      execFileSync(inRepository("cmake/pages.sh"), [SITE, tag, releases]);
+      execFileSync(inRepository("tools/pages.sh"), [SITE, tag, releases]);
     }
     const server = await serveFolder(releases);
     const author = await newPhone(browser);

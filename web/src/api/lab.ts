@@ -56,7 +56,7 @@ export interface Experiment {
   swarm?: number;
   // The simulator numbers the random faults that it generates. It skips the faults whose numbers are listed here.
   skipped_faults?: number[];
-  // Further fields of random runs, which the page passes on unchanged. lab/experiment.h describes them.
+  // Further fields of random runs, which the page passes on unchanged. chaos/trace/experiment.h describes them.
   faults_end_ms?: number;
   simplified?: string[];
   operations?: { at_ms: number; client: number }[];
@@ -128,7 +128,7 @@ export interface Protection {
 
 export type LogEntry = [index: number, term: number, command: string];
 
-// One event of a simulated run, with its time `t` and its type `e`. Other fields depend on the type (see lab/trace.h).
+// One event of a simulated run, with its time `t` and its type `e`. Other fields depend on the type (see chaos/trace/trace.h).
 export interface TraceEvent {
   t: number;
   e: string;

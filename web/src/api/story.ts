@@ -84,7 +84,7 @@ export interface Story {
   screens: { run: RunName; text: string; row?: number }[];
 }
 
-// Describes a failing seed of a user's application, in addition to its story. simulator/report.cc writes this JSON.
+// Describes a failing seed of a user's application, in addition to its story. chaos/runner/report.cc writes this JSON.
 export interface Report {
   // The shell command that runs the seed again.
   replay: string;

@@ -242,7 +242,7 @@ def eventually(condition):
 
 
 def main():
-    """Runs the tests. With GTEST_OUTPUT=xml:<folder>/ it also writes a report, from which cmake/test.sh counts them."""
+    """Runs the tests. With GTEST_OUTPUT=xml:<folder>/ it also writes a report, from which tools/test.sh counts them."""
     result = unittest.main(module="__main__", exit=False).result
     output = os.environ.get("GTEST_OUTPUT", "")
     if output.startswith("xml:"):

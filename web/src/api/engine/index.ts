@@ -13,7 +13,7 @@ const isSite = Boolean(globalThis.document?.querySelector('meta[name="raftly-sit
 // Where the page comes from: raftly-server or raftly-lab, the static files of `make site`, or a saved page.
 export const host: "server" | "site" | "file" = savedDocument ? "file" : isSite ? "site" : "server";
 
-// These exit codes are defined in lab/commands.h.
+// These exit codes are defined in lab/cli/commands.h.
 const BAD_DOCUMENT = 2;
 const OUT_OF_MEMORY = 3;
 

@@ -1,6 +1,6 @@
-// Reads and writes saved pages: single HTML files that contain the lab, its engine and one experiment. lab/page.cc
+// Reads and writes saved pages: single HTML files that contain the lab, its engine and one experiment. lab/cli/page.cc
 // fills in the same template for raftly-lab and raftly-sim.
-import template from "@lab/page.html?raw";
+import template from "@chaos/story/page.html?raw";
 import { getEngineFile, getSource, savedPart } from "@/api/engine/files";
 import type { LabDocument } from "@/api/lab";
 import type { Report, Story } from "@/api/story";

@@ -38,7 +38,7 @@ export interface Scene {
 
 // The requests that cause a step, such as those for votes, are sent up to this long before the step begins.
 const CAUSES_MS = 10;
-// A picture includes what happens this long after its step, unless the next step begins earlier (see lab/story.cc).
+// A picture includes what happens this long after its step, unless the next step begins earlier (see chaos/story/story.cc).
 const EFFECTS_MS = 75;
 
 function membershipOf({ member, term }: StepNode): string {

@@ -1,0 +1,17 @@
+# Small helpers that know nothing about Raft. They are several libraries, because the components of Raftly need
+# different dependencies (cmake/components.cmake).
+if(NOT "raft" IN_LIST RAFTLY_COMPONENTS AND NOT "client" IN_LIST RAFTLY_COMPONENTS)
+  return()
+endif()
+add_subdirectory(os)
+add_subdirectory(net)
+
+add_library(raftly_json STATIC json.cc utf8.cc)
+target_link_libraries(raftly_json PUBLIC raftly_options absl::status PRIVATE absl::strings
+                                  $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+
+if("raft" IN_LIST RAFTLY_COMPONENTS)
+  add_library(raftly_base STATIC checksum.cc descriptor_reserve.cc parallel.cc readable.cc)
+  target_link_libraries(raftly_base PUBLIC raftly_options absl::core_headers absl::function_ref
+                                    PRIVATE absl::strings absl::str_format Threads::Threads PkgConfig::isal ZLIB::ZLIB)
+endif()

@@ -1,0 +1,105 @@
+#include "base/net/listener.h"
+
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <memory>
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
+#include "base/net/port_owner.h"
+#include "base/os/os.h"
+
+namespace raftly {
+namespace {
+
+constexpr int kBacklog = 1024;
+
+absl::Status Failure(const std::string& host, int port, absl::StatusCode code, const std::string& why) {
+  const std::string shown = host.find(':') == std::string::npos ? host : absl::StrCat("[", host, "]");
+  return absl::Status(code, absl::StrCat("cannot listen on ", shown, ":", port, ": ", why));
+}
+
+// Explains why binding or listening failed. If `address` is in use, the explanation names the process that uses it.
+absl::Status ExplainError(const std::string& host, int port, int error, const sockaddr& address) {
+  const std::string owner = error == EADDRINUSE ? DescribePortOwner(address) : "";
+  const absl::StatusCode code = error == EACCES         ? absl::StatusCode::kPermissionDenied
+                                : owner == kThisProcess ? absl::StatusCode::kInvalidArgument
+                                                        : absl::StatusCode::kUnavailable;
+  return Failure(host, port, code, owner.empty() ? std::strerror(error) : "the port is in use by " + owner);
+}
+
+void SetOption(int fd, int level, int name, int value) { setsockopt(fd, level, name, &value, sizeof value); }
+
+// Returns a bound socket. On an error, returns -1 and sets errno.
+int TryBind(const addrinfo& candidate) {
+  const int fd = os::NewTcpSocket(candidate.ai_family);
+  if (fd < 0) return -1;
+  // SO_REUSEADDR allows binding the port soon after an earlier run of the server. SO_REUSEPORT is not set, because it
+  // would let two servers share one port unnoticed.
+  SetOption(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+  SetOption(fd, IPPROTO_TCP, TCP_NODELAY, 1);  // inherited by accepted connections
+  if (candidate.ai_family == AF_INET6) SetOption(fd, IPPROTO_IPV6, IPV6_V6ONLY, 0);
+  if (bind(fd, candidate.ai_addr, candidate.ai_addrlen) == 0) return fd;
+  const int error = errno;
+  close(fd);
+  errno = error;
+  return -1;
+}
+
+}  // namespace
+
+absl::StatusOr<int> BindTo(const std::string& host, int port) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV;
+  addrinfo* found = nullptr;
+  const int failed = getaddrinfo(host.empty() ? nullptr : host.c_str(), std::to_string(port).c_str(), &hints, &found);
+  if (failed != 0) return Failure(host, port, absl::StatusCode::kUnavailable, gai_strerror(failed));
+  const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner(found, freeaddrinfo);
+  int error = EADDRNOTAVAIL;
+  const addrinfo* rejected = found;
+  // Try IPv6 first, because an IPv6 socket for all interfaces accepts IPv4 connections as well.
+  for (const int family : {AF_INET6, AF_INET}) {
+    for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
+      if (one->ai_family != family) continue;
+      const int fd = TryBind(*one);
+      if (fd >= 0) return fd;
+      if (error == EADDRINUSE) continue;  // "address in use" is the most helpful error, so keep it
+      error = errno;
+      rejected = one;
+    }
+  }
+  return ExplainError(host, port, error, *rejected->ai_addr);
+}
+
+absl::Status Listen(int fd, const std::string& host) {
+  if (listen(fd, kBacklog) == 0) return absl::OkStatus();
+  const int error = errno;
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size);
+  return ExplainError(host, LocalPort(fd), error, reinterpret_cast<const sockaddr&>(address));
+}
+
+void StopListening(int fd) {
+  // Closing alone is not enough on Linux: a child process that is just starting may hold a copy of the descriptor.
+  shutdown(fd, SHUT_RDWR);
+  close(fd);
+}
+
+int LocalPort(int fd) {
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  if (getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return 0;
+  if (address.ss_family == AF_INET6) return ntohs(reinterpret_cast<const sockaddr_in6&>(address).sin6_port);
+  return ntohs(reinterpret_cast<const sockaddr_in&>(address).sin_port);
+}
+
+}  // namespace raftly

@@ -1,0 +1,258 @@
+#include "base/net/tls_files.h"
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <ctime>
+#include <fstream>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+
+namespace raftly {
+namespace {
+
+constexpr char kNodeUri[] = "raftly:";
+
+template <auto Free>
+struct Deleter {
+  template <class T>
+  void operator()(T* value) const {
+    Free(value);
+  }
+};
+using Bio = std::unique_ptr<BIO, Deleter<BIO_free>>;
+using Certificate = std::unique_ptr<X509, Deleter<X509_free>>;
+using Key = std::unique_ptr<EVP_PKEY, Deleter<EVP_PKEY_free>>;
+
+Bio Reading(const std::string& pem) { return Bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))); }
+
+// Without a limit, a wrong path such as /dev/zero would make the server run out of memory.
+constexpr size_t kMaxFileBytes = size_t{16} << 20;
+
+constexpr size_t kMaxChainLength = 8;
+constexpr size_t kMaxSubjectBytes = 200;
+
+// Called if a key is encrypted. Prevents OpenSSL from asking for the passphrase on the terminal.
+int NoPassphrase(char*, int, int, void*) { return 0; }
+
+absl::Status FlagError(const TlsFile& file, const std::string& why) {
+  ERR_clear_error();
+  return absl::InvalidArgumentError(absl::StrCat("flag -", file.flag, ": \"", file.path, "\": ", why));
+}
+
+absl::StatusOr<std::string> Read(const TlsFile& file) {
+  if (file.path.empty()) return std::string();
+  errno = 0;
+  std::ifstream in(file.path, std::ios::binary);
+  std::string text;
+  std::array<char, 4096> buffer{};
+  while (in && text.size() <= kMaxFileBytes) {
+    in.read(buffer.data(), buffer.size());
+    text.append(buffer.data(), static_cast<size_t>(in.gcount()));
+  }
+  if (text.size() > kMaxFileBytes) return FlagError(file, "the file is larger than 16 MiB");
+  if (in.eof()) return text;
+  const int error = errno == 0 ? EIO : errno;
+  const absl::Status status = FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(error)));
+  // Another service may be about to create the file, or to mount its volume.
+  if (error == ENOENT) return absl::NotFoundError(status.message());
+  return error == EIO || error == ESTALE ? absl::UnavailableError(status.message()) : status;
+}
+
+std::vector<Certificate> ParseCertificates(const std::string& pem) {
+  std::vector<Certificate> all;
+  const Bio in = Reading(pem);
+  while (X509* one = PEM_read_bio_X509(in.get(), nullptr, NoPassphrase, nullptr)) all.emplace_back(one);
+  ERR_clear_error();
+  return all;
+}
+
+int64_t UnixMs(const ASN1_TIME* time) {
+  std::tm fields{};
+  return ASN1_TIME_to_tm(time, &fields) == 1 ? int64_t{timegm(&fields)} * 1000 : 0;
+}
+
+CertificateInfo Describe(const X509* certificate, bool is_trusted) {
+  const Bio subject(BIO_new(BIO_s_mem()));
+  X509_NAME_print_ex(subject.get(), X509_get_subject_name(certificate), 0, XN_FLAG_RFC2253);
+  std::array<char, kMaxSubjectBytes> text{};
+  const int size = BIO_read(subject.get(), text.data(), text.size());
+  return {.subject = std::string(text.data(), static_cast<size_t>(std::max(size, 0))),
+          .from_ms = UnixMs(X509_get0_notBefore(certificate)),
+          .until_ms = UnixMs(X509_get0_notAfter(certificate)),
+          .is_trusted = is_trusted};
+}
+
+// Checks the signature too, because an authority and its successor often have the same name.
+bool HasSigned(X509* signer, X509* certificate) {
+  return X509_check_issued(signer, certificate) == X509_V_OK && X509_verify(certificate, X509_get0_pubkey(signer)) == 1;
+}
+
+// Searches for the chain of a certificate. OpenSSL's own search is of no use here, because it stops at the first
+// authority that is valid now, even if a renewed certificate of that authority follows.
+class ChainFinder {
+ public:
+  struct Chain {
+    std::vector<CertificateInfo> certificates;
+    bool complete = false;         // the chain ends with a self-signed certificate
+    int64_t until_ms = INT64_MAX;  // when the first of the certificates expires
+  };
+
+  ChainFinder(const std::vector<Certificate>& sent, const std::vector<Certificate>& trusted)
+      : sent_(sent), trusted_(trusted) {}
+
+  Chain From(X509* certificate, bool is_trusted) {
+    const bool self_signed = X509_self_signed(certificate, /*verify_signature=*/1) == 1;
+    std::optional<Chain> signers;
+    path_.push_back(certificate);
+    if (!(is_trusted && self_signed) && path_.size() < kMaxChainLength) {
+      signers = BestOfSigners(certificate, trusted_);
+      if (!signers && !self_signed) signers = BestOfSigners(certificate, sent_);
+    }
+    path_.pop_back();
+    Chain chain = signers.value_or(Chain{.certificates = {}, .complete = self_signed});
+    chain.certificates.insert(chain.certificates.begin(), Describe(certificate, is_trusted));
+    chain.until_ms = std::min(chain.until_ms, chain.certificates.front().until_ms);
+    return chain;
+  }
+
+ private:
+  std::optional<Chain> BestOfSigners(X509* certificate, const std::vector<Certificate>& candidates) {
+    std::optional<Chain> best;
+    for (const Certificate& one : candidates) {
+      const bool vouches = X509_cmp(one.get(), certificate) == 0 || HasSigned(one.get(), certificate);
+      if (!vouches || std::ranges::count(path_, one.get()) > 0) continue;
+      Chain chain = From(one.get(), &candidates == &trusted_);
+      if (!best || std::pair(chain.complete, chain.until_ms) > std::pair(best->complete, best->until_ms))
+        best = std::move(chain);
+    }
+    return best;
+  }
+
+  const std::vector<Certificate>& sent_;
+  const std::vector<Certificate>& trusted_;
+  std::vector<const X509*> path_;  // the certificates whose signers are being searched; prevents cycles
+};
+
+absl::Status UseCertificate(SSL_CTX* context, const TlsMaterial& material, const TlsFiles& files) {
+  std::vector<Certificate> chain = ParseCertificates(material.certificate);
+  if (chain.empty()) return FlagError(files.certificate, "the file contains no PEM certificate");
+  if (SSL_CTX_use_certificate(context, chain.front().get()) != 1)
+    return FlagError(files.certificate, "OpenSSL rejects the certificate");
+  for (size_t i = 1; i < chain.size(); ++i) {
+    if (SSL_CTX_add1_chain_cert(context, chain[i].get()) != 1)
+      return FlagError(files.certificate, "OpenSSL rejects an intermediate certificate");
+  }
+  const Bio in = Reading(material.key);
+  const Key key(PEM_read_bio_PrivateKey(in.get(), nullptr, NoPassphrase, nullptr));
+  if (key == nullptr) return FlagError(files.key, "the file contains no PEM private key without a passphrase");
+  if (SSL_CTX_use_PrivateKey(context, key.get()) != 1 || SSL_CTX_check_private_key(context) != 1) {
+    return FlagError(files.key, absl::StrCat("is not the key of the certificate in ", files.certificate.path));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status UseCaCertificates(SSL_CTX* context, const TlsMaterial& material, const TlsFiles& files) {
+  const std::vector<Certificate> ca_certificates = ParseCertificates(material.ca_certificates);
+  if (ca_certificates.empty()) return FlagError(files.ca_certificates, "the file contains no PEM certificate");
+  for (const Certificate& one : ca_certificates) {
+    if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context), one.get()) != 1) {
+      return FlagError(files.ca_certificates, "OpenSSL rejects a certificate in the file");
+    }
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+std::vector<CertificateInfo> FindChain(const std::string& certificates, const std::string& authorities) {
+  const std::vector<Certificate> sent = ParseCertificates(certificates);
+  const std::vector<Certificate> trusted = ParseCertificates(authorities);
+  if (sent.empty()) return {};
+  ChainFinder::Chain chain = ChainFinder(sent, trusted).From(sent.front().get(), /*is_trusted=*/false);
+  ERR_clear_error();
+  return std::move(chain.certificates);
+}
+
+std::optional<CertificateInfo> FindLastToExpire(const std::string& authorities) {
+  std::optional<CertificateInfo> last;
+  for (const Certificate& one : ParseCertificates(authorities)) {
+    CertificateInfo info = Describe(one.get(), /*is_trusted=*/true);
+    if (!last || info.until_ms > last->until_ms) last = std::move(info);
+  }
+  return last;
+}
+
+absl::Status ConfigureSslContext(ssl_ctx_st* context, const TlsMaterial& material, const TlsFiles& files) {
+  SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
+  if (!material.certificate.empty() || files.configured()) {
+    if (auto status = UseCertificate(context, material, files); !status.ok()) return status;
+  }
+  if (material.ca_certificates.empty() && files.ca_certificates.path.empty()) return absl::OkStatus();
+  return UseCaCertificates(context, material, files);
+}
+
+void ExpectHostName(ssl_ctx_st* client_context, const std::string& host) {
+  X509_VERIFY_PARAM* const expected = SSL_CTX_get0_param(client_context);
+  X509_VERIFY_PARAM_set_hostflags(expected, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+  if (X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1) return;
+  // An empty or invalid name would switch the check off. Expect a name that no certificate can have instead.
+  if (host.empty() || X509_VERIFY_PARAM_set1_host(expected, host.data(), host.size()) != 1)
+    X509_VERIFY_PARAM_set1_host(expected, "invalid!", 0);
+}
+
+absl::StatusOr<SslContext> NewSslContext(const TlsMaterial& material, const TlsFiles& files, bool server) {
+  SslContext context(SSL_CTX_new(server ? TLS_server_method() : TLS_client_method()), SSL_CTX_free);
+  if (auto status = ConfigureSslContext(context.get(), material, files); !status.ok()) return status;
+  return context;
+}
+
+absl::StatusOr<std::string> ReadTlsFile(const TlsFile& file) { return Read(file); }
+
+absl::StatusOr<TlsMaterial> ReadTlsFiles(const TlsFiles& files) {
+  TlsMaterial material;
+  for (const auto& [file, into] :
+       {std::pair(&files.certificate, &material.certificate), std::pair(&files.key, &material.key),
+        std::pair(&files.ca_certificates, &material.ca_certificates)}) {
+    auto text = Read(*file);
+    if (!text.ok()) return text.status();
+    *into = *std::move(text);
+  }
+  const auto context = NewSslContext(material, files, true);
+  if (!context.ok()) return context.status();
+  return material;
+}
+
+std::string NodeIdFromUris(const std::vector<std::string>& uris) {
+  const auto names_node = [](const std::string& uri) { return uri.starts_with(kNodeUri); };
+  if (std::count_if(uris.begin(), uris.end(), names_node) != 1) return {};
+  return std::find_if(uris.begin(), uris.end(), names_node)->substr(sizeof kNodeUri - 1);
+}
+
+std::vector<std::string> NodeIdsFromCertificate(x509_st* certificate) {
+  std::vector<std::string> uris;
+  const std::unique_ptr<GENERAL_NAMES, Deleter<GENERAL_NAMES_free>> names(
+      static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
+  for (int i = 0; names != nullptr && i < sk_GENERAL_NAME_num(names.get()); ++i) {
+    const GENERAL_NAME* name = sk_GENERAL_NAME_value(names.get(), i);
+    if (name->type != GEN_URI) continue;
+    uris.emplace_back(reinterpret_cast<const char*>(ASN1_STRING_get0_data(name->d.ia5)),
+                      static_cast<size_t>(ASN1_STRING_length(name->d.ia5)));
+  }
+  const std::string node = NodeIdFromUris(uris);
+  return node.empty() ? std::vector<std::string>{} : std::vector<std::string>{node};
+}
+
+std::string DescribeWrongCertificate(const std::vector<std::string>& uris, const std::string& node) {
+  return absl::StrCat("certificate names ", uris.empty() ? "no node" : absl::StrJoin(uris, ", "), "; it needs the URI ",
+                      kNodeUri, node, " and no other node's");
+}
+
+}  // namespace raftly

@@ -1,0 +1,119 @@
+// Calls for which POSIX has no variant, or none that is good enough. These are the only lines that are written for
+// macOS and cannot run on Linux.
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <pthread.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <climits>
+#include <filesystem>
+
+#include "base/os/os.h"
+
+#ifdef __APPLE__
+#include <mach-o/dyld.h>
+#include <netinet/tcp.h>
+#include <pthread/qos.h>
+#else
+#include <linux/tcp.h>
+#endif
+
+namespace raftly::os {
+namespace {
+
+constexpr size_t kMaxThreadNameLength = 15;
+
+uint64_t HardDescriptorLimit() {
+  rlimit limit{};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  return limit.rlim_max;
+}
+
+}  // namespace
+
+#ifdef __APPLE__
+
+// fsync leaves the data in the disk's volatile cache. It is only the fallback for file systems that offer no more.
+int Sync(int fd) {
+  if (fcntl(fd, F_FULLFSYNC) == 0) return 0;
+  return errno == ENOTSUP || errno == ENOTTY || errno == EINVAL || errno == EBADF || errno == ENODEV ? fsync(fd) : -1;
+}
+
+int64_t ChangedAtNs(const struct stat& info) {
+  return info.st_ctimespec.tv_sec * 1'000'000'000 + info.st_ctimespec.tv_nsec;
+}
+
+bool MeansDamagedData(int error) { return error == EIO; }
+
+void SetAcknowledgementTimeout(int fd, std::chrono::milliseconds timeout) {
+  const auto seconds = static_cast<int>(std::chrono::ceil<std::chrono::seconds>(timeout).count());
+  setsockopt(fd, IPPROTO_TCP, TCP_RXT_CONNDROPTIME, &seconds, sizeof seconds);
+}
+
+TcpStatus TcpStatusOf(int fd) {
+  constexpr int kEstablished = 4;  // TCPS_ESTABLISHED
+  tcp_connection_info info{};
+  socklen_t size = sizeof info;
+  getsockopt(fd, IPPROTO_TCP, TCP_CONNECTION_INFO, &info, &size);
+  return {.established = info.tcpi_state == kEstablished, .bytes_received = info.tcpi_rxbytes};
+}
+
+void NameThisThread(const std::string& name) { pthread_setname_np(name.substr(0, kMaxThreadNameLength).c_str()); }
+
+void LowerPriorityOfThisThread(int /*niceness*/) { pthread_set_qos_class_self_np(QOS_CLASS_UTILITY, 0); }
+
+// The hard limit is usually infinite, but poll accepts no more than OPEN_MAX descriptors.
+uint64_t HighestDescriptorLimit() { return std::min<uint64_t>(HardDescriptorLimit(), OPEN_MAX); }
+
+std::string ProgramPath() {
+  char path[PATH_MAX];
+  uint32_t size = sizeof path;
+  std::error_code ignored;
+  return _NSGetExecutablePath(path, &size) == 0 ? std::filesystem::canonical(path, ignored).string() : "";
+}
+
+#else
+
+int Sync(int fd) { return fsync(fd); }
+
+int64_t ChangedAtNs(const struct stat& info) { return info.st_ctim.tv_sec * 1'000'000'000 + info.st_ctim.tv_nsec; }
+
+// File systems report their own failed checksums as EBADMSG or EUCLEAN.
+bool MeansDamagedData(int error) { return error == EIO || error == EBADMSG || error == EUCLEAN; }
+
+void SetAcknowledgementTimeout(int fd, std::chrono::milliseconds timeout) {
+  const auto timeout_ms = static_cast<unsigned>(timeout.count());
+  setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
+}
+
+TcpStatus TcpStatusOf(int fd) {
+  constexpr int kEstablished = 1;  // TCP_ESTABLISHED, which <linux/tcp.h> does not define
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size);
+  return {.established = info.tcpi_state == kEstablished, .bytes_received = info.tcpi_bytes_received};
+}
+
+void NameThisThread(const std::string& name) {
+  pthread_setname_np(pthread_self(), name.substr(0, kMaxThreadNameLength).c_str());
+}
+
+// Starts from the main thread's nice value. Our own was copied from the thread that started us, and may be raised.
+void LowerPriorityOfThisThread(int niceness) {
+  setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()),
+              getpriority(PRIO_PROCESS, static_cast<id_t>(getpid())) + niceness);
+}
+
+uint64_t HighestDescriptorLimit() { return HardDescriptorLimit(); }
+
+std::string ProgramPath() {
+  std::error_code ignored;
+  return std::filesystem::read_symlink("/proc/self/exe", ignored).string();
+}
+
+#endif
+
+}  // namespace raftly::os

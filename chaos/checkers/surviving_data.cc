@@ -1,0 +1,120 @@
+#include "chaos/checkers/surviving_data.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <tuple>
+#include <variant>
+
+#include "raft/storage/snapshot_store.h"
+#include "raft/storage/wal/log_end.h"
+#include "raft/storage/wal/segments.h"
+#include "raft/storage/wal/wal_record.h"
+
+namespace raftly {
+namespace {
+
+// Calls `visit` with the record, its offset and its end, for each record of an undamaged segment.
+template <class Visitor>
+void ForEachRecord(SimDisk& undamaged, const wal::RecoveredSegment& segment, Visitor visit) {
+  const std::string bytes = undamaged.DurableContents(segment.path);
+  uint64_t at = 0;
+  for (auto frame = wal::ReadFrame(bytes, at); frame && at < segment.recovery.end; frame = wal::ReadFrame(bytes, at)) {
+    if (const auto record = wal::Parse(frame->data)) visit(*record, at, at + frame->size);
+    at += frame->size;
+  }
+}
+
+bool LastBatchIsIntact(SimDisk& disk, SimDisk& undamaged, const wal::RecoveredLog& log, const wal::LogEnd& end) {
+  for (const wal::RecoveredSegment& segment : log.segments) {
+    if (segment.sequence != end.sequence) continue;
+    uint64_t batch = 0;
+    ForEachRecord(undamaged, segment, [&](const wal::Record& record, uint64_t at, uint64_t) {
+      if (std::holds_alternative<wal::Marker>(record) && at < end.offset) batch = at;
+    });
+    return disk.IsIntact(segment.path, batch, end.offset);
+  }
+  return false;
+}
+
+// An intact entry shows the term of the entry before it if no damage lies between the two, or if an earlier entry of
+// the same term is intact too.
+std::set<LogPosition> FindCopies(SimDisk& disk, SimDisk& undamaged, const wal::RecoveredLog& log) {
+  std::set<LogPosition> copies;
+  std::map<Term, Index> first_intact;
+  for (const wal::RecoveredSegment& segment : log.segments) {
+    std::map<Index, uint64_t> offsets;  // of the entries in this segment so far
+    ForEachRecord(undamaged, segment, [&](const wal::Record& record, uint64_t at, uint64_t end) {
+      const auto* entry = std::get_if<wal::EntryView>(&record);
+      if (entry == nullptr) return;
+      offsets[entry->index] = at;
+      if (!disk.IsIntact(segment.path, at, end)) return;
+      const bool term_is_shown = first_intact.emplace(entry->term, entry->index).first->second < entry->index;
+      // The first entry of a segment follows the position in the segment's header.
+      const auto previous = offsets.find(entry->index - 1);
+      if (term_is_shown || disk.IsIntact(segment.path, previous == offsets.end() ? 0 : previous->second, end))
+        copies.insert({entry->term, entry->index});
+    });
+  }
+  return copies;
+}
+
+Index NewestIntactSnapshot(SimDisk& disk, const std::string& directory) {
+  SnapshotStore store(disk, directory);
+  Index newest;
+  if (!store.List().ok()) return newest;
+  for (const Index index : store.indexes()) {
+    if (disk.IsIntact(store.PathOf(index))) newest = std::max(newest, index);
+  }
+  return newest;
+}
+
+}  // namespace
+
+SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
+  SimDisk undamaged({}, 0);
+  for (const auto& [path, contents] : disk.UndamagedContents()) undamaged.Put(path, contents);
+  const std::optional<wal::LogEnd> true_end = wal::ReadLogEnd(undamaged, directory)->newest;
+  const wal::RecordedEnd found_end = *wal::ReadLogEnd(disk, directory);
+  const auto files = disk.Contents();
+  const bool has_bad_sector = std::any_of(files.begin(), files.end(), [&](const auto& file) {
+    return file.first.ends_with(".wal") && !disk.Read(file.first).ok();
+  });
+  SurvivingData data{.end_is_unknown = !found_end.newest || (!found_end.damage.ok() && has_bad_sector),
+                     .snapshot = NewestIntactSnapshot(disk, directory)};
+
+  // During a repair, raft.end can name a segment that does not exist yet.
+  undamaged.Remove(wal::LogEndPath(directory)).IgnoreError();
+  const absl::StatusOr<wal::RecoveredLog> log = wal::RecoverLog(undamaged, directory, {});
+  if (!log.ok()) return data;  // only if a protection is off
+  data.base = log->contents.base;
+  for (const Entry& entry : log->contents.entries) data.log.push_back(entry.position());
+  const std::set<LogPosition> copies = FindCopies(disk, undamaged, *log);
+  for (const LogPosition position : data.log) {
+    if (copies.contains(position)) data.copies.insert(position);
+  }
+  const auto& found = found_end.newest;
+  const bool end_is_lost =
+      true_end && (!found || std::tie(found->sequence, found->offset) < std::tie(true_end->sequence, true_end->offset));
+  data.loss_is_invisible = end_is_lost && !LastBatchIsIntact(disk, undamaged, *log, *true_end);
+  return data;
+}
+
+bool HasEnoughCopies(const SurvivingData& node, const std::vector<SurvivingData>& peers) {
+  Index snapshot = node.snapshot;
+  std::set<LogPosition> copies = node.copies;
+  std::map<Index, LogPosition> before_base;  // committed entries, which the node had in a snapshot
+  for (const SurvivingData& peer : peers) {
+    snapshot = std::max(snapshot, peer.snapshot);
+    copies.insert(peer.copies.begin(), peer.copies.end());
+    if (std::find(peer.log.begin(), peer.log.end(), node.base) == peer.log.end()) continue;
+    for (const LogPosition position : peer.log) before_base[position.index] = position;
+  }
+  for (Index index = snapshot + 1; index <= node.base.index; ++index) {
+    if (!before_base.contains(index) || !copies.contains(before_base[index])) return false;
+  }
+  return std::all_of(node.log.begin(), node.log.end(),
+                     [&](LogPosition position) { return position.index <= snapshot || copies.contains(position); });
+}
+
+}  // namespace raftly

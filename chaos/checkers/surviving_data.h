@@ -1,0 +1,37 @@
+// Finds out what disk damage has left of a node's data. The simulator damages files without regard to the consequences,
+// and uses this to decide what Raftly still promises (docs/faults.md).
+//
+// It compares the files with their undamaged contents. The log's recovery code reads only those contents, so a mistake
+// in its handling of damage cannot hide itself.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "chaos/env/sim_disk.h"
+#include "raft/core/types.h"
+
+namespace raftly {
+
+struct SurvivingData {
+  // True if the node has lost both the newest record in raft.end and a part of the batch that this record covers. It
+  // cannot notice that, so the run is outside the fault model.
+  bool loss_is_invisible = false;
+  // True if nothing proves where the log ends: raft.end has no valid record, or it is damaged and a sector of the log
+  // is unreadable. The node may then give up its vote.
+  bool end_is_unknown = false;
+  Index snapshot;  // the last index in the newest intact snapshot
+  // The log as it would be without damage.
+  LogPosition base;
+  std::vector<LogPosition> log;
+  // The entries in `log` of which the node has an intact copy. A copy must also show the term of the entry before it.
+  std::set<LogPosition> copies;
+};
+
+SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory);
+
+// Whether `node` and `peers` together have an intact copy of everything that `node` had, in a log or a snapshot.
+bool HasEnoughCopies(const SurvivingData& node, const std::vector<SurvivingData>& peers);
+
+}  // namespace raftly

@@ -1,0 +1,207 @@
+#include "chaos/runner/recorder.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "chaos/checkers/operation_text.h"
+#include "chaos/sim/sim_cluster.h"
+#include "chaos/trace/trace_fields.h"
+
+namespace raftly::sim {
+namespace {
+
+// The trace shows only this many values of a state, so that large states do not fill it.
+constexpr size_t kMaxTracedValues = 8;
+
+class Recorder : public Trace {
+ public:
+  explicit Recorder(const Experiment& experiment)
+      : Trace(IdsOf(experiment),
+              [this](std::string_view data) { return RequestText(application(), Request::Write(std::string(data))); }),
+        brief_(experiment.brief),
+        nodes_(IdsOf(experiment).size()) {}
+
+  void OnAttached(const SimScheduler& scheduler, SimCluster& cluster) override {
+    Trace::OnAttached(scheduler, cluster);
+    cluster_ = &cluster;
+  }
+
+  void OnArrived(uint64_t number) override {
+    if (!brief_) Trace::OnArrived(number);
+  }
+  void OnStep(int node, const RaftCore& core) override {
+    if (!brief_) Trace::OnStep(node, core);
+  }
+  void OnFault(uint64_t number, const std::string& what) override {
+    Trace::OnFault(number, what);
+    evidence_.has_faults = evidence_.has_faults || number > 0;
+    if (!brief_) NoteLinks(*cluster_);
+  }
+
+  void OnSent(const Message& message) override {
+    if (!brief_) {
+      NoteLinks(*cluster_);
+      Trace::OnSent(message);
+    }
+    const auto* request = std::get_if<raftly::Request>(&message.content);
+    const auto* reply = std::get_if<absl::StatusOr<Reply>>(&message.content);
+    if (const auto* chunk = std::get_if<InstallSnapshotRequest>(request)) PassOn(message, chunk->last_included.index);
+    if (const auto* chunk = reply != nullptr && reply->ok() ? std::get_if<FetchSnapshotReply>(&**reply) : nullptr) {
+      PassOn(message, chunk->last_included.index);
+    }
+  }
+
+  void OnProcess(int node, Process what, const std::string& why) override {
+    Trace::OnProcess(node, what, why);
+    if (what != Process::kPaused && what != Process::kResumed && what != Process::kStarted) nodes_[node].process = {};
+  }
+
+  void OnApplied(int node, const Entry& entry, const StateMachine& machine) override {
+    evidence_.log.try_emplace(entry.index, entry);
+    Observe("apply", node, entry.position(), machine);
+  }
+
+  void OnStateLoaded(int node, LogPosition at, const StateMachine& machine) override {
+    NodeHistory& history = nodes_[node];
+    history.process.snapshot = {.index = at.index, .moment = Next(), .applied_before = history.process.applied};
+    if (history.snapshots.contains(at.index)) history.process.snapshot->origin = history.snapshots.at(at.index);
+    Observe("loaded", node, at, machine);
+  }
+
+  void OnSnapshotTaken(int node, LogPosition at) override {
+    NodeHistory& history = nodes_[node];
+    evidence_.snapshots.push_back({id(node), at.index, history.reached[at.index], Next(), history.process.applied});
+    history.snapshots[at.index] = evidence_.snapshots.back();
+    Trace::OnSnapshotTaken(node, at);
+  }
+
+  void OnCall(int node, const Operation& operation) override {
+    const std::string text = Abbreviated(RequestText(application(), operation.request));
+    events_of_operation_[operation.number].push_back(size());
+    evidence_.operations[operation.number] = operation;
+    Add("call", {{"op", kFirstOfTheSwarm + operation.number},
+                 {"client", operation.client},
+                 {"attempt", 1},
+                 {"node", id(node)},
+                 {"do", operation.request.is_read ? "get" : "command"},
+                 {"key", operation.request.is_read ? text : ""},
+                 {"text", text}});
+  }
+
+  void OnAnswer(int node, const Operation& operation) override {
+    Fields fields = {{"op", kFirstOfTheSwarm + operation.number}, {"by", id(node)}};
+    if (operation.outcome == Operation::Outcome::kOk) {
+      const std::string text = Abbreviated(ResponseText(application(), operation));
+      fields.update({{"outcome", "ok"}, {"text", text}, {"value", text}});
+    } else if (operation.outcome == Operation::Outcome::kFailed) {
+      fields.update({{"outcome", "refused"}, {"text", "refused"}});
+    } else {
+      fields.update({{"outcome", "unknown"}, {"text", "no answer"}});
+    }
+    events_of_operation_[operation.number].push_back(size());
+    evidence_.operations[operation.number] = operation;
+    Add("answer", fields);
+  }
+
+  void OnFinished(const SimulationResult& result) override {
+    evidence_.simulation = result;
+    evidence_.end = Next();
+    if (result.verdict != Verdict::kPassed) Add("finding", {{"checker", "simulator"}, {"text", result.violation}});
+    for (const uint64_t number : result.contradicting) {
+      for (const size_t event : events_of_operation_[number]) evidence_.contradicting_events.push_back(event);
+    }
+  }
+
+  const Evidence& evidence() const { return evidence_; }
+
+ private:
+  struct ProcessHistory {
+    Index applied;
+    std::optional<LoadedSnapshot> snapshot;
+  };
+  struct NodeHistory {
+    ProcessHistory process;                    // what the node's process has done since it started
+    std::map<Index, TracePoint> reached;       // when the node's state reached each index
+    std::map<Index, TakenSnapshot> snapshots;  // the snapshots that the node has taken or received
+  };
+
+  AnyApplication& application() const { return cluster_->application(); }
+  TracePoint Next() const { return {size(), now()}; }
+
+  void PassOn(const Message& message, Index snapshot) {
+    const auto& sent = nodes_[message.from].snapshots;
+    if (sent.contains(snapshot)) nodes_[message.to].snapshots.try_emplace(snapshot, sent.at(snapshot));
+  }
+
+  void Observe(const char* event, int node, LogPosition at, const StateMachine& machine) {
+    NodeHistory& history = nodes_[node];
+    history.process.applied = at.index;
+    history.reached[at.index] = Next();
+    const ObservedState state{id(node),
+                              at.index,
+                              Next(),
+                              application().Digest(machine),
+                              application().DescribeState(machine),
+                              history.process.snapshot};
+    Fields values = Fields::object();
+    for (const auto& [name, value] : state.values) {
+      if (values.size() < kMaxTracedValues) values[name] = Abbreviated(value);
+    }
+    Add(event, {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", values}});
+
+    const ObservedState& first = evidence_.first_states.try_emplace(at.index, state).first->second;
+    const std::string& violation = cluster_->safety_checker().violation();
+    const bool about_state = violation.starts_with("equal states") || violation.starts_with("invariant");
+    if (!about_state || !evidence_.suspects.empty()) return;
+    evidence_.suspects = {state};
+    if (first.digest != state.digest) evidence_.suspects.push_back(first);
+    if (const absl::Status status = application().CheckInvariants(machine); !status.ok()) {
+      evidence_.broken_invariant =
+          status.message().empty() ? "no reason given" : Printable(std::string(status.message()));
+    }
+  }
+
+  const bool brief_;
+  SimCluster* cluster_ = nullptr;
+  std::vector<NodeHistory> nodes_;
+  std::map<uint64_t, std::vector<size_t>> events_of_operation_;
+  Evidence evidence_;
+};
+
+}  // namespace
+
+SimulationResult Simulate(const ApplicationFactory& application, const Experiment& experiment, SimObserver* observer) {
+  Settings settings = SettingsOf(experiment);
+  settings.chaos_duration = experiment.faults_end.value_or(experiment.duration);
+  return RunSimulation(application,
+                       {.seed = *experiment.swarm,
+                        .protections = settings.protections,
+                        .quiet_phase = experiment.faults_end.has_value(),
+                        .observer = observer},
+                       settings);
+}
+
+RecordedRun Record(const ApplicationFactory& application, const Experiment& experiment) {
+  Recorder recorder(experiment);
+  const SimulationResult simulation = Simulate(application, experiment, &recorder);
+  RecordedRun run;
+  if (simulation.verdict != Verdict::kPassed) {
+    run.diagnosis = Diagnose(*application(ProfileOf(SettingsOf(experiment))), recorder.evidence());
+    if (run.diagnosis.advice.empty() && !simulation.advice.empty()) run.diagnosis.advice = {simulation.advice};
+  }
+  if (!experiment.off.empty()) {
+    run.diagnosis.advice = {
+        absl::StrCat("This run switches off protections of Raft: ", absl::StrJoin(experiment.off, ", "),
+                     ". Raft itself can then fail, so the application may well be correct.")};
+  }
+  run.result.events = recorder.notable_events();
+  run.result.verdicts = run.diagnosis.verdicts;
+  run.result.summary = recorder.summary();
+  run.result.simulator_events = simulation.events;
+  run.result.faults = simulation.faults;
+  run.result.trace = TraceDocument(experiment, recorder, run.result);
+  return run;
+}
+
+}  // namespace raftly::sim

@@ -1,0 +1,15 @@
+// Explains a failing seed of a user's application, as text and as a page of the lab.
+#pragma once
+
+#include <iosfwd>
+
+#include "raftly/sim/runner.h"
+
+namespace raftly::sim {
+
+// Shrinks the failing run, prints its story and its diagnosis to `out`, and writes its page unless options.pages is
+// empty.
+void ExplainFailure(const ApplicationFactory& application, const RunOptions& options, SeedFailure& failure,
+                    std::ostream& out);
+
+}  // namespace raftly::sim

@@ -1,0 +1,286 @@
+#include "chaos/story/plain_findings.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "chaos/checkers/guarantee.h"
+#include "chaos/story/narration.h"
+
+namespace raftly {
+namespace {
+
+// `words` explains each report of a checker that begins with the pattern `report`. In the pattern, a name in braces
+// matches any text. In `words`, "{entry}" describes the log entry with the index "{index}" and the term "{of}".
+struct Translation {
+  std::string_view report;
+  const char* words;
+};
+
+constexpr Translation kTranslations[] = {
+    {"leader completeness: {node} leads term {term} without the entry at index {index} (term {of})",
+     "{node} has become leader without {entry}, which is committed. A leader makes all logs match its own, so {node} "
+     "would erase that entry."},
+    {"one vote per term: in term {term} {node} voted for {one} and for {other}",
+     "{node} has voted twice in term {term}: for {one} and for {other}. With two votes from one node, two leaders can "
+     "be elected in the same term."},
+    {"election safety: {one} and {other} both lead term {term}",
+     "{one} and {other} are both leaders of term {term}. They can commit different writes at the same place in the "
+     "log."},
+    {"durability: {node} restarted in term {old} although it had voted in term {term}",
+     "{node} had voted in term {term}, but has forgotten that in its restart. It could vote again in the same term, "
+     "and help to elect a second leader."},
+    {"durability: {node} restarted without its vote for {one} in term {term}",
+     "{node} had voted for {one} in term {term}, but has forgotten that in its restart. It could vote again in the "
+     "same term, and help to elect a second leader."},
+    {"durability: {node} had reported its log as durable up to index {index} (term {of})",
+     "{node} had reported that {entry} was safe on its disk, but no longer has that entry after its restart. A leader "
+     "relies on such reports when it commits."},
+    {"durability: {node} discarded its log",
+     "{node} has discarded entries that it had reported as safe on its disk. A leader relies on such reports when it "
+     "commits."},
+    {"durable on a quorum: {node} committed index {index} (term {of}) when {holders} had that entry on disk",
+     "{node} has committed {entry}, although {holders} had it on disk. Without a majority, the next leader may lack "
+     "that entry and erase it."},
+    {"state machine safety: at index {index} {node} committed the entry of term {of}, {other} that of term {term}",
+     "{node} has committed {entry} at position {index} of its log, where {other} has committed a different entry. The "
+     "nodes no longer agree on what has happened."},
+    {"log matching: at index {index} and term {of} {node} and {other} have different commands",
+     "Entry {index} on {node} has other contents than it had when {other} first stored it. Raft compares only the "
+     "positions and terms of entries, so no node would notice."},
+    {"log matching: at index {index} and term {of} {node} and {other} disagree",
+     "{node} has stored {entry} after a different entry than {other} has. Raft assumes that logs with a common entry "
+     "are equal up to that entry, so no node would notice."},
+    {R"(acknowledged write: a response reported {start}"put","key":"{key}","value":"{value}"{end} at index {place} (term)",
+     "A node has answered OK to the write {key}={value}, because position {place} of the log is committed. But that "
+     "position does not hold the write, so the client relies on data that does not exist."},
+    {"acknowledged write: a response reported {command} as committed at index {place} (term",
+     "A node has answered OK to a write, because position {place} of the log is committed. But that position does not "
+     "hold the write, so the client relies on data that does not exist."},
+    {"equal states: after index {place} the state of {node} differs",
+     "{node} has applied the same {place} log entries as another node, but its data is different. Clients would get "
+     "different answers from different nodes."},
+    {"equal states: the snapshot at index {place} that {node} loaded",
+     "{node} has loaded a snapshot that stands for the first {place} log entries, but those entries produce a "
+     "different state. The nodes no longer agree."},
+    {"exactly once: after index {place} {key} is {value}, but the sum of all additions, counting each Idempotency-Key "
+     "once, is {sum};",
+     "A client has sent an addition again, and the cluster has applied it twice: {key} is {value} instead of {sum}."},
+    {R"(exactly once: a response reported index {second} for {start}"put","key":"{key}","value":"{value}"{end}, but index {first} already)",
+     "A client has sent the write {key}={value} again, because it got no OK. The cluster has applied the write twice, "
+     "at positions {first} and {second} of the log, and would overwrite any other write in between."},
+    {"exactly once: a response reported index {second} for {command}, but index {first} already contains it",
+     "A client has sent its write again, and the cluster has applied it twice: at positions {first} and {second} of "
+     "the log."},
+    {"lease: lease {lease} expired {time} ms after a client sent its last acknowledged request, but its time to live "
+     "is {ttl} ms",
+     "Lease {lease} has expired after {time} ms, although the cluster had promised {ttl} ms. Its holder may still rely "
+     "on a lock that another client can now take."},
+    {"disjoint quorums: ",
+     "Two lists of members are in use at once, and each can form a majority without any node of the other majority. "
+     "Both majorities could elect a leader and commit different writes."},
+    {"members: after {before} the log of {node} continues with",
+     "{node} has changed several voters in one step. A majority of the old voters and a majority of the new voters may "
+     "then decide differently."},
+    {"members: {node} uses the configuration",
+     "{node} uses a list of members that is not the latest one in its log. It could count the wrong nodes, and take a "
+     "minority for a majority."},
+    {"admission: {node} accepted a request from {other}, which",
+     "The checker has asked {node} for a vote in the name of {other}, which is not a member. {node} has treated "
+     "{other} like a member, so an outsider could disturb elections."},
+    {"old copy: {node} answers as if",
+     "{node} runs on an old copy of its data, but takes part as if it had forgotten nothing. It may lack entries that "
+     "it has promised to keep."},
+    {"recovery: a log is corrupt, although no fault corrupted it",
+     "A node has found a part of its log missing or corrupt, although no fault has damaged the stored data. The node "
+     "itself has left its files in this state."},
+    {"snapshot: a snapshot is corrupt, although no fault corrupted it: data/{node}/",
+     "{node} has found its snapshot corrupt, although no fault has damaged the stored data. {node} had relied on a "
+     "file that was not completely on disk."},
+    {"liveness: {nodes} are a majority of healthy, connected nodes, but have made no progress for {time} ms",
+     "The cluster has committed nothing for {time} ms, although a majority was healthy and connected: {nodes}."},
+};
+
+using Captures = std::map<std::string, std::string>;
+
+// Returns the text that each name in braces stands for, or nullopt if `text` does not begin like `pattern`.
+std::optional<Captures> MatchReport(std::string_view pattern, std::string_view text) {
+  Captures captures;
+  std::string name;
+  while (true) {
+    const std::string_view literal = pattern.substr(0, pattern.find('{'));
+    const size_t at = name.empty() ? 0 : literal.empty() ? text.size() : text.find(literal);
+    if (at == std::string_view::npos || !text.substr(at).starts_with(literal)) return std::nullopt;
+    if (!name.empty()) captures[name] = text.substr(0, at);
+    text.remove_prefix(at + literal.size());
+    pattern.remove_prefix(literal.size());
+    if (pattern.empty()) return captures;
+    name = pattern.substr(0, pattern.find('}') + 1);
+    pattern.remove_prefix(name.size());
+  }
+}
+
+std::pair<const char*, Captures> TranslationOf(const std::string& report) {
+  for (const Translation& translation : kTranslations) {
+    if (auto captures = MatchReport(translation.report, report)) return {translation.words, *std::move(captures)};
+  }
+  return {nullptr, {}};
+}
+
+// A client's operation as the trace shows it.
+struct TracedOperation {
+  const TraceEvent* call = nullptr;
+  const TraceEvent* answer = nullptr;  // null if the run ended first
+
+  bool is_read() const { return call->Text("do") == "get"; }
+  bool succeeded() const { return answer != nullptr && answer->Text("outcome") == "ok"; }
+  bool Precedes(const TracedOperation& other) const { return succeeded() && answer->position < other.call->position; }
+  std::string label() const { return EntryLabel(call->Text("text")); }
+  void AddTo(std::vector<size_t>& evidence) const {
+    evidence.push_back(call->position);
+    if (answer != nullptr) evidence.push_back(answer->position);
+  }
+};
+
+std::vector<TracedOperation> OperationsOf(const TraceEvents& events) {
+  std::vector<TracedOperation> operations;
+  std::map<uint64_t, size_t> by_number;
+  for (const TraceEvent& event : events) {
+    if (event.type == "call") {
+      by_number[event.Number("op")] = operations.size();
+      operations.push_back({&event});
+    } else if (const auto found = by_number.find(event.Number("op"));
+               event.type == "answer" && found != by_number.end()) {
+      operations[found->second].answer = &event;
+    }
+  }
+  return operations;
+}
+
+// Returns the version of the key on which the answer to `operation` is based, or nullopt if the answer does not say.
+std::optional<uint64_t> VersionSeenBy(const TracedOperation& operation) {
+  const bool reports_key = operation.is_read() || operation.answer->Text("outcome") == "rejected";
+  const TraceEvent& event = reports_key ? *operation.answer : *operation.call;
+  const char* field = reports_key ? "version" : "if_version";
+  return event.fields.contains(field) ? std::optional(event.Number(field)) : std::nullopt;
+}
+
+// Returns the latest write that was confirmed before `operation` began, and that is newer than the data on which the
+// answer to `operation` is based. Returns nullptr if there is no such write.
+const TracedOperation* MissedWrite(const std::vector<TracedOperation>& operations, const TracedOperation& operation) {
+  const std::string key = operation.call->Text("key");
+  const std::optional<uint64_t> seen = VersionSeenBy(operation);
+  for (auto write = operations.rbegin(); seen && write != operations.rend(); ++write) {
+    if (write->is_read() || write->call->Text("key") != key || !write->Precedes(operation)) continue;
+    // An absent key has version 0, so a later deletion or the end of a lease would explain that answer.
+    const auto may_delete_later = [&](const TracedOperation& other) {
+      const std::string verb = other.call->Text("do");
+      return (verb == "txn" || (verb == "delete" && other.call->Text("key") == key)) && !other.Precedes(*write) &&
+             other.call->position < operation.answer->position;
+    };
+    const bool may_expire = std::ranges::any_of(operations, [&](const TracedOperation& other) {
+      return other.call->Text("key") == key && other.call->Text("text").find(" with lease ") != std::string::npos;
+    });
+    if (*seen == 0 && (may_expire || std::ranges::any_of(operations, may_delete_later))) continue;
+    if (write->answer->Number("version") > *seen) return &*write;
+  }
+  return nullptr;
+}
+
+// Returns another successful write that had the same condition as `write`, or nullptr if there is none.
+const TracedOperation* RivalWrite(const std::vector<TracedOperation>& operations, const TracedOperation& write) {
+  // Version 0 stands for an absent key, and a key can be absent more than once.
+  if (write.call->Number("if_version") == 0) return nullptr;
+  const auto rival = std::find_if(operations.begin(), operations.end(), [&](const TracedOperation& other) {
+    return other.call != write.call && other.succeeded() && other.call->Text("key") == write.call->Text("key") &&
+           other.call->Number("if_version") == write.call->Number("if_version");
+  });
+  return rival == operations.end() ? nullptr : &*rival;
+}
+
+// The last event of the evidence belongs to the operation that the linearizability checker could not explain.
+void ExplainHistory(Finding& finding, const TraceEvents& events) {
+  const std::vector<TracedOperation> operations = OperationsOf(events);
+  const auto last = std::find_if(operations.begin(), operations.end(), [&](const TracedOperation& operation) {
+    return operation.answer != nullptr && !finding.events.empty() &&
+           operation.answer->position == finding.events.back();
+  });
+  if (last == operations.end()) return;
+  const std::string client = absl::StrCat("Client ", last->call->Number("client"));
+  const TracedOperation* other = nullptr;
+  if ((other = MissedWrite(operations, *last)) != nullptr) {
+    finding.headline =
+        absl::StrCat(client, " has got an answer that is based on outdated data. The answer ignores ",
+                     RequestOf(*other->call), ", which was confirmed before the client sent its request.");
+    if (!last->is_read() && VersionSeenBy(*last) > 0u) {
+      absl::StrAppend(&finding.headline, " The node saw version ", *VersionSeenBy(*last), " of ",
+                      last->call->Text("key"), ", but that write had created version ",
+                      other->answer->Number("version"), ".");
+    }
+  } else if (last->succeeded() && (other = RivalWrite(operations, *last)) != nullptr) {
+    finding.headline = absl::StrCat("The writes ", other->label(), " and ", last->label(),
+                                    " both required the same version of the key, and both got an OK. Each of them "
+                                    "changes the version, so one of them had to fail.");
+  } else {
+    finding.headline = absl::StrCat(client, " has got an impossible answer to ", RequestOf(*last->call),
+                                    ". A single server could not have given that answer, in whichever order it had "
+                                    "handled the requests that overlap in time.");
+    return;
+  }
+  finding.events.clear();
+  other->AddTo(finding.events);
+  last->AddTo(finding.events);
+}
+
+std::string NameOfEntry(const std::optional<ViewEntry>& entry, const std::string& index) {
+  if (!entry) return absl::StrCat("log entry ", index);
+  if (IsClientCommand(entry->command)) return absl::StrCat("the write ", EntryLabel(entry->command));
+  const std::string label = EntryLabel(entry->command);
+  return label.empty() ? absl::StrCat("the empty entry that begins term ", entry->term)
+                       : absl::StrCat("log entry ", index, " (\"", label, "\")");
+}
+
+void ExplainReport(Finding& finding, const TraceEvents& events) {
+  auto [words, captures] = TranslationOf(finding.text);
+  if (words == nullptr) return;
+  const std::optional<ViewEntry> entry = EntryNamedBy(finding, events);
+  captures["{entry}"] = NameOfEntry(entry, captures["{index}"]);
+  finding.headline = absl::StrReplaceAll(words, captures);
+  const std::string command =
+      entry ? entry->command : absl::StrCat("put ", captures["{key}"], "=", captures["{value}"]);
+  const std::vector<TracedOperation> operations = OperationsOf(events);
+  const auto wrote_entry = [&](const TracedOperation& one) { return one.call->Text("text") == command; };
+  // If several clients have sent the same command, the trace does not say whose command the entry holds.
+  if (std::count_if(operations.begin(), operations.end(), wrote_entry) != 1) return;
+  std::vector<size_t> evidence;
+  std::find_if(operations.begin(), operations.end(), wrote_entry)->AddTo(evidence);
+  finding.events.insert(finding.events.begin(), evidence.begin(), evidence.end());
+}
+
+}  // namespace
+
+std::optional<ViewEntry> EntryNamedBy(const Finding& finding, const TraceEvents& events) {
+  Captures captures = TranslationOf(finding.text).second;
+  if (!captures.contains("{index}")) return std::nullopt;
+  for (const TraceEvent& event : events) {
+    if (event.type != "log") continue;
+    for (const ViewEntry& entry : EntriesOf(event)) {
+      if (absl::StrCat(entry.index) == captures["{index}"] && absl::StrCat(entry.term) == captures["{of}"])
+        return entry;
+    }
+  }
+  return std::nullopt;
+}
+
+Finding Explained(const LabVerdict& verdict, const TraceEvents& events) {
+  Finding finding = verdict.finding;
+  if (verdict.holds() || !finding.headline.empty()) return finding;
+  verdict.checker == kLinearizability.name ? ExplainHistory(finding, events) : ExplainReport(finding, events);
+  if (finding.headline.empty()) finding.headline = absl::StrCat("A checker reports a violation: ", finding.text, ".");
+  return finding;
+}
+
+}  // namespace raftly

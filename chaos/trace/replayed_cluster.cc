@@ -1,0 +1,223 @@
+#include "chaos/trace/replayed_cluster.h"
+
+#include <algorithm>
+
+#include "base/check.h"
+#include "chaos/trace/result.h"
+
+namespace raftly {
+namespace {
+
+constexpr const char* kSlowDiskFault = "slow disk";
+constexpr const char* kCorruptDiskFault = "corrupt disk";
+constexpr const char* kCorruptMemoryFault = "corrupt memory";
+
+// Removes the entries from `index` on, and returns them.
+std::vector<ViewEntry> TakeFrom(NodeView& node, uint64_t index) {
+  const auto first =
+      std::partition_point(node.log.begin(), node.log.end(), [&](const ViewEntry& one) { return one.index < index; });
+  std::vector<ViewEntry> taken(first, node.log.end());
+  node.log.erase(first, node.log.end());
+  node.commit = std::min(node.commit, node.last());
+  node.durable = std::min(node.durable, node.last());
+  node.synced = std::min(node.synced, node.last());
+  return taken;
+}
+
+void SetTerm(NodeView& node, uint64_t term) {
+  if (std::exchange(node.term, term) != term) node.vote.clear();
+}
+
+// Replaces the node's log with the one that it found on its disk at a restart. Returns the entries that the restart has
+// lost: those of the old log and of `lost` that the node no longer holds.
+std::vector<ViewEntry> ApplyRecovery(NodeView& node, const TraceEvent& event, std::vector<ViewEntry> lost) {
+  lost.insert(lost.end(), node.log.begin(), node.log.end());
+  node.log = EntriesOf(event);
+  node.has_started = node.up = true;
+  node.term = event.Number("term");
+  node.vote = event.Text("voted_for");
+  node.commit = node.base;
+  node.durable = node.synced = node.last();
+  std::erase_if(lost, [&](const ViewEntry& entry) { return node.Holds(entry); });
+  return lost;
+}
+
+std::vector<ViewEntry> ApplyProcess(NodeView& node, const std::string& what) {
+  node.paused = what == "paused";
+  if (what == "paused" || what == "resumed") return {};
+  node.up = what == "started";
+  node.has_started = true;
+  if (node.up) return {};
+  node.role = Role::kFollower;
+  node.faults.erase(kCorruptMemoryFault);
+  if (what != "lost_directory") return {};
+  node.base = 0;
+  node.compacted.clear();
+  node.faults.erase(kCorruptDiskFault);
+  SetTerm(node, 0);
+  return TakeFrom(node, 0);
+}
+
+// Returns the entries of `node` up to the entry with this index and term. Returns nothing if the node lacks that entry.
+std::set<ViewEntry> EntriesThrough(const NodeView& node, uint64_t index, uint64_t term) {
+  std::set<ViewEntry> entries(node.compacted.begin(), node.compacted.lower_bound({index + 1, 0, ""}));
+  for (const ViewEntry& entry : node.log) {
+    if (entry.index <= index) entries.insert(entry);
+  }
+  if (!entries.empty() && (entries.rbegin()->index != index || entries.rbegin()->term != term)) entries.clear();
+  return entries;
+}
+
+std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event) {
+  const std::string& type = event.type;
+  if (type == "process") return ApplyProcess(node, event.Text("what"));
+  if (type == "cut") return TakeFrom(node, event.Number("from"));
+  if (type == "log") {
+    const std::vector<ViewEntry> entries = EntriesOf(event);
+    node.log.insert(node.log.end(), entries.begin(), entries.end());
+  } else if (type == "commit") {
+    node.commit = event.Number("index");
+  } else if (type == "durable") {
+    node.durable = event.Number("index");
+  } else if (type == "disk" && event.Text("what") == "synced") {
+    node.synced = node.last();
+  } else if (type == "term" || type == "vote") {
+    SetTerm(node, event.Number("term"));
+    if (type == "vote") node.vote = event.Text("for");
+  } else if (type == "role") {
+    SetTerm(node, event.Number("term"));
+    for (const Role role : {Role::kFollower, Role::kPreCandidate, Role::kCandidate, Role::kLeader}) {
+      if (event.Text("role") == ToString(role)) node.role = role;
+    }
+    if (node.role == Role::kCandidate) node.vote = node.id;
+  } else if (type == "members") {
+    node.voters = event.Names("voters");
+    node.learners = event.Names("learners");
+  } else if (type == "loaded") {
+    node.faults.erase(kCorruptMemoryFault);
+  } else if (type == "repair" && event.Text("what") != "waits" && event.Text("place") == "disk") {
+    node.faults.erase(kCorruptDiskFault);
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<ViewEntry> EntriesOf(const TraceEvent& event) {
+  std::vector<ViewEntry> entries;
+  for (const auto& entry : event.fields["entries"]) {
+    entries.push_back({entry[0].get<uint64_t>(), entry[1].get<uint64_t>(), entry[2].get<std::string>()});
+  }
+  return entries;
+}
+
+const ViewEntry* NodeView::At(uint64_t index) const {
+  const auto found =
+      std::partition_point(log.begin(), log.end(), [&](const ViewEntry& entry) { return entry.index < index; });
+  return found != log.end() && found->index == index ? &*found : nullptr;
+}
+
+bool NodeView::Holds(const ViewEntry& entry) const {
+  const ViewEntry* own = At(entry.index);
+  return own != nullptr ? *own == entry : compacted.contains(entry);
+}
+
+ReplayedCluster::ReplayedCluster(const Experiment& experiment) {
+  const std::vector<NodeId> ids = IdsOf(experiment);
+  for (const NodeId& id : ids) {
+    NodeView& node = nodes_.emplace_back();
+    node.id = id;
+    node.voters.assign(ids.begin(), ids.begin() + experiment.nodes);
+  }
+}
+
+size_t ReplayedCluster::IndexOf(const NodeId& id) const {
+  const auto found = std::find_if(nodes_.begin(), nodes_.end(), [&](const NodeView& node) { return node.id == id; });
+  RAFTLY_CHECK(found != nodes_.end(), "an event of a trace must name a node of its cluster");
+  return static_cast<size_t>(found - nodes_.begin());
+}
+
+std::vector<ViewEntry> ReplayedCluster::Apply(const TraceEvent& event) {
+  if (event.fields.contains("node")) {
+    NodeView& node = nodes_[IndexOf(event.Text("node"))];
+    if (event.type == "base") return MoveBase(node, event.Number("index"), event.Number("term"));
+    if (event.type != "recovered") return ApplyToNode(node, event);
+    const auto base = event.Get<std::pair<uint64_t, uint64_t>>("base");
+    std::vector<ViewEntry> lost = MoveBase(node, base.first, base.second);
+    return ApplyRecovery(node, event, std::move(lost));
+  }
+  if (event.type == "action") {
+    ApplyAction(event);
+  } else if (event.type == "links") {
+    cut_ = event.Get<std::set<std::pair<NodeId, NodeId>>>("cut");
+  } else if (event.type == "health") {
+    healthy_ = event.Get<std::set<NodeId>>("nodes");
+  } else if (event.type == "closing") {
+    for (NodeView& node : nodes_) {
+      node.faults.erase(kDiskFullFault);
+      node.faults.erase(kSlowDiskFault);
+    }
+  }
+  return {};
+}
+
+// Makes the node's log start after the entry with this index and term, as a snapshot does. Returns the discarded
+// entries that the snapshot does not contain.
+std::vector<ViewEntry> ReplayedCluster::MoveBase(NodeView& node, uint64_t index, uint64_t term) {
+  const ViewEntry* last = node.At(index);
+  std::vector<ViewEntry> lost;
+  if (last != nullptr && last->term == term) {
+    const auto end = node.log.begin() + (last - node.log.data()) + 1;
+    node.compacted.insert(node.log.begin(), end);
+    node.log.erase(node.log.begin(), end);
+  } else if (index != node.base) {
+    // The snapshot comes from another node, or a restart has brought back an older snapshot.
+    std::set<ViewEntry> compacted;
+    for (const NodeView& other : nodes_) {
+      if (compacted.empty()) compacted = EntriesThrough(other, index, term);
+    }
+    node.compacted = std::move(compacted);
+    lost = std::exchange(node.log, {});
+    std::erase_if(lost, [&](const ViewEntry& entry) { return node.compacted.contains(entry); });
+  }
+  node.base = index;
+  node.commit = std::max(node.commit, index);
+  return lost;
+}
+
+void ReplayedCluster::ApplyAction(const TraceEvent& event) {
+  const std::vector<NodeId> targets = event.Names("nodes");
+  if (targets.empty()) return;
+  std::set<std::string>& faults = nodes_[IndexOf(targets.front())].faults;
+  const auto set = [&](const char* fault, bool active) {
+    faults.erase(fault);
+    if (active) faults.insert(fault);
+  };
+  const std::string what = event.Text("do");
+  if (what == "full_disk") set(kDiskFullFault, event.Get<bool>("full"));
+  if (what == "slow_disk") set(kSlowDiskFault, event.Get<double>("ms") > 0);
+  if (what == "flip_bit" || what == "bad_sector") set(kCorruptDiskFault, true);
+  if (what == "flip_memory") set(kCorruptMemoryFault, true);
+  if (what == "clock_skew") {
+    set("slow clock", event.Get<int64_t>("ppm") < 0);
+    set("fast clock", event.Get<int64_t>("ppm") > 0);
+  }
+}
+
+const NodeView* ReplayedCluster::leader() const {
+  const NodeView* leader = nullptr;
+  for (const NodeView& node : nodes_) {
+    if (node.leads() && (leader == nullptr || node.term >= leader->term)) leader = &node;
+  }
+  return leader;
+}
+
+std::vector<NodeId> ReplayedCluster::Holders(const ViewEntry& entry) const {
+  std::vector<NodeId> holders;
+  for (const NodeView& node : nodes_) {
+    if (node.Holds(entry)) holders.push_back(node.id);
+  }
+  return holders;
+}
+
+}  // namespace raftly

@@ -1,0 +1,220 @@
+#include "lab/cli/commands.h"
+
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+#include <new>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "chaos/kv/kv_simulation.h"
+#include "chaos/story/comparison.h"
+#include "lab/course/catalogue.h"
+#include "lab/course/grading.h"
+#include "lab/run/experiment_runner.h"
+#include "raft/core/protections.h"
+
+namespace raftly {
+namespace {
+
+// Uses C's stdio, because iostreams would make the WebAssembly module much larger.
+std::optional<std::string> ReadWholeFile(const std::string& path) {
+  std::FILE* file = path == "-" ? stdin : std::fopen(path.c_str(), "rb");
+  if (file == nullptr) return std::nullopt;
+  std::string text;
+  std::array<char, 4096> buffer{};
+  while (const size_t size = std::fread(buffer.data(), 1, buffer.size(), file)) text.append(buffer.data(), size);
+  const bool failed = std::ferror(file) != 0;
+  if (file != stdin) std::fclose(file);
+  if (failed) return std::nullopt;
+  return text;
+}
+
+template <class T>
+std::optional<T> ParseFile(const std::string& path, absl::StatusOr<T> (*parse)(std::string_view)) {
+  const std::optional<std::string> text = ReadWholeFile(path);
+  absl::StatusOr<T> parsed = text ? parse(*text) : absl::NotFoundError("cannot read the file");
+  if (parsed.ok()) return *std::move(parsed);
+  PrintError((path == "-" ? "" : path + ": ") + std::string(parsed.status().message()));
+  return std::nullopt;
+}
+
+void PrintPercent(int percent) { std::fprintf(stderr, "progress: %d%%\n", percent); }
+
+int PrintTrace(const Experiment& experiment, const OnProgress& on_progress) {
+  const LabResult result = RunExperiment(experiment, on_progress);
+  PrintOutput(result.trace);
+  return result.has_violation() ? kExitViolation : kExitOk;
+}
+
+int PrintStory(const LabDocument& document, const OnProgress& on_progress) {
+  const Comparison comparison = CompareRuns(document, RunExperiment, on_progress);
+  PrintOutput(ToJsonText(comparison));
+  return comparison.has_violation() ? kExitViolation : kExitOk;
+}
+
+nlohmann::ordered_json SizeAsJson(const RunSize& size) {
+  return {{"nodes", size.nodes},
+          {"faults", size.faults},
+          {"operations", size.operations},
+          {"ms", size.time / std::chrono::milliseconds(1)}};
+}
+
+void PrintShrinkProgress(int percent, const Shrunk& so_far) {
+  const nlohmann::ordered_json details = {
+      {"runs", so_far.runs}, {"before", SizeAsJson(so_far.before)}, {"after", SizeAsJson(so_far.after)}};
+  std::fprintf(stderr, "progress: %d%% %s\n", percent, details.dump().c_str());
+}
+
+int PrintShrunk(const Experiment& experiment, bool with_progress) {
+  const auto shrunk = Shrink(experiment, RunExperiment, {}, with_progress ? PrintShrinkProgress : OnShrinkProgress());
+  if (!shrunk.ok()) {
+    PrintError(std::string(shrunk.status().message()));
+    return kExitOk;
+  }
+  PrintRemoved(*shrunk, experiment);
+  PrintOutput(ToJson(shrunk->experiment).dump(1) + "\n");
+  return kExitViolation;
+}
+
+int PrintJson(const nlohmann::ordered_json& json) {
+  PrintOutput(json.dump() + "\n");
+  return kExitOk;
+}
+
+// Runs one seed, prints its result as a line of JSON, and returns whether the seed has passed.
+bool RunSeed(const SimulationOptions& options) {
+  const SimulationResult result = RunSimulation(options);
+  const bool passed = result.verdict == Verdict::kPassed;
+  nlohmann::ordered_json json = {{"seed", options.seed},
+                                 {"passed", passed},
+                                 {"ms", result.simulated / std::chrono::milliseconds(1)},
+                                 {"faults", result.faults},
+                                 {"operations", result.operations},
+                                 {"events", result.events},
+                                 {"hash", absl::StrCat(absl::Hex(result.hash, absl::kZeroPad16))}};
+  if (result.undecided) json["undecided"] = true;
+  if (!passed) {
+    json["violation"] = Printable(result.violation);
+    json["experiment"] = ToJson(ExperimentOf(options, result.simulated));
+  }
+  PrintJson(json);
+  std::fflush(stdout);
+  return passed;
+}
+
+int RunSeeds(const std::string& range, const std::string& without) {
+  constexpr uint64_t kMaxSeed = uint64_t{1} << 53;
+  const std::vector<std::string> ends = absl::StrSplit(range, '-');
+  SimulationOptions options;
+  uint64_t last = 0;
+  if (ends.size() > 2 || !absl::SimpleAtoi(ends.front(), &options.seed) || !absl::SimpleAtoi(ends.back(), &last) ||
+      last < options.seed || last > kMaxSeed) {
+    return PrintError("\"" + range + "\" is neither a seed, such as 17, nor a range of seeds, such as 1-100");
+  }
+  for (const std::string& name : std::vector<std::string>(absl::StrSplit(without, ',', absl::SkipEmpty()))) {
+    if (!DisableProtection(name, options.protections))
+      return PrintError("there is no protection \"" + name + "\"; `raftly-lab protections` lists them");
+  }
+  bool all_passed = true;
+  for (; options.seed <= last; ++options.seed) all_passed = RunSeed(options) && all_passed;
+  return all_passed ? kExitOk : kExitViolation;
+}
+
+int PrintCatalogue(const std::string& name) {
+  if (!name.empty()) {
+    const Incident* incident = FindIncident(name);
+    return incident != nullptr ? PrintJson(ToJson(*incident)) : PrintError("there is no incident \"" + name + "\"");
+  }
+  nlohmann::ordered_json all = nlohmann::ordered_json::array();
+  for (const Incident& incident : Incidents()) all.push_back(ToJson(incident));
+  return PrintJson(all);
+}
+
+int PrintGradeAsJson(const std::string& path, const std::string& exercise_name, const Attempt& attempt) {
+  const std::optional<Lesson> lesson = ReadLessonFile(path);
+  const Exercise* exercise = lesson ? FindExercise(*lesson, exercise_name) : nullptr;
+  if (exercise == nullptr) return kExitBadDocument;
+  const absl::StatusOr<Grade> grade = GradeAttempt(*exercise, attempt);
+  if (!grade.ok()) return PrintError(std::string(grade.status().message()));
+  PrintOutput(ToJson(*grade).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
+  return grade->solved ? kExitOk : kExitNotSolved;
+}
+
+}  // namespace
+
+std::optional<int> RunPortableCommand(std::vector<std::string> arguments) {
+  const OnProgress on_progress = std::erase(arguments, "--progress") > 0 ? PrintPercent : OnProgress();
+  if (arguments.size() >= 4 && arguments[0] == "grade" && arguments[1] == "--json") {
+    return PrintGradeAsJson(arguments[2], arguments[3], {arguments.begin() + 4, arguments.end()});
+  }
+  if ((arguments.size() == 2 || arguments.size() == 3) && arguments[0] == "seeds")
+    return RunSeeds(arguments[1], arguments.size() == 3 ? arguments[2] : "");
+  if (arguments.empty() || arguments.size() > 2) return std::nullopt;
+  const std::string& verb = arguments[0];
+  const std::string operand = arguments.size() == 2 ? arguments[1] : "";
+  if (operand.starts_with("--")) return std::nullopt;
+  if (verb == "catalogue") return PrintCatalogue(operand);
+  if (verb == "protections" && operand.empty()) return PrintJson(ProtectionsAsJson());
+  const std::string source = operand.empty() ? "-" : operand;
+  if (verb == "story" || verb == "check") {
+    const std::optional<LabDocument> document = FindDocument(source);
+    if (!document) return kExitBadDocument;
+    return verb == "check" ? PrintJson(ToJson(*document)) : PrintStory(*document, on_progress);
+  }
+  if (verb != "run" && verb != "shrink") return std::nullopt;
+  const std::optional<Experiment> experiment = ReadExperimentFile(source);
+  if (!experiment) return kExitBadDocument;
+  return verb == "run" ? PrintTrace(*experiment, on_progress) : PrintShrunk(*experiment, on_progress != nullptr);
+}
+
+void ExitWhenMemoryRunsOut() {
+  std::set_new_handler([] {
+    std::fputs("raftly-lab: the experiment needs more memory than is available\n", stderr);
+    std::_Exit(kExitOutOfMemory);
+  });
+}
+
+std::optional<Experiment> ReadExperimentFile(const std::string& path) { return ParseFile(path, ParseExperiment); }
+
+std::optional<LabDocument> FindDocument(const std::string& name_or_path) {
+  const Incident* incident = FindIncident(name_or_path);
+  return incident != nullptr ? incident->document : ParseFile(name_or_path, ParseLabDocument);
+}
+
+std::optional<Lesson> ReadLessonFile(const std::string& path) { return ParseFile(path, ParseLesson); }
+
+const Exercise* FindExercise(const Lesson& lesson, const std::string& name) {
+  std::vector<std::string> names;
+  for (const Exercise& exercise : lesson.exercises) {
+    if (exercise.name == name) return &exercise;
+    names.push_back(exercise.name);
+  }
+  PrintError(absl::StrCat("the lesson has no exercise \"", name, "\"; choose ", absl::StrJoin(names, ", ")));
+  return nullptr;
+}
+
+void PrintOutput(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }
+
+int PrintError(const std::string& what) {
+  std::fprintf(stderr, "raftly-lab: %s\n", what.c_str());
+  return kExitBadDocument;
+}
+
+void PrintRemoved(const Shrunk& shrunk, const Experiment& before) {
+  std::string report;
+  for (const std::string& part : shrunk.dropped) absl::StrAppend(&report, "removed: ", part, "\n");
+  if (before.swarm) {
+    absl::StrAppend(&report, shrunk.after.faults, " of ", shrunk.before.faults, " faults and ", shrunk.after.operations,
+                    " of ", shrunk.before.operations, " operations");
+  } else {
+    absl::StrAppend(&report, shrunk.experiment.actions.size(), " of ", before.actions.size(), " actions");
+  }
+  absl::StrAppend(&report, " remain after ", shrunk.runs, " runs; ", shrunk.checker, " is still violated\n");
+  std::fputs(report.c_str(), stderr);
+}
+
+}  // namespace raftly

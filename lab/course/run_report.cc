@@ -1,0 +1,90 @@
+#include "lab/course/run_report.h"
+
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "chaos/trace/replayed_cluster.h"
+#include "chaos/trace/wording.h"
+
+namespace raftly {
+namespace {
+
+// The facts about a run up to the moment at which the lab heals all faults.
+struct RunFacts {
+  ReplayedCluster cluster;           // the state at the end
+  std::vector<NodeId> leaders = {};  // the winners of all elections, in order
+  std::string write = {};            // the command of the write that ReportRun() focuses on
+  int attempts = 0;                  // how often the client sent that write
+  std::optional<ViewEntry> ok = {};  // the log entry of that write, if the client got an OK
+  std::string last_read = {};        // a sentence about the latest read
+};
+
+RunFacts CollectFacts(const Experiment& experiment, const TraceEvents& events, uint64_t focus) {
+  RunFacts facts{.cluster = ReplayedCluster(experiment)};
+  const TraceEvent* read = nullptr;
+  for (const TraceEvent& event : events) {
+    if (event.type == "closing") break;
+    facts.cluster.Apply(event);
+    const bool is_ok = event.type == "answer" && event.Text("outcome") == "ok";
+    if (event.type == "role" && event.Text("role") == ToString(Role::kLeader)) {
+      facts.leaders.push_back(event.Text("node"));
+    } else if (event.type == "call" && event.Text("do") == "get") {
+      read = &event;
+      facts.last_read = absl::StrCat("The last read of ", event.Text("key"), " got no value.");
+    } else if (event.type == "call" && event.Number("op") == focus) {
+      facts.write = event.Text("text");
+      ++facts.attempts;
+    } else if (is_ok && read != nullptr && event.Number("op") == read->Number("op")) {
+      const std::string value = event.fields["value"].is_null() ? "not found" : Shortened(event.Text("value"));
+      facts.last_read =
+          absl::StrCat("Asked for ", read->Text("key"), ", ", read->Text("node"), " answered \"", value, "\".");
+    } else if (is_ok && event.Number("op") == focus) {
+      facts.ok = ViewEntry{event.Number("index"), event.Number("term"), facts.write};
+    }
+  }
+  return facts;
+}
+
+std::string SentenceAboutLeaders(const RunFacts& facts) {
+  if (facts.leaders.empty()) return "No server was ever elected leader.";
+  if (facts.cluster.leader() == nullptr) return "At the end, no server leads.";
+  const NodeId& leader = facts.cluster.leader()->id;
+  if (facts.leaders.size() == 1) return absl::StrCat(leader, " stayed the leader.");
+  if (facts.leaders.front() == leader) return absl::StrCat(leader, " was elected leader again.");
+  return absl::StrCat(leader, " took over as leader from ", facts.leaders.front(), ".");
+}
+
+std::string SentenceAboutWrite(const RunFacts& facts) {
+  const std::string write = absl::StrCat("The write ", EntryLabel(facts.write));
+  if (!facts.ok) return absl::StrCat(write, " never got an OK, so nothing was promised.");
+  const std::vector<NodeId> holders = facts.cluster.Holders(*facts.ok);
+  return absl::StrCat(write, " got an OK", facts.attempts > 1 ? " after it was sent again" : "", ", and ",
+                      holders.empty() ? "no server" : JoinWithAnd(holders), holders.size() > 1 ? " have" : " has",
+                      " it at the end.");
+}
+
+std::string SentencesAboutAllWrites(const RunFacts& facts, const TraceSummary& summary) {
+  const uint64_t writes = summary.acknowledged + summary.failed + summary.unknown;
+  if (writes == 0) return "";
+  const std::string count = absl::StrCat("Writes that got an OK: ", summary.acknowledged, " of ", writes, ".");
+  const std::set<NodeId>& healthy = facts.cluster.healthy();
+  if (healthy.empty()) return count;
+  return absl::StrCat("At the end, a majority can work together: ", JoinWithAnd({healthy.begin(), healthy.end()}), ". ",
+                      count);
+}
+
+}  // namespace
+
+std::string ReportRun(const Experiment& experiment, const LabResult& result, uint64_t focus) {
+  const RunFacts facts = CollectFacts(experiment, result.events, focus);
+  std::vector<std::string> sentences = {
+      SentenceAboutLeaders(facts),
+      facts.attempts > 0 ? SentenceAboutWrite(facts) : SentencesAboutAllWrites(facts, result.summary), facts.last_read};
+  std::erase(sentences, "");
+  return absl::StrJoin(sentences, " ");
+}
+
+}  // namespace raftly

@@ -1,0 +1,144 @@
+#include "lab/run/kv_trace.h"
+
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "chaos/kv/guarantees.h"
+#include "chaos/kv/kv_machine.h"
+#include "chaos/kv/requests.h"
+#include "chaos/trace/trace_fields.h"
+#include "server/kv/store/command.h"
+
+namespace raftly {
+namespace {
+
+std::string_view TraceNameOf(Operation::Kind kind) {
+  switch (kind) {
+    case Operation::Kind::kPut:
+      return "put";
+    case Operation::Kind::kAppend:
+      return "append";
+    case Operation::Kind::kAdd:
+      return "add";
+    case Operation::Kind::kDelete:
+      return "delete";
+    case Operation::Kind::kTransaction:
+      return "txn";
+    case Operation::Kind::kGrant:
+    case Operation::Kind::kKeepAlive:
+    case Operation::Kind::kRevoke:
+      return "command";
+    case Operation::Kind::kGet:
+      break;
+  }
+  return "get";
+}
+
+std::string_view TraceNameOf(Operation::Outcome outcome) {
+  switch (outcome) {
+    case Operation::Outcome::kOk:
+      return "ok";
+    case Operation::Outcome::kFailed:
+      return "refused";
+    case Operation::Outcome::kRejected:
+      return "rejected";
+    case Operation::Outcome::kUnknown:
+      break;
+  }
+  return "unknown";
+}
+
+// Returns the keys that `entry` may have changed on `machine`, which has just applied it.
+std::set<std::string> KeysOf(const Entry& entry, const KvMachine& machine) {
+  const Command command = entry.type == EntryType::kNormal ? DecodeCommand(entry.data.view()) : Command();
+  std::set<std::string> keys;
+  if (!command.key.empty()) keys.insert(command.key);
+  if (command.op == Command::Op::kClock || command.op == Command::Op::kRevoke) {
+    for (const Change& change : machine.ChangesAt(entry.index)) keys.insert(change.key);
+  }
+  if (command.transaction == nullptr) return keys;
+  for (const auto* steps : {&command.transaction->then, &command.transaction->otherwise}) {
+    for (const auto& step : *steps) {
+      if (step.op != Transaction::Step::Op::kGet) keys.insert(step.key);
+    }
+  }
+  return keys;
+}
+
+}  // namespace
+
+KvTrace::KvTrace(std::vector<NodeId> nodes)
+    : Trace(std::move(nodes), [](std::string_view command) { return CommandText(command); }) {}
+
+void KvTrace::OnApplied(int node, const Entry& entry, const StateMachine& machine) {
+  const Fields fields = {{"node", id(node)}, {"index", entry.index.value}, {"term", entry.term.value}};
+  const std::set<std::string> keys = KeysOf(entry, AsKvMachine(machine));
+  for (const std::string& key : keys) {
+    const auto value = AsKvMachine(machine).Get(key);
+    Fields changed = fields;
+    changed["key"] = key;
+    changed["value"] = value ? Fields(Abbreviated(*value)) : Fields(nullptr);
+    Add("apply", changed);
+  }
+  if (keys.empty()) Add("apply", fields);
+}
+
+void KvTrace::OnStateLoaded(int node, LogPosition at, const StateMachine& machine) {
+  Fields state = Fields::object();
+  for (const auto& [key, value] : AsKvMachine(machine).all()) state[key] = Abbreviated(value);
+  Add("loaded", {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", state}});
+}
+
+Trace::Fields KvTrace::CallOf(uint64_t op, int attempt, int node, const Operation& operation) const {
+  Fields fields = {{"op", op}, {"client", operation.client}, {"attempt", attempt}};
+  if (node >= 0) fields["node"] = id(node);
+  const std::string verb(TraceNameOf(operation.kind));
+  fields["do"] = verb;
+  fields["key"] = operation.key;
+  std::string text = absl::StrCat(verb, " ", operation.key);
+  if (IsLeaseRequest(operation)) {
+    text = EncodedCommandText(CommandOf(operation, ""));
+  } else if (operation.transaction) {
+    fields["value"] = text = ToString(*operation.transaction);
+  } else if (operation.kind != Operation::Kind::kGet && operation.value) {
+    fields["value"] = *operation.value;
+    absl::StrAppend(&text, operation.kind == Operation::Kind::kPut ? "=" : "+=", *operation.value);
+    if (operation.lease != 0) absl::StrAppend(&text, " with lease ", operation.lease);
+  }
+  if (operation.if_version) {
+    fields["if_version"] = *operation.if_version;
+    absl::StrAppend(&text, " if @", *operation.if_version);
+  }
+  fields["text"] = Abbreviated(text);
+  return fields;
+}
+
+Trace::Fields KvTrace::AnswerOf(uint64_t op, const Operation& operation) const {
+  const std::string outcome(TraceNameOf(operation.outcome));
+  Fields fields = {{"op", op}, {"outcome", outcome}};
+  if (operation.outcome != Operation::Outcome::kOk) {
+    fields["text"] = operation.outcome == Operation::Outcome::kUnknown ? "no answer" : outcome;
+    if (operation.no_such_lease) fields["why"] = "the lease has ended";
+  } else if (operation.kind == Operation::Kind::kGet) {
+    fields["text"] = Abbreviated(operation.value.value_or("nothing"));
+    fields["value"] = operation.value ? Fields(*operation.value) : Fields(nullptr);
+  } else {
+    fields["text"] = "OK";
+  }
+  return fields;
+}
+
+Trace::Fields KvTrace::ChangeOf(size_t action, int node, const absl::StatusOr<Applied>& began) const {
+  const auto outcome = OutcomeOf(Operation::Kind::kPut, began.status());
+  Fields fields = {{"action", action}, {"node", id(node)}, {"outcome", std::string(TraceNameOf(outcome))}};
+  if (!began.ok()) {
+    fields["why"] = std::string(began.status().message());
+    return fields;
+  }
+  fields["index"] = began->at.index.value;
+  fields["term"] = began->at.term.value;
+  return fields;
+}
+
+}  // namespace raftly

@@ -1,0 +1,25 @@
+// The trace of a run of the key-value store. It shows keys and values, and the operations of clients.
+#pragma once
+
+#include <vector>
+
+#include "chaos/kv/history.h"
+#include "chaos/trace/trace.h"
+
+namespace raftly {
+
+class KvTrace : public Trace {
+ public:
+  explicit KvTrace(std::vector<NodeId> nodes);
+
+  void OnApplied(int node, const Entry& entry, const StateMachine& machine) override;
+  void OnStateLoaded(int node, LogPosition at, const StateMachine& machine) override;
+
+ protected:
+  // `node` is -1 if the client found no leader.
+  Fields CallOf(uint64_t op, int attempt, int node, const Operation& operation) const;
+  Fields AnswerOf(uint64_t op, const Operation& operation) const;
+  Fields ChangeOf(size_t action, int node, const absl::StatusOr<Applied>& began) const;
+};
+
+}  // namespace raftly

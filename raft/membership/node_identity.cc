@@ -1,0 +1,190 @@
+#include "raft/membership/node_identity.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace raftly {
+namespace {
+
+absl::Status SaveHardState(Wal& log, const HardState& state) {
+  if (absl::Status status = log.Reserve(Wal::MaxEncodedSize(state, {})); !status.ok()) return status;
+  if (absl::Status status = log.Append(state, {}); !status.ok()) return status;
+  return log.Sync();
+}
+
+}  // namespace
+
+NodeIdentity::NodeIdentity(FileSystem& files, std::string directory, NodeId self, FreshIds fresh, uint32_t supported)
+    : files_(files),
+      directory_(std::move(directory)),
+      self_(std::move(self)),
+      fresh_(std::move(fresh)),
+      supported_(supported) {}
+
+absl::StatusOr<bool> NodeIdentity::LoadFile() {
+  absl::StatusOr<std::optional<Identity>> found = ReadIdentity(files_, directory_);
+  if (absl::IsDataLoss(found.status())) {
+    file_damage_ = found.status();
+    return true;
+  }
+  if (!found.ok()) return found.status();
+  if (!*found) return false;
+  if (absl::Status status = CheckNode((*found)->node_id); !status.ok()) return status;
+  identity_ = **std::move(found);
+  return true;
+}
+
+absl::Status NodeIdentity::CheckNode(const NodeId& owner) const {
+  if (owner == self_) return absl::OkStatus();
+  return IdentityError(absl::StrCat("this is the data directory of ", owner, ", but this node is ", self_,
+                                    "; correct -id or -data-dir"));
+}
+
+absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened) {
+  // Another process may have written the identity file before we locked the directory, so read it again.
+  const absl::StatusOr<bool> has_file = LoadFile();
+  if (!has_file.ok()) return has_file.status();
+  if (absl::Status status = CheckClusterOfLog(opened.entries); !status.ok()) return status;
+  const std::string in_file = incarnation();
+  HardState state = opened.hard_state;
+  if (state.owner.node.empty()) {
+    state.owner = {self_, in_file.empty() ? fresh_.incarnation : in_file};
+  } else if (!*has_file) {
+    file_damage_ = absl::NotFoundError(IdentityPath(directory_) + " is missing");
+  }
+  if (absl::Status status = CheckNode(state.owner.node); !status.ok()) return status;
+  if (!in_file.empty() && !IsSameDirectory(in_file, state.owner.incarnation)) {
+    return IdentityError(
+        "the identity file and the log come from different data directories; if the log is the right one, run "
+        "-recover");
+  }
+  // Both the identity file and the log store the data directory's id (incarnation). If the log's id is the older one,
+  // the log was restored from a backup or has lost its last write. This node may then have forgotten a vote that it
+  // cast, so it takes a new id and gives up its right to vote.
+  if (IsLaterIncarnation(in_file, state.owner.incarnation)) BeginNextIncarnation(state);
+  if (state != opened.hard_state) {
+    if (absl::Status status = SaveHardState(*opened.log, state); !status.ok()) return status;
+    opened.hard_state = state;
+  }
+  identity_.node_id = self_;
+  identity_.incarnation = state.owner.incarnation;
+  if (incarnation() == in_file) return absl::OkStatus();
+  // The node can start even if the disk is too full for the identity file, because the log contains the identity too.
+  const absl::Status written = WriteIdentity(files_, directory_, identity_);
+  return absl::IsResourceExhausted(written) ? absl::OkStatus() : written;
+}
+
+void NodeIdentity::BeginNextIncarnation(HardState& state) const {
+  Owner& owner = state.owner;
+  if (owner.node.empty()) owner = {self_, incarnation().empty() ? fresh_.incarnation : incarnation()};
+  if (IsLaterIncarnation(incarnation(), owner.incarnation)) owner.incarnation = incarnation();
+  owner.incarnation = NextIncarnation(owner.incarnation, start());
+  state.may_vote = false;
+}
+
+// Checks that the log and the identity file have the same cluster id. Skips the check if the log does not begin at
+// index 1, or if the file has no cluster id yet.
+absl::Status NodeIdentity::CheckClusterOfLog(const Entries& entries) const {
+  if (entries.empty() || entries.front().index != Index{1} || cluster_id().empty()) return absl::OkStatus();
+  for (const Entry& entry : entries) {
+    const auto id = DecodeClusterId(entry);
+    if (!id) continue;
+    return *id == cluster_id() ? absl::OkStatus() : ClusterMismatchError(entry.index, *id);
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<bool> NodeIdentity::OnCommitted(const Entry& entry) {
+  // Stop if the cluster uses features that only newer versions support. Later entries may contain commands that this
+  // version would misunderstand.
+  if (const uint32_t features = DecodeFeatures(entry); (features & ~supported_) != 0) {
+    return IdentityError(absl::StrCat("the log needs a newer version of this program: the cluster uses features ",
+                                      features, ", this version supports ", supported_));
+  }
+  features_ |= DecodeFeatures(entry);
+  // Do not let an old configuration entry overwrite the members from a newer snapshot.
+  if (entry.type == EntryType::kConfig && entry.index >= members_index_) {
+    if (auto members = DecodeMembers(entry.data.view())) {
+      members_ = std::move(members);
+      members_index_ = entry.index;
+    }
+  }
+  if (log_names_cluster_) return false;
+  const auto id = DecodeClusterId(entry);
+  if (!id) return false;
+  log_names_cluster_ = true;
+  if (!cluster_id().empty())
+    return *id == cluster_id() ? absl::StatusOr<bool>(false) : ClusterMismatchError(entry.index, *id);
+  identity_.cluster_id = *id;
+  return true;
+}
+
+std::string NodeIdentity::SnapshotConfiguration() const {
+  if (!log_names_cluster_ && features_ == 0 && !members_) return {};
+  return EncodeConfiguration(log_names_cluster_ ? cluster_id() : std::string(), features_,
+                             members_ ? EncodeMembers(*members_) : std::string());
+}
+
+absl::StatusOr<bool> NodeIdentity::OnSnapshot(Index last_included, const std::string& configuration) {
+  return OnCommitted(Entry{.index = last_included, .type = EntryType::kConfig, .data = Bytes(configuration)});
+}
+
+std::optional<std::string> NodeIdentity::ClusterIdProposal() const {
+  if (fresh_.cluster_id.empty() || log_names_cluster_) return std::nullopt;
+  // A truncation may have removed the cluster id from the log, while this node's identity file still has it. In that
+  // case, propose the same id again instead of a new one.
+  return EncodeConfiguration(cluster_id().empty() ? fresh_.cluster_id : cluster_id(), 0);
+}
+
+MessageHeader NodeIdentity::HeaderFor(const NodeId& to) const {
+  return {.cluster_id = cluster_id(), .to = to, .incarnation = incarnation(), .start = start()};
+}
+
+bool NodeIdentity::IsKnownDirectory(const NodeId& node, const std::string& incarnation,
+                                    const std::map<NodeId, Member>& in_log) const {
+  const std::map<NodeId, Member>& nodes = members_ ? members_->nodes : in_log;
+  const auto member = nodes.find(node);
+  if (member == nodes.end()) return !members_;
+  return member->second.incarnation.empty() || IsSameDirectory(member->second.incarnation, incarnation);
+}
+
+// Returns why a request with this header must be rejected, or nullopt. The text is sent to the request's sender, so it
+// must not reveal the correct cluster id or data directory id.
+std::optional<std::string> NodeIdentity::CheckHeader(const NodeId& from, const MessageHeader& header,
+                                                     const std::map<NodeId, Member>& in_log) const {
+  if (from == self_ && header.incarnation == incarnation()) {
+    return absl::StrCat(self_, " calls itself at the address of ", header.to, ": correct this address in -peers");
+  }
+  if (!cluster_id().empty() && header.cluster_id.empty() && !IsKnownDirectory(from, header.incarnation, in_log)) {
+    return absl::StrCat(self_, " rejects ", from, ", which sent no cluster id");
+  }
+  if (!header.cluster_id.empty() && !cluster_id().empty() && header.cluster_id != cluster_id()) {
+    return absl::StrCat(self_, " rejects ", from, " of cluster ", header.cluster_id,
+                        ": an address in -peers belongs to another cluster");
+  }
+  if (!header.to.empty() && header.to != self_) {
+    return absl::StrCat(self_, " rejects ", from, ", which addressed ", header.to, ": its -peers gives ", header.to,
+                        " the address of ", self_);
+  }
+  if (IsLaterIncarnation(incarnation(), header.to_incarnation)) {
+    return absl::StrCat(self_, " may have lost votes or entries, and waits for the leader to admit it again");
+  }
+  if (checks_incarnation_ && !header.to_incarnation.empty() && !IsSameDirectory(header.to_incarnation, incarnation())) {
+    return absl::StrCat(self_, " has a new data directory, but ", from, " addressed the old one: the cluster ",
+                        "configuration names incarnation ", header.to_incarnation,
+                        "; replace it as a member of the cluster");
+  }
+  return std::nullopt;
+}
+
+absl::Status NodeIdentity::ClusterMismatchError(Index index, const std::string& id) const {
+  return IdentityError(absl::StrCat("the identity file names cluster ", cluster_id(), ", but entry ", index.value,
+                                    " of the log names ", id, ": the log belongs to another cluster"));
+}
+
+absl::Status NodeIdentity::IdentityError(const std::string& why) const {
+  return absl::FailedPreconditionError(absl::StrCat(directory_, ": ", why));
+}
+
+}  // namespace raftly

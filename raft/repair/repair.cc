@@ -1,0 +1,294 @@
+#include "raft/repair/repair.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+#include "raft/core/log.h"
+#include "raft/state/errors.h"
+
+namespace raftly {
+namespace {
+
+// How often a repair tells the NodeObserver that it is still waiting for a peer to supply the missing data.
+constexpr Duration kReportInterval = std::chrono::minutes(1);
+// The timeout for a request that fetches lost data from a peer. It must allow the largest reply to cross a slow link
+// (100 KiB/s).
+constexpr Duration kMaxReplyTime = std::chrono::minutes(5);
+
+// How often a chunk of a snapshot is requested without a reply before the next peer is asked. That peer's snapshot is
+// another file, so the download would begin again.
+constexpr int kChunkAttempts = 8;
+
+std::string At(LogPosition position) {
+  return absl::StrCat("index ", position.index.value, " of term ", position.term.value);
+}
+
+}  // namespace
+
+void DirectoryDamage::CollectClusterInfo(const Entry& entry) {
+  if (cluster_id.empty()) cluster_id = DecodeClusterId(entry).value_or("");
+  if (entry.type != EntryType::kConfig || entry.index < members_index) return;
+  std::optional<Members> decoded = DecodeMembers(entry.data.view());
+  if (!decoded) return;
+  members = std::move(decoded->nodes);
+  configuration = std::move(decoded->configuration);
+  members_index = entry.index;
+}
+
+RepairEvent DirectoryDamage::Describe() const {
+  return {
+      .what = RepairEvent::Phase::kBegun, .text = log->Describe(what), .new_incarnation = log->may_have_forgotten()};
+}
+
+void Repair::Begin(DirectoryDamage damage) {
+  damage_ = std::move(damage);
+  fetching_ = true;
+  for (const auto& [member, known] : damage_.members) {
+    std::vector<NodeId>& peers = config_.peers;
+    if (member == config_.self) continue;
+    if (std::find(peers.begin(), peers.end(), member) == peers.end()) peers.push_back(member);
+  }
+  // First ask the peers that our log lists as members. The other peers are known only from the startup settings. They
+  // may have been removed from the cluster, and could send forged data.
+  std::stable_partition(config_.peers.begin(), config_.peers.end(),
+                        [this](const NodeId& node) { return damage_.members.contains(node); });
+  if (observer_ != nullptr) observer_->OnRepair(damage_.Describe());
+  peer_index_ = 0;
+  peer_answers_.clear();
+  all_lack_data_ = true;
+  AskPeer();
+}
+
+MessageHeader Repair::HeaderForPeer() const {
+  MessageHeader header = identity_.HeaderFor(peer());
+  // If the identity file is damaged too, the log must tell the peers who this node is. An intact file knows better: a
+  // cluster id that is only in the log may never have been committed.
+  if (header.incarnation.empty()) {
+    header.cluster_id = damage_.cluster_id;
+    header.incarnation = damage_.log->hard_state().owner.incarnation;
+  }
+  return header;
+}
+
+// ---- Requests ------------------------------------------------------------------------------------------------------
+
+void Repair::AskPeer() {
+  if (stopped_) return;
+  if (peer_index_ == config_.peers.size()) return EndRound();
+  FetchEntries();
+}
+
+void Repair::FetchEntries() {
+  chunk_attempts_ = kChunkAttempts;
+  Send(FetchEntriesRequest{
+      .from = config_.self, .first = damage_.log->first(), .anchor = damage_.log->anchor(), .header = HeaderForPeer()});
+}
+
+void Repair::FetchChunk(LogPosition snapshot, uint64_t offset, int attempt) {
+  snapshot_ = snapshot;
+  offset_ = offset;
+  chunk_attempts_ = attempt;
+  Send(FetchSnapshotRequest{.from = config_.self,
+                            .at_least = MinSnapshotIndex(),
+                            .last_included = snapshot,
+                            .offset = offset,
+                            .header = HeaderForPeer()});
+}
+
+// Sends a request to the peer from which we are fetching data. The request counts as failed after reply_timeout_. The
+// RPC itself has a longer timeout, so that a late reply can still arrive and show how far to raise reply_timeout_.
+void Repair::Send(Request request) {
+  const CallId call = ++awaited_call_;
+  const Time sent_at = environment_.loop.Now();
+  const auto done = [weak = weak_from_this(), call, sent_at](absl::StatusOr<Reply> reply) {
+    const auto self = weak.lock();
+    if (self == nullptr) return;
+    self->environment_.loop.Post([weak, call, sent_at, reply = std::move(reply)] {
+      if (const auto repair = weak.lock()) repair->OnCallDone(call, sent_at, reply);
+    });
+  };
+  environment_.loop.PostAt(sent_at + reply_timeout_,
+                           [done] { done(absl::DeadlineExceededError("no response before the timeout")); });
+  environment_.transport.Call(peer(), std::move(request), kMaxReplyTime, done);
+}
+
+// Handles a peer's reply, an RPC error or a timeout. Each request has both an RPC and a timer, and both call this
+// function. Whichever comes first decides the result. A reply that comes after the timer is used only to lengthen the
+// timeout of future requests.
+void Repair::OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& reply) {
+  if (reply.ok()) reply_timeout_ = std::max(reply_timeout_, 2 * (environment_.loop.Now() - sent_at));
+  if (call != awaited_call_) return;
+  ++awaited_call_;
+  On(reply);
+}
+
+void Repair::On(const absl::StatusOr<Reply>& reply) {
+  if (stopped_) return;
+  if (absl::IsDeadlineExceeded(reply.status()) && chunk_attempts_ < kChunkAttempts)
+    return FetchChunk(snapshot_, offset_, chunk_attempts_ + 1);
+  if (!reply.ok()) return SkipPeer(PeerFailure::kTemporary, std::string(reply.status().message()));
+  if (const auto* entries = std::get_if<FetchEntriesReply>(&*reply)) return On(*entries);
+  if (const auto* chunk = std::get_if<FetchSnapshotReply>(&*reply)) return On(*chunk);
+  SkipPeer(PeerFailure::kTemporary, "sent an invalid reply");
+}
+
+void Repair::On(const FetchEntriesReply& reply) {
+  LogRepair& log = *damage_.log;
+  if (config_.detects_old_copies && !log.may_have_forgotten() && log.last_before_repair() < reply.held) {
+    return Finish(absl::AbortedError(absl::StrCat("the data directory of ", config_.self, " is an old copy: ", peer(),
+                                                  " knows that it held the entry at index ", reply.held.index.value)));
+  }
+  switch (reply.anchor) {
+    case AnchorStatus::kHeld:
+    case AnchorStatus::kReplaced: {
+      const absl::Status added = log.AddEntries(reply.anchor, reply.previous, reply.entries);
+      if (!added.ok()) return SkipPeer(PeerFailure::kDataMissing, std::string(added.message()));
+      peer_answers_[peer()] = "sent data";
+      if (log.complete() && log.replaced_from() && observer_ != nullptr) {
+        observer_->OnEvent(environment_.loop.Now(), LogTruncated{log.replaced_from(), log.replaced(), peer()});
+      }
+      return log.complete() ? Finish(absl::OkStatus()) : FetchEntries();
+    }
+    case AnchorStatus::kCompacted:
+      if (reply.snapshot.index >= MinSnapshotIndex()) return FetchChunk(reply.snapshot, 0);
+      return SkipPeer(PeerFailure::kDataMissing,
+                      absl::StrCat("its log starts at index ", reply.first_index.value,
+                                   ", and it has no snapshot that includes index ", log.first().value));
+    case AnchorStatus::kMissing:
+      return SkipPeer(PeerFailure::kDataMissing, absl::StrCat("it does not hold ", At(log.anchor())));
+  }
+}
+
+void Repair::On(const FetchSnapshotReply& reply) {
+  const bool in_progress = offset_ > 0;
+  if (!reply.last_included.index) {
+    return SkipPeer(PeerFailure::kTemporary,
+                    in_progress ? "its snapshot no longer exists" : "it has no snapshot that is recent enough");
+  }
+  if (reply.data.empty() || reply.last_included.index > kMaxIndex) {
+    return SkipPeer(PeerFailure::kTemporary, "sent an invalid snapshot");
+  }
+  if (reply.last_included.index < MinSnapshotIndex())
+    return SkipPeer(PeerFailure::kTemporary, "its snapshot is not recent enough yet");
+  StoreChunk(reply);
+}
+
+// Stores a snapshot chunk from a peer. The peer need not be the leader, because every node's snapshot contains only
+// committed entries.
+void Repair::StoreChunk(const FetchSnapshotReply& chunk) {
+  InstallSnapshotRequest request{.term = chunk.term,
+                                 .leader = peer(),
+                                 .last_included = chunk.last_included,
+                                 .offset = offset_,
+                                 .size = chunk.size,
+                                 .data = chunk.data};
+  snapshots_->Store(std::move(request), identity_.cluster_id(), Snapshots::EagerLoad::kDisabled,
+                    [weak = weak_from_this()](absl::StatusOr<ChunkStored> stored, const std::string&) {
+                      const auto self = weak.lock();
+                      if (self == nullptr || self->stopped_) return;
+                      if (!stored.ok())
+                        return self->SkipPeer(PeerFailure::kTemporary, std::string(stored.status().message()));
+                      if (!stored->complete) return self->FetchChunk(stored->last_included, stored->offset);
+                      self->peer_answers_[self->peer()] = "sent data";
+                      self->Finish(absl::OkStatus());
+                    });
+}
+
+// ---- Requests from peers -------------------------------------------------------------------------------------------
+
+void Repair::Serve(const Request& request, ReplyFn reply) {
+  const auto* entries = std::get_if<FetchEntriesRequest>(&request);
+  const auto* chunk = std::get_if<FetchSnapshotRequest>(&request);
+  if (stopped_ || !fetching_ || (entries == nullptr && chunk == nullptr)) return reply(RepairingError());
+  const NodeId& from = SenderOf(request);
+  const MessageHeader& header = HeaderOf(request);
+  const bool listed = damage_.members.empty() ? std::count(config_.peers.begin(), config_.peers.end(), from) > 0
+                                              : damage_.members.contains(from);
+  if (!listed)
+    return reply(absl::PermissionDeniedError(absl::StrCat(config_.self, " does not know ", from, " as a member")));
+  if (const auto error = identity_.CheckHeader(from, header, damage_.members)) return reply(PeerRejectedError(*error));
+  if (entries != nullptr) return reply(ServeEntries(*entries));
+  ServeChunk(*chunk, std::move(reply));
+}
+
+// Answers a peer's request for entries while our own data is being repaired. Never reports entries as missing
+// (kMissing): the peer would give up, although our repair may still recover them.
+absl::StatusOr<Reply> Repair::ServeEntries(const FetchEntriesRequest& request) const {
+  const LogPosition anchor = request.anchor, snapshot = damage_.snapshot.last_included;
+  for (const LogFragment& fragment : damage_.fragments) {
+    if (!fragment.LeadsTo(anchor)) continue;
+    const Index first = std::clamp(request.first, fragment.first().index + 1, anchor.index);
+    const size_t count = std::min<uint64_t>(anchor.index + 1 - first, kMaxFetchEntries);
+    return Reply(FetchEntriesReply{
+        .anchor = AnchorStatus::kHeld,
+        .previous = fragment.PositionAt(first - 1),
+        .entries = EntriesWithin(first, count, kMaxFetchBytes, [&](Index index) { return fragment.Find(index); })});
+  }
+  if (snapshot.index < request.first) return RepairingError();
+  return Reply(
+      FetchEntriesReply{.anchor = AnchorStatus::kCompacted, .first_index = snapshot.index + 1, .snapshot = snapshot});
+}
+
+void Repair::ServeChunk(const FetchSnapshotRequest& request, ReplyFn reply) {
+  const LogPosition ours = damage_.snapshot.last_included;
+  const bool fits = request.last_included.index ? request.last_included == ours : ours.index >= request.at_least;
+  if (!ours.index || !fits) return reply(Reply(FetchSnapshotReply{}));
+  ReplyWithChunk(*snapshots_, {ours.index, request.offset, config_.chunk_bytes, request.from, /*verify=*/false},
+                 {.last_included = ours, .size = damage_.snapshot.size}, std::move(reply));
+}
+
+void ReplyWithChunk(Snapshots& snapshots, const Snapshots::Range& range, FetchSnapshotReply answer, ReplyFn reply) {
+  snapshots.ReadChunk(range,
+                      [answer = std::move(answer), reply = std::move(reply)](absl::StatusOr<Bytes> bytes) mutable {
+                        if (!bytes.ok()) return reply(absl::UnavailableError(bytes.status().message()));
+                        answer.data = *std::move(bytes);
+                        reply(Reply(std::move(answer)));
+                      });
+}
+
+// ---- Results -------------------------------------------------------------------------------------------------------
+
+void Repair::SkipPeer(PeerFailure failure, const std::string& why) {
+  peer_answers_[peer()] = why;
+  if (failure == PeerFailure::kTemporary) all_lack_data_ = false;
+  ++peer_index_;
+  AskPeer();
+}
+
+void Repair::EndRound() {
+  std::string answers;
+  for (const auto& [peer, why] : peer_answers_) absl::StrAppend(&answers, answers.empty() ? "" : "; ", peer, ": ", why);
+  const Time now = environment_.loop.Now();
+  all_lack_data_since_ = all_lack_data_ ? std::min(all_lack_data_since_, now) : kNever;
+  if (all_lack_data_ && now - all_lack_data_since_ >= config_.timeout) {
+    return Finish(
+        absl::DataLossError(absl::StrCat(std::string(damage_.what.message()), "; no peer has the missing data",
+                                         answers.empty() ? "" : " (", answers, answers.empty() ? "" : ")")));
+  }
+  if (now >= next_report_at_ && observer_ != nullptr) {
+    observer_->OnRepair({.what = RepairEvent::Phase::kWaits, .text = answers});
+    next_report_at_ = now + kReportInterval;
+  }
+  environment_.loop.PostAt(now + config_.retry, [weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (self == nullptr || self->stopped_) return;
+    self->peer_index_ = 0;
+    self->peer_answers_.clear();
+    self->all_lack_data_ = true;
+    self->AskPeer();
+  });
+}
+
+void Repair::Finish(absl::Status status) {
+  if (status.ok() && damage_.log->complete() && observer_ != nullptr) {
+    observer_->OnRepair(
+        {.what = RepairEvent::Phase::kFetched, .peer = peer(), .entries = damage_.log->entries_fetched()});
+  }
+  fetching_ = false;
+  done_(std::move(status), std::move(damage_));
+}
+
+}  // namespace raftly

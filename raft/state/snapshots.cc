@@ -1,0 +1,333 @@
+#include "raft/state/snapshots.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace raftly {
+
+// A snapshot that is being taken. The state is copied in slices: the apply executor reads the next slice while the
+// snapshots executor writes the previous one to disk.
+struct Snapshots::SnapshotJob {
+  SnapshotHeader header;
+  // Serializes the state machine. Used only on the executor that applies entries. Null once everything is serialized.
+  std::unique_ptr<StateExporter> reader;
+  // The result of checking the serialized state against the state machine's checksum. It is set before the snapshot's
+  // last part is queued for writing, so that a mismatch can still abort the snapshot.
+  absl::Status verified;
+  // The following fields are used on the executor that writes snapshot files.
+  std::unique_ptr<SnapshotStore::Writer> writer;
+  bool ended = false;
+  // The state machine's last applied index at the time of the previous write to the snapshot file. If that index has
+  // grown by the next write, clients are active, and the snapshot slows down so as not to delay them.
+  Index applied;
+  Time begun;
+  absl::AnyInvocable<void(absl::StatusOr<Info>)> done;
+};
+
+namespace {
+
+// A snapshot copies the state to disk in small parts (slices). At most this many are in memory at a time.
+constexpr int kSlicesAhead = 2;
+
+}  // namespace
+
+// ---- Start ---------------------------------------------------------------------------------------------------------
+
+absl::StatusOr<std::optional<Snapshots::Info>> Snapshots::Open(LogPosition log_base) {
+  if (absl::Status status = store_.Open(); !status.ok()) return status;
+  absl::Status newest_damage;
+  while (!store_.indexes().empty() && store_.indexes().back() >= log_base.index) {
+    const Index index = store_.indexes().back();
+    absl::StatusOr<Info> info = Load(index);
+    if (info.ok()) {
+      applier_->SetPosition(info->last_included);
+      return *std::move(info);
+    }
+    if (!absl::IsDataLoss(info.status())) return info.status();
+    if (newest_damage.ok()) newest_damage = info.status();
+    if (observer_ != nullptr) observer_->OnSnapshotDamaged(info.status());
+    if (absl::Status status = store_.Quarantine(index); !status.ok()) return status;
+  }
+  // A repair calls this function several times. A state machine cannot be emptied, so the log's entries would be
+  // applied a second time on top of the snapshot that an earlier call has loaded.
+  if (!log_base.index && applier_->applied())
+    return absl::InternalError("a snapshot was damaged or deleted during the repair; start this node again");
+  if (!log_base.index) return std::nullopt;
+  return absl::DataLossError(absl::StrCat(
+      newest_damage.ok() ? absl::StrCat("no snapshot includes the entries before the log, which starts after index ",
+                                        log_base.index.value)
+                         : absl::StrCat(std::string(newest_damage.message()),
+                                        "; no older snapshot includes the entries before the log, ",
+                                        "which starts after index ", log_base.index.value)));
+}
+
+absl::StatusOr<Snapshots::Info> Snapshots::Load(Index index) {
+  StateLoader loader(machine_, format_, index, store_.PathOf(index));
+  return FinishLoading(index, loader);
+}
+
+// Loads the snapshot file for `index` into the state machine. If `loader` has already processed the first part of the
+// snapshot, only the rest of the file is read.
+absl::StatusOr<Snapshots::Info> Snapshots::FinishLoading(Index index, StateLoader& loader) {
+  absl::Status status =
+      store_.ReadAllBytes(index, loader.size(), [&](std::string_view bytes) { return loader.Feed(bytes); });
+  if (!status.ok()) return status;
+  absl::StatusOr<SnapshotHeader> header = loader.Finish();
+  if (!header.ok()) return header.status();
+  return Info{header->last_included, loader.size(), std::move(header->configuration)};
+}
+
+// ---- Taking a snapshot ---------------------------------------------------------------------------------------------
+
+void Snapshots::Take(std::string configuration, absl::AnyInvocable<void(absl::StatusOr<Info>)> done) {
+  taking_ = true;
+  unthrottled_ = false;
+  auto job = std::make_shared<SnapshotJob>();
+  job->header.configuration = std::move(configuration);
+  job->begun = environment_.loop.Now();
+  job->done = std::move(done);
+  environment_.apply.Post([self = shared_from_this(), job] {
+    job->reader = self->machine_.Save();
+    if (self->atomic_snapshot_index_) return self->Begin(job);
+    self->environment_.snapshots.Post(
+        [self, job] { self->environment_.apply.Post([self, job] { self->Begin(job); }); });
+  });
+}
+
+void Snapshots::Begin(const std::shared_ptr<SnapshotJob>& job) {
+  job->header.last_included = applier_->position();
+  if (eager_snapshot_.index <= applier_->position().index)
+    eager_loader_.reset();  // our state has caught up with the peer's snapshot, so stop loading that snapshot
+  job->header.machine = format_.name;
+  job->header.machine_version = format_.version;
+  job->applied = applier_->applied();
+  for (int i = 0; i < kSlicesAhead; ++i) NextSlice(job, Duration(0));
+}
+
+void Snapshots::NextSlice(const std::shared_ptr<SnapshotJob>& job, Duration pause) {
+  Task read = [self = shared_from_this(), job] { self->ReadSlice(job); };
+  if (pause == Duration(0)) return environment_.apply.Post(std::move(read));
+  environment_.loop.PostAt(environment_.loop.Now() + pause,
+                           [self = shared_from_this(), read = std::move(read)]() mutable {
+                             self->environment_.apply.Post(std::move(read));
+                           });
+}
+
+void Snapshots::ReadSlice(const std::shared_ptr<SnapshotJob>& job) {
+  if (job->reader == nullptr) return;
+  const Time begin = environment_.loop.Now();
+  std::string bytes;
+  const bool more = job->reader->Read(policy_.slice_bytes, bytes);
+  if (!more) job->verified = VerifyState(*std::exchange(job->reader, nullptr));
+  const Duration took = environment_.loop.Now() - begin;
+  if (observer_ != nullptr) observer_->OnApplyPaused(took);
+  environment_.snapshots.Post([self = shared_from_this(), job, bytes = std::move(bytes), more, took] {
+    self->WriteSlice(job, bytes, !more, took);
+  });
+}
+
+absl::Status Snapshots::VerifyState(const StateExporter& exporter) {
+  absl::Status status = state_verification_ ? exporter.Verify() : absl::OkStatus();
+  if (absl::IsDataLoss(status)) on_corruption_({Corruption::Place::kState, status});
+  return status;
+}
+
+void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::string& bytes, bool last,
+                           Duration read_time) {
+  if (job->ended) return;
+  const Time begin = environment_.loop.Now();
+  absl::Status status;
+  if (stopping_) {
+    status = absl::CancelledError("the node is stopping");
+  } else if (job->writer == nullptr) {
+    // Discard a partly received snapshot if the one that we are about to write is at least as new. This frees space.
+    if (receiving_.index <= job->header.last_included.index) receiver_.reset();
+    auto writer = store_.Create(job->header);
+    status = writer.status();
+    if (writer.ok()) job->writer = *std::move(writer);
+  }
+  if (status.ok() && last) status = job->verified;
+  if (status.ok()) status = job->writer->Append(bytes);
+  if (status.ok() && last) status = job->writer->Commit();
+  if (status.ok() && !last) {
+    // Newly applied entries mean that clients are writing. Throttle the snapshot then, so as not to slow them down.
+    const bool busy = std::exchange(job->applied, applier_->applied()) != applier_->applied();
+    const Duration took = read_time + (environment_.loop.Now() - begin);
+    return NextSlice(job,
+                     busy && !unthrottled_ ? std::min(policy_.pause_factor * took, policy_.max_pause) : Duration(0));
+  }
+  job->ended = true;
+  absl::StatusOr<Info> outcome = Info{job->header.last_included, 0, {}};
+  if (status.ok()) {
+    outcome->size = job->writer->bytes();
+  } else {
+    outcome = status;
+  }
+  job->writer.reset();
+  // job->reader refers to the state machine, so it must be destroyed on the executor that runs the state machine.
+  environment_.apply.Post([self = shared_from_this(), job, outcome = std::move(outcome)]() mutable {
+    job->reader.reset();
+    self->environment_.loop.Post([self, job, outcome = std::move(outcome)]() mutable {
+      self->taking_ = false;
+      if (self->observer_ != nullptr) {
+        self->observer_->OnSnapshotTaken(outcome.ok() ? outcome->last_included : job->header.last_included,
+                                         outcome.ok() ? outcome->size : 0, self->environment_.loop.Now() - job->begun,
+                                         outcome.status());
+      }
+      job->done(std::move(outcome));
+    });
+  });
+}
+
+void Snapshots::Stop() {
+  stopping_ = true;
+  environment_.apply.Post([self = shared_from_this()] { self->eager_loader_.reset(); });
+}
+
+void Snapshots::Prune(std::set<Index> needed, size_t retained, absl::AnyInvocable<void(Index)> done) {
+  environment_.snapshots.Post(
+      [self = shared_from_this(), needed = std::move(needed), retained, done = std::move(done)]() mutable {
+        // Ignore errors: files that cannot be deleted now are deleted after the next snapshot.
+        self->store_.Prune(needed, retained).IgnoreError();
+        const std::vector<Index>& kept = self->store_.indexes();
+        // Calling `done` allows log compaction, so skip the call until `retained` snapshots exist. Until then, the log
+        // is our fallback for rebuilding the state if a snapshot becomes corrupt.
+        if (kept.size() >= retained) done(kept.front());
+      });
+}
+
+void Snapshots::CheckFiles() {
+  if (stopping_) return;
+  for (const Index index : std::vector(store_.indexes())) {
+    absl::Status status = store_.CheckFile(index);
+    if (status.ok()) continue;
+    store_.Quarantine(index).IgnoreError();
+    on_corruption_({.place = Corruption::Place::kSnapshot, .why = std::move(status), .through = index, .lost = true});
+  }
+  store_.RestoreMissingReserve();
+}
+
+// ---- Receiving a snapshot ------------------------------------------------------------------------------------------
+
+void Snapshots::Store(InstallSnapshotRequest chunk, std::string cluster_id, EagerLoad eager_load,
+                      absl::AnyInvocable<void(absl::StatusOr<ChunkStored>, std::string configuration)> done) {
+  environment_.snapshots.Post([self = shared_from_this(), chunk = std::move(chunk), cluster_id = std::move(cluster_id),
+                               eager_load, done = std::move(done)]() mutable {
+    std::string configuration;
+    absl::StatusOr<ChunkStored> stored = self->AppendChunk(chunk, cluster_id, eager_load, configuration);
+    self->environment_.loop.Post(
+        [done = std::move(done), stored = std::move(stored), configuration = std::move(configuration)]() mutable {
+          done(std::move(stored), std::move(configuration));
+        });
+  });
+}
+
+// Stores a snapshot chunk from another node. If a different snapshot was being received, discards that snapshot.
+absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest& chunk, const std::string& cluster_id,
+                                                   EagerLoad eager_load, std::string& configuration) {
+  ChunkStored stored{.last_included = chunk.last_included, .size = chunk.size};
+  if (receiver_ == nullptr || receiving_ != chunk.last_included) {
+    receiver_.reset();
+    auto receiver = store_.Receive(chunk.last_included.index);
+    if (!receiver.ok()) return receiver.status();
+    receiver_ = *std::move(receiver);
+    receiving_ = chunk.last_included;
+  }
+  stored.offset = receiver_->offset();
+  const bool is_first_chunk = stored.offset == 0;
+  const absl::Status added = receiver_->Append(chunk.offset, chunk.data.view());
+  // The chunk does not continue the bytes received so far. `stored.offset` tells the sender where to resume.
+  if (absl::IsOutOfRange(added)) return stored;
+  if (!added.ok()) {
+    receiver_.reset();
+    return added;
+  }
+  stored.offset = receiver_->offset();
+  if (eager_load == EagerLoad::kEnabled) {
+    environment_.apply.Post([self = shared_from_this(), at = chunk.last_included, is_first_chunk, end = stored.offset] {
+      // A snapshot transfer begins with this chunk, so discard any state that an earlier transfer has partly loaded.
+      if (is_first_chunk) self->eager_loader_.reset();
+      self->LoadEagerly(at, end);
+    });
+  }
+  if (stored.offset < chunk.size) return stored;
+  const std::unique_ptr<SnapshotStore::Receiver> complete = std::move(receiver_);
+  absl::StatusOr<SnapshotHeader> header = complete->Check();
+  if (!header.ok()) return header.status();
+  if (header->last_included != chunk.last_included) {
+    return absl::DataLossError(absl::StrCat("the snapshot of index ", chunk.last_included.index.value, " has term ",
+                                            header->last_included.term.value, ", but was announced with term ",
+                                            chunk.last_included.term.value));
+  }
+  if (absl::Status status = CheckLoadable(*header, format_); !status.ok()) return status;
+  const auto snapshot_cluster =
+      DecodeClusterId(Entry{.type = EntryType::kConfig, .data = Bytes(header->configuration)});
+  if (snapshot_cluster && !cluster_id.empty() && *snapshot_cluster != cluster_id) {
+    return absl::FailedPreconditionError(absl::StrCat("the snapshot of index ", chunk.last_included.index.value,
+                                                      " belongs to cluster ", *snapshot_cluster,
+                                                      ", but this node belongs to ", cluster_id));
+  }
+  if (absl::Status status = complete->Commit().status(); !status.ok()) return status;
+  configuration = header->configuration;
+  stored.complete = true;
+  return stored;
+}
+
+// Loads the first part of a snapshot while the rest is still arriving. Each call continues up to the file offset `end`.
+// Ignores errors, because Load() reports them later. Runs on the executor that applies entries.
+void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
+  if (stopping_ || at.index <= applier_->position().index)
+    return eager_loader_.reset();  // stop loading: the state machine does not need this snapshot any more
+  if (!eager_loader_ || eager_snapshot_ != at)
+    eager_loader_.emplace(machine_, format_, at.index, "the snapshot received");
+  eager_snapshot_ = at;
+  if (eager_loader_->size() >= end) return;
+  const auto bytes = store_.ReadReceived(at.index, eager_loader_->size(), end - eager_loader_->size());
+  if (bytes.ok()) eager_loader_->Feed(*bytes).IgnoreError();
+}
+
+void Snapshots::Load(LogPosition at, absl::AnyInvocable<void(absl::Status)> failed) {
+  environment_.apply.Post([self = shared_from_this(), at, failed = std::move(failed)]() mutable {
+    std::optional<StateLoader> loader = std::exchange(self->eager_loader_, std::nullopt);
+    const bool begun = loader && self->eager_snapshot_ == at;
+    const absl::StatusOr<Info> info = begun ? self->FinishLoading(at.index, *loader) : self->Load(at.index);
+    if (info.ok()) {
+      self->applier_->SetPosition(at);
+      if (self->observer_ != nullptr) self->observer_->OnStateLoaded(at);
+      return;
+    }
+    self->applier_->Stop();
+    self->stopping_ = true;
+    self->environment_.loop.Post(
+        [failed = std::move(failed), status = info.status()]() mutable { failed(std::move(status)); });
+  });
+}
+
+// ---- Sending a snapshot --------------------------------------------------------------------------------------------
+
+absl::StatusOr<std::string> Snapshots::ReadVerified(const Range& range) {
+  absl::StatusOr<std::string> bytes = store_.ReadVerified(range.peer, range.snapshot, range.offset, range.bytes);
+  if (absl::IsDataLoss(bytes.status())) {
+    // Set the corrupt snapshot aside by renaming its file. Even if that fails, the store stops using the snapshot.
+    store_.Quarantine(range.snapshot).IgnoreError();
+    on_corruption_({Corruption::Place::kSnapshot, bytes.status(), range.snapshot});
+  }
+  return bytes;
+}
+
+void Snapshots::ReadChunk(Range range, absl::AnyInvocable<void(absl::StatusOr<Bytes>)> done) {
+  environment_.snapshots.Post([self = shared_from_this(), range = std::move(range), done = std::move(done)]() mutable {
+    absl::StatusOr<std::string> bytes =
+        range.verify ? self->ReadVerified(range) : self->store_.ReadBytes(range.snapshot, range.offset, range.bytes);
+    if (!bytes.ok()) return done(bytes.status());
+    if (bytes->empty()) {
+      return done(absl::DataLossError(
+          absl::StrCat("the snapshot of index ", range.snapshot.value, " ends before offset ", range.offset)));
+    }
+    done(Bytes(*std::move(bytes)));
+  });
+}
+
+}  // namespace raftly

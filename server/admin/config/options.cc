@@ -1,0 +1,429 @@
+#include "server/admin/config/options.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <climits>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "base/parse_number.h"
+#include "raft/storage/node_id.h"
+#include "server/admin/config/local_address.h"
+#include "server/api/access/allowed_hosts.h"
+#include "server/api/access/tokens.h"
+
+namespace raftly {
+namespace {
+
+constexpr int kMaxMilliseconds = 3600 * 1000;
+constexpr int kMaxMebibytes = 1 << 20;
+
+absl::Status FlagError(std::string_view flag, std::string_view value, std::string_view why) {
+  return absl::InvalidArgumentError(absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()), ": \"",
+                                                 absl::string_view(value.data(), value.size()),
+                                                 "\": ", absl::string_view(why.data(), why.size())));
+}
+
+absl::Status CheckId(std::string_view flag, std::string_view value, const NodeId& id) {
+  const absl::Status valid = CheckNodeId(id);
+  return valid.ok() ? valid : FlagError(flag, value, std::string(valid.message()));
+}
+
+absl::Status SetAddress(std::string_view flag, const std::string& value, Address& out) {
+  auto address = ParseAddress(value);
+  if (!address.ok()) return FlagError(flag, value, std::string(address.status().message()));
+  out = *std::move(address);
+  return absl::OkStatus();
+}
+
+absl::Status SetMilliseconds(std::string_view flag, const std::string& value, Duration& out) {
+  const int ms = ParseNumber<int>(value).value_or(0);
+  if (ms < 1 || ms > kMaxMilliseconds) {
+    return FlagError(flag, value, absl::StrCat("must be milliseconds, a whole number from 1 to ", kMaxMilliseconds));
+  }
+  out = std::chrono::milliseconds(ms);
+  return absl::OkStatus();
+}
+
+absl::Status SetMebibytes(std::string_view flag, const std::string& value, int& out, int least = 0) {
+  out = ParseNumber<int>(value).value_or(-1);
+  if (out < least || out > kMaxMebibytes) {
+    return FlagError(flag, value, absl::StrCat("must be MiB, a whole number from ", least, " to ", kMaxMebibytes));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status SetCount(std::string_view flag, const std::string& value, uint64_t& out) {
+  constexpr uint64_t kMaxValue = 100'000'000;
+  out = ParseNumber<uint64_t>(value).value_or(0);
+  if (out < 1 || out > kMaxValue) {
+    return FlagError(flag, value, absl::StrCat("must be a whole number from 1 to ", kMaxValue));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status SetBool(std::string_view flag, const std::string& value, bool& out) {
+  static const std::set<std::string> kTrue = {"true", "True", "TRUE", "t", "T", "1"};
+  static const std::set<std::string> kFalse = {"false", "False", "FALSE", "f", "F", "0"};
+  if (!kTrue.contains(value) && !kFalse.contains(value)) return FlagError(flag, value, "must be true or false");
+  out = kTrue.contains(value);
+  return absl::OkStatus();
+}
+
+// Parses "node2=:7002,node3=host:7003". An empty host means localhost.
+absl::Status SetPeers(std::string_view flag, const std::string& value, std::map<NodeId, Address>& out) {
+  out.clear();
+  if (value.empty()) return absl::OkStatus();
+  size_t begin = 0;
+  while (begin <= value.size()) {
+    const size_t end = std::min(value.find(',', begin), value.size());
+    const std::string item = value.substr(begin, end - begin);
+    begin = end + 1;
+    const size_t equals = item.find('=');
+    if (equals == std::string::npos) return FlagError(flag, item, "must be id=host:port, separated by commas");
+    const std::string id = item.substr(0, equals);
+    if (auto status = CheckId(flag, item, id); !status.ok()) return status;
+    auto address = ParseAddress(item.substr(equals + 1));
+    if (!address.ok()) return FlagError(flag, item, std::string(address.status().message()));
+    if (address->host.empty()) address->host = "localhost";
+    if (!out.emplace(id, *std::move(address)).second)
+      return FlagError(flag, item, "this node id occurs twice; remove one");
+  }
+  return absl::OkStatus();
+}
+
+absl::Status SetLogLevel(std::string_view flag, const std::string& value, LogLevel& out) {
+  static const std::map<std::string, LogLevel> kLevels = {
+      {"debug", LogLevel::kDebug}, {"info", LogLevel::kInfo}, {"warn", LogLevel::kWarn}, {"error", LogLevel::kError}};
+  const auto level = kLevels.find(value);
+  if (level == kLevels.end()) return FlagError(flag, value, "must be debug, info, warn or error");
+  out = level->second;
+  return absl::OkStatus();
+}
+
+absl::Status SetAllowedHosts(std::string_view flag, const std::string& value, std::vector<std::string>& out) {
+  out.clear();
+  for (size_t begin = 0; begin < value.size();) {
+    const size_t end = std::min(value.find(',', begin), value.size());
+    out.push_back(value.substr(begin, end - begin));
+    if (!AllowedHosts::IsEntry(out.back())) {
+      return FlagError(flag, out.back(),
+                       "must be host names such as raftly.example.com, with or without a port, or .example.com, or *");
+    }
+    begin = end + 1;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status SetFile(TlsFile& file, const std::string& value) {
+  file.path = value;
+  return value.empty() ? FlagError(file.flag, value, "the file name is empty") : absl::OkStatus();
+}
+
+// Reads the name and the role that follow -new-token. `at` is the position of -new-token in `arguments`.
+absl::Status SetNewToken(const std::vector<std::string>& arguments, size_t at, Options& options) {
+  if (at + 3 != arguments.size())
+    return absl::InvalidArgumentError("flag -new-token needs a name and a role: -new-token NAME ROLE");
+  options.action = Options::Action::kNewToken;
+  options.token_name = arguments[at + 1];
+  if (!IsTokenName(options.token_name)) {
+    return FlagError("new-token", options.token_name, "must be a name of 1 to 64 letters, digits or any of . _ @ -");
+  }
+  auto roles = ParseRoles(arguments[at + 2]);
+  if (!roles.ok())
+    return FlagError("new-token", arguments[at + 2],
+                     "must be read, write, operate or chaos, or several of them separated by commas");
+  options.token_roles = *std::move(roles);
+  return absl::OkStatus();
+}
+
+struct Flag {
+  bool boolean = false;
+  std::function<absl::Status(Options&, const std::string& value)> set;
+};
+
+absl::Status SetId(Options& options, const std::string& value) {
+  options.id = value;
+  return CheckId("id", value, value);
+}
+
+absl::Status SetDataDir(Options& options, const std::string& value) {
+  options.data_dir = value;
+  return value.empty() ? FlagError("data-dir", value, "the directory is empty") : absl::OkStatus();
+}
+
+absl::Status SetHealthCheck(Options& options, const std::string& value) {
+  options.action = Options::Action::kHealthCheck;
+  options.health_check_url = value;
+  return value.empty() ? FlagError("health-check", value, "the URL is empty") : absl::OkStatus();
+}
+
+absl::Status SetDirectoryAction(std::string_view flag, const std::string& value, Options::Action action,
+                                Options& options) {
+  // "-inspect DIR -recover DIR" may be meant as a dry run, so it must not change the directory.
+  if (!options.directory.empty()) return FlagError(flag, value, "use only one -inspect or -recover");
+  options.action = action;
+  options.directory = value;
+  return value.empty() ? FlagError(flag, value, "the directory is empty") : absl::OkStatus();
+}
+
+absl::Status SetJoin(Options& options, const std::string& value) {
+  const auto url = ParseServerUrl(value);
+  if (!url.ok()) return FlagError("join", value, std::string(url.status().message()));
+  if (url->path != "/") return FlagError("join", value, "must be http://host:port, without a path");
+  options.join = *url;
+  return absl::OkStatus();
+}
+
+absl::Status SetRestore(Options& options, const std::string& value) {
+  options.restore = value;
+  return value.empty() ? FlagError("restore", value, "the file name is empty") : absl::OkStatus();
+}
+
+absl::Status SetClusterState(Options& options, const std::string& value) {
+  options.cluster_exists = value == "existing";
+  if (options.cluster_exists || value == "new") return absl::OkStatus();
+  return FlagError("initial-cluster-state", value, "must be new or existing");
+}
+
+const std::map<std::string, Flag>& Flags() {
+  using V = const std::string&;
+  static const std::map<std::string, Flag> kFlags = {
+      {"config", {false, [](Options&, V) { return absl::OkStatus(); }}},  // CollectFlags() reads the file.
+      {"id", {false, SetId}},
+      {"grpc-addr", {false, [](Options& o, V v) { return SetAddress("grpc-addr", v, o.grpc); }}},
+      {"http-addr", {false, [](Options& o, V v) { return SetAddress("http-addr", v, o.http); }}},
+      {"data-dir", {false, SetDataDir}},
+      {"peers", {false, [](Options& o, V v) { return SetPeers("peers", v, o.peers); }}},
+      {"http-peers", {false, [](Options& o, V v) { return SetPeers("http-peers", v, o.http_peers); }}},
+      {"election-timeout",
+       {false, [](Options& o, V v) { return SetMilliseconds("election-timeout", v, o.timings.election_timeout); }}},
+      {"heartbeat", {false, [](Options& o, V v) { return SetMilliseconds("heartbeat", v, o.timings.heartbeat); }}},
+      {"pre-vote", {true, [](Options& o, V v) { return SetBool("pre-vote", v, o.pre_vote); }}},
+      {"join", {false, SetJoin}},
+      {"join-token-file", {false, [](Options& o, V v) { return SetFile(o.join_token, v); }}},
+      {"reserve-mib", {false, [](Options& o, V v) { return SetMebibytes("reserve-mib", v, o.reserve_mib); }}},
+      {"restore", {false, SetRestore}},
+      {"initial-cluster-state", {false, SetClusterState}},
+      {"new-cluster", {true, [](Options& o, V v) { return SetBool("new-cluster", v, o.new_cluster); }}},
+      {"snapshot-log-mib",
+       {false, [](Options& o, V v) { return SetMebibytes("snapshot-log-mib", v, o.snapshot_log_mib); }}},
+      {"keep-log-mib", {false, [](Options& o, V v) { return SetMebibytes("keep-log-mib", v, o.keep_log_mib); }}},
+      {"memory-limit-mib",
+       {false, [](Options& o, V v) { return SetMebibytes("memory-limit-mib", v, o.memory_limit_mib); }}},
+      {"log-cache-mib",
+       {false, [](Options& o, V v) { return SetMebibytes("log-cache-mib", v, o.log_cache_mib, /*least=*/1); }}},
+      {"scrub-seconds", {false, [](Options& o, V v) { return SetCount("scrub-seconds", v, o.scrub_seconds); }}},
+      {"snapshot-rate-mib",
+       {false, [](Options& o, V v) { return SetMebibytes("snapshot-rate-mib", v, o.snapshot_rate_mib); }}},
+      {"watch-cache-mib",
+       {false, [](Options& o, V v) { return SetMebibytes("watch-cache-mib", v, o.watch_cache_mib, /*least=*/1); }}},
+      {"idempotency-keys",
+       {false, [](Options& o, V v) { return SetCount("idempotency-keys", v, o.idempotency_keys); }}},
+      {"idempotency-minutes",
+       {false, [](Options& o, V v) { return SetCount("idempotency-minutes", v, o.idempotency_minutes); }}},
+      {"log-level", {false, [](Options& o, V v) { return SetLogLevel("log-level", v, o.log_level); }}},
+      {"chaos", {true, [](Options& o, V v) { return SetBool("chaos", v, o.chaos); }}},
+      {"allowed-hosts", {false, [](Options& o, V v) { return SetAllowedHosts("allowed-hosts", v, o.allowed_hosts); }}},
+      {"http-idle-timeout",
+       {false, [](Options& o, V v) { return SetMilliseconds("http-idle-timeout", v, o.http_idle_timeout); }}},
+      {"tls-cert", {false, [](Options& o, V v) { return SetFile(o.tls.certificate, v); }}},
+      {"tls-key", {false, [](Options& o, V v) { return SetFile(o.tls.key, v); }}},
+      {"tls-ca", {false, [](Options& o, V v) { return SetFile(o.tls.ca_certificates, v); }}},
+      {"http-tls-cert", {false, [](Options& o, V v) { return SetFile(o.http_tls.certificate, v); }}},
+      {"http-tls-key", {false, [](Options& o, V v) { return SetFile(o.http_tls.key, v); }}},
+      {"http-client-ca", {false, [](Options& o, V v) { return SetFile(o.http_tls.ca_certificates, v); }}},
+      {"tokens", {false, [](Options& o, V v) { return SetFile(o.tokens, v); }}},
+      {"health-check", {false, SetHealthCheck}},
+      {"inspect",
+       {false, [](Options& o, V v) { return SetDirectoryAction("inspect", v, Options::Action::kInspect, o); }}},
+      {"recover",
+       {false, [](Options& o, V v) { return SetDirectoryAction("recover", v, Options::Action::kRecover, o); }}},
+  };
+  return kFlags;
+}
+
+KnownFlags SyntaxOfFlags() {
+  KnownFlags known;
+  for (const auto& [name, flag] : Flags()) known[name].boolean = flag.boolean;
+  for (const char* name : {"health-check", "inspect", "recover", "new-cluster"}) known[name].command = true;
+  for (const char* name : {"h", "help", "version", "new-token"}) known[name] = {.boolean = true, .command = true};
+  return known;
+}
+
+// Gives a single node a default id and default addresses. Returns an error if a node with peers or -join lacks -id,
+// -grpc-addr or -http-addr.
+absl::Status CompleteIdAndAddresses(Options& options) {
+  const auto missing = [](std::string_view flag) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()), " is missing: a node with peers needs it"));
+  };
+  if (options.peers.empty() && options.http_peers.empty() && !options.join) {
+    // The default data directory is named after the id. Avoid "node1", because `make cluster` uses data/node1.
+    if (options.id.empty()) options.id = "solo";
+    if (options.grpc.port == 0) options.grpc = {"127.0.0.1", 7001};
+    if (options.http.port == 0) options.http = {"127.0.0.1", 8001};
+  }
+  if (options.id.empty()) return missing("id");
+  if (options.grpc.port == 0) return missing("grpc-addr");
+  if (options.http.port == 0) return missing("http-addr");
+  return absl::OkStatus();
+}
+
+// Returns an error if the flags set some of `files` but not all, for example a TLS certificate without its key.
+absl::Status CheckTls(const std::vector<TlsFile>& files) {
+  const TlsFile* configured = nullptr;
+  const TlsFile* missing = nullptr;
+  for (const TlsFile& file : files) (file.path.empty() ? missing : configured) = &file;
+  if (configured == nullptr || missing == nullptr) return absl::OkStatus();
+  return FlagError(configured->flag, configured->path, absl::StrCat("needs -", missing->flag, " as well"));
+}
+
+// Warns if other machines can reach this node without authentication or encryption (docs/security.md).
+void WarnIfUnprotected(Options& options) {
+  std::vector<std::string> missing;
+  if (!IsLoopback(options.http.host) && options.tokens.path.empty()) missing.emplace_back("tokens (-tokens)");
+  if (!IsLoopback(options.http.host) && !options.http_tls.configured()) missing.emplace_back("HTTPS (-http-tls-cert)");
+  const bool peers_exposed = (!options.peers.empty() || options.join) && !IsLoopback(options.grpc.host);
+  if (peers_exposed && !options.tls.configured()) missing.emplace_back("TLS between nodes (-tls-cert)");
+  if (!missing.empty()) {
+    options.warnings.push_back(absl::StrCat("other machines can reach this node, but it runs without ",
+                                            absl::StrJoin(missing, ", "), ": anyone in the network can use it"));
+  }
+  const bool peers_authenticated = options.tls.configured() && options.http_tls.configured();
+  if (!options.tokens.path.empty() && !options.peers.empty() && !peers_authenticated) {
+    options.warnings.push_back(
+        "flag -tokens: nodes reject HTTP requests from each other, such as those of /api/cluster, unless -tls-cert and "
+        "-http-tls-cert are set");
+  }
+}
+
+absl::Status CheckJoin(const Options& options) {
+  if (!options.join) {
+    const TlsFile& token = options.join_token;
+    return token.path.empty() ? absl::OkStatus() : FlagError(token.flag, token.path, "needs -join as well");
+  }
+  const std::string url = ToString(*options.join);
+  if (!options.peers.empty())
+    return FlagError("join", url, "-join finds out the members from the cluster: remove -peers");
+  if (!options.restore.empty())
+    return FlagError("join", url, "-restore starts a new cluster: use either -join or -restore");
+  if (!options.join_token.path.empty() && !options.join->secure && !StaysOnThisMachine(options.join->address))
+    return FlagError("join", url, "the token would be sent unencrypted: use https://");
+  // Reject an https:// URL for -join if this node has no HTTPS configuration. Such a node would use plain HTTP despite
+  // the URL, and so expose the access token in its join request.
+  if (options.join->secure && !options.http_tls.configured())
+    return FlagError("join", url, "HTTPS needs -http-tls-cert, -http-tls-key and -tls-ca on this node as well");
+  return absl::OkStatus();
+}
+
+// Checks whether the flags fit together, and fills in the defaults that depend on other flags.
+absl::Status ValidateOptions(Options& options) {
+  if (auto status = CompleteIdAndAddresses(options); !status.ok()) return status;
+  if (options.new_cluster) return FlagError("new-cluster", "true", "needs -recover as well");
+  if (options.peers.contains(options.id)) {
+    return FlagError("peers", options.id, "this is the id of this node; -peers must only contain the other nodes");
+  }
+  for (const auto& [id, address] : options.peers) {
+    if (IsOwnAddress(options.grpc, address)) {
+      return FlagError("peers", absl::StrCat(id, "=", ToString(address)),
+                       absl::StrCat("this is this node's own address, -grpc-addr ", ToString(options.grpc)));
+    }
+  }
+  for (const auto& [id, address] : options.http_peers) {
+    if (id != options.id && !options.peers.contains(id) && !options.join) {
+      return FlagError("http-peers", id, "unknown node: neither -id nor -peers contains it");
+    }
+  }
+  if (auto status = CheckJoin(options); !status.ok()) return status;
+  const Timings& timings = options.timings;
+  if (timings.heartbeat >= timings.election_timeout) {
+    return FlagError(
+        "heartbeat", absl::StrCat(timings.heartbeat / std::chrono::milliseconds(1)),
+        absl::StrCat("must be below -election-timeout ", timings.election_timeout / std::chrono::milliseconds(1)));
+  }
+  if (!options.restore.empty() && !options.peers.empty()) {
+    return FlagError("restore", options.restore, "a restored cluster starts with one node: remove -peers");
+  }
+  const TlsFiles& tls = options.tls;
+  if (auto status = CheckTls({tls.certificate, tls.key, tls.ca_certificates}); !status.ok()) return status;
+  const TlsFiles& http = options.http_tls;
+  if (auto status = CheckTls({http.certificate, http.key}); !status.ok()) return status;
+  if (!http.ca_certificates.path.empty() && !http.configured()) {
+    return FlagError(http.ca_certificates.flag, http.ca_certificates.path, "needs -http-tls-cert as well");
+  }
+  if (options.data_dir.empty()) options.data_dir = absl::StrCat("data/", options.id);
+  options.has_own_http_address = options.http_peers.contains(options.id);
+  Address own = options.http;
+  if (own.host.empty()) own.host = "localhost";
+  options.http_peers.emplace(options.id, own);
+  for (const auto& [id, address] : options.peers) {
+    if (options.http_peers.contains(id)) continue;
+    options.warnings.push_back(absl::StrCat("flag -http-peers: no address for peer \"", id,
+                                            "\": while it is leader, requests that need its address get status 503"));
+  }
+  WarnIfUnprotected(options);
+  return absl::OkStatus();
+}
+
+// If `error` is about a flag from the environment or from a file, adds where that flag was set.
+absl::Status LocateFlagError(const absl::Status& error, const std::vector<FlagValue>& flags) {
+  const auto flag = std::find_if(flags.rbegin(), flags.rend(), [&](const FlagValue& one) {
+    return absl::StartsWith(error.message(), absl::StrCat("flag -", one.name, ":"));
+  });
+  return flag == flags.rend() ? error : WithOrigin(flag->origin, error);
+}
+
+}  // namespace
+
+absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, Options options,
+                                     const FlagSources& sources) {
+  const KnownFlags known = SyntaxOfFlags();
+  std::vector<FlagValue> command_line;
+  for (size_t i = 0; i < arguments.size(); ++i) {
+    auto flag = ReadFlag(arguments, i, known);
+    if (!flag.ok()) return flag.status();
+    if (flag->name == "h" || flag->name == "help" || flag->name == "version") {
+      options.action = flag->name == "version" ? Options::Action::kVersion : Options::Action::kHelp;
+      return options;
+    }
+    if (flag->name == "new-token") {
+      if (auto status = SetNewToken(arguments, i, options); !status.ok()) return status;
+      return options;
+    }
+    command_line.push_back(*std::move(flag));
+  }
+  auto flags = CollectFlags(command_line, sources, known, options.warnings);
+  if (!flags.ok()) return flags.status();
+  options.flags = *std::move(flags);
+  for (const auto& [name, value, origin] : options.flags) {
+    if (auto status = Flags().at(name).set(options, value); !status.ok()) return WithOrigin(origin, status);
+  }
+  if (options.action != Options::Action::kServe) return options;
+  if (auto status = ValidateOptions(options); !status.ok()) return LocateFlagError(status, options.flags);
+  return options;
+}
+
+std::vector<std::string> DefaultAllowedHosts(const Options& options) {
+  std::vector<std::string> names = {"localhost"};
+  if (!options.http.host.empty()) names.push_back(options.http.host);
+  for (const auto& [id, address] : options.http_peers) names.push_back(address.host);
+  char machine[_POSIX_HOST_NAME_MAX + 1] = {};
+  if (gethostname(machine, _POSIX_HOST_NAME_MAX) != 0 || machine[0] == '\0') return names;
+  const std::string name = machine;
+  names.push_back(name);
+  names.push_back(name.substr(0, name.find('.')));
+  names.push_back(names.back() + ".local");  // the machine's name in multicast DNS
+  return names;
+}
+
+}  // namespace raftly

@@ -1,0 +1,60 @@
+// Creates a new cluster of one node from existing data: from a backup (-restore), or from the data directory of the
+// last surviving node (-recover -new-cluster). The cluster gets a new id, so that the nodes of the old one cannot mix
+// with it.
+//
+// While either operation is in progress, the data directory contains a file named "restoring", which keeps a node from
+// starting there. If the operation is interrupted, run it again to finish it. The last step renames the file to
+// "restored". An example of its contents:
+//
+//   {"backup":"/backup/raftly.snap","index":1798171200000000,"fingerprint":2876541093}
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "raft/core/types.h"
+#include "raft/env/files.h"
+#include "raft/membership/node_identity.h"
+#include "server/admin/config/options.h"
+#include "server/admin/offline/data_dir_tools.h"
+
+namespace raftly {
+
+struct NewCluster {
+  FreshIds ids;
+  int64_t wall_clock_ms = 0;
+};
+
+// Returns the log index at which a restored cluster starts. `last` is the last index of the restored data. The old
+// cluster may have used higher indexes, which clients still hold as key versions. The result must exceed all of them.
+// So it is normally the time in microseconds since 1970, which grows faster than any log.
+Index IndexAfterRestore(Index last, int64_t wall_clock_ms);
+
+enum class Restored {
+  kNow,
+  kEarlier,
+  // Nothing was done: the data directory was already restored from this file path, but the file now holds a different
+  // backup. This is not an error, because the node must be able to restart after a backup job has overwritten the file.
+  kFromOtherBackup,
+};
+
+// Restores the backup file `options.restore` into `options.data_dir`. Never overwrites the data of a node. Does nothing
+// if the directory was already restored from a backup with the same contents or the same file path.
+absl::StatusOr<Restored> RestoreBackup(FileSystem& files, const Options& options, const NewCluster& cluster);
+
+// Writes a file next to the backup, which says that this node has restored it. This prevents an accidental second
+// restore: if the node loses its disk and still has the -restore flag, RestoreBackup() finds the file and fails.
+absl::Status WriteRestoreReceipt(FileSystem& files, const Options& options);
+
+// Makes the stopped node in `options.directory` the only member of a new cluster, after asking the operator. Treats the
+// node's whole log as committed, because the old cluster may have acknowledged any of its entries to a client.
+absl::Status ContinueAlone(const RecoverDependencies& dependencies, const Options& options, const NewCluster& cluster);
+
+// Fails if RestoreBackup() or ContinueAlone() was interrupted in this directory.
+absl::Status CheckRestoreFinished(FileSystem& files, const std::string& directory);
+// Fails if a node must not start with `options.data_dir`, because its data is incomplete or was lost.
+absl::Status CheckMayStart(FileSystem& files, const Options& options);
+
+}  // namespace raftly

@@ -1,0 +1,99 @@
+#include "server/api/chaos/chaos_rules.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+
+namespace raftly {
+namespace {
+
+using DoubleMs = std::chrono::duration<double, std::milli>;
+
+std::string Number(double value) { return absl::StrFormat("%.10g", value); }
+std::string Ms(Duration duration) { return Number(DoubleMs(duration).count()); }
+
+Rule ReadRule(const JsonObject& object, absl::Span<const NodeId> nodes) {
+  Rule rule{.id = object.Get<std::string>("id", "")};
+  if (object.Has("from_node")) rule.from_node = ReadNode(object, "from_node", nodes);
+  if (object.Has("to_node")) rule.to_node = ReadNode(object, "to_node", nodes);
+  const auto action = object.Get<std::string>("action");
+  if (action == "delay") {
+    rule.action = ReadDelay(object.Get<JsonObject>("params"));
+  } else if (action == "loss") {
+    rule.action = Loss{object.Get<JsonObject>("params").Get<double>("loss_rate")};
+  } else {
+    object.Find<JsonObject>("params");  // may be present, but must be empty
+    if (action != "drop") object.Fail("action", "must be drop, delay or loss");
+  }
+  object.Fail("", Validate(rule));
+  return rule;
+}
+
+}  // namespace
+
+JsonFields RuleFields(const Rule& rule) {
+  JsonFields fields;
+  if (!rule.id.empty()) fields.Text("id", rule.id);
+  if (rule.from_node) fields.Text("from_node", *rule.from_node);
+  if (rule.to_node) fields.Text("to_node", *rule.to_node);
+  fields.Text("action", ActionName(rule));
+  if (const auto* delay = std::get_if<Delay>(&rule.action))
+    fields.Json("params", JsonFields().Json("delay_ms", Ms(delay->delay)).Json("jitter_ms", Ms(delay->jitter)).Close());
+  if (const auto* loss = std::get_if<Loss>(&rule.action))
+    fields.Json("params", JsonFields().Json("loss_rate", Number(loss->rate)).Close());
+  return fields;
+}
+
+std::string DescribeRule(const Rule& rule) {
+  const std::string messages = absl::StrCat("messages", rule.from_node ? " from " + *rule.from_node : "",
+                                            rule.to_node ? " to " + *rule.to_node : "");
+  if (const auto* delay = std::get_if<Delay>(&rule.action))
+    return absl::StrCat(messages, " are delayed by ", Ms(delay->delay), " ms");
+  if (const auto* loss = std::get_if<Loss>(&rule.action))
+    return absl::StrCat(Number(loss->rate * 100), "% of the ", messages, " are lost");
+  return messages + " are dropped";
+}
+
+std::string ToJson(absl::Span<const Rule> rules) {
+  std::string json = "[";
+  for (const Rule& rule : rules) absl::StrAppend(&json, &rule == rules.data() ? "" : ",", RuleFields(rule).Close());
+  return json + "]";
+}
+
+absl::StatusOr<RequestedFaults> ParseFaults(const std::string& body, absl::Span<const NodeId> nodes) {
+  StrictJsonDocument document(body);
+  RequestedFaults faults;
+  for (const JsonObject& rule : document.object().Get<std::vector<JsonObject>>("rules")) {
+    faults.rules.push_back(ReadRule(rule, nodes));
+  }
+  faults.lifetime = ReadLifetime(document.object());
+  if (absl::Status status = document.Finish(); !status.ok()) return status;
+  return faults;
+}
+
+FaultLifetime ReadLifetime(const JsonObject& object) {
+  if (!object.Find<int64_t>("for_ms")) return std::nullopt;
+  return std::chrono::milliseconds(object.GetInRange<int64_t>("for_ms", 1, kMaxFaultLifetime.count()));
+}
+
+Delay ReadDelay(const JsonObject& object) {
+  const double max_ms = DoubleMs(kMaxRuleDelay).count();
+  const DoubleMs delay(object.GetInRange<double>("delay_ms", 0, max_ms)),
+      jitter(object.GetInRange<double>("jitter_ms", 0, max_ms, 0));
+  return {.delay = std::chrono::duration_cast<Duration>(delay), .jitter = std::chrono::duration_cast<Duration>(jitter)};
+}
+
+NodeId ReadNode(const JsonObject& object, std::string_view field, absl::Span<const NodeId> nodes) {
+  NodeId node = object.Get<std::string>(field);
+  if (std::find(nodes.begin(), nodes.end(), node) == nodes.end()) {
+    object.Fail(field, absl::StrCat("names no node of this cluster: \"", node, "\""));
+  }
+  return node;
+}
+
+}  // namespace raftly

@@ -1,0 +1,110 @@
+#include "server/api/chaos/injected_faults.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "base/clock.h"
+#include "base/readable.h"
+
+namespace raftly {
+namespace {
+
+// How often a timer looks for expired faults. The timer runs only while some fault has a lifetime.
+constexpr std::chrono::milliseconds kExpiryInterval{50};
+// Limits the number of faults that a node's health report describes, so that the report stays small.
+constexpr size_t kMaxReportedFaults = 8;
+
+std::string DescribeRules(const std::vector<Rule>& rules) {
+  return absl::StrJoin(rules, "; ", [](std::string* out, const Rule& rule) { *out += DescribeRule(rule); });
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<std::string>> InjectedFaults::Install(const std::vector<Rule>& rules,
+                                                                 FaultLifetime lifetime) {
+  MutexLock lock(mutex_);
+  const std::vector<Rule> before = rules_.List();
+  auto ids = rules_.Install(rules);
+  if (!ids.ok()) return ids;
+  for (const std::string& id : *ids) {
+    expiries_.erase(id);
+    if (lifetime) expiries_.emplace(id, Expiry{*lifetime, loop_.Now() + *lifetime, WallClockMs() + lifetime->count()});
+  }
+  ScheduleExpiry();
+  // Renewing the lifetime of an active fault changes no rule, and is not worth an event.
+  if (rules_.List() == before) return ids;
+  const std::string how_long = lifetime ? " for " + ReadableDuration(lifetime->count()) : "";
+  history_.Add(loop_.Now(), {.type = "fault_injected",
+                             .text = absl::StrCat("A fault was injected", how_long, ": ", DescribeRules(rules), "."),
+                             .severity = Severity::kWarning});
+  return ids;
+}
+
+template <class Matches>
+bool InjectedFaults::RemoveIf(const char* type, const char* verb, Matches matches) {
+  std::vector<Rule> removed = rules_.List();
+  std::erase_if(removed, [&](const Rule& rule) { return !matches(rule); });
+  if (removed.empty()) return false;
+  for (const Rule& rule : removed) {
+    rules_.Remove(rule.id);
+    expiries_.erase(rule.id);
+  }
+  history_.Add(loop_.Now(), {.type = type, .text = absl::StrCat("A fault ", verb, ": ", DescribeRules(removed), ".")});
+  return true;
+}
+
+bool InjectedFaults::Remove(const std::string& id) {
+  MutexLock lock(mutex_);
+  return RemoveIf("fault_removed", "was removed", [&](const Rule& rule) { return rule.id == id; });
+}
+
+void InjectedFaults::Clear() {
+  MutexLock lock(mutex_);
+  RemoveIf("fault_removed", "was removed", [](const Rule&) { return true; });
+}
+
+void InjectedFaults::ScheduleExpiry() {
+  if (expiries_.empty() || std::exchange(timer_set_, true)) return;
+  loop_.PostAt(loop_.Now() + kExpiryInterval, [this] {
+    MutexLock lock(mutex_);
+    std::set<std::string> expired;
+    for (const auto& [id, expiry] : expiries_) {
+      if (expiry.deadline <= loop_.Now()) expired.insert(id);
+    }
+    RemoveIf("fault_expired", "has expired", [&](const Rule& rule) { return expired.contains(rule.id); });
+    timer_set_ = false;
+    ScheduleExpiry();
+  });
+}
+
+std::string InjectedFaults::ToJson() const {
+  MutexLock lock(mutex_);
+  std::vector<std::string> objects;
+  for (const Rule& rule : rules_.List()) {
+    JsonFields fields = RuleFields(rule);
+    if (const auto found = expiries_.find(rule.id); found != expiries_.end())
+      fields.Number("for_ms", found->second.lifetime.count()).Number("expires_at", found->second.timestamp_ms);
+    objects.push_back(fields.Close());
+  }
+  return absl::StrCat("[", absl::StrJoin(objects, ","), "]");
+}
+
+FaultReport InjectedFaults::Report() const {
+  MutexLock lock(mutex_);
+  const std::vector<Rule> rules = rules_.List();
+  FaultReport report;
+  for (const Rule& rule : rules) {
+    if (report.descriptions.size() < kMaxReportedFaults) report.descriptions.push_back(DescribeRule(rule));
+  }
+  if (expiries_.size() < rules.size()) return report;
+  for (const auto& [id, expiry] : expiries_) {
+    const int64_t left_ms = (expiry.deadline - loop_.Now()) / std::chrono::milliseconds(1);
+    report.end_in_ms = std::max({report.end_in_ms, left_ms, int64_t{1}});
+  }
+  return report;
+}
+
+}  // namespace raftly

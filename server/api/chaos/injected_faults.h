@@ -1,0 +1,61 @@
+// The network faults that were injected into this node through the API. Removes a fault when its time is up, and
+// records each change in the node's history.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "base/mutex.h"
+#include "raft/env/executor.h"
+#include "server/api/chaos/chaos_rules.h"
+#include "server/api/health/node_report.h"
+#include "server/api/health/recent_history.h"
+#include "transport/network_rules.h"
+
+namespace raftly {
+
+// Changes a node's NetworkRules on behalf of the API. Thread-safe.
+class InjectedFaults {
+ public:
+  // The arguments must outlive this object. The timers of `loop` use this object, so stop the loop before destroying
+  // this object.
+  InjectedFaults(NetworkRules& rules, EventLoop& loop, RecentHistory& history)
+      : rules_(rules), loop_(loop), history_(history) {}
+
+  // Installs the rules and returns their ids, like NetworkRules::Install. A rule that replaces another one also
+  // replaces that rule's lifetime.
+  absl::StatusOr<std::vector<std::string>> Install(const std::vector<Rule>& rules, FaultLifetime lifetime);
+  // Removes the rule with this id. Returns false if there is none.
+  bool Remove(const std::string& id);
+  void Clear();
+
+  // Returns the active rules as a JSON array. A rule that expires has the fields for_ms and expires_at.
+  std::string ToJson() const;
+  FaultReport Report() const;
+
+ private:
+  struct Expiry {
+    std::chrono::milliseconds lifetime;
+    Time deadline;
+    int64_t timestamp_ms;  // the deadline as Unix time
+  };
+
+  void ScheduleExpiry() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  // Removes the rules for which `matches` returns true, and records an event of the given type. Returns false if no
+  // rule matches.
+  template <class Matches>
+  bool RemoveIf(const char* type, const char* verb, Matches matches) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+
+  NetworkRules& rules_;
+  EventLoop& loop_;
+  RecentHistory& history_;
+  mutable Mutex mutex_;
+  std::map<std::string, Expiry> expiries_ ABSL_GUARDED_BY(mutex_);  // the key is the id of a rule
+  bool timer_set_ ABSL_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace raftly

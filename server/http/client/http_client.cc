@@ -1,0 +1,66 @@
+#include "server/http/client/http_client.h"
+
+#include <httplib.h>
+
+#include "absl/strings/str_cat.h"
+#include "base/json.h"
+#include "server/http/client/httplib_versions.h"
+
+namespace raftly {
+
+absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& server, const TlsMaterial* tls) {
+  const Address address{server.host.empty() ? "localhost" : server.host, server.port};
+  if (tls == nullptr) return std::make_unique<httplib::Client>(address.host, address.port);
+  auto client = std::make_unique<httplib::Client>(absl::StrCat("https://", ToString(address)));
+  client->enable_server_certificate_verification(true);
+  // Some versions of httplib accept a certificate that names ::1 at every IPv4 address.
+  SkipOwnHostNameCheck(*client);
+  ExpectHostName(SslContextOf(*client), address.host);
+  if (auto status = ConfigureSslContext(SslContextOf(*client), *tls, {}); !status.ok()) return status;
+  return client;
+}
+
+bool ComesFromRaftly(const httplib::Response& response) { return response.has_header("Raftly-Node"); }
+
+std::string DescribeForeignResponse(int status) {
+  return absl::StrCat("the response (status ", status, ") does not come from Raftly: it has no header Raftly-Node");
+}
+
+httplib::Result SendToNode(httplib::Client& client, httplib::Request request) {
+  std::string body;
+  request.content_receiver = [&body](const char* data, size_t size, auto /*offset*/, auto /*total*/) {
+    if (body.size() + size > kMaxNodeResponseBytes) return false;
+    body.append(data, size);
+    return true;
+  };
+  httplib::Result result = SendOnce(client, std::move(request));
+  if (result) result->body = std::move(body);
+  return result;
+}
+
+std::string ParseErrorMessage(std::string_view body) {
+  JsonDocument document(body);
+  return document.object().Get<std::string>("error", "");
+}
+
+const char* TlsErrorMessage(httplib::Error error) {
+  switch (error) {
+    case httplib::Error::SSLConnection:
+      return "TLS handshake failed: the server does not use TLS, or it rejects our certificate";
+    case httplib::Error::SSLServerVerification:
+      return "the server's certificate has expired, is for another name, or its authority is not trusted";
+    case httplib::Error::SSLLoadingCerts:
+      return "cannot load the CA certificates";
+    default:
+      return nullptr;
+  }
+}
+
+// Whether `error` proves that the server did not receive the whole request. This includes Error::Write, because
+// httplib reports it only if part of the request was never written to the socket.
+bool CertainlyNotSent(httplib::Error error) {
+  return error == httplib::Error::Connection || error == httplib::Error::ConnectionTimeout ||
+         error == httplib::Error::BindIPAddress || error == httplib::Error::Write || TlsErrorMessage(error) != nullptr;
+}
+
+}  // namespace raftly

@@ -1,0 +1,138 @@
+#include "server/http/engine/http_server.h"
+
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdint>
+#include <memory>
+#include <utility>
+
+#include "base/clock.h"
+#include "base/net/listener.h"
+#include "server/http/engine/client_socket.h"
+#include "server/http/engine/fd_limit.h"
+#include "server/http/engine/tls_context.h"
+
+namespace raftly {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr int kNoDescriptorsPauseMs = 10;
+// How often a server with too many connections checks whether it is stopping.
+constexpr milliseconds kStopCheckInterval{100};
+// How long idle connections stay open during a graceful shutdown, in case a request is already on its way. Such a
+// request is still answered, with "Connection: close".
+constexpr milliseconds kDrainGracePeriod{100};
+// The nice value of the background threads that process large requests. It gives them about a tenth of a busy
+// processor. With a smaller share, those requests would time out.
+constexpr int kBackgroundNiceness = 10;
+
+size_t PollersFor(size_t configured) {
+  return configured > 0 ? configured : std::clamp<size_t>(std::thread::hardware_concurrency() / 2, 1, 4);
+}
+
+}  // namespace
+
+HttpServer::HttpServer(HttpServerConfig config, const HttpApplication& application)
+    : config_(std::move(config)),
+      pool_(config_.max_threads, config_.max_queued_requests),
+      background_pool_(PollersFor(config_.pollers), SIZE_MAX, WorkerPool::kIdle, kBackgroundNiceness),
+      shared_{config_, application, connections_, pool_, background_pool_} {}
+
+absl::Status HttpServer::Bind() {
+  if (config_.max_connections == 0) config_.max_connections = DescriptorsForConnections(config_.reserved_connections);
+  if (stop_accepting_.fd() < 0) return absl::ResourceExhaustedError("no file descriptors are left");
+  auto fd = BindTo(config_.listen.host, config_.listen.port);
+  if (!fd.ok()) return fd.status();
+  listen_fd_ = *fd;
+  port_ = LocalPort(listen_fd_);
+  for (size_t i = 0; i < PollersFor(config_.pollers); ++i) {
+    Poller::Handlers handlers{.on_idle = [this] { shared_.application.EndBatch(); }};
+    if (i == 0) handlers.tick = [this] { connections_.OnTick(SteadyNow()); };
+    auto poller = Poller::Start("raftly-http", std::move(handlers));
+    if (!poller.ok()) return poller.status();
+    pollers_.push_back(*std::move(poller));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status HttpServer::Start() {
+  if (auto status = Listen(listen_fd_, config_.listen.host); !status.ok()) return status;
+  acceptor_ = std::thread([this] { Accept(); });
+  return absl::OkStatus();
+}
+
+void HttpServer::Accept() {
+  while (true) {
+    pollfd waiting[] = {{.fd = listen_fd_, .events = POLLIN, .revents = 0},
+                        {.fd = stop_accepting_.fd(), .events = POLLIN, .revents = 0}};
+    // WaitForCapacity() may close an existing connection to make room. So call it only once a new client is waiting.
+    poll(waiting, 2, -1);
+    if (!WaitForCapacity()) return;
+    const int fd = os::Accept(listen_fd_, nullptr, nullptr);
+    if (fd >= 0) {
+      Admit(fd);
+    } else if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) {
+      // No file descriptor or memory is left, so accept would fail again at once. Close a connection and pause.
+      connections_.EnforceLimit(Connections::kConnections, 0);
+      poll(nullptr, 0, kNoDescriptorsPauseMs);
+    }
+  }
+}
+
+bool HttpServer::WaitForCapacity() {
+  const size_t limit = config_.max_connections + config_.reserved_connections;
+  while (accepting_ && connections_.size() >= limit) {
+    connections_.EnforceLimit(Connections::kConnections, limit - 1);
+    connections_.WaitUntilFewerThan(limit, SteadyNow() + kStopCheckInterval);
+  }
+  return accepting_;
+}
+
+void HttpServer::Admit(int fd) {
+  const bool over_limit = connections_.size() >= config_.max_connections;
+  Poller& poller = *pollers_[next_poller_++ % pollers_.size()];
+  auto socket = config_.tls == nullptr ? std::make_unique<ClientSocket>(fd) : config_.tls->Accept(fd);
+  const std::string client = ClientNetwork(socket->address());
+  auto connection = std::make_shared<HttpConnection>(std::move(socket), over_limit, poller, shared_);
+  if (!connections_.Add(fd, connection, client)) return;
+  poller.Post([connection] { connection->Begin(); });
+}
+
+void HttpServer::StopAccepting() {
+  if (listen_fd_ < 0) return;
+  accepting_ = false;
+  stop_accepting_.Signal();
+  if (acceptor_.joinable()) acceptor_.join();
+  StopListening(listen_fd_);
+  listen_fd_ = -1;
+}
+
+bool HttpServer::Drain(Time deadline) {
+  StopAccepting();
+  // Wait briefly before closing idle connections, because a request may already be on its way. If we closed its
+  // connection now, the client could not tell whether the request was executed.
+  if (!connections_.stopping()) {
+    connections_.DisableKeepAlive();
+    connections_.WaitUntilFewerThan(1, std::min<Time>(deadline, SteadyNow() + kDrainGracePeriod));
+  }
+  connections_.BeginStop();
+  return connections_.WaitUntilIdle(deadline);
+}
+
+void HttpServer::Stop() {
+  StopAccepting();
+  connections_.BeginStop();
+  connections_.CloseAll();
+  pool_.Stop();
+  background_pool_.DropQueuedTasks();
+  background_pool_.Stop();
+  for (auto& poller : pollers_) poller->Stop();
+  connections_.Clear();
+}
+
+}  // namespace raftly

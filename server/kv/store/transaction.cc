@@ -1,0 +1,117 @@
+#include "server/kv/store/transaction.h"
+
+#include <algorithm>
+#include <array>
+
+#include "absl/strings/str_cat.h"
+#include "base/json.h"
+#include "server/kv/store/command.h"
+
+namespace raftly {
+namespace {
+
+using Step = Transaction::Step;
+using Op = Step::Op;
+
+constexpr std::array<std::string_view, 5> kNames = {"get", "put", "delete", "add", "append"};
+
+Step ReadStep(const JsonObject& object) {
+  const auto op = std::find(kNames.begin(), kNames.end(), object.Get<std::string_view>("op"));
+  if (op == kNames.end()) {
+    // Without a valid operation, the fields of every operation count as known.
+    for (const char* field : {"key", "value", "by", "lease"}) object.Has(field);
+    object.Fail("op", "must be get, put, delete, add or append");
+    return {};
+  }
+  Step step{.op = static_cast<Op>(op - kNames.begin()), .key = object.Get<std::string>("key")};
+  if (step.op == Op::kPut || step.op == Op::kAppend) step.value = object.Get<std::string>("value");
+  if (step.op == Op::kAdd) step.delta = object.Get<int64_t>("by");
+  if (step.op == Op::kPut) step.lease = {object.Get<uint64_t>("lease", 0)};
+  if (step.op == Op::kPut && !step.lease && object.Has("lease")) object.Fail("lease", "must be the id of a lease");
+  object.Fail("key", CheckKey(step.key));
+  object.Fail("value", CheckValue(step.value));
+  return step;
+}
+
+Transaction::Check ReadCheck(const JsonObject& object) {
+  Transaction::Check check{.key = object.Get<std::string>("key"), .version = object.Get<uint64_t>("version")};
+  object.Fail("key", CheckKey(check.key));
+  return check;
+}
+
+template <class Item>
+std::vector<Item> ReadEach(const JsonObject& object, std::string_view name, Item (*read)(const JsonObject&)) {
+  const auto list = object.Get<std::vector<JsonObject>>(name, {});
+  std::vector<Item> items;
+  if (list.size() <= kMaxSteps) {
+    for (const JsonObject& item : list) items.push_back(read(item));
+  } else {
+    object.Fail(name, absl::OutOfRangeError(absl::StrCat(list.size(), " items, limit ", kMaxSteps)));
+  }
+  return items;
+}
+
+void AppendStep(std::string& out, const Step& step) {
+  absl::StrAppend(&out, "{\"op\":\"", std::string(ToString(step.op)), "\",\"key\":");
+  AppendJsonString(out, step.key);
+  if (step.op == Op::kPut || step.op == Op::kAppend) {
+    out += ",\"value\":";
+    AppendJsonString(out, step.value);
+  }
+  if (step.op == Op::kAdd) absl::StrAppend(&out, ",\"by\":", step.delta);
+  if (step.lease) absl::StrAppend(&out, ",\"lease\":", step.lease.value);
+  out += '}';
+}
+
+void AppendSteps(std::string& out, const std::vector<Step>& steps) {
+  for (size_t i = 0; i < steps.size(); ++i) {
+    if (i > 0) out += ',';
+    AppendStep(out, steps[i]);
+  }
+}
+
+}  // namespace
+
+std::string_view ToString(Op op) { return kNames[static_cast<size_t>(op)]; }
+
+bool IsReadOnly(const Transaction& transaction) {
+  const auto only_reads = [](const std::vector<Step>& steps) {
+    return std::all_of(steps.begin(), steps.end(), [](const Step& step) { return step.op == Op::kGet; });
+  };
+  return only_reads(transaction.then) && only_reads(transaction.otherwise);
+}
+
+Transaction ReadTransaction(const JsonObject& object) {
+  if (!object.Has("then") && !object.Has("else")) object.Fail("", "needs one of the fields \"then\" and \"else\"");
+  return {.checks = ReadEach(object, "if", ReadCheck),
+          .then = ReadEach(object, "then", ReadStep),
+          .otherwise = ReadEach(object, "else", ReadStep)};
+}
+
+absl::StatusOr<Transaction> ParseTransaction(std::string_view text) {
+  JsonDocument document(text);
+  Transaction transaction = ReadTransaction(document.object());
+  if (!document.ok()) return document.status();
+  return transaction;
+}
+
+absl::StatusOr<std::string> EncodeTransaction(const Transaction& transaction) {
+  std::string out = R"({"op":"txn","if":[)";
+  for (size_t i = 0; i < transaction.checks.size(); ++i) {
+    out += i > 0 ? ",{\"key\":" : "{\"key\":";
+    AppendJsonString(out, transaction.checks[i].key);
+    absl::StrAppend(&out, ",\"version\":", transaction.checks[i].version, "}");
+  }
+  out += "],\"then\":[";
+  AppendSteps(out, transaction.then);
+  out += "],\"else\":[";
+  AppendSteps(out, transaction.otherwise);
+  out += "]}";
+  if (out.size() > kMaxCommandBytes) {
+    return absl::OutOfRangeError(absl::StrCat("the encoded command is too large: ", out.size(), " bytes, the limit is ",
+                                              kMaxCommandBytes, " bytes"));
+  }
+  return out;
+}
+
+}  // namespace raftly

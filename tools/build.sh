@@ -1,0 +1,56 @@
+#!/bin/bash
+# Installs missing packages, then configures and builds a preset: build.sh <preset> <jobs> [target...]. Without targets
+# it builds everything. CMake's output is shown only if it fails. For the release preset, updates the links in bin/.
+#
+# RAFTLY_PORTABLE=ON selects the system calls that macOS uses (base/os/os.h).
+set -eo pipefail
+cd "$(dirname "$0")/.."
+
+preset=$1 jobs=$2
+shift 2
+
+# Install and look for only those libraries that the targets need.
+with_server= with_tests=
+[[ $preset == release && $# -gt 0 ]] || with_server=yes with_tests=yes
+for target in "$@"; do
+  case $target in
+    raftly-lab | raftly-scenarios | raftly-sim) ;;
+    raftly-server | raftly-client | library | programs | launcher) with_server=yes ;;
+    *) with_server=yes with_tests=yes ;;
+  esac
+done
+groups=(build ${with_server:+server} ${with_tests:+test})
+tools/deps.sh "${groups[@]}"
+
+# A build directory contains absolute paths, so it is useless after the checkout was copied or renamed.
+cache=build/$preset/CMakeCache.txt
+if [[ -e $cache && ! $(sed -n 's/^CMAKE_HOME_DIRECTORY:INTERNAL=//p' "$cache") -ef . ]]; then
+  echo "build/$preset belongs to another checkout, so the build starts from scratch."
+  rm -rf "build/$preset"
+fi
+
+# A build directory keeps the parts that it has, so that switching between targets rebuilds nothing. But if it is new, or
+# if the last configuration has failed, it gets only the parts that are needed.
+options=("-DRAFTLY_PORTABLE=${RAFTLY_PORTABLE:-OFF}")
+if [[ ! -e build/$preset/build.ninja || -e build/$preset/configure.failed ]]; then
+  options+=(-DRAFTLY_BUILD_SERVER=OFF -DRAFTLY_BUILD_TESTS=OFF)
+fi
+options+=(${with_server:+-DRAFTLY_BUILD_SERVER=ON} ${with_tests:+-DRAFTLY_BUILD_TESTS=ON})
+[[ -e build/$preset/build.ninja ]] || echo 'Looking for the compiler and the libraries.'
+mkdir -p "build/$preset"
+rm -f "build/$preset/configure.failed"
+if ! tools/with_dots.sh bash -c 'cmake "$@" >"$0" 2>&1' "build/$preset/configure.log" --preset "$preset" "${options[@]}"; then
+  touch "build/$preset/configure.failed"
+  cat "build/$preset/configure.log" >&2
+  ! grep -q 'Raftly needs these libraries' "build/$preset/configure.log" ||
+    printf 'This command installs the libraries:\n\n  %s\n\n' "$(tools/deps.sh --print "${groups[@]}")" >&2
+  exit 1
+fi
+tools/with_dots.sh cmake --build "build/$preset" --parallel "$jobs" ${1:+--target "$@"}
+
+[[ $preset == release ]] || exit 0
+mkdir -p bin
+for link in bin/*; do [[ ! -L $link || -e $link ]] || rm "$link"; done
+for program in build/release/bin/raftly-*; do
+  [[ ! -x $program ]] || ln -sfn "../$program" bin/
+done

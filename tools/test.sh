@@ -1,0 +1,58 @@
+#!/bin/bash
+# Builds a preset, runs its tests, and finally prints "N passed, N failed": test.sh <preset> <jobs> [ctest arguments].
+#
+# ctest runs one process per test binary. This script counts the GoogleTest cases in the XML reports. A binary that
+# fails without a failed test case (because of a crash, a timeout or a sanitizer report at exit) counts as one failure.
+set -uo pipefail
+cd "$(dirname "$0")/.."
+
+preset=$1 build=build/$1 jobs=$2
+shift 2
+if [[ $(uname) != Linux ]]; then
+  echo 'The tests need Linux. Here you can run make scenarios, make sim and make cluster.' >&2
+  exit 1
+fi
+case "$preset$*" in
+  release) minutes='7 minutes to build everything, 5 for the tests (make test-short: 3)' ;;
+  release*) minutes='7 minutes to build everything, 3 for the tests' ;;
+  *) minutes='several times as long as make test' ;;
+esac
+echo "Building, then running all tests except those of the dashboard (make test-web). Time on two idle cores: $minutes."
+tools/build.sh "$preset" "$jobs" || { echo '0 passed, 1 failed'; exit 1; }
+
+reports=$PWD/$build/test-reports
+failures=$build/Testing/Temporary/LastTestsFailed.log
+rm -rf "$reports" "$failures"
+
+export GTEST_OUTPUT="xml:$reports/"
+export TSAN_OPTIONS=${TSAN_OPTIONS:-ignore_noninstrumented_modules=1 halt_on_error=1}
+export LSAN_OPTIONS=${LSAN_OPTIONS:-suppressions=$PWD/tools/lsan.supp:print_suppressions=0}
+tools/with_dots.sh ctest --test-dir "$build" --parallel "$jobs" --output-on-failure --no-tests=error "$@"
+status=$?
+
+# sum REPORT ELEMENT ATTRIBUTE: prints the sum of the attribute over all such elements of the report.
+sum() {
+  grep -o "<$2 [^>]*" "$1" | sed -n "s/.* $3=\"\([0-9]*\)\".*/\1/p" | awk '{ n += $1 } END { print n + 0 }'
+}
+
+passed=0 failed=0 skipped=0
+for report in "$reports"/*.xml; do
+  [[ -e $report ]] || continue
+  report_failed=$(($(sum "$report" testsuite failures) + $(sum "$report" testsuite errors)))
+  report_skipped=$(($(sum "$report" testsuite skipped) + $(sum "$report" testsuite disabled)))
+  passed=$((passed + $(sum "$report" testsuite tests) - report_failed - report_skipped))
+  failed=$((failed + report_failed))
+  skipped=$((skipped + report_skipped))
+done
+if [[ -e $failures ]]; then
+  while IFS=: read -r _ name; do
+    report=$reports/$name.xml
+    if [[ ! -e $report ]] || (($(sum "$report" testsuite failures) == 0)); then failed=$((failed + 1)); fi
+  done <"$failures"
+fi
+((status == 0 || failed > 0)) || failed=1
+((passed > 0 || failed > 0)) || failed=1
+
+((skipped == 0)) || echo "$skipped skipped"
+echo "$passed passed, $failed failed"
+((failed == 0))

@@ -1,0 +1,124 @@
+#!/bin/bash
+# Builds and tests the dashboard.
+#
+#   web.sh build          used by `make web`: builds web/dist from web/src; web/dist is committed
+#   web.sh check          checks types, format, fast unit tests, and that web/dist is up to date
+#   web.sh format         formats the sources
+#   web.sh test           used by `make test-web`: unit and e2e
+#   web.sh unit           component and reducer tests (Vitest)
+#   web.sh e2e            tests the page in Chromium with real clusters of build/release/bin/raftly-server
+#   web.sh engine         used by `make test-engine`: tests the lab's engine, the static site and saved pages
+#   web.sh site           used by `make site`: writes build/site from web/dist and build/docs
+#   web.sh screenshots    creates docs/*.png in Chromium, with real clusters
+#
+# The tests write JUnit reports to web/reports/unit.xml and web/reports/e2e.xml, and finally print "N passed, N failed".
+# Without Chromium, e2e and screenshots are skipped with a message. Requires Node 18 or later.
+set -euo pipefail
+cd "$(dirname "$0")/../web"
+
+needs_node() {
+  if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
+    echo 'web.sh: node and npm are required: apt-get install -y --no-install-recommends nodejs npm' >&2
+    exit 1
+  fi
+  # npm ci is slow, so run it only if the lock file has changed since the last installation.
+  if [[ ! -e node_modules/.package-lock.json || package-lock.json -nt node_modules/.package-lock.json ]]; then
+    npm ci --no-audit --no-fund --loglevel=error
+  fi
+}
+
+find_chromium() {
+  for name in chromium chromium-browser google-chrome; do
+    if chromium=$(command -v "$name"); then
+      export RAFTLY_CHROMIUM=$chromium
+      break
+    fi
+  done
+  [[ -n ${RAFTLY_CHROMIUM:-} ]]
+}
+
+# Ends the script successfully if Chromium is not installed, because the dashboard's browser tests are optional.
+needs_browser() {
+  if ! find_chromium; then
+    echo "web.sh $1: skipped, Chromium is not installed (apt-get install -y --no-install-recommends chromium)"
+    exit 0
+  fi
+  if [[ ! -x ${RAFTLY_SERVER:-../build/release/bin/raftly-server} ]]; then
+    echo "web.sh $1: build/release/bin/raftly-server is missing: run make build" >&2
+    exit 1
+  fi
+}
+
+failed=0
+unit_tests() { run_vitest unit; }
+e2e_tests() { run_vitest e2e --config e2e/vitest.config.ts; }
+
+# run_vitest NAME [ARGS...]: runs Vitest and writes the JUnit report reports/NAME.xml, which scripts/summary.mjs reads.
+run_vitest() {
+  local report=reports/$1.xml
+  shift
+  rm -f "$report"
+  npx --no-install vitest run --reporter=default --reporter=junit --outputFile.junit="$PWD/$report" "$@" || failed=1
+}
+
+case ${1:-} in
+  build)
+    needs_node
+    npm run --silent build
+    ;;
+  check)
+    needs_node
+    fresh_dist=$(mktemp -d)
+    trap 'rm -rf "$fresh_dist"' EXIT
+    npx --no-install tsc --noEmit
+    npx --no-install tsc --noEmit -p e2e
+    npx --no-install prettier --log-level warn --check . || { echo 'web.sh check: run tools/web.sh format' >&2; exit 1; }
+    npx --no-install vitest run --reporter=dot --project logic src/e2e.test.ts
+    npx --no-install vite build --logLevel warn --outDir "$fresh_dist" --emptyOutDir
+    npx --no-install vite build --mode lab --logLevel warn --outDir "$fresh_dist"
+    if ! diff -rq dist "$fresh_dist"; then
+      echo 'web.sh check: web/dist is not up to date with web/src; run make web and commit the result' >&2
+      exit 1
+    fi
+    echo 'web/dist is up to date'
+    ;;
+  format)
+    needs_node
+    npx --no-install prettier --log-level warn --write .
+    ;;
+  test)
+    echo "Running the dashboard's tests, first without a browser, then in Chromium with real clusters. Time on two idle cores: 10 minutes."
+    needs_browser test
+    needs_node
+    unit_tests
+    e2e_tests
+    node scripts/summary.mjs reports/unit.xml reports/e2e.xml && exit $failed
+    ;;
+  unit)
+    needs_node
+    unit_tests
+    node scripts/summary.mjs reports/unit.xml && exit $failed
+    ;;
+  e2e)
+    needs_browser e2e
+    needs_node
+    e2e_tests
+    node scripts/summary.mjs reports/e2e.xml && exit $failed
+    ;;
+  engine | site)
+    find_chromium || { echo "web.sh $1: Chromium is required (apt-get install chromium)" >&2; exit 1; }
+    needs_node
+    [[ $1 == engine ]] || exec node site/build.mjs
+    run_vitest engine --config e2e/engine/vitest.config.ts
+    node scripts/summary.mjs reports/engine.xml && exit $failed
+    ;;
+  screenshots)
+    needs_browser screenshots
+    needs_node
+    npx --no-install vitest run --config e2e/screenshots.config.ts
+    ;;
+  *)
+    echo 'usage: web.sh build|check|format|test|unit|e2e|engine|site|screenshots' >&2
+    exit 2
+    ;;
+esac

@@ -1,0 +1,378 @@
+#include "transport/grpc/grpc_client.h"
+
+#include <chrono>
+#include <tuple>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "transport/grpc/grpc_limits.h"
+#include "transport/grpc/grpc_versions.h"
+
+namespace raftly {
+namespace {
+
+std::string PeerAddress(const std::string& address) {
+  return address.rfind(':', 0) == 0 ? absl::StrCat("127.0.0.1", address) : address;
+}
+
+// Timeouts after which gRPC replaces an unresponsive connection. They speed up recovery from a network partition.
+// Without them, we would wait for TCP's next retransmission, which can come two minutes after the partition has healed.
+struct Keepalive {
+  std::chrono::milliseconds silence;  // gRPC sends a ping after it has received nothing for this long
+  // The time limit for the answer to a ping. gRPC also sets it as TCP_USER_TIMEOUT: the kernel closes the connection if
+  // transmitted bytes are not acknowledged for this long.
+  std::chrono::milliseconds timeout;
+};
+constexpr Keepalive kControlKeepalive{.silence = std::chrono::seconds(2), .timeout = std::chrono::seconds(2)};
+// Detects network partitions on a connection that carries entries and snapshots: the connection is closed if sent bytes
+// get no TCP acknowledgement for this long. Frequent pings would not work here, because a ping could time out while it
+// is queued behind a large message.
+constexpr std::chrono::seconds kDataKeepaliveTimeout{3};
+
+grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
+  grpc::ChannelArguments arguments;
+  arguments.SetMaxReceiveMessageSize(kMaxReceiveBytes);
+  arguments.SetMaxSendMessageSize(-1);
+  // Turn off gRPC's bandwidth probing, which sends pings to tune the receive window. The client mostly receives small
+  // replies, so it needs no such tuning.
+  arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
+  arguments.SetInt(GRPC_ARG_HTTP2_STREAM_LOOKAHEAD_BYTES, kReadAheadBytes);
+  // gRPC must not retry: Transport::Call sends a request at most once, and the Raft core decides about retries.
+  arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
+  // Limit the pause between connection attempts to one second. By default it grows to two minutes, and a restarted peer
+  // would get no messages for that long. Despite its name, MIN_RECONNECT_BACKOFF is the timeout of one attempt.
+  arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
+  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 1000);
+  arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, static_cast<int>(keepalive.silence.count()));
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, static_cast<int>(keepalive.timeout.count()));
+  arguments.SetInt(kPingTimeoutMsArgument, static_cast<int>(keepalive.timeout.count()));
+  // Connect directly even if the variable http_proxy is set.
+  arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+  // Give each gRPC channel its own TCP connection. By default, channels to the same address may share one.
+  arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
+  return arguments;
+}
+
+// Whether a call failed because the peer is unreachable or does not respond. Then its host name should be looked up
+// again.
+bool AddressMayBeStale(const grpc::Status& status) {
+  return status.error_code() == grpc::StatusCode::UNAVAILABLE ||
+         status.error_code() == grpc::StatusCode::DEADLINE_EXCEEDED;
+}
+
+absl::Status ToAbsl(const std::string& peer, const grpc::Status& status) {
+  // gRPC and Abseil use the same numbers for status codes.
+  return absl::Status(static_cast<absl::StatusCode>(status.error_code()),
+                      absl::StrCat(peer, ": ", status.error_message()));
+}
+
+}  // namespace
+
+void GrpcClient::Connection::ConnectNow() const {
+  if (channel->GetState(/*try_to_connect=*/true) == GRPC_CHANNEL_READY) return;
+  grpc::experimental::ChannelResetConnectionBackoff(channel.get());
+}
+
+void GrpcClient::Connection::Forget(const std::shared_ptr<PeerStream>& ended) {
+  MutexLock lock(mutex);
+  if (stream == ended) stream = nullptr;
+}
+
+void GrpcClient::Connection::Close(const absl::Status& why) {
+  MutexLock lock(mutex);
+  closed = why;
+  if (stream != nullptr) stream->Cancel(why);
+}
+
+// An RPC in progress that has one request and one response.
+class GrpcClient::OpenCall : public Completion {
+ public:
+  OpenCall(GrpcClient& client, PeerPtr peer, ReplyFn done)
+      : client_(client), peer_(std::move(peer)), done_(std::move(done)) {}
+  virtual ~OpenCall() = default;
+
+  const Peer& peer() const { return *peer_; }
+  bool AddressMayBeStale() const { return raftly::AddressMayBeStale(status_); }
+  void OnDone(bool) override { client_.OnDone(this); }
+  void Cancel() { context_.TryCancel(); }
+  void Answer(bool stopping) {
+    done_(stopping ? absl::StatusOr<Reply>(absl::CancelledError("the transport stopped")) : Result());
+  }
+
+ protected:
+  virtual absl::StatusOr<Reply> Result() = 0;
+
+  GrpcClient& client_;
+  const PeerPtr peer_;
+  grpc::ClientContext context_;
+  grpc::Status status_;
+  ReplyFn done_;
+};
+
+template <class Response>
+class GrpcClient::TypedCall : public OpenCall {
+ public:
+  using OpenCall::OpenCall;
+
+  template <class Prepare>
+  void Start(Duration timeout, Prepare prepare) {
+    const auto whole = std::chrono::ceil<std::chrono::system_clock::duration>(timeout);
+    context_.set_deadline(std::chrono::system_clock::now() + whole);
+    reader_ = prepare(&context_);
+    reader_->StartCall();
+    reader_->Finish(&response_, &status_, static_cast<Completion*>(this));
+  }
+
+ protected:
+  absl::StatusOr<Reply> Result() override {
+    if (!this->status_.ok()) return ToAbsl(peer().name, this->status_);
+    auto reply = Decode(std::move(response_));
+    if (!reply.ok()) return reply.status();
+    return Reply(*std::move(reply));
+  }
+
+ private:
+  Response response_;
+  std::unique_ptr<grpc::ClientAsyncResponseReader<Response>> reader_;
+};
+
+GrpcClient::GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup, grpc::CompletionQueue& completions,
+                       std::shared_ptr<PeerCredentials> credentials, std::chrono::milliseconds max_data_silence)
+    : completions_(completions), credentials_(std::move(credentials)), max_data_silence_(max_data_silence) {
+  resolver_ = std::make_unique<Resolver>(
+      std::map<NodeId, std::string>{}, std::move(lookup),
+      [this](const NodeId& id, const absl::StatusOr<std::string>& target) { OnResolved(id, target); });
+  SetPeers(peers);
+}
+
+GrpcClient::~GrpcClient() { Stop(); }
+
+// Peers whose address is unchanged keep their connections. Streams to peers that were removed or have moved are
+// cancelled.
+void GrpcClient::SetPeers(const std::map<NodeId, std::string>& peers) {
+  std::map<NodeId, std::string> names;
+  std::map<NodeId, PeerPtr> gone;
+  {
+    MutexLock lock(peers_mutex_);
+    gone = std::exchange(peers_, {});
+    for (const auto& [id, listed] : peers) {
+      const std::string address = PeerAddress(listed);
+      if (!NumericTarget(address)) names.emplace(id, address);
+      const auto known = gone.find(id);
+      if (known != gone.end() && known->second->address == address) {
+        peers_.insert(gone.extract(known));
+      } else {
+        peers_[id] = NewPeer(id, address);
+      }
+    }
+  }
+  for (const auto& [id, peer] : gone) Disconnect(*peer);
+  resolver_->SetAddresses(names);
+}
+
+std::shared_ptr<GrpcClient::Peer> GrpcClient::NewPeer(const NodeId& id, const std::string& address) const {
+  auto peer = std::make_shared<Peer>();
+  peer->id = id;
+  peer->address = address;
+  peer->name = absl::StrCat(id, " (", address, ")");
+  peer->unresolved = absl::UnavailableError("its address is being looked up");
+  if (const auto target = NumericTarget(address)) Connect(*peer, *target);
+  return peer;
+}
+
+void GrpcClient::Disconnect(const Peer& peer) {
+  if (peer.control == nullptr) return;
+  const auto why = absl::UnavailableError(absl::StrCat(peer.name, ": is no longer a peer or has a new address"));
+  peer.control->Close(why);
+  peer.data->Close(why);
+}
+
+void GrpcClient::Connect(Peer& peer, const std::string& target) const {
+  const auto credentials =
+      credentials_ == nullptr ? grpc::InsecureChannelCredentials() : credentials_->ForChannelTo(peer.id);
+  const auto connection = [&](const Keepalive& keepalive) {
+    return std::make_unique<Connection>(grpc::CreateCustomChannel(target, credentials, ChannelSettings(keepalive)));
+  };
+  peer.target = target;
+  peer.control = connection(kControlKeepalive);
+  peer.data = connection({.silence = max_data_silence_, .timeout = kDataKeepaliveTimeout});
+}
+
+void GrpcClient::OnResolved(const NodeId& id, const absl::StatusOr<std::string>& target) {
+  const PeerPtr known = Find(id);
+  if (known == nullptr) return;
+  auto peer = NewPeer(id, known->address);
+  peer->unresolved = target.status();
+  if (target.ok()) Connect(*peer, *target);
+  {
+    MutexLock lock(peers_mutex_);
+    const auto current = peers_.find(id);
+    // Give up if a concurrent SetPeers() has removed or replaced this peer.
+    if (current == peers_.end() || current->second != known) return;
+    current->second = std::move(peer);
+  }
+  Disconnect(*known);
+}
+
+GrpcClient::PeerPtr GrpcClient::Find(const NodeId& id) {
+  MutexLock lock(peers_mutex_);
+  const auto found = peers_.find(id);
+  return found == peers_.end() ? nullptr : found->second;
+}
+
+std::string GrpcClient::TargetOf(const NodeId& id) {
+  const PeerPtr peer = Find(id);
+  return peer == nullptr ? std::string() : peer->target;
+}
+
+bool GrpcClient::CheckConnection(const NodeId& id) {
+  const PeerPtr peer = Find(id);
+  return peer != nullptr && peer->control != nullptr &&
+         peer->control->channel->GetState(/*try_to_connect=*/true) == GRPC_CHANNEL_READY;
+}
+
+void GrpcClient::ResetConnectBackoff(const NodeId& id) {
+  const PeerPtr peer = Find(id);
+  if (peer == nullptr || peer->control == nullptr) return;
+  peer->data->ConnectNow();
+  peer->control->ConnectNow();
+}
+
+void GrpcClient::Call(const NodeId& to, const Request& request, Duration timeout, ReplyFn done) {
+  const PeerPtr peer = Find(to);
+  if (peer == nullptr) return done(absl::NotFoundError(absl::StrCat(to, " is not a peer")));
+  if (peer->control == nullptr) {
+    const absl::Status why(peer->unresolved.code(), absl::StrCat(peer->name, ": ", peer->unresolved.message()));
+    return done(UnsentError(why, std::holds_alternative<ForwardRequest>(request)));
+  }
+  Gate::Pass pass(starting_);  // makes a concurrent Stop wait until this call has been started
+  if (!pass) return done(absl::CancelledError("the transport has stopped"));
+  pb::RaftService::Stub& stub = peer->connection(ChannelOf(request)).stub;
+  if (const auto* vote = std::get_if<VoteRequest>(&request)) {
+    peer->data->ConnectNow();  // connect early, because this node will send entries if it wins the election
+    const auto message = Encode(*vote);
+    return Start<pb::VoteResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
+      return vote->pre_vote ? stub.PrepareAsyncPreVote(context, message, &completions_)
+                            : stub.PrepareAsyncRequestVote(context, message, &completions_);
+    });
+  }
+  if (const auto* timeout_now = std::get_if<TimeoutNowRequest>(&request)) {
+    const auto message = Encode(*timeout_now);
+    return Start<pb::TimeoutNowResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
+      return stub.PrepareAsyncTimeoutNow(context, message, &completions_);
+    });
+  }
+  if (const auto* entries = std::get_if<FetchEntriesRequest>(&request)) {
+    const auto message = Encode(*entries);
+    return Start<pb::FetchEntriesResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
+      return stub.PrepareAsyncFetchEntries(context, message, &completions_);
+    });
+  }
+  if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&request)) {
+    const auto message = Encode(*chunk);
+    return Start<pb::FetchSnapshotResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
+      return stub.PrepareAsyncFetchSnapshot(context, message, &completions_);
+    });
+  }
+  CallOnStream(peer, request, timeout, std::move(done));
+}
+
+// ---- Streams -------------------------------------------------------------------------------------------------------
+
+void GrpcClient::CallOnStream(const PeerPtr& peer, const Request& request, Duration timeout, ReplyFn done) {
+  const Channel channel = ChannelOf(request);
+  if (const auto* append = std::get_if<AppendRequest>(&request)) {
+    const EncodedEntries entries = encoder_.Encode(append->entries);
+    const auto encode = [&](uint64_t number) { return EncodeReplicate(number, *append, entries); };
+    return SendOnStream(peer, channel, {.encode = encode, .bytes = entries.bytes}, timeout, std::move(done));
+  }
+  pb::ReplicateRequest message;
+  EncodeRequest(request, message);
+  const auto encode = [&](uint64_t number) {
+    message.set_number(number);
+    grpc_slice bytes = grpc_slice_malloc(message.ByteSizeLong());
+    std::ignore = message.SerializeWithCachedSizesToArray(GRPC_SLICE_START_PTR(bytes));
+    const grpc::Slice slice(bytes, grpc::Slice::STEAL_REF);
+    return grpc::ByteBuffer(&slice, 1);
+  };
+  const PeerStream::Outgoing outgoing{
+      .encode = encode, .bytes = message.ByteSizeLong(), .report_unsent = message.has_forward()};
+  SendOnStream(peer, channel, outgoing, timeout, std::move(done));
+}
+
+void GrpcClient::SendOnStream(const PeerPtr& peer, Channel channel, const PeerStream::Outgoing& message,
+                              Duration timeout, ReplyFn done) {
+  while (true) {
+    const auto stream = StreamTo(peer, channel);
+    if (!stream.ok()) return done(UnsentError(stream.status(), message.report_unsent));
+    if ((*stream)->Send(message, timeout, done)) return;
+    peer->connection(channel).Forget(*stream);
+  }
+}
+
+absl::StatusOr<std::shared_ptr<PeerStream>> GrpcClient::StreamTo(const PeerPtr& peer, Channel channel) {
+  Connection& connection = peer->connection(channel);
+  MutexLock lock(connection.mutex);
+  if (!connection.closed.ok()) return connection.closed;
+  if (connection.stream != nullptr) return connection.stream;
+  // We may be opening a new heartbeat stream (kControl) because the peer has restarted. Then the separate connection
+  // for log entries is down too. Reconnect it now, so that the next entries need not wait.
+  if (channel == Channel::kControl) peer->data->ConnectNow();
+  auto stream = std::make_shared<PeerStream>(peer->name);
+  connection.stream = stream;
+  {
+    MutexLock open(mutex_);
+    streams_.insert(stream);
+  }
+  stream->Open(connection.channel, completions_,
+               [this, peer, channel, stream](const grpc::Status& why) { OnStreamEnded(*peer, channel, stream, why); });
+  return stream;
+}
+
+void GrpcClient::OnStreamEnded(const Peer& peer, Channel channel, const std::shared_ptr<PeerStream>& stream,
+                               const grpc::Status& why) {
+  if (AddressMayBeStale(why)) resolver_->ResolveAgain(peer.id);
+  peer.connection(channel).Forget(stream);
+  MutexLock lock(mutex_);
+  streams_.erase(stream);
+  ended_.NotifyAll();
+}
+
+// ---- Calls ---------------------------------------------------------------------------------------------------------
+
+template <class Response, class Prepare>
+void GrpcClient::Start(PeerPtr peer, Duration timeout, ReplyFn done, Prepare prepare) {
+  auto owned = std::make_unique<TypedCall<Response>>(*this, std::move(peer), std::move(done));
+  TypedCall<Response>* call = owned.get();
+  {
+    MutexLock lock(mutex_);
+    calls_.emplace(call, std::move(owned));
+  }
+  call->Start(timeout, prepare);
+}
+
+void GrpcClient::OnDone(OpenCall* call) {
+  bool stopping = false;
+  {
+    MutexLock lock(mutex_);
+    stopping = stopping_;
+  }
+  if (call->AddressMayBeStale()) resolver_->ResolveAgain(call->peer().id);
+  call->Answer(stopping);
+  MutexLock lock(mutex_);
+  calls_.erase(call);
+  ended_.NotifyAll();
+}
+
+void GrpcClient::Stop() {
+  starting_.Close();
+  MutexLock lock(mutex_);
+  if (!std::exchange(stopping_, true)) {
+    for (auto& [tag, call] : calls_) call->Cancel();
+    for (const auto& stream : streams_) stream->Cancel(absl::CancelledError("the transport stopped"));
+  }
+  while (!calls_.empty() || !streams_.empty()) ended_.Wait(mutex_);
+}
+
+}  // namespace raftly

@@ -1,0 +1,92 @@
+// The server side of GrpcTransport. It listens on one port. Outgoing RPCs share its thread and completion queue.
+#pragma once
+
+#include <grpcpp/grpcpp.h>
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <thread>
+
+#include "base/mutex.h"
+#include "proto/raft.grpc.pb.h"
+#include "raft/env/transport.h"
+#include "transport/grpc/grpc_acceptor.h"
+#include "transport/grpc/grpc_credentials.h"
+#include "transport/grpc/wire.h"
+
+namespace raftly {
+
+class GrpcServer {
+ public:
+  // Called when a message was rejected because the caller's certificate does not name `claimed`, the node that the
+  // message claims to be from.
+  using OnPeerIdentityMismatch = std::function<void(const NodeId& claimed, const std::string& why)>;
+
+  // Accepts unencrypted connections if `credentials` is null. `on_identity_mismatch` runs on the server's thread.
+  explicit GrpcServer(std::shared_ptr<PeerCredentials> credentials = nullptr,
+                      OnPeerIdentityMismatch on_identity_mismatch = {}, GrpcAcceptorConfig limits = {});
+  // Calls Stop.
+  ~GrpcServer();
+
+  // Opens the port. Must be called once. Returns the same errors as GrpcTransport::Start.
+  absl::Status Listen(const std::string& address);
+  // Called when an incoming stream of appends breaks. `leader` is the node that sent the stream's last append.
+  using OnStreamBroken = std::function<void(const NodeId& leader)>;
+  // Starts to handle requests. Must be called once, after Listen. Both callbacks run on this server's thread, or on a
+  // thread that sends a reply.
+  void Serve(Transport::Handler handler, OnStreamBroken on_broken);
+  // Returns the gRPC completion queue that the server's thread polls. Other classes may use it for their own gRPC
+  // operations, but those must finish before Stop() is called. Requires: Listen() has succeeded.
+  grpc::CompletionQueue& completions() { return *completions_; }
+  // Cancels all unanswered requests, so their callers get an error. Idempotent.
+  void Stop();
+  const GrpcAcceptor& acceptor() const { return acceptor_; }
+
+ private:
+  // The type of the functions that protoc generates to wait for the next call of one RPC method.
+  template <class Message, class Response>
+  using AwaitMethod = void (pb::RaftService::AsyncService::*)(grpc::ServerContext*, Message*,
+                                                              grpc::ServerAsyncResponseWriter<Response>*,
+                                                              grpc::CompletionQueue*, grpc::ServerCompletionQueue*,
+                                                              void*);
+  // Classes that hold the state of incoming calls. See grpc_incoming.h.
+  class Incoming;
+  template <class Message, class Response>
+  class IncomingCall;
+  class IncomingStream;
+  class Tag;
+  class Replier;
+  struct Calls;
+
+  void AwaitEach();
+  template <class Kind, class... Arguments>
+  void Await(Arguments... arguments);
+  void ServeCompletions();
+  void OnEvent(CallId id, int what, bool ok);
+  void OnReceived(CallId id, bool ok);
+  void OnRead(CallId id);
+  // Checks that the caller's TLS certificate belongs to the node that the request claims to be from. If not, replaces
+  // the request in `message` with a PermissionDenied error. Does nothing without TLS.
+  template <class Numbered>
+  void CheckSender(const Incoming& call, Numbered& message) const;
+  template <class Numbered>
+  void Handle(CallId id, Numbered message);
+
+  const std::shared_ptr<PeerCredentials> credentials_;
+  const OnPeerIdentityMismatch on_identity_mismatch_;
+  pb::RaftService::AsyncService service_;
+  std::unique_ptr<grpc::ServerCompletionQueue> completions_;
+  std::unique_ptr<grpc::Server> server_;
+  // Passes the connections that `acceptor_` has accepted to `server_`.
+  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> connection_sink_;
+  GrpcAcceptor acceptor_;
+  Transport::Handler handler_;
+  OnStreamBroken on_broken_;
+  // The incoming calls. Each reply callback shares ownership, because it may run after the server is destroyed.
+  const std::shared_ptr<Calls> calls_;
+  std::thread thread_;
+};
+
+}  // namespace raftly

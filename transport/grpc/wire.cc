@@ -1,0 +1,491 @@
+#include "transport/grpc/wire.h"
+#include "transport/grpc/wire_header.h"
+
+#include <algorithm>
+#include <chrono>
+#include <limits>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "base/check.h"
+#include "base/checksum.h"
+
+namespace raftly {
+namespace {
+
+constexpr int kMaxForwarded = 65536;  // maximum number of forwarded commands in a message
+
+void EncodeEntry(const Entry& entry, pb::LogEntry* message) {
+  message->set_index(entry.index.value);
+  message->set_term(entry.term.value);
+  message->set_type(static_cast<int32_t>(entry.type));
+  if (!entry.data.empty()) message->set_data(entry.data.view().data(), entry.data.size());
+}
+
+Entry DecodeEntry(pb::LogEntry& message) {
+  return {.index = {message.index()},
+          .term = {message.term()},
+          .type = static_cast<EntryType>(message.type()),
+          .data = Bytes(std::move(*message.mutable_data()))};
+}
+
+absl::StatusOr<Entries> DecodeEntries(Index prev, google::protobuf::RepeatedPtrField<pb::LogEntry>& messages) {
+  const auto count = static_cast<uint64_t>(messages.size());
+  if (prev.value > std::numeric_limits<uint64_t>::max() - count) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("prev_log_index: the entries' indexes would overflow after ", prev.value));
+  }
+  Entries entries;
+  entries.reserve(count);
+  Index expected = prev + 1;
+  for (pb::LogEntry& message : messages) {
+    if (message.index() != expected.value) {
+      return absl::InvalidArgumentError(absl::StrCat("entries[", entries.size(), "].index: ", message.index(),
+                                                     ", but index ", expected.value, " is expected"));
+    }
+    entries.push_back(DecodeEntry(message));
+    ++expected;
+  }
+  return entries;
+}
+
+pb::FetchEntriesResponse::AnchorStatus EncodeAnchorStatus(AnchorStatus anchor) {
+  switch (anchor) {
+    case AnchorStatus::kHeld:
+      return pb::FetchEntriesResponse::HELD;
+    case AnchorStatus::kReplaced:
+      return pb::FetchEntriesResponse::REPLACED;
+    case AnchorStatus::kCompacted:
+      return pb::FetchEntriesResponse::COMPACTED;
+    case AnchorStatus::kMissing:
+      break;
+  }
+  return pb::FetchEntriesResponse::MISSING;
+}
+
+AnchorStatus DecodeAnchorStatus(pb::FetchEntriesResponse::AnchorStatus anchor) {
+  switch (anchor) {
+    case pb::FetchEntriesResponse::HELD:
+      return AnchorStatus::kHeld;
+    case pb::FetchEntriesResponse::REPLACED:
+      return AnchorStatus::kReplaced;
+    case pb::FetchEntriesResponse::COMPACTED:
+      return AnchorStatus::kCompacted;
+    default:
+      return AnchorStatus::kMissing;
+  }
+}
+
+}  // namespace
+
+pb::VoteRequest Encode(const VoteRequest& request) {
+  pb::VoteRequest message;
+  message.set_term(request.term.value);
+  message.set_candidate_id(request.candidate);
+  message.set_last_log_index(request.last_log.index.value);
+  message.set_last_log_term(request.last_log.term.value);
+  message.set_pre_vote(request.pre_vote);
+  message.set_leadership_transfer(request.leadership_transfer);
+  EncodeHeader(request.header, message);
+  return message;
+}
+
+absl::StatusOr<VoteRequest> Decode(pb::VoteRequest&& message) {
+  return VoteRequest{.term = {message.term()},
+                     .candidate = std::move(*message.mutable_candidate_id()),
+                     .last_log = {.term = {message.last_log_term()}, .index = {message.last_log_index()}},
+                     .pre_vote = message.pre_vote(),
+                     .leadership_transfer = message.leadership_transfer(),
+                     .header = DecodeHeader(message)};
+}
+
+pb::VoteResponse Encode(const VoteReply& reply) {
+  pb::VoteResponse message;
+  message.set_term(reply.term.value);
+  message.set_vote_granted(reply.granted);
+  message.set_excluded_at(reply.excluded_at.value);
+  for (const NodeId& member : reply.members) message.add_members(member);
+  EncodePeerInfo(reply.peer_info, message);
+  message.set_candidate_is_clone(reply.candidate_is_clone);
+  return message;
+}
+
+absl::StatusOr<VoteReply> Decode(pb::VoteResponse&& message) {
+  return VoteReply{.term = {message.term()},
+                   .granted = message.vote_granted(),
+                   .excluded_at = {message.excluded_at()},
+                   .members = {message.members().begin(), message.members().end()},
+                   .peer_info = DecodePeerInfo(message),
+                   .candidate_is_clone = message.candidate_is_clone()};
+}
+
+pb::AppendEntriesRequest EncodeWithoutEntries(const AppendRequest& request) {
+  pb::AppendEntriesRequest message;
+  message.set_term(request.term.value);
+  message.set_leader_id(request.leader);
+  message.set_prev_log_index(request.prev.index.value);
+  message.set_prev_log_term(request.prev.term.value);
+  message.set_leader_commit(request.commit.value);
+  message.set_leader_last_index(request.leader_last.value);
+  EncodeHeader(request.header, message);
+  return message;
+}
+
+pb::AppendEntriesRequest Encode(const AppendRequest& request) {
+  pb::AppendEntriesRequest message = EncodeWithoutEntries(request);
+  message.mutable_entries()->Reserve(static_cast<int>(request.entries.size()));
+  for (const Entry& entry : request.entries) EncodeEntry(entry, message.add_entries());
+  return message;
+}
+
+absl::StatusOr<AppendRequest> Decode(pb::AppendEntriesRequest&& message) {
+  const Index prev{message.prev_log_index()};
+  absl::StatusOr<Entries> entries = DecodeEntries(prev, *message.mutable_entries());
+  if (!entries.ok()) return entries.status();
+  return AppendRequest{.term = {message.term()},
+                       .leader = std::move(*message.mutable_leader_id()),
+                       .prev = {.term = {message.prev_log_term()}, .index = prev},
+                       .entries = *std::move(entries),
+                       .commit = {message.leader_commit()},
+                       .leader_last = {message.leader_last_index()},
+                       .header = DecodeHeader(message)};
+}
+
+pb::AppendEntriesResponse Encode(const AppendReply& reply) {
+  pb::AppendEntriesResponse message;
+  message.set_term(reply.term.value);
+  message.set_success(reply.success);
+  message.set_conflict_term(reply.conflict_term.value);
+  message.set_conflict_index(reply.conflict_index.value);
+  message.set_disk_full_level(static_cast<uint32_t>(reply.space));
+  message.set_features(reply.features);
+  message.set_may_not_vote(!reply.may_vote);
+  message.set_memory_limit(reply.memory_limit);
+  message.set_writing(reply.writing);
+  message.set_needed_snapshot(reply.needed_snapshot.value);
+  message.set_digest_index(reply.digest.index.value);
+  message.set_digest(reply.digest.hash);
+  message.set_processing_time_ns(reply.processing_time.count());
+  EncodePeerInfo(reply.peer_info, message);
+  return message;
+}
+
+absl::StatusOr<AppendReply> Decode(pb::AppendEntriesResponse&& message) {
+  return AppendReply{
+      .term = {message.term()},
+      .success = message.success(),
+      .conflict_term = {message.conflict_term()},
+      .conflict_index = {message.conflict_index()},
+      .space = static_cast<DiskSpace>(std::min(message.disk_full_level(), static_cast<uint32_t>(DiskSpace::kNone))),
+      .features = message.features(),
+      .may_vote = !message.may_not_vote(),
+      .peer_info = DecodePeerInfo(message),
+      .writing = message.writing(),
+      .processing_time = Duration(message.processing_time_ns()),
+      .memory_limit = message.memory_limit(),
+      .needed_snapshot = {message.needed_snapshot()},
+      .digest = {{message.digest_index()}, message.digest()}};
+}
+
+pb::SnapshotChunk Encode(const InstallSnapshotRequest& request) {
+  pb::SnapshotChunk message;
+  message.set_term(request.term.value);
+  message.set_leader_id(request.leader);
+  message.set_last_included_index(request.last_included.index.value);
+  message.set_last_included_term(request.last_included.term.value);
+  message.set_total_size(request.size);
+  message.set_offset(request.offset);
+  message.set_data(request.data.view().data(), request.data.size());
+  message.set_crc(Checksum(request.data.view()));
+  EncodeHeader(request.header, message);
+  return message;
+}
+
+absl::StatusOr<InstallSnapshotRequest> Decode(pb::SnapshotChunk&& message) {
+  if (Checksum(message.data()) != message.crc()) {
+    return absl::InvalidArgumentError(absl::StrCat("crc: does not match the data at offset ", message.offset()));
+  }
+  return InstallSnapshotRequest{
+      .term = {message.term()},
+      .leader = std::move(*message.mutable_leader_id()),
+      .last_included = {.term = {message.last_included_term()}, .index = {message.last_included_index()}},
+      .offset = message.offset(),
+      .size = message.total_size(),
+      .data = Bytes(std::move(*message.mutable_data())),
+      .header = DecodeHeader(message)};
+}
+
+pb::SnapshotResponse Encode(const InstallSnapshotReply& reply) {
+  pb::SnapshotResponse message;
+  message.set_term(reply.term.value);
+  message.set_offset(reply.offset);
+  message.set_installed(reply.installed);
+  message.set_processing_time_ns(reply.processing_time.count());
+  return message;
+}
+
+absl::StatusOr<InstallSnapshotReply> Decode(pb::SnapshotResponse&& message) {
+  return InstallSnapshotReply{.term = {message.term()},
+                              .offset = message.offset(),
+                              .installed = message.installed(),
+                              .processing_time = Duration(message.processing_time_ns())};
+}
+
+pb::TimeoutNowRequest Encode(const TimeoutNowRequest& request) {
+  pb::TimeoutNowRequest message;
+  message.set_term(request.term.value);
+  message.set_leader_id(request.leader);
+  EncodeHeader(request.header, message);
+  return message;
+}
+
+absl::StatusOr<TimeoutNowRequest> Decode(pb::TimeoutNowRequest&& message) {
+  return TimeoutNowRequest{
+      .term = {message.term()}, .leader = std::move(*message.mutable_leader_id()), .header = DecodeHeader(message)};
+}
+
+pb::TimeoutNowResponse Encode(const TimeoutNowReply& reply) {
+  pb::TimeoutNowResponse message;
+  message.set_term(reply.term.value);
+  message.set_campaigns(reply.campaigns);
+  return message;
+}
+
+absl::StatusOr<TimeoutNowReply> Decode(pb::TimeoutNowResponse&& message) {
+  return TimeoutNowReply{.term = {message.term()}, .campaigns = message.campaigns()};
+}
+
+// ---- Repair of a corrupt log ---------------------------------------------------------------------------------------
+
+pb::FetchEntriesRequest Encode(const FetchEntriesRequest& request) {
+  pb::FetchEntriesRequest message;
+  message.set_from(request.from);
+  message.set_first_index(request.first.value);
+  message.set_anchor_index(request.anchor.index.value);
+  message.set_anchor_term(request.anchor.term.value);
+  EncodeHeader(request.header, message);
+  return message;
+}
+
+absl::StatusOr<FetchEntriesRequest> Decode(pb::FetchEntriesRequest&& message) {
+  FetchEntriesRequest request{.from = std::move(*message.mutable_from()),
+                              .first = {message.first_index()},
+                              .anchor = {.term = {message.anchor_term()}, .index = {message.anchor_index()}},
+                              .header = DecodeHeader(message)};
+  if (!request.first) return absl::InvalidArgumentError("first_index: must not be 0");
+  if (request.anchor.index < request.first) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("anchor_index: ", request.anchor.index.value, " is before first_index, ", request.first.value));
+  }
+  return request;
+}
+
+pb::FetchEntriesResponse Encode(const FetchEntriesReply& reply) {
+  pb::FetchEntriesResponse message;
+  message.set_term(reply.term.value);
+  message.set_anchor(EncodeAnchorStatus(reply.anchor));
+  message.set_prev_log_index(reply.previous.index.value);
+  message.set_prev_log_term(reply.previous.term.value);
+  message.set_first_log_index(reply.first_index.value);
+  message.set_snapshot_index(reply.snapshot.index.value);
+  message.set_snapshot_term(reply.snapshot.term.value);
+  message.set_held_index(reply.held.index.value);
+  message.set_held_term(reply.held.term.value);
+  for (const Entry& entry : reply.entries) EncodeEntry(entry, message.add_entries());
+  return message;
+}
+
+absl::StatusOr<FetchEntriesReply> Decode(pb::FetchEntriesResponse&& message) {
+  const Index previous{message.prev_log_index()};
+  absl::StatusOr<Entries> entries = DecodeEntries(previous, *message.mutable_entries());
+  if (!entries.ok()) return entries.status();
+  return FetchEntriesReply{.term = {message.term()},
+                           .anchor = DecodeAnchorStatus(message.anchor()),
+                           .previous = {.term = {message.prev_log_term()}, .index = previous},
+                           .entries = *std::move(entries),
+                           .first_index = {message.first_log_index()},
+                           .snapshot = {.term = {message.snapshot_term()}, .index = {message.snapshot_index()}},
+                           .held = {.term = {message.held_term()}, .index = {message.held_index()}}};
+}
+
+pb::FetchSnapshotRequest Encode(const FetchSnapshotRequest& request) {
+  pb::FetchSnapshotRequest message;
+  message.set_from(request.from);
+  message.set_last_included_index(request.last_included.index.value);
+  message.set_last_included_term(request.last_included.term.value);
+  message.set_offset(request.offset);
+  message.set_at_least_index(request.at_least.value);
+  EncodeHeader(request.header, message);
+  return message;
+}
+
+absl::StatusOr<FetchSnapshotRequest> Decode(pb::FetchSnapshotRequest&& message) {
+  return FetchSnapshotRequest{
+      .from = std::move(*message.mutable_from()),
+      .at_least = {message.at_least_index()},
+      .last_included = {.term = {message.last_included_term()}, .index = {message.last_included_index()}},
+      .offset = message.offset(),
+      .header = DecodeHeader(message)};
+}
+
+pb::FetchSnapshotResponse Encode(const FetchSnapshotReply& reply) {
+  pb::FetchSnapshotResponse message;
+  message.set_term(reply.term.value);
+  message.set_last_included_index(reply.last_included.index.value);
+  message.set_last_included_term(reply.last_included.term.value);
+  message.set_total_size(reply.size);
+  message.set_data(reply.data.view().data(), reply.data.size());
+  message.set_crc(Checksum(reply.data.view()));
+  return message;
+}
+
+absl::StatusOr<FetchSnapshotReply> Decode(pb::FetchSnapshotResponse&& message) {
+  if (Checksum(message.data()) != message.crc()) return absl::InvalidArgumentError("crc: does not match the data");
+  return FetchSnapshotReply{
+      .term = {message.term()},
+      .last_included = {.term = {message.last_included_term()}, .index = {message.last_included_index()}},
+      .size = message.total_size(),
+      .data = Bytes(std::move(*message.mutable_data()))};
+}
+
+// ---- Requests of followers -----------------------------------------------------------------------------------------
+
+pb::ReadIndexRequest Encode(const ReadIndexRequest& request) {
+  pb::ReadIndexRequest message;
+  message.set_from(request.from);
+  message.set_term(request.term.value);
+  EncodeHeader(request.header, message);
+  return message;
+}
+
+absl::StatusOr<ReadIndexRequest> Decode(pb::ReadIndexRequest&& message) {
+  return ReadIndexRequest{
+      .from = std::move(*message.mutable_from()), .term = {message.term()}, .header = DecodeHeader(message)};
+}
+
+pb::ReadIndexResponse Encode(const ReadIndexReply& reply) {
+  pb::ReadIndexResponse message;
+  message.set_term(reply.term.value);
+  message.set_leads(reply.commit.has_value());
+  if (reply.commit) message.set_commit_index(reply.commit->value);
+  return message;
+}
+
+absl::StatusOr<ReadIndexReply> Decode(pb::ReadIndexResponse&& message) {
+  ReadIndexReply reply{.term = {message.term()}, .commit = {}};
+  if (message.leads()) reply.commit = Index{message.commit_index()};
+  return reply;
+}
+
+pb::ForwardRequest Encode(const ForwardRequest& request) {
+  pb::ForwardRequest message;
+  message.set_from(request.from);
+  const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(std::max(request.timeout, Duration::zero()));
+  message.set_timeout_ms(static_cast<uint32_t>(std::min<int64_t>(timeout.count(), UINT32_MAX)));
+  for (const ForwardRequest::Command& command : request.commands) {
+    pb::ForwardedCommand& added = *message.add_commands();
+    added.set_data(command.data);
+    added.set_frees_space(command.frees_space);
+    added.set_features(command.features);
+  }
+  EncodeHeader(request.header, message);
+  return message;
+}
+
+absl::StatusOr<ForwardRequest> Decode(pb::ForwardRequest&& message) {
+  if (message.commands_size() > kMaxForwarded) {
+    return absl::InvalidArgumentError(absl::StrCat("commands: ", message.commands_size(), " exceed the limit"));
+  }
+  ForwardRequest request{.from = std::move(*message.mutable_from()),
+                         .commands = {},
+                         .timeout = std::chrono::milliseconds(message.timeout_ms()),
+                         .header = DecodeHeader(message)};
+  request.commands.reserve(static_cast<size_t>(message.commands_size()));
+  for (pb::ForwardedCommand& command : *message.mutable_commands()) {
+    request.commands.push_back({std::move(*command.mutable_data()), command.frees_space(), command.features()});
+  }
+  return request;
+}
+
+pb::ForwardResponse Encode(const ForwardReply& reply) {
+  pb::ForwardResponse message;
+  message.set_term(reply.term.value);
+  for (const ForwardReply::Result& result : reply.results) {
+    pb::ForwardedResult& added = *message.add_results();
+    added.set_code(result.code);
+    added.set_log_index(result.at.index.value);
+    added.set_log_term(result.at.term.value);
+    added.set_text(result.text);
+    added.set_disk_full(result.disk_full);
+    added.set_memory_full(result.memory_full);
+  }
+  return message;
+}
+
+absl::StatusOr<ForwardReply> Decode(pb::ForwardResponse&& message) {
+  ForwardReply reply{.term = {message.term()}, .results = {}};
+  reply.results.reserve(static_cast<size_t>(message.results_size()));
+  for (pb::ForwardedResult& result : *message.mutable_results()) {
+    reply.results.push_back({.code = result.code(),
+                             .at = {.term = {result.log_term()}, .index = {result.log_index()}},
+                             .text = std::move(*result.mutable_text()),
+                             .disk_full = result.disk_full(),
+                             .memory_full = result.memory_full()});
+  }
+  return reply;
+}
+
+// ---- Streams -------------------------------------------------------------------------------------------------------
+
+namespace {
+
+template <class Variant, class Message>
+absl::StatusOr<Variant> Decoded(Message& message) {
+  auto decoded = Decode(std::move(message));
+  if (!decoded.ok()) return decoded.status();
+  return Variant(*std::move(decoded));
+}
+
+}  // namespace
+
+absl::StatusOr<Request> DecodeRequest(pb::ReplicateRequest& message) {
+  if (message.has_read_index()) return Decoded<Request>(*message.mutable_read_index());
+  if (message.has_forward()) return Decoded<Request>(*message.mutable_forward());
+  if (message.has_append()) return Decoded<Request>(*message.mutable_append());
+  if (message.has_snapshot()) return Decoded<Request>(*message.mutable_snapshot());
+  return absl::UnimplementedError("unknown request type");
+}
+
+absl::StatusOr<Reply> DecodeReply(pb::ReplicateResponse& message) {
+  if (message.has_read_index()) return Decoded<Reply>(*message.mutable_read_index());
+  if (message.has_forward()) return Decoded<Reply>(*message.mutable_forward());
+  if (message.has_append()) return Decoded<Reply>(*message.mutable_append());
+  if (message.has_snapshot()) return Decoded<Reply>(*message.mutable_snapshot());
+  return absl::InternalError("unknown response type");
+}
+
+void EncodeRequest(const Request& request, pb::ReplicateRequest& message) {
+  if (const auto* chunk = std::get_if<InstallSnapshotRequest>(&request)) {
+    *message.mutable_snapshot() = Encode(*chunk);
+  } else if (const auto* read = std::get_if<ReadIndexRequest>(&request)) {
+    *message.mutable_read_index() = Encode(*read);
+  } else {
+    *message.mutable_forward() = Encode(std::get<ForwardRequest>(request));
+  }
+}
+
+void EncodeReply(const Reply& reply, pb::ReplicateResponse& message) {
+  if (const auto* append = std::get_if<AppendReply>(&reply)) {
+    *message.mutable_append() = Encode(*append);
+  } else if (const auto* read = std::get_if<ReadIndexReply>(&reply)) {
+    *message.mutable_read_index() = Encode(*read);
+  } else if (const auto* snapshot = std::get_if<InstallSnapshotReply>(&reply)) {
+    *message.mutable_snapshot() = Encode(*snapshot);
+  } else {
+    const auto* forward = std::get_if<ForwardReply>(&reply);
+    RAFTLY_CHECK(forward != nullptr, "the reply's type must be one that streams carry");
+    *message.mutable_forward() = Encode(*forward);
+  }
+}
+
+}  // namespace raftly
