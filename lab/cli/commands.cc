@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "chaos/checkers/operation_text.h"
 #include "chaos/kv/kv_simulation.h"
 #include "chaos/story/comparison.h"
 #include "lab/course/catalogue.h"
