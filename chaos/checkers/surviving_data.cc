@@ -87,6 +87,9 @@ SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
   undamaged.Remove(wal::LogEndPath(directory)).IgnoreError();
   const absl::StatusOr<wal::RecoveredLog> log = wal::RecoverLog(undamaged, directory, {});
   if (!log.ok()) return data;  // only if a protection is off
+  const std::string& last_segment = log->segments.back().path;
+  if (!found_end.damage.ok() && !disk.IsIntact(last_segment, 0, wal::kMarkerRecordBytes + wal::kSegmentRecordBytes))
+    data.end_is_unknown = true;
   data.base = log->contents.base;
   for (const Entry& entry : log->contents.entries) data.log.push_back(entry.position());
   const std::set<LogPosition> copies = FindCopies(disk, undamaged, *log);

@@ -19,7 +19,7 @@ struct SurvivingData {
   // cannot notice that, so the run is outside the fault model.
   bool loss_is_invisible = false;
   // True if nothing proves where the log ends: raft.end has no valid record, or it is damaged and a sector of the log
-  // is unreadable. The node may then give up its vote.
+  // is unreadable or the last segment's header is damaged. The node may then give up its vote.
   bool end_is_unknown = false;
   Index snapshot;  // the last index in the newest intact snapshot
   // The log as it would be without damage.

@@ -268,11 +268,17 @@ void SimDisk::SurviveInPart(Inode& inode, const Change& change, uint32_t garbled
     Change part{.offset = at, .data = change.data.substr(at - change.offset, end - at)};
     at = end;
     if (random_.Chance(settings_.lost_permille)) continue;
+    // If the write only repeats durable bytes, a wrong bit damages those bytes, and not just the interrupted write.
+    const bool is_repetition =
+        end <= inode.durable.size() && inode.durable.compare(part.offset, end - part.offset, part.data) == 0;
+    const Change intended = part;
     if (random_.Chance(settings_.damaged_permille)) {
       const auto bit = static_cast<char>(1 << random_.Below(8));
       part.data[random_.Below(part.data.size())] ^= bit;
+      if (is_repetition && !inode.undamaged) inode.undamaged = inode.durable;
     }
     Persist(inode, part);
+    if (is_repetition && inode.undamaged) Apply(*inode.undamaged, intended);
     if (garbled_permille > 0 && random_.Chance(garbled_permille)) Overwrite(inode, part.offset, Damage::kGarbledSector);
   }
 }

@@ -143,6 +143,9 @@ MessageHeader NodeIdentity::HeaderFor(const NodeId& to) const {
 
 bool NodeIdentity::IsKnownDirectory(const NodeId& node, const std::string& incarnation,
                                     const std::map<NodeId, Member>& in_log) const {
+  // The committed members may be far behind the log after a restart, and may stay so until this very node has voted.
+  const auto newest = in_log.find(node);
+  if (newest != in_log.end() && IsSameDirectory(newest->second.incarnation, incarnation)) return true;
   const std::map<NodeId, Member>& nodes = members_ ? members_->nodes : in_log;
   const auto member = nodes.find(node);
   if (member == nodes.end()) return !members_;

@@ -88,9 +88,9 @@ class NodeIdentity {
 
   MessageHeader HeaderFor(const NodeId& to) const;
   // Checks the sender, receiver and cluster id of a request. Returns the reason to reject it, or nullopt to accept it.
-  // Once this node has a cluster id, a sender that gives none must be in the committed member list, and must use the
-  // data directory recorded there. Just after a restart, that list may not be known yet. Such a sender then fails this
-  // check only if `in_log`, the log's newest member list, records another directory for it.
+  // Once this node has a cluster id, a sender that gives none must use a data directory that is recorded in the
+  // committed member list, or in `in_log`, the log's newest member list. Just after a restart, the committed list may
+  // not be known yet. Such a sender then fails this check only if `in_log` records another directory for it.
   std::optional<std::string> CheckHeader(const NodeId& from, const MessageHeader& header,
                                          const std::map<NodeId, Member>& in_log = {}) const;
 

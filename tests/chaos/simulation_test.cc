@@ -72,6 +72,9 @@ TEST(Simulation, RepairDoesNotUseAnUncommittedClusterId) { EXPECT_TRUE(KvSeedsPa
 
 TEST(Simulation, EntriesAreNotAppliedAgainIfASnapshotIsLostDuringARepair) { EXPECT_TRUE(KvSeedsPass(108424, 108424)); }
 
+// The node lacks raft.end, and the power fails while it writes its last batch again.
+TEST(Simulation, DamageToBytesThatAreWrittenAgainCounts) { EXPECT_TRUE(KvSeedsPass(120359, 120359)); }
+
 TEST(Simulation, HistoriesWithManyUnknownOutcomesAreDecided) {
   for (const uint64_t seed : {100717, 103535, 105132, 106281}) EXPECT_TRUE(KvSeedsPass(seed, seed));
 }

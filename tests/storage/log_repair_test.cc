@@ -6,6 +6,7 @@
 #include <functional>
 #include <vector>
 
+#include "raft/storage/wal/log_end.h"
 #include "raft/storage/wal/segments.h"
 #include "tests/storage/wal_fixture.h"
 
@@ -297,6 +298,34 @@ TEST_F(LogRepairTest, EntriesBetweenTwoDamagedPlacesOfARepairedLogAreSalvaged) {
 
   const Entries between{six_[2], six_[3]};
   EXPECT_THAT(Repair()->fragments(), ::testing::Contains(::testing::Field(&LogFragment::entries, between)));
+}
+
+TEST_F(LogRepairTest, DamageInARepairedLogIsNoTornTailEvenWithoutTheRecordOfTheEnd) {
+  WriteSix();
+  CorruptEntry(2);
+  auto repair = Repair();
+  ASSERT_TRUE((Peer{six_}.HelpToTheEnd(*repair).ok()));
+  ASSERT_TRUE(repair->Finish().ok());
+  Open(files_, WithEnd());
+  ASSERT_TRUE(files_.Remove(wal::LogEndPath(kDirectory)).ok());
+  CorruptEntry(4, wal::SegmentPath(kDirectory, {1}));
+}
+
+// The older record of raft.end does not cover entry 12, and nothing else shows that the segment was the last one.
+TEST_F(LogRepairTest, LosingTheLastHeaderAndTheNewestRecordOfTheEndCostsTheVote) {
+  {
+    auto opened = Open(files_, WithEnd());
+    ASSERT_TRUE(Store(*opened.log, Vote(2, "a"), {}).ok());
+    ASSERT_TRUE(opened.log->ResetTo({{2}, {10}}).ok());
+    Write(*opened.log, {E(11, 2, "eleven"), E(12, 2, "twelve")});
+  }
+  const std::string segment = wal::SegmentPath(kDirectory, {11}), end = wal::LogEndPath(kDirectory);
+  files_.Put(segment, files_.Contents(segment).replace(0, 80, 80, '?'));
+  EXPECT_FALSE(Repair()->may_have_forgotten());
+
+  const size_t newest = wal::ReadLogEnd(files_, kDirectory)->slot * wal::kLogEndSlotBytes;
+  files_.Put(end, files_.Contents(end).replace(newest, 8, 8, '?'));
+  EXPECT_TRUE(Repair()->may_have_forgotten());
 }
 
 TEST_F(LogRepairTest, RecordInsideACorruptCommandIsNotSalvaged) {

@@ -105,11 +105,14 @@ absl::Status SegmentWriter::CheckSizes(const std::optional<HardState>& hard_stat
 
 absl::Status SegmentWriter::BeginBatch() {
   if (absl::Status status = WriteFirstMarker(); !status.ok()) return status;
-  AddMarker();
+  AppendMarker(buffer_, {.offset = end_, .synced_to = durable_});
   return absl::OkStatus();
 }
 
-void SegmentWriter::AddMarker() { AppendMarker(buffer_, {.offset = end_ + buffer_.size(), .synced_to = durable_}); }
+void SegmentWriter::AddMarker() {
+  const uint64_t offset = end_ + buffer_.size();
+  AppendMarker(buffer_, {.offset = offset, .synced_to = offset});
+}
 
 absl::Status SegmentWriter::Sync() {
   if (!status_.ok()) return status_;

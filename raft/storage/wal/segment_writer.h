@@ -43,7 +43,8 @@ class SegmentWriter {
   // Buffers `hard_state`, if set, and `entries` until Sync(). Notes the entries' file positions in `entry_offsets`.
   absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries,
                       EntryOffsetIndex& entry_offsets);
-  // Buffers a marker after what Append() has buffered. After corruption, recovery can go on reading at any marker.
+  // Buffers a marker which says that everything before it is durable. Recovery can go on reading at any marker.
+  // Requires: the file becomes part of the log only after the next Sync().
   void AddMarker();
   absl::Status Sync();
   // Frees the unused, preallocated space at the end of the file. After the last Append(), the caller must have called

@@ -191,8 +191,9 @@ class LogReader {
       if (absl::Status status = Connect(file); !status.ok()) return status;
       if (absl::Status status = Read(file, &file == &segments->back()); !status.ok()) return status;
     }
-    if (!end_ && !found_.headerless.empty())
-      found_.contents.AddCorruptRange("without raft.end, nothing shows which segment was the last one");
+    // If a record of raft.end is lost too, a segment without a header may reach beyond the end that is still known.
+    if (!found_.headerless.empty() && (!end_ || (!end_is_exact_ && !segments->back().exists)))
+      found_.contents.AddCorruptRange("without an intact raft.end, nothing shows where the log ends");
     return std::move(found_);
   }
 

@@ -236,6 +236,15 @@ TEST_F(PeerIdentity, WithoutAClusterIdAPeerMustBeAMemberWithTheExpectedIncarnati
   EXPECT_THAT(Rejection("node4", {.to = "node1", .incarnation = Id(4)}), HasSubstr("sent no cluster id"));
 }
 
+// A peer whose identity file was rebuilt learns the cluster id only from a commit, which may need its own vote.
+TEST_F(PeerIdentity, AMemberThatOnlyTheUncommittedLogListsNeedsNoClusterId) {
+  const Members members{.configuration = {.voters = {"node1"}}, .nodes = {{"node1", {}}}};
+  ASSERT_TRUE(identity_->OnCommitted({{2}, {1}, EntryType::kConfig, Bytes(EncodeMembers(members))}).ok());
+  EXPECT_FALSE(identity_->CheckHeader("node2", {.incarnation = Id(2)}, {{"node2", {.incarnation = Id(2)}}}));
+  EXPECT_TRUE(identity_->CheckHeader("node2", {.incarnation = Id(9)}, {{"node2", {.incarnation = Id(2)}}}));
+  EXPECT_TRUE(identity_->CheckHeader("node2", {}, {{"node2", {}}}));
+}
+
 TEST_F(PeerIdentity, AfterARestartTheIncarnationsInTheLogCount) {
   EXPECT_FALSE(identity_->CheckHeader("node2", {.incarnation = Id(2)}, {{"node2", {.incarnation = Id(2)}}}));
   EXPECT_TRUE(identity_->CheckHeader("node2", {.incarnation = Id(9)}, {{"node2", {.incarnation = Id(2)}}}));
