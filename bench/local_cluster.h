@@ -1,66 +1,57 @@
-// A cluster in one process: nodes with threads, real files and real syncs, connected by an in-memory network.
+// The cluster of the benchmarks. Its nodes sync real files, and their state machine does nothing.
 #pragma once
 
 #include <memory>
 #include <string>
-#include <vector>
+#include <thread>
 
+#include "base/check.h"
 #include "bench/raw_sync.h"
-#include "raft/core/config.h"
+#include "chaos/threads/thread_cluster.h"
 #include "raft/env/posix_files.h"
 #include "raft/env/string_state.h"
-#include "raft/env/thread_loop.h"
-#include "raft/node/raft_node.h"
-#include "transport/inmem_transport.h"
 
 namespace raftly::bench {
 
+class Sink : public StateMachine {
+ public:
+  std::string Apply(const Entry&) override { return {}; }
+  Format format() const override { return {"sink", 1}; }
+  std::unique_ptr<StateExporter> Save() override { return NewStringStateExporter({}); }
+  std::unique_ptr<StateImporter> Load(uint32_t, Index) override {
+    return NewStringStateImporter([](const std::string&) { return absl::OkStatus(); });
+  }
+};
+
 class LocalCluster {
  public:
-  explicit LocalCluster(size_t nodes, Timings timings = {});
-  ~LocalCluster();
+  explicit LocalCluster(size_t nodes, Timings timings = {}) : cluster_(nodes, directory_.Path("")) {
+    for (const NodeId& id : cluster_.ids()) {
+      cluster_.config(id).core.timings = timings;
+      Restart(id);
+    }
+  }
 
-  // Waits until a leader has committed an entry. Returns the leader's node index.
-  size_t AwaitLeader();
-  RaftNode& node(size_t node_index) { return servers_[node_index]->node; }
-  size_t size() const { return servers_.size(); }
-  bool up(size_t node_index) const { return servers_[node_index] != nullptr; }
-
-  // Proposes a command on a node and waits for the result. Returns how long that took, or nullopt after an error.
-  std::optional<Duration> Propose(size_t node_index, const std::string& command);
-  // Destroys the node without a clean shutdown, as a crash would.
-  void Crash(size_t node_index);
-  void Restart(size_t node_index);
+  // Waits until a leader has committed an entry, and returns that leader.
+  NodeId AwaitLeader() {
+    for (;; std::this_thread::yield()) {
+      for (const auto& [id, process] : cluster_.running()) {
+        if (process->node.status().role == Role::kLeader && Propose(id, "first")) return id;
+      }
+    }
+  }
+  RaftNode& node(const NodeId& id) { return cluster_.at(id).node; }
+  // Waits for the result, and returns whether the command was applied.
+  bool Propose(const NodeId& id, const std::string& command) {
+    return cluster_.Propose(id, command, std::chrono::seconds(5)).ok();
+  }
+  void Crash(const NodeId& id) { cluster_.Crash(id); }
+  void Restart(const NodeId& id) { RAFTLY_CHECK(cluster_.Start(id, *files_).ok(), "a benchmark node does not start"); }
 
  private:
-  class Sink : public StateMachine {
-   public:
-    std::string Apply(const Entry&) override { return {}; }
-    Format format() const override { return {"sink", 1}; }
-    std::unique_ptr<StateExporter> Save() override { return NewStringStateExporter({}); }
-    std::unique_ptr<StateImporter> Load(uint32_t, Index) override {
-      return NewStringStateImporter([](const std::string&) { return absl::OkStatus(); });
-    }
-  };
-  struct Server {
-    Server(LocalCluster& cluster, size_t node_index);
-    ~Server();
-
-    ThreadLoop loop;
-    ThreadLoop disk;
-    ThreadLoop apply;
-    InMemTransport transport;
-    Sink sink;
-    RaftNode node;
-  };
-
-  const Timings timings_;
-  const size_t nodes_;
-  uint64_t seed_ = 1;
   ScratchDirectory directory_;
-  std::unique_ptr<FileSystem> files_;
-  InMemNetwork network_;
-  std::vector<std::unique_ptr<Server>> servers_;
+  const std::unique_ptr<FileSystem> files_ = NewPosixFileSystem();
+  ThreadCluster<Sink> cluster_;
 };
 
 }  // namespace raftly::bench

@@ -27,7 +27,7 @@ constexpr int kBlock = 32;  // number of proposals between two measurements of t
 // same size, with one thread per node.
 void ProposeOneByOne(benchmark::State& state, size_t nodes) {
   LocalCluster cluster(nodes);
-  const size_t leader = cluster.AwaitLeader();
+  const NodeId leader = cluster.AwaitLeader();
   const ScratchDirectory directory;
   RawSyncGroup raw(directory, nodes);
   const std::string command(kCommandBytes, 'x');
@@ -35,10 +35,11 @@ void ProposeOneByOne(benchmark::State& state, size_t nodes) {
   Samples limit;
   int in_block = 0;
   for ([[maybe_unused]] auto _ : state) {
-    const auto took = cluster.Propose(leader, command);
-    RAFTLY_CHECK(took.has_value(), "a proposal on a healthy cluster failed");
-    state.SetIterationTime(Seconds(*took));
-    samples.Add(*took);
+    const Time begin = SteadyNow();
+    RAFTLY_CHECK(cluster.Propose(leader, command), "a proposal on a healthy cluster failed");
+    const Duration took = SteadyNow() - begin;
+    state.SetIterationTime(Seconds(took));
+    samples.Add(took);
     if (++in_block % kBlock == 0) limit.Add(raw.Run(kRecordBytes, kBlock));
   }
   if (limit.empty()) limit.Add(raw.Run(kRecordBytes, kBlock));
@@ -107,7 +108,7 @@ double one_caller = 0;  // proposals per second with a single caller
 void ConcurrentPropose(benchmark::State& state) {
   const auto callers = static_cast<size_t>(state.range(0));
   LocalCluster cluster(3);
-  const size_t leader = cluster.AwaitLeader();
+  const NodeId leader = cluster.AwaitLeader();
   const ScratchDirectory directory;
   RawSyncGroup raw(directory, 3);
   Samples samples;
@@ -149,7 +150,7 @@ void LeaderElectionTime(benchmark::State& state) {
   LocalCluster cluster(3, timings);
   Samples samples;
   for ([[maybe_unused]] auto _ : state) {
-    const size_t leader = cluster.AwaitLeader();
+    const NodeId leader = cluster.AwaitLeader();
     const Time begin = SteadyNow();
     cluster.Crash(leader);
     cluster.AwaitLeader();

@@ -4,7 +4,7 @@ raftly_embed(${CMAKE_CURRENT_BINARY_DIR}/incident_files.cc HEADER lab/course/cat
              ROOT ${CMAKE_CURRENT_SOURCE_DIR}/incidents FILES ${incidents})
 
 add_library(raftly_lab STATIC
-  run/experiment_runner.cc run/kv_trace.cc run/lab_clients.cc run/lab_members.cc run/verdicts.cc course/catalogue.cc
+  run/action_performer.cc run/experiment_runner.cc run/kv_trace.cc run/scripted_clients.cc run/verdicts.cc course/catalogue.cc
   course/grading.cc course/lesson.cc course/run_report.cc ${CMAKE_CURRENT_BINARY_DIR}/incident_files.cc)
 target_link_libraries(raftly_lab PUBLIC raftly_story raftly_sim_kv PRIVATE raftly_json absl::strings absl::str_format)
 

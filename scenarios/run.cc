@@ -100,25 +100,6 @@ bool Run::CommitUpTo(int node, Index index) {
               absl::StrCat(harness.id(node), " has committed index ", index.value, ", and nothing after it"));
 }
 
-bool Run::ChangeMembers(int node, const Configuration& members, Duration timeout) {
-  // The leader may reject the change at first, for example while a new learner is still catching up. So repeat the
-  // request until it succeeds. `open` is true while a request is in flight.
-  const auto open = std::make_shared<bool>(false);
-  const auto change = [members](Members now) -> absl::StatusOr<Members> {
-    now.configuration = members;
-    return BuildMembers(members, now.nodes);
-  };
-  return harness.RunUntil(
-      [&] {
-        if (harness.status(node).members->configuration == members) return true;
-        if (!std::exchange(*open, true)) {
-          harness.ChangeMembers(node, change, kTimeout, [open](const absl::StatusOr<Applied>&) { *open = false; });
-        }
-        return false;
-      },
-      timeout);
-}
-
 int Run::CountAcknowledged(const Operations& operations) const {
   return static_cast<int>(std::count_if(operations.begin(), operations.end(),
                                         [this](size_t operation) { return clients.succeeded(operation); }));
@@ -145,16 +126,9 @@ void Run::Examine() {
   ReadBack(harness.leader());
   NodeLogs logs;
   for (int node = 0; node < harness.size(); ++node) logs.emplace_back(harness.id(node), harness.LogOf(node));
-  const std::vector<AcknowledgedWrite> writes = clients.acknowledged();
-  Record(kDurability, FindLostWrites(writes, logs));
-  Record(kOneWritePerIndex, FindDuplicateIndexes(writes));
-  Record(kLogMatching, FindLogMismatches(logs));
-  Record(kLinearizability, FindLinearizabilityViolations(clients.history()));
-  if (!harness.violation().empty()) Record(kRaftSafety, {{harness.violation(), {}}});
-}
-
-void Run::Record(const Guarantee& guarantee, std::vector<Violation> evidence) {
-  if (!evidence.empty()) anomalies_.push_back({guarantee, std::move(evidence)});
+  anomalies_ = CheckFinalGuarantees(clients.history(), clients.acknowledged(), logs);
+  std::erase_if(anomalies_, [](const Anomaly& checked) { return checked.evidence.empty(); });
+  if (!harness.violation().empty()) anomalies_.push_back({kRaftSafety, {{harness.violation(), {}}}});
 }
 
 void Run::ReadBack(int leader) {

@@ -58,10 +58,6 @@ class Run {
   // Writes entries until `node`, which must be the leader, has committed everything up to `index`.
   bool CommitUpTo(int node, Index index);
 
-  // Repeatedly asks `node` to change the configuration to `members`. Returns true once the change is in the node's log,
-  // even if uncommitted. After `timeout`, returns false without recording a failure.
-  bool ChangeMembers(int node, const Configuration& members, Duration timeout);
-
   int CountAcknowledged(const Operations& operations) const;
   bool AllAnswered(const Operations& operations) const;
   // Returns how many of the writes in `operations` the log contains.
@@ -82,7 +78,6 @@ class Run {
  private:
   bool HasConverged() const;
   void ReadBack(int leader);
-  void Record(const Guarantee& guarantee, std::vector<Violation> evidence);
 
   std::vector<std::pair<std::string, std::string>> summary_;
   std::vector<std::string> unmet_;   // failed preconditions

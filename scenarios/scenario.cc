@@ -42,8 +42,7 @@ std::unique_ptr<ClusterHarness> NewHarness(const HarnessOptions& options, bool r
 
 // Runs the scenario's script once. Disables the safety mechanisms that are named in `off` or in `scenario.masks`.
 ScenarioResult RunOnce(const Scenario& scenario, const std::vector<std::string>& off, const PerformOptions& options) {
-  HarnessOptions setup{
-      .nodes = scenario.nodes, .spares = scenario.spares, .seed = options.seed, .timings = {}, .protections = {}};
+  HarnessOptions setup{.nodes = scenario.nodes, .seed = options.seed, .timings = {}, .protections = {}};
   if (options.real) setup.timings = kRealTimings;
   for (const auto* names : {&scenario.masks, &off}) {
     for (const std::string& name : *names) {

@@ -29,7 +29,6 @@ struct Scenario {
   std::string remark;  // a note at the end of the report; may be empty
   std::function<void(Run&)> script;
   int nodes = 3;
-  int spares = 0;  // number of nodes that are not in the initial cluster configuration
 };
 
 // Returns all scenarios, in display order.

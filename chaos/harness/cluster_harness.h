@@ -10,7 +10,7 @@
 //
 // All calls must come from one thread, and all callbacks run on that thread:
 // - Conditions and timers run only inside RunUntil(), RunFor() and LogOf().
-// - The callbacks of client requests may also run inside Propose(), Read(), ChangeMembers(), Stop() and Crash().
+// - The callbacks of client requests may also run inside Propose(), Read(), Stop() and Crash().
 //
 // The callback of a client request may only record its result. It must not call the harness, except for now().
 #pragma once
@@ -36,7 +36,6 @@ namespace raftly {
 
 struct HarnessOptions {
   int nodes = 3;
-  int spares = 0;  // the last `spares` nodes are not in the initial cluster configuration
   uint64_t seed = 1;
   Timings timings;
   Protections protections;
@@ -70,10 +69,6 @@ class ClusterHarness {
   virtual void Crash(int node) = 0;
   virtual bool up(int node) const = 0;
 
-  // Deletes everything that a node has stored. The node must be down. At its next start it behaves like a new node that
-  // joins: it knows no peers and waits for a leader to contact it.
-  virtual void LoseDirectory(int node) = 0;
-
   // ---- Clients
 
   // Proposes `command` at `node`. `done` runs exactly once, unless the harness is destroyed first. It receives
@@ -84,9 +79,6 @@ class ClusterHarness {
   // A stale read: returns the value from the node's own state machine, without contacting other nodes. Requires
   // up(node).
   virtual std::optional<std::string> ReadStale(int node, const std::string& key) const = 0;
-
-  // Asks `node` for a membership change (see RaftNode::ChangeMembers). Requires HarnessOptions::spares > 0.
-  virtual void ChangeMembers(int node, RaftNode::MembersChange change, Duration timeout, ProposeCallback done) = 0;
 
   // ---- Node state. The node must be running for these calls.
   virtual NodeStatus status(int node) const = 0;

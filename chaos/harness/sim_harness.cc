@@ -18,8 +18,7 @@ constexpr Actor kDirector = 0;
 
 Settings SettingsOf(const HarnessOptions& options) {
   Settings settings;
-  settings.nodes = options.nodes - options.spares;
-  settings.spares = options.spares;
+  settings.nodes = options.nodes;
   settings.timings = options.timings;
   settings.protections = options.protections;
   settings.disks.lost_permille = 1000;
@@ -35,7 +34,7 @@ SimHarness::SimHarness(const HarnessOptions& options, Timeline& timeline)
     : ClusterHarness(options, timeline),
       scheduler_(Mix64(options.seed)),
       checker_scheduler_(0),
-      safety_checker_(checker_scheduler_, ids(), static_cast<size_t>(options.nodes - options.spares)),
+      safety_checker_(checker_scheduler_, ids(), static_cast<size_t>(options.nodes)),
       cluster_(scheduler_, safety_checker_, SettingsOf(options), Mix64(options.seed ^ 0x57a6e),
                [this](const std::string& line) {
                  // Strip the timestamp from the trace line, because the timeline stores the time separately.
@@ -43,7 +42,7 @@ SimHarness::SimHarness(const HarnessOptions& options, Timeline& timeline)
                }) {}
 
 absl::Status SimHarness::Start(int node) {
-  cluster_.is_deployed(node) ? cluster_.Start(node) : cluster_.Join(node);
+  cluster_.Start(node);
   if (up(node)) return absl::OkStatus();
   const std::string path = WalPath(node);
   const absl::Status rejected =
@@ -72,11 +71,6 @@ void SimHarness::Read(int node, const std::string& key, Duration timeout, ReadCa
 
 std::optional<std::string> SimHarness::ReadStale(int node, const std::string& key) const {
   return cluster_.machine(node).Get(key);
-}
-
-void SimHarness::ChangeMembers(int node, RaftNode::MembersChange change, Duration timeout, ProposeCallback done) {
-  if (!up(node)) return done(DownError(id(node)));
-  cluster_.node(node).ChangeMembers(std::move(change), now() + timeout, std::move(done));
 }
 
 void SimHarness::FetchLogTail(int node, absl::AnyInvocable<void(Entries)> done) {

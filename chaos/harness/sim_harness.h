@@ -19,14 +19,11 @@ class SimHarness : public ClusterHarness {
   absl::Status Start(int node) override;
   void Stop(int node) override { cluster_.Crash(node, SimDisk::Crash::kProcess); }
   void Crash(int node) override { cluster_.Crash(node, SimDisk::Crash::kPower); }
-  void LoseDirectory(int node) override { cluster_.LoseDirectory(node); }
   bool up(int node) const override { return cluster_.up(node); }
 
   void Propose(int node, const std::string& command, Duration timeout, ProposeCallback done) override;
   void Read(int node, const std::string& key, Duration timeout, ReadCallback done) override;
   std::optional<std::string> ReadStale(int node, const std::string& key) const override;
-
-  void ChangeMembers(int node, RaftNode::MembersChange change, Duration timeout, ProposeCallback done) override;
 
   NodeStatus status(int node) const override { return cluster_.status(node); }
   void SetTimings(int node, Timings timings) override { cluster_.node(node).SetTimings(timings); }

@@ -72,9 +72,11 @@ class ThreadHarness::Observer : public NodeObserver {
         harness_.id(node_), " recovers term ", opened.hard_state.term.value, ", ", opened.entries.size(), " entries",
         opened.torn_tail ? absl::StrCat(", and cuts a torn tail of ", opened.torn_tail->bytes, " bytes") : ""));
   }
-  void OnEvent(Time, const NodeEvent& event) override {
+  void OnEvent(const NodeEvent& event) override {
+    const auto* raft = std::get_if<RaftEvent>(&event);
+    if (raft == nullptr) return;
     harness_.inbox_->Post(
-        [&harness = harness_, at = harness_.now(), what = absl::StrCat(harness_.id(node_), " ", Describe(event))] {
+        [&harness = harness_, at = harness_.now(), what = absl::StrCat(harness_.id(node_), " ", Describe(raft->what))] {
           harness.NoteAt(at, what);
         });
   }
@@ -86,125 +88,63 @@ class ThreadHarness::Observer : public NodeObserver {
   const int node_;
 };
 
-// The threads and objects of one node's process.
-struct ThreadHarness::Server {
-  Server(ThreadHarness& harness, int node_index, uint64_t seed)
-      : loop("loop"),
-        disk("disk"),
-        snapshots("snapshots"),
-        apply("apply"),
-        inner(harness.network_, harness.id(node_index), loop),
-        transport(inner, harness.id(node_index), harness.rules(node_index), loop, seed),
-        store(harness.options().protections),
-        observer(harness, node_index),
-        node(harness.ConfigOf(node_index),
-             Environment{loop, disk, snapshots, apply, harness.disk(node_index), transport, seed}, store, &observer) {}
-
-  // Stops the node's threads abruptly, as if its process was killed. For a clean shutdown, call RaftNode::Stop first.
-  ~Server() {
-    transport.Stop();
-    loop.Stop();
-    disk.Stop();
-    snapshots.Stop();
-    apply.Stop();
-  }
-
-  ThreadLoop loop;
-  ThreadLoop disk;
-  ThreadLoop snapshots;
-  ThreadLoop apply;
-  InMemTransport inner;
-  NetworkProxy transport;
-  KvStore store;
-  Observer observer;
-  RaftNode node;
-};
-
-ThreadHarness::Machine::Machine(const NodeId& id) : rules(id), files(NewPosixFileSystem()) {}
+ThreadHarness::Machine::Machine(ThreadHarness& harness, int node)
+    : rules(harness.id(node)), files(NewPosixFileSystem()), observer(std::make_unique<Observer>(harness, node)) {}
 
 ThreadHarness::ThreadHarness(const HarnessOptions& options, Timeline& timeline)
     : ClusterHarness(options, timeline),
       clock_("harness"),
       began_(clock_.Now()),
-      root_(MakeDirectory()),
-      inbox_(std::make_shared<Inbox>()) {
-  for (const NodeId& id : ids()) machines_.push_back(std::make_unique<Machine>(id));
-  for (int node = size() - options.spares; node < size(); ++node) At(node).joins = true;
+      inbox_(std::make_shared<Inbox>()),
+      cluster_(ids(), MakeDirectory()) {
+  cluster_.SetSeed(Mix64(options.seed));
+  for (int node = 0; node < size(); ++node) {
+    machines_.push_back(std::make_unique<Machine>(*this, node));
+    NodeConfig& config = cluster_.config(id(node));
+    config.core.timings = options.timings;
+    config.core.protections = options.protections;
+    config.wal = WithProtections({.reserve_bytes = kReserve, .low_water_bytes = kReserve / 4}, options.protections);
+  }
 }
 
 ThreadHarness::~ThreadHarness() {
-  for (auto& machine : machines_) machine->server.reset();
+  for (const NodeId& node : ids()) cluster_.Crash(node);
   std::error_code ignored;
-  std::filesystem::remove_all(root_, ignored);
+  std::filesystem::remove_all(cluster_.root(), ignored);
 }
 
-// ---- Processes -----------------------------------------------------------------------------------------------------
-
-NodeConfig ThreadHarness::ConfigOf(int node) const {
-  NodeConfig config;
-  config.core.self = id(node);
-  config.core.joins = At(node).joins;
-  const auto members = ids().end() - options().spares;
-  std::copy_if(ids().begin(), config.core.joins ? ids().begin() : members, std::back_inserter(config.core.peers),
-               [&](const NodeId& other) { return other != id(node); });
-  config.members_may_change = options().spares > 0;
-  config.core.timings = options().timings;
-  config.core.protections = options().protections;
-  config.data_dir = Directory(node);
-  config.wal = {.reserve_bytes = kReserve,
-                .low_water_bytes = kReserve / 4,
-                .verify_checksums = options().protections.verify_checksums,
-                .truncate_torn_tail = options().protections.truncate_torn_tail,
-                .sync_failure_is_fatal = options().protections.sync_failure_is_fatal,
-                .preallocate_log = options().protections.preallocate_log,
-                .record_log_end = options().protections.record_log_end,
-                .sync = options().protections.sync_before_send};
-  return config;
-}
+// ---- Processes ------------------------------------------------------------------------------------------------------
 
 absl::Status ThreadHarness::Start(int node) {
-  auto server = std::make_unique<Server>(*this, node, Mix64(options().seed) + ++starts_);
-  absl::Status status = server->node.Start();
-  if (status.ok()) {
-    Note(absl::StrCat(id(node), " starts"));
-    At(node).server = std::move(server);
-  } else {
-    Note(absl::StrCat(id(node), " does not start: ", status.ToString()));
-  }
+  Machine& machine = At(node);
+  absl::Status status =
+      cluster_.Start(id(node), machine.files, machine.observer.get(), &machine.rules, options().protections);
+  Note(absl::StrCat(id(node), status.ok() ? " starts" : " does not start: " + status.ToString()));
   return status;
 }
 
 void ThreadHarness::Stop(int node) {
   if (!up(node)) return;
   Note(absl::StrCat(id(node), " is stopped"));
-  At(node).server->node.Stop();
-  At(node).server.reset();
+  cluster_.Stop(id(node));
 }
 
 void ThreadHarness::Crash(int node) {
   if (!up(node)) return;
   Machine& machine = At(node);
   // Stop the network first, so that no message leaves the node after the crash. Then cut the power of the disk.
-  machine.server->transport.Stop();
+  Process(node).transport.Stop();
   machine.files.CutPower();
   Note(absl::StrCat(id(node), " loses power"));
-  machine.server.reset();
+  cluster_.Crash(id(node));
   RAFTLY_CHECK(machine.files.RestorePower().ok(), "cannot restore the synced contents of a node's files");
-}
-
-void ThreadHarness::LoseDirectory(int node) {
-  Note(absl::StrCat(id(node), " loses its directory"));
-  const auto names = disk(node).List(Directory(node));
-  RAFTLY_CHECK(names.ok(), "cannot list the data directory of a node");
-  for (const std::string& name : *names) disk(node).Remove(absl::StrCat(Directory(node), "/", name)).IgnoreError();
-  At(node).joins = true;
 }
 
 // ---- Clients -------------------------------------------------------------------------------------------------------
 
 void ThreadHarness::Propose(int node, const std::string& command, Duration timeout, ProposeCallback done) {
   if (!up(node)) return done(DownError(id(node)));
-  Server& server = *At(node).server;
+  auto& server = Process(node);
   server.node.Propose(
       command, server.loop.Now() + timeout,
       [inbox = inbox_, done = std::move(done)](absl::StatusOr<Applied> applied) mutable {
@@ -212,20 +152,10 @@ void ThreadHarness::Propose(int node, const std::string& command, Duration timeo
       });
 }
 
-void ThreadHarness::ChangeMembers(int node, RaftNode::MembersChange change, Duration timeout, ProposeCallback done) {
-  if (!up(node)) return done(DownError(id(node)));
-  Server& server = *At(node).server;
-  server.node.ChangeMembers(
-      std::move(change), server.loop.Now() + timeout,
-      [inbox = inbox_, done = std::move(done)](absl::StatusOr<Applied> begun) mutable {
-        inbox->Post([done = std::move(done), begun = std::move(begun)]() mutable { done(std::move(begun)); });
-      });
-}
-
 void ThreadHarness::Read(int node, const std::string& key, Duration timeout, ReadCallback done) {
   if (!up(node)) return done(DownError(id(node)));
-  Server& server = *At(node).server;
-  server.node.Read(server.loop.Now() + timeout, [inbox = inbox_, &store = server.store, key,
+  auto& server = Process(node);
+  server.node.Read(server.loop.Now() + timeout, [inbox = inbox_, &store = server.state, key,
                                                  done = std::move(done)](const absl::Status& status) mutable {
     std::optional<std::string> value;
     if (status.ok()) value = ValueIn(store, key);
@@ -237,15 +167,15 @@ void ThreadHarness::Read(int node, const std::string& key, Duration timeout, Rea
 }
 
 std::optional<std::string> ThreadHarness::ReadStale(int node, const std::string& key) const {
-  return ValueIn(At(node).server->store, key);
+  return ValueIn(Process(node).state, key);
 }
 
-NodeStatus ThreadHarness::status(int node) const { return At(node).server->node.status(); }
+NodeStatus ThreadHarness::status(int node) const { return Process(node).node.status(); }
 
-void ThreadHarness::SetTimings(int node, Timings timings) { At(node).server->node.SetTimings(timings); }
+void ThreadHarness::SetTimings(int node, Timings timings) { Process(node).node.SetTimings(timings); }
 
 void ThreadHarness::FetchLogTail(int node, absl::AnyInvocable<void(Entries)> done) {
-  At(node).server->node.Tail(SIZE_MAX, [inbox = inbox_, done = std::move(done)](Entries entries) mutable {
+  Process(node).node.Tail(SIZE_MAX, [inbox = inbox_, done = std::move(done)](Entries entries) mutable {
     inbox->Post([done = std::move(done), entries = std::move(entries)]() mutable { done(std::move(entries)); });
   });
 }
@@ -275,6 +205,6 @@ void ThreadHarness::RunDueTimers() {
   }
 }
 
-std::string ThreadHarness::WalPath(int node) const { return absl::StrCat(Directory(node), "/raft.wal"); }
+std::string ThreadHarness::WalPath(int node) const { return (cluster_.directory(id(node)) / "raft.wal").string(); }
 
 }  // namespace raftly

@@ -11,8 +11,8 @@
 
 #include "chaos/harness/cluster_harness.h"
 #include "chaos/harness/crashable_files.h"
-#include "raft/env/thread_loop.h"
-#include "transport/inmem_transport.h"
+#include "chaos/threads/thread_cluster.h"
+#include "server/kv/store/kv_store.h"
 
 namespace raftly {
 
@@ -25,14 +25,11 @@ class ThreadHarness : public ClusterHarness {
   absl::Status Start(int node) override;
   void Stop(int node) override;
   void Crash(int node) override;
-  void LoseDirectory(int node) override;
-  bool up(int node) const override { return At(node).server != nullptr; }
+  bool up(int node) const override { return cluster_.running(id(node)); }
 
   void Propose(int node, const std::string& command, Duration timeout, ProposeCallback done) override;
   void Read(int node, const std::string& key, Duration timeout, ReadCallback done) override;
   std::optional<std::string> ReadStale(int node, const std::string& key) const override;
-
-  void ChangeMembers(int node, RaftNode::MembersChange change, Duration timeout, ProposeCallback done) override;
 
   NodeStatus status(int node) const override;
   void SetTimings(int node, Timings timings) override;
@@ -51,32 +48,26 @@ class ThreadHarness : public ClusterHarness {
  private:
   class Inbox;
   class Observer;
-  struct Server;
   // The machine that one node runs on. Its files and injected network faults remain when the node stops or crashes.
   struct Machine {
-    explicit Machine(const NodeId& id);
+    Machine(ThreadHarness& harness, int node);
     NetworkRules rules;
     CrashableFiles files;
-    std::unique_ptr<Server> server;  // null while the node is down
-    bool joins = false;
+    std::unique_ptr<NodeObserver> observer;
   };
 
   Machine& At(int node) { return *machines_[static_cast<size_t>(node)]; }
-  const Machine& At(int node) const { return *machines_[static_cast<size_t>(node)]; }
-  NodeConfig ConfigOf(int node) const;
-  std::string Directory(int node) const { return (root_ / id(node)).string(); }
+  ThreadNode<KvStore>& Process(int node) const { return cluster_.at(id(node)); }
   void RunDueTimers();
 
   ThreadLoop clock_;  // used only to read the time
   const Time began_;
-  std::filesystem::path root_;
   // Tasks that the nodes' threads post to the thread that drives the harness. Shared with callbacks that may outlive
   // the harness.
   const std::shared_ptr<Inbox> inbox_;
-  InMemNetwork network_;
   std::vector<std::unique_ptr<Machine>> machines_;
+  ThreadCluster<KvStore> cluster_;
   std::multimap<Time, Task> timers_;
-  uint64_t starts_ = 0;
 };
 
 }  // namespace raftly

@@ -62,6 +62,18 @@ bool IsInSyncWith(const NodeStatus& leader, const NodeStatus& node) {
   return follows && node.commit_index == node.last_index && node.last_applied == node.last_index;
 }
 
+std::vector<Anomaly> CheckFinalGuarantees(const History& history, const std::vector<AcknowledgedWrite>& writes,
+                                          const std::optional<NodeLogs>& logs) {
+  std::vector<Anomaly> checked;
+  if (logs) {
+    checked.push_back({kDurability, FindLostWrites(writes, *logs)});
+    checked.push_back({kOneWritePerIndex, FindDuplicateIndexes(writes)});
+    checked.push_back({kLogMatching, FindLogMismatches(*logs)});
+  }
+  checked.push_back({kLinearizability, FindLinearizabilityViolations(history)});
+  return checked;
+}
+
 std::vector<Violation> FindLostWrites(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs) {
   std::vector<Violation> lost;
   for (const AcknowledgedWrite& write : writes) {

@@ -2,6 +2,7 @@
 // that clients received and the final logs of the nodes, and do not know which faults were injected.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -39,10 +40,16 @@ struct Violation {
   std::vector<size_t> operations;  // the client operations that prove the violation, as positions in the history
 };
 
+// The violations of one guarantee.
 struct Anomaly {
   Guarantee guarantee;
   std::vector<Violation> evidence;
 };
+
+// The checks at the end of every scripted run, in the lab and in the scenarios. Returns one element for each guarantee
+// that it has checked, without evidence if the guarantee held. Without `logs`, it checks only the history.
+std::vector<Anomaly> CheckFinalGuarantees(const History& history, const std::vector<AcknowledgedWrite>& writes,
+                                          const std::optional<NodeLogs>& logs);
 
 // Each Find function below checks one guarantee and returns its violations. `logs` must be the logs of all
 // members, collected after all faults have ended and all nodes have caught up. A write whose index precedes the first

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "chaos/sim/restores.h"
 
 namespace raftly {
 namespace {
@@ -206,7 +207,7 @@ void Nemesis::Inject(Fault fault) {
     case Fault::kClone:
       return CopyDirectory(fault, AnyNode());
     case Fault::kBackup:
-      return cluster_.TakeBackup(AnyNode());
+      return cluster_.restores().TakeBackup(AnyNode());
     case Fault::kTransferLeadership:
       return TransferLeadership();
     case Fault::kMemoryFlip:

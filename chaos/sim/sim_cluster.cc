@@ -5,14 +5,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "base/check.h"
+#include "chaos/checkers/surviving_data.h"
+#include "chaos/sim/restores.h"
 #include "chaos/sim/sim_node.h"
+#include "chaos/sim/stray_node.h"
+#include "raft/repair/directory_report.h"
 
 namespace raftly {
-namespace {
-
-absl::StatusOr<Reply> DownError() { return absl::UnavailableError("the node is down"); }
-
-}  // namespace
 
 std::vector<NodeId> SimCluster::Ids(int nodes) {
   std::vector<NodeId> ids;
@@ -31,9 +31,9 @@ SimCluster::SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, s
       failure_report_random_(Mix64(seed ^ 0xe71de7ce)),
       crash_random_(Mix64(seed ^ 0xc2a54)),
       ids_(Ids(settings.nodes + settings.non_members + settings.spares)),
-      links_(ids_.size() * ids_.size(), settings.links),
-      network_(scheduler, settings.bandwidth, settings.ordered_connections),
-      endpoints_([this](const InMemEnvelope& envelope, Task deliver) { Carry(envelope, std::move(deliver)); }) {
+      links_(scheduler, settings_, ids_.size(), [this](int node) { return up(node); }),
+      endpoints_([this](const InMemEnvelope& envelope, Task deliver) { Carry(envelope, std::move(deliver)); }),
+      restores_(std::make_unique<Restores>(*this, safety_checker, seed_)) {
   application_.OnClusterCreated([&scheduler] { return scheduler.now(); });
   if (settings.variant > 0) scheduler_.random() = Random(seed_);
   for (size_t i = 0; i < ids_.size(); ++i) {
@@ -50,7 +50,7 @@ SimCluster::Machine::~Machine() = default;
 
 SimCluster::~SimCluster() {
   for (int i = 0; i < size(); ++i) {
-    EndOldNode(i);
+    restores_->EndOldNode(i);
     if (up(i)) EndRun(i, SimDisk::Crash::kProcess);
   }
   // Destroy the pending tasks first, because they refer to objects that are destroyed next.
@@ -84,16 +84,11 @@ NodeConfig SimCluster::ConfigOf(int node) const {
   config.record_progress_every = settings_.record_progress_every;
   config.snapshots = settings_.snapshots;
   config.scrub_interval = settings_.scrub_interval;
-  config.wal = {.reserve_bytes = settings_.wal_reserve,
-                .low_water_bytes = settings_.wal_reserve / 4,
-                .delete_reserve_bytes = settings_.wal_reserve / 4,
-                .segment_bytes = settings_.segment_bytes,
-                .verify_checksums = settings_.protections.verify_checksums,
-                .truncate_torn_tail = settings_.protections.truncate_torn_tail,
-                .sync_failure_is_fatal = settings_.protections.sync_failure_is_fatal,
-                .preallocate_log = settings_.protections.preallocate_log,
-                .record_log_end = settings_.protections.record_log_end,
-                .sync = settings_.protections.sync_before_send};
+  config.wal = WithProtections({.reserve_bytes = settings_.wal_reserve,
+                                .low_water_bytes = settings_.wal_reserve / 4,
+                                .delete_reserve_bytes = settings_.wal_reserve / 4,
+                                .segment_bytes = settings_.segment_bytes},
+                               settings_.protections);
   return config;
 }
 
@@ -120,8 +115,8 @@ void SimCluster::Start(int node) {
   machine.paused = false;
   Disturb(node);
   if (machine.repair_failed) WipeDataDirectory(node);
-  EndOldNode(node);
-  RepeatRestore(node);
+  restores_->EndOldNode(node);
+  if (!machine.joins && !machine.lost_directory) restores_->Repeat(node);
   CheckFaultModel(node);
   for (int attempt = 0; attempt < 3 && outside_fault_model_.empty(); ++attempt) {
     machine.run = StartRun(node);
@@ -199,12 +194,12 @@ void SimCluster::EndRun(int node, SimDisk::Crash crash, bool in_a_write) {
     run.snapshots.RunPendingTask();
   }
   machine.disk.Fail(crash);
-  if (settings_.disks.garbled_permille > 0 && HasDamagedFile(node)) machine.damaged = true;
+  if (settings_.disks.garbled_permille > 0 && HasDamagedFile(disk(node))) machine.damaged = true;
   machine.refuses_connections = scheduler_.random().Chance(500);
   run.TearDown();
   ended_runs_.push_back(std::move(machine.run));
   dying_ = -1;
-  network_.OnCrash(node, machine.refuses_connections);
+  network().OnCrash(node, machine.refuses_connections);
   // Report the crash to the peers only if real peers could detect it. That requires a machine that is still running and
   // refuses their connections.
   if (crash != SimDisk::Crash::kProcess || !machine.refuses_connections) return;
@@ -291,8 +286,7 @@ void SimCluster::SkewClock(int node, int64_t drift_ppm) {
 
 void SimCluster::HealLinks() {
   for (auto& machine : machines_) machine->rules.Clear();
-  std::fill(links_.begin(), links_.end(),
-            LinkSettings{.latency_low = settings_.links.latency_low, .latency_high = settings_.links.latency_high});
+  links_.Heal();
 }
 
 void SimCluster::HealAll() {
@@ -319,7 +313,7 @@ bool SimCluster::IsHealthy(int node) const {
 }
 
 bool SimCluster::IsLinkHealthy(int from, int to) const {
-  const LinkSettings& way = links_[static_cast<size_t>(from) * machines_.size() + static_cast<size_t>(to)];
+  const LinkSettings& way = links_.link(from, to);
   if (way.cut || way.data_cut || way.loss_permille > 0 || way.late_permille > 0) return false;
   const auto concerns = [&](const Rule& rule) {
     return (!rule.from_node || *rule.from_node == ids_[from]) && (!rule.to_node || *rule.to_node == ids_[to]);
@@ -331,14 +325,9 @@ bool SimCluster::IsLinkHealthy(int from, int to) const {
   return free(from) && free(to);
 }
 
-Duration SimCluster::Latency(const LinkSettings& link) {
-  Duration latency = scheduler_.random().Between(link.latency_low, link.latency_high);
-  if (scheduler_.random().Chance(link.late_permille)) latency += scheduler_.random().Between(Duration(0), link.late);
-  return latency;
-}
-
 void SimCluster::SetObserver(SimObserver* observer) {
   observer_ = observer;
+  links_.SetObserver(observer);
   observer->OnAttached(scheduler_, *this);
   for (int i = 0; i < size(); ++i) {
     disk(i).SetObserver([observer, i](SimDisk::Seen what, uint64_t bytes) { observer->OnDisk(i, what, bytes); });
@@ -349,61 +338,246 @@ void SimCluster::NotifyProcessEvent(int node, SimObserver::Process what, const s
   if (observer_ != nullptr) observer_->OnProcess(node, what, why);
 }
 
-// Lets the observer follow a message: gives the message a number and reports it as sent. Returns a task to run in place
-// of `deliver`, which also reports whether the message arrived.
-Task SimCluster::TrackDelivery(int from, int to, Task deliver) {
-  // Describe the message for the observer. A message from a node is already described in `sending_`. Any other message
-  // is the "node is down" error with which the simulator answers a request to a stopped node.
-  SimObserver::Message message = sending_.has_value()
-                                     ? *std::exchange(sending_, std::nullopt)
-                                     : SimObserver::Message{.answers = arriving_, .content = DownError()};
-  message.number = ++messages_;
-  message.from = from;
-  message.to = to;
-  observer_->OnSent(message);
-  return [this, number = message.number, to, deliver = std::move(deliver)]() mutable {
-    if (up(to)) {
-      observer_->OnArrived(number);
-    } else {
-      observer_->OnLost(number, SimObserver::Lost::kDown);
-    }
-    arriving_ = number;
-    deliver();
-    arriving_ = 0;
-  };
-}
-
 void SimCluster::Carry(const InMemEnvelope& envelope, Task deliver) {
   const int source = IndexOf(envelope.from()), target = IndexOf(envelope.to());
   if (source < 0 || target < 0 || source == dying_) return;
   if (!up(source) && !machines_[source]->refuses_connections) return;
-  if (observer_ != nullptr) deliver = TrackDelivery(source, target, std::move(deliver));
-  const auto lose = [this, number = messages_](SimObserver::Lost why) {
-    if (observer_ != nullptr) observer_->OnLost(number, why);
+  links_.Carry(source, target, envelope, std::move(deliver));
+}
+
+// ---- Membership -----------------------------------------------------------------------------------------------------
+
+void SimCluster::WipeDataDirectory(int node) {
+  Machine& machine = *machines_[node];
+  machine.disk.Wipe();
+  machine.old_copy.reset();
+  machine.damaged = machine.repair_failed = false;
+  machine.lost_directory = true;
+  safety_checker_.OnDirectoryLost(node);
+}
+
+void SimCluster::Join(int node) {
+  Machine& machine = *machines_[node];
+  machine.is_deployed = machine.joins = true;
+  LogTrace(absl::StrCat(ids_[node], " joins as a new node"));
+  Start(node);
+}
+
+void SimCluster::LoseDirectory(int node) {
+  LogTrace(absl::StrCat(ids_[node], " loses its data directory"));
+  WipeDataDirectory(node);
+  NotifyProcessEvent(node, SimObserver::Process::kLostDirectory);
+}
+
+void SimCluster::Retire(int node) {
+  Machine& machine = *machines_[node];
+  if (up(node)) machine.run->stopping = true;
+  Crash(node, SimDisk::Crash::kProcess);
+  LogTrace(absl::StrCat(ids_[node], " is shut down permanently"));
+  machine.disk.Wipe();
+  machine.old_copy.reset();
+  machine.is_deployed = machine.damaged = machine.lost_directory = false;
+  safety_checker_.OnRetired(node);
+}
+
+void SimCluster::CheckAdmission(int node) {
+  if (!up(node) || StableConfiguration() == nullptr) return;
+  const NodeStatus target = status(node);
+  const bool knows_all_removals =
+      target.members_index &&
+      &safety_checker_.members().CommittedAt(target.members_index) == &safety_checker_.members().committed() &&
+      target.members->configuration == *StableConfiguration() && target.members->key_changed_by.empty();
+  if (!knows_all_removals) return;
+  for (int intruder = 0; intruder < size(); ++intruder) {
+    if (IsMember(intruder)) continue;
+    VoteRequest request{.term = target.term + 1,
+                        .candidate = ids_[intruder],
+                        .pre_vote = true,
+                        .header = {.cluster_id = target.cluster_id}};
+    if (up(intruder)) request.header.admission_keys = status(intruder).members->admission_keys;
+    endpoints_.Inject(
+        ids_[node], request, [this, node, intruder, members = target.members](absl::StatusOr<Reply> reply) {
+          // The node must reject a non-member: it must return an error or a reply with term 0. Skip the check if the
+          // node has stopped or its member list has changed since the request was sent.
+          if (!reply.ok() || !std::get<VoteReply>(*reply).term || !up(node) || status(node).members != members) return;
+          ReportViolation(absl::StrCat("admission: ", ids_[node], " accepted a request from ", ids_[intruder],
+                                       ", which is not a member"));
+        });
+  }
+}
+
+void SimCluster::ChangeMembers(int node, RaftNode::MembersChange change, Duration timeout, Changed done) {
+  NodeRun& run = *machines_[node]->run;
+  auto on_response = [this, &run, node, done = std::move(done)](const absl::StatusOr<Applied>& begun) {
+    if (!run.alive) return;
+    if (begun.ok()) LogTrace(absl::StrCat("the membership change requested from ", ids_[node], " has begun"));
+    if (done) done(begun);
   };
-  const LinkSettings& way = link(source, target);
-  if (way.cut || (way.data_cut && envelope.channel == Channel::kData)) return lose(SimObserver::Lost::kCut);
-  if (to_drop_.contains(messages_)) return lose(SimObserver::Lost::kDropped);
-  if (scheduler_.random().Chance(way.loss_permille)) {
-    network_.Lose(source, target, envelope, way.latency_high);
-    return lose(SimObserver::Lost::kChance);
+  run.node->ChangeMembers(std::move(change), run.loop.Now() + timeout, std::move(on_response));
+}
+
+// ---- Copies of data directories -------------------------------------------------------------------------------------
+
+std::optional<SimCluster::DirectoryCopy> SimCluster::CopyDirectory(int node) {
+  if (!IsHealthy(node)) return std::nullopt;
+  const std::string directory = ConfigOf(node).data_dir;
+  const auto report = InspectDataDirectory(disk(node), directory);
+  if (!report.ok() || !report->log_status.ok() || !report->members_in_log) return std::nullopt;
+  DirectoryCopy copy{.files = disk(node).Contents(),
+                     .incarnation = report->hard_state.owner.incarnation,
+                     .configuration = report->members_in_log->configuration,
+                     .last = report->entries.empty() ? report->base : report->entries.back().position()};
+  for (const SnapshotReport& snapshot : report->snapshots) {
+    if (!snapshot.status.ok()) return std::nullopt;
+    copy.last = std::max(copy.last, snapshot.last_included);
   }
-  if (settings_.drop_in_flight_on_cut) {
-    deliver = [this, &way, lose, number = messages_, deliver = std::move(deliver)]() mutable {
-      if (to_drop_.contains(number)) return lose(SimObserver::Lost::kDropped);
-      way.cut ? lose(SimObserver::Lost::kCut) : deliver();
-    };
+  return copy;
+}
+
+bool SimCluster::IsRecognizablyOld(int node, const DirectoryCopy& copy) const {
+  if (leader() < 0) return false;
+  const NodeStatus now = status(leader());
+  const auto has_members = [&](const PeerStatus& peer) { return peer.match >= now.members_index; };
+  if (now.members_index > now.commit_index || !std::all_of(now.peers.begin(), now.peers.end(), has_members))
+    return false;
+  const auto member = now.members->nodes.find(id(node));
+  return member != now.members->nodes.end() && IsSameDirectory(member->second.incarnation, copy.incarnation) &&
+         copy.last < member->second.held;
+}
+
+void SimCluster::RestoreCopy(int node, const DirectoryCopy& copy) {
+  RAFTLY_CHECK(!up(node), "the data directory of a running node cannot be replaced");
+  LogTrace(absl::StrCat(id(node), " is set back to a copy whose log ends at index ", copy.last.index.value));
+  disk(node).Wipe();
+  for (const auto& [path, contents] : copy.files) disk(node).Put(path, contents);
+  machines_[node]->old_copy = copy;
+  safety_checker_.OnDirectoryLost(node);
+}
+
+// Whether the node is running on an old copy of its data directory and has not yet detected that the data is outdated.
+bool SimCluster::ActsAsOldCopy(int node) const {
+  return has_old_copy(node) && up(node) && status(node).incarnation == machines_[node]->old_copy->incarnation;
+}
+
+void SimCluster::StartClone(int node, const DirectoryCopy& copy) {
+  machines_[node]->clones.push_back(std::make_unique<Clone>(*this, node, copy.files, Mix64(seed_ + ++runs_)));
+}
+
+void SimCluster::EndClones(int node) {
+  for (const auto& clone : machines_[node]->clones) clone->End();
+}
+
+int SimCluster::clones_stopped() const {
+  int stopped = 0;
+  for (const auto& machine : machines_)
+    stopped += static_cast<int>(std::ranges::count_if(machine->clones, &Clone::was_detected));
+  return stopped;
+}
+
+// ---- Damage --------------------------------------------------------------------------------------------------------
+
+std::string SimCluster::DamageFile(int node, SimDisk::Damage damage, DamagedFiles which) {
+  Random& random = scheduler_.random();
+  const std::string path = ChooseFile(disk(node), ConfigOf(node).data_dir, which, random);
+  if (path.empty()) return "";
+  const uint64_t offset = ChooseOffset(disk(node).Contents().at(path), random);
+  LogTrace(absl::StrCat(path, " is damaged at offset ", offset));
+  DamageFile(node, damage, path, offset);
+  return path;
+}
+
+void SimCluster::DamageFile(int node, SimDisk::Damage damage, const std::string& path, uint64_t offset) {
+  disk(node).Inflict(damage, path, offset);
+  machines_[node]->damaged = true;
+  if (!up(node)) return;
+  machines_[node]->run->disk_was_damaged = true;
+  // A node reads its files again during a repair.
+  if (status(node).repairing) CheckFaultModel(node);
+}
+
+bool SimCluster::DamageText(int node, SimDisk::Damage damage, const std::string& text) {
+  bool found = false;
+  for (const auto& [path, contents] : disk(node).Contents()) {
+    const size_t at = disk(node).DurableContents(path).rfind(text);
+    if (at == std::string::npos) continue;
+    DamageFile(node, damage, path, at + text.size() - 1);
+    found = true;
   }
-  const auto send = [&](Task arrived) {
-    network_.Send(source, target, envelope,
-                  {Latency(way), std::move(arrived), [lose] { lose(SimObserver::Lost::kCut); }});
-  };
-  if (scheduler_.random().Chance(way.duplicate_permille) && !suppress_duplicate_ && !settings_.ordered_connections) {
-    auto shared = std::make_shared<Task>(std::move(deliver));
-    send([shared] { (*shared)(); });
-    deliver = [shared] { (*shared)(); };
+  return found;
+}
+
+bool SimCluster::FlipMemoryBit(int node, const std::string& name) {
+  if (!up(node)) return false;
+  NodeRun& run = *machines_[node]->run;
+  const Bytes value = application_.MemoryToCorrupt(*run.machine, name);
+  if (value.empty() || !run.flipped_value.empty()) return false;
+  run.flipped_value = value;
+  run.memory_was_flipped = true;
+  run.ToggleFlippedBit();
+  LogTrace(absl::StrCat("a bit of ", name, " flips in the memory of ", ids_[node]));
+  return true;
+}
+
+bool SimCluster::HasLatentDamage(int node) {
+  return (up(node) && !machines_[node]->run->flipped_value.empty()) || HasDamagedData(disk(node));
+}
+
+// Ends the run, without a violation, if the node is about to read damage that no recovery could notice.
+void SimCluster::CheckFaultModel(int node) {
+  if (!machines_[node]->damaged || !FindSurvivingData(disk(node), ConfigOf(node).data_dir).loss_is_invisible) return;
+  outside_fault_model_ = id(node) + " has lost both the newest record of its log's end and the batch that it covers";
+  LogTrace("the run leaves the fault model: " + outside_fault_model_);
+  scheduler_.Stop();
+}
+
+// Whether the node can repair its damaged files without an operator. It can ask only the members that it knows.
+bool SimCluster::CanBeRepaired(int node) {
+  const std::vector<NodeId> founders = ConfigOf(node).core.peers;
+  std::vector<SurvivingData> peers;
+  for (int peer = 0; peer < size(); ++peer) {
+    const bool is_known = std::count(founders.begin(), founders.end(), id(peer)) > 0 ||
+                          (up(node) && status(node).members->nodes.contains(id(peer)));
+    if (peer != node && is_known && IsMember(peer) && is_deployed(peer))
+      peers.push_back(FindSurvivingData(disk(peer), ConfigOf(peer).data_dir));
   }
-  send(std::move(deliver));
+  const SurvivingData own = FindSurvivingData(disk(node), ConfigOf(node).data_dir);
+  return HasEnoughCopies(own, peers);
+}
+
+// A node may stop repairing only if copies are missing, or if it may have lost its vote.
+void SimCluster::CheckGivingUp(int node, const absl::Status& why) {
+  if (!machines_[node]->damaged) {
+    return ReportViolation(absl::StrCat("recovery: a log is corrupt, although no fault corrupted it: ", why.message()));
+  }
+  if (!CanBeRepaired(node) || FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_unknown) return;
+  ReportViolation(absl::StrCat("recovery: ", id(node), " gives up, although intact copies exist: ", why.message()));
+}
+
+void SimCluster::CheckGivingUpVote(int node) {
+  if (FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_unknown) return;
+  ReportViolation(absl::StrCat("recovery: ", id(node), " gives up its vote, although raft.end shows it"));
+}
+
+bool SimCluster::HasTooFewCopies() {
+  NodeSet able = 0;
+  for (int node = 0; node < size(); ++node) {
+    const Machine& machine = *machines_[node];
+    const bool needs_repair = machine.damaged && (!up(node) || status(node).repairing);
+    if (!machine.lost_directory && !machine.old_copy && (!needs_repair || CanBeRepaired(node))) able |= SetOf(node);
+  }
+  const auto configurations = safety_checker_.ActiveConfigurations();
+  return std::any_of(configurations.begin(), configurations.end(),
+                     [able](const MembershipChecker::Known* known) { return !known->quorum_config.IsQuorum(able); });
+}
+
+int SimCluster::CountNodesWithoutVote() const {
+  int count = 0;
+  for (int node = 0; node < size(); ++node) {
+    const Machine& machine = *machines_[node];
+    const bool needs_repair = machine.damaged && (!up(node) || status(node).repairing);
+    if (needs_repair || machine.lost_directory || machine.old_copy) ++count;
+  }
+  return count;
 }
 
 // ---- Clients -------------------------------------------------------------------------------------------------------
@@ -446,6 +620,8 @@ void SimCluster::CheckFinalState(const sim::History& history) {
 }
 
 NodeStatus SimCluster::status(int node) const { return machines_[node]->run->node->status(); }
+const bool& SimCluster::alive(int node) const { return machines_[node]->run->alive; }
+Time SimCluster::NowOn(int node) const { return machines_[node]->run->loop.Now(); }
 RaftNode& SimCluster::node(int node) { return *machines_[node]->run->node; }
 const StateMachine& SimCluster::machine(int node) const { return *machines_[node]->run->machine; }
 

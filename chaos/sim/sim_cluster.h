@@ -22,9 +22,10 @@
 
 #include "chaos/checkers/safety_checker.h"
 #include "chaos/env/sim_disk.h"
-#include "chaos/env/sim_network.h"
 #include "chaos/env/sim_scheduler.h"
+#include "chaos/sim/disk_damage.h"
 #include "chaos/sim/settings.h"
+#include "chaos/sim/sim_links.h"
 #include "chaos/sim/sim_observer.h"
 #include "raft/node/node_status.h"
 #include "raft/node/raft_node.h"
@@ -33,6 +34,9 @@
 #include "transport/network_rules.h"
 
 namespace raftly {
+
+class Clone;
+class Restores;
 
 class SimCluster {
  public:
@@ -129,40 +133,19 @@ class SimCluster {
   // while the original is unreachable. In that case, the simulator stops the clone itself.
   void StartClone(int node, const DirectoryCopy& copy);
   // How many clones (second processes of a running node) have stopped because a peer detected the duplicate.
-  int clones_stopped() const { return clones_stopped_; }
+  int clones_stopped() const;
 
-  // ---- Backups and restores (restores.cc)
+  // ---- Backups
 
-  struct Backup {
-    std::string file;
-    Index index;
-    uint64_t digest = 0;  // of the state that the log had produced at `index`
-  };
-  // The backup and the nodes of a cluster that an operator replaces by a restored one.
-  struct Remains {
-    struct Node {
-      NodeConfig config;
-      std::map<std::string, std::string> files;  // contents by path
-      std::string incarnation;
-    };
-    Backup backup;
-    Index highest_commit;
-    std::map<int, Node> nodes;
-  };
-  // Asks a node for a backup. If it provides one, that backup replaces the previous one.
-  void TakeBackup(int node);
-  // Returns nullopt if there is no backup.
-  std::optional<Remains> remains() const;
-  // Restores the backup on node 0, and starts some old nodes at the other addresses. Returns false after a violation.
-  // Requires: node 0 is the only member, and no node has started yet.
-  bool Restore(const Remains& remains);
+  Restores& restores() const { return *restores_; }
+  // Makes the ids of new data directories differ from those of another cluster, because they derive from `runs`.
+  void ContinueRunsFrom(uint64_t runs) { runs_ = runs; }
 
   // ---- Disks and links
   SimDisk& disk(int node) { return machines_[node]->disk; }
-  enum class Files { kAny, kLogAndSnapshots };
   // Damages a random file of the node at a random offset, whether or not the node is running. Returns the file's path,
   // or "" if the node has no such file.
-  std::string DamageFile(int node, SimDisk::Damage damage, Files which = Files::kAny);
+  std::string DamageFile(int node, SimDisk::Damage damage, DamagedFiles which = DamagedFiles::kAny);
   void DamageFile(int node, SimDisk::Damage damage, const std::string& path, uint64_t offset);
   // Damages each file of the node whose durable contents include `text`, at the end of the last occurrence. Returns
   // false if there is no such file. `text` must not be empty.
@@ -173,20 +156,16 @@ class SimCluster {
   bool HasTooFewCopies();
   // Not empty if the run has ended early, because of damage that Raftly does not promise to survive. Describes it.
   const std::string& outside_fault_model() const { return outside_fault_model_; }
-  // Gives access to the bandwidth and the byte count of each link. Healing a link does not reset its bandwidth.
-  SimNetwork& network() { return network_; }
+  SimLinks& links() { return links_; }
+  LinkSettings& link(int from, int to) { return links_.link(from, to); }
+  SimNetwork& network() { return links_.network(); }
   NetworkRules& rules(int node) { return machines_[node]->rules; }
-  LinkSettings& link(int from, int to) {
-    return links_[static_cast<size_t>(from) * machines_.size() + static_cast<size_t>(to)];
-  }
+  InMemNetwork& endpoints() { return endpoints_; }
   void HealLinks();
   // Heals all links and disks, resumes paused nodes, and starts nodes that are down.
   void HealAll();
-  // Makes the network drop one message. Messages are numbered from 1 in the order of sending, and are counted only
-  // after SetObserver() has been called.
-  void DropMessage(uint64_t number) { to_drop_.insert(number); }
 
-  // ---- Damage that a node does not notice until it reads the data (latent_damage.cc)
+  // ---- Damage that a node does not notice until it reads the data
   // Flips a bit in the memory that Application::MemoryToCorrupt returns for `name`. Returns false if the node has no
   // such value, or if its memory is already corrupt.
   bool FlipMemoryBit(int node, const std::string& name);
@@ -218,7 +197,14 @@ class SimCluster {
   void Require(const absl::Status& status);
 
   sim::AnyApplication& application() const { return application_; }
-  // The node must be running.
+  SimScheduler& scheduler() const { return scheduler_; }
+  const Settings& settings() const { return settings_; }
+  NodeConfig ConfigOf(int node) const;
+  // A node has four executors, numbered from 0.
+  static Actor ActorOf(int node, int executor) { return static_cast<Actor>(1 + node * 4 + executor); }
+  // The node must be running for the following calls. The result of alive() becomes false when this process ends.
+  const bool& alive(int node) const;
+  Time NowOn(int node) const;
   NodeStatus status(int node) const;
   uint64_t repaired() const { return repaired_; }
   RaftNode& node(int node);
@@ -235,8 +221,6 @@ class SimCluster {
  private:
   class Observer;
   class Tap;
-  class Clone;
-  class OldNode;
   struct NodeRun;
   struct Machine {
     Machine(const NodeId& id, DiskSettings disk_settings, uint64_t seed);
@@ -256,13 +240,9 @@ class SimCluster {
     Time disturbed_at{};
     std::optional<DirectoryCopy> old_copy;
     // Extra processes that run on a copy of this node's data. Ended ones are kept, because timers still refer to them.
-    std::vector<std::shared_ptr<Clone>> clones;
-    std::shared_ptr<OldNode> old_node;  // after a restore: the process of the old cluster at this address, if any
+    std::vector<std::unique_ptr<Clone>> clones;
   };
 
-  NodeConfig ConfigOf(int node) const;
-  bool HasDamagedFile(int node);
-  bool HasDamagedData(int node);
   bool CanBeRepaired(int node);
   void CheckFaultModel(int node);
   void CheckGivingUp(int node, const absl::Status& why);
@@ -274,15 +254,8 @@ class SimCluster {
   void WipeDataDirectory(int node);
   void EndClones(int node);
   bool ActsAsOldCopy(int node) const;
-  void DownloadBackup(int node, Index index, Index committed_before);
-  absl::Status RunRestore(Random& random);
-  absl::Status CheckRestoredState(const Remains& remains);
-  void RepeatRestore(int node);
-  void EndOldNode(int node);
   void Carry(const InMemEnvelope& envelope, Task deliver);
-  Task TrackDelivery(int from, int to, Task deliver);
   void NotifyProcessEvent(int node, SimObserver::Process what, const std::string& why = {});
-  Duration Latency(const LinkSettings& link);
 
   SimScheduler& scheduler_;
   SafetyChecker& safety_checker_;
@@ -293,9 +266,9 @@ class SimCluster {
   Random failure_report_random_;  // picks how long each peer takes to notice that a node has crashed
   Random crash_random_;           // picks how far a disk task gets before a crash
   const std::vector<NodeId> ids_;
-  std::vector<LinkSettings> links_;
-  SimNetwork network_;
+  SimLinks links_;
   InMemNetwork endpoints_;
+  const std::unique_ptr<Restores> restores_;
   std::vector<std::unique_ptr<Machine>> machines_;
   // Node processes that have ended. They are kept because pending timers and callbacks may still refer to them.
   std::vector<std::unique_ptr<NodeRun>> ended_runs_;
@@ -304,21 +277,9 @@ class SimCluster {
   std::string outside_fault_model_;
   uint64_t runs_ = 0;
   uint64_t repaired_ = 0;
-  int clones_stopped_ = 0;
-  std::optional<Backup> backup_;
-  std::optional<sim::RestoreRequest> restore_request_;  // set if this cluster was restored from a backup
-  int dying_ = -1;                                      // the node whose process is ending; its messages are dropped
+  int dying_ = -1;  // the node whose process is ending; its messages are dropped
 
   SimObserver* observer_ = nullptr;
-  // The message that a node is sending right now, kept so that it can be reported to observer_.
-  std::optional<SimObserver::Message> sending_;
-  // True while a follower forwards a client's command to the leader. The simulated network must not duplicate that
-  // message, because the command would be applied twice.
-  bool suppress_duplicate_ = false;
-  // The id of the message being delivered right now, or 0. Used to link a reply to its request.
-  uint64_t arriving_ = 0;
-  uint64_t messages_ = 0;
-  std::set<uint64_t> to_drop_;
 };
 
 }  // namespace raftly

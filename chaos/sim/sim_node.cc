@@ -12,7 +12,7 @@ std::string PositionText(const LogPosition& position) {
 
 }  // namespace
 
-std::string Describe(const NodeEvent& event) {
+std::string Describe(const CoreEvent& event) {
   struct Visitor {
     std::string operator()(const ElectionStarted& e) const {
       return absl::StrCat("campaigns for term ", e.term.value, " as ", std::string(ToString(e.role)));
@@ -87,18 +87,18 @@ void SimCluster::Observer::OnRecovered(const Wal::OpenResult& opened, Duration) 
   // Damage that the recovery has removed no longer explains a later report of corruption.
   Machine& machine = *cluster_.machines_[run_.index];
   machine.disk.ForgetDeletedFiles();
-  if (machine.damaged && !run_.disk_was_damaged) machine.damaged = cluster_.HasDamagedFile(run_.index);
+  if (machine.damaged && !run_.disk_was_damaged) machine.damaged = HasDamagedFile(machine.disk);
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnRecovered(run_.index, opened);
   cluster_.safety_checker_.OnRecovered(run_.index, opened, cluster_.InitialConfiguration(run_.index));
 }
 
-void SimCluster::Observer::OnEvent(Time, const NodeEvent& event) {
+void SimCluster::Observer::On(const RaftEvent& raft) {
   if (!run_.alive) return;
-  if (const auto* truncated = std::get_if<LogTruncated>(&event))
+  if (const auto* truncated = std::get_if<LogTruncated>(&raft.what))
     cluster_.safety_checker_.OnTruncated(run_.index, truncated->from);
-  if (std::holds_alternative<VotingRightGranted>(event)) cluster_.safety_checker_.OnVoteRegained(run_.index);
-  if (cluster_.observer_ != nullptr) cluster_.observer_->OnNodeEvent(run_.index, event);
-  if (cluster_.trace_) cluster_.LogTrace(absl::StrCat(cluster_.id(run_.index), " ", Describe(event)));
+  if (std::holds_alternative<VotingRightGranted>(raft.what)) cluster_.safety_checker_.OnVoteRegained(run_.index);
+  if (cluster_.observer_ != nullptr) cluster_.observer_->OnCoreEvent(run_.index, raft.what);
+  if (cluster_.trace_) cluster_.LogTrace(absl::StrCat(cluster_.id(run_.index), " ", Describe(raft.what)));
 }
 
 void SimCluster::Observer::OnStep(Time, const RaftCore& core) {
@@ -137,12 +137,12 @@ void SimCluster::Observer::OnApplied(const Entry& entry) {
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnApplied(run_.index, entry, *run_.machine);
 }
 
-void SimCluster::Observer::OnStateLoaded(LogPosition at) {
+void SimCluster::Observer::On(const StateLoaded& event) {
   if (!run_.alive) return;
   run_.flipped_value = {};
-  cluster_.safety_checker_.OnStateLoaded(run_.index, at, cluster_.application_.Digest(*run_.machine));
-  CheckInvariants("after loading the snapshot at index", at.index);
-  if (cluster_.observer_ != nullptr) cluster_.observer_->OnStateLoaded(run_.index, at, *run_.machine);
+  cluster_.safety_checker_.OnStateLoaded(run_.index, event.at, cluster_.application_.Digest(*run_.machine));
+  CheckInvariants("after loading the snapshot at index", event.at.index);
+  if (cluster_.observer_ != nullptr) cluster_.observer_->OnStateLoaded(run_.index, event.at, *run_.machine);
 }
 
 void SimCluster::Observer::CheckInvariants(const char* when, Index index) {
@@ -152,40 +152,51 @@ void SimCluster::Observer::CheckInvariants(const char* when, Index index) {
       absl::StrCat("invariant: on ", cluster_.id(run_.index), " ", when, " ", index.value, ": ", status.message()));
 }
 
-void SimCluster::Observer::OnSnapshotTaken(LogPosition at, uint64_t, Duration, const absl::Status& status) {
-  if (run_.alive && status.ok() && cluster_.observer_ != nullptr) cluster_.observer_->OnSnapshotTaken(run_.index, at);
+void SimCluster::Observer::On(const SnapshotAttempted& event) {
+  if (run_.alive && event.status.ok() && cluster_.observer_ != nullptr)
+    cluster_.observer_->OnSnapshotTaken(run_.index, event.last_included);
 }
 
-void SimCluster::Observer::OnSnapshotDamaged(const absl::Status& why) {
+void SimCluster::Observer::On(const SnapshotDamaged& event) {
   if (cluster_.machines_[run_.index]->damaged) return;
   cluster_.safety_checker_.ReportViolation(
-      absl::StrCat("snapshot: a snapshot is corrupt, although no fault corrupted it: ", why.message()));
+      absl::StrCat("snapshot: a snapshot is corrupt, although no fault corrupted it: ", event.why.message()));
 }
 
-void SimCluster::Observer::OnClusterKnown(const Identity& identity) {
+void SimCluster::Observer::On(const ClusterIdLearned& event) {
   if (!run_.alive) return;
-  if (cluster_.cluster_id_.empty()) cluster_.cluster_id_ = identity.cluster_id;
-  if (identity.cluster_id != cluster_.cluster_id_) {
+  if (cluster_.cluster_id_.empty()) cluster_.cluster_id_ = event.cluster_id;
+  if (event.cluster_id != cluster_.cluster_id_) {
     cluster_.safety_checker_.ReportViolation(
-        absl::StrCat("identity: ", identity.node_id, " has a different cluster id than the other nodes"));
+        absl::StrCat("identity: ", cluster_.id(run_.index), " has a different cluster id than the other nodes"));
   }
 }
 
-void SimCluster::Observer::OnOldCopy(const std::string& evidence) {
+void SimCluster::Observer::On(const OldCopyFound& event) {
   if (!run_.alive) return;
-  cluster_.LogTrace(evidence);
+  cluster_.LogTrace(event.evidence);
   const Machine& machine = *cluster_.machines_[run_.index];
   if (machine.old_copy || machine.lost_directory || machine.damaged) return;
   if (!AllOn(cluster_.settings_.protections, Protection::Kind::kProtocolSafety)) return;
-  cluster_.ReportViolation("old copy: no fault has set the node back, but it reports that " + evidence);
+  cluster_.ReportViolation("old copy: no fault has set the node back, but it reports that " + event.evidence);
 }
 
-void SimCluster::Observer::OnRepair(const RepairEvent& event) { cluster_.OnRepair(run_, event); }
+void SimCluster::Observer::On(const Corruption& corruption) {
+  if (!run_.alive) return;
+  const std::string what = absl::StrCat(cluster_.id(run_.index), " finds corrupt data: ", corruption.why.message());
+  cluster_.LogTrace(what);
+  if (cluster_.observer_ != nullptr) cluster_.observer_->OnCorruption(run_.index, corruption);
+  const bool in_memory = corruption.place == Corruption::Place::kState;
+  if (in_memory ? run_.memory_was_flipped : cluster_.machines_[run_.index]->damaged) return;
+  cluster_.ReportViolation(absl::StrCat("recovery: although no fault corrupted it, ", what));
+}
 
-void SimCluster::Observer::OnFatal(const absl::Status& why) {
-  if (run_.alive && absl::IsAlreadyExists(why))
-    cluster_.ReportViolation("clone: the original stops: " + why.ToString());
-  cluster_.OnFatal(run_, why);
+void SimCluster::Observer::On(const RepairEvent& event) { cluster_.OnRepair(run_, event); }
+
+void SimCluster::Observer::On(const FatalError& event) {
+  if (run_.alive && absl::IsAlreadyExists(event.why))
+    cluster_.ReportViolation("clone: the original stops: " + event.why.ToString());
+  cluster_.OnFatal(run_, event.why);
 }
 
 // ---- Tap -----------------------------------------------------------------------------------------------------------
@@ -233,13 +244,13 @@ absl::Status SimCluster::Tap::Start(Handler handler) {
       const MessageHeader& header = HeaderOf(request);
       if (header.to_held <= copy.last && !IsLaterIncarnation(header.to_incarnation, copy.incarnation)) return;
     }
-    handler(std::move(request), [this, vote_or_ack = std::move(vote_or_ack), request_number = cluster_.arriving_,
-                                 reply = std::move(reply)](absl::StatusOr<Reply>&& result) mutable {
-      if (result.ok()) Check(vote_or_ack, *result);
-      if (cluster_.observer_ != nullptr) cluster_.sending_ = {.answers = request_number, .content = result};
-      reply(std::move(result));
-      cluster_.sending_.reset();
-    });
+    handler(std::move(request),
+            [this, vote_or_ack = std::move(vote_or_ack), request_number = cluster_.links_.arriving(),
+             reply = std::move(reply)](absl::StatusOr<Reply>&& result) mutable {
+              if (result.ok()) Check(vote_or_ack, *result);
+              const SimLinks::Sending sending(cluster_.links_, request_number, result);
+              reply(std::move(result));
+            });
   });
 }
 
@@ -249,7 +260,7 @@ void SimCluster::Tap::Call(const NodeId& to, Request request, Duration timeout, 
   if (vote != nullptr && !vote->pre_vote && run_.alive) {
     cluster_.safety_checker_.OnVote(run_.index, vote->term, vote->candidate);
   }
-  if (vote != nullptr && vote->header.wants_peer_info) {
+  if (IsVoteOrInquiry(request) && HeaderOf(request).wants_peer_info) {
     done = [this, peer = cluster_.IndexOf(to), inner = std::move(done)](absl::StatusOr<Reply>&& reply) mutable {
       // If `peer` does not answer, stop its clones, which are extra processes that run on copies of its data. Raftly
       // detects a clone only while the original node answers, so it cannot guarantee safety otherwise.
@@ -258,18 +269,11 @@ void SimCluster::Tap::Call(const NodeId& to, Request request, Duration timeout, 
       inner(std::move(reply));
     };
   }
-  if (cluster_.observer_ != nullptr) cluster_.sending_ = {.content = request};
-  cluster_.suppress_duplicate_ = std::holds_alternative<ForwardRequest>(request);
+  const SimLinks::Sending sending(cluster_.links_, request);
   inner_.Call(to, std::move(request), timeout, std::move(done));
-  cluster_.suppress_duplicate_ = false;
-  cluster_.sending_.reset();
 }
 
 // ---- One run of a node ----------------------------------------------------------------------------------------------
-
-Actor SimCluster::NodeRun::ActorOf(int node_index, int executor) {
-  return static_cast<Actor>(1 + node_index * 4 + executor);
-}
 
 SimExecutor::ServiceTime SimCluster::NodeRun::ServiceTimeOf(SimCluster& cluster, int node_index) {
   return [&scheduler = cluster.scheduler_, &machine = *cluster.machines_[node_index]] {
@@ -311,6 +315,10 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
                                       checked_machine, &observer)),
       background_work(cluster.application_.StartBackgroundWork(*machine, *node, loop)) {
   if (cluster.application_.StretchesSnapshots()) checked_machine.StretchSnapshots();
+}
+
+void SimCluster::NodeRun::ToggleFlippedBit() {
+  if (!flipped_value.empty()) const_cast<char&>(flipped_value.view().back()) ^= 1;
 }
 
 void SimCluster::NodeRun::TearDown() {

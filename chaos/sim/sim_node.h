@@ -13,7 +13,7 @@
 namespace raftly {
 
 // Describes an event for traces, for example "becomes Leader in term 3 (election won)".
-std::string Describe(const NodeEvent& event);
+std::string Describe(const CoreEvent& event);
 
 // Watches one node. Reports its state changes to the simulator's correctness checks, and logs notable events.
 class SimCluster::Observer : public NodeObserver {
@@ -21,22 +21,27 @@ class SimCluster::Observer : public NodeObserver {
   Observer(SimCluster& cluster, NodeRun& run) : cluster_(cluster), run_(run) {}
 
   void OnRecovered(const Wal::OpenResult& opened, Duration took) override;
-  void OnEvent(Time, const NodeEvent& event) override;
+  void OnEvent(const NodeEvent& event) override {
+    std::visit([this](const auto& one) { On(one); }, event);
+  }
   void OnStep(Time, const RaftCore& core) override;
   void OnInput(Time now, const Input& input, const RaftCore& core) override;
   void OnInputsHandled(const RaftCore& core) override;
   void OnOutput(const Output& output, const RaftCore& core) override;
   void OnApplied(const Entry& entry) override;
-  void OnStateLoaded(LogPosition at) override;
-  void OnSnapshotTaken(LogPosition at, uint64_t bytes, Duration took, const absl::Status& status) override;
-  void OnSnapshotDamaged(const absl::Status& why) override;
-  void OnCorruption(const Corruption& corruption) override;
-  void OnClusterKnown(const Identity& identity) override;
-  void OnOldCopy(const std::string& evidence) override;
-  void OnRepair(const RepairEvent& event) override;
-  void OnFatal(const absl::Status& why) override;
 
  private:
+  void On(const RaftEvent& raft);
+  void On(const StateLoaded& event);
+  void On(const SnapshotAttempted& event);
+  void On(const SnapshotDamaged& event);
+  void On(const Corruption& corruption);
+  void On(const ClusterIdLearned& event);
+  void On(const OldCopyFound& event);
+  void On(const RepairEvent& event);
+  void On(const FatalError& event);
+  void On(const auto&) {}
+
   void CheckInvariants(const char* when, Index index);
 
   SimCluster& cluster_;
@@ -77,7 +82,6 @@ class SimCluster::Tap : public Transport {
 
 struct SimCluster::NodeRun {
   NodeRun(SimCluster& cluster, int node_index, uint64_t number, NodeConfig config);
-  static Actor ActorOf(int node_index, int executor);
   static SimExecutor::ServiceTime ServiceTimeOf(SimCluster& cluster, int node_index);
 
   std::array<SimExecutor*, 4> executors() { return {&loop, &disk, &snapshots, &apply}; }

@@ -10,7 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "chaos/env/sim_disk.h"
-#include "raft/core/node_event.h"
+#include "raft/core/core_event.h"
 #include "raft/core/raft_core.h"
 #include "raft/env/state_machine.h"
 #include "raft/state/observer.h"
@@ -44,7 +44,7 @@ class SimObserver {
   enum class Lost {
     kCut,
     kChance,   // lost at random
-    kDropped,  // dropped by SimCluster::DropMessage
+    kDropped,  // dropped by SimLinks::DropMessage
     kDown,
   };
   virtual void OnSent(const Message&) {}
@@ -61,7 +61,7 @@ class SimObserver {
   virtual void OnOutput(int /*node*/, const Output&, const RaftCore&) {}
   // Called when a node tells a client that `command` was committed at the log position `at`.
   virtual void OnWriteConfirmed(int /*node*/, LogPosition /*at*/, const std::string& /*command*/) {}
-  virtual void OnNodeEvent(int /*node*/, const NodeEvent&) {}
+  virtual void OnCoreEvent(int /*node*/, const CoreEvent&) {}
   virtual void OnStep(int /*node*/, const RaftCore&) {}
   virtual void OnApplied(int /*node*/, const Entry&, const StateMachine&) {}
   virtual void OnStateLoaded(int /*node*/, LogPosition, const StateMachine&) {}

@@ -10,6 +10,7 @@
 #include "chaos/env/sim_scheduler.h"
 #include "chaos/sim/liveness_checker.h"
 #include "chaos/sim/nemesis.h"
+#include "chaos/sim/restores.h"
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/workload.h"
 
@@ -72,13 +73,13 @@ class SimulationRun {
   }
 
   // Like Go(), for a cluster that begins with the restore of a backup.
-  SimulationResult GoFrom(const SimCluster::Remains& remains) {
-    if (cluster_.Restore(remains)) return Go();
+  SimulationResult GoFrom(const Restores::Remains& remains) {
+    if (cluster_.restores().Restore(remains)) return Go();
     Fail(Verdict::kSafety, safety_checker_.violation());
     return std::move(result_);
   }
 
-  std::optional<SimCluster::Remains> remains() const { return cluster_.remains(); }
+  std::optional<Restores::Remains> remains() const { return cluster_.restores().remains(); }
 
  private:
   SimCluster::Trace Tracer(bool wanted) {
@@ -276,7 +277,7 @@ SimulationResult RunAndRestore(sim::AnyApplication& application, SimulationOptio
   SimulationResult result = run->Go();
   if (result.verdict != Verdict::kPassed || result.undecided || !options.quiet_phase || !application.CanRestore())
     return result;
-  const std::optional<SimCluster::Remains> remains = run->remains();
+  const std::optional<Restores::Remains> remains = run->remains();
   if (!remains) return result;
 
   options.seed = Mix64(options.seed ^ 0x2e5702ed);

@@ -115,7 +115,7 @@ void Trace::OnRecovered(int node, const Wal::OpenResult& opened) {
                     {"torn_bytes", opened.torn_tail ? opened.torn_tail->bytes : 0}});
 }
 
-void Trace::OnNodeEvent(int node, const NodeEvent& event) {
+void Trace::OnCoreEvent(int node, const CoreEvent& event) {
   if (const auto* e = std::get_if<RoleChanged>(&event)) {
     Add("role", {{"node", id(node)},
                  {"role", std::string(ToString(e->to))},

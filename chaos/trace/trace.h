@@ -115,7 +115,7 @@ class Trace : public SimObserver {
   void OnLost(uint64_t number, Lost why) override;
   void OnProcess(int node, Process what, const std::string& why) override;
   void OnRecovered(int node, const Wal::OpenResult& opened) override;
-  void OnNodeEvent(int node, const NodeEvent& event) override;
+  void OnCoreEvent(int node, const CoreEvent& event) override;
   void OnStep(int node, const RaftCore& core) override;
   void OnSnapshotTaken(int node, LogPosition at) override;
   void OnCorruption(int node, const Corruption& corruption) override;

@@ -26,6 +26,8 @@ struct Content {
     fields["term"] = m.term.value;
     fields["last"] = {m.last_log.index.value, m.last_log.term.value};
   }
+  // A trace shows the messages as they are on the wire.
+  void operator()(const Inquiry&) const { (*this)(VoteRequest{.pre_vote = true}); }
   void operator()(const AppendRequest& m) const {
     fields["kind"] = m.entries.empty() ? "heartbeat" : "append";
     fields["term"] = m.term.value;

@@ -1,40 +1,131 @@
 #include "lab/run/experiment_runner.h"
 
 #include <algorithm>
+#include <map>
+#include <memory>
 #include <set>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
-#include "chaos/sim/simulation.h"
-#include "lab/run/experiment_runner_impl.h"
+#include "absl/functional/function_ref.h"
+#include "chaos/sim/liveness_checker.h"
+#include "chaos/sim/membership_nemesis.h"
+#include "chaos/sim/nemesis.h"
+#include "chaos/sim/workload.h"
+#include "lab/run/action_performer.h"
+#include "lab/run/verdicts.h"
 
 namespace raftly {
 namespace {
 
 using namespace std::chrono_literals;
-using Type = Action::Type;
-using Fields = Trace::Fields;
 
-// With these timings, a node's election timer runs out as soon as it has started.
-constexpr Timings kInstantTimeout{.election_timeout = 2ns, .heartbeat = 1ns};
-
-void CorruptData(SimCluster& cluster, const Action& action, int node) {
-  const auto damage =
-      action.what == Type::kBadSector ? SimDisk::Damage::kUnreadableSector : SimDisk::Damage::kFlippedBit;
-  if (action.what == Type::kFlipMemory) {
-    cluster.FlipMemoryBit(node, action.key);
-  } else if (action.text.empty()) {
-    cluster.DamageFile(node, damage, SimCluster::Files::kLogAndSnapshots);
-  } else {
-    cluster.DamageText(node, damage, action.text);
-  }
-}
+constexpr Duration kPollInterval = 5ms;  // how often Await evaluates its condition
+constexpr Duration kReadTimeout = 5s;
+// How often to check for members that must be started or replaced, while the cluster recovers at the end of a run.
+constexpr Duration kReconcileEvery = std::chrono::milliseconds(200);
+constexpr Actor kOperator = 6001;
 
 uint64_t ClusterSeedOf(const Experiment& experiment) {
   return experiment.swarm ? raftly::ClusterSeedOf(*experiment.swarm) : Mix64(experiment.seed ^ 0x1ab);
 }
 
-}  // namespace
+// Runs the phases of an experiment: its actions and random faults, and then the healing of all faults.
+class ExperimentRunner : public KvTrace {
+ public:
+  ExperimentRunner(const Experiment& experiment, SimScheduler& scheduler);
+
+  LabResult Run(const OnProgress& on_progress);
+
+  void OnCall(int node, const sim::Operation& operation) override;
+  void OnAnswer(int node, const sim::Operation& operation) override;
+  void OnFault(uint64_t number, const std::string& what) override {
+    Trace::OnFault(number, what);
+    NoteLinks(cluster_);
+  }
+  void OnInput(int node, Time, const Input& input, const RaftCore& core) override {
+    actions_.OnInput(node, input, core);
+  }
+  void OnStep(int node, const RaftCore& core) override {
+    Trace::OnStep(node, core);
+    if (experiment_.trace_cores) NoteCore(node, core);
+    verdicts_.RecordSafetyViolation();
+  }
+  void OnApplied(int node, const Entry& entry, const StateMachine& machine) override {
+    KvTrace::OnApplied(node, entry, machine);
+    verdicts_.RecordSafetyViolation();
+  }
+
+ private:
+  // The simulator's random clients and faults. Used only if the experiment names a simulator seed (Experiment::swarm).
+  struct Swarm {
+    explicit Swarm(ExperimentRunner& lab)
+        : workload(lab.scheduler_, lab.cluster_, lab.settings_),
+          nemesis(lab.scheduler_, lab.cluster_, lab.settings_, *lab.experiment_.swarm),
+          progress(lab.scheduler_, lab.cluster_, lab.settings_,
+                   [&lab](const std::string& finding) { lab.verdicts_.RecordLivenessViolation(finding); }) {}
+    void End() {
+      progress.End();
+      nemesis.Stop();
+      workload.End();
+    }
+
+    Workload workload;
+    Nemesis nemesis;
+    LivenessChecker progress;
+    // Maps Operation::number to the positions of the operation's request and response events in the trace.
+    std::map<uint64_t, std::pair<size_t, size_t>> events;
+  };
+  // Forwards only the events that a run with Experiment::brief records.
+  struct BriefObserver : SimObserver {
+    explicit BriefObserver(ExperimentRunner& runner) : lab(runner) {}
+    void OnCall(int node, const sim::Operation& operation) override { lab.OnCall(node, operation); }
+    void OnAnswer(int node, const sim::Operation& operation) override { lab.OnAnswer(node, operation); }
+    void OnAttached(const SimScheduler& scheduler, SimCluster& cluster) override { lab.OnAttached(scheduler, cluster); }
+    void OnFault(uint64_t number, const std::string& what) override { lab.Trace::OnFault(number, what); }
+    void OnStep(int node, const RaftCore& core) override {
+      if (core.role() == Role::kLeader) lab.NoteLog(node, core.log());
+    }
+
+    ExperimentRunner& lab;
+  };
+
+  // Runs the cluster until `time`, in short slices. After each slice, calls NoteEnvironment() and reports progress.
+  void RunUntil(Time time, const OnProgress& on_progress);
+  // Adds the events "links" and "health" to the trace if the cut links or the healthy majorities have changed.
+  void NoteEnvironment();
+  void BeginSwarm();
+  void CountWrites(TraceSummary& summary) const;
+  History history() const;
+
+  EndOfRun Close();
+  void HealAndConverge();
+  // Helps the cluster recover at the end of a run: starts members that were never started, and replaces members that
+  // lost their data directory. Repeats periodically until all members are in sync.
+  void ReconcileMembers();
+  bool Await(absl::FunctionRef<bool()> condition, Duration timeout);
+  bool HasConverged() const;
+  void ReadAll();
+  NodeLogs Logs();
+
+  const Experiment& experiment_;
+  SimScheduler& scheduler_;
+  // A dummy scheduler for the safety checker. The checker stops its scheduler at the first violation, but an experiment
+  // must keep running. Unused when replaying a simulator seed: the checker then gets the real scheduler.
+  SimScheduler checker_scheduler_;
+  SafetyChecker safety_checker_;
+  bool over_ = false;  // the run has ended; later responses are ignored
+  const Settings settings_;
+  BriefObserver brief_observer_{*this};
+  KvCluster cluster_;
+  MembershipNemesis operator_;
+  LivenessChecker health_;  // used only for HealthyMajorities(); never started
+  std::set<NodeId> healthy_nodes_;
+  std::unique_ptr<Swarm> swarm_;  // random clients and faults; null unless Experiment::swarm is set
+  ScriptedClients clients_{cluster_, safety_checker_, *this, [this] { verdicts_.RecordSafetyViolation(); }};
+  ActionPerformer actions_{experiment_, cluster_, clients_, *this};
+  Verdicts verdicts_{experiment_, cluster_, safety_checker_, clients_, *this};
+  bool converged_ = false;
+};
 
 ExperimentRunner::ExperimentRunner(const Experiment& experiment, SimScheduler& scheduler)
     : KvTrace(IdsOf(experiment)),
@@ -60,30 +151,30 @@ LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
   for (size_t i = 0; i < experiment_.actions.size(); ++i) {
     RunUntil(Time(experiment_.actions[i].at), on_progress);
     if (scheduler_.stopped()) break;
-    if (i == 0 && !swarm_) SetStartupViolationAside();
+    if (i == 0 && !swarm_) verdicts_.SetStartupViolationAside();
     BeginStep();
-    Perform(i);
+    actions_.Perform(i);
     NoteEnvironment();
   }
   RunUntil(Time(experiment_.duration), on_progress);
   EndOfExperiment();
-  result_.summary = summary();
-  if (swarm_) result_.faults = swarm_->nemesis.faults();
+  LabResult result{.summary = summary(), .faults = swarm_ ? swarm_->nemesis.faults() : 0};
+  CountWrites(result.summary);
+  result.verdicts = verdicts_.Judge(Close(), result.summary);
+  result.simulator_events = scheduler_.events();
+  result.trace = TraceDocument(experiment_, *this, result, actions_.cast());
+  result.events = notable_events();
+  return result;
+}
+
+void ExperimentRunner::CountWrites(TraceSummary& summary) const {
   for (const Operation& operation : history()) {
     if (operation.kind == Operation::Kind::kGet) continue;
-    ++(operation.outcome == Operation::Outcome::kOk ? result_.summary.acknowledged
+    ++(operation.outcome == Operation::Outcome::kOk ? summary.acknowledged
        : operation.outcome == Operation::Outcome::kFailed || operation.outcome == Operation::Outcome::kRejected
-           ? result_.summary.failed
-           : result_.summary.unknown);
+           ? summary.failed
+           : summary.unknown);
   }
-  Close();
-  over_ = true;
-  result_.simulator_events = scheduler_.events();
-  Fields cast = Fields::object();
-  for (const auto& [alias, node] : node_aliases_) cast[alias] = cluster_.id(node);
-  result_.trace = TraceDocument(experiment_, *this, result_, cast);
-  result_.events = notable_events();
-  return std::move(result_);
 }
 
 void ExperimentRunner::BeginSwarm() {
@@ -132,159 +223,124 @@ void ExperimentRunner::NoteEnvironment() {
   if (std::exchange(healthy_nodes_, healthy) != healthy) Add("health", {{"nodes", healthy}});
 }
 
-// ---- Actions -------------------------------------------------------------------------------------------------------
-
-int ExperimentRunner::IndexOf(const std::string& name) {
-  if (name == "leader") return cluster_.leader();
-  if (const int node_index = cluster_.IndexOf(name); node_index >= 0) return node_index;
-  if (node_aliases_.empty()) {
-    const int leader = cluster_.leader();
-    if (leader < 0) return -1;
-    node_aliases_["L"] = leader;
-    for (int i = 0, other = 0; i < cluster_.members(); ++i) {
-      if (i != leader) node_aliases_[absl::StrCat("F", ++other)] = i;
-    }
-  }
-  return node_aliases_.at(name);
+History ExperimentRunner::history() const {
+  History history;
+  for (const auto& invocation : clients_.invocations()) history.push_back(invocation.operation);
+  if (!swarm_) return history;
+  for (const sim::Operation& operation : swarm_->workload.history())
+    history.push_back(cluster_.kv_application().OperationOf(operation));
+  return history;
 }
 
-std::optional<std::vector<int>> ExperimentRunner::Resolve(std::vector<std::string> names,
-                                                          const std::vector<std::string>& more) {
-  for (const std::string& name : more) {
-    if (!name.empty()) names.push_back(name);
-  }
-  std::vector<int> nodes;
-  for (const std::string& name : names) {
-    nodes.push_back(IndexOf(name));
-    if (nodes.back() < 0) return std::nullopt;
-  }
-  return nodes;
+void ExperimentRunner::OnCall(int node, const sim::Operation& call) {
+  const Operation operation = cluster_.kv_application().OperationOf(call);
+  swarm_->events[operation.number].first = Add("call", CallOf(kFirstOfTheSwarm + operation.number, 1, node, operation));
 }
 
-void ExperimentRunner::Perform(size_t number) {
-  const Action& action = experiment_.actions[number];
-  const auto nodes = Resolve(action.nodes, {action.node, action.from, action.to});
-  const auto plan = PlanMembershipChange(action);
-  Fields fields = {{"action", number}, {"do", std::string(NameOf(action.what))}};
-  if (!nodes && IsClientOperation(action.what)) {
-    Add("action", fields);
-    return StartOperation(action, -1);
-  }
-  if (!nodes || !plan) {
-    fields["why"] = "not done: there is no leader";
-    Add("action", fields);
-    return;
-  }
-  fields["nodes"] = Fields::array();
-  for (const int node : *nodes) fields["nodes"].push_back(cluster_.id(node));
-  if (action.what == Type::kMember) fields.update(FieldsOf(*plan));
-  const Fields given = ToJson(action);
-  for (const char* name : {"key", "number", "percent", "ppm", "ms", "full"}) {
-    if (given.contains(name)) fields[name] = given[name];
-  }
-  Add("action", fields);
-  action.what == Type::kMember ? RequestMembershipChange(number, nodes->front(), *plan) : Execute(action, *nodes);
+void ExperimentRunner::OnAnswer(int node, const sim::Operation& answer) {
+  const Operation operation = cluster_.kv_application().OperationOf(answer);
+  Fields fields = AnswerOf(kFirstOfTheSwarm + operation.number, operation);
+  fields["by"] = cluster_.id(node);
+  if (operation.version) fields["version"] = *operation.version;
+  swarm_->events[operation.number].second = Add("answer", fields);
 }
 
-void ExperimentRunner::Execute(const Action& action, const std::vector<int>& nodes) {
-  const int node = nodes.empty() ? -1 : nodes[0];
-  switch (action.what) {
-    case Type::kCrash:
-    case Type::kStop:
-      return cluster_.Crash(node, SimDisk::Crash::kProcess);
-    case Type::kPowerLoss:
-      if (action.on && cluster_.up(node)) return cluster_.CrashDuringWrite(node);
-      return cluster_.Crash(node, SimDisk::Crash::kPower);
-    case Type::kStart:
-      for (int i = 0; i < cluster_.size(); ++i) {
-        if (!cluster_.up(i) && (node < 0 ? cluster_.is_deployed(i) : node == i)) Start(i);
-      }
-      return;
-    case Type::kIsolate:
-    case Type::kPartition: {
-      const std::set<int> side(nodes.begin(), nodes.end());
-      for (int i = 0; i < cluster_.size(); ++i) {
-        for (int j = 0; j < cluster_.size(); ++j) {
-          if (side.contains(i) != side.contains(j)) Cut(i, j);
-        }
-      }
-      return;
-    }
-    case Type::kCut:
-      return Cut(nodes[0], nodes[1]);
-    case Type::kDelay: {
-      LinkSettings& link = cluster_.link(nodes[0], nodes[1]);
-      const LinkSettings usual = HealthyLink();
-      link.latency_low = usual.latency_low + action.time;
-      link.latency_high = usual.latency_high + action.time;
-      return;
-    }
-    case Type::kLoss:
-      cluster_.link(nodes[0], nodes[1]).loss_permille = static_cast<uint32_t>(action.number * 10);
-      return;
-    case Type::kDuplicate:
-      cluster_.link(nodes[0], nodes[1]).duplicate_permille = static_cast<uint32_t>(action.number * 10);
-      return;
-    case Type::kDropMessage:
-      return cluster_.DropMessage(static_cast<uint64_t>(action.number));
-    case Type::kPause:
-      return cluster_.Pause(node);
-    case Type::kResume:
-      return cluster_.Resume(node);
-    case Type::kClockSkew:
-      return cluster_.SkewClock(node, action.number);
-    case Type::kSlowDisk:
-      return cluster_.disk(node).SetExtraLatency(action.time);
-    case Type::kFullDisk:
-      return cluster_.disk(node).SetFull(action.on);
-    case Type::kFailSync:
-      return cluster_.disk(node).FailNextSync();
-    case Type::kFlipBit:
-    case Type::kFlipMemory:
-    case Type::kBadSector:
-      return CorruptData(cluster_, action, node);
-    case Type::kHeal:
-      return node < 0 ? cluster_.HealLinks() : Heal(node);
-    case Type::kSnapshot:
-      if (cluster_.up(node)) cluster_.node(node).TakeSnapshot([](const absl::StatusOr<SnapshotInfo>&) {});
-      return;
-    case Type::kSetTimeout:
-      if (!cluster_.up(node)) return;
-      return cluster_.node(node).SetTimings(
-          {.election_timeout = action.time, .heartbeat = std::min(experiment_.timings.heartbeat, action.time / 2)});
-    case Type::kTimeOut:
-      return TimeOut(node);
-    case Type::kLoseDirectory:
-      return LoseDirectory(node);
-    case Type::kMember:
-      return;  // not reached: Perform calls RequestMembershipChange instead
-    case Type::kPut:
-    case Type::kAppend:
-    case Type::kAdd:
-    case Type::kDelete:
-    case Type::kGet:
-      return StartOperation(action, node);
-  }
+// ---- After the experiment -------------------------------------------------------------------------------------------
+
+EndOfRun ExperimentRunner::Close() {
+  if (!scheduler_.stopped()) HealAndConverge();
+  EndOfRun end{.converged = converged_};
+  if (converged_) end.logs = Logs();
+  if (experiment_.brief) end.logs.reset();
+  over_ = true;
+  actions_.End();
+  clients_.AbandonOpenOperations();
+  end.history = history();
+  for (const auto& invocation : clients_.invocations()) end.events.emplace_back(invocation.call, invocation.answer);
+  for (size_t i = end.events.size(); i < end.history.size(); ++i)
+    end.events.push_back(swarm_->events[end.history[i].number]);
+  return end;
 }
 
-void ExperimentRunner::Heal(int node) {
+void ExperimentRunner::HealAndConverge() {
+  BeginStep();
+  Add("closing", {});
+  if (swarm_) swarm_->End();
   for (int i = 0; i < cluster_.size(); ++i) {
-    cluster_.link(node, i) = cluster_.link(i, node) = HealthyLink();
+    if (!cluster_.is_deployed(i)) cluster_.Crash(i, SimDisk::Crash::kProcess);
+    if (cluster_.up(i)) cluster_.node(i).SetTimings(settings_.timings);
   }
+  cluster_.HealAll();
+  NoteEnvironment();
+  operator_.Stop();
+  if (!swarm_) ReconcileMembers();
+  converged_ = Await([this] { return HasConverged(); }, std::max(kClosingTimeout, settings_.quiet_duration));
+  if (converged_) ReadAll();
 }
 
-// A RaftNode has no call that fires its election timer. TimeOut therefore shortens the node's election timeout to
-// almost zero, and OnInput restores the timeout when the timer fires.
-void ExperimentRunner::TimeOut(int node) {
-  if (!cluster_.up(node) || cluster_.status(node).role == Role::kLeader) return;
-  if (const Timings usual = cluster_.status(node).timings; usual != kInstantTimeout) timings_to_restore_[node] = usual;
-  cluster_.node(node).SetTimings(kInstantTimeout);
+void ExperimentRunner::ReconcileMembers() {
+  operator_.Reconcile();
+  scheduler_.At(scheduler_.now() + kReconcileEvery, kOperator, [this] {
+    if (!converged_ && !over_) ReconcileMembers();
+  });
 }
 
-void ExperimentRunner::OnInput(int node, Time, const Input& input, const RaftCore& core) {
-  if (!std::holds_alternative<TimePassed>(input) || core.timings() != kInstantTimeout) return;
-  if (const auto saved = timings_to_restore_.extract(node)) cluster_.node(node).SetTimings(saved.mapped());
+// Runs the cluster until `condition` holds, `timeout` expires or a violation stops the simulation. Returns whether
+// `condition` holds.
+bool ExperimentRunner::Await(absl::FunctionRef<bool()> condition, Duration timeout) {
+  const Time deadline = scheduler_.now() + timeout;
+  while (!condition() && scheduler_.now() < deadline && !scheduler_.stopped())
+    scheduler_.RunUntil(scheduler_.now() + kPollInterval);
+  return condition();
 }
+
+bool ExperimentRunner::HasConverged() const {
+  const int leader = cluster_.leader();
+  if (leader < 0 || cluster_.StableConfiguration() == nullptr) return false;
+  const NodeStatus first = cluster_.status(leader);
+  for (int i = 0; i < cluster_.size(); ++i) {
+    if (!cluster_.IsMember(i)) continue;
+    if (!cluster_.up(i) || !IsInSyncWith(first, cluster_.status(i))) return false;
+  }
+  return true;
+}
+
+// Reads back every key that the experiment's operations used, so that the linearizability check sees the final values.
+void ExperimentRunner::ReadAll() {
+  std::set<std::string> keys;
+  for (const auto& invocation : clients_.invocations()) keys.insert(invocation.operation.key);
+  const size_t first = clients_.invocations().size();
+  for (const std::string& key : keys) {
+    clients_.StartOperation({.what = Action::Type::kGet, .key = key, .time = kReadTimeout},
+                            std::max(cluster_.leader(), 0));
+  }
+  Await(
+      [&] {
+        return std::all_of(clients_.invocations().begin() + static_cast<std::ptrdiff_t>(first),
+                           clients_.invocations().end(), [](const auto& invocation) { return invocation.answered; });
+      },
+      kReadTimeout);
+}
+
+NodeLogs ExperimentRunner::Logs() {
+  NodeLogs logs;
+  int waiting = 0;
+  for (int i = 0; i < cluster_.size(); ++i) {
+    if (!cluster_.IsMember(i)) continue;
+    ++waiting;
+    logs.emplace_back(cluster_.id(i), Entries());
+    // If the node dies, this callback may never run, and the Await call below times out.
+    cluster_.node(i).Tail(SIZE_MAX, [this, i, &logs, &waiting, which = logs.size() - 1](Entries entries) {
+      if (over_) return;
+      logs[which].second = CompleteLog(i, std::move(entries));
+      --waiting;
+    });
+  }
+  Await([&waiting] { return waiting == 0; }, kClosingTimeout);
+  return logs;
+}
+
+}  // namespace
 
 LabResult RunExperiment(const Experiment& experiment, const OnProgress& on_progress) {
   SimScheduler scheduler(Mix64(experiment.swarm.value_or(experiment.seed)));

@@ -15,7 +15,6 @@ class KvTrace : public Trace {
   void OnApplied(int node, const Entry& entry, const StateMachine& machine) override;
   void OnStateLoaded(int node, LogPosition at, const StateMachine& machine) override;
 
- protected:
   // `node` is -1 if the client found no leader.
   Fields CallOf(uint64_t op, int attempt, int node, const Operation& operation) const;
   Fields AnswerOf(uint64_t op, const Operation& operation) const;

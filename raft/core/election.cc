@@ -57,9 +57,9 @@ void RaftCore::StartPreVote() {
   if (leader_failure_suspected_) last_leader_contact_.reset();
   SetLeader({});
   candidacy_.pre_votes.clear();
-  // Ignore late replies to earlier pre-votes. Keep waiting for replies to real vote requests: a pre-vote does not
-  // change our term, so late votes can still make us leader.
-  std::erase_if(calls_, [](const auto& pending) { return pending.second.kind == CallKind::kPreVote; });
+  // Ignore late replies to earlier pre-votes and inquiries. Keep waiting for replies to real vote requests: a pre-vote
+  // does not change our term, so late votes can still make us leader.
+  std::erase_if(calls_, [](const auto& pending) { return pending.second.is_pre_vote_or_inquiry(); });
   RestartElectionTimer();
   RequestVotes(/*pre_vote=*/true);
   CountPreVote(config_.self);
@@ -108,7 +108,7 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
 // term.
 void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) {
   if (reply.excluded_at) OnExcluded(call.peer, reply.excluded_at);
-  if (!reply.granted) return;
+  if (!reply.granted || call.kind == CallKind::kInquiry) return;
   if (call.kind == CallKind::kPreVote) {
     if (role_ == Role::kPreCandidate && call.term == term() + 1) CountPreVote(call.peer);
   } else if (call.term == term() && (role_ == Role::kCandidate || role_ == Role::kPreCandidate)) {
@@ -252,7 +252,7 @@ void RaftCore::YieldToCandidate(const NodeId& candidate) {
     // cancel our pre-vote and try again later.
     candidacy_.on_suspicion = false;
     candidacy_.pre_votes.clear();
-    std::erase_if(calls_, [](const auto& pending) { return pending.second.kind == CallKind::kPreVote; });
+    std::erase_if(calls_, [](const auto& pending) { return pending.second.is_pre_vote_or_inquiry(); });
     election_deadline_ = now_ + jitter + RandomDuration(jitter);
   }
 }

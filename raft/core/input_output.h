@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "raft/core/config.h"
+#include "raft/core/core_event.h"
 #include "raft/core/membership.h"
 #include "raft/core/messages.h"
-#include "raft/core/node_event.h"
 #include "raft/core/types.h"
 
 namespace raftly {
@@ -209,7 +209,7 @@ struct Output {
   std::optional<LogPosition> load;
   Entries committed;  // the next entries for the state machine to apply, in order
   std::vector<RequestOutcome> outcomes;
-  std::vector<NodeEvent> events;
+  std::vector<CoreEvent> events;
 };
 
 // The state that a node reads from its disk when it starts.

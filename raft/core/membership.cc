@@ -159,12 +159,11 @@ bool RaftCore::MayHaveBeenRemoved() const {
   return !removed_ && configuration_index() && configurations_.LastMemberAt();
 }
 
-// Asks the peers whether this node is still a member, because a leader does not notify a node that it removes. The
-// question is sent as a pre-vote request, since every vote reply says whether the candidate was removed.
+// Asks the peers whether this node is still a member, because a leader does not notify a node that it removes.
 void RaftCore::AskWhetherRemoved() {
   for (const NodeId& peer : configuration().OtherMembers(config_.self)) {
-    const CallId id = RegisterCall({.kind = CallKind::kPreVote, .peer = peer}).id;
-    Send(Call{id, peer, VoteRequest{.candidate = config_.self, .pre_vote = true}});
+    const CallId id = RegisterCall({.kind = CallKind::kInquiry, .peer = peer}).id;
+    Send(Call{id, peer, Inquiry{.from = config_.self}});
   }
   RestartElectionTimer();
 }

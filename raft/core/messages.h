@@ -59,10 +59,17 @@ struct VoteRequest {
   bool leadership_transfer = false;
   MessageHeader header = {};
 
-  // Whether this request only asks "was I removed from the cluster?". That question is encoded as a pre-vote for term
-  // 0, which is never granted.
-  bool IsInquiry() const { return pre_vote && !term; }
   bool operator==(const VoteRequest&) const = default;
+};
+
+// Asks a peer what it thinks of the sender, without any effect on either. The answer tells whether the address leads to
+// the expected node, and whether the sender was removed or is a clone. A candidate learns the same, so the answer is a
+// VoteReply, without a term or a vote. With MessageHeader::wants_peer_info, it only says who the peer is.
+struct Inquiry {
+  NodeId from;
+  MessageHeader header = {};
+
+  bool operator==(const Inquiry&) const = default;
 };
 
 struct VoteReply {
@@ -297,7 +304,7 @@ struct ForwardReply {
 };
 
 using Request = std::variant<VoteRequest, AppendRequest, InstallSnapshotRequest, ReadIndexRequest, ForwardRequest,
-                             TimeoutNowRequest, FetchEntriesRequest, FetchSnapshotRequest>;
+                             TimeoutNowRequest, FetchEntriesRequest, FetchSnapshotRequest, Inquiry>;
 using Reply = std::variant<VoteReply, AppendReply, InstallSnapshotReply, ReadIndexReply, ForwardReply, TimeoutNowReply,
                            FetchEntriesReply, FetchSnapshotReply>;
 
@@ -310,7 +317,12 @@ inline const NodeId& SenderOf(const Request& request) {
   if (const auto* timeout_now = std::get_if<TimeoutNowRequest>(&request)) return timeout_now->leader;
   if (const auto* entries = std::get_if<FetchEntriesRequest>(&request)) return entries->from;
   if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&request)) return chunk->from;
+  if (const auto* inquiry = std::get_if<Inquiry>(&request)) return inquiry->from;
   return std::get<AppendRequest>(request).leader;
+}
+// Whether a VoteReply answers the request.
+inline bool IsVoteOrInquiry(const Request& request) {
+  return std::holds_alternative<VoteRequest>(request) || std::holds_alternative<Inquiry>(request);
 }
 inline const MessageHeader& HeaderOf(const Request& request) {
   return std::visit([](const auto& any) -> const MessageHeader& { return any.header; }, request);
@@ -325,8 +337,7 @@ enum class Channel {
 inline Channel ChannelOf(const Request& request) {
   if (const auto* append = std::get_if<AppendRequest>(&request))
     return append->entries.empty() && !append->probe ? Channel::kControl : Channel::kData;
-  const bool small = std::holds_alternative<VoteRequest>(request) ||
-                     std::holds_alternative<ReadIndexRequest>(request) ||
+  const bool small = IsVoteOrInquiry(request) || std::holds_alternative<ReadIndexRequest>(request) ||
                      std::holds_alternative<TimeoutNowRequest>(request);
   return small ? Channel::kControl : Channel::kData;
 }

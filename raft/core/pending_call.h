@@ -10,7 +10,9 @@
 namespace raftly {
 
 struct PendingCall {
-  enum class Kind { kPreVote, kVote, kAppend, kChunk, kReadIndex, kTimeoutNow };
+  enum class Kind { kPreVote, kVote, kAppend, kChunk, kReadIndex, kTimeoutNow, kInquiry };
+
+  bool is_pre_vote_or_inquiry() const { return kind == Kind::kPreVote || kind == Kind::kInquiry; }
 
   Kind kind = Kind::kAppend;
   CallId id;

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "raft/core/node_event.h"
+#include "raft/core/core_event.h"
 #include "raft/core/types.h"
 
 namespace raftly {

@@ -1,5 +1,6 @@
 #include "raft/membership/member_table.h"
 
+#include <algorithm>
 #include <iterator>
 
 namespace raftly {
@@ -32,6 +33,33 @@ void MemberTable::ForgetDepartedPeers(const Members& previous) {
     const auto before = previous.nodes.find(report.first);
     return before == previous.nodes.end() || !before->second.incarnation.empty();
   });
+}
+
+LogPosition MemberTable::HeldBy(const NodeId& node, const RaftCore& core) const {
+  const auto member = current_->nodes.find(node);
+  if (member == current_->nodes.end() || member->second.incarnation.empty()) return {};
+  Index stored = node == core.self() ? core.stable() : Index{};
+  if (const auto peer = core.progress().find(node); peer != core.progress().end()) stored = peer->second.match();
+  const Index index = std::min(stored, core.commit());
+  const LogPosition recorded = member->second.held;
+  if (index <= recorded.index || !core.log().HasTermAt(index)) return recorded;
+  return {core.log().TermAt(index), index};
+}
+
+bool MemberTable::DropCommittedAddressChanges(Index commit) {
+  if (address_changes_.empty() || index_ > commit || WithNewAddresses(*current_, address_changes_) != *current_)
+    return false;
+  address_changes_.clear();
+  return true;
+}
+
+std::map<NodeId, std::string> MemberTable::PeerAddresses(const std::map<NodeId, Member>& members,
+                                                         const NodeId& self) const {
+  std::map<NodeId, std::string> addresses;
+  for (const auto& [node, member] : members) {
+    if (node != self) addresses.emplace(node, WithNewAddresses(node, member, address_changes_).peer_address);
+  }
+  return addresses;
 }
 
 const PeerInfo* MemberTable::FindPeerInfo(const NodeId& peer) const {

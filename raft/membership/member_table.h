@@ -7,7 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "raft/core/messages.h"
+#include "raft/core/raft_core.h"
+#include "raft/storage/address_changes.h"
 #include "raft/storage/members.h"
 
 namespace raftly {
@@ -29,6 +30,18 @@ class MemberTable {
   const std::shared_ptr<const Members>& current() const { return current_; }
   Index index() const { return index_; }
 
+  // Returns the last committed entry that a member is known to have stored. Uncommitted entries do not count, because
+  // a later leader may truncate them.
+  LogPosition HeldBy(const NodeId& node, const RaftCore& core) const;
+
+  // The addresses that an operator has given to members that have moved, until the log contains them.
+  const AddressChanges& address_changes() const { return address_changes_; }
+  void SetAddressChanges(AddressChanges changes) { address_changes_ = std::move(changes); }
+  // Forgets the address changes if the committed configuration has none of the old addresses. Returns whether it did.
+  bool DropCommittedAddressChanges(Index commit);
+  // Returns the address at which each of `members`, except `self`, can be reached now.
+  std::map<NodeId, std::string> PeerAddresses(const std::map<NodeId, Member>& members, const NodeId& self) const;
+
   // Returns what the peer has reported about itself, or null if there is no report.
   const PeerInfo* FindPeerInfo(const NodeId& peer) const;
   void SetPeerInfo(const NodeId& peer, PeerInfo info) { peer_info_.insert_or_assign(peer, std::move(info)); }
@@ -44,6 +57,7 @@ class MemberTable {
   std::map<Index, Members> recorded_;
   std::shared_ptr<const Members> current_;
   Index index_;
+  AddressChanges address_changes_;
   std::map<NodeId, PeerInfo> peer_info_;
 };
 

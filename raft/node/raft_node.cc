@@ -1,13 +1,37 @@
 #include "raft/node/raft_node.h"
 
 #include <algorithm>
+#include <atomic>
 #include <future>
 #include <optional>
+#include <random>
 #include <utility>
 #include <variant>
 
-#include "raft/node/raft_node_impl.h"
+#include "absl/strings/str_cat.h"
+#include "raft/core/raft_core.h"
+#include "raft/membership/member_table.h"
+#include "raft/membership/membership_driver.h"
+#include "raft/membership/peer_verifier.h"
+#include "raft/node/forward_queue.h"
+#include "raft/node/forwarding.h"
+#include "raft/node/inbox.h"
+#include "raft/node/incoming_calls.h"
+#include "raft/node/memory_budget.h"
+#include "raft/node/published_status.h"
+#include "raft/node/request_limiter.h"
+#include "raft/node/startup.h"
+#include "raft/repair/integrity.h"
+#include "raft/repair/repair_server.h"
+#include "raft/repair/scrubber.h"
+#include "raft/repair/storage_monitor.h"
+#include "raft/state/applier.h"
+#include "raft/state/disk_writer.h"
 #include "raft/state/errors.h"
+#include "raft/state/log_sizes.h"
+#include "raft/state/pending.h"
+#include "raft/state/snapshot_schedule.h"
+#include "raft/state/snapshots.h"
 
 namespace raftly {
 namespace {
@@ -47,9 +71,400 @@ void SetProcessingTime(Reply& reply, Duration time) {
   if (auto* chunk = std::get_if<InstallSnapshotReply>(&reply)) chunk->processing_time = time;
 }
 
+NodeConfig WithDefaults(NodeConfig config, uint64_t seed) {
+  std::mt19937_64 random(seed);
+  if (config.fresh_ids.incarnation.empty()) {
+    const uint64_t high = random();
+    config.fresh_ids.incarnation = UniqueId(high, random());
+  }
+  // Draw a random id for this run of the node. Use only 52 bits, because JSON readers may round integers above 2^53.
+  if (config.fresh_ids.start == 0) config.fresh_ids.start = 1 + (random() >> 12);
+  if (config.members_may_change) config.core.parse_configuration = DecodeConfiguration;
+  config.core.limits.bytes_per_chunk =
+      std::min<uint64_t>(config.core.limits.bytes_per_chunk, config.snapshots.chunk_bytes);
+  return config;
+}
+
 }  // namespace
 
-// ---- Stopping ------------------------------------------------------------------------------------------------------
+// Connects the parts of a node on its event loop: passes inputs to the classes that decide, and does what they return.
+// Tasks and callbacks hold a shared_ptr or a weak_ptr to this object, so they never use a node that was destroyed.
+class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
+ public:
+  Impl(NodeConfig config, Environment environment, StateMachine& state_machine, NodeObserver& observer);
+
+  absl::Status Start();
+  void Stop(absl::AnyInvocable<void()> stopped);
+  void Abandon();
+  void Propose(std::string command, Time deadline, ProposalCompletion::Callback done, Batching batching, Effect effect,
+               uint32_t features);
+  void Read(Time deadline, ReadCompletion::Callback done, Batching batching);
+  void ChangeMembers(RaftNode::MembersChange change, Time deadline, ProposalCompletion::Callback done) {
+    Enqueue(MembershipChangeRequest{std::move(change), deadline, ProposalCompletion(std::move(done))});
+  }
+  void TransferLeadership(NodeId to, Time deadline, absl::AnyInvocable<void(absl::StatusOr<NodeId>)> done);
+  void IntroduceMembers(std::set<NodeId> members);
+  void EndBatch();
+  void SetTimings(Timings timings) { Enqueue(Input(TimingsChanged{timings})); }
+  void TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done) {
+    Enqueue(TakeSnapshotRequest{std::move(done)});
+  }
+  NodeStatus status() const;
+  void Tail(size_t n, absl::AnyInvocable<void(Entries)> done);
+  WalStats wal_stats() const { return published_.wal_stats(); }
+
+ private:
+  // The following types are requests and replies that wait in inbox_ for the node's event loop. Each type has its own
+  // overload of Handle().
+  struct PeerRequest {
+    Request request;
+    ReplyFn reply;
+  };
+  struct PeerReply {
+    CallId call;
+    NodeId peer;
+    absl::StatusOr<Reply> reply;
+  };
+  struct ProposeRequest {
+    std::string command;
+    Effect effect;
+    Time deadline;
+    ProposalCompletion done;
+    EntryType type = EntryType::kNormal;
+    uint32_t features = 0;
+  };
+  struct ReadRequest {
+    Time deadline;
+    ReadCompletion done;
+  };
+  struct TransferLeadershipRequest {
+    NodeId to;
+    Time deadline;
+    ProposalCompletion done;  // receives the new leader's id in the `by` field of the result
+  };
+  struct LogTailRequest {
+    size_t n;
+    absl::AnyInvocable<void(Entries)> done;
+  };
+  struct TakeSnapshotRequest {
+    absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done;
+  };
+  // The result of forwarding clients' commands to the leader: either the leader's reply or an RPC error.
+  struct ForwardedReply {
+    NodeId leader;
+    Term term;  // this node's term when it forwarded the commands
+    std::vector<RequestId> ids;
+    absl::StatusOr<Reply> reply;
+  };
+  using Item = std::variant<Input, PeerRequest, PeerReply, ProposeRequest, ReadRequest, TransferLeadershipRequest,
+                            LogTailRequest, TakeSnapshotRequest, MembershipChangeRequest, ForwardedReply>;
+
+  // Starting and stopping.
+  absl::Status StartRepair(DirectoryDamage damage);
+  void OnRepaired(absl::StatusOr<DirectoryContents> found);
+  absl::Status StartTransport();
+  absl::Status LoadDirectory(DirectoryContents found);
+  void StartDiskWriter(std::unique_ptr<Wal> log);
+  void StartParticipating();
+  void StartStorageMonitor();
+  void Fail(const absl::Status& why);
+  void Halt(const absl::Status& why);
+  static void Reject(Item item);
+
+  // The event loop.
+  void Enqueue(Item item, Batching batching = Batching::kImmediate);
+  void PostDrain();
+  void Drain();
+  void Handle(Input& input) { StepCore(Now(), std::move(input)); }
+  void StepCore(Time now, Input input);
+  void ProcessOutput();
+  void ReportEvents(std::vector<CoreEvent> events, Time now);
+  template <class Use>
+  void PrepareMessage(Message&& message, Use use);
+  void WriteToDisk(Write write);
+  void SendCall(Call&& call);
+  void Complete(const RequestOutcome& outcome);
+  void Apply(Entries committed, Time now);
+  void ArmTimer();
+  void OnTimer(Time armed_for);
+
+  // Clients.
+  absl::Status CheckCapacity(size_t command_bytes) const;
+  ProposalCompletion::Callback TrackProposal(size_t bytes, ProposalCompletion::Callback done);
+  void Handle(ProposeRequest& item);
+  void ProposeHere(RequestId id, std::string command, Effect effect, uint32_t features);
+  absl::Status CheckUseOfReserve(const std::string& command) const;
+  void Handle(ReadRequest& item);
+  void Handle(TransferLeadershipRequest& item);
+  void GiveUpLeadership();
+  void ProposeForwarded(ForwardRequest request, ReplyFn reply);
+  bool ShouldForward();
+  void ForwardCommands(Time now);
+  void ForwardBatch(ForwardQueue::Batch batch, Time now);
+  void Handle(ForwardedReply& item);
+
+  // Peers.
+  void Handle(PeerRequest& item);
+  void Handle(PeerReply& item);
+  void LearnFromReply(const NodeId& peer, const Reply& reply);
+  void BeginIncarnationAfter(const std::string& known, const std::string& evidence);
+  void LookForLaterIncarnation(const NodeId& peer);
+  void CheckForClone(PeerRequest item);
+  void StopIfClone(const NodeId& peer, const Reply& reply);
+  void AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(std::optional<PeerInfo>)> done);
+  void ProbePeerIdentity(const NodeId& peer);
+  void OnRejectedByPeer(const NodeId& peer, const absl::Status& why);
+  PeerInfo OwnPeerInfo() const { return {identity_.incarnation(), config_.version, identity_.start()}; }
+
+  // Members.
+  const Members& members() const { return *member_table_.current(); }
+  void RecordConfiguration(const Entry& entry);
+  void UpdateMembers();
+  void UpdateVotingRight();
+  void DropCommittedAddressChanges();
+  void UpdateIdentity(const Entries& committed);
+  void OnIdentityLearned(const absl::StatusOr<bool>& learned);
+  void SaveIdentity();
+  void Handle(MembershipChangeRequest& item);
+  void AdvanceMembershipChange();
+  static ProposeRequest RequestFor(MembershipDriver::Proposal proposal, Effect effect, ProposalCompletion done = {});
+
+  // Snapshots.
+  void ReadChunkForPeer(Call call);
+  void StoreChunk(SnapshotChunk chunk);
+  void LoadState(LogPosition at);
+  void Handle(TakeSnapshotRequest& item) { snapshot_schedule_.AddRequest(std::move(item.done)); }
+  void MaybeTakeSnapshot();
+  void RequireSnapshotForPeers();
+  void OnSnapshotTaken(const Snapshots::Info& info);
+  void MaybeFreeDiskSpace();
+  void KeepOnlySnapshot(Index snapshot);
+  void DeleteCompactedFiles(LogCompacted compacted);
+
+  // Corrupt data.
+  CorruptionHandler NewCorruptionHandler();
+  void OnCorruption(const Corruption& corruption);
+  void ServeEntries(const FetchEntriesRequest& request, ReplyFn reply, const Entries* read = nullptr);
+  void ServeSnapshot(const FetchSnapshotRequest& request, ReplyFn reply);
+  void SendSnapshotChunk(const FetchSnapshotRequest& request, SnapshotInfo snapshot, ReplyFn reply);
+
+  // Status.
+  void Handle(LogTailRequest& item);
+  void Publish();
+  void FillStatus(NodeStatus& status) const;
+  void FillPeerStatus(const NodeId& peer, const Progress& progress, PeerStatus& peer_status) const;
+
+  Time Now() const { return environment_.loop.Now(); }
+
+  const NodeConfig config_;
+  const Environment environment_;
+  NodeObserver& observer_;
+  const std::shared_ptr<Applier> applier_;
+  const std::shared_ptr<Snapshots> snapshots_;
+
+  // The following fields may be used on any thread.
+  Inbox<Item> inbox_;
+  PublishedStatus published_;
+  RequestLimiter limiter_{config_.limits};
+  std::atomic<bool> repairing_{false};
+
+  // After startup, the following fields are used only on the node's event loop.
+  NodeIdentity identity_;
+  MemberTable member_table_{config_.first_members};
+  PeerVerifier verifier_;
+  MembershipDriver membership_;
+  Integrity integrity_{config_.repair_timeout};
+  RepairServer repair_server_{config_.core.protections, member_table_};
+  const std::shared_ptr<Startup> startup_;
+  std::optional<RaftCore> core_;
+  std::shared_ptr<DiskWriter> disk_;
+  std::shared_ptr<Scrubber> scrubber_;
+  std::shared_ptr<StorageMonitor> storage_monitor_;
+  PendingRequests pending_;
+  ForwardQueue forward_queue_;
+  IncomingCalls incoming_;
+  LogSizes log_sizes_;
+  MemoryBudget memory_budget_{config_.core.self, config_.limits.memory_bytes};
+  SnapshotSchedule snapshot_schedule_{config_.snapshots};
+  // The index of the snapshot that was newest when the disk ran out of space. As long as it remains the newest, the
+  // node saves space by keeping no older snapshot as a fallback.
+  Index sole_snapshot_;
+  Time started_at_;
+  bool files_may_vanish_ = false;  // false if the file system is simulated; see FileSystem::Stat
+  Time armed_for_ = kNever;        // when the earliest pending timer fires
+  bool halted_ = false;
+};
+
+// ---- Starting and stopping ------------------------------------------------------------------------------------------
+
+RaftNode::Impl::Impl(NodeConfig config, Environment environment, StateMachine& state_machine, NodeObserver& observer)
+    : config_(WithDefaults(std::move(config), environment.seed)),
+      environment_(environment),
+      observer_(observer),
+      applier_(std::make_shared<Applier>(environment, state_machine, observer)),
+      snapshots_(std::make_shared<Snapshots>(environment, state_machine, applier_, config_.data_dir, config_.snapshots,
+                                             config_.core.protections, observer)),
+      identity_(environment.files, config_.data_dir, config_.core.self, config_.fresh_ids, config_.core.features),
+      verifier_({.protections = config_.core.protections,
+                 .members_may_change = config_.members_may_change,
+                 .trusts_first_leader = config_.core.joins && !config_.needs_introduction,
+                 .call_timeout = config_.call_timeout},
+                identity_, member_table_),
+      membership_({.protections = config_.core.protections,
+                   .features = config_.core.features,
+                   .members_may_change = config_.members_may_change,
+                   .new_admission_key = config_.new_admission_key,
+                   .call_timeout = config_.call_timeout,
+                   .record_progress_every = config_.record_progress_every},
+                  identity_, member_table_),
+      startup_(std::make_shared<Startup>(config_, environment, identity_, member_table_, snapshots_, observer)) {
+  if (!config_.core.protections.new_directory_cannot_vote) identity_.IgnoreIncarnations();
+}
+
+absl::Status RaftNode::Impl::Start() {
+  started_at_ = Now();
+  files_may_vanish_ = !absl::IsUnimplemented(environment_.files.Stat(config_.data_dir).status());
+  snapshots_->SetCorruptionHandler(NewCorruptionHandler());
+  absl::StatusOr<DirectoryContents> found = startup_->ReadDirectory();
+  if (!found.ok()) return found.status();
+  absl::StatusOr<AddressChanges> moved = ReadAddressChanges(environment_.files, config_.data_dir);
+  if (!moved.ok()) return moved.status();
+  member_table_.SetAddressChanges(*std::move(moved));
+  if (found->damage) return StartRepair(*std::move(found->damage));
+  if (absl::Status status = LoadDirectory(*std::move(found)); !status.ok()) return status;
+  if (absl::Status started = StartTransport(); !started.ok()) {
+    for (Item& item : inbox_.Close()) Reject(std::move(item));
+    return started;
+  }
+  environment_.loop.Post([self = shared_from_this()] { self->StartParticipating(); });
+  return absl::OkStatus();
+}
+
+absl::Status RaftNode::Impl::StartRepair(DirectoryDamage damage) {
+  if (config_.core.peers.empty() && damage.CountOtherMembers(config_.core.self) == 0) return damage.what;
+  repairing_ = true;
+  // Tell the application which members the damaged data directory lists, without waiting for the repair. Otherwise it
+  // would meanwhile trust the peers from the startup settings, which may include removed nodes.
+  const Members in_log =
+      WithNewAddresses(BuildMembers(damage.configuration, damage.members), member_table_.address_changes());
+  if (!in_log.nodes.empty()) observer_.OnMembersChanged(in_log);
+  published_.Update(Now(), std::nullopt, [&](NodeStatus& status) {
+    status.id = config_.core.self;
+    status.members = std::make_shared<const Members>(in_log);
+    status.cluster_id = identity_.cluster_id();
+    status.incarnation = identity_.incarnation();
+    status.timings = config_.core.timings;
+  });
+  if (absl::Status started = StartTransport(); !started.ok()) return started;
+  environment_.loop.Post([self = shared_from_this(), damage = std::move(damage)]() mutable {
+    self->startup_->RepairFromPeers(std::move(damage), [weak = self->weak_from_this()](auto found) {
+      if (const auto node = weak.lock()) node->OnRepaired(std::move(found));
+    });
+  });
+  return absl::OkStatus();
+}
+
+void RaftNode::Impl::OnRepaired(absl::StatusOr<DirectoryContents> found) {
+  const absl::Status loaded = found.ok() ? LoadDirectory(*std::move(found)) : found.status();
+  if (!loaded.ok()) return Fail(loaded);
+  repairing_ = false;
+  StartParticipating();
+}
+
+absl::Status RaftNode::Impl::StartTransport() {
+  environment_.transport.OnPeerFailureSuspected([self = weak_from_this()](const NodeId& peer) {
+    if (auto node = self.lock()) node->Enqueue(Input(PeerFailureSuspected{peer}));
+  });
+  return environment_.transport.Start([self = weak_from_this()](Request&& request, ReplyFn&& reply) {
+    const auto node = self.lock();
+    if (node == nullptr) return;
+    PeerRequest item{std::move(request), std::move(reply)};
+    if (!node->repairing_) return node->Enqueue(std::move(item));
+    node->environment_.loop.Post(
+        [node, item = std::move(item)]() mutable { node->startup_->Serve(item.request, std::move(item.reply)); });
+  });
+}
+
+absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
+  Wal::OpenResult& opened = *found.opened;
+  log_sizes_.Append(opened.entries);
+  RecoveredState recovered{.hard_state = opened.hard_state, .base = opened.base, .entries = std::move(opened.entries)};
+  if (found.snapshot) {
+    const Snapshots::Info& snapshot = *found.snapshot;
+    // Reset the log if it does not match the snapshot. This happens after a crash during a snapshot's installation.
+    if (recovered.StartFromSnapshot(snapshot.last_included, snapshot.size)) {
+      if (absl::Status status = opened.log->ResetTo(snapshot.last_included); !status.ok()) return status;
+    }
+    recovered.configuration = DecodeConfiguration({.type = EntryType::kConfig, .data = Bytes(snapshot.configuration)});
+    const absl::StatusOr<bool> learned = identity_.OnSnapshot(snapshot.last_included.index, snapshot.configuration);
+    if (!learned.ok()) return learned.status();
+    // If the node has just learned its cluster id from the snapshot, save the id. A failed write is harmless, because
+    // after a restart the node finds the id in the snapshot again.
+    if (*learned) WriteIdentity(environment_.files, config_.data_dir, identity_.identity()).IgnoreError();
+    log_sizes_.OnSnapshot(snapshot.last_included.index);
+  }
+  opened.base = recovered.base;
+  opened.entries = std::move(recovered.entries);
+  if (startup_->truncation()) observer_.OnEvent(RaftEvent{Now(), *startup_->truncation()});
+  if (!identity_.file_damage().ok()) observer_.OnEvent(IdentityRebuilt{identity_.file_damage()});
+  observer_.OnRecovered(opened, Now() - started_at_);
+  if (found.snapshot) observer_.OnEvent(StateLoaded{found.snapshot->last_included});
+  recovered.entries = std::move(opened.entries);
+  for (const Entry& entry : recovered.entries) RecordConfiguration(entry);
+  core_.emplace(config_.core, std::move(recovered), environment_.seed, Now());
+  StartDiskWriter(std::move(opened.log));
+  if (found.snapshot) member_table_.Record(found.snapshot->last_included.index, found.snapshot->configuration);
+  UpdateMembers();
+  observer_.OnInputsHandled(*core_);
+  Publish();
+  published_.SetLog(disk_);
+  inbox_.Open();
+  return absl::OkStatus();
+}
+
+void RaftNode::Impl::StartDiskWriter(std::unique_ptr<Wal> log) {
+  disk_ = std::make_shared<DiskWriter>(
+      environment_, std::move(log), config_.space_retry, observer_,
+      DiskWriter::Callbacks{
+          .done = [this](WriteId id) { Enqueue(Input(WriteDone{id})); },
+          .space =
+              [this](DiskSpace space) {
+                if (space == DiskSpace::kAvailable) snapshots_->RestoreReserve();
+                Enqueue(Input(SpaceChanged{space}));
+              },
+          .read = [this](LogReadDone read) { Enqueue(Input(std::move(read))); },
+          .corrupt = NewCorruptionHandler(),
+          .failed =
+              [this](const absl::Status& why) {
+                if (IsStorageLost(why)) published_.ShowStorageError(std::string(why.message()));
+                environment_.loop.Post([self = shared_from_this(), why] { self->Halt(why); });
+              },
+      });
+}
+
+void RaftNode::Impl::StartParticipating() {
+  if (startup_->repaired()) observer_.OnEvent(RepairEvent{.what = RepairEvent::Phase::kDone});
+  if (!halted_ && config_.scrub_interval > Duration(0) && config_.core.protections.scrubbing) {
+    scrubber_ = std::make_shared<Scrubber>(environment_, config_.scrub_interval, disk_, snapshots_, observer_);
+    scrubber_->Start();
+  }
+  StartStorageMonitor();
+  for (const NodeId& peer : core_->configuration().OtherMembers(config_.core.self)) ProbePeerIdentity(peer);
+  ProcessOutput();
+}
+
+void RaftNode::Impl::StartStorageMonitor() {
+  if (halted_ || !files_may_vanish_) return;
+  const auto save_identity = [&loop = environment_.loop, weak = weak_from_this()] {
+    loop.Post([weak] {
+      if (const auto self = weak.lock(); self != nullptr && !self->halted_) self->SaveIdentity();
+    });
+  };
+  storage_monitor_ =
+      std::make_shared<StorageMonitor>(environment_, config_.data_dir, identity_.identity(), disk_, snapshots_,
+                                       StorageMonitor::Callbacks{NewCorruptionHandler(), save_identity});
+  storage_monitor_->Start();
+}
 
 void RaftNode::Impl::Stop(absl::AnyInvocable<void()> stopped) {
   environment_.transport.Stop();
@@ -66,16 +481,21 @@ void RaftNode::Impl::Stop(absl::AnyInvocable<void()> stopped) {
   });
 }
 
+void RaftNode::Impl::Fail(const absl::Status& why) {
+  observer_.OnEvent(FatalError{why});
+  Halt(why);
+}
+
 // Stops taking part in the cluster: makes no more decisions, sends no more replies, and fails all open requests.
 void RaftNode::Impl::Halt(const absl::Status& why) {
   if (std::exchange(halted_, true)) return;
-  if (repair_ != nullptr) repair_->Stop();
+  startup_->Stop();
   if (scrubber_ != nullptr) std::exchange(scrubber_, nullptr)->Stop();
   storage_monitor_.reset();
   snapshots_->Stop();
   std::vector<Item> unhandled = inbox_.Close();
   pending_.FailAll(absl::UnavailableError(why.message()));
-  for (MembershipChangeRequest& change : std::exchange(waiting_changes_, {})) change.done(StoppingError());
+  for (MembershipChangeRequest& change : membership_.TakeWaiting()) change.done(StoppingError());
   incoming_.FailAll(StoppingError());
   for (auto& done : snapshot_schedule_.TakeRequests()) done(StoppingError());
   for (Item& item : unhandled) Reject(std::move(item));
@@ -97,7 +517,7 @@ void RaftNode::Impl::Reject(Item item) {
   if (auto* snapshot = std::get_if<TakeSnapshotRequest>(&item)) snapshot->done(StoppingError());
 }
 
-// ---- Inputs --------------------------------------------------------------------------------------------------------
+// ---- The event loop -------------------------------------------------------------------------------------------------
 
 void RaftNode::Impl::Enqueue(Item item, Batching batching) {
   const auto result = inbox_.Push(item, batching);
@@ -128,86 +548,81 @@ void RaftNode::Impl::Drain() {
 }
 
 void RaftNode::Impl::StepCore(Time now, Input input) {
-  if (observer_ != nullptr) observer_->OnInput(now, input, *core_);
+  observer_.OnInput(now, input, *core_);
   core_->Step(now, std::move(input));
 }
 
-void RaftNode::Impl::Handle(PeerRequest& item) {
-  const NodeId& from = SenderOf(item.request);
-  const MessageHeader& header = HeaderOf(item.request);
-  if (const auto error = identity_.CheckHeader(from, header, members().nodes)) {
-    if (observer_ != nullptr) observer_->OnMisdirected(from, *error);
-    published_.ShowError(environment_.loop.Now(), *error);
-    return item.reply(PeerRejectedError(*error));
+// Does what the core has decided: sends messages, writes to disk, applies entries and completes requests.
+void RaftNode::Impl::ProcessOutput() {
+  const Time now = Now();
+  if (halted_) return;
+  if (absl::Status status = integrity_.CheckStateCanBeReplaced(*core_, now); !status.ok()) return Fail(status);
+  if (!core_->may_vote()) UpdateVotingRight();
+  if (!forward_queue_.empty()) ForwardCommands(now);
+  for (MembershipChangeRequest& change : membership_.TakeWaiting()) Handle(change);
+  observer_.OnInputsHandled(*core_);
+  Output output = core_->TakeOutput(applier_->has_room());
+  observer_.OnOutput(output, *core_);
+  // Update the members before sending messages, because a message may be for a new member.
+  const bool members_changed = std::any_of(output.events.begin(), output.events.end(), [](const CoreEvent& event) {
+    return std::holds_alternative<ConfigurationChanged>(event);
+  });
+  if (members_changed && output.write) {
+    for (const Entry& entry : output.write->entries) RecordConfiguration(entry);
   }
-  const Time now = environment_.loop.Now();
-  const bool proven = admission_.IsProvenMember(item.request, members(), member_table_.index() <= core_->commit());
-  if (core_->Accepts(item.request, proven, now)) {
-    if (const auto evidence = RecognizeOldCopy(from, header)) return item.reply(PeerRejectedError(*evidence));
-    if (const auto* vote = std::get_if<VoteRequest>(&item.request)) {
-      if (header.wants_peer_info) return item.reply(Reply(VoteReply{.peer_info = OwnPeerInfo()}));
-      if (MayBeClone(*vote)) return CheckForClone(std::move(item));
+  if (members_changed) UpdateMembers();
+  for (Message& message : output.send) PrepareMessage(std::move(message), [](auto send) { send(); });
+  if (output.write) WriteToDisk(std::move(*output.write));
+  for (LogReadRequest& log_read : output.reads) disk_->Read(std::move(log_read));
+  for (SnapshotChunk& chunk : output.chunks) StoreChunk(std::move(chunk));
+  if (output.compacted) DeleteCompactedFiles(*std::move(output.compacted));
+  ReportEvents(std::move(output.events), now);
+  integrity_.ForgetFormerPeers(*core_);
+  // Publish the status first, so that a client never sees a status that is older than the result it has received.
+  Publish();
+  for (const RequestOutcome& outcome : output.outcomes) Complete(outcome);
+  // Update the state machine before completing client reads below, so that they do not see stale state.
+  if (output.load) LoadState(*output.load);
+  UpdateIdentity(output.committed);
+  if (halted_) return;
+  Apply(std::move(output.committed), now);
+  while (auto read = pending_.TakeReadUpTo(core_->applying_index())) {
+    if (integrity_.state_corrupt()) {
+      read->done(CorruptStateError());
+    } else {
+      applier_->CompleteAfter(read->index, std::move(read->done));
     }
-    if (auto* forward = std::get_if<ForwardRequest>(&item.request))
-      return ProposeForwarded(std::move(*forward), std::move(item.reply));
-    if (const auto* entries = std::get_if<FetchEntriesRequest>(&item.request))
-      return ServeEntries(*entries, std::move(item.reply));
-    if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&item.request))
-      return ServeFetchSnapshot(*chunk, std::move(item.reply));
-  } else if (members().nodes.empty()) {
-    // A leader often contacts a joining node before that node has the answer to its join request. This is no error.
-    return item.reply(absl::UnavailableError("this node is still waiting for the answer to its join request"));
   }
-  // Pass any request that was not handled above to the Raft core. The core also rejects requests from non-members.
-  const CallId call =
-      incoming_.Add({std::move(item.reply), header.wants_peer_info, now, members().nodes.contains(from)});
-  StepCore(now, RequestReceived{call, std::move(item.request), proven});
+  pending_.Expire(now);
+  observer_.OnStep(now, *core_);
+  if (auto id = membership_.NextClusterId(*core_, now)) Enqueue(RequestFor(*std::move(id), Effect::kGrowsState));
+  if (auto features = membership_.NextFeatures(*core_, now))
+    Enqueue(RequestFor(*std::move(features), Effect::kGrowsState));
+  AdvanceMembershipChange();
+  MaybeFreeDiskSpace();
+  DropCommittedAddressChanges();
+  MaybeTakeSnapshot();
+  ArmTimer();
+  if (core_->HasCommittedEntries()) applier_->NotifyWhenBatchApplied([self = shared_from_this()] { self->Drain(); });
 }
 
-void RaftNode::Impl::Handle(PeerReply& item) {
-  StopIfClone(item.peer, item.reply);
-  UpdatePeerInfo(item.peer, item.reply);
-  if (item.reply.ok()) CompareStates(item.peer, *item.reply);
-  const Time now = environment_.loop.Now();
-  if (item.reply.ok()) return StepCore(now, CallDone{item.call, *std::move(item.reply)});
-  const absl::Status& status = item.reply.status();
-  if (observer_ != nullptr) observer_->OnCallFailed(item.peer, status);
-  if (IsPeerRejected(status)) published_.ShowError(now, std::string(status.message()));
-  StepCore(now, CallDone{item.call, std::nullopt, IsPeerRejected(status)});
-}
-
-void RaftNode::Impl::Handle(ProposeRequest& item) {
-  const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
-  if (item.type == EntryType::kNormal && (core_->transferring_leadership() || ShouldForward())) {
-    forward_queue_.Push({id, std::move(item.command), item.effect, item.deadline, item.features});
-    return;
+void RaftNode::Impl::ReportEvents(std::vector<CoreEvent> events, Time now) {
+  for (CoreEvent& event : events) {
+    // Forget what the peers have reported about themselves. It may be outdated by the time this node leads again.
+    if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
+    // After an aborted snapshot transfer, take a new snapshot soon, in case our current snapshot file is unreadable.
+    const auto* transfer = std::get_if<SnapshotTransferEvent>(&event);
+    if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kAborted) snapshot_schedule_.Expedite();
+    observer_.OnEvent(RaftEvent{now, std::move(event)});
   }
-  if (item.type == EntryType::kNormal) return ProposeHere(id, std::move(item.command), item.effect, item.features);
-  StepCore(environment_.loop.Now(),
-           Proposed{id, std::move(item.command), item.effect == Effect::kShrinksState, item.type});
 }
-
-void RaftNode::Impl::Handle(ReadRequest& item) {
-  if (state_corrupt_) return item.done(CorruptStateError());
-  StepCore(environment_.loop.Now(),
-           ReadRequested{pending_.AddRead(item.deadline, std::move(item.done)), config_.forward});
-}
-
-void RaftNode::Impl::Handle(LogTailRequest& item) {
-  const Log& log = core_->log();
-  const Index last = log.last().index;
-  item.done(log.From(std::max(log.first_in_memory(), last.value > item.n ? last - item.n + 1 : Index{1})));
-}
-
-// ---- Output of the core --------------------------------------------------------------------------------------------
 
 // Builds a function that sends `message`, and passes that function to the callback `use`. The function may be run later
 // and on any thread, for example on the disk thread right after a write.
 template <class Use>
 void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   if (auto* call = std::get_if<Call>(&message)) {
-    MessageHeader header = HeaderFor(call->to);
-    if (NeedsAdmissionKeys(*call)) header.admission_keys = members().admission_keys;
+    MessageHeader header = verifier_.HeaderOfCall(*call, *core_);
     std::visit([&](auto& request) { request.header = std::move(header); }, call->request);
     return use([self = shared_from_this(), call = std::move(*call)]() mutable { self->SendCall(std::move(call)); });
   }
@@ -237,60 +652,6 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   });
 }
 
-void RaftNode::Impl::ProcessOutput() {
-  const Time now = environment_.loop.Now();
-  if (!halted_) CheckStateReplacement(now);
-  if (halted_) return;
-  if (!core_->may_vote()) UpdateVotingRight();
-  if (!forward_queue_.empty()) ForwardCommands(now);
-  ResumeWaitingChanges();
-  if (observer_ != nullptr) observer_->OnInputsHandled(*core_);
-  Output output = core_->TakeOutput(applier_->has_room());
-  if (observer_ != nullptr) observer_->OnOutput(output, *core_);
-  // Update the members before sending messages, because a message may be for a new member.
-  const bool members_changed = std::any_of(output.events.begin(), output.events.end(), [](const NodeEvent& event) {
-    return std::holds_alternative<ConfigurationChanged>(event);
-  });
-  if (members_changed && output.write) {
-    for (const Entry& entry : output.write->entries) RecordConfiguration(entry);
-  }
-  if (members_changed) UpdateMembers();
-  for (Message& message : output.send) PrepareMessage(std::move(message), [](auto send) { send(); });
-  if (output.write) WriteToDisk(std::move(*output.write));
-  for (LogReadRequest& log_read : output.reads) disk_->Read(std::move(log_read));
-  for (SnapshotChunk& chunk : output.chunks) StoreChunk(std::move(chunk));
-  if (output.compacted) DeleteCompactedFiles(*std::move(output.compacted));
-  for (const NodeEvent& event : output.events) {
-    if (observer_ != nullptr) observer_->OnEvent(now, event);
-    // Forget what the peers have reported about themselves. It may be outdated by the time this node leads again.
-    if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
-    // After an aborted snapshot transfer, take a new snapshot soon, in case our current snapshot file is unreadable.
-    const auto* transfer = std::get_if<SnapshotTransferEvent>(&event);
-    if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kAborted) snapshot_schedule_.Expedite();
-  }
-  std::erase_if(state_differs_from_, [this](const NodeId& peer) { return !core_->progress().contains(peer); });
-  // Publish the status first, so that a client never sees a status that is older than the result it has received.
-  Publish();
-  for (const RequestOutcome& outcome : output.outcomes) Complete(outcome);
-  // Update the state machine before completing client reads below, so that they do not see stale state.
-  if (output.load) LoadState(*output.load);
-  UpdateIdentity(output.committed);
-  if (halted_) return;
-  Apply(std::move(output.committed), now);
-  while (auto read = pending_.TakeReadUpTo(core_->applying_index()))
-    state_corrupt_ ? read->done(CorruptStateError()) : applier_->CompleteAfter(read->index, std::move(read->done));
-  pending_.Expire(now);
-  if (observer_ != nullptr) observer_->OnStep(now, *core_);
-  ProposeClusterId();
-  ProposeClusterFeatures();
-  AdvanceMembershipChange();
-  MaybeFreeDiskSpace();
-  DropCommittedAddressChanges();
-  MaybeTakeSnapshot();
-  ArmTimer();
-  if (core_->HasCommittedEntries()) applier_->NotifyWhenBatchApplied([self = shared_from_this()] { self->Drain(); });
-}
-
 void RaftNode::Impl::WriteToDisk(Write write) {
   log_sizes_.Append(write.entries);
   std::vector<Task> on_durable;
@@ -310,11 +671,6 @@ void RaftNode::Impl::SendCall(Call&& call) {
                               });
 }
 
-void RaftNode::Impl::Apply(Entries committed, Time now) {
-  if (committed.empty()) return;
-  applier_->Apply(pending_.Commit(std::move(committed), config_.core.protections.match_proposal_term), now);
-}
-
 void RaftNode::Impl::Complete(const RequestOutcome& outcome) {
   if (const auto* accepted = std::get_if<ProposalAppended>(&outcome)) {
     pending_.Accept(accepted->id, accepted->at);
@@ -327,12 +683,14 @@ void RaftNode::Impl::Complete(const RequestOutcome& outcome) {
   }
 }
 
-// ---- Timers --------------------------------------------------------------------------------------------------------
+void RaftNode::Impl::Apply(Entries committed, Time now) {
+  if (committed.empty()) return;
+  applier_->Apply(pending_.Commit(std::move(committed), config_.core.protections.match_proposal_term), now);
+}
 
 // Sets a timer for the next deadline, unless a timer for an earlier time is already set.
 void RaftNode::Impl::ArmTimer() {
-  Time next = std::min(core_->next_deadline(), pending_.next_deadline());
-  for (const MembershipChangeRequest& change : waiting_changes_) next = std::min(next, change.deadline);
+  const Time next = std::min({core_->next_deadline(), pending_.next_deadline(), membership_.next_deadline()});
   if (next >= armed_for_) return;
   armed_for_ = next;
   environment_.loop.PostAt(next, [self = shared_from_this(), next] { self->OnTimer(next); });
@@ -341,20 +699,676 @@ void RaftNode::Impl::ArmTimer() {
 void RaftNode::Impl::OnTimer(Time armed_for) {
   if (halted_ || armed_for != armed_for_) return;
   armed_for_ = kNever;
-  const Time now = environment_.loop.Now();
+  const Time now = Now();
   if (now >= core_->next_deadline()) StepCore(now, TimePassed{});
   Drain();
 }
 
-// ---- Status --------------------------------------------------------------------------------------------------------
+// ---- Clients --------------------------------------------------------------------------------------------------------
+
+void RaftNode::Impl::Propose(std::string command, Time deadline, ProposalCompletion::Callback done, Batching batching,
+                             Effect effect, uint32_t features) {
+  const size_t bytes = command.size();
+  ProposalCompletion completion(TrackProposal(bytes, std::move(done)));
+  if (absl::Status status = CheckCapacity(bytes); !status.ok()) return completion(std::move(status));
+  Enqueue(ProposeRequest{.command = std::move(command),
+                         .effect = effect,
+                         .deadline = deadline,
+                         .done = std::move(completion),
+                         .features = features},
+          batching);
+}
+
+// Checks whether the node can accept a new proposal. Fails if the command is too large, the backlog of proposals is
+// full, or the node is being repaired. Call TrackProposal() first, so that the backlog includes the new proposal.
+absl::Status RaftNode::Impl::CheckCapacity(size_t command_bytes) const {
+  return repairing_ ? RepairingError() : limiter_.CheckProposal(command_bytes);
+}
+
+// Counts a proposal as pending, so that NodeLimits can be enforced. Returns a wrapper around `done` that stops counting
+// the proposal when it completes.
+ProposalCompletion::Callback RaftNode::Impl::TrackProposal(size_t bytes, ProposalCompletion::Callback done) {
+  limiter_.AddProposal(bytes);
+  return [self = shared_from_this(), bytes, begin = Now(),
+          done = std::move(done)](absl::StatusOr<Applied> applied) mutable {
+    self->limiter_.RemoveProposal(bytes);
+    self->observer_.OnEvent(ProposalCompleted{applied.status(), self->Now() - begin});
+    done(std::move(applied));
+  };
+}
+
+void RaftNode::Impl::Handle(ProposeRequest& item) {
+  const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
+  if (item.type == EntryType::kNormal && (core_->transferring_leadership() || ShouldForward())) {
+    forward_queue_.Push({id, std::move(item.command), item.effect, item.deadline, item.features});
+    return;
+  }
+  if (item.type == EntryType::kNormal) return ProposeHere(id, std::move(item.command), item.effect, item.features);
+  StepCore(Now(), Proposed{id, std::move(item.command), item.effect == Effect::kShrinksState, item.type});
+}
+
+void RaftNode::Impl::ProposeHere(RequestId id, std::string command, Effect effect, uint32_t features) {
+  // The snapshot that replaces a lost file may need the space that a deletion frees.
+  if (core_->role() == Role::kLeader && integrity_.WaitsForLostFile(*core_) &&
+      !(effect == Effect::kShrinksState && applier_->FreesSpace(command))) {
+    // The first transfer may have failed, or this node may have been elected again.
+    GiveUpLeadership();
+    return pending_.Complete(id, FileLostError());
+  }
+  if (core_->role() == Role::kLeader && features != 0) {
+    if (absl::Status status = membership_.CheckFeatures(features, *core_, Now()); !status.ok())
+      return pending_.Complete(id, std::move(status));
+  }
+  if (core_->role() == Role::kLeader && effect == Effect::kGrowsState) {
+    // Check that the new command fits in memory, together with all commands that are not applied yet. Take their size
+    // from the log, because not all of them have an open client request here. For example, a request may have timed
+    // out, or an earlier leader may have received it.
+    const size_t unapplied = std::max<size_t>(core_->uncommitted_bytes(), log_sizes_.BytesAfter(applier_->applied()));
+    const size_t pending = std::max(limiter_.proposal_bytes(), unapplied + command.size());
+    absl::Status fits = memory_budget_.Check(core_->configuration(), applier_->memory_bytes(), command.size(), pending);
+    if (!fits.ok()) return pending_.Complete(id, std::move(fits));
+  }
+  if (core_->role() == Role::kLeader && effect == Effect::kShrinksState) {
+    if (absl::Status status = CheckUseOfReserve(command); !status.ok()) return pending_.Complete(id, std::move(status));
+  }
+  StepCore(Now(), Proposed{id, std::move(command), effect == Effect::kShrinksState});
+}
+
+// Keeps the reserved disk space for commands that really delete something. Their number is limited by the size of the
+// state, whereas a command that deletes nothing can be repeated forever.
+absl::Status RaftNode::Impl::CheckUseOfReserve(const std::string& command) const {
+  if (core_->LeadsWithSpace(DiskSpace::kAvailable) || !core_->LeadsWithSpace(DiskSpace::kReserve))
+    return absl::OkStatus();  // the core accepts all commands, or none
+  // Until a new leader has applied an entry of its own term, its state may lack the data that the command deletes.
+  const Index applied = applier_->applied();
+  if (!core_->log().HasTermAt(applied) || core_->log().TermAt(applied) != core_->term())
+    return absl::AbortedError("the leader has not processed its whole log yet; try again");
+  if (applier_->FreesSpace(command)) return absl::OkStatus();
+  return DiskFullError("the disk is full, and this request would delete nothing");
+}
+
+void RaftNode::Impl::Read(Time deadline, ReadCompletion::Callback done, Batching batching) {
+  ReadCompletion completion([self = shared_from_this(), done = std::move(done)](absl::Status status) mutable {
+    self->limiter_.RemoveRead();
+    done(std::move(status));
+  });
+  limiter_.AddRead();
+  if (repairing_) return completion(RepairingError());
+  if (absl::Status status = limiter_.CheckRead(); !status.ok()) return completion(std::move(status));
+  Enqueue(ReadRequest{deadline, std::move(completion)}, batching);
+}
+
+void RaftNode::Impl::Handle(ReadRequest& item) {
+  if (integrity_.state_corrupt()) return item.done(CorruptStateError());
+  StepCore(Now(), ReadRequested{pending_.AddRead(item.deadline, std::move(item.done)), config_.forward});
+}
+
+void RaftNode::Impl::TransferLeadership(NodeId to, Time deadline,
+                                        absl::AnyInvocable<void(absl::StatusOr<NodeId>)> done) {
+  ProposalCompletion completion([done = std::move(done)](absl::StatusOr<Applied> result) mutable {
+    result.ok() ? done(std::move(result->by)) : done(result.status());
+  });
+  Enqueue(TransferLeadershipRequest{std::move(to), deadline, std::move(completion)});
+}
+
+void RaftNode::Impl::Handle(TransferLeadershipRequest& item) {
+  const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
+  StepCore(Now(), TransferRequested{id, std::move(item.to)});
+}
+
+void RaftNode::Impl::GiveUpLeadership() {
+  TransferLeadership({}, Now() + config_.call_timeout, [](const absl::StatusOr<NodeId>&) {});
+}
+
+void RaftNode::Impl::ProposeForwarded(ForwardRequest request, ReplyFn reply) {
+  if (!core_->configuration().IsMember(request.from)) {
+    return reply(PeerRejectedError(absl::StrCat(config_.core.self, " rejects commands from ", request.from,
+                                                ", which is not a member of its cluster")));
+  }
+  if (request.commands.empty()) return reply(Reply(ForwardReply{.term = core_->term(), .results = {}}));
+  const Time now = Now();
+  const Time deadline = now + std::max(request.timeout, Duration::zero());
+  auto batch = std::make_shared<ForwardedCommands>(core_->term(), request.commands.size(), std::move(reply));
+  for (size_t i = 0; i < request.commands.size(); ++i) {
+    ForwardRequest::Command& command = request.commands[i];
+    const size_t bytes = command.data.size();
+    ProposalCompletion done(TrackProposal(
+        bytes, [batch, i](absl::StatusOr<Applied> applied) mutable { batch->Complete(i, std::move(applied)); }));
+    absl::Status rejected = CheckCapacity(bytes);
+    if (!rejected.ok()) {
+      done(std::move(rejected));
+      continue;
+    }
+    const RequestId id = pending_.AddProposal(deadline, std::move(done));
+    const Effect effect = command.frees_space ? Effect::kShrinksState : Effect::kGrowsState;
+    if (core_->transferring_leadership()) {
+      forward_queue_.Push({id, std::move(command.data), effect, deadline, command.features});
+    } else {
+      ProposeHere(id, std::move(command.data), effect, command.features);
+    }
+  }
+}
+
+bool RaftNode::Impl::ShouldForward() {
+  return config_.forward && core_->role() == Role::kFollower && !core_->leader().empty();
+}
+
+void RaftNode::Impl::ForwardCommands(Time now) {
+  for (const RequestId id : forward_queue_.TakeExpired(now))
+    pending_.Complete(id, absl::AbortedError("not sent to the leader in time"));
+  if (core_->transferring_leadership()) return;  // wait until the next leader is known
+  if (ShouldForward()) {
+    while (auto batch = forward_queue_.TakeBatch(core_->term())) ForwardBatch(*std::move(batch), now);
+    return;
+  }
+  // Forwarding is disabled, or there is no other leader to forward to. Propose the queued commands on this node, which
+  // rejects them unless it is the leader.
+  for (ForwardQueue::Command& command : forward_queue_.TakeAll())
+    ProposeHere(command.id, std::move(command.data), command.effect, command.features);
+}
+
+void RaftNode::Impl::ForwardBatch(ForwardQueue::Batch batch, Time now) {
+  const Duration timeout = batch.latest_deadline - now;
+  ForwardRequest request{.from = config_.core.self,
+                         .commands = std::move(batch.commands),
+                         .timeout = timeout,
+                         .header = verifier_.HeaderFor(core_->leader(), *core_)};
+  environment_.transport.Call(core_->leader(), std::move(request), timeout,
+                              [self = shared_from_this(), leader = core_->leader(), term = core_->term(),
+                               ids = std::move(batch.ids)](absl::StatusOr<Reply> reply) mutable {
+                                self->Enqueue(ForwardedReply{leader, term, std::move(ids), std::move(reply)});
+                              });
+}
+
+void RaftNode::Impl::Handle(ForwardedReply& item) {
+  forward_queue_.OnBatchDone(item.term);
+  absl::Status error = item.reply.status();
+  auto* const answer = item.reply.ok() ? std::get_if<ForwardReply>(&*item.reply) : nullptr;
+  if (answer != nullptr && answer->results.size() == item.ids.size()) {
+    for (size_t i = 0; i < item.ids.size(); ++i) {
+      pending_.Complete(item.ids[i], AppliedBy(item.leader, std::move(answer->results[i])));
+    }
+    return;
+  }
+  if (error.ok()) error = absl::InternalError("the leader sent an invalid reply");
+  observer_.OnEvent(CallFailed{item.leader, error});
+  for (const RequestId id : item.ids) pending_.Complete(id, OutcomeWithoutReply(item.leader, error));
+}
+
+// ---- Peers ----------------------------------------------------------------------------------------------------------
+
+void RaftNode::Impl::Handle(PeerRequest& item) {
+  using Kind = PeerVerifier::Verdict::Kind;
+  const Time now = Now();
+  const NodeId& from = SenderOf(item.request);
+  const MessageHeader& header = HeaderOf(item.request);
+  const PeerVerifier::Verdict verdict = verifier_.Check(item.request, *core_, now);
+  switch (verdict.kind) {
+    case Kind::kMisdirected:
+      observer_.OnEvent(RequestMisdirected{from, verdict.why});
+      published_.ShowError(now, verdict.why);
+      return item.reply(PeerRejectedError(verdict.why));
+    case Kind::kStillJoining:
+      return item.reply(absl::UnavailableError(verdict.why));
+    case Kind::kNonMember:
+      break;
+    case Kind::kOldCopy:
+      BeginIncarnationAfter(header.to_incarnation, verdict.why);
+      return item.reply(PeerRejectedError(verdict.why));
+    case Kind::kAsksWhoWeAre:
+      return item.reply(Reply(VoteReply{.peer_info = OwnPeerInfo()}));
+    case Kind::kMayBeClone:
+      return CheckForClone(std::move(item));
+    case Kind::kMember:
+      if (auto* forward = std::get_if<ForwardRequest>(&item.request))
+        return ProposeForwarded(std::move(*forward), std::move(item.reply));
+      if (const auto* entries = std::get_if<FetchEntriesRequest>(&item.request))
+        return ServeEntries(*entries, std::move(item.reply));
+      if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&item.request))
+        return ServeSnapshot(*chunk, std::move(item.reply));
+  }
+  const CallId call =
+      incoming_.Add({std::move(item.reply), header.wants_peer_info, now, members().nodes.contains(from)});
+  StepCore(now, RequestReceived{call, std::move(item.request), verdict.proven_member});
+}
+
+void RaftNode::Impl::Handle(PeerReply& item) {
+  if (item.reply.ok()) {
+    LearnFromReply(item.peer, *item.reply);
+    return StepCore(Now(), CallDone{item.call, *std::move(item.reply)});
+  }
+  // An unreachable peer may be restarting with another program version. Forget what it has reported about itself, so
+  // that the leader asks again.
+  member_table_.ForgetPeerInfo(item.peer);
+  const absl::Status& status = item.reply.status();
+  const bool rejected = IsPeerRejected(status);
+  if (rejected && verifier_.MayHaveLaterIncarnation(item.peer, *core_, Now())) LookForLaterIncarnation(item.peer);
+  observer_.OnEvent(CallFailed{item.peer, status});
+  if (rejected) published_.ShowError(Now(), std::string(status.message()));
+  StepCore(Now(), CallDone{item.call, std::nullopt, rejected});
+}
+
+void RaftNode::Impl::LearnFromReply(const NodeId& peer, const Reply& reply) {
+  StopIfClone(peer, reply);
+  verifier_.OnReply(reply);
+  const auto* append = std::get_if<AppendReply>(&reply);
+  if (append == nullptr) return;
+  memory_budget_.SetLimit(peer, append->memory_limit);
+  if (append->peer_info) member_table_.SetPeerInfo(peer, *append->peer_info);
+  if (core_->progress().contains(peer) && integrity_.Compare(peer, append->digest, applier_->digests()))
+    observer_.OnEvent(StatesDiffer{peer, append->digest.index});
+}
+
+// Gives up the vote of a data directory that is an old copy, by giving it an incarnation that is later than `known`.
+void RaftNode::Impl::BeginIncarnationAfter(const std::string& known, const std::string& evidence) {
+  identity_.AdvanceIncarnation(known);
+  StepCore(Now(), IncarnationChanged{identity_.incarnation()});
+  SaveIdentity();
+  observer_.OnEvent(OldCopyFound{evidence});
+}
+
+// If the peer's data directory has a new incarnation, it may have lost data. This leader then admits the peer again.
+void RaftNode::Impl::LookForLaterIncarnation(const NodeId& peer) {
+  AskForPeerInfo(peer, [this, peer](std::optional<PeerInfo> info) {
+    const auto member = members().nodes.find(peer);
+    if (!info || member == members().nodes.end()) return;
+    if (!IsLaterIncarnation(info->incarnation, member->second.incarnation)) return;
+    member_table_.SetPeerInfo(peer, *std::move(info));
+    AdvanceMembershipChange();
+  });
+}
+
+// Holds the request back until the process at the sender's address has said who it is.
+void RaftNode::Impl::CheckForClone(PeerRequest item) {
+  const NodeId peer = SenderOf(item.request);
+  // The peer may have restarted, so discard what we know about its process. If we are the leader, we will then ask the
+  // peer again for the random id that identifies its process, and record that id.
+  member_table_.ForgetPeerInfo(peer);
+  AskForPeerInfo(peer, [this, held = std::move(item)](const std::optional<PeerInfo>& at_address) mutable {
+    if (verifier_.IsClone(held.request, at_address, *core_, Now()))
+      return held.reply(Reply(VoteReply{.candidate_is_clone = true}));
+    Enqueue(std::move(held));
+  });
+}
+
+// May be called on any thread.
+void RaftNode::Impl::StopIfClone(const NodeId& peer, const Reply& reply) {
+  const absl::Status status = PeerVerifier::CheckNotClone(config_.core.self, peer, reply);
+  if (status.ok()) return;
+  environment_.loop.Post([self = shared_from_this(), status] {
+    if (!self->halted_) self->Fail(status);
+  });
+}
+
+// Finds out which process is running at the address of `peer`. The process identifies itself by its data directory id
+// and by a random number chosen at startup. Calls `done` on the event loop with this answer, or with nullopt if the RPC
+// fails. If this node has stopped by then, `done` is not called.
+void RaftNode::Impl::AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(std::optional<PeerInfo>)> done) {
+  auto on_reply = [self = shared_from_this(), done = std::move(done)](const absl::StatusOr<Reply>& reply) mutable {
+    const auto* vote = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
+    self->environment_.loop.Post(
+        [self, done = std::move(done), info = vote != nullptr ? vote->peer_info : std::nullopt]() mutable {
+          if (!self->halted_) done(std::move(info));
+        });
+  };
+  environment_.transport.Call(peer, verifier_.WhoAreYou(peer, *core_), config_.call_timeout, std::move(on_reply));
+}
+
+// Checks that the address of `peer` really leads to that node, and retries after any failure. Followers do not
+// otherwise call each other, so a wrong address would go unnoticed until the next election.
+void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
+  if (halted_) return;
+  const auto on_reply = [weak = weak_from_this(), peer](const absl::StatusOr<Reply>& reply) {
+    const auto self = weak.lock();
+    if (self == nullptr) return;
+    if (reply.ok()) return self->StopIfClone(peer, *reply);
+    EventLoop& loop = self->environment_.loop;
+    if (IsPeerRejected(reply.status())) {
+      loop.Post([weak, peer, why = reply.status()] {
+        if (const auto node = weak.lock()) node->OnRejectedByPeer(peer, why);
+      });
+    }
+    loop.PostAt(loop.Now() + self->config_.call_timeout, [weak, peer] {
+      if (const auto node = weak.lock()) node->ProbePeerIdentity(peer);
+    });
+  };
+  const Inquiry inquiry{.from = config_.core.self, .header = verifier_.HeaderFor(peer, *core_)};
+  environment_.transport.Call(peer, inquiry, config_.call_timeout, on_reply);
+}
+
+void RaftNode::Impl::OnRejectedByPeer(const NodeId& peer, const absl::Status& why) {
+  observer_.OnEvent(CallFailed{peer, why});
+  published_.ShowError(Now(), std::string(why.message()));
+  Publish();
+}
+
+void RaftNode::Impl::IntroduceMembers(std::set<NodeId> members) {
+  environment_.loop.Post([self = shared_from_this(), ids = std::move(members)]() mutable {
+    self->verifier_.IntroduceMembers(std::move(ids));
+  });
+}
+
+// ---- Members --------------------------------------------------------------------------------------------------------
+
+void RaftNode::Impl::RecordConfiguration(const Entry& entry) {
+  if (entry.type == EntryType::kConfig) member_table_.Record(entry.index, entry.data.view());
+}
+
+void RaftNode::Impl::UpdateMembers() {
+  const Index at = core_->configuration_index();
+  const Log& log = core_->log();
+  if (at && log.IsInMemory(at)) RecordConfiguration(log.At(at));
+  const bool has_addresses = member_table_.SwitchTo(core_->configuration(), at, core_->commit());
+  membership_.OnMembersChanged(Now());
+  UpdateVotingRight();
+  observer_.OnMembersChanged(WithNewAddresses(members(), member_table_.address_changes()));
+  // Give the transport the peer addresses from the log or snapshot. If there are none yet, it keeps using the addresses
+  // from the command line (-peers).
+  if (has_addresses) environment_.transport.SetPeers(member_table_.PeerAddresses(members().nodes, config_.core.self));
+}
+
+void RaftNode::Impl::UpdateVotingRight() {
+  if (const std::optional<bool> may_vote = membership_.VotingRight(*core_))
+    StepCore(Now(), VotingRightChanged{*may_vote});
+}
+
+void RaftNode::Impl::DropCommittedAddressChanges() {
+  if (!member_table_.DropCommittedAddressChanges(core_->commit())) return;
+  environment_.disk.Post([self = shared_from_this()] {
+    // Delete the file that stores the address changes. If that fails, the node tries again after a restart.
+    WriteAddressChanges(self->environment_.files, self->config_.data_dir, {}).IgnoreError();
+  });
+}
+
+void RaftNode::Impl::UpdateIdentity(const Entries& committed) {
+  for (const Entry& entry : committed) {
+    OnIdentityLearned(identity_.OnCommitted(entry));
+    if (halted_) return;
+  }
+  if (!committed.empty()) membership_.OnDelivered(committed.back().term);
+}
+
+// `learned` says whether a committed entry or a snapshot has just told this node its cluster id.
+void RaftNode::Impl::OnIdentityLearned(const absl::StatusOr<bool>& learned) {
+  if (!learned.ok()) return Fail(learned.status());
+  if (!*learned) return;
+  observer_.OnEvent(ClusterIdLearned{identity_.cluster_id(), identity_.incarnation()});
+  SaveIdentity();
+}
+
+void RaftNode::Impl::SaveIdentity() {
+  environment_.disk.Post([self = shared_from_this(), identity = identity_.identity()] {
+    // A failed write is harmless. After a restart, the node can recover the ids that its identity file lacks, such as
+    // the cluster id, from the log or a snapshot.
+    WriteIdentity(self->environment_.files, self->config_.data_dir, identity).IgnoreError();
+  });
+}
+
+void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
+  std::optional<MembershipDriver::Proposal> step = membership_.Begin(item, *core_, Now());
+  if (!step) return;
+  // Propose the change right away instead of queueing it. Otherwise a second membership change could run in between,
+  // and would start from the old member list.
+  ProposeRequest request = RequestFor(*std::move(step), Effect::kShrinksState, std::move(item.done));
+  Handle(request);
+}
+
+void RaftNode::Impl::AdvanceMembershipChange() {
+  std::optional<MembershipDriver::Proposal> step = membership_.NextStep(*core_, Now());
+  if (!step) return;
+  ProposalCompletion done([self = shared_from_this()](const absl::StatusOr<Applied>& applied) {
+    if (applied.ok()) return;
+    self->environment_.loop.Post([self] { self->membership_.OnStepFailed(*self->core_, self->Now()); });
+  });
+  Enqueue(RequestFor(*std::move(step), Effect::kShrinksState, std::move(done)));
+}
+
+RaftNode::Impl::ProposeRequest RaftNode::Impl::RequestFor(MembershipDriver::Proposal proposal, Effect effect,
+                                                          ProposalCompletion done) {
+  return {std::move(proposal.command), effect, proposal.deadline, std::move(done), EntryType::kConfig};
+}
+
+// ---- Snapshots ------------------------------------------------------------------------------------------------------
+
+// Sends a chunk of a snapshot to a peer. The core has chosen the chunk, but its bytes must be read from disk first.
+void RaftNode::Impl::ReadChunkForPeer(Call call) {
+  const auto& chunk = std::get<InstallSnapshotRequest>(call.request);
+  const Snapshots::Range range{chunk.last_included.index, chunk.offset, std::exchange(call.chunk_bytes, 0), call.to};
+  snapshots_->ReadChunk(range, [self = shared_from_this(), call = std::move(call)](absl::StatusOr<Bytes> data) mutable {
+    if (!data.ok()) return self->Enqueue(Input(ChunkUnavailable{call.id}));
+    std::get<InstallSnapshotRequest>(call.request).data = *std::move(data);
+    self->Enqueue(Input(ChunkSent{call.id}));
+    self->SendCall(std::move(call));
+  });
+}
+
+void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
+  const auto on_stored = [self = shared_from_this(), call = chunk.call](absl::StatusOr<ChunkStored> stored,
+                                                                        const std::string& configuration) {
+    if (self->halted_) return;
+    if (!stored.ok()) {
+      self->observer_.OnEvent(SnapshotRejected{stored.status()});
+      if (absl::IsResourceExhausted(stored.status())) self->KeepOnlySnapshot(self->core_->snapshot().index);
+      return self->Enqueue(Input(ChunkStored{.call = call, .failed = true}));
+    }
+    if (stored->complete) {
+      stored->configuration = DecodeConfiguration({.type = EntryType::kConfig, .data = Bytes(configuration)});
+      self->member_table_.Record(stored->last_included.index, configuration);
+      self->OnIdentityLearned(self->identity_.OnSnapshot(stored->last_included.index, configuration));
+    }
+    stored->call = call;
+    self->Enqueue(Input(*std::move(stored)));
+  };
+  snapshots_->Store(std::move(chunk.request), identity_.cluster_id(), Snapshots::EagerLoad::kEnabled, on_stored);
+}
+
+void RaftNode::Impl::LoadState(LogPosition at) {
+  pending_.Skip(at.index);
+  snapshots_->Load(at, [self = shared_from_this()](const absl::Status& why) { self->Fail(why); });
+  membership_.OnDelivered(at.term);
+  if (!integrity_.state_corrupt()) return;
+  // Allow reads again once the snapshot has replaced the corrupt state. The task that loads it runs before this one.
+  environment_.apply.Post([self = shared_from_this()] {
+    self->environment_.loop.Post([self] {
+      self->integrity_.OnStateReplaced();
+      self->Drain();
+    });
+  });
+}
+
+void RaftNode::Impl::MaybeTakeSnapshot() {
+  if (snapshots_->taking()) {
+    if (IsSnapshotUrgent(config_.snapshots, log_sizes_.bytes_since_snapshot())) snapshots_->StopThrottling();
+    return;
+  }
+  if (integrity_.state_corrupt()) {
+    for (auto& done : snapshot_schedule_.TakeRequests()) done(CorruptStateError());
+    return;
+  }
+  RequireSnapshotForPeers();
+  const bool required = snapshot_schedule_.TakeRequired(Now(), applier_->applied());
+  const bool idle = limiter_.proposals() == 0;
+  if (!required && !snapshot_schedule_.IsDue(Now(), log_sizes_.bytes_since_snapshot(), idle)) return;
+  std::vector<SnapshotSchedule::Callback> requests = snapshot_schedule_.TakeRequests();
+  if (!required && applier_->applied() <= core_->snapshot().index) {
+    for (auto& done : requests) {
+      if (core_->snapshot().index) {
+        done(SnapshotInfo{core_->snapshot(), core_->snapshot_size()});
+      } else {
+        done(absl::UnavailableError("nothing has been applied yet"));
+      }
+    }
+    return;
+  }
+  snapshot_schedule_.OnStarted();
+  if (!config_.core.protections.durable_snapshot_before_compaction) disk_->CompactTo(applier_->applied());
+  const std::string configuration =
+      config_.core.protections.configuration_in_snapshot ? identity_.SnapshotConfiguration() : std::string();
+  snapshots_->Take(configuration, [self = shared_from_this(), required,
+                                   requests = std::move(requests)](absl::StatusOr<Snapshots::Info> taken) mutable {
+    if (!taken.ok()) {
+      self->snapshot_schedule_.OnFailed(self->Now());
+      if (required) self->snapshot_schedule_.Require(self->applier_->applied());
+    } else if (!self->halted_) {
+      if (!self->snapshot_schedule_.has_required()) self->integrity_.OnFilesReplaced();
+      self->OnSnapshotTaken(*taken);
+    }
+    for (auto& done : requests) {
+      if (taken.ok()) {
+        done(SnapshotInfo{taken->last_included, taken->size});
+      } else {
+        done(taken.status());
+      }
+    }
+    if (self->snapshot_schedule_.has_requests()) self->Drain();
+  });
+}
+
+// On a leader, schedules a new snapshot if the current one is too old for a peer that needs a snapshot.
+void RaftNode::Impl::RequireSnapshotForPeers() {
+  for (const auto& [peer, progress] : core_->progress()) {
+    // A peer with a full disk needs a new snapshot again and again. Skip it if compaction is disabled, because those
+    // snapshots would pile up on our disk.
+    if (progress.space() == DiskSpace::kNone && config_.snapshots.log_bytes == 0) continue;
+    const Index needed = progress.NeededSnapshot();
+    if (needed > core_->snapshot().index && needed <= applier_->applied()) snapshot_schedule_.Require(needed);
+  }
+}
+
+// Reports a new, durable snapshot to the core, which then decides how much of the log is compacted.
+void RaftNode::Impl::OnSnapshotTaken(const Snapshots::Info& info) {
+  log_sizes_.OnSnapshot(info.last_included.index);
+  SnapshotTaken taken{.last_included = info.last_included, .size = info.size};
+  // Compact the log only if automatic snapshots are enabled.
+  if (config_.snapshots.log_bytes > 0) {
+    taken.log_through = log_sizes_.CompactionPoint(config_.snapshots.keep_bytes);
+    taken.retention_limit = log_sizes_.CompactionPoint(MaxRetainedLogBytes(config_.snapshots, info.size));
+    log_sizes_.ForgetBefore(taken.retention_limit);
+  }
+  if (const std::optional<Index> through = integrity_.TakeSegmentsCoveredBy(info.last_included.index)) {
+    taken.log_through = std::max(taken.log_through, *through);
+    taken.retention_limit = std::max(taken.retention_limit, *through);
+    disk_->CompactTo(*through);
+  }
+  Enqueue(Input(taken));
+}
+
+// If disk space is short, tries from time to time to free some by taking a snapshot. This helps once clients have
+// deleted data: that data stays on disk until a new snapshot replaces the old snapshots and the log.
+void RaftNode::Impl::MaybeFreeDiskSpace() {
+  const Time now = Now();
+  if (core_->space() == DiskSpace::kAvailable || !snapshot_schedule_.BeginCleanup(now)) return;
+  snapshot_schedule_.AddRequest([self = shared_from_this(), now](const absl::StatusOr<SnapshotInfo>& taken) {
+    if (self->halted_) return;
+    self->snapshot_schedule_.EndCleanup(now, self->Now());
+    if (self->core_->space() == DiskSpace::kAvailable) return;
+    self->KeepOnlySnapshot((taken.ok() ? taken->last_included : self->core_->snapshot()).index);
+  });
+}
+
+// Frees disk space. Keeps the snapshot at index `snapshot`, and deletes older snapshots and the log up to that index.
+void RaftNode::Impl::KeepOnlySnapshot(Index snapshot) {
+  if (!snapshot || config_.snapshots.log_bytes == 0) return;
+  sole_snapshot_ = snapshot;
+  Enqueue(Input(SnapshotTaken{.last_included = core_->snapshot(),
+                              .log_through = snapshot,
+                              .size = core_->snapshot_size(),
+                              .retention_limit = snapshot}));
+}
+
+// Deletes old snapshots and log segments. The log after the oldest remaining snapshot stays on disk, so that the node
+// can start from that snapshot if the newest one turns out to be corrupt.
+void RaftNode::Impl::DeleteCompactedFiles(LogCompacted compacted) {
+  if (config_.snapshots.log_bytes == 0) return;
+  const size_t retained = core_->snapshot().index == sole_snapshot_ ? 1 : SnapshotStore::kRetainedSnapshots;
+  compacted.snapshots_in_use.merge(repair_server_.SnapshotsInUse(Now(), /*short_of_space=*/retained == 1));
+  snapshots_->Prune(
+      std::move(compacted.snapshots_in_use), retained,
+      [disk = disk_, through = compacted.through](Index oldest) { disk->CompactTo(std::min(oldest, through)); });
+}
+
+// ---- Corrupt data ---------------------------------------------------------------------------------------------------
+
+CorruptionHandler RaftNode::Impl::NewCorruptionHandler() {
+  return [&loop = environment_.loop, weak = weak_from_this()](Corruption found) {
+    loop.Post([weak, corruption = std::move(found)] {
+      if (const auto self = weak.lock()) self->OnCorruption(corruption);
+    });
+  };
+}
+
+void RaftNode::Impl::OnCorruption(const Corruption& corruption) {
+  using Kind = Integrity::Remedy::Kind;
+  if (halted_ || !core_) return;
+  const Integrity::Remedy remedy = integrity_.OnCorruption(corruption, *core_, Now());
+  switch (remedy.kind) {
+    case Kind::kAlreadyKnown:
+      return;
+    case Kind::kStop:
+      return Fail(remedy.why);
+    case Kind::kAskLeaderForSnapshot:
+      StepCore(Now(), StateCorrupted{});
+      break;
+    case Kind::kTakeSnapshot:
+      snapshot_schedule_.Require(remedy.snapshot);
+      if (remedy.transfer_leadership) GiveUpLeadership();
+      break;
+    case Kind::kOnlyReport:
+      break;
+  }
+  observer_.OnEvent(corruption);
+  Drain();
+}
+
+void RaftNode::Impl::ServeEntries(const FetchEntriesRequest& request, ReplyFn reply, const Entries* read) {
+  RepairServer::EntriesOrRead next = repair_server_.ServeEntries(request, *core_, read);
+  if (auto* answer = std::get_if<absl::StatusOr<Reply>>(&next)) return reply(std::move(*answer));
+  auto on_read = [self = shared_from_this(), request, reply = std::move(reply)](LogReadDone found) mutable {
+    self->environment_.loop.Post(
+        [self, request, reply = std::move(reply), entries = std::move(found.entries)]() mutable {
+          if (self->halted_) return reply(StoppingError());
+          self->ServeEntries(request, std::move(reply), &entries);
+        });
+  };
+  disk_->Read(std::get<LogReadRequest>(std::move(next)), std::move(on_read));
+}
+
+void RaftNode::Impl::ServeSnapshot(const FetchSnapshotRequest& request, ReplyFn reply) {
+  using Kind = RepairServer::SnapshotChoice::Kind;
+  const RepairServer::SnapshotChoice choice = repair_server_.ChooseSnapshot(request, *core_, applier_->applied());
+  if (choice.kind == Kind::kNone) return reply(Reply(FetchSnapshotReply{.term = core_->term()}));
+  if (choice.kind == Kind::kExisting) return SendSnapshotChunk(request, choice.snapshot, std::move(reply));
+  snapshot_schedule_.AddRequest([self = shared_from_this(), request,
+                                 reply = std::move(reply)](const absl::StatusOr<SnapshotInfo>& taken) mutable {
+    if (!taken.ok()) return reply(taken.status());
+    self->environment_.loop.Post([self, request, reply = std::move(reply)]() mutable {
+      if (self->halted_) return reply(StoppingError());
+      self->SendSnapshotChunk(request, {self->core_->snapshot(), self->core_->snapshot_size()}, std::move(reply));
+    });
+  });
+}
+
+void RaftNode::Impl::SendSnapshotChunk(const FetchSnapshotRequest& request, SnapshotInfo snapshot, ReplyFn reply) {
+  repair_server_.OnChunkRequested(request.from, snapshot, Now());
+  ReplyWithChunk(
+      *snapshots_, {snapshot.last_included.index, request.offset, config_.snapshots.chunk_bytes, request.from},
+      {.term = core_->term(), .last_included = snapshot.last_included, .size = snapshot.bytes}, std::move(reply));
+}
+
+// ---- Status ---------------------------------------------------------------------------------------------------------
 
 void RaftNode::Impl::Tail(size_t n, absl::AnyInvocable<void(Entries)> done) {
   Enqueue(LogTailRequest{n, std::move(done)});
 }
 
+void RaftNode::Impl::Handle(LogTailRequest& item) {
+  const Log& log = core_->log();
+  const Index last = log.last().index;
+  item.done(log.From(std::max(log.first_in_memory(), last.value > item.n ? last - item.n + 1 : Index{1})));
+}
+
 void RaftNode::Impl::Publish() {
-  published_.Update(environment_.loop.Now(), core_->catch_up_target(),
-                    [this](NodeStatus& status) { FillStatus(status); });
+  published_.Update(Now(), core_->catch_up_target(), [this](NodeStatus& status) { FillStatus(status); });
 }
 
 void RaftNode::Impl::FillStatus(NodeStatus& status) const {
@@ -373,16 +1387,16 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   if (!core_->LeadsWithSpace(DiskSpace::kAvailable)) {
     status.leads_with_space_since = kNever;
   } else if (status.leads_with_space_since == kNever) {
-    status.leads_with_space_since = environment_.loop.Now();
+    status.leads_with_space_since = Now();
   }
   status.cluster_id = identity_.cluster_id();
   status.incarnation = identity_.incarnation();
   status.members = member_table_.current();
   status.members_index = member_table_.index();
   status.log_since_snapshot = log_sizes_.bytes_since_snapshot();
-  status.state_corrupt = state_corrupt_;
-  status.file_damage = file_damage_.why;
-  status.state_differs_from.assign(state_differs_from_.begin(), state_differs_from_.end());
+  status.state_corrupt = integrity_.state_corrupt();
+  status.file_damage = integrity_.file_damage();
+  status.state_differs_from.assign(integrity_.state_differs_from().begin(), integrity_.state_differs_from().end());
   status.peers.resize(core_->progress().size());
   status.snapshot_transfers.clear();
   auto peer_status = status.peers.begin();
@@ -392,6 +1406,27 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
     const uint64_t offset = progress.snapshot_transfer()->offset, size = progress.snapshot_transfer()->size;
     status.snapshot_transfers.push_back(
         {peer, static_cast<uint32_t>(size == 0 ? 0 : std::min(offset, size) * 100 / size)});
+  }
+}
+
+void RaftNode::Impl::FillPeerStatus(const NodeId& peer, const Progress& progress, PeerStatus& peer_status) const {
+  using Kind = PeerStatus::Progress;
+  const PeerInfo* info = member_table_.FindPeerInfo(peer);
+  const bool recent_contact = Now() < progress.last_contact() + core_->timings().election_timeout;
+  peer_status.id = peer;
+  peer_status.last_contact = progress.last_contact();
+  peer_status.match = progress.match();
+  peer_status.memory_limit = memory_budget_.LimitOf(peer);
+  peer_status.progress = progress.snapshot_transfer()                      ? Kind::kSnapshot
+                         : progress.state() != Progress::State::kReplicate ? Kind::kProbe
+                                                                           : Kind::kReplicate;
+  peer_status.reachable = progress.confirmed() && recent_contact;
+  peer_status.awaiting_first_reply = !progress.confirmed() && recent_contact;
+  peer_status.caught_up = progress.IsCaughtUp(Now());
+  if (info == nullptr) {
+    peer_status.version.clear();
+  } else {
+    peer_status.version = info->version;
   }
 }
 
@@ -406,7 +1441,8 @@ NodeStatus RaftNode::Impl::status() const {
 // ---- RaftNode ------------------------------------------------------------------------------------------------------
 
 RaftNode::RaftNode(NodeConfig config, Environment environment, StateMachine& state_machine, NodeObserver* observer)
-    : impl_(std::make_shared<Impl>(std::move(config), environment, state_machine, observer)) {}
+    : impl_(std::make_shared<Impl>(std::move(config), environment, state_machine,
+                                   observer != nullptr ? *observer : NoObserver())) {}
 RaftNode::~RaftNode() { impl_->Abandon(); }
 
 absl::Status RaftNode::Start() { return impl_->Start(); }

@@ -2,14 +2,14 @@
 //
 //   RaftNode node({.core = {.self = "node1", .peers = {"node2", "node3"}}, .data_dir = "data/node1"},
 //                 environment, state_machine, &observer);
-//   RETURN_IF_ERROR(node.Start());
+//   if (absl::Status started = node.Start(); !started.ok()) return started;
 //   node.Propose(command, deadline, [](absl::StatusOr<Applied> applied) { ... });
 //
 // RaftNode combines the protocol (raft/core/raft_core.h) with a clock, a disk, a network and a state machine. These
 // come from the caller (Environment), so the same class runs in production, in tests and in the simulator.
 //
 // A node stops if its disk fails, and within a second if its data directory disappears (raft/repair/storage_monitor.h).
-// NodeObserver::OnFatal reports both.
+// A FatalError event reports both.
 //
 // Threads: every method may be called from any thread, unless its comment says otherwise.
 //
@@ -18,8 +18,6 @@
 // without a result at its deadline fails.
 #pragma once
 
-#include <functional>
-#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -28,74 +26,15 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/config.h"
 #include "raft/env/environment.h"
 #include "raft/env/state_machine.h"
-#include "raft/membership/admission.h"
-#include "raft/membership/node_identity.h"
+#include "raft/node/node_config.h"
 #include "raft/node/node_status.h"
 #include "raft/state/observer.h"
 #include "raft/state/results.h"
-#include "raft/state/snapshot_policy.h"
 #include "raft/storage/wal/wal.h"
 
 namespace raftly {
-
-struct NodeLimits {
-  // Maximum size of a command. Propose rejects larger ones with InvalidArgument. A command is always sent in a single
-  // message, and gRPC limits messages to 4 MiB by default.
-  size_t command_bytes = size_t{3} << 20;
-  // How many proposals may wait for a result. Propose rejects further ones with ResourceExhausted.
-  size_t pending_proposals = 16384;
-  size_t pending_bytes = size_t{64} << 20;  // limit on the total size of pending proposals
-  size_t pending_reads = 16384;
-  // This node's limit on StateMachine::memory_bytes(), or 0 for no limit. Nodes may have different limits. The leader
-  // rejects a command if applying it could exceed the lowest limit among the voters.
-  uint64_t memory_bytes = 0;
-};
-
-struct NodeConfig {
-  CoreConfig core;
-  // The addresses of this node and its peers at the first start. Ignored once the log or a snapshot contains a cluster
-  // configuration.
-  std::map<NodeId, Member> first_members;
-  // Whether the cluster's membership can change. If false, the node refuses ChangeMembers and ignores membership
-  // changes in its log. All nodes must therefore use the same value.
-  bool members_may_change = false;
-  // Decides which leaders this node accepts while it joins a cluster. True: only nodes that were passed to
-  // IntroduceMembers(). False: the first leader that contacts it.
-  bool needs_introduction = false;
-  // Creates the secret keys with which members prove their membership. Only simulations should replace this function.
-  std::function<std::string()> new_admission_key = RandomAdmissionKey;
-  std::string version = {};  // version of this program, which the leader shows in its status
-  // The directory for the log, the snapshots and the identity file. The node creates it if it is missing, and locks it
-  // while it runs.
-  std::string data_dir;
-  FreshIds fresh_ids;
-  WalOptions wal;
-  NodeLimits limits;
-  SnapshotPolicy snapshots;
-  // Time limit for an RPC to a peer. Choose it longer than any network delay, because a late reply is still useful. A
-  // high value does not delay the resending of lost messages.
-  Duration call_timeout = std::chrono::seconds(5);
-  // If true, a follower forwards proposals to the leader, and serves linearizable reads after asking the leader for its
-  // commit index. If false, Propose and Read fail with FailedPrecondition unless this node leads.
-  bool forward = false;
-  // How long a node with corrupt data keeps trying before it gives up and stops. This applies in two cases:
-  // - Its log or snapshot is corrupt, and all peers answer that they lack the data for a repair. Waiting helps because
-  //   a lagging peer may still receive that data.
-  // - It is a leader with a corrupt state machine, and has not managed to transfer leadership.
-  Duration repair_timeout = std::chrono::minutes(1);
-  // The node regularly scans its state machine, log and snapshots for corruption. This is the pause between two scans.
-  // 0 disables scanning.
-  Duration scrub_interval{};
-  // How often the node looks for free space while its disk is full.
-  Duration space_retry = std::chrono::milliseconds(500);
-  // Helps detect a member whose data directory was restored from an old backup. At this interval, the leader writes
-  // down in the log how many committed entries each member has. A member that later has fewer must have lost data. A
-  // backup newer than the last such record may go undetected. Requires `members_may_change`.
-  Duration record_progress_every = std::chrono::minutes(1);
-};
 
 // Chooses when a node processes a request. kImmediate wakes the node's event loop at once. With kBatched, the request
 // may wait until EndBatch() is called, so that several requests can share one disk sync.
@@ -120,7 +59,7 @@ class RaftNode {
   //
   // If the log or the snapshots are corrupt but peers may have the missing data, Start returns OK and the node repairs
   // itself in the background. Until it has finished, it neither votes nor accepts requests, and NodeStatus::repairing
-  // is true. If the repair fails, the node stops and calls NodeObserver::OnFatal.
+  // is true. If the repair fails, the node stops and reports a FatalError.
   //
   // Errors:
   //   DataLoss             the log or the snapshots are corrupt, and peers cannot help

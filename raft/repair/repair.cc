@@ -55,7 +55,7 @@ void Repair::Begin(DirectoryDamage damage) {
   // may have been removed from the cluster, and could send forged data.
   std::stable_partition(config_.peers.begin(), config_.peers.end(),
                         [this](const NodeId& node) { return damage_.members.contains(node); });
-  if (observer_ != nullptr) observer_->OnRepair(damage_.Describe());
+  observer_.OnEvent(damage_.Describe());
   peer_index_ = 0;
   peer_answers_.clear();
   all_lack_data_ = true;
@@ -147,8 +147,9 @@ void Repair::On(const FetchEntriesReply& reply) {
       const absl::Status added = log.AddEntries(reply.anchor, reply.previous, reply.entries);
       if (!added.ok()) return SkipPeer(PeerFailure::kDataMissing, std::string(added.message()));
       peer_answers_[peer()] = "sent data";
-      if (log.complete() && log.replaced_from() && observer_ != nullptr) {
-        observer_->OnEvent(environment_.loop.Now(), LogTruncated{log.replaced_from(), log.replaced(), peer()});
+      if (log.complete() && log.replaced_from()) {
+        observer_.OnEvent(
+            RaftEvent{environment_.loop.Now(), LogTruncated{log.replaced_from(), log.replaced(), peer()}});
       }
       return log.complete() ? Finish(absl::OkStatus()) : FetchEntries();
     }
@@ -268,8 +269,8 @@ void Repair::EndRound() {
         absl::DataLossError(absl::StrCat(std::string(damage_.what.message()), "; no peer has the missing data",
                                          answers.empty() ? "" : " (", answers, answers.empty() ? "" : ")")));
   }
-  if (now >= next_report_at_ && observer_ != nullptr) {
-    observer_->OnRepair({.what = RepairEvent::Phase::kWaits, .text = answers});
+  if (now >= next_report_at_) {
+    observer_.OnEvent(RepairEvent{.what = RepairEvent::Phase::kWaits, .text = answers});
     next_report_at_ = now + kReportInterval;
   }
   environment_.loop.PostAt(now + config_.retry, [weak = weak_from_this()] {
@@ -283,9 +284,9 @@ void Repair::EndRound() {
 }
 
 void Repair::Finish(absl::Status status) {
-  if (status.ok() && damage_.log->complete() && observer_ != nullptr) {
-    observer_->OnRepair(
-        {.what = RepairEvent::Phase::kFetched, .peer = peer(), .entries = damage_.log->entries_fetched()});
+  if (status.ok() && damage_.log->complete()) {
+    observer_.OnEvent(
+        RepairEvent{.what = RepairEvent::Phase::kFetched, .peer = peer(), .entries = damage_.log->entries_fetched()});
   }
   fetching_ = false;
   done_(std::move(status), std::move(damage_));

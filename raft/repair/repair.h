@@ -77,7 +77,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   using Done = std::function<void(absl::Status, DirectoryDamage)>;
 
   Repair(Environment environment, Config config, const NodeIdentity& identity, std::shared_ptr<Snapshots> snapshots,
-         NodeObserver* observer, Done done)
+         NodeObserver& observer, Done done)
       : environment_(environment),
         config_(std::move(config)),
         identity_(identity),
@@ -118,7 +118,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   Config config_;
   const NodeIdentity& identity_;
   const std::shared_ptr<Snapshots> snapshots_;
-  NodeObserver* const observer_;
+  NodeObserver& observer_;
   const Done done_;
 
   DirectoryDamage damage_;

@@ -76,7 +76,7 @@ void Scrubber::CheckLog() {
 
 void Scrubber::CheckSnapshots() {
   if (unchecked_snapshots_.empty()) {
-    if (!std::exchange(skipped_file_, false) && observer_ != nullptr) observer_->OnScrubbed();
+    if (!std::exchange(skipped_file_, false)) observer_.OnEvent(ScrubCompleted{});
     return Start();
   }
   const Index snapshot = unchecked_snapshots_.back();

@@ -23,7 +23,7 @@ class Scrubber : public std::enable_shared_from_this<Scrubber> {
  public:
   // `interval` is the pause before each complete check of the node's data for corruption.
   Scrubber(Environment environment, Duration interval, const std::shared_ptr<DiskWriter>& log,
-           std::shared_ptr<Snapshots> snapshots, NodeObserver* observer)
+           std::shared_ptr<Snapshots> snapshots, NodeObserver& observer)
       : environment_(environment),
         interval_(interval),
         log_(log),
@@ -47,7 +47,7 @@ class Scrubber : public std::enable_shared_from_this<Scrubber> {
   // A weak pointer, so that this object does not keep the log open. That would keep the data directory locked.
   const std::weak_ptr<DiskWriter> log_;
   const std::shared_ptr<Snapshots> snapshots_;
-  NodeObserver* const observer_;
+  NodeObserver& observer_;
   std::atomic<bool> stopped_ = false;
 
   Time step_began_;

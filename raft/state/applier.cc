@@ -38,10 +38,10 @@ void Applier::ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at) 
   for (CommittedEntry& item : entries) {
     std::string result = state_machine_.Apply(item.entry);
     SetPosition(item.entry.position());
-    if (observer_ != nullptr) observer_->OnApplied(item.entry);
+    observer_.OnApplied(item.entry);
     for (ProposalCompletion& done : item.waiters) done(Applied{item.entry.position(), result});
   }
-  if (observer_ != nullptr) observer_->OnBatchApplied(entries.size(), environment_.loop.Now() - committed_at);
+  observer_.OnEvent(BatchApplied{entries.size(), environment_.loop.Now() - committed_at});
   --queued_batches_;
   PostNotification();
 }

@@ -23,7 +23,7 @@ class Applier : public std::enable_shared_from_this<Applier> {
   // Maximum number of batches that wait for the state machine. More batches would need memory without being faster.
   static constexpr size_t kMaxBatches = 2;
 
-  Applier(Environment environment, StateMachine& state_machine, NodeObserver* observer)
+  Applier(Environment environment, StateMachine& state_machine, NodeObserver& observer)
       : environment_(environment), state_machine_(state_machine), observer_(observer) {}
 
   // May be called from any thread.
@@ -59,7 +59,7 @@ class Applier : public std::enable_shared_from_this<Applier> {
 
   const Environment environment_;
   StateMachine& state_machine_;
-  NodeObserver* const observer_;
+  NodeObserver& observer_;
 
   bool stopped_ = false;  // used only on the executor that applies entries
   LogPosition position_;  // last applied entry; used only on the executor that applies entries

@@ -8,7 +8,7 @@
 
 namespace raftly {
 
-DiskWriter::DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Duration space_retry, NodeObserver* observer,
+DiskWriter::DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Duration space_retry, NodeObserver& observer,
                        Callbacks callbacks)
     : environment_(environment),
       wal_(std::move(wal)),
@@ -98,7 +98,7 @@ absl::Status DiskWriter::WriteAll(const std::deque<Job>& jobs) {
   if (!wrote) return absl::OkStatus();
   const Time begin = environment_.loop.Now();
   absl::Status status = wal_->Sync();
-  if (status.ok() && observer_ != nullptr) observer_->OnSynced(entries, environment_.loop.Now() - begin);
+  if (status.ok()) observer_.OnEvent(LogSynced{entries, environment_.loop.Now() - begin});
   return status;
 }
 
@@ -176,7 +176,7 @@ void DiskWriter::Fail(const absl::Status& status) {
   // A write can fail because the directory is gone or read-only before CheckFiles has noticed that.
   const absl::Status directory = wal_->CheckDirectory();
   const absl::Status why = directory.ok() ? status : StorageLostError(directory);
-  if (observer_ != nullptr) observer_->OnFatal(why);
+  observer_.OnEvent(FatalError{why});
   callbacks_.failed(why);
 }
 
@@ -184,8 +184,8 @@ void DiskWriter::Close(absl::AnyInvocable<void()> closed) {
   environment_.disk.Post([self = shared_from_this(), closed = std::move(closed)]() mutable {
     self->Drain();
     if (!std::exchange(self->finished_, true)) {
-      if (absl::Status status = self->wal_->Close(); !status.ok() && self->observer_ != nullptr) {
-        self->observer_->OnFatal(status);
+      if (absl::Status status = self->wal_->Close(); !status.ok()) {
+        self->observer_.OnEvent(FatalError{status});
       }
     }
     closed();

@@ -31,7 +31,7 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   };
 
   // While the disk is full, the writer looks for free space every `space_retry`.
-  DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Duration space_retry, NodeObserver* observer,
+  DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Duration space_retry, NodeObserver& observer,
              Callbacks callbacks);
 
   // Queues a write. Once it is durable, the tasks in `on_durable` run on the disk executor.
@@ -74,7 +74,7 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   const Environment environment_;
   const std::unique_ptr<Wal> wal_;
   const Duration space_retry_;
-  NodeObserver* const observer_;
+  NodeObserver& observer_;
 
   Mutex mutex_;
   std::deque<Job> queue_ ABSL_GUARDED_BY(mutex_);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/storage/identity.h"
 
 namespace raftly {
 
@@ -47,7 +48,7 @@ absl::StatusOr<std::optional<Snapshots::Info>> Snapshots::Open(LogPosition log_b
     }
     if (!absl::IsDataLoss(info.status())) return info.status();
     if (newest_damage.ok()) newest_damage = info.status();
-    if (observer_ != nullptr) observer_->OnSnapshotDamaged(info.status());
+    observer_.OnEvent(SnapshotDamaged{info.status()});
     if (absl::Status status = store_.Quarantine(index); !status.ok()) return status;
   }
   // A repair calls this function several times. A state machine cannot be emptied, so the log's entries would be
@@ -122,7 +123,7 @@ void Snapshots::ReadSlice(const std::shared_ptr<SnapshotJob>& job) {
   const bool more = job->reader->Read(policy_.slice_bytes, bytes);
   if (!more) job->verified = VerifyState(*std::exchange(job->reader, nullptr));
   const Duration took = environment_.loop.Now() - begin;
-  if (observer_ != nullptr) observer_->OnApplyPaused(took);
+  observer_.OnEvent(ApplyPaused{took});
   environment_.snapshots.Post([self = shared_from_this(), job, bytes = std::move(bytes), more, took] {
     self->WriteSlice(job, bytes, !more, took);
   });
@@ -171,11 +172,9 @@ void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::s
     job->reader.reset();
     self->environment_.loop.Post([self, job, outcome = std::move(outcome)]() mutable {
       self->taking_ = false;
-      if (self->observer_ != nullptr) {
-        self->observer_->OnSnapshotTaken(outcome.ok() ? outcome->last_included : job->header.last_included,
-                                         outcome.ok() ? outcome->size : 0, self->environment_.loop.Now() - job->begun,
-                                         outcome.status());
-      }
+      self->observer_.OnEvent(SnapshotAttempted{outcome.ok() ? outcome->last_included : job->header.last_included,
+                                                outcome.ok() ? outcome->size : 0,
+                                                self->environment_.loop.Now() - job->begun, outcome.status()});
       job->done(std::move(outcome));
     });
   });
@@ -295,7 +294,7 @@ void Snapshots::Load(LogPosition at, absl::AnyInvocable<void(absl::Status)> fail
     const absl::StatusOr<Info> info = begun ? self->FinishLoading(at.index, *loader) : self->Load(at.index);
     if (info.ok()) {
       self->applier_->SetPosition(at);
-      if (self->observer_ != nullptr) self->observer_->OnStateLoaded(at);
+      self->observer_.OnEvent(StateLoaded{at});
       return;
     }
     self->applier_->Stop();

@@ -35,7 +35,7 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   };
 
   Snapshots(Environment environment, StateMachine& machine, std::shared_ptr<Applier> applier, std::string directory,
-            SnapshotPolicy policy, const Protections& protections, NodeObserver* observer)
+            SnapshotPolicy policy, const Protections& protections, NodeObserver& observer)
       : environment_(environment),
         machine_(machine),
         applier_(std::move(applier)),
@@ -139,7 +139,7 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // state.
   const bool atomic_snapshot_index_;
   const bool state_verification_;
-  NodeObserver* const observer_;
+  NodeObserver& observer_;
   CorruptionHandler on_corruption_ = [](const Corruption&) {};
 
   std::atomic<bool> stopping_ = false;

@@ -30,7 +30,7 @@ struct Member {
   bool promote = false;             // this learner becomes a voter once it has caught up
   NodeId replaces = {};             // if not empty, this member is a learner that will replace the named voter
   // The remaining fields help to detect a node that runs on a copy of this member's data directory, such as an old
-  // disk backup (raft/node/copies.cc).
+  // disk backup (docs/identity.md).
   uint64_t start = 0;  // a random id that the member's process chose when it last started
   // The log index at which the leader recorded this member's latest restart, or 0 if none was recorded.
   Index restarted_at = {};

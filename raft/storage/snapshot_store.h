@@ -2,7 +2,7 @@
 // durable.
 //
 //   SnapshotStore store(files, "data/node1");
-//   RETURN_IF_ERROR(store.Open());
+//   if (absl::Status status = store.Open(); !status.ok()) return status;
 //   auto writer = store.Create(header);
 //   writer->Append(bytes) ...
 //   writer->Commit();                      // durable: now the log may be compacted

@@ -33,18 +33,16 @@ NodeEnvironment::NodeEnvironment(const Options& options, const Logger& log,
         GrpcTransportConfig config = TransportConfig(options, log, std::move(credentials));
         config.on_identity_mismatch = [this, on_identity_mismatch = std::move(on_identity_mismatch)](
                                           const NodeId& node, const std::string& why) {
-          loop_.Post([on_identity_mismatch, node, why] { on_identity_mismatch(node, why); });
+          threads_.loop.Post([on_identity_mismatch, node, why] { on_identity_mismatch(node, why); });
         };
         return config;
       }()),
-      network_(grpc_, options.id, rules_, loop_, seed_) {}
+      network_(grpc_, options.id, rules_, threads_.loop, seed_) {}
 
 void NodeEnvironment::Stop() {
-  apply_.Stop();
+  threads_.apply.Stop();  // it posts changes to the watches
   watch_loop_.Stop();
-  snapshot_disk_.Stop();
-  disk_.Stop();
-  loop_.Stop();
+  threads_.Stop();
 }
 
 }  // namespace raftly

@@ -8,7 +8,7 @@
 
 #include "raft/env/environment.h"
 #include "raft/env/files.h"
-#include "raft/env/thread_loop.h"
+#include "raft/env/node_threads.h"
 #include "server/admin/config/options.h"
 #include "server/admin/logging/log.h"
 #include "transport/grpc/grpc_transport.h"
@@ -28,8 +28,8 @@ class NodeEnvironment {
                   OnPeerIdentityMismatch on_identity_mismatch);
   ~NodeEnvironment() { Stop(); }
 
-  Environment get() { return {loop_, disk_, snapshot_disk_, apply_, *files_, network_, seed_}; }
-  EventLoop& loop() { return loop_; }
+  Environment get() { return threads_.With(*files_, network_, seed_); }
+  EventLoop& loop() { return threads_.loop; }
   // The event loop that sends changes to clients that watch keys. It has its own thread, so that many such clients do
   // not slow the node down.
   EventLoop& watch_loop() { return watch_loop_; }
@@ -43,10 +43,7 @@ class NodeEnvironment {
 
  private:
   const uint64_t seed_;
-  ThreadLoop loop_{"raftly-node"};
-  ThreadLoop disk_{"raftly-disk"};
-  ThreadLoop snapshot_disk_{"raftly-snap"};
-  ThreadLoop apply_{"raftly-apply"};
+  NodeThreads threads_;
   ThreadLoop watch_loop_{"raftly-watch"};
   const std::unique_ptr<FileSystem> files_;
   NetworkRules rules_;

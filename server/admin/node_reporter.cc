@@ -40,7 +40,7 @@ int64_t CurrentSampleTimestamp() {
 }
 
 // Returns the history's entry for a Raft event on the node `self`, or nullopt if operators need not know of the event.
-std::optional<HistoryEvent> DescribeForHistory(const NodeId& self, const NodeEvent& event) {
+std::optional<HistoryEvent> DescribeForHistory(const NodeId& self, const CoreEvent& event) {
   if (const auto* role = std::get_if<RoleChanged>(&event)) {
     if (role->to == Role::kLeader)
       return {{"leader_elected", self, absl::StrCat(self, " became the leader of term ", role->term.value, ".")}};
@@ -109,14 +109,14 @@ void NodeReporter::OnRequestCompleted(const CompletedRequest& served) {
   }
 }
 
-void NodeReporter::OnEvent(Time now, const NodeEvent& event) {
-  if (std::holds_alternative<LeaderChanged>(event)) excused_at_ = now;
-  if (const auto* vote = std::get_if<VoteCast>(&event)) unreported_vote_ = vote->term;
+void NodeReporter::On(const RaftEvent& raft) {
+  if (std::holds_alternative<LeaderChanged>(raft.what)) excused_at_ = raft.at;
+  if (const auto* vote = std::get_if<VoteCast>(&raft.what)) unreported_vote_ = vote->term;
   // Only a node that voted in an election records the winner. Any other node may learn of the winner much later.
-  if (const auto* change = std::get_if<LeaderChanged>(&event); change && !change->leader.empty()) {
+  if (const auto* change = std::get_if<LeaderChanged>(&raft.what); change && !change->leader.empty()) {
     if (std::exchange(unreported_vote_, Term{}) != change->term) return;
   }
-  if (auto described = DescribeForHistory(options_.id, event)) Record(*std::move(described));
+  if (auto described = DescribeForHistory(options_.id, raft.what)) Record(*std::move(described));
 }
 
 void NodeReporter::OnStep(Time now, const RaftCore& core) {
@@ -137,17 +137,17 @@ void NodeReporter::OnStep(Time now, const RaftCore& core) {
   Record({.type = "members_changed", .text = absl::StrCat("The members are now ", ToString(configuration_), ".")});
 }
 
-void NodeReporter::OnSynced(size_t, Duration took) { syncs_.Add(took); }
+void NodeReporter::On(const LogSynced& event) { syncs_.Add(event.took); }
 
-void NodeReporter::OnProposalCompleted(const absl::Status& status, Duration) {
-  if (status.ok() || !IsMemoryFull(status)) return;
+void NodeReporter::On(const ProposalCompleted& event) {
+  if (event.status.ok() || !IsMemoryFull(event.status)) return;
   memory_rejected_with_ = replica_.store().memory_bytes();
   memory_rejected_at_ = SteadyNow();
 }
 
-void NodeReporter::OnFatal(const absl::Status&) { leaderless_since_ = SteadyNow(); }
+void NodeReporter::On(const FatalError&) { leaderless_since_ = SteadyNow(); }
 
-void NodeReporter::OnCorruption(const Corruption& corruption) {
+void NodeReporter::On(const Corruption& corruption) {
   Record({"corruption_found", options_.id,
           absl::StrCat(options_.id, " found corrupt data: ", corruption.why.message(), "."), Severity::kWarning});
   if (corruption.place == Corruption::Place::kState) return;
@@ -156,15 +156,15 @@ void NodeReporter::OnCorruption(const Corruption& corruption) {
   file_damaged_at_ = SteadyNow();
 }
 
-void NodeReporter::OnSnapshotTaken(LogPosition last_included, uint64_t bytes, Duration, const absl::Status& status) {
-  if (status.ok()) {
+void NodeReporter::On(const SnapshotAttempted& event) {
+  if (event.status.ok()) {
     Record({"snapshot_taken", options_.id,
-            absl::StrCat(options_.id, " took a snapshot of ", ReadableSize(bytes), " up to index ",
-                         last_included.index.value, ".")});
+            absl::StrCat(options_.id, " took a snapshot of ", ReadableSize(event.bytes), " up to index ",
+                         event.last_included.index.value, ".")});
   }
   MutexLock lock(mutex_);
-  snapshot_error_ = std::string(status.message());
-  if (status.ok()) snapshot_due_since_ = kNever;
+  snapshot_error_ = std::string(event.status.message());
+  if (event.status.ok()) snapshot_due_since_ = kNever;
 }
 
 NodeReporter::Reading NodeReporter::Read(Time now, const NodeStatus& status) const {

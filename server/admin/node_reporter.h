@@ -34,15 +34,20 @@ class NodeReporter : public NodeObserver {
   // Counts a response of the HTTP API if the request came from a client of the key-value store. Thread-safe.
   void OnRequestCompleted(const CompletedRequest& served);
 
-  void OnEvent(Time now, const NodeEvent& event) override;
+  void OnEvent(const NodeEvent& event) override {
+    std::visit([this](const auto& one) { On(one); }, event);
+  }
   void OnStep(Time now, const RaftCore& core) override;
-  void OnSynced(size_t entries, Duration took) override;
-  void OnProposalCompleted(const absl::Status& status, Duration took) override;
-  void OnFatal(const absl::Status& why) override;
-  void OnCorruption(const Corruption& corruption) override;
-  void OnSnapshotTaken(LogPosition last_included, uint64_t bytes, Duration took, const absl::Status& status) override;
 
  private:
+  void On(const RaftEvent& raft);
+  void On(const LogSynced& event);
+  void On(const ProposalCompleted& event);
+  void On(const FatalError& event);
+  void On(const Corruption& corruption);
+  void On(const SnapshotAttempted& event);
+  void On(const auto&) {}
+
   // Counts operations and adds up their durations. Thread-safe.
   struct Tally {
     std::atomic<uint64_t> count = 0;

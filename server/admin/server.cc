@@ -38,7 +38,9 @@ constexpr milliseconds kStartupLeaderTimeout{500};
 class FatalObserver : public NodeObserver {
  public:
   explicit FatalObserver(std::function<void(const absl::Status&)> on_fatal) : on_fatal_(std::move(on_fatal)) {}
-  void OnFatal(const absl::Status& why) override { on_fatal_(why); }
+  void OnEvent(const NodeEvent& event) override {
+    if (const auto* fatal = std::get_if<FatalError>(&event)) on_fatal_(fatal->why);
+  }
 
  private:
   const std::function<void(const absl::Status&)> on_fatal_;
@@ -191,7 +193,7 @@ class Server::Impl {
             .on_rejected =
                 [this](const absl::Status& why) {
                   log_.Error("cannot join the cluster", {{"reason", std::string(why.message())}});
-                  fatal_.OnFatal(why);
+                  fatal_.OnEvent(FatalError{why});
                 }},
         log_);
   }

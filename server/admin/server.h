@@ -1,7 +1,7 @@
 // A complete node in one object: Raft, the key-value store and the HTTP API.
 //
 //   Server server(options, log, [](const absl::Status&) { std::_Exit(1); });
-//   RETURN_IF_ERROR(server.Start());
+//   if (absl::Status status = server.Start(); !status.ok()) return status;
 //   ... wait for a signal ...
 //   server.Stop();
 #pragma once

@@ -71,7 +71,7 @@ void Telemetry::OnRejected(const HttpRequest& request, int status) const {
 
 void Telemetry::OnPeerIdentityMismatch(const NodeId& node, const std::string& why, Time now) {
   node_logger_.OnPeerIdentityMismatch(node, why, now);
-  metrics_.node().OnMisdirected(node, why);
+  metrics_.node().OnEvent(RequestMisdirected{node, why});
 }
 
 }  // namespace raftly

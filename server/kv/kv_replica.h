@@ -8,7 +8,7 @@
 #include "raft/env/environment.h"
 #include "raft/env/executor.h"
 #include "raft/node/raft_node.h"
-#include "raft/state/observers.h"
+#include "raft/state/observer.h"
 #include "server/kv/cluster_clock.h"
 #include "server/kv/consensus.h"
 #include "server/kv/kv_service.h"

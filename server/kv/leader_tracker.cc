@@ -5,9 +5,11 @@
 
 namespace raftly {
 
-void LeaderTracker::OnEvent(Time, const NodeEvent& event) {
-  const auto* changed = std::get_if<LeaderChanged>(&event);
-  const bool removed = std::holds_alternative<RemovalLearned>(event);
+void LeaderTracker::OnEvent(const NodeEvent& event) {
+  const auto* raft = std::get_if<RaftEvent>(&event);
+  if (raft == nullptr) return;
+  const auto* changed = std::get_if<LeaderChanged>(&raft->what);
+  const bool removed = std::holds_alternative<RemovalLearned>(raft->what);
   if (changed == nullptr && !removed) return;
   MutexLock lock(mutex_);
   if (changed != nullptr) view_.leader = changed->leader;

@@ -21,7 +21,7 @@ class LeaderTracker : public NodeObserver {
     bool removed = false;  // this node was removed from the cluster, so no leader will contact it
   };
 
-  void OnEvent(Time, const NodeEvent& event) override;
+  void OnEvent(const NodeEvent& event) override;
 
   // Returns the current leader. Thread-safe.
   View view() const;

@@ -63,7 +63,7 @@ TEST(Application, ClientsMayRepeatWritesThatTheStateMachineRecognizes) {
 
 TEST(Application, ALargeOrGrowingStateIsSentInSnapshotsInTime) {
   struct Counts : SimObserver {
-    void OnNodeEvent(int, const NodeEvent& event) override {
+    void OnCoreEvent(int, const CoreEvent& event) override {
       installed += std::holds_alternative<SnapshotInstalled>(event) ? 1 : 0;
     }
     int installed = 0;

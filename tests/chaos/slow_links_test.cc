@@ -177,7 +177,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
   std::unique_ptr<KvCluster> cluster_;
 
  private:
-  void OnNodeEvent(int node, const NodeEvent& event) override {
+  void OnCoreEvent(int node, const CoreEvent& event) override {
     if (node == follower_ && std::holds_alternative<SnapshotInstalled>(event)) ++installed_snapshots_;
   }
 };

@@ -1,4 +1,4 @@
-// A cluster of real nodes in one process, with real threads, files in a temporary directory, and an in-memory network.
+// A ThreadCluster in a temporary directory, with functions that wait for it and fail the test if they wait in vain.
 //
 //   NodeCluster cluster(3);
 //   const NodeId leader = cluster.WaitForLeader();
@@ -14,13 +14,9 @@
 #include <vector>
 
 #include "base/mutex.h"
+#include "chaos/threads/thread_cluster.h"
 #include "raft/env/posix_files.h"
 #include "raft/env/string_state.h"
-#include "raft/env/thread_loop.h"
-#include "raft/node/raft_node.h"
-#include "transport/inmem_transport.h"
-#include "transport/network_proxy.h"
-#include "transport/network_rules.h"
 
 namespace raftly::testing {
 
@@ -43,24 +39,9 @@ class Recorder : public StateMachine {
   std::vector<std::string> commands_ ABSL_GUARDED_BY(mutex_);
 };
 
-// All parts of one server. Destroying it without Stop simulates a crash of the process.
-struct Server {
-  Server(InMemNetwork& network, FileSystem& files, const NodeConfig& config, uint64_t seed, NodeObserver* observer);
-  ~Server();
+using Server = ThreadNode<Recorder>;
 
-  ThreadLoop loop;
-  ThreadLoop disk;
-  ThreadLoop snapshots;
-  ThreadLoop apply;
-  NetworkRules rules;
-  InMemTransport inner;
-  NetworkProxy transport;
-  Recorder state;
-  RaftNode node;
-  bool stopped = false;
-};
-
-class NodeCluster {
+class NodeCluster : public ThreadCluster<Recorder> {
  public:
   explicit NodeCluster(int servers, FileSystem* files = nullptr, bool members_may_change = false);
   ~NodeCluster();
@@ -69,13 +50,6 @@ class NodeCluster {
   absl::Status Start(const NodeId& id, FileSystem* files = nullptr);
   // Starts a server that is not a member of the cluster yet.
   absl::Status StartToJoin(const NodeId& id);
-  void Stop(const NodeId& id);   // shuts the server down properly
-  void Crash(const NodeId& id);  // stops the server like a killed process
-  Server& at(const NodeId& id) { return *servers_.at(id); }
-  bool running(const NodeId& id) const { return servers_.count(id) != 0; }
-  const std::vector<NodeId>& ids() const { return ids_; }
-  std::filesystem::path directory(const NodeId& id) const { return root_ / id; }
-  NodeConfig& config(const NodeId& id) { return configs_.at(id); }
 
   // Disconnects a server from all others, until Heal is called.
   void Isolate(const NodeId& id);
@@ -83,7 +57,9 @@ class NodeCluster {
 
   // Waits until a majority of all servers reports the same leader, and returns it. That leader is never `other_than`.
   NodeId WaitForLeader(const NodeId& other_than = {});
-  absl::StatusOr<Applied> Propose(const NodeId& id, const std::string& command, Duration timeout = kTimeout);
+  absl::StatusOr<Applied> Propose(const NodeId& id, const std::string& command, Duration timeout = kTimeout) {
+    return ThreadCluster::Propose(id, command, timeout);
+  }
   // Requests a membership change from the current leader, and retries until a leader accepts it.
   void ChangeMembers(const std::function<absl::StatusOr<Members>(const Members& now)>& change);
   // Waits until all running members report exactly these voters.
@@ -96,14 +72,8 @@ class NodeCluster {
   std::vector<std::string> WaitForAgreement(size_t at_least);
 
  private:
-  std::filesystem::path root_;
   std::unique_ptr<FileSystem> posix_;
   FileSystem& files_;
-  InMemNetwork network_;
-  std::vector<NodeId> ids_;
-  std::map<NodeId, NodeConfig> configs_;
-  std::map<NodeId, std::unique_ptr<Server>> servers_;
-  uint64_t starts_ = 0;
 };
 
 // Waits until the condition is true. Returns false if that takes longer than kTimeout.

@@ -310,7 +310,7 @@ TEST(RaftNode, AFailedSyncIsFinalAndNothingIsAcknowledgedAfterIt) {
 
 class FatalWatcher : public NodeObserver {
  public:
-  void OnFatal(const absl::Status&) override { ++fatal; }
+  void OnEvent(const NodeEvent& event) override { fatal += std::holds_alternative<FatalError>(event) ? 1 : 0; }
   std::atomic<int> fatal{0};
 };
 
@@ -345,7 +345,8 @@ TEST(RaftNode, AFullDiskThatOnlyASyncDetectsStopsTheNodeAndIsReported) {
 class TurnWatcher : public NodeObserver {
  public:
   void OnStep(Time, const RaftCore&) override { Dwell(); }
-  void OnCallFailed(const NodeId&, const absl::Status&) override {
+  void OnEvent(const NodeEvent& event) override {
+    if (!std::holds_alternative<CallFailed>(event)) return;
     Dwell();
     ++failures;
   }

@@ -45,7 +45,6 @@ Line Of(const Entries& entries) {
 // Describes the messages, inputs and events that the specification knows. All others become null.
 struct Describer {
   Line operator()(const VoteRequest& m) const {
-    if (m.IsInquiry()) return nullptr;
     return {{"kind", m.pre_vote ? "pre_vote" : "vote"},
             {"term", m.term.value},
             {"last", Of(m.last_log)},

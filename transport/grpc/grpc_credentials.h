@@ -3,7 +3,7 @@
 //
 // Both sides check that the other's certificate is signed by a trusted authority and names the expected node. The
 // client checks the name during the TLS handshake. The server learns the sender's node id only from the messages, so it
-// checks the name for each message (grpc_incoming.h).
+// checks the name for each message (grpc_server.cc).
 #pragma once
 
 #include <grpcpp/grpcpp.h>

@@ -51,7 +51,7 @@ class GrpcServer {
                                                               grpc::ServerAsyncResponseWriter<Response>*,
                                                               grpc::CompletionQueue*, grpc::ServerCompletionQueue*,
                                                               void*);
-  // Classes that hold the state of incoming calls. See grpc_incoming.h.
+  // Classes that hold the state of incoming calls.
   class Incoming;
   template <class Message, class Response>
   class IncomingCall;

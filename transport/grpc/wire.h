@@ -14,6 +14,7 @@ namespace raftly {
 namespace pb = ::raft;
 
 pb::VoteRequest Encode(const VoteRequest& request);
+pb::VoteRequest Encode(const Inquiry& inquiry);
 pb::VoteResponse Encode(const VoteReply& reply);
 pb::AppendEntriesRequest Encode(const AppendRequest& request);
 pb::AppendEntriesRequest EncodeWithoutEntries(const AppendRequest& request);
@@ -49,6 +50,8 @@ absl::StatusOr<ReadIndexReply> Decode(pb::ReadIndexResponse&& message);
 absl::StatusOr<ForwardRequest> Decode(pb::ForwardRequest&& message);
 absl::StatusOr<ForwardReply> Decode(pb::ForwardResponse&& message);
 
+// Returns a VoteRequest or an Inquiry.
+absl::StatusOr<Request> DecodeVoteOrInquiry(pb::VoteRequest&& message);
 absl::StatusOr<Request> DecodeRequest(pb::ReplicateRequest& message);
 absl::StatusOr<Reply> DecodeReply(pb::ReplicateResponse& message);
 // Encodes a snapshot chunk, a ReadIndex request or forwarded commands. For appends, see append_encoder.h.

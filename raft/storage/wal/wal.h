@@ -18,6 +18,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
+#include "raft/core/protections.h"
 #include "raft/core/types.h"
 #include "raft/env/files.h"
 
@@ -44,6 +45,17 @@ struct WalOptions {
   // a log in this directory.
   bool must_exist = false;
 };
+
+// Returns `options` with the switches that `protections` has for the log.
+inline WalOptions WithProtections(WalOptions options, const Protections& protections) {
+  options.verify_checksums = protections.verify_checksums;
+  options.truncate_torn_tail = protections.truncate_torn_tail;
+  options.sync_failure_is_fatal = protections.sync_failure_is_fatal;
+  options.preallocate_log = protections.preallocate_log;
+  options.record_log_end = protections.record_log_end;
+  options.sync = protections.sync_before_send;
+  return options;
+}
 
 // An interrupted write at the end of the log, which Wal::Open removes. It was never acknowledged, provided that both
 // records of raft.end are intact (log_end.h).

@@ -67,12 +67,12 @@ void NodeLogger::OnRecovered(const Wal::OpenResult& opened, Duration took) {
                           {"took_ms", InMilliseconds(took)}});
 }
 
-void NodeLogger::OnEvent(Time now, const NodeEvent& event) {
-  now_ = now;
-  std::visit([this](const auto& one) { LogEvent(one); }, event);
+void NodeLogger::On(const RaftEvent& raft) {
+  now_ = raft.at;
+  std::visit([this](const auto& one) { LogEvent(one); }, raft.what);
 }
 
-void NodeLogger::OnRepair(const RepairEvent& event) {
+void NodeLogger::On(const RepairEvent& event) {
   switch (event.what) {
     case RepairEvent::Phase::kBegun:
       return log_.Warn(
@@ -102,17 +102,17 @@ void NodeLogger::OnStep(Time now, const RaftCore& core) {
   for (const NodeId& peer : responded) MarkReachable(peer);
 }
 
-void NodeLogger::OnCallFailed(const NodeId& peer, const absl::Status& why) {
-  if (IsPeerRejected(why)) return RejectedBy(peer, std::string(why.message()));
-  const bool first = unreachable_.insert_or_assign(peer, now_).second;
-  if (first) log_.Warn("peer unreachable", {{"peer", peer}, {"reason", std::string(why.message())}});
+void NodeLogger::On(const CallFailed& event) {
+  if (IsPeerRejected(event.why)) return RejectedBy(event.peer, std::string(event.why.message()));
+  const bool first = unreachable_.insert_or_assign(event.peer, now_).second;
+  if (first) log_.Warn("peer unreachable", {{"peer", event.peer}, {"reason", std::string(event.why.message())}});
 }
 
-void NodeLogger::OnMisdirected(const NodeId& from, const std::string& why) {
-  const auto suppressed_count = rejections_.Allow(absl::StrCat("misdirected ", from), now_);
+void NodeLogger::On(const RequestMisdirected& event) {
+  const auto suppressed_count = rejections_.Allow(absl::StrCat("misdirected ", event.from), now_);
   if (!suppressed_count) return;
   log_.Warn("misdirected message rejected: it was meant for another node or cluster",
-            {{"peer", OrNone(from)}, {"reason", why}, {"not_logged", std::to_string(*suppressed_count)}});
+            {{"peer", OrNone(event.from)}, {"reason", event.why}, {"not_logged", std::to_string(*suppressed_count)}});
 }
 
 void NodeLogger::OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now) {
@@ -122,32 +122,33 @@ void NodeLogger::OnPeerIdentityMismatch(const NodeId& claimed, const std::string
             {{"peer", OrNone(claimed)}, {"reason", why}, {"not_logged", std::to_string(*suppressed_count)}});
 }
 
-void NodeLogger::OnClusterKnown(const Identity& identity) {
-  log_.Info("cluster id learned", {{"cluster_id", identity.cluster_id}, {"incarnation", identity.incarnation}});
+void NodeLogger::On(const ClusterIdLearned& event) {
+  log_.Info("cluster id learned", {{"cluster_id", event.cluster_id}, {"incarnation", event.incarnation}});
 }
 
-void NodeLogger::OnIdentityRebuilt(const absl::Status& damage) {
-  log_.Warn("identity file rebuilt from the log", {{"reason", std::string(damage.message())}});
+void NodeLogger::On(const IdentityRebuilt& event) {
+  log_.Warn("identity file rebuilt from the log", {{"reason", std::string(event.damage.message())}});
 }
 
-void NodeLogger::OnOldCopy(const std::string& evidence) {
+void NodeLogger::On(const OldCopyFound& event) {
   log_.Warn("data directory is an old copy: this node does not vote until the leader has admitted it again",
-            {{"reason", evidence}});
+            {{"reason", event.evidence}});
 }
 
-void NodeLogger::OnFatal(const absl::Status& why) {
-  if (absl::IsAlreadyExists(why)) {
-    return log_.Error("this process is a clone of a running node: it stops", {{"reason", std::string(why.message())}});
+void NodeLogger::On(const FatalError& event) {
+  if (absl::IsAlreadyExists(event.why)) {
+    return log_.Error("this process is a clone of a running node: it stops",
+                      {{"reason", std::string(event.why.message())}});
   }
-  if (IsStorageLost(why)) {
+  if (IsStorageLost(event.why)) {
     return log_.Error(
         "data directory is lost or read-only: this node takes no part in the cluster until it is restarted",
-        {{"reason", std::string(why.message())}});
+        {{"reason", std::string(event.why.message())}});
   }
-  const bool other_cluster = absl::IsFailedPrecondition(why);
+  const bool other_cluster = absl::IsFailedPrecondition(event.why);
   log_.Error(other_cluster ? "data directory does not match this node, cluster or version: the node stops"
                            : "disk failed or data is unreadable: the node stops",
-             {{"reason", why.ToString()}});
+             {{"reason", event.why.ToString()}});
 }
 
 void NodeLogger::MarkReachable(const NodeId& peer) {
@@ -297,21 +298,21 @@ void NodeLogger::LogEvent(const SnapshotInstalled& event) {
                                                      {"last_included_term", Number(event.last_included.term)}});
 }
 
-void NodeLogger::OnSnapshotTaken(LogPosition last_included, uint64_t bytes, Duration took, const absl::Status& status) {
-  if (!status.ok()) {
-    return log_.Warn("snapshot failed: keeping the previous one", {{"reason", status.ToString()}});
+void NodeLogger::On(const SnapshotAttempted& event) {
+  if (!event.status.ok()) {
+    return log_.Warn("snapshot failed: keeping the previous one", {{"reason", event.status.ToString()}});
   }
-  log_.Info("snapshot taken", {{"last_included_index", Number(last_included.index)},
-                               {"bytes", std::to_string(bytes)},
-                               {"took_ms", InMilliseconds(took)}});
+  log_.Info("snapshot taken", {{"last_included_index", Number(event.last_included.index)},
+                               {"bytes", std::to_string(event.bytes)},
+                               {"took_ms", InMilliseconds(event.took)}});
 }
 
-void NodeLogger::OnSnapshotDamaged(const absl::Status& why) {
+void NodeLogger::On(const SnapshotDamaged& event) {
   log_.Error("corrupt snapshot moved away: an older one is used if there is one",
-             {{"reason", std::string(why.message())}});
+             {{"reason", std::string(event.why.message())}});
 }
 
-void NodeLogger::OnCorruption(const Corruption& corruption) {
+void NodeLogger::On(const Corruption& corruption) {
   if (corruption.place == Corruption::Place::kMetadata)
     return log_.Warn("file is lost or corrupt: writing it again", {{"reason", std::string(corruption.why.message())}});
   log_.Error(corruption.place == Corruption::Place::kState
@@ -320,17 +321,17 @@ void NodeLogger::OnCorruption(const Corruption& corruption) {
              {{"reason", std::string(corruption.why.message())}});
 }
 
-void NodeLogger::OnStatesDiffer(const NodeId& peer, Index at) {
-  if (!rejections_.Allow("state of " + peer, now_)) return;
+void NodeLogger::On(const StatesDiffer& event) {
+  if (!rejections_.Allow("state of " + event.peer, now_)) return;
   log_.Error("state of a peer differs from the state of the leader",
-             {{"peer", peer}, {"index", std::to_string(at.value)}});
+             {{"peer", event.peer}, {"index", std::to_string(event.at.value)}});
 }
 
-void NodeLogger::OnSnapshotRejected(const absl::Status& why) {
+void NodeLogger::On(const SnapshotRejected& event) {
   const auto suppressed_count = rejections_.Allow("snapshot", now_);
   if (!suppressed_count) return;
   log_.Warn("snapshot from the leader rejected",
-            {{"reason", why.ToString()}, {"not_logged", std::to_string(*suppressed_count)}});
+            {{"reason", event.why.ToString()}, {"not_logged", std::to_string(*suppressed_count)}});
 }
 
 void NodeLogger::RejectedBy(const NodeId& peer, const std::string& why) {

@@ -18,24 +18,29 @@ class NodeLogger : public NodeObserver {
   explicit NodeLogger(const Logger& log) : log_(log) {}
 
   void OnRecovered(const Wal::OpenResult& opened, Duration took) override;
-  void OnEvent(Time now, const NodeEvent& event) override;
+  void OnEvent(const NodeEvent& event) override {
+    std::visit([this](const auto& one) { On(one); }, event);
+  }
   void OnStep(Time now, const RaftCore& core) override;
-  void OnCallFailed(const NodeId& peer, const absl::Status& why) override;
-  void OnMisdirected(const NodeId& from, const std::string& why) override;
   // Logs that a message's sender id does not match the sender's TLS certificate. Call it on the node's event loop.
   void OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now);
-  void OnClusterKnown(const Identity& identity) override;
-  void OnIdentityRebuilt(const absl::Status& damage) override;
-  void OnOldCopy(const std::string& evidence) override;
-  void OnRepair(const RepairEvent& event) override;
-  void OnSnapshotTaken(LogPosition last_included, uint64_t bytes, Duration took, const absl::Status& status) override;
-  void OnSnapshotDamaged(const absl::Status& why) override;
-  void OnCorruption(const Corruption& corruption) override;
-  void OnStatesDiffer(const NodeId& peer, Index at) override;
-  void OnSnapshotRejected(const absl::Status& why) override;
-  void OnFatal(const absl::Status& why) override;
 
  private:
+  void On(const RaftEvent& raft);
+  void On(const CallFailed& event);
+  void On(const RequestMisdirected& event);
+  void On(const ClusterIdLearned& event);
+  void On(const IdentityRebuilt& event);
+  void On(const OldCopyFound& event);
+  void On(const RepairEvent& event);
+  void On(const SnapshotAttempted& event);
+  void On(const SnapshotDamaged& event);
+  void On(const Corruption& corruption);
+  void On(const StatesDiffer& event);
+  void On(const SnapshotRejected& event);
+  void On(const FatalError& event);
+  void On(const auto&) {}
+
   void LogEvent(const ElectionStarted& event);
   void LogEvent(const RoleChanged& event);
   void LogEvent(const LeaderChanged& event);
@@ -57,7 +62,7 @@ class NodeLogger : public NodeObserver {
 
   const Logger& log_;
   // All following fields are used only on the node's event loop.
-  Time now_ = Time::min();              // the time passed to the latest OnEvent or OnStep
+  Time now_ = Time::min();              // the time passed to the latest RaftEvent or OnStep
   std::map<NodeId, Time> unreachable_;  // unreachable peers, with the time of the latest failed call
   // Tracks the elections that this node has started since it last had a leader, so that only some of them are logged.
   struct Search {

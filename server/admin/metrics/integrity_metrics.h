@@ -16,9 +16,12 @@ class IntegrityMetrics : public NodeObserver {
   // `registry` must outlive this object.
   explicit IntegrityMetrics(prometheus::Registry& registry);
 
-  void OnCorruption(const Corruption& corruption) override { found_.Increment(static_cast<size_t>(corruption.place)); }
-  void OnStatesDiffer(const NodeId&, Index) override { differences_.Increment(); }
-  void OnScrubbed() override { scrubbed_at_ = Clock::now(); }
+  void OnEvent(const NodeEvent& event) override {
+    if (const auto* corruption = std::get_if<Corruption>(&event))
+      found_.Increment(static_cast<size_t>(corruption->place));
+    if (std::holds_alternative<StatesDiffer>(event)) differences_.Increment();
+    if (std::holds_alternative<ScrubCompleted>(event)) scrubbed_at_ = Clock::now();
+  }
 
   // Returns the metrics that are not in the registry, because they are computed for each scrape.
   std::vector<prometheus::MetricFamily> Collect(const NodeStatus& status) const;

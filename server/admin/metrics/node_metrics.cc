@@ -206,32 +206,30 @@ void NodeMetrics::OnRecovered(const Wal::OpenResult& opened, Duration took) {
   current_term_.Set(opened.hard_state.term.value);
 }
 
-void NodeMetrics::OnEvent(Time, const NodeEvent& event) {
-  if (const auto* advanced = std::get_if<CommitAdvanced>(&event)) {
+void NodeMetrics::On(const RaftEvent& raft) {
+  if (const auto* advanced = std::get_if<CommitAdvanced>(&raft.what)) {
     committed_index_.Set(static_cast<double>(advanced->commit.value));
-  } else if (const auto* started = std::get_if<ElectionStarted>(&event)) {
+  } else if (const auto* started = std::get_if<ElectionStarted>(&raft.what)) {
     if (started->role == Role::kCandidate) elections_.Increment();
-  } else if (const auto* changed = std::get_if<LeaderChanged>(&event)) {
+  } else if (const auto* changed = std::get_if<LeaderChanged>(&raft.what)) {
     // A node may lose contact with a leader and find it again in the same term. Do not count that as a change of
     // leader.
     if (changed->leader.empty() || changed->term == last_leaders_term_) return;
     last_leaders_term_ = changed->term;
     leader_changes_.Increment();
-  } else if (const auto* rejected = std::get_if<MessageRejected>(&event)) {
+  } else if (const auto* rejected = std::get_if<MessageRejected>(&raft.what)) {
     rejected_.Increment(static_cast<size_t>(rejected->why));
   }
 }
 
-void NodeMetrics::OnRepair(const RepairEvent& event) {
-  repaired_entries_.Increment(static_cast<double>(event.entries));
-}
+void NodeMetrics::On(const RepairEvent& event) { repaired_entries_.Increment(static_cast<double>(event.entries)); }
 
-void NodeMetrics::OnMisdirected(const NodeId&, const std::string&) { rejected_.Increment(kInvalidMessageKinds); }
+void NodeMetrics::On(const RequestMisdirected&) { rejected_.Increment(kInvalidMessageKinds); }
 
 void NodeMetrics::OnStep(Time now, const RaftCore& core) {
   current_term_.Set(core.term().value);
   state_.Set(StateNumber(core.role()));
-  if (disk_failed_) state_.Set(StateNumber(Role::kFollower));  // OnFatal may have run on another thread
+  if (disk_failed_) state_.Set(StateNumber(Role::kFollower));  // another thread may have reported a FatalError
   if (core.role() == Role::kLeader) {
     WatchPeers(now, core);
   } else if (leads_) {
@@ -264,7 +262,7 @@ void NodeMetrics::StopLeading() {
   for (Peer& peer : peers_) peer.ResetGauges();
 }
 
-void NodeMetrics::OnCallFailed(const NodeId& peer, const absl::Status& why) { CountFailure(peer, KindOf(why)); }
+void NodeMetrics::On(const CallFailed& event) { CountFailure(event.peer, KindOf(event.why)); }
 
 void NodeMetrics::CountFailure(const NodeId& peer, size_t kind) {
   for (Peer& one : peers_) {
@@ -272,9 +270,9 @@ void NodeMetrics::CountFailure(const NodeId& peer, size_t kind) {
   }
 }
 
-void NodeMetrics::OnSynced(size_t entries, Duration took) {
-  wal_fsync_duration_.Observe(Milliseconds(took));
-  if (entries > 0) append_batch_entries_.Observe(static_cast<double>(entries));
+void NodeMetrics::On(const LogSynced& event) {
+  wal_fsync_duration_.Observe(Milliseconds(event.took));
+  if (event.entries > 0) append_batch_entries_.Observe(static_cast<double>(event.entries));
 }
 
 void NodeMetrics::OnApplied(const Entry& entry) {
@@ -282,19 +280,19 @@ void NodeMetrics::OnApplied(const Entry& entry) {
   log_entries_.Increment();
 }
 
-void NodeMetrics::OnStateLoaded(LogPosition at) {
-  applied_index_.Set(static_cast<double>(at.index.value));
-  committed_index_.Set(std::max(committed_index_.Value(), static_cast<double>(at.index.value)));
+void NodeMetrics::On(const StateLoaded& event) {
+  applied_index_.Set(static_cast<double>(event.at.index.value));
+  committed_index_.Set(std::max(committed_index_.Value(), static_cast<double>(event.at.index.value)));
 }
 
-void NodeMetrics::OnBatchApplied(size_t, Duration took) { apply_duration_.Observe(Seconds(took)); }
+void NodeMetrics::On(const BatchApplied& event) { apply_duration_.Observe(Seconds(event.took)); }
 
-void NodeMetrics::OnProposalCompleted(const absl::Status& status, Duration took) {
-  proposals_.Increment(OutcomeOf(status, disk_failed_.load(std::memory_order_relaxed)));
-  if (status.ok()) proposal_duration_.Observe(Seconds(took));
+void NodeMetrics::On(const ProposalCompleted& event) {
+  proposals_.Increment(OutcomeOf(event.status, disk_failed_.load(std::memory_order_relaxed)));
+  if (event.status.ok()) proposal_duration_.Observe(Seconds(event.took));
 }
 
-void NodeMetrics::OnFatal(const absl::Status&) {
+void NodeMetrics::On(const FatalError&) {
   disk_failed_ = true;
   state_.Set(StateNumber(Role::kFollower));
 }

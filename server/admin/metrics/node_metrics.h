@@ -33,20 +33,25 @@ class NodeMetrics : public NodeObserver {
   NodeMetrics(prometheus::Registry& registry, NodeId self);
 
   void OnRecovered(const Wal::OpenResult& opened, Duration took) override;
-  void OnEvent(Time now, const NodeEvent& event) override;
+  void OnEvent(const NodeEvent& event) override {
+    std::visit([this](const auto& one) { On(one); }, event);
+  }
   void OnStep(Time now, const RaftCore& core) override;
-  void OnCallFailed(const NodeId& peer, const absl::Status& why) override;
-  void OnSynced(size_t entries, Duration took) override;
   void OnApplied(const Entry& entry) override;
-  void OnStateLoaded(LogPosition at) override;
-  void OnBatchApplied(size_t entries, Duration took) override;
-  void OnProposalCompleted(const absl::Status& status, Duration took) override;
-  void OnRepair(const RepairEvent& event) override;
-  void OnMisdirected(const NodeId& from, const std::string& why) override;
-  void OnFatal(const absl::Status& why) override;
   void OnMembersChanged(const Members& members) override;
 
  private:
+  void On(const RaftEvent& raft);
+  void On(const CallFailed& event);
+  void On(const LogSynced& event);
+  void On(const StateLoaded& event);
+  void On(const BatchApplied& event);
+  void On(const ProposalCompleted& event);
+  void On(const RepairEvent& event);
+  void On(const RequestMisdirected& event);
+  void On(const FatalError& event);
+  void On(const auto&) {}
+
   // A gauge that remembers its value, so that setting the same value again costs nothing. Only one thread may set it.
   class Cached {
    public:

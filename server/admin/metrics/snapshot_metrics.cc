@@ -50,11 +50,11 @@ void SnapshotMetrics::OnMembersChanged(const Members& members) {
   }
 }
 
-void SnapshotMetrics::OnEvent(Time, const NodeEvent& event) {
-  if (const auto* changed = std::get_if<SnapshotTransferEvent>(&event)) {
+void SnapshotMetrics::On(const RaftEvent& raft) {
+  if (const auto* changed = std::get_if<SnapshotTransferEvent>(&raft.what)) {
     const auto peer = sent_.find(changed->peer);
     if (peer != sent_.end()) peer->second.Increment(static_cast<size_t>(changed->what));
-  } else if (std::holds_alternative<SnapshotInstalled>(event)) {
+  } else if (std::holds_alternative<SnapshotInstalled>(raft.what)) {
     received_.Increment();
   }
 }
@@ -65,14 +65,14 @@ void SnapshotMetrics::OnStep(Time, const RaftCore& core) {
   memory_bytes_.Set(static_cast<double>(core.log().bytes_in_memory()));
 }
 
-void SnapshotMetrics::OnSnapshotTaken(LogPosition, uint64_t bytes, Duration took, const absl::Status& status) {
-  taken_.Increment(status.ok() ? 0 : 1);
-  if (!status.ok()) return;
-  bytes_.Set(static_cast<double>(bytes));
-  duration_.Observe(Seconds(took));
+void SnapshotMetrics::On(const SnapshotAttempted& event) {
+  taken_.Increment(event.status.ok() ? 0 : 1);
+  if (!event.status.ok()) return;
+  bytes_.Set(static_cast<double>(event.bytes));
+  duration_.Observe(Seconds(event.took));
   taken_at_.Set(static_cast<double>(WallClockMs()) / 1e3);
 }
 
-void SnapshotMetrics::OnApplyPaused(Duration paused) { pauses_.Observe(Seconds(paused)); }
+void SnapshotMetrics::On(const ApplyPaused& event) { pauses_.Observe(Seconds(event.took)); }
 
 }  // namespace raftly

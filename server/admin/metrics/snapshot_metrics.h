@@ -15,13 +15,18 @@ class SnapshotMetrics : public NodeObserver {
   // `registry` must outlive this object.
   SnapshotMetrics(prometheus::Registry& registry, NodeId self);
 
-  void OnEvent(Time now, const NodeEvent& event) override;
+  void OnEvent(const NodeEvent& event) override {
+    std::visit([this](const auto& one) { On(one); }, event);
+  }
   void OnStep(Time now, const RaftCore& core) override;
-  void OnSnapshotTaken(LogPosition at, uint64_t bytes, Duration took, const absl::Status& status) override;
-  void OnApplyPaused(Duration paused) override;
   void OnMembersChanged(const Members& members) override;
 
  private:
+  void On(const RaftEvent& raft);
+  void On(const SnapshotAttempted& event);
+  void On(const ApplyPaused& event);
+  void On(const auto&) {}
+
   prometheus::Gauge& index_;
   prometheus::Gauge& taken_at_;
   prometheus::Gauge& bytes_;

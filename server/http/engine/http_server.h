@@ -1,8 +1,8 @@
 // The HTTP server. It manages connections and enforces limits and timeouts. An HttpApplication answers the requests.
 //
 //   HttpServer http({.listen = {"", 8001}}, application);
-//   RETURN_IF_ERROR(http.Bind());
-//   RETURN_IF_ERROR(http.Start());
+//   if (absl::Status status = http.Bind(); !status.ok()) return status;
+//   if (absl::Status status = http.Start(); !status.ok()) return status;
 //   ...
 //   http.Drain(now + 2s);
 //   http.Stop();

@@ -9,6 +9,7 @@
 
 #include "chaos/kv/kv_simulation.h"
 #include "chaos/kv/restorable_kv_application.h"
+#include "chaos/sim/restores.h"
 #include "raft/storage/snapshot_store.h"
 
 namespace raftly {
@@ -43,7 +44,7 @@ TEST(Backups, ABackupFromADeposedLeaderIsReported) {
   for (int node = 0; node < 3; ++node) cluster.link(node, deposed).cut = cluster.link(deposed, node).cut = true;
   scheduler.RunUntil(Time(6s));
 
-  cluster.TakeBackup(deposed);
+  cluster.restores().TakeBackup(deposed);
   scheduler.RunUntil(Time(7s));
 
   EXPECT_THAT(checker.violation(), HasSubstr("was committed before the request"));

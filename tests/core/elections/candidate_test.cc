@@ -240,7 +240,7 @@ TEST(Determinism, EqualSeedAndInputsGiveEqualOutputs) {
       }
       a.Wait(30ms);
     }
-    for (const NodeEvent& event : a.events) text += Text(event) + "\n";
+    for (const CoreEvent& event : a.events) text += Text(event) + "\n";
     return text + Text(a.committed);
   };
   EXPECT_EQ(run(), run());

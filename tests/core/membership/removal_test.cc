@@ -52,8 +52,9 @@ TEST(Removal, IsForgottenAtTheNextAppend) {
 TEST(Removal, IsReportedOnlyOnceItIsCommitted) {
   for (const bool committed : {false, true}) {
     auto a = FollowerWithMembers("ab", committed);
-    for (const Term term : {Term{0}, Term{2}}) {
-      const auto reply = a.Ask(VoteRequest{.term = term, .candidate = "c", .pre_vote = true});
+    const VoteRequest pre_vote{.term = {2}, .candidate = "c", .pre_vote = true};
+    for (const Request& request : {Request(Inquiry{.from = "c"}), Request(pre_vote)}) {
+      const auto reply = a.Ask(request);
       EXPECT_EQ(std::get<VoteReply>(reply.value()).excluded_at, Index{committed ? 3u : 0u});
     }
   }

@@ -73,7 +73,7 @@ void Beat(DrivenNode& node, std::initializer_list<const char*> peers) {
 template <class Event>
 std::vector<Event> EventsOf(const DrivenNode& node) {
   std::vector<Event> events;
-  for (const NodeEvent& event : node.events) {
+  for (const CoreEvent& event : node.events) {
     if (const auto* one = std::get_if<Event>(&event)) events.push_back(*one);
   }
   return events;

@@ -23,7 +23,7 @@ void CoreChecker::Check() {
   CheckProgress();
   CheckCommitted();
   CheckMessages();
-  for (const NodeEvent& event : node_.events) {
+  for (const CoreEvent& event : node_.events) {
     if (std::holds_alternative<MessageRejected>(event)) ++tally_.rejected;
     if (std::holds_alternative<LogTruncated>(event)) ++tally_.truncated;
     if (std::holds_alternative<SnapshotInstalled>(event)) ++tally_.installed;

@@ -90,7 +90,7 @@ class DrivenNode {
   // For each snapshot that the state machine was told to load, the term and index of the snapshot's last entry.
   std::vector<LogPosition> loads;
   std::vector<RequestOutcome> outcomes;
-  std::vector<NodeEvent> events;
+  std::vector<CoreEvent> events;
 
  private:
   void Store(const Write& write);
@@ -112,9 +112,9 @@ DrivenNode Follower(const NodeSetup& start = {});
 DrivenNode Leader(const NodeSetup& start = {});
 
 template <class Event>
-std::vector<Event> EventsOfType(const std::vector<NodeEvent>& events) {
+std::vector<Event> EventsOfType(const std::vector<CoreEvent>& events) {
   std::vector<Event> only;
-  for (const NodeEvent& event : events) {
+  for (const CoreEvent& event : events) {
     if (const auto* wanted = std::get_if<Event>(&event)) only.push_back(*wanted);
   }
   return only;

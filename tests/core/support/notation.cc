@@ -42,6 +42,7 @@ struct ReplyText {
 };
 
 struct RequestText {
+  std::string operator()(const Inquiry&) const { return "Inquiry"; }
   std::string operator()(const VoteRequest& request) const {
     return Join(request.pre_vote ? "PreVote" : "RequestVote", " term ", request.term.value, ", log ends ",
                 Text(request.last_log), request.leadership_transfer ? ", leadership transfer" : "");
@@ -226,7 +227,7 @@ std::string Text(const Log& log) { return Text(log.From(log.first())); }
 std::string Text(const Request& request) { return std::visit(RequestText{}, request); }
 std::string Text(const std::optional<Reply>& reply) { return reply ? std::visit(ReplyText{}, *reply) : "no answer"; }
 std::string Text(const RequestOutcome& outcome) { return std::visit(OutcomeText{}, outcome); }
-std::string Text(const NodeEvent& event) { return std::visit(EventText{}, event); }
+std::string Text(const CoreEvent& event) { return std::visit(EventText{}, event); }
 
 std::string Text(const Write& write) {
   std::string text;

@@ -60,7 +60,7 @@ std::string Text(const Log& log);
 std::string Text(const Request& request);
 std::string Text(const std::optional<Reply>& reply);
 std::string Text(const RequestOutcome& outcome);
-std::string Text(const NodeEvent& event);
+std::string Text(const CoreEvent& event);
 std::string Text(const Write& write);
 
 // GoogleTest calls these functions to print values in error messages.

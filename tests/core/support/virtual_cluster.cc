@@ -56,7 +56,7 @@ void VirtualCluster::Collect() {
 }
 
 void VirtualCluster::CollectFrom(const NodeId& name, DrivenNode& node) {
-  for (const NodeEvent& event : std::exchange(node.events, {})) Note(name, Text(event));
+  for (const CoreEvent& event : std::exchange(node.events, {})) Note(name, Text(event));
   for (const RequestOutcome& outcome : std::exchange(node.outcomes, {})) Note(name, Text(outcome));
   for (Message& message : std::exchange(node.outbox, {})) {
     if (auto* call = std::get_if<Call>(&message)) {

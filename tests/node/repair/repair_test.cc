@@ -29,13 +29,10 @@ using ::testing::HasSubstr;
 
 class Witness : public NodeObserver {
  public:
-  void OnRepair(const RepairEvent& event) override {
+  void OnEvent(const NodeEvent& event) override {
     MutexLock lock(mutex_);
-    events_.push_back(event);
-  }
-  void OnFatal(const absl::Status& why) override {
-    MutexLock lock(mutex_);
-    fatal_ = why;
+    if (const auto* repair = std::get_if<RepairEvent>(&event)) events_.push_back(*repair);
+    if (const auto* error = std::get_if<FatalError>(&event)) fatal_ = error->why;
   }
   bool Saw(RepairEvent::Phase what) const {
     MutexLock lock(mutex_);

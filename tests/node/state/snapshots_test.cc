@@ -92,8 +92,9 @@ class SnapshotsSent : public ::testing::Test {
  protected:
   void Begin(const SnapshotPolicy& policy) {
     const Environment environment{loop_, now_, now_, now_, files_, transport_, 1};
-    applier_ = std::make_shared<Applier>(environment, machine_, nullptr);
-    snapshots_ = std::make_shared<Snapshots>(environment, machine_, applier_, "data", policy, Protections{}, nullptr);
+    applier_ = std::make_shared<Applier>(environment, machine_, NoObserver());
+    snapshots_ =
+        std::make_shared<Snapshots>(environment, machine_, applier_, "data", policy, Protections{}, NoObserver());
     ASSERT_TRUE(snapshots_->Open({}).ok());
     applier_->SetPosition({{1}, {7}});
     snapshots_->Take("", [this](const absl::StatusOr<Snapshots::Info>& info) {
@@ -120,9 +121,9 @@ class SnapshotsTaken : public ::testing::Test {
  protected:
   Duration Make(const SnapshotPolicy& policy, bool writes, bool hurry = false) {
     const Environment environment{loop_, now_, now_, now_, files_, transport_, 1};
-    auto applier = std::make_shared<Applier>(environment, machine_, nullptr);
+    auto applier = std::make_shared<Applier>(environment, machine_, NoObserver());
     auto snapshots =
-        std::make_shared<Snapshots>(environment, machine_, applier, "data", policy, Protections{}, nullptr);
+        std::make_shared<Snapshots>(environment, machine_, applier, "data", policy, Protections{}, NoObserver());
     EXPECT_TRUE(snapshots->Open({}).ok());
     uint64_t applied = 7;
     applier->SetPosition({{1}, {applied}});
@@ -242,9 +243,9 @@ class SnapshotsReceived : public ::testing::Test {
   InMemTransport transport_{network_, "a", loop_};
   Letters machine_;
   const Environment environment_{loop_, now_, now_, now_, files_, transport_, 1};
-  const std::shared_ptr<Applier> applier_ = std::make_shared<Applier>(environment_, machine_, nullptr);
-  std::shared_ptr<Snapshots> snapshots_ =
-      std::make_shared<Snapshots>(environment_, machine_, applier_, "data", SnapshotPolicy{}, Protections{}, nullptr);
+  const std::shared_ptr<Applier> applier_ = std::make_shared<Applier>(environment_, machine_, NoObserver());
+  std::shared_ptr<Snapshots> snapshots_ = std::make_shared<Snapshots>(environment_, machine_, applier_, "data",
+                                                                      SnapshotPolicy{}, Protections{}, NoObserver());
 };
 
 TEST_F(SnapshotsReceived, LoadingBeginsBeforeTheWholeSnapshotHasArrived) {

@@ -35,10 +35,10 @@ TEST(MemberMetrics, FollowMembershipChanges) {
   const auto failed = [](int times) {
     return "raftly_rpc_failures_total{kind=\"unreachable\",peer=\"b\"} " + std::to_string(times);
   };
-  metrics.node().OnCallFailed("b", absl::UnavailableError(""));
+  metrics.node().OnEvent(CallFailed{"b", absl::UnavailableError("")});
   EXPECT_THAT(MetricLines(metrics), ::testing::Contains(failed(0)));
   Follow(metrics, {.voters = {"a", "b", "c"}});
-  metrics.node().OnCallFailed("b", absl::UnavailableError(""));
+  metrics.node().OnEvent(CallFailed{"b", absl::UnavailableError("")});
   EXPECT_THAT(MetricLines(metrics), ::testing::Contains(failed(1)));
 }
 

@@ -58,7 +58,7 @@ class MetricsTest : public ::testing::Test {
 
   // Passes a test node's events and state to the metrics, as a real node would.
   void Observe(DrivenNode& driven) {
-    for (const NodeEvent& event : driven.events) node().OnEvent(driven.now(), event);
+    for (const CoreEvent& event : driven.events) node().OnEvent(RaftEvent{driven.now(), event});
     driven.events.clear();
     node().OnStep(driven.now(), driven.core());
   }
@@ -81,8 +81,8 @@ class MetricsTest : public ::testing::Test {
 
 TEST(IntegrityMetrics, ReportACorruptStateAndDifferingPeers) {
   Metrics metrics({.status = [] { return NodeStatus{.state_corrupt = true, .state_differs_from = {"b", "c"}}; }});
-  metrics.integrity().OnCorruption({.place = Corruption::Place::kState});
-  metrics.integrity().OnStatesDiffer("b", Index{7});
+  metrics.integrity().OnEvent(Corruption{.place = Corruption::Place::kState});
+  metrics.integrity().OnEvent(StatesDiffer{"b", Index{7}});
   EXPECT_THAT(LinesOf(metrics), IsSupersetOf<std::string>({"raftly_state_corrupt 1", "raftly_state_differing_peers 2",
                                                            "raftly_state_differences_total 1",
                                                            "raftly_corruptions_total{place=\"state\"} 1"}));
@@ -157,12 +157,12 @@ TEST_F(MetricsTest, StateOfCandidateIsOne) {
 }
 
 TEST_F(MetricsTest, LeaderIsCountedOncePerTerm) {
-  node().OnEvent({}, LeaderChanged{"b", Term{3}});
-  node().OnEvent({}, LeaderChanged{"", Term{3}});
-  node().OnEvent({}, LeaderChanged{"b", Term{3}});
+  node().OnEvent(RaftEvent{{}, LeaderChanged{"b", Term{3}}});
+  node().OnEvent(RaftEvent{{}, LeaderChanged{"", Term{3}}});
+  node().OnEvent(RaftEvent{{}, LeaderChanged{"b", Term{3}}});
   EXPECT_EQ(value("raftly_leader_changes_total"), 1) << "the same leader again in the same term";
-  node().OnEvent({}, LeaderChanged{"", Term{4}});
-  node().OnEvent({}, LeaderChanged{"c", Term{4}});
+  node().OnEvent(RaftEvent{{}, LeaderChanged{"", Term{4}}});
+  node().OnEvent(RaftEvent{{}, LeaderChanged{"c", Term{4}}});
   EXPECT_EQ(value("raftly_leader_changes_total"), 2);
 }
 
@@ -225,8 +225,8 @@ TEST_F(MetricsTest, AppendsInFlightAreZeroAfterLeaderStepsDown) {
 }
 
 TEST_F(MetricsTest, SyncDurationsAreInMilliseconds) {
-  node().OnSynced(3, 250us);
-  node().OnSynced(0, 100us);  // a sync of zero entries, as when only a vote is written
+  node().OnEvent(LogSynced{3, 250us});
+  node().OnEvent(LogSynced{0, 100us});  // a sync of zero entries, as when only a vote is written
   EXPECT_THAT(
       lines(),
       IsSupersetOf<std::string>(
@@ -263,7 +263,7 @@ TEST_F(MetricsTest, ProposalsAreCountedByOutcome) {
       {"failed", absl::InternalError("?")},
   };
   for (const auto& [outcome, status] : outcomes) {
-    node().OnProposalCompleted(status, 3ms);
+    node().OnEvent(ProposalCompleted{status, 3ms});
     EXPECT_EQ(value(absl::StrCat("raftly_proposals_total{outcome=\"", outcome, "\"}")), 1) << outcome;
   }
   EXPECT_THAT(lines(), IsSupersetOf<std::string>({"raftly_proposal_duration_seconds_count 1",
@@ -273,25 +273,25 @@ TEST_F(MetricsTest, ProposalsAreCountedByOutcome) {
 }
 
 TEST_F(MetricsTest, ProposalsAfterDiskFailureCountAsFailed) {
-  node().OnFatal(absl::DataLossError("sync failed"));
-  node().OnProposalCompleted(absl::UnavailableError("sync failed"), 1ms);
+  node().OnEvent(FatalError{absl::DataLossError("sync failed")});
+  node().OnEvent(ProposalCompleted{absl::UnavailableError("sync failed"), 1ms});
   EXPECT_EQ(value("raftly_proposals_total{outcome=\"failed\"}"), 1);
 }
 
 TEST_F(MetricsTest, AppliedBatchIsOneObservation) {
-  node().OnBatchApplied(7, 20us);
+  node().OnEvent(BatchApplied{7, 20us});
   EXPECT_THAT(lines(), IsSupersetOf<std::string>({"raftly_apply_duration_seconds_count 1",
                                                   "raftly_apply_duration_seconds_bucket{le=\"1e-05\"} 0",
                                                   "raftly_apply_duration_seconds_bucket{le=\"2e-05\"} 1"}));
 }
 
 TEST_F(MetricsTest, FailedCallsAreCountedByPeerAndKind) {
-  node().OnCallFailed("b", absl::UnavailableError("refused"));
-  node().OnCallFailed("b", absl::DeadlineExceededError("silence"));
-  node().OnCallFailed("c", absl::CancelledError("the transport stopped"));
-  node().OnCallFailed("c", absl::InvalidArgumentError("nonsense"));
-  node().OnCallFailed("c", PeerRejectedError("c refuses a"));
-  node().OnCallFailed("stranger", absl::UnavailableError("refused"));
+  node().OnEvent(CallFailed{"b", absl::UnavailableError("refused")});
+  node().OnEvent(CallFailed{"b", absl::DeadlineExceededError("silence")});
+  node().OnEvent(CallFailed{"c", absl::CancelledError("the transport stopped")});
+  node().OnEvent(CallFailed{"c", absl::InvalidArgumentError("nonsense")});
+  node().OnEvent(CallFailed{"c", PeerRejectedError("c refuses a")});
+  node().OnEvent(CallFailed{"stranger", absl::UnavailableError("refused")});
   EXPECT_THAT(lines(), IsSupersetOf<std::string>({"raftly_rpc_failures_total{kind=\"unreachable\",peer=\"b\"} 1",
                                                   "raftly_rpc_failures_total{kind=\"timed_out\",peer=\"b\"} 1",
                                                   "raftly_rpc_failures_total{kind=\"cancelled\",peer=\"c\"} 1",
@@ -303,7 +303,7 @@ TEST_F(MetricsTest, FailedCallsAreCountedByPeerAndKind) {
 TEST_F(MetricsTest, RejectedMessagesAreCountedByReason) {
   for (const auto why :
        {InvalidMessage::kNonMember, InvalidMessage::kConflictsWithCommitted, InvalidMessage::kConflictsWithCommitted}) {
-    node().OnEvent({}, MessageRejected{"b", why, Term{7}});
+    node().OnEvent(RaftEvent{{}, MessageRejected{"b", why, Term{7}}});
   }
   EXPECT_THAT(lines(), IsSupersetOf<std::string>({"raftly_messages_rejected_total{reason=\"non_member\"} 1",
                                                   "raftly_messages_rejected_total{reason=\"committed_would_change\"} 2",

@@ -50,11 +50,11 @@ class NodeLoggerTest : public testing::Test {
   }
   void Recovers(const Wal::OpenResult& opened) { logger_.OnRecovered(opened, {}); }
   void After(Duration duration) { now_ += duration; }
-  void Happens(const NodeEvent& event) { logger_.OnEvent(now_, event); }
+  void Happens(const CoreEvent& event) { logger_.OnEvent(RaftEvent{now_, event}); }
   void CallFails(const NodeId& peer, const absl::Status& why) {
     // The logger takes the current time from the last event that it saw, so send it an arbitrary event first.
     Happens(CommitAdvanced{});
-    logger_.OnCallFailed(peer, why);
+    logger_.OnEvent(CallFailed{peer, why});
   }
 
  private:

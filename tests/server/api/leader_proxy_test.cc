@@ -32,7 +32,7 @@ PeerResponse Answered(int status) {
 
 class LeaderProxyTest : public ::testing::Test {
  protected:
-  void Leads(const NodeId& node) { leaders_.OnEvent({}, LeaderChanged{node, {1}}); }
+  void Leads(const NodeId& node) { leaders_.OnEvent(RaftEvent{{}, LeaderChanged{node, {1}}}); }
   HttpResponse HandleLocally() {
     return leader_proxy_.Run({.method = "POST", .target = "/api/cluster/leader", .body = "{}"},
                              [] { return std::nullopt; });

@@ -75,6 +75,8 @@ class FakeConsensus : public Consensus {
   int calls_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 
-inline void Elect(LeaderTracker& watch, const NodeId& leader) { watch.OnEvent(Time(), LeaderChanged{leader, Term{1}}); }
+inline void Elect(LeaderTracker& watch, const NodeId& leader) {
+  watch.OnEvent(RaftEvent{Time(), LeaderChanged{leader, Term{1}}});
+}
 
 }  // namespace raftly

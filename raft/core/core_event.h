@@ -152,7 +152,7 @@ struct LeadershipTransferEvent {
 };
 // Returns a phrase for log messages, such as "leadership transferred to". The caller appends the node id.
 std::string_view ToString(LeadershipTransferEvent::Phase what);
-using NodeEvent = std::variant<ElectionStarted, RoleChanged, LeaderChanged, VoteCast, LogTruncated, CommitAdvanced,
+using CoreEvent = std::variant<ElectionStarted, RoleChanged, LeaderChanged, VoteCast, LogTruncated, CommitAdvanced,
                                PeerLostLog, VotingRightGranted, MessageRejected, VoteRejected, SnapshotTransferEvent,
                                SnapshotInstalled, ConfigurationChanged, LeadershipTransferEvent, RemovalLearned>;
 

@@ -1,10 +1,8 @@
-// Runs the reads and writes that an experiment lists. Also records the operations of the simulator's random clients in
-// the trace.
+#include "lab/run/scripted_clients.h"
+
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/kv/guarantees.h"
-#include "lab/run/experiment_runner_impl.h"
 #include "server/kv/store/outcome.h"
 
 namespace raftly {
@@ -34,7 +32,7 @@ absl::Status StatusOfWrite(const absl::StatusOr<Applied>& applied) {
 
 }  // namespace
 
-void ExperimentRunner::StartOperation(const Action& action, int node) {
+void ScriptedClients::StartOperation(const Action& action, int node) {
   using Kind = Operation::Kind;
   Invocation invocation{.action = action,
                         .operation = {.client = static_cast<int>(invocations_.size()) + 1,
@@ -55,16 +53,16 @@ void ExperimentRunner::StartOperation(const Action& action, int node) {
   Send(invocations_.size() - 1);
 }
 
-bool ExperimentRunner::Awaited(size_t number, int attempt) const {
+bool ScriptedClients::Awaited(size_t number, int attempt) const {
   return !over_ && !invocations_[number].answered && invocations_[number].attempt == attempt;
 }
 
-void ExperimentRunner::Send(size_t number) {
+void ScriptedClients::Send(size_t number) {
   Invocation& invocation = invocations_[number];
   const int node = invocation.node;
   const int attempt = invocation.attempt;
   invocation.waiting = true;
-  invocation.call = Add("call", CallOf(number + 1, attempt, node, invocation.operation));
+  invocation.call = trace_.Add("call", trace_.CallOf(number + 1, attempt, node, invocation.operation));
   if (node < 0) return OnReply(number, attempt, absl::FailedPreconditionError("there is no leader"));
   if (!cluster_.up(node)) return OnReply(number, attempt, absl::FailedPreconditionError("the node is down"));
   const Time deadline = scheduler_.now() + invocation.action.time;
@@ -86,7 +84,7 @@ void ExperimentRunner::Send(size_t number) {
     if (status.ok()) {
       invocations_[number].at = applied->at;
       safety_checker_.OnClientAcknowledged(applied->at, invocations_[number].command);
-      OnWriteConfirmed(invocations_[number].node, applied->at, invocations_[number].command);
+      trace_.OnWriteConfirmed(invocations_[number].node, applied->at, invocations_[number].command);
     }
     OnReply(number, attempt, status);
   };
@@ -94,7 +92,7 @@ void ExperimentRunner::Send(size_t number) {
   cluster_.node(node).Propose(invocation.command, deadline, on_applied, Batching::kImmediate, effect);
 }
 
-void ExperimentRunner::OnReply(size_t number, int attempt, const absl::Status& status) {
+void ScriptedClients::OnReply(size_t number, int attempt, const absl::Status& status) {
   const bool retry = !status.ok() && !absl::IsOutOfRange(status) && attempt <= invocations_[number].action.retries;
   RecordAnswer(number, status, retry);
   if (!retry) return;
@@ -106,7 +104,7 @@ void ExperimentRunner::OnReply(size_t number, int attempt, const absl::Status& s
   });
 }
 
-void ExperimentRunner::RecordAnswer(size_t number, const absl::Status& status, bool retry) {
+void ScriptedClients::RecordAnswer(size_t number, const absl::Status& status, bool retry) {
   using Outcome = Operation::Outcome;
   Invocation& invocation = invocations_[number];
   Operation& operation = invocation.operation;
@@ -115,7 +113,7 @@ void ExperimentRunner::RecordAnswer(size_t number, const absl::Status& status, b
   operation.returned = scheduler_.now();
   // Reads are classified like writes, so that the trace can tell a refusal from a missing answer.
   operation.outcome = absl::IsOutOfRange(status) ? Outcome::kRejected : OutcomeOf(Operation::Kind::kPut, status);
-  Fields fields = AnswerOf(number + 1, operation);
+  Trace::Fields fields = trace_.AnswerOf(number + 1, operation);
   if (!status.ok()) {
     fields["why"] = std::string(status.message());
   } else if (operation.kind != Operation::Kind::kGet) {
@@ -123,38 +121,28 @@ void ExperimentRunner::RecordAnswer(size_t number, const absl::Status& status, b
     fields["term"] = invocation.at.term.value;
   }
   if (retry) fields["retry"] = true;
-  invocation.answer = Add("answer", fields);
+  invocation.answer = trace_.Add("answer", fields);
   invocation.uncertain = invocation.uncertain || operation.outcome == Outcome::kUnknown;
   if (retry || (operation.outcome == Outcome::kFailed && invocation.uncertain)) operation.outcome = Outcome::kUnknown;
-  RecordSafetyViolation();
+  on_answer_();
 }
 
-void ExperimentRunner::AbandonOpenOperations() {
+void ScriptedClients::AbandonOpenOperations() {
+  over_ = true;
   for (size_t number = 0; number < invocations_.size(); ++number) {
     if (invocations_[number].waiting) RecordAnswer(number, absl::UnavailableError("the run has ended"), false);
   }
 }
 
-History ExperimentRunner::history() const {
-  History history;
-  for (const Invocation& invocation : invocations_) history.push_back(invocation.operation);
-  if (!swarm_) return history;
-  for (const sim::Operation& operation : swarm_->workload.history())
-    history.push_back(cluster_.kv_application().OperationOf(operation));
-  return history;
-}
-
-void ExperimentRunner::OnCall(int node, const sim::Operation& call) {
-  const Operation operation = cluster_.kv_application().OperationOf(call);
-  swarm_->events[operation.number].first = Add("call", CallOf(kFirstOfTheSwarm + operation.number, 1, node, operation));
-}
-
-void ExperimentRunner::OnAnswer(int node, const sim::Operation& answer) {
-  const Operation operation = cluster_.kv_application().OperationOf(answer);
-  Fields fields = AnswerOf(kFirstOfTheSwarm + operation.number, operation);
-  fields["by"] = cluster_.id(node);
-  if (operation.version) fields["version"] = *operation.version;
-  swarm_->events[operation.number].second = Add("answer", fields);
+std::vector<AcknowledgedWrite> ScriptedClients::acknowledged() const {
+  std::vector<AcknowledgedWrite> writes;
+  for (size_t i = 0; i < invocations_.size(); ++i) {
+    const Invocation& invocation = invocations_[i];
+    if (invocation.command.empty() || invocation.operation.outcome != Operation::Outcome::kOk) continue;
+    writes.push_back(
+        {.by = cluster_.id(invocation.node), .command = invocation.command, .at = invocation.at, .operation = i});
+  }
+  return writes;
 }
 
 }  // namespace raftly

@@ -1,0 +1,35 @@
+// Carries the results of forwarded commands from the leader back to the follower whose clients sent them.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+
+#include "absl/status/statusor.h"
+#include "raft/env/transport.h"
+#include "raft/state/results.h"
+
+namespace raftly {
+
+// On the leader, collects the results of the commands that were forwarded in one message, and replies when all are
+// complete. May be used on any thread.
+class ForwardedCommands {
+ public:
+  ForwardedCommands(Term term, size_t count, ReplyFn reply);
+  // `index` is the command's position in the message.
+  void Complete(size_t index, absl::StatusOr<Applied> applied);
+
+ private:
+  std::atomic<size_t> remaining_;
+  std::atomic<size_t> bytes_{0};
+  // Needs no lock: each command writes only its own element of `results`, and the reply is sent after all have done so.
+  ForwardReply answer_;
+  ReplyFn reply_;
+};
+
+// On the follower, returns the result that `leader` has sent for one command.
+absl::StatusOr<Applied> AppliedBy(const NodeId& leader, ForwardReply::Result result);
+// Returns the error that clients get when forwarding their commands to the leader has failed. If the RPC was never sent
+// or the leader refused it, the commands were not applied. In all other cases, the error says "outcome unknown".
+absl::Status OutcomeWithoutReply(const NodeId& leader, const absl::Status& why);
+
+}  // namespace raftly

@@ -1,0 +1,164 @@
+#include "raft/node/startup.h"
+
+#include <utility>
+
+#include "raft/state/errors.h"
+
+namespace raftly {
+namespace {
+
+// How long to wait before retrying the repair of a corrupt log when the disk is full.
+constexpr Duration kFullDiskRetry = std::chrono::seconds(1);
+
+}  // namespace
+
+absl::StatusOr<DirectoryContents> Startup::ReadDirectory() {
+  const absl::StatusOr<bool> known = identity_.LoadFile();
+  if (!known.ok()) return known.status();
+  WalOptions wal = config_.wal;
+  wal.must_exist = *known;
+  auto opened = Wal::Open(environment_.files, config_.data_dir, wal);
+  if (absl::IsDataLoss(opened.status())) return AssessDamage(opened.status(), wal);
+  if (!opened.ok()) return opened.status();
+  if (absl::Status status = identity_.CheckAgainstLog(*opened); !status.ok()) return status;
+  absl::StatusOr<std::optional<Snapshots::Info>> snapshot = snapshots_->Open(opened->base);
+  if (absl::IsDataLoss(snapshot.status())) {
+    opened->log.reset();  // unlocks the directory
+    return AssessDamage(snapshot.status(), wal);
+  }
+  if (!snapshot.ok()) return snapshot.status();
+  return DirectoryContents{.opened = *std::move(opened), .snapshot = *std::move(snapshot), .damage = {}};
+}
+
+// Finds out which entries are missing, because the log or the snapshot before it is corrupt. If this node's intact data
+// contains them, repairs the log immediately.
+absl::StatusOr<DirectoryContents> Startup::AssessDamage(const absl::Status& what, const WalOptions& wal) {
+  auto repair = LogRepair::Open(environment_.files, config_.data_dir, wal);
+  if (!repair.ok()) return repair.status();
+  const auto snapshot = snapshots_->Open(/*log_base=*/{});
+  if (!snapshot.ok()) return snapshot.status();
+  LogRepair& log = **repair;
+  if (*snapshot) log.StartFromSnapshot((*snapshot)->last_included);
+  DirectoryDamage damage{.what = what, .log = *std::move(repair)};
+  damage.fragments = log.fragments();
+  damage.snapshot = snapshot->value_or(Snapshots::Info{});
+  for (const LogFragment& fragment : damage.fragments) damage.CollectClusterInfo(fragment.entries);
+  if (const std::optional<SnapshotHeader> header = snapshots_->NewestHeader()) {
+    const auto [term, index] = header->last_included;
+    damage.CollectClusterInfo(Entry{index, term, EntryType::kConfig, Bytes(header->configuration)});
+  }
+  if (log.may_have_forgotten()) {
+    // This node may have lost votes or entries, so it must not vote until a membership change admits it again. The
+    // other voters have to commit that change, so give up if they are too few to form a majority.
+    const auto is_other = [this](const NodeId& voter) { return voter != config_.core.self; };
+    const bool can_be_admitted =
+        damage.members.empty() ? config_.core.peers.size() >= 2 : HasQuorum(damage.configuration, is_other);
+    if (!config_.members_may_change || !can_be_admitted) return what;
+    identity_.BeginNextIncarnation(log.hard_state());
+  }
+  if (!log.complete()) return DirectoryContents{.opened = {}, .snapshot = {}, .damage = std::move(damage)};
+  observer_.OnEvent(damage.Describe());
+  observer_.OnEvent(RepairEvent{.what = RepairEvent::Phase::kFetched, .peer = config_.core.self});
+  repaired_ = true;
+  if (log.replaced_from()) truncation_ = LogTruncated{log.replaced_from(), log.replaced(), {}};
+  return WriteRepairedLog(damage);
+}
+
+// ---- Repair from peers ----------------------------------------------------------------------------------------------
+
+void Startup::RepairFromPeers(DirectoryDamage damage, Done done) {
+  done_ = std::move(done);
+  Fetch(std::move(damage));
+}
+
+void Startup::Serve(const Request& request, ReplyFn reply) {
+  if (repair_ == nullptr) return reply(RepairingError());
+  repair_->Serve(request, std::move(reply));
+}
+
+void Startup::Stop() {
+  stopped_ = true;
+  if (repair_ != nullptr) repair_->Stop();
+}
+
+void Startup::Fetch(DirectoryDamage damage) {
+  if (stopped_) return;
+  // Prefer the peer addresses found in the log or a snapshot, because those in config_ may be outdated.
+  std::map<NodeId, Member> known_members = config_.first_members;
+  for (const NodeId& peer : config_.core.peers) known_members[peer];
+  for (const auto& [node, member] : damage.members) known_members.insert_or_assign(node, member);
+  environment_.transport.SetPeers(members_.PeerAddresses(known_members, config_.core.self));
+  if (repair_ == nullptr) {
+    repair_ =
+        std::make_shared<Repair>(environment_,
+                                 Repair::Config{.self = config_.core.self,
+                                                .peers = config_.core.peers,
+                                                .call_timeout = config_.call_timeout,
+                                                .timeout = config_.repair_timeout,
+                                                .chunk_bytes = config_.snapshots.chunk_bytes,
+                                                .detects_old_copies = config_.core.protections.old_copy_detection},
+                                 identity_, snapshots_, observer_,
+                                 [weak = weak_from_this()](const absl::Status& status, DirectoryDamage repaired) {
+                                   if (const auto self = weak.lock()) self->OnFetched(status, std::move(repaired));
+                                 });
+  }
+  repair_->Begin(std::move(damage));
+}
+
+// Continues the startup after the node has tried to fetch its lost data from peers. On success, writes the repaired log
+// to disk and reads the data directory again. On failure, aborts the startup.
+void Startup::OnFetched(const absl::Status& status, DirectoryDamage damage) {
+  if (stopped_) return;
+  if (absl::IsAborted(status)) return RepairOldCopy(std::string(status.message()), std::move(damage));
+  if (!status.ok()) return done_(status);
+  environment_.disk.Post([self = shared_from_this(), damage = std::make_shared<DirectoryDamage>(std::move(damage))] {
+    absl::StatusOr<DirectoryContents> found = self->WriteRepairedLog(*damage);
+    self->environment_.loop.Post(
+        [self, damage, found = std::make_shared<absl::StatusOr<DirectoryContents>>(std::move(found))] {
+          self->OnLogWritten(std::move(*found), std::move(*damage));
+        });
+  });
+}
+
+// Writes a later incarnation to the identity file, and then continues the repair. When the log is opened afterwards, it
+// is older than that file, so the node gives up its vote (NodeIdentity::CheckAgainstLog).
+void Startup::RepairOldCopy(const std::string& evidence, DirectoryDamage damage) {
+  observer_.OnEvent(OldCopyFound{evidence});
+  identity_.AdvanceIncarnation(damage.log->hard_state().owner.incarnation);
+  environment_.disk.Post([self = shared_from_this(), identity = identity_.identity(),
+                          damage = std::make_shared<DirectoryDamage>(std::move(damage))] {
+    const absl::Status written = WriteIdentity(self->environment_.files, self->config_.data_dir, identity);
+    self->environment_.loop.Post([self, written, damage] {
+      if (self->stopped_) return;
+      written.ok() ? self->Fetch(std::move(*damage)) : self->done_(written);
+    });
+  });
+}
+
+absl::StatusOr<DirectoryContents> Startup::WriteRepairedLog(DirectoryDamage& damage) {
+  if (damage.log->complete()) {
+    if (absl::Status status = damage.log->Finish(); !status.ok()) return status;
+  }
+  // Unlock the data directory by clearing `damage`, which owns the lock. ReadDirectory() must take that lock itself.
+  damage = {};
+  return ReadDirectory();
+}
+
+void Startup::OnLogWritten(absl::StatusOr<DirectoryContents> found, DirectoryDamage damage) {
+  if (stopped_) return;
+  if (absl::IsResourceExhausted(found.status()) && damage.log != nullptr) {
+    environment_.loop.PostAt(
+        environment_.loop.Now() + kFullDiskRetry,
+        [self = shared_from_this(), damage = std::make_shared<DirectoryDamage>(std::move(damage))] {
+          self->OnFetched(absl::OkStatus(), std::move(*damage));
+        });
+    return;
+  }
+  if (!found.ok()) return done_(found.status());
+  if (found->damage) return Fetch(*std::move(found->damage));
+  repair_.reset();
+  repaired_ = true;
+  done_(std::move(found));
+}
+
+}  // namespace raftly

@@ -1,0 +1,52 @@
+// Decides which entries and snapshots a running node gives to a peer that repairs its data (repair.h).
+//
+// Not thread-safe. The node uses it on its loop.
+#pragma once
+
+#include <map>
+#include <set>
+#include <variant>
+
+#include "absl/status/statusor.h"
+#include "raft/core/raft_core.h"
+#include "raft/membership/member_table.h"
+#include "raft/state/results.h"
+
+namespace raftly {
+
+class RepairServer {
+ public:
+  // `members` must outlive this object.
+  RepairServer(const Protections& protections, const MemberTable& members)
+      : checks_terms_(protections.repair_log_matching), members_(members) {}
+
+  // Returns the answer, or else the entries that the node must read from disk first. In that case, call this function
+  // again with the entries in `read`, which is empty if the read has failed.
+  using EntriesOrRead = std::variant<absl::StatusOr<Reply>, LogReadRequest>;
+  EntriesOrRead ServeEntries(const FetchEntriesRequest& request, const RaftCore& core,
+                             const Entries* read = nullptr) const;
+
+  struct SnapshotChoice {
+    enum class Kind { kNone, kExisting, kTakeNew };
+    Kind kind = Kind::kNone;
+    SnapshotInfo snapshot = {};  // with kExisting
+  };
+  // `applied` is the last index that a new snapshot would cover.
+  SnapshotChoice ChooseSnapshot(const FetchSnapshotRequest& request, const RaftCore& core, Index applied) const;
+  // Keeps `snapshot` available to `peer` for a while, even if newer ones are taken.
+  void OnChunkRequested(const NodeId& peer, SnapshotInfo snapshot, Time now);
+  // Returns the indexes of the snapshots that must not be deleted. A lack of space ends all downloads.
+  std::set<Index> SnapshotsInUse(Time now, bool short_of_space);
+
+ private:
+  struct Download {
+    SnapshotInfo snapshot;
+    Time expires;
+  };
+
+  const bool checks_terms_;
+  const MemberTable& members_;
+  std::map<NodeId, Download> downloads_;
+};
+
+}  // namespace raftly
