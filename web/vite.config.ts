@@ -23,24 +23,13 @@ const nestedLabPage: Plugin = {
 
 const here = (path: string) => new URL(path, import.meta.url).pathname;
 
-// Preact has the interface of React, and is 120 kB smaller. The lab is built with Preact, because a first visit may
-// transfer only 1 MB, and the lab's engine takes two thirds of that.
-const PREACT = { "react-dom": "preact/compat", react: "preact/compat" };
-
 // The dashboard and the lab are built separately (`--mode lab`), so that dashboard users do not download the lab's
 // code. Some dashboard tabs and some pages of the lab go into further scripts, which are loaded lazily.
 export default defineConfig(({ mode }) => ({
   // Links are relative, so that a reverse proxy can serve the pages under a path prefix.
   base: "./",
   plugins: [react(), tailwindcss(), nestedLabPage],
-  resolve: {
-    alias: {
-      "@": here("src"),
-      "@lab": here("../lab"),
-      "@docs": here("../docs"),
-      ...(mode === "lab" && PREACT),
-    },
-  },
+  resolve: { alias: { "@": here("src"), "@lab": here("../lab"), "@docs": here("../docs") } },
   // server/api/assets.cc and lab/page.cc recognize the lab's worker and its module by the prefix "engine-".
   worker: { rollupOptions: { output: { entryFileNames: "assets/engine-[hash].js", hashCharacters: "hex" } } },
   build: {

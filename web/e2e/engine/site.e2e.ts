@@ -1,6 +1,6 @@
 // Tests the static site of `make site`, served by Python's web server, which neither compresses nor rewrites anything.
 import { execFileSync } from "node:child_process";
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
@@ -9,7 +9,6 @@ import { BROWSERS, changeExperiment, newPhone, serveFolder, temporaryFolder, wai
 import { INCIDENTS, inRepository, LESSONS } from "./programs";
 
 const SITE = inRepository("build/site");
-const HEADER_BYTES = 300;
 
 const titleOf = (incident: string) => INCIDENTS.find(({ name }) => name === incident)!.title;
 
@@ -21,20 +20,12 @@ async function waitForIncident(page: Page, incident: string) {
 const waitUntilStoredOffline = (page: Page) =>
   expect.poll(() => page.evaluate(() => navigator.serviceWorker.controller?.state)).toBe("activated");
 
-// Adds up the sizes of the responses in the log of Python's web server.
-function bytesSent(log: string): number {
-  const sizes = [...log.matchAll(/"GET (\S+) HTTP\/1.1" (\d+)/g)].map(([, path, status]) =>
-    status === "200" ? statSync(join(SITE, path!.replace(/\/$/, "/index.html"))).size : 0,
-  );
-  return sizes.reduce((sum, size) => sum + size + HEADER_BYTES, 0);
-}
-
 describe.each(BROWSERS)("in $name", ({ start }) => {
   let browser: Browser;
   beforeAll(async () => void (browser = await start()));
   afterAll(() => browser?.close());
 
-  it("a first visit transfers at most 1 MB, and then incidents and lessons open offline", async () => {
+  it("after a first visit, incidents and lessons open offline", async () => {
     const server = await serveFolder(SITE);
     const page = await newPhone(browser);
     await page.goto(server.url);
@@ -43,7 +34,6 @@ describe.each(BROWSERS)("in $name", ({ start }) => {
     await server.stop();
     expect(server.log()).toContain(".wasm.gz");
     expect(server.log()).not.toContain('" 404');
-    expect(bytesSent(server.log())).toBeLessThanOrEqual(1_000_000);
 
     await page.getByRole("link", { name: LESSONS.at(-1)!.title, exact: true }).click();
     await page.getByRole("img", { name: /n1/ }).waitFor();

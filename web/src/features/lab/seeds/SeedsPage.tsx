@@ -31,6 +31,11 @@ export function SeedsPage() {
     return () => removeEventListener("hashchange", read);
   }, []);
   const off = protections && isChoice(protections, chosen) ? chosen : FIRST_CHOICE;
+  const choose = (names: string[]) => {
+    // The event "hashchange" comes later. Until then, React would reset the menu to the previous choice.
+    setChosen(names);
+    location.replace(`#without=${names}`);
+  };
   return (
     <article className="@container mx-auto flex max-w-[60rem] flex-col gap-6 px-4 pt-5 pb-12 text-sm leading-normal wide:px-8">
       <div className="flex flex-col gap-3">
@@ -60,7 +65,7 @@ export function SeedsPage() {
       {!problem && !protections && <p className="appears-late text-muted">Loading the lab…</p>}
       {protections && (
         <>
-          <Choice protections={protections} off={off} onChange={(names) => location.replace(`#without=${names}`)} />
+          <Choice protections={protections} off={off} onChange={choose} />
           <SearchView key={off.join()} off={off} />
         </>
       )}
