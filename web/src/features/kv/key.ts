@@ -12,6 +12,6 @@ export function validateKey(key: string): string | undefined {
 }
 
 // Whether the text contains half of a surrogate pair. Such text cannot be encoded in UTF-8.
-export function hasLoneSurrogate(text: string): boolean {
+function hasLoneSurrogate(text: string): boolean {
   return /\p{Surrogate}/u.test(text);
 }
