@@ -1,10 +1,10 @@
 // Shows the page of the lab that the URL names. Any name that is not in the list of pages is taken for an incident.
 import { Suspense, useLayoutEffect, useState, useSyncExternalStore } from "react";
 import { lazyWithFallback } from "@/components/lazyWithFallback";
-import { nameInPath, onFragmentChange } from "@/features/lab/address";
-import { LabPage } from "@/features/lab/LabPage";
+import { nameInPath, onFragmentChange } from "@/features/lab/address/address";
+import { LAB_PATH, LESSON_PREFIX } from "@/features/lab/address/paths";
+import { LabPage } from "@/features/lab/experiment/LabPage";
 import { PAGES, type Page } from "@/features/lab/pages";
-import { LAB_PATH, LESSON_PREFIX } from "@/features/lab/paths";
 import { DESTINATIONS, TopBar } from "@/features/lab/TopBar";
 
 function LazyPage({ page }: { page: Page }) {

@@ -3,8 +3,8 @@ import type { ReactNode } from "react";
 import { host } from "@/api/engine";
 import { PATH_PREFIX } from "@/api/pathPrefix";
 import { classNames } from "@/components/classNames";
+import { FIRST_INCIDENT, pathOf } from "@/features/lab/address/paths";
 import { PAGES } from "@/features/lab/pages";
-import { FIRST_INCIDENT, pathOf } from "@/features/lab/paths";
 
 export const INCIDENTS = {
   name: FIRST_INCIDENT,

@@ -2,8 +2,8 @@
 // protection) to which they belong.
 import type { RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
+import type { Place } from "@/features/lab/address/useAddress";
 import { rowAt, runNamesOf, stepOf } from "@/features/lab/story/rows";
-import type { Place } from "@/features/lab/useAddress";
 
 export interface Cursor {
   row: number | undefined;

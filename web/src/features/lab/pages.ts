@@ -1,7 +1,7 @@
 // The pages of the lab other than the incidents. Each page has the address /lab/NAME and is loaded on first use. The
 // navigation bar and the static site (web/site) are both generated from this list.
 import type { ComponentType } from "react";
-import type { Destination, PageProps } from "@/features/lab/paths";
+import type { Destination, PageProps } from "@/features/lab/address/paths";
 
 export interface Page extends Destination {
   load: () => Promise<ComponentType<PageProps>>;

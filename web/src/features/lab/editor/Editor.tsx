@@ -9,7 +9,7 @@ import { withSettings } from "@/features/lab/editor/edits";
 import { JsonForm } from "@/features/lab/editor/JsonForm";
 import { Shrink } from "@/features/lab/editor/Shrink";
 import { TextForm } from "@/features/lab/editor/TextForm";
-import type { Lab } from "@/features/lab/useLab";
+import type { Lab } from "@/features/lab/experiment/useLab";
 
 export function Editor({ lab, document }: { lab: Lab; document: LabDocument }) {
   const { story, place, canRedo } = lab;

@@ -5,8 +5,8 @@ import type { LabDocument } from "@/api/lab";
 import { Button } from "@/components/Button";
 import { CopyButton } from "@/features/lab/CopyButton";
 import { formatDocument } from "@/features/lab/document";
-import { TaskStatus } from "@/features/lab/TaskStatus";
-import { useTask } from "@/features/lab/useTask";
+import { TaskStatus } from "@/features/lab/tasks/TaskStatus";
+import { useTask } from "@/features/lab/tasks/useTask";
 
 export function JsonForm({ document, onChange }: { document: LabDocument; onChange: (document: LabDocument) => void }) {
   const json = useMemo(() => formatDocument(document), [document]);

@@ -5,8 +5,8 @@ import type { LabDocument } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { Button } from "@/components/Button";
 import { unprotected, withShrunk } from "@/features/lab/editor/edits";
-import { TaskStatus } from "@/features/lab/TaskStatus";
-import { useTask } from "@/features/lab/useTask";
+import { TaskStatus } from "@/features/lab/tasks/TaskStatus";
+import { useTask } from "@/features/lab/tasks/useTask";
 
 interface ShrinkProps {
   document: LabDocument;

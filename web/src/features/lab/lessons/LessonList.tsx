@@ -3,14 +3,14 @@ import { useEffect, useState } from "react";
 import type { Lesson } from "@/api/lessons";
 import { Button } from "@/components/Button";
 import { classNames } from "@/components/classNames";
+import { pathOf, type PageProps } from "@/features/lab/address/paths";
 import { placesOf } from "@/features/lab/lessons/course";
 import { TeachingNotes } from "@/features/lab/lessons/Lecturers";
 import { linkTo } from "@/features/lab/lessons/place";
 import { loadProgress, NO_PROGRESS, saveProgress, type Progress } from "@/features/lab/lessons/progress";
 import { PRIMARY, TextLink } from "@/features/lab/lessons/Stage";
 import { Teaser } from "@/features/lab/lessons/Teaser";
-import { pathOf, type PageProps } from "@/features/lab/paths";
-import { Problem } from "@/features/lab/TaskStatus";
+import { Problem } from "@/features/lab/tasks/TaskStatus";
 
 interface Item {
   lesson: Lesson;

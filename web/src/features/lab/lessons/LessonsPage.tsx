@@ -1,11 +1,11 @@
 // Shows the lesson that the URL names, or else the list of lessons.
-import { nameInPath } from "@/features/lab/address";
+import { nameInPath } from "@/features/lab/address/address";
+import { LAB_PATH, LESSON_PREFIX, type PageProps } from "@/features/lab/address/paths";
 import { placesOf } from "@/features/lab/lessons/course";
 import { LessonList } from "@/features/lab/lessons/LessonList";
 import { LESSONS } from "@/features/lab/lessons/lessons";
 import { usePlace } from "@/features/lab/lessons/place";
 import { Player } from "@/features/lab/lessons/Player";
-import { LAB_PATH, LESSON_PREFIX, type PageProps } from "@/features/lab/paths";
 
 export function LessonsPage({ otherPages }: PageProps) {
   const { place, covered } = usePlace();

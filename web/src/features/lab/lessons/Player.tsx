@@ -1,6 +1,7 @@
 // Leads through one lesson: its screens, its recap and its exercises.
 import { useEffect, useLayoutEffect, useRef } from "react";
 import type { Lesson } from "@/api/lessons";
+import { pathOf } from "@/features/lab/address/paths";
 import { placesOf, screensOf, vocabularyOf } from "@/features/lab/lessons/course";
 import { ExerciseView } from "@/features/lab/lessons/exercise/ExerciseView";
 import { ShareMenu } from "@/features/lab/lessons/Lecturers";
@@ -10,7 +11,6 @@ import { Recap, Words } from "@/features/lab/lessons/Recap";
 import { ScreenView } from "@/features/lab/lessons/ScreenView";
 import { PRIMARY, SECONDARY } from "@/features/lab/lessons/Stage";
 import { Menu } from "@/features/lab/Menu";
-import { pathOf } from "@/features/lab/paths";
 import { NO_GUESS } from "@/features/lab/story/Prediction";
 import { useKeys } from "@/features/lab/useKeys";
 

@@ -7,8 +7,8 @@ import { sceneAfter, sceneOfQuestion, type Scene } from "@/features/lab/lessons/
 import { Stage } from "@/features/lab/lessons/Stage";
 import { Prediction } from "@/features/lab/story/Prediction";
 import { RichText } from "@/features/lab/story/RichText";
-import { Problem, TaskStatus } from "@/features/lab/TaskStatus";
-import { useStory } from "@/features/lab/useStory";
+import { Problem, TaskStatus } from "@/features/lab/tasks/TaskStatus";
+import { useStory } from "@/features/lab/tasks/useStory";
 
 interface ScreenViewProps {
   current: LessonScreen;

@@ -3,7 +3,7 @@ import type { LabDocument } from "@/api/lab";
 import { FREE_LAB } from "@/features/lab/document";
 import { Picture } from "@/features/lab/lessons/scene/Picture";
 import { sceneAfter } from "@/features/lab/lessons/scene/scene";
-import { useStory } from "@/features/lab/useStory";
+import { useStory } from "@/features/lab/tasks/useStory";
 
 const ONE_WRITE: LabDocument = {
   compare: [],

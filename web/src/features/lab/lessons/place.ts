@@ -1,8 +1,8 @@
 // The addresses within a lesson, for example /lab/lesson-commit#screen=4&answers=covered.
 import { useSyncExternalStore } from "react";
 import type { Lesson } from "@/api/lessons";
-import { onFragmentChange } from "@/features/lab/address";
-import { LESSON_PREFIX, pathOf } from "@/features/lab/paths";
+import { onFragmentChange } from "@/features/lab/address/address";
+import { LESSON_PREFIX, pathOf } from "@/features/lab/address/paths";
 
 // A screen (counted from 1), the recap or an exercise, as the URL's fragment names it.
 export type Place = `screen=${string}` | `exercise=${string}`;

@@ -5,8 +5,8 @@ import type { Protection } from "@/api/lab";
 import { Button } from "@/components/Button";
 import { Panel } from "@/components/Panel";
 import { ProtectionSwitches } from "@/features/lab/editor/Protections";
-import { Problem } from "@/features/lab/TaskStatus";
-import { messageOf } from "@/features/lab/useTask";
+import { Problem } from "@/features/lab/tasks/TaskStatus";
+import { messageOf } from "@/features/lab/tasks/useTask";
 
 // The protections from Ongaro's thesis that change elections. Without them, elections follow the Raft paper.
 const THESIS_ADDITIONS = ["pre_vote", "stickiness", "check_quorum"];

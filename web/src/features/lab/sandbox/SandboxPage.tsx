@@ -3,15 +3,15 @@
 import { useCallback, useEffect, useRef, useState } from "react";
 import { Button } from "@/components/Button";
 import { SegmentedControl } from "@/components/SegmentedControl";
+import { linkToExperiment } from "@/features/lab/address/paths";
 import { CopyButton } from "@/features/lab/CopyButton";
-import { linkToExperiment } from "@/features/lab/paths";
 import { Cluster } from "@/features/lab/sandbox/Cluster";
 import { Legend } from "@/features/lab/sandbox/Legend";
 import { Player } from "@/features/lab/sandbox/Player";
 import { Rules } from "@/features/lab/sandbox/Rules";
 import { FIRST_SETUP, formatFragment, parseFragment, storyOf, type Setup } from "@/features/lab/sandbox/setup";
 import { prefersReducedMotion, useSandbox } from "@/features/lab/sandbox/useSandbox";
-import { Problem, TaskStatus } from "@/features/lab/TaskStatus";
+import { Problem, TaskStatus } from "@/features/lab/tasks/TaskStatus";
 
 const SIZES = ["3", "5"].map((id) => ({ id, title: `${id} nodes` }));
 const DAMAGED_LINK = "This link is damaged, so the sandbox starts empty. Ask the sender for the whole link.";

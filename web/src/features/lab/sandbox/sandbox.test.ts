@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { TraceEvent } from "@/api/lab";
 import type { Verdict } from "@/api/story";
-import { compress } from "@/features/lab/link";
+import { compress } from "@/features/lab/address/link";
 import { fieldsOf, lookOf } from "@/features/lab/sandbox/messages";
 import { Recording } from "@/features/lab/sandbox/recording";
 import {

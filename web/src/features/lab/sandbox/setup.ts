@@ -1,9 +1,9 @@
 // A setup holds everything that the user has chosen in the sandbox: the cluster, the disabled protections and the
 // actions. The sandbox turns the setup into an experiment, and plays the trace of that experiment.
 import type { Action, Experiment, LabDocument } from "@/api/lab";
+import { compress, decompress } from "@/features/lab/address/link";
 import { asDocument } from "@/features/lab/document";
 import { MAX_DURATION_MS } from "@/features/lab/editor/actionKinds";
-import { compress, decompress } from "@/features/lab/link";
 
 export type Setup = Pick<Experiment, "nodes" | "seed" | "off" | "actions">;
 export type UntimedAction = Omit<Action, "at_ms">;

@@ -13,7 +13,7 @@ import {
   type Setup,
   type UntimedAction,
 } from "@/features/lab/sandbox/setup";
-import { useTask } from "@/features/lab/useTask";
+import { useTask } from "@/features/lab/tasks/useTask";
 
 // The most real time that one animation frame can add to the clock. Without a limit, a hidden tab would skip events.
 const MAX_FRAME_MS = 100;

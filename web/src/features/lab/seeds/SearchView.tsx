@@ -7,7 +7,7 @@ import { SeedGrid } from "@/features/lab/seeds/SeedGrid";
 import { Shrinking } from "@/features/lab/seeds/Shrinking";
 import { useSearch, type Search } from "@/features/lab/seeds/useSearch";
 import { Failure, NoFailure } from "@/features/lab/seeds/Verdict";
-import { Problem } from "@/features/lab/TaskStatus";
+import { Problem } from "@/features/lab/tasks/TaskStatus";
 
 const STATUS = { idle: "", searching: "Searching…", shrinking: "Shrinking…", stopped: "Stopped.", done: "Done." };
 

@@ -2,11 +2,11 @@
 import { useEffect, useState } from "react";
 import { getProtections } from "@/api/engine";
 import type { Protection } from "@/api/lab";
-import { pathOf } from "@/features/lab/paths";
+import { pathOf } from "@/features/lab/address/paths";
 import { Choice, isChoice } from "@/features/lab/seeds/Choice";
 import { SearchView } from "@/features/lab/seeds/SearchView";
-import { Problem } from "@/features/lab/TaskStatus";
-import { messageOf } from "@/features/lab/useTask";
+import { Problem } from "@/features/lab/tasks/TaskStatus";
+import { messageOf } from "@/features/lab/tasks/useTask";
 
 const FIRST_CHOICE = ["election_restriction"];
 

@@ -4,7 +4,7 @@ import { runDocument } from "@/api/engine";
 import { shrinkSeed, type SeedResult, type ShrinkProgress } from "@/api/engine/seeds";
 import type { Story } from "@/api/story";
 import { findFailingSeed } from "@/features/lab/seeds/search";
-import { messageOf } from "@/features/lab/useTask";
+import { messageOf } from "@/features/lab/tasks/useTask";
 
 export interface SearchState {
   phase: "idle" | "searching" | "shrinking" | "stopped" | "done";

@@ -13,8 +13,8 @@ import { Replay } from "@/features/lab/lessons/exercise/Replay";
 import { Stage } from "@/features/lab/lessons/Stage";
 import { Outcome } from "@/features/lab/story/Outcome";
 import { RichText } from "@/features/lab/story/RichText";
-import { TaskStatus } from "@/features/lab/TaskStatus";
-import { useTask } from "@/features/lab/useTask";
+import { TaskStatus } from "@/features/lab/tasks/TaskStatus";
+import { useTask } from "@/features/lab/tasks/useTask";
 
 const TITLES = {
   start: "The start: what happens if you change nothing",

@@ -4,8 +4,8 @@ import { getProtections } from "@/api/engine";
 import type { LabDocument, Protection } from "@/api/lab";
 import type { Exercise } from "@/api/lessons";
 import { Button } from "@/components/Button";
+import { linkToExperiment } from "@/features/lab/address/paths";
 import { TextLink } from "@/features/lab/lessons/Stage";
-import { linkToExperiment } from "@/features/lab/paths";
 import { RichText } from "@/features/lab/story/RichText";
 
 export function Hints({ hints, onSolution }: { hints: string[]; onSolution: () => void }) {

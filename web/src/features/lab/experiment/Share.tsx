@@ -2,16 +2,16 @@
 import { savedReport, savePage } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";
 import { Button } from "@/components/Button";
-import { formatAddress, type ViewName } from "@/features/lab/address";
+import { formatAddress, type ViewName } from "@/features/lab/address/address";
+import { LAB_PATH } from "@/features/lab/address/paths";
 import { CopyButton } from "@/features/lab/CopyButton";
-import { download } from "@/features/lab/download";
+import { download } from "@/features/lab/experiment/download";
+import type { Lab } from "@/features/lab/experiment/useLab";
 import { Menu, MenuItem } from "@/features/lab/Menu";
-import { LAB_PATH } from "@/features/lab/paths";
 import { exportSvg } from "@/features/lab/story/exportSvg";
 import { runTitlesOf } from "@/features/lab/story/rows";
-import { TaskStatus } from "@/features/lab/TaskStatus";
-import type { Lab } from "@/features/lab/useLab";
-import { useTask } from "@/features/lab/useTask";
+import { TaskStatus } from "@/features/lab/tasks/TaskStatus";
+import { useTask } from "@/features/lab/tasks/useTask";
 
 export function Share({ lab, document }: { lab: Lab; document: LabDocument }) {
   const { place, story, title } = lab;

@@ -1,12 +1,12 @@
 // The main column of the lab's page: the title of the open experiment, its runs, and the background of its incident.
-import { Background } from "@/features/lab/Background";
 import { originOf } from "@/features/lab/catalogue/Catalogue";
-import { Runs } from "@/features/lab/Runs";
-import { RunStatus } from "@/features/lab/RunStatus";
-import { isOpen } from "@/features/lab/story/questions";
+import { Background } from "@/features/lab/experiment/Background";
+import { Runs } from "@/features/lab/experiment/Runs";
+import { RunStatus } from "@/features/lab/experiment/RunStatus";
+import type { Lab } from "@/features/lab/experiment/useLab";
 import { QuestionList } from "@/features/lab/story/QuestionList";
+import { isOpen } from "@/features/lab/story/questions";
 import { runTitlesOf } from "@/features/lab/story/rows";
-import type { Lab } from "@/features/lab/useLab";
 
 const HINTS = {
   empty: "Real Raft nodes run here in simulated time. Add writes and faults under “Experiment”, and see what happens.",

@@ -2,10 +2,10 @@
 import { useState } from "react";
 import { classNames } from "@/components/classNames";
 import { Tabs } from "@/components/Tabs";
-import { Article } from "@/features/lab/Article";
-import { Header } from "@/features/lab/Header";
-import { PANES, Sidebar, type Pane } from "@/features/lab/Sidebar";
-import type { Lab } from "@/features/lab/useLab";
+import { Article } from "@/features/lab/experiment/Article";
+import { Header } from "@/features/lab/experiment/Header";
+import { PANES, Sidebar, type Pane } from "@/features/lab/experiment/Sidebar";
+import type { Lab } from "@/features/lab/experiment/useLab";
 
 const NARROW_PANES = [{ id: "run", title: "Run" }, ...PANES] as const;
 

@@ -3,7 +3,7 @@ import { useCallback, useEffect, useState } from "react";
 import { runDocument } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";
 import type { Story } from "@/api/story";
-import { useTask, type Task } from "@/features/lab/useTask";
+import { useTask, type Task } from "@/features/lab/tasks/useTask";
 
 export interface StoryState {
   story: Story | undefined;

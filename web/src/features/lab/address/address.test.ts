@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { formatAddress, parseAddress, type Address } from "@/features/lab/address";
+import { formatAddress, parseAddress, type Address } from "@/features/lab/address/address";
+import { compress } from "@/features/lab/address/link";
 import { formatDocument } from "@/features/lab/document";
-import { compress } from "@/features/lab/link";
 import { documentWithQuestion, labDocument } from "@/test/labStory";
 
 const parse = (text: string, labPath?: string) => parseAddress(new URL(text, "http://host/file.html"), labPath);

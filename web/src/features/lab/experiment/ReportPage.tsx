@@ -1,9 +1,9 @@
 // The page that raftly::simulator writes for a failing seed of a user's application. The lab's engine does not contain
 // that application, so this page shows the stored run and offers no way to change it.
 import type { Report } from "@/api/story";
-import { Header } from "@/features/lab/Header";
-import { Runs } from "@/features/lab/Runs";
-import type { Lab } from "@/features/lab/useLab";
+import { Header } from "@/features/lab/experiment/Header";
+import { Runs } from "@/features/lab/experiment/Runs";
+import type { Lab } from "@/features/lab/experiment/useLab";
 
 export function ReportPage({ lab, report }: { lab: Lab; report: Report }) {
   const { story, document, title } = lab;

@@ -1,10 +1,10 @@
 // The lab's sidebar: the list of incidents, the editor for the experiment, and the switches for the protections.
-import { FREE } from "@/features/lab/address";
+import { FREE } from "@/features/lab/address/address";
 import { Catalogue } from "@/features/lab/catalogue/Catalogue";
 import { randomDocument } from "@/features/lab/document";
 import { Editor } from "@/features/lab/editor/Editor";
 import { Protections } from "@/features/lab/editor/Protections";
-import type { Lab } from "@/features/lab/useLab";
+import type { Lab } from "@/features/lab/experiment/useLab";
 
 export const PANES = [
   { id: "incidents", title: "Incidents" },

@@ -1,14 +1,14 @@
 // Shows only the steps of a simulation, as slides: for a lecture, or embedded in another web page.
 import { useEffect, useState } from "react";
-import { formatAddress } from "@/features/lab/address";
+import { formatAddress } from "@/features/lab/address/address";
+import { LAB_PATH } from "@/features/lab/address/paths";
+import type { Place } from "@/features/lab/address/useAddress";
 import { cursorOf, selectRow } from "@/features/lab/cursor";
-import { LAB_PATH } from "@/features/lab/paths";
-import { RunStatus } from "@/features/lab/RunStatus";
+import { RunStatus } from "@/features/lab/experiment/RunStatus";
+import type { Lab } from "@/features/lab/experiment/useLab";
 import { Lecture } from "@/features/lab/story/Lecture";
 import { runTitlesOf } from "@/features/lab/story/rows";
 import { Slides } from "@/features/lab/story/Slides";
-import type { Place } from "@/features/lab/useAddress";
-import type { Lab } from "@/features/lab/useLab";
 
 function LinkToLab({ place }: { place: Place }) {
   const [href, setHref] = useState<string>();

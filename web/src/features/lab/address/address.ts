@@ -2,8 +2,8 @@
 // parameter `doc` holds an experiment that the user has edited. The path normally names the incident. A lab that was
 // saved as an HTML file cannot change its path, so it uses the parameter `incident` instead.
 import type { LabDocument } from "@/api/lab";
+import { compress, decompress } from "@/features/lab/address/link";
 import { asDocument } from "@/features/lab/document";
-import { compress, decompress } from "@/features/lab/link";
 
 const VIEWS = ["story", "diagram", "lecture", "embed"] as const;
 export type ViewName = (typeof VIEWS)[number];

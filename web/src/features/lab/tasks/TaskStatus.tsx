@@ -1,6 +1,6 @@
 // Shows the progress of the engine with a button to stop it, or the reason why the engine has failed.
 import { Button } from "@/components/Button";
-import type { Task } from "@/features/lab/useTask";
+import type { Task } from "@/features/lab/tasks/useTask";
 
 export function Problem({ children }: { children: string }) {
   return (

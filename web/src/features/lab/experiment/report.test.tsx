@@ -2,7 +2,7 @@
 import { render, screen, within } from "@testing-library/react";
 import { expect, it, vi } from "vitest";
 import * as engine from "@/api/engine";
-import { LabPage } from "@/features/lab/LabPage";
+import { LabPage } from "@/features/lab/experiment/LabPage";
 
 vi.mock("@/api/engine", async () => {
   const { labDocument, story } = await import("@/test/labStory");

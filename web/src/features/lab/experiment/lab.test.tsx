@@ -4,7 +4,7 @@ import { beforeEach, expect, it, vi } from "vitest";
 import * as engine from "@/api/engine";
 import type { Action } from "@/api/lab";
 import { ActionForm } from "@/features/lab/editor/ActionForm";
-import { LabPage } from "@/features/lab/LabPage";
+import { LabPage } from "@/features/lab/experiment/LabPage";
 import { documentWithQuestion, incident, labDocument, protections, story } from "@/test/labStory";
 
 vi.mock("@/api/engine", () => ({
@@ -20,7 +20,7 @@ vi.mock("@/features/lab/diagram/Diagrams", () => ({
   Diagrams: ({ cursor }: { cursor: { run: string; t: number } }) => `diagram of the run ${cursor.run} at ${cursor.t}`,
 }));
 // jsdom cannot compress streams.
-vi.mock("@/features/lab/link", () => ({
+vi.mock("@/features/lab/address/link", () => ({
   compress: async (text: string) => text,
   decompress: async (text: string) => text,
 }));

@@ -2,13 +2,13 @@
 import { useEffect, useState } from "react";
 import { getIncidents, getProtections, savedDocument, savedReport } from "@/api/engine";
 import type { Incident, LabDocument, Protection } from "@/api/lab";
-import { FREE } from "@/features/lab/address";
+import { FREE } from "@/features/lab/address/address";
+import { FIRST_INCIDENT } from "@/features/lab/address/paths";
+import { useAddress, type Navigation, type Place } from "@/features/lab/address/useAddress";
 import { FREE_LAB, titleOf } from "@/features/lab/document";
-import { FIRST_INCIDENT } from "@/features/lab/paths";
 import { useQuestions, type Asked } from "@/features/lab/story/questions";
-import { useAddress, type Navigation, type Place } from "@/features/lab/useAddress";
-import { useStory, type StoryState } from "@/features/lab/useStory";
-import { messageOf } from "@/features/lab/useTask";
+import { useStory, type StoryState } from "@/features/lab/tasks/useStory";
+import { messageOf } from "@/features/lab/tasks/useTask";
 
 const DAMAGED_LINK =
   "This link is damaged. A mail or chat program may have cut it off. " +

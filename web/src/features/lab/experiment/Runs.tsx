@@ -6,13 +6,13 @@ import { Tabs } from "@/components/Tabs";
 import { cursorOf, selectRow, selectTime } from "@/features/lab/cursor";
 import { Diagrams, type Evidence } from "@/features/lab/diagram/Diagrams";
 import { withAction } from "@/features/lab/editor/edits";
+import type { Lab } from "@/features/lab/experiment/useLab";
+import { Verdicts } from "@/features/lab/experiment/Verdicts";
 import { Diagnosis } from "@/features/lab/story/Diagnosis";
 import { ForbiddenStep } from "@/features/lab/story/ForbiddenStep";
 import { runTitlesOf } from "@/features/lab/story/rows";
 import { StoryView } from "@/features/lab/story/StoryView";
 import { Summary } from "@/features/lab/story/Summary";
-import type { Lab } from "@/features/lab/useLab";
-import { Verdicts } from "@/features/lab/Verdicts";
 
 const VIEWS = [
   { id: "story", title: "Story" },

@@ -2,7 +2,7 @@
 import { host } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";
 import { PATH_PREFIX } from "@/api/pathPrefix";
-import { formatAddress, FREE } from "@/features/lab/address";
+import { formatAddress, FREE } from "@/features/lab/address/address";
 
 // A saved page is a single file, so it has no paths.
 export const LAB_PATH = host === "file" ? undefined : `${PATH_PREFIX}/lab`;

@@ -1,8 +1,8 @@
 import { Button } from "@/components/Button";
-import { Share } from "@/features/lab/Share";
+import { Share } from "@/features/lab/experiment/Share";
+import type { Lab } from "@/features/lab/experiment/useLab";
 import { enterFullScreen } from "@/features/lab/story/Lecture";
 import { INCIDENTS, TopBar } from "@/features/lab/TopBar";
-import type { Lab } from "@/features/lab/useLab";
 
 export function Header({ lab }: { lab: Lab }) {
   const present = () => {

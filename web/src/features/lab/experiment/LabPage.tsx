@@ -2,11 +2,11 @@
 // The page tells both runs as a story, and lets the user change them.
 import { useEffect } from "react";
 import { savedReport } from "@/api/engine";
+import { Presentation } from "@/features/lab/experiment/Presentation";
+import { ReportPage } from "@/features/lab/experiment/ReportPage";
+import { useLab } from "@/features/lab/experiment/useLab";
+import { Workspace } from "@/features/lab/experiment/Workspace";
 import "@/features/lab/lab.css";
-import { Presentation } from "@/features/lab/Presentation";
-import { ReportPage } from "@/features/lab/ReportPage";
-import { useLab } from "@/features/lab/useLab";
-import { Workspace } from "@/features/lab/Workspace";
 
 export function LabPage() {
   const lab = useLab();

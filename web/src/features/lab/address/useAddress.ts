@@ -2,8 +2,8 @@
 // reload, and Undo is the same as the Back button.
 import { useCallback, useEffect, useRef, useState } from "react";
 import type { LabDocument, RunName } from "@/api/lab";
-import { formatAddress, parseAddress, type Address } from "@/features/lab/address";
-import { LAB_PATH } from "@/features/lab/paths";
+import { formatAddress, parseAddress, type Address } from "@/features/lab/address/address";
+import { LAB_PATH } from "@/features/lab/address/paths";
 
 export interface Place extends Address {
   // The selected time, and the run (with or without the protection) in which it was selected. Not stored in the URL.

@@ -1,7 +1,7 @@
 // Explains why the page has no current result: the link is damaged, or the experiment is running, stopped or invalid.
 import { Button } from "@/components/Button";
-import { Problem, TaskStatus } from "@/features/lab/TaskStatus";
-import type { Lab } from "@/features/lab/useLab";
+import type { Lab } from "@/features/lab/experiment/useLab";
+import { Problem, TaskStatus } from "@/features/lab/tasks/TaskStatus";
 
 export function RunStatus({ lab: { problem, document, task, rerun } }: { lab: Lab }) {
   if (problem) return <Problem>{problem}</Problem>;
