@@ -6,7 +6,7 @@ ARG BASE=debian:12-slim
 FROM ${BASE} AS build
 WORKDIR /src
 # Install the packages in a separate layer, which is rebuilt only when deps.sh changes.
-COPY tools/deps.sh cmake/
+COPY tools/deps.sh tools/
 RUN tools/deps.sh server && rm -rf /var/lib/apt/lists/*
 COPY . .
 ARG JOBS=

@@ -63,7 +63,9 @@ step_upgrade() {
   rm -rf "$worktree"
   git worktree add --quiet --force --detach "$worktree" "$release"
   trap 'git worktree remove --force build/last-release' EXIT
-  "$worktree/tools/build.sh" release "$(nproc)" raftly-server
+  local build=$worktree/tools/build.sh
+  [[ -e $build ]] || build=$worktree/cmake/build.sh  # its place in older revisions
+  "$build" release "$(nproc)" raftly-server
   tools/deps.sh server test
   tools/build.sh release "$(nproc)" raftly-server raftly-client
   tests/python.sh tests/compatibility/rolling_upgrade.py "$worktree/bin/raftly-server"

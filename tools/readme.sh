@@ -34,7 +34,7 @@ home=$(mktemp -d)
 trap 'rm -rf "$home"' EXIT
 mkdir "$home/blocks" "$home/raftly"
 ln -s "$PWD/bin" "$PWD/build" "$PWD/lab" "$home/raftly/"
-cp -r Makefile cmake "$home/raftly/"
+cp -r Makefile tools "$home/raftly/"
 printf '%s\n' silent show-error fail-with-body 'max-time = 30' >"$home/.curlrc"
 
 # Write the Nth shell block of the document to blocks/N. For each block, add a line to the file `list` with N, the

@@ -10,7 +10,7 @@ import unittest
 from support import ROOT, main
 
 # The scripts behind make cluster, scenario, sim, lab and bench.
-FIRST_SCRIPTS = [ROOT / "cmake" / f"{name}.sh" for name in ("build", "certificates", "cluster", "deps", "with_dots")]
+FIRST_SCRIPTS = [ROOT / "tools" / f"{name}.sh" for name in ("build", "certificates", "cluster", "deps", "with_dots")]
 NOT_ON_MACOS = {
     "bash 4": r"\b(mapfile|readarray|coproc)\b|(declare|local) -[Ang]|\[-\d\]|\$\{\w+(\^|,|@[A-Z])|\|&|&>>|;;&|wait -n",
     "set -u, which rejects empty arrays in bash 3": r"^set -\w*u",
