@@ -1,10 +1,10 @@
 #!/bin/bash
-# Builds the Debian package and the tarball in build/package: package.sh JOBS
+# Builds the Debian package and the tarball in build/package: package.sh
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 tools/deps.sh package
-tools/build.sh release "$1" programs launcher
+tools/build.sh release "${JOBS:-$(nproc)}" programs launcher
 
 # The files in both packages get the time of the last commit, so that equal programs give equal packages.
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || date +%s)

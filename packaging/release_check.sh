@@ -29,17 +29,17 @@ step_lint() { make lint; }
 
 # Builds the files that a release offers for download, in build/package.
 step_files() {
-  make package
+  packaging/package.sh
   tests/python.sh tests/packaging/tarball_test.py
-  make site
+  tools/web.sh site
   tar --create --gzip --file "build/package/raftly-$version-site.tar.gz" --directory build \
     --transform "s/^site/raftly-$version-site/" --owner 0 --group 0 --sort name site
   (cd build/package && sha256sum raftly* | tee SHA256SUMS)
 }
 
 step_debian() {
-  # Skip `make package` if the step `files` has run, because packaging again would delete the site and the checksums.
-  [[ " ${chosen[*]} " == *' files '*'debian '* ]] || make package
+  # Do not package if the step `files` has run, because packaging again would delete the site and the checksums.
+  [[ " ${chosen[*]} " == *' files '*'debian '* ]] || packaging/package.sh
   tests/packaging/debian.sh
 }
 
@@ -82,13 +82,16 @@ step_debian13() { tests/platforms/debian13.sh; }
 step_newest() { tests/platforms/newest.sh "$(nproc)"; }
 step_macos() { tests/platforms/macos.sh "$(nproc)"; }
 
-step_sanitizers() { make test-asan; make test-tsan; }
+step_sanitizers() { make test PRESET=asan; make test PRESET=tsan; }
 step_mutants() { make mutants; }
 step_sim() { make sim SEEDS=1-10000; }
-step_conformance() { make conformance-deep; }
-step_hostile() { make hostile; }
-step_fuzz() { make fuzz MINUTES=3; }
-step_soak() { make soak; }
+step_conformance() { make conformance DEEP=1; }
+step_hostile() {
+  tools/build.sh release "$(nproc)" core_test
+  RAFTLY_FUZZ_MESSAGES=10000000 build/release/bin/core_test --gtest_filter='Fuzz.*'
+}
+step_fuzz() { tools/fuzz.sh 3; }
+step_soak() { bench/measure.sh damage; bench/measure.sh soak; }
 
 chosen=("$@")
 (($#)) || chosen=("${steps[@]}")

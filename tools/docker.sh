@@ -39,7 +39,7 @@ await_leader() {
     if compose exec -T node1 raftly-server -health-check http://127.0.0.1:8001/readyz 2>/dev/null; then return 0; fi
     sleep 1
   done
-  echo 'the cluster has no leader after a minute; run make docker-logs to see why' >&2
+  echo 'the cluster has no leader after a minute; run tools/docker.sh logs to see why' >&2
   return 1
 }
 
@@ -57,7 +57,7 @@ Three nodes and their monitoring are running.
   curl -X PUT localhost:8002/keys/hello -d '{"value":"world"}'
   curl localhost:8003/keys/hello
 
-"make docker-logs" shows their output. "make docker-down" stops them and keeps their data.
+"tools/docker.sh logs" shows their output. "make docker-down" stops them and keeps their data.
 END
 }
 

@@ -2,11 +2,11 @@
 # Builds and tests the lab's engine (lab/engine/README.md).
 #
 #   engine.sh build [JOBS]    used by `make engine`: builds lab/engine/lab.wasm.gz, which is committed
-#   engine.sh test [JOBS]     used by `make test-engine`: compares the results of g++, clang and WebAssembly
+#   engine.sh test [JOBS]     compares the results of g++, clang and WebAssembly, and tests the site and saved pages
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-out=$PWD/build/engine jobs=${2:-$(nproc)}
+out=$PWD/build/engine jobs=${2:-${JOBS:-$(nproc)}}
 
 # Runs a command, and shows its output only if it fails.
 quietly() { "$@" >"$out/last.log" 2>&1 || { cat "$out/last.log" >&2; return 1; }; }
@@ -59,6 +59,8 @@ case ${1:-} in
     ;;
   test)
     tools/deps.sh build engine web
+    tools/deps.sh firefox
+    tools/build.sh release "$jobs" raftly-lab raftly-sim
     compile_module
     compile clang -DCMAKE_CXX_COMPILER=clang++-19 -DCMAKE_CXX_FLAGS=-O1 -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld
     tools/web.sh engine

@@ -1,9 +1,9 @@
 #!/bin/bash
-# Runs the fuzzers in tests/fuzz with AddressSanitizer and UBSan: fuzz.sh <minutes> <jobs> [<target>].
+# Runs the fuzzers in tests/fuzz with AddressSanitizer and UBSan: fuzz.sh [MINUTES=1 [TARGET]]
 #
-# Runs each target for the given time, and as many targets in parallel as there are jobs. Each starts with its seeds,
-# the corpus in the repository, and the corpus of earlier runs in build/fuzz/corpus. At the end prints a table. If a
-# target finds a failure, its input is stored in build/fuzz/findings, and the exit status is not 0.
+# Runs each target for the given time, and as many targets in parallel as there are cores (or JOBS). Each starts with
+# its seeds, the corpus in the repository, and the corpus of earlier runs in build/fuzz/corpus. At the end prints a
+# table. If a target finds a failure, its input is stored in build/fuzz/findings, and the exit status is not 0.
 #
 #   fuzz.sh merge   replaces tests/fuzz/corpus by a small selection of all known inputs with nearly the same coverage
 set -euo pipefail
@@ -68,7 +68,7 @@ merge() {
 
 tools/deps.sh server test fuzz
 mkdir -p $build/logs $build/findings
-jobs=${2:-$(nproc)}
+jobs=${JOBS:-$(nproc)}
 cmake --preset fuzz >"$build/configure.log" 2>&1 || { cat "$build/configure.log" >&2; exit 1; }
 cmake --build $build --parallel "$jobs" --target fuzzers
 rm -rf $build/seeds && $build/bin/write_seeds $build/seeds
@@ -78,10 +78,10 @@ if [[ ${1:-} == merge ]]; then
   exit
 fi
 
-seconds=$(($1 * 60))
-if [[ -n ${3:-} ]]; then
-  [[ " ${targets[*]} " == *" $3 "* ]] || { echo "fuzz.sh: unknown target '$3'; valid targets: ${targets[*]}" >&2; exit 2; }
-  targets=("$3")
+seconds=$((${1:-1} * 60))
+if [[ -n ${2:-} ]]; then
+  [[ " ${targets[*]} " == *" $2 "* ]] || { echo "fuzz.sh: unknown target '$2'; valid targets: ${targets[*]}" >&2; exit 2; }
+  targets=("$2")
 fi
 failed=0 running=0
 trap 'kill $(jobs -p) 2>/dev/null || true' EXIT

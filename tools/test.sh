@@ -17,7 +17,7 @@ case "$preset$*" in
   release*) minutes='7 minutes to build everything, 3 for the tests' ;;
   *) minutes='several times as long as make test' ;;
 esac
-echo "Building, then running all tests except those of the dashboard (make test-web). Time on two idle cores: $minutes."
+echo "Building, then running all tests except those of the dashboard (tools/web.sh test). Time on two idle cores: $minutes."
 tools/build.sh "$preset" "$jobs" || { echo '0 passed, 1 failed'; exit 1; }
 
 reports=$PWD/$build/test-reports

@@ -1,15 +1,15 @@
 #!/bin/bash
 # Builds and tests the dashboard.
 #
-#   web.sh build          used by `make web`: builds web/dist from web/src; web/dist is committed
+#   web.sh build          builds web/dist from web/src; web/dist is committed
 #   web.sh check          checks types, format, fast unit tests, and that web/dist is up to date
 #   web.sh format         formats the sources
-#   web.sh test           used by `make test-web`: unit and e2e
+#   web.sh test           installs Node and Chromium, builds the server, and runs unit and e2e
 #   web.sh unit           component and reducer tests (Vitest)
 #   web.sh e2e            tests the page in Chromium with real clusters of build/release/bin/raftly-server
-#   web.sh engine         used by `make test-engine`: tests the lab's engine, the static site and saved pages
-#   web.sh site           used by `make site`: writes build/site from web/dist and build/docs
-#   web.sh screenshots    creates docs/*.png in Chromium, with real clusters
+#   web.sh engine         used by `engine.sh test`: tests the lab's engine, the static site and saved pages
+#   web.sh site           writes the lab and the documentation to build/site; SITE_URL is its public address
+#   web.sh screenshots    builds the server, and creates docs/*.png in Chromium, with real clusters
 #
 # The tests write JUnit reports to web/reports/unit.xml and web/reports/e2e.xml, and finally print "N passed, N failed".
 # Without Chromium, e2e and screenshots are skipped with a message. Requires Node 18 or later.
@@ -49,6 +49,8 @@ needs_browser() {
   fi
 }
 
+build_programs() { ../tools/build.sh release "${JOBS:-$(nproc)}" raftly-server raftly-lab; }
+
 failed=0
 unit_tests() { run_vitest unit; }
 e2e_tests() { run_vitest e2e --config e2e/vitest.config.ts; }
@@ -77,7 +79,7 @@ case ${1:-} in
     npx --no-install vite build --logLevel warn --outDir "$fresh_dist" --emptyOutDir
     npx --no-install vite build --mode lab --logLevel warn --outDir "$fresh_dist"
     if ! diff -rq dist "$fresh_dist"; then
-      echo 'web.sh check: web/dist is not up to date with web/src; run make web and commit the result' >&2
+      echo 'web.sh check: web/dist is not up to date with web/src; run tools/web.sh build and commit the result' >&2
       exit 1
     fi
     echo 'web/dist is up to date'
@@ -87,6 +89,8 @@ case ${1:-} in
     npx --no-install prettier --log-level warn --write .
     ;;
   test)
+    ../tools/deps.sh web
+    build_programs
     echo "Running the dashboard's tests, first without a browser, then in Chromium with real clusters. Time on two idle cores: 10 minutes."
     needs_browser test
     needs_node
@@ -106,13 +110,17 @@ case ${1:-} in
     node scripts/summary.mjs reports/e2e.xml && exit $failed
     ;;
   engine | site)
+    ../tools/deps.sh web
     find_chromium || { echo "web.sh $1: Chromium is required (apt-get install chromium)" >&2; exit 1; }
     needs_node
-    [[ $1 == engine ]] || exec node site/build.mjs
+    ../tools/docs.sh
+    node site/build.mjs
+    [[ $1 == engine ]] || exit 0
     run_vitest engine --config e2e/engine/vitest.config.ts
     node scripts/summary.mjs reports/engine.xml && exit $failed
     ;;
   screenshots)
+    build_programs
     needs_browser screenshots
     needs_node
     npx --no-install vitest run --config e2e/screenshots.config.ts

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v4
       - id: pages
         uses: actions/configure-pages@v5
-      - run: make engine site SITE_URL="$BASE_URL/$GITHUB_REF_NAME/"
+      - run: make engine && SITE_URL="$BASE_URL/$GITHUB_REF_NAME/" tools/web.sh site
         env:
           BASE_URL: ${{ steps.pages.outputs.base_url }}
       # A deployment replaces the whole site, so the branch gh-pages keeps the files of earlier releases.

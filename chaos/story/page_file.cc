@@ -13,7 +13,7 @@ namespace {
 std::string PagePartWith(std::string_view extension) {
   const auto found =
       std::ranges::find_if(PageParts(), [&](const PagePart& part) { return part.name.ends_with(extension); });
-  RAFTLY_CHECK(found != PageParts().end(), "web/dist lacks a file of the lab; run make web");
+  RAFTLY_CHECK(found != PageParts().end(), "web/dist lacks a file of the lab; run tools/web.sh build");
   return std::string(found->data);
 }
 

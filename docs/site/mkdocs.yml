@@ -1,4 +1,4 @@
-# Configures the site that `make docs` builds. Pages have the same paths as in the repository; hooks.py adds them.
+# Configures the site that `tools/docs.sh` builds. Pages have the same paths as in the repository; hooks.py adds them.
 site_name: Raftly
 docs_dir: static
 site_dir: ../../build/docs

@@ -16,7 +16,7 @@ std::string Embedded(std::string_view prefix, std::string_view suffix) {
   const auto found = std::find_if(assets.begin(), assets.end(), [&](const Asset& asset) {
     return asset.name.starts_with(prefix) && asset.name.ends_with(suffix);
   });
-  RAFTLY_CHECK(found != assets.end(), "web/dist lacks a file of the lab; run make web");
+  RAFTLY_CHECK(found != assets.end(), "web/dist lacks a file of the lab; run tools/web.sh build");
   return std::string(found->data);
 }
 

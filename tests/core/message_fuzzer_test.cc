@@ -1,4 +1,4 @@
-// Sends random messages to one core: 100,000 in this test, ten million with `make hostile`.
+// Sends random messages to one core: 100,000 in this test, ten million in `make release-check`.
 //
 // The test consists of numbered episodes. RAFTLY_FUZZ_EPISODE=<number> runs only the one with that number.
 #include "tests/core/support/message_fuzzer.h"

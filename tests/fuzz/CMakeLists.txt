@@ -1,4 +1,4 @@
-# The fuzz targets. fuzz_test runs their known inputs as a normal test. With the preset `fuzz` (`make fuzz`), each
+# The fuzz targets. fuzz_test runs their known inputs as a normal test. With the preset `fuzz` (`tools/fuzz.sh`), each
 # target is also built as a libFuzzer program, fuzz_<target>.
 add_library(raftly_fuzz_targets STATIC
   command.cc experiment.cc http.cc json.cc peers.cc settings.cc snapshot.cc wal.cc

@@ -1,8 +1,8 @@
 // The fuzz targets. Each one tests code that reads bytes from outside, and checks properties that must hold for any
 // input.
 //
-// `make fuzz` builds each target as a libFuzzer program. fuzz_test, which is part of `make test`, runs all targets with
-// the inputs in tests/fuzz/corpus and with small mutations of them.
+// `tools/fuzz.sh` builds each target as a libFuzzer program. fuzz_test, which is part of `make test`, runs all targets
+// with the inputs in tests/fuzz/corpus and with small mutations of them.
 #pragma once
 
 #include <string>

@@ -1,9 +1,9 @@
 #!/bin/bash
 # Tests the Debian package and the tarball in clean systems that run systemd: debian.sh [CODENAME...]
 #
-# Needs root. Run `make package` first. Without arguments, the script tests Debian 12 (bookworm) and 13 (trixie).
-# debootstrap creates each system in build/debian-CODENAME, from the mirror that this machine's apt uses. Each run works
-# in a copy of that system.
+# Needs root. Run `packaging/package.sh` first. Without arguments, the script tests Debian 12 (bookworm) and 13
+# (trixie). debootstrap creates each system in build/debian-CODENAME, from the mirror that this machine's apt uses. Each
+# run works in a copy of that system.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 

@@ -1,4 +1,4 @@
-"""Runs the programs of the tarball in a root directory that contains nothing else. Run `make package` first."""
+"""Runs the programs of the tarball in a root directory that contains nothing else. Run `packaging/package.sh` first."""
 
 import os
 import pathlib

@@ -1,4 +1,4 @@
-// Used by `make site`: writes the lab (web/dist) and the documentation (build/docs) to build/site as static files.
+// Used by `web.sh site`: writes the lab (web/dist) and the documentation (build/docs) to build/site as static files.
 // SITE_URL is the site's future address. It is optional, but most chat programs show no preview pictures without it.
 import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

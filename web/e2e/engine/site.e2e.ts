@@ -1,4 +1,5 @@
-// Tests the static site of `make site`, served by Python's web server, which neither compresses nor rewrites anything.
+// Tests the static site of `tools/web.sh site`, served by Python's web server, which neither compresses nor rewrites
+// anything.
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
 import tests from "../vitest.config";
 
-// Tests the lab's engine, the static site and saved pages. `make test-engine` builds what these tests need.
+// Tests the lab's engine, the static site and saved pages. `tools/engine.sh test` builds what these tests need.
 export default { ...tests, test: { ...tests.test, include: ["engine/*.e2e.ts"], testTimeout: 300_000 } };

@@ -10,7 +10,7 @@ export { savedDocument, savedReport, savePage } from "@/api/engine/savedPage";
 
 const isSite = Boolean(globalThis.document?.querySelector('meta[name="raftly-site"]'));
 
-// Where the page comes from: raftly-server or raftly-lab, the static files of `make site`, or a saved page.
+// Where the page comes from: raftly-server or raftly-lab, the static files of `tools/web.sh site`, or a saved page.
 export const host: "server" | "site" | "file" = savedDocument ? "file" : isSite ? "site" : "server";
 
 // These exit codes are defined in lab/cli/commands.h.

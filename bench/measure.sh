@@ -1,0 +1,39 @@
+#!/bin/bash
+# Builds the programs that a measurement needs, and runs it: measure.sh PART [ARGUMENT...]
+#
+# Each part is a script in bench/scripts, whose first lines describe it. JOBS limits the parallel jobs of the build.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+usage() {
+  cat <<'END'
+Usage: bench/measure.sh PART [ARGUMENT...]
+
+  load [JSON_FILE]          throughput and latency, beside etcd if installed
+  failover [TIMES]          time from kill -9 of the leader to the next write
+  startup [ENTRIES...]      time and memory of a restart, by length of the log
+  years [WRITES [MIB]]      memory, restarts and snapshots after many writes
+  slow-links [ROW...]       replication over slow and long links
+  context-switches [CONNS]  context switches, CPU time, system calls per write
+  soak [MINUTES]            kill nodes under writes, and look for lost writes
+  damage [MINUTES]          damage a node's files, and check that it recovers
+
+bench/README.md has the defaults. `make bench` measures parts of the library.
+END
+}
+
+case ${1:-} in
+  load) script=load.sh programs=(raftly-load raftly-trivial-http) ;;
+  failover) script=failover.sh programs=() ;;
+  startup) script=startup.sh programs=(raftly-load) ;;
+  years) script=years.sh programs=(raftly-load raftly-bench) ;;
+  slow-links) script=slow_links.py programs=(raftly-load raftly-link) ;;
+  context-switches) script=context_switches.sh programs=(raftly-load) ;;
+  soak) script=soak.sh programs=(raftly-soak) ;;
+  damage) script=damage.sh programs=(raftly-client raftly-soak bad_sector) ;;
+  '' | -h | --help) usage; exit ;;
+  *) echo "There is no part \"$1\"." >&2; usage >&2; exit 2 ;;
+esac
+
+tools/build.sh release "${JOBS:-$(nproc)}" raftly-server "${programs[@]}"
+exec "bench/scripts/$script" "${@:2}"
