@@ -1,7 +1,7 @@
 #!/bin/bash
 # Runs in each pod of the StatefulSet: "pod.sh start" is the container's command, "pod.sh stop" its preStop hook. It
 # adds the node to the cluster, and removes it when the StatefulSet is scaled down.
-# docs/decisions/0045-kubernetes-membership.md explains the design.
+# docs/decisions/project/0045-kubernetes-membership.md explains the design.
 #
 # raftly.yaml sets the environment variables that configure this script, such as ID, JOIN, GRPC and HTTP.
 # GRPC and HTTP are the addresses at which pods reach each other. "@" in them stands for the ordinal of a pod.

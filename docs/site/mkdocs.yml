@@ -15,7 +15,7 @@ validation:
   unrecognized_links: warn
   anchors: warn
 not_in_nav: |
-  /docs/decisions/0*.md
+  /docs/decisions/*/0*.md
   /*/**/README.md
   /tests/tla/mutations.md
 
@@ -68,6 +68,7 @@ nav:
   - Understand Raftly:
       - docs/architecture.md
       - Fault model: docs/faults.md
+      - Identity: docs/identity.md
       - Conformance: docs/conformance.md
       - docs/formats.md
       - docs/glossary.md

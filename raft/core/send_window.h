@@ -2,7 +2,7 @@
 //
 // The window limits how many bytes may be sent but not yet acknowledged. A window that is too small leaves the network
 // idle. One that is too large makes heartbeats wait behind queued data. The target size is bandwidth × (round trip +
-// half a heartbeat interval). See docs/decisions/0046-flow-control.md.
+// half a heartbeat interval). See docs/decisions/consensus/0046-flow-control.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Decides whether an unknown sender is a new member or an impostor (docs/decisions/0047-admission-keys.md).
+// Decides whether an unknown sender is a new member or an impostor (docs/identity.md).
 //
 // A lagging node must accept vote requests and entries from new members that its log does not list yet (§6). Such a
 // sender proves its membership with an admission key, a secret that is stored in the log's configuration entries.

@@ -1,4 +1,4 @@
-// Detects nodes that run on a copied data directory (docs/decisions/0054-old-copies-and-clones.md):
+// Detects nodes that run on a copied data directory (docs/identity.md):
 // - Old copy: a node's directory was replaced by an earlier copy, so the node has forgotten votes and entries.
 // - Clone: a second process runs on a copy while the original node is still running.
 #include <algorithm>

@@ -3,7 +3,8 @@
 // A watcher cannot tell a quiet cluster from a node that receives no changes. So while there are watchers, the monitor
 // keeps making linearizable reads. A read succeeds only if a quorum confirms the leader, and this node has applied
 // everything that the leader has committed. This one check therefore notices a node that is cut off, removed,
-// repairing, far behind or unable to apply, and a leader without a quorum (docs/decisions/0080-watches-are-reads.md).
+// repairing, far behind or unable to apply, and a leader without a quorum
+// (docs/decisions/server/0080-watches-are-reads.md).
 #pragma once
 
 #include <atomic>

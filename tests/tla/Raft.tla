@@ -410,7 +410,7 @@ Restart(i, found, commit, initial) ==
           ~(Len(found.log) < Len(s.disk.log) /\ IsPrefix(found.log, s.disk.log)))
   /\ StartFrom(i, found, commit, initial)
 
-\* The server has lost all or some of its data, and knows it. So it starts as a new incarnation (decision 0010).
+\* The server has lost all or some of its data, and knows it. So it starts as a new incarnation (docs/identity.md).
 Reincarnate(i, found, commit, initial) ==
   /\ Rule("new_directory_cannot_vote", "A server that has lost data starts without the right to vote.", ~found.mayVote)
   /\ StartFrom(i, found, commit, initial)

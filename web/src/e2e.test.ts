@@ -1,4 +1,6 @@
 // Lints the browser tests. They must poll for expected values, because reading a value only once makes a test flaky.
+// So they read values only in a function that is passed to `expect.poll` or `eventually`. To test that something never
+// happens, expect a property that does not change: not that no animation is running, but that the element has none.
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { oneTimeReads } from "@/test/oneTimeReads";

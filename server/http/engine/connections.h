@@ -1,5 +1,5 @@
 // Tracks the server's open connections, their timeouts, and the resources that each client holds. When a resource runs
-// out, the client that holds the most of it loses connections (docs/decisions/0049-fair-limits.md).
+// out, the client that holds the most of it loses connections (docs/decisions/server/0049-fair-limits.md).
 #pragma once
 
 #include <array>
