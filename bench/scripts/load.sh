@@ -126,7 +126,8 @@ wake() {
 # failures NAME JSON: prints a line if operations failed, because the rates count only successful ones.
 failures() {
   local what
-  what=$(sed 's/.*"refused":{\([^}]*\)},\(.*\)}/\1,\2/; s/"reconnects":[0-9]*//; s/"\([a-z_]*\)":0\b//g; s/,,*/, /g; s/^, //; s/, $//; s/"//g' <<<"$2")
+  # Reconnects and the latencies of watchers ("seen") are no failures.
+  what=$(sed 's/.*"refused":{\([^}]*\)},\(.*\)}/\1,\2/; s/"reconnects":[0-9]*//; s/"seen":{[^}]*}//; s/"\([a-z_]*\)":0\b//g; s/,,*/, /g; s/^, //; s/, $//; s/"//g' <<<"$2")
   [[ -z $what ]] || echo "     $1 failed: $what"
 }
 
