@@ -29,7 +29,9 @@ export default defineConfig(({ mode }) => ({
   // Links are relative, so that a reverse proxy can serve the pages under a path prefix.
   base: "./",
   plugins: [react(), tailwindcss(), nestedLabPage],
-  resolve: { alias: { "@": here("src"), "@lab": here("../lab"), "@docs": here("../docs") } },
+  resolve: {
+    alias: { "@": here("src"), "@lab": here("../lab"), "@chaos": here("../chaos"), "@docs": here("../docs") },
+  },
   // server/api/assets.cc and lab/cli/page.cc recognize the lab's worker and its module by the prefix "engine-".
   worker: { rollupOptions: { output: { entryFileNames: "assets/engine-[hash].js", hashCharacters: "hex" } } },
   build: {
@@ -55,7 +57,7 @@ export default defineConfig(({ mode }) => ({
     target: "es2022",
   },
   server: {
-    fs: { allow: [here("."), here("../lab"), here("../docs")] },
+    fs: { allow: [here("."), here("../lab"), here("../chaos/story"), here("../docs")] },
     proxy: Object.fromEntries(["/api", "/keys", "/status"].map((path) => [path, server])),
   },
   test: {

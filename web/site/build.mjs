@@ -18,7 +18,7 @@ function write(path, content) {
 }
 
 async function importSource(path) {
-  const alias = { "@": inRepository("web/src"), "@lab": inRepository("lab") };
+  const alias = { "@": inRepository("web/src"), "@lab": inRepository("lab"), "@chaos": inRepository("chaos") };
   return (await runnerImport(inRepository(`web/src/${path}`), { resolve: { alias } })).module;
 }
 

@@ -3,7 +3,8 @@ import engineUrl from "@lab/engine/lab.wasm.gz?url";
 import type { Bytes } from "@/api/engine/wasi";
 import workerUrl from "@/api/engine/worker?worker&url";
 
-// Returns the text of an element of a saved page (chaos/story/page.html), or undefined if the current page is not a saved one.
+// Returns the text of an element of a saved page (chaos/story/page.html), or undefined if the current page is
+// not a saved one.
 export function savedPart(name: "data" | "engine" | "script" | "style" | "worker"): string | undefined {
   return globalThis.document?.getElementById(`saved-${name}`)?.textContent ?? undefined;
 }
