@@ -23,10 +23,6 @@ const nestedLabPage: Plugin = {
 
 const here = (path: string) => new URL(path, import.meta.url).pathname;
 
-// Preact has the interface of React, and is 120 kB smaller. The lab is built with Preact, because a first visit may
-// transfer only 1 MB, and the lab's engine takes two thirds of that.
-const PREACT = { "react-dom": "preact/compat", react: "preact/compat" };
-
 // The dashboard and the lab are built separately (`--mode lab`), so that dashboard users do not download the lab's
 // code. Some dashboard tabs and some pages of the lab go into further scripts, which are loaded lazily.
 export default defineConfig(({ mode }) => ({
@@ -34,12 +30,7 @@ export default defineConfig(({ mode }) => ({
   base: "./",
   plugins: [react(), tailwindcss(), nestedLabPage],
   resolve: {
-    alias: {
-      "@": here("src"),
-      "@lab": here("../lab"),
-      "@docs": here("../docs"),
-      ...(mode === "lab" && PREACT),
-    },
+    alias: { "@": here("src"), "@lab": here("../lab"), "@chaos": here("../chaos"), "@docs": here("../docs") },
   },
   // server/api/assets.cc and lab/cli/page.cc recognize the lab's worker and its module by the prefix "engine-".
   worker: { rollupOptions: { output: { entryFileNames: "assets/engine-[hash].js", hashCharacters: "hex" } } },
@@ -66,7 +57,7 @@ export default defineConfig(({ mode }) => ({
     target: "es2022",
   },
   server: {
-    fs: { allow: [here("."), here("../lab"), here("../docs")] },
+    fs: { allow: [here("."), here("../lab"), here("../chaos/story"), here("../docs")] },
     proxy: Object.fromEntries(["/api", "/keys", "/status"].map((path) => [path, server])),
   },
   test: {

@@ -1,4 +1,4 @@
-# Configures the site that `make docs` builds. Pages have the same paths as in the repository; hooks.py adds them.
+# Configures the site that `tools/docs.sh` builds. Pages have the same paths as in the repository; hooks.py adds them.
 site_name: Raftly
 docs_dir: static
 site_dir: ../../build/docs
@@ -15,7 +15,7 @@ validation:
   unrecognized_links: warn
   anchors: warn
 not_in_nav: |
-  /docs/decisions/0*.md
+  /docs/decisions/*/0*.md
   /*/**/README.md
   /tests/tla/mutations.md
 
@@ -68,6 +68,7 @@ nav:
   - Understand Raftly:
       - docs/architecture.md
       - Fault model: docs/faults.md
+      - Identity: docs/identity.md
       - Conformance: docs/conformance.md
       - docs/formats.md
       - docs/glossary.md

@@ -1,0 +1,191 @@
+// Tests the lab's page with an engine that answers with a fixed story.
+import { act, configure, fireEvent, render, screen, waitFor, within } from "@testing-library/react";
+import { beforeEach, expect, it, vi } from "vitest";
+import * as engine from "@/api/engine";
+import type { Action } from "@/api/lab";
+import { ActionForm } from "@/features/lab/editor/ActionForm";
+import { LabPage } from "@/features/lab/experiment/LabPage";
+import { documentWithQuestion, incident, labDocument, protections, story } from "@/test/labStory";
+
+vi.mock("@/api/engine", () => ({
+  host: "server",
+  savedDocument: undefined,
+  savedReport: undefined,
+  getIncidents: vi.fn(),
+  getProtections: vi.fn(),
+  runDocument: vi.fn(),
+}));
+// jsdom cannot draw on a canvas.
+vi.mock("@/features/lab/diagram/Diagrams", () => ({
+  Diagrams: ({ cursor }: { cursor: { run: string; t: number } }) => `diagram of the run ${cursor.run} at ${cursor.t}`,
+}));
+// jsdom cannot compress streams.
+vi.mock("@/features/lab/address/link", () => ({
+  compress: async (text: string) => text,
+  decompress: async (text: string) => text,
+}));
+
+// Only a test that is stuck reaches these limits, even on an overloaded machine.
+configure({ asyncUtilTimeout: 30_000 });
+vi.setConfig({ testTimeout: 60_000 });
+
+const runDocument = vi.mocked(engine.runDocument);
+
+beforeEach(() => {
+  vi.mocked(engine.getIncidents).mockResolvedValue([incident]);
+  vi.mocked(engine.getProtections).mockResolvedValue(protections);
+  runDocument.mockReset().mockResolvedValue(story);
+  Element.prototype.scrollIntoView = () => undefined;
+});
+
+function open(address: string) {
+  history.replaceState(null, "", address);
+  render(<LabPage />);
+}
+const click = (name: string | RegExp, role = "button") => fireEvent.click(screen.getByRole(role, { name }));
+const type = (label: string, value: string) => fireEvent.change(screen.getByLabelText(label), { target: { value } });
+const region = async (name: string | RegExp) => within(await screen.findByRole("region", { name }));
+
+it("a screen reader gets the shared steps, then each run with its logs and its outcome", async () => {
+  open("/lab/lost");
+  expect((await region("Both runs")).getByRole("listitem")).toHaveTextContent("n1 is elected.");
+  const without = await region(/^Without the protection/);
+  const [confirmation, deletion] = without.getAllByRole("listitem");
+  expect(confirmation).toHaveTextContent("First differencen1 answers OK.");
+  expect(within(confirmation!).getByRole("img")).toHaveAccessibleName(
+    /^n1 \(leader, cut off\) has .*k=v of term 1\. n2 has/,
+  );
+  expect(within(deletion!).getByRole("img")).toHaveAccessibleName(/It no longer has k=v/);
+  expect(without.getByText("The confirmed write is gone.")).toBeInTheDocument();
+  expect((await region("With the protection")).getAllByRole("img")[0]).toHaveAccessibleName(
+    /k=v of term 1 \(not committed\)/,
+  );
+});
+
+it("a sentence leads to its step, and a sentence without a step says that it does not happen", async () => {
+  open("/lab/lost");
+  const summary = await region("Summary");
+  expect(summary.getByText("The network is repaired.").parentElement).toHaveTextContent("does not happen");
+  fireEvent.click(summary.getByRole("button", { name: "step 2" }));
+  await waitFor(() => expect(document.activeElement).toHaveAccessibleName("Step 2"));
+  await waitFor(() => expect(location.hash).toBe("#step=2"));
+});
+
+it("a verdict leads to the rows of its evidence, and an unchecked number is not shown as zero", async () => {
+  open("/lab/lost");
+  const verdicts = await region("Verdicts");
+  expect(verdicts.getAllByRole("button", { name: /^step/ }).map((link) => link.textContent)).toEqual([
+    "step 2",
+    "step 4",
+  ]);
+  expect(verdicts.getAllByText("Acknowledged writes lost")[0]!.parentElement).toHaveTextContent("unknown");
+});
+
+it("the page says that it simulates, what is off in both runs, and what its words and marks mean", async () => {
+  open("/lab/lost");
+  expect((await region("Summary")).getByText(/off in both runs/)).toHaveTextContent(": leader stickiness.");
+  expect(screen.getByText(/^A simulation/)).toHaveTextContent("modelled on: Somewhere");
+  expect(screen.getByText(/^The boxes show/)).toHaveTextContent("OK: the write is confirmed, or acknowledged");
+  expect(screen.getByText("a step in which something goes wrong")).toBeInTheDocument();
+  const verdicts = await region("Verdicts");
+  expect(verdicts.getByText(/^Violated: the guarantee that /)).toBeVisible();
+  expect(verdicts.getByText(story.off!.verdicts[0]!.finding!)).not.toBeVisible();
+});
+
+it("a running simulation shows its progress, can be stopped, and can run again", async () => {
+  runDocument.mockReturnValueOnce(new Promise(() => undefined));
+  open("/lab/lost");
+  const progress = await screen.findByRole("progressbar");
+  const { onProgress, signal } = runDocument.mock.lastCall![1]!;
+  act(() => onProgress!(0.4));
+  expect(progress).toHaveAttribute("value", "0.4");
+  click("Stop");
+  expect(signal!.aborted).toBe(true);
+  click("Run again");
+  await region("Verdicts");
+});
+
+it("a change that the engine rejects hides the old story, and Undo brings the story back", async () => {
+  open("/lab/lost");
+  await region("Verdicts");
+  runDocument.mockRejectedValueOnce(new Error("no such node"));
+  click("Experiment", "tab");
+  click(/^Remove: Isolate/);
+  expect(await screen.findByRole("alert")).toHaveTextContent("The experiment cannot run: no such node");
+  expect(screen.queryByRole("region", { name: "Verdicts" })).toBeNull();
+  click("Undo");
+  await region("Verdicts");
+  expect(runDocument.mock.lastCall![0]).toEqual(labDocument);
+});
+
+it("the protections are grouped and explained, and a switch runs the experiment again", async () => {
+  open("/lab/lost");
+  await region("Verdicts");
+  click("Protections", "tab");
+  expect(screen.getByText("Elections")).toHaveTextContent("1 off");
+  expect(screen.getByLabelText("commit by majority")).toHaveAccessibleDescription(
+    "A majority stores it. Off in one run.",
+  );
+  fireEvent.click(screen.getByLabelText("pre-vote"));
+  await waitFor(() => expect(runDocument.mock.lastCall![0].compare).toEqual(["quorum_commit", "pre_vote"]));
+});
+
+it("the first forbidden step leads to the diagram, and disappears when the experiment changes", async () => {
+  open("/lab/lost");
+  const heading = await screen.findByText("The first step that Raft does not allow:");
+  expect(heading.parentElement).toHaveTextContent(/n1 commits alone\..*A leader needs a quorum\./);
+  click("Show 700 ms in the diagram");
+  await screen.findByText("diagram of the run off at 700.5");
+  click("Experiment", "tab");
+  click(/^Remove: Isolate/);
+  await screen.findByRole("button", { name: "Show the original" });
+  await region("Verdicts");
+  expect(screen.queryByText("The first step that Raft does not allow:")).toBeNull();
+});
+
+it("only those sources of an incident that are URLs become links", async () => {
+  open("/lab/lost");
+  expect((await region("Background")).getByRole("link")).toHaveAttribute("href", "https://example.org/report");
+});
+
+it.each(["", "#view=diagram", "#view=embed", "#view=lecture&step=2"])(
+  "at /lab/lost%s, a question hides its step and all that follows until the reader has chosen",
+  async (fragment) => {
+    runDocument.mockResolvedValue({ ...story, document: documentWithQuestion });
+    open(`/lab/lost${fragment}`);
+    const question = within(await screen.findByRole("group", { name: "What does n1 say?" }));
+    const spoilers =
+      /answers|stays silent|confirms the write|k=v of term|is gone|Violated|it was lost|diagram of|difference/;
+    expect(document.querySelector("main")!.innerHTML).not.toMatch(spoilers);
+    click("Nothing");
+    expect(question.getByRole("status")).toHaveTextContent("Not quite. The answer is: OK It should.");
+    expect(document.body).toHaveTextContent(/n1 answers OK\..*The isolated leader confirms the write\./);
+  },
+);
+
+it("an unknown incident is an error", async () => {
+  open("/lab/misspelt");
+  expect(await screen.findByRole("alert")).toHaveTextContent("There is no incident named “misspelt”");
+});
+
+it.each<Action>([
+  { at_ms: 5.5, do: "put", node: "F1", key: "a", value: "b", timeout_ms: 200, retries: 3 },
+  { at_ms: 5, do: "member", node: "L", learn: ["n1", "n2"], promote: true, leave: ["F1"] },
+  { at_ms: 5, do: "full_disk", node: "n1", full: false },
+  { at_ms: 5, do: "loss", from: "n1", to: "n2", percent: 0 },
+  { at_ms: 0, do: "heal" },
+])("the form for $do keeps every field that the user does not change", (action) => {
+  const onSubmit = vi.fn();
+  render(
+    <ActionForm
+      action={action}
+      experiment={labDocument.experiment}
+      submitLabel="Apply"
+      onSubmit={onSubmit}
+      onCancel={vi.fn()}
+    />,
+  );
+  type("Time (ms)", "7");
+  click("Apply");
+  expect(onSubmit).toHaveBeenCalledWith({ ...action, at_ms: 7 });
+});
