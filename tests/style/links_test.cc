@@ -59,7 +59,7 @@ TEST(Documents, RelativeLinksLeadToExistingFilesAndHeadings) {
   const fs::path root = fs::canonical(fs::path(RAFTLY_TEST_SOURCE_DIR) / "../..");
   static const std::regex link(R"(\]\(([^)\s#]*)(#[^)\s]*)?\))");
   std::set<fs::path> documents;
-  for (const char* folder : {"docs", "raft", "server", "chaos", "lab", "scenarios", "bench", "tests", "docker", "web",
+  for (const char* folder : {"docs", "base", "tools", "raft", "server", "chaos", "lab", "scenarios", "bench", "tests", "docker", "web",
                              "examples", "packaging"}) {
     for (fs::recursive_directory_iterator file(root / folder), end; file != end; ++file) {
       const std::string name = file->path().filename().string();

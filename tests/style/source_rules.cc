@@ -1,62 +1,55 @@
 #include "tests/style/source_rules.h"
 
 #include <algorithm>
-#include <array>
-#include <map>
 #include <regex>
 #include <sstream>
 
 namespace raftly::style {
 namespace {
 
-struct Layer {
-  std::string_view prefix;
-  int layer;
+// The folders with C++ files, from the lowest layer to the highest. A file may include only files of its own folder and
+// of earlier ones. docs/architecture.md says what each folder holds.
+// clang-format off
+constexpr std::string_view kLayers[] = {
+    "base/os", "base", "base/net",
+    "raft/core", "raft/env", "raft/storage", "raft/storage/wal", "raft/state", "raft/membership", "raft/repair",
+    "raft/node",
+    "transport", "transport/grpc",
+    "server/http", "server/http/client", "server/http/engine", "server/client", "server/kv/store", "server/kv",
+    "server/api/access", "server/api/cluster", "server/api/kv", "server/api/events", "server/api/health",
+    "server/api/chaos", "server/api", "server/admin/logging", "server/admin/config", "server/admin/metrics",
+    "server/admin/offline", "server/admin",
+    "include/raftly/sim", "chaos/env", "chaos/checkers", "chaos/sim", "chaos/trace", "chaos/story", "chaos/runner",
+    "chaos/threads", "chaos/kv", "chaos/harness",
+    "lab/run", "lab/course", "lab/cli", "lab/engine", "scenarios",
+    "bench/link", "bench/load", "bench/soak", "bench",
+    "tests"};
+// clang-format on
+
+// Parts that must not even include some lower layers. Both lists contain prefixes of paths.
+struct Independence {
+  std::vector<std::string_view> parts;
+  std::vector<std::string_view> of;
+  std::string_view why;
 };
 
-// Assigns each path prefix to an architectural layer. The longest matching prefix wins, so a program's main file can be
-// in a higher layer than its folder.
-constexpr std::array kLayers = {Layer{"raft/core/", 0},
-                                Layer{"cli/", 1},
-                                Layer{"raft/env/", 1},
-                                Layer{"raft/json/", 1},
-                                Layer{"base/os/", 1},
-                                Layer{"raft/storage/", 1},
-                                Layer{"raft/node/", 2},
-                                Layer{"transport/", 3},
-                                Layer{"server/http/", 4},
-                                Layer{"server/kv/", 4},
-                                Layer{"server/api/", 5},
-                                Layer{"server/client/", 5},
-                                Layer{"server/admin/", 6},
-                                Layer{"chaos/", 4},
-                                Layer{"scenarios/", 5},
-                                Layer{"scenarios/main.cc", 6},
-                                Layer{"lab/", 5},
-                                Layer{"lab/cli/lab_main.cc", 6},
-                                Layer{"lab/page", 6},
-                                Layer{"lab/serve", 6},
-                                Layer{"simulator/", 6},
-                                Layer{"include/raftly/sim/any_application.h", 3},
-                                Layer{"include/raftly/sim/application.h", 3},
-                                Layer{"include/raftly/sim/model.h", 3},
-                                Layer{"include/raftly/sim/operation.h", 3},
-                                Layer{"include/raftly/sim/random.h", 3},
-                                Layer{"bench/", 6},
-                                Layer{"tests/", 6}};
-
-// For each folder of the server: the folders and files of this project that it may include. See server/README.md.
-const std::map<std::string_view, std::vector<std::string_view>>& ServerParts() {
-  static const std::map<std::string_view, std::vector<std::string_view>> parts = {
-      {"server/http/",
-       {"server/http/", "cli/", "base/time.h", "raft/env/", "raft/json/", "base/os/", "base/net/listener.h",
-        "base/net/tls_files.h"}},
-      {"server/kv/", {"server/kv/", "raft/"}},
-      {"server/client/", {"server/client/", "server/http/", "cli/", "raft/", "base/net/tls_files.h"}},
-      {"server/api/", {"server/api/", "server/kv/", "server/http/", "raft/", "transport/"}},
-      {"server/admin/", {"server/admin/", "server/api/", "server/kv/", "server/http/", "cli/", "raft/", "transport/"}},
+const std::vector<Independence>& Independences() {
+  static const std::vector<Independence> all = {
+      {{"transport/"},
+       {"raft/storage/", "raft/state/", "raft/membership/", "raft/repair/", "raft/node/"},
+       "transports only carry messages"},
+      {{"server/http/"},
+       {"raft/core/", "raft/storage/", "raft/state/", "raft/membership/", "raft/repair/", "raft/node/", "transport/"},
+       "the HTTP code must not depend on Raft"},
+      {{"server/kv/", "server/client/"}, {"transport/"}, "this part must not depend on a transport"},
+      {{"server/kv/"}, {"server/http/"}, "the key-value service must not use HTTP"},
+      {{"server/kv/", "server/api/", "server/admin/"}, {"server/client/"}, "the server must not depend on its client"},
+      {{"include/", "chaos/env/", "chaos/checkers/", "chaos/sim/", "chaos/trace/", "chaos/story/", "chaos/runner/",
+        "chaos/threads/"},
+       {"server/"},
+       "the simulator must know applications only through raftly/sim/application.h"},
   };
-  return parts;
+  return all;
 }
 
 struct Ban {
@@ -79,7 +72,7 @@ const std::vector<Ban>& Bans() {
       {"",
        R"((steady_clock|system_clock|high_resolution_clock)::now|SteadyNow|WallClockMs)",
        "code that also runs in virtual time must get the time from its event loop",
-       {"raft/env/clock", "raft/env/thread_loop", "simulator/runner", "transport/grpc_", "server/", "tests/",
+       {"base/clock", "raft/env/thread_loop", "chaos/runner/runner", "transport/grpc/grpc_", "server/", "tests/",
         "bench/"}},
       {"server/kv/", R"((steady_clock|system_clock|high_resolution_clock)::now|SteadyNow|WallClockMs)",
        "the key-value service must get the time from its event loop"},
@@ -91,7 +84,7 @@ const std::vector<Ban>& Bans() {
       {"",
        R"(sizeof\((std::|absl::|[A-Z])[\w:]*\))",
        "the size of a class depends on the C++ library, but limits and traces must be the same on every platform",
-       {"raft/storage/big_endian", "raft/storage/snapshot_format", "raft/json/utf8", "tests/"}},
+       {"base/big_endian", "raft/storage/snapshot_format", "base/utf8", "tests/"}},
       {"",
        R"(epoll_\w+|eventfd|accept4|dup3|pipe2|memfd_create|SOCK_CLOEXEC|SOCK_NONBLOCK|fsync|fdatasync|posix_fadvise|sync_file_range|pthread_setname_np|sigtimedwait|gettid|st_[acm]tim|POLLRDHUP)",
        "this call differs on macOS; use base/os/os.h",
@@ -103,11 +96,7 @@ const std::vector<Ban>& Bans() {
       {"raft/env/", kProtocolWord, "raft/env must not depend on the Raft protocol"},
       {"raft/storage/", R"(std::(thread|jthread|mutex|condition_variable)|grpc|httplib)",
        "the storage layer must not use the network or threads"},
-      {"raft/node/",
-       R"(httplib|nlohmann|prometheus|protobuf|grpc|chaos)",
-       "the node must not depend on a particular client or transport",
-       {},
-       true},
+      {"raft/", R"(httplib|nlohmann|prometheus|protobuf|grpc|chaos)", "the node must not depend on a particular client or transport", {}, true},
       {"transport/", R"(RaftCore|Role|role|HardState|kLeader|kFollower)",
        "transports only carry messages, and must not depend on Raft roles"},
       {"chaos/", R"(httplib|gtest|gmock)", "chaos/ must not use HTTP or a test framework", {}, true},
@@ -119,6 +108,10 @@ const std::vector<Ban>& Bans() {
 }
 
 bool StartsWith(std::string_view text, std::string_view prefix) { return text.substr(0, prefix.size()) == prefix; }
+
+bool StartsWithAny(std::string_view text, const std::vector<std::string_view>& prefixes) {
+  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return StartsWith(text, prefix); });
+}
 
 std::vector<std::string> LinesOf(std::string_view text) {
   std::vector<std::string> lines;
@@ -143,27 +136,19 @@ bool IsStandardHeader(std::string_view included) {
 
 // Returns why the file `path` may not include `included`, or an empty string if it may.
 std::string BrokenInclude(std::string_view path, std::string_view included) {
-  const std::optional<int> own = LayerOf(path);
-  const std::optional<int> other = LayerOf(included);
+  const std::string target = (StartsWith(included, "raftly/") ? "include/" : "") + std::string(included);
+  const std::optional<size_t> own = LayerOf(path);
+  const std::optional<size_t> other = LayerOf(target);
   const std::string quoted = "includes " + std::string(included) + ": ";
-  if (own && other && *other > *own) {
-    return quoted + "layer " + std::to_string(*other) + " is above layer " + std::to_string(*own);
+  if (own && other && *other > *own)
+    return quoted + std::string(kLayers[*other]) + " is a higher layer than " + std::string(kLayers[*own]);
+  for (const Independence& rule : Independences()) {
+    if (StartsWithAny(path, rule.parts) && StartsWithAny(target, rule.of)) return quoted + std::string(rule.why);
   }
-  for (const auto& [folder, allowed] : ServerParts()) {
-    const auto allows = [&](std::string_view prefix) { return StartsWith(included, prefix); };
-    if (own && other && StartsWith(path, folder) && std::none_of(allowed.begin(), allowed.end(), allows)) {
-      return quoted + std::string(folder) + " must not include it (see server/README.md)";
-    }
-  }
-  if (StartsWith(path, "raft/core/") && !StartsWith(included, "raft/core/") && !IsStandardHeader(included)) {
-    return quoted + "the core may include only the standard library";
-  }
-  if (StartsWith(path, "transport/") && StartsWith(included, "raft/node/"))
-    return quoted + "transport/ must not depend on raft/node/";
-  const bool knows_key_values =
-      StartsWith(included, "server/") || (StartsWith(included, "chaos/") && !StartsWith(included, "chaos/sim/"));
-  if (StartsWith(path, "chaos/sim/") && knows_key_values)
-    return quoted + "the simulator must know applications only through include/raftly/sim/application.h";
+  const bool is_pure =
+      IsStandardHeader(included) || StartsWithAny(included, {"raft/core/", "base/check.h", "base/time.h"});
+  if (StartsWith(path, "raft/core/") && !is_pure)
+    return quoted + "the core may include only the standard library, base/check.h and base/time.h";
   const bool generated = included.find(".pb.h") != std::string_view::npos;
   if (generated && !StartsWith(included, "google/") && !StartsWith(path, "transport/") &&
       !StartsWith(path, "tests/transport/")) {
@@ -200,10 +185,7 @@ void CheckWords(const Source& source, const std::vector<std::string>& code, cons
                 std::vector<Violation>& violations) {
   for (const Ban& ban : Bans()) {
     if (!StartsWith(source.path, ban.folder)) continue;
-    if (std::any_of(ban.except.begin(), ban.except.end(),
-                    [&](std::string_view prefix) { return StartsWith(source.path, prefix); })) {
-      continue;
-    }
+    if (StartsWithAny(source.path, ban.except)) continue;
     const std::regex word{std::string(ban.word)};
     for (size_t i = 0; i < code.size(); ++i) {
       const bool is_include = IncludedPath(lines[i]).has_value();
@@ -248,13 +230,13 @@ void CheckShape(const Source& source, std::vector<Violation>& violations) {
 
 }  // namespace
 
-std::optional<int> LayerOf(std::string_view path) {
-  const Layer* best = nullptr;
-  for (const Layer& layer : kLayers) {
-    if (StartsWith(path, layer.prefix) && (best == nullptr || layer.prefix.size() > best->prefix.size())) best = &layer;
-  }
-  if (best == nullptr) return std::nullopt;
-  return best->layer;
+std::optional<size_t> LayerOf(std::string_view path) {
+  // All tests are one layer. The files in lab/engine/wasi replace headers when the engine is compiled.
+  const std::string_view folder = StartsWith(path, "tests/")        ? "tests"
+                                  : StartsWith(path, "lab/engine/") ? "lab/engine"
+                                                                    : path.substr(0, path.rfind('/'));
+  const auto* layer = std::ranges::find(kLayers, folder);
+  return layer == std::end(kLayers) ? std::nullopt : std::optional<size_t>(layer - std::begin(kLayers));
 }
 
 std::string CodeOf(std::string_view text) {

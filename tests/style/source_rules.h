@@ -1,5 +1,5 @@
 // Checks the project's rules for source files: which layers a file may include, which identifiers a folder may use, how
-// long files and functions may be, and that headers begin with a comment.
+// long functions may be, and that headers begin with a comment.
 //
 //   for (const Violation& violation : Check({.path = "raft/core/log.h", .text = "..."})) { ... }
 //
@@ -28,9 +28,8 @@ inline constexpr size_t kMaxFunctionLines = 80;
 // Tests may be longer than other functions, because they contain data and assertions.
 inline constexpr size_t kMaxTestLines = 120;
 
-// Returns the number of the architectural layer that the file belongs to. Layers restrict which files may include each
-// other. Returns nullopt for generated code and third-party files.
-std::optional<int> LayerOf(std::string_view path);
+// Returns the position of the file's folder among the layers, or nullopt if the folder is none of them.
+std::optional<size_t> LayerOf(std::string_view path);
 
 // Returns the text with comments and the contents of string and character literals replaced by spaces, so that all
 // positions stay the same.

@@ -35,19 +35,26 @@ TEST(Layers, AFileIncludesFromItsOwnLayerOrBelow) {
 
 TEST(Layers, IncludingAHigherLayerIsRejected) {
   EXPECT_THAT(Including("raft/storage/wal/wal.cc", "raft/state/errors.h"),
-              ElementsAre(HasSubstr("layer 2 is above layer 1")));
-  EXPECT_THAT(Including("raft/node/raft_node.cc", "transport/grpc/wire.h"), ElementsAre(HasSubstr("layer 3")));
-  EXPECT_THAT(Including("server/kv/kv_service.cc", "server/api/kv/kv_api.h"), ElementsAre(HasSubstr("layer 5")));
-  EXPECT_THAT(Including("server/api/kv/kv_api.cc", "tests/support/eventually.h"), ElementsAre(HasSubstr("layer 6")));
+              ElementsAre(HasSubstr("raft/state is a higher layer than raft/storage/wal")));
+  const std::pair<const char*, const char*> upward[] = {{"raft/node/raft_node.cc", "transport/grpc/wire.h"},
+                                                        {"server/kv/kv_service.cc", "server/api/kv/kv_api.h"},
+                                                        {"server/kv/store/command.cc", "server/kv/kv_service.h"},
+                                                        {"server/http/router.cc", "server/kv/store/command.h"},
+                                                        {"server/client/watch.cc", "server/api/kv/kv_api.h"},
+                                                        {"server/api/api.cc", "chaos/harness/fault_injector.h"},
+                                                        {"server/api/api.cc", "tests/support/eventually.h"},
+                                                        {"raft/node/raft_node.cc", "raftly/sim/random.h"},
+                                                        {"include/raftly/sim/model.h", "chaos/sim/settings.h"},
+                                                        {"chaos/sim/workload.cc", "chaos/kv/history.h"},
+                                                        {"chaos/story/story.cc", "lab/course/catalogue.h"}};
+  for (const auto& [path, included] : upward)
+    EXPECT_THAT(Including(path, included), ElementsAre(HasSubstr("is a higher layer"))) << path;
 }
 
-TEST(Layers, PartsOfTheServerIncludeOnlyPermittedParts) {
+TEST(Layers, SomePartsAreIndependentOfLowerLayers) {
   EXPECT_THAT(Including("server/http/router.cc", "raft/env/executor.h"), IsEmpty());
-  EXPECT_THAT(Including("server/http/router.cc", "raft/core/types.h"), ElementsAre(HasSubstr("must not include")));
-  EXPECT_THAT(Including("server/http/router.cc", "server/kv/store/command.h"),
-              ElementsAre(HasSubstr("must not include")));
-  EXPECT_THAT(Including("server/client/watch.cc", "server/api/kv/kv_api.h"),
-              ElementsAre(HasSubstr("must not include")));
+  EXPECT_THAT(Including("server/http/router.cc", "raft/core/types.h"), ElementsAre(HasSubstr("not depend on Raft")));
+  EXPECT_THAT(Including("transport/grpc/wire.cc", "raft/node/node_status.h"), ElementsAre(HasSubstr("only carry")));
   EXPECT_THAT(Including("server/api/kv/kv_api.cc", "server/kv/kv_service.h"), IsEmpty());
 }
 
@@ -60,17 +67,10 @@ TEST(Layers, TheCoreIncludesTheStandardLibraryOnly) {
 TEST(Layers, TheSimulatorDoesNotKnowTheKeyValueServer) {
   EXPECT_THAT(Including("chaos/sim/workload.cc", "server/kv/store/command.h"),
               ElementsAre(HasSubstr("applications only")));
-  EXPECT_THAT(Including("chaos/sim/workload.cc", "chaos/kv/history.h"), ElementsAre(HasSubstr("applications only")));
-  EXPECT_THAT(Including("chaos/sim/workload.cc", "include/raftly/sim/application.h"), IsEmpty());
-  EXPECT_THAT(Including("include/raftly/sim/application.h", "chaos/sim/settings.h"),
-              ::testing::Contains(HasSubstr("above layer 3")));
+  EXPECT_THAT(Including("chaos/sim/workload.cc", "raftly/sim/application.h"), IsEmpty());
 }
 
 TEST(Layers, RulesForSingleFoldersAndLibrariesAreChecked) {
-  EXPECT_THAT(Including("server/api/chaos/chaos_api.cc", "chaos/harness/fault_injector.h"),
-              ElementsAre(HasSubstr("must not include")));
-  EXPECT_THAT(Including("transport/grpc/wire.cc", "raft/node/node_status.h"),
-              ElementsAre(HasSubstr("must not depend on raft/node/")));
   EXPECT_THAT(Including("raft/node/raft_node.cc", "proto/raft.pb.h"), ElementsAre(HasSubstr("only transport/")));
   EXPECT_THAT(Including("transport/grpc/wire.cc", "proto/raft.pb.h"), IsEmpty());
   EXPECT_THAT(Including("chaos/cluster.cc", "gtest/gtest.h"), ElementsAre(HasSubstr("gtest")));

@@ -15,8 +15,7 @@ namespace fs = std::filesystem;
 std::vector<Source> Sources(const fs::path& root) {
   std::vector<Source> sources;
   for (const char* folder :
-       {"cli", "raft", "transport", "server", "chaos", "simulator", "scenarios", "lab", "bench", "tests"}) {
-    if (!fs::exists(root / folder)) continue;
+       {"base", "raft", "transport", "server", "include", "chaos", "scenarios", "lab", "bench", "tests"}) {
     for (const auto& file : fs::recursive_directory_iterator(root / folder)) {
       const fs::path extension = file.path().extension();
       if (extension != ".h" && extension != ".cc") continue;
@@ -33,6 +32,7 @@ TEST(Tree, AllSourceFilesFollowTheRules) {
   const std::vector<Source> sources = Sources(fs::canonical(root));
   EXPECT_GT(sources.size(), 20u) << "the project's source files were not found";
   for (const Source& source : sources) {
+    EXPECT_TRUE(LayerOf(source.path)) << source.path << ": add its folder to kLayers in source_rules.cc";
     for (const Violation& violation : Check(source)) {
       ADD_FAILURE() << violation.path << ":" << violation.line << ": " << violation.what;
     }

@@ -71,6 +71,15 @@ TEST(Wire, ReadIndex) {
 
 // Tests the fields that identify a peer. An "incarnation" is the id of a node's data directory. A request can say which
 // incarnation it is meant for. A reply can give the replying node's incarnation and version.
+TEST(Wire, AnInquiryTravelsAsAPreVoteForTermZero) {
+  const Inquiry inquiry{.from = "a", .header = {.to = "b", .wants_peer_info = true}};
+  const VoteRequest pre_vote{.candidate = "a", .pre_vote = true, .header = inquiry.header};
+  EXPECT_EQ(Encode(inquiry).SerializeAsString(), Encode(pre_vote).SerializeAsString());
+  EXPECT_TRUE(DecodeVoteOrInquiry(Encode(inquiry)).value() == Request(inquiry));
+  for (const VoteRequest& vote : {VoteRequest{.term = {1}, .pre_vote = true}, VoteRequest{.pre_vote = false}})
+    EXPECT_TRUE(DecodeVoteOrInquiry(Encode(vote)).value() == Request(vote));
+}
+
 TEST(Wire, PeerInfo) {
   AppendRequest asks{.term = {3}, .leader = "n2"};
   asks.header.wants_peer_info = true;
