@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 #include "bench/load/generator.h"
 #include "bench/load/options.h"
 #include "bench/load/watchers.h"
@@ -83,25 +84,27 @@ void Print(const Result& result) {
 }
 
 std::string Json(const Histogram& histogram, const Result& result) {
-  return absl::StrFormat(
-      R"({"count":%d,"per_second":%.1f,"p50_ms":%.4f,"p90_ms":%.4f,"p99_ms":%.4f,"p999_ms":%.4f,"max_ms":%.4f,"mean_ms":%.4f})",
-      histogram.count(), static_cast<double>(histogram.count()) / Seconds(result.elapsed), Ms(histogram.Quantile(0.5)),
-      Ms(histogram.Quantile(0.9)), Ms(histogram.Quantile(0.99)), Ms(histogram.Quantile(0.999)), Ms(histogram.max()),
-      Ms(histogram.mean()));
+  const auto ms = [](auto duration) { return absl::StrFormat("%.4f", Ms(duration)); };
+  JsonFields json;
+  json.Number("count", histogram.count());
+  json.Json("per_second", absl::StrFormat("%.1f", static_cast<double>(histogram.count()) / Seconds(result.elapsed)));
+  json.Json("p50_ms", ms(histogram.Quantile(0.5))).Json("p90_ms", ms(histogram.Quantile(0.9)));
+  json.Json("p99_ms", ms(histogram.Quantile(0.99))).Json("p999_ms", ms(histogram.Quantile(0.999)));
+  return json.Json("max_ms", ms(histogram.max())).Json("mean_ms", ms(histogram.mean())).Close();
 }
 
 std::string Json(const Options& options, const Result& result, const Watchers::WatchStats& watch_stats) {
-  std::string rejected;
-  for (const auto& [status, count] : result.rejected) {
-    absl::StrAppend(&rejected, rejected.empty() ? "" : ",", "\"", status, "\":", count);
-  }
-  return absl::StrCat("{\"connections\":", options.connections, ",\"gets_percent\":", options.gets,
-                      ",\"value_bytes\":", options.value_bytes, ",\"rate\":", options.rate,
-                      ",\"seconds\":", Seconds(result.elapsed), ",\"puts\":", Json(result.puts, result),
-                      ",\"gets\":", Json(result.gets, result), ",\"refused\":{", rejected,
-                      "},\"broken\":", result.broken, ",\"unsent\":", result.unsent,
-                      ",\"reconnects\":", result.reconnects, ",\"connects_failed\":", result.connects_failed,
-                      ",\"seen\":", Json(watch_stats.latency, result), ",\"watchers_lost\":", watch_stats.lost, "}\n");
+  JsonFields rejected;
+  for (const auto& [status, count] : result.rejected) rejected.Number(absl::StrCat(status), count);
+  JsonFields json;
+  json.Number("connections", options.connections).Number("gets_percent", options.gets);
+  json.Number("value_bytes", options.value_bytes).Number("rate", options.rate);
+  json.Number("seconds", Seconds(result.elapsed));
+  json.Json("puts", Json(result.puts, result)).Json("gets", Json(result.gets, result));
+  json.Json("refused", rejected.Close()).Number("broken", result.broken).Number("unsent", result.unsent);
+  json.Number("reconnects", result.reconnects).Number("connects_failed", result.connects_failed);
+  json.Json("seen", Json(watch_stats.latency, result)).Number("watchers_lost", watch_stats.lost);
+  return json.Close() + "\n";
 }
 
 int Fail(const absl::Status& status) {

@@ -2,6 +2,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "base/json_fields.h"
 #include "bench/load/watchers.h"
 
 namespace raftly::load {
@@ -50,13 +51,11 @@ Requests::Next Requests::Make(const std::string& host, size_t connection, const 
   std::string key = Key((own ? connection : options_.in_order ? next_++ : random_()) % options_.keys);
   const bool get = static_cast<int>(random_() % 100) < options_.gets;
   if (options_.api == Options::Api::kEtcd) {
-    if (get) {
-      const std::string serializable = options_.stale ? ",\"serializable\":true" : "";
-      return {get,
-              Request("POST", "/v3/kv/range", host, absl::StrCat("{\"key\":\"", Base64(key), "\"", serializable, "}"))};
-    }
-    return {get, Request("POST", "/v3/kv/put", host,
-                         absl::StrCat("{\"key\":\"", Base64(key), "\",\"value\":\"", Base64(value_), "\"}"))};
+    JsonFields json;
+    json.Text("key", Base64(key));
+    if (get)
+      return {get, Request("POST", "/v3/kv/range", host, json.BoolIfTrue("serializable", options_.stale).Close())};
+    return {get, Request("POST", "/v3/kv/put", host, json.Text("value", Base64(value_)).Close())};
   }
   std::string value = value_;
   if (options_.watchers > 0) {
@@ -72,8 +71,8 @@ Requests::Next Requests::Make(const std::string& host, size_t connection, const 
     const char* stale = !options_.stale ? "" : options_.list > 0 ? "&consistency=stale" : "?consistency=stale";
     return {get, Request("GET", target + stale, host, "", Headers(""))};
   }
-  return {get, Request("PUT", absl::StrCat("/keys/", key), host, absl::StrCat("{\"value\":\"", value, "\"}"),
-                       Headers(etag))};
+  return {get,
+          Request("PUT", absl::StrCat("/keys/", key), host, JsonFields().Text("value", value).Close(), Headers(etag))};
 }
 
 }  // namespace raftly::load

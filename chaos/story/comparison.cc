@@ -4,6 +4,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -109,7 +110,7 @@ std::string RunAsJsonText(const ToldRun& run) {
     if (!verdict.holds()) json["verdicts"].back()["steps"] = steps;
   }
   for (const StoryStep& step : run.story.steps) json["steps"].push_back(ToJson(step));
-  return absl::StrCat("{\"trace\":", run.result.trace, ",", DumpValid(json).substr(1));
+  return JsonFields().Json("trace", run.result.trace).FieldsOf(DumpValid(json)).Close();
 }
 
 }  // namespace

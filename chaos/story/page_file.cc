@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "base/check.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -27,14 +27,14 @@ std::string WithinScript(const std::string& code) {
 // web/src/api/engine/savedPage.ts fills in the same template when a user saves a page in the browser.
 std::string RenderPageFile(const Comparison& comparison, const PageExtras& extras) {
   const std::string title = comparison.document.title.empty() ? "Raftly lab" : comparison.document.title;
-  std::string data = absl::StrCat("{\"story\":", ToJsonText(comparison));
+  JsonFields data;
+  data.Json("story", ToJsonText(comparison));
   if (!extras.report.is_null()) {
-    absl::StrAppend(&data,
-                    ",\"report\":", extras.report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+    data.Json("report", extras.report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
   }
   return absl::StrReplaceAll(PagePartWith(".html"),
                              {{"{{title}}", absl::StrReplaceAll(title, {{"&", "&amp;"}, {"<", "&lt;"}})},
-                              {"{{data}}", absl::StrReplaceAll(data + "}", {{"<", "\\u003c"}})},
+                              {"{{data}}", absl::StrReplaceAll(data.Close(), {{"<", "\\u003c"}})},
                               {"{{style}}", PagePartWith(".css")},
                               {"{{script}}", WithinScript(PagePartWith(".js"))},
                               {"{{worker}}", WithinScript(extras.worker)},

@@ -13,8 +13,7 @@ LabServer::LabServer(Address listen)
       request_filter_(router_, {}, {}, {.hosts = AllowedHosts({"localhost", listen.host}, {})}),
       http_({.listen = std::move(listen)}, request_filter_) {
   RegisterLabAssets(router_);
-  router_.AddPriority("GET", "/healthz",
-                      [](const HttpRequest&) { return HttpResponse{.body = "{\"status\":\"ok\"}"}; });
+  router_.AddPriority("GET", "/healthz", [](const HttpRequest&) { return HttpResponse{.body = R"({"status":"ok"})"}; });
 }
 
 absl::Status LabServer::Start() {

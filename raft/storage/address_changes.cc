@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -47,13 +47,14 @@ absl::Status WriteAddressChanges(FileSystem& files, const std::string& directory
     const absl::Status removed = files.Remove(AddressesPath(directory));
     return removed.ok() ? files.SyncDirectory(directory) : removed;
   }
-  std::string json;
+  JsonFields all;
   for (const auto& [node, change] : changes) {
-    absl::StrAppend(&json, json.empty() ? "{" : ",", JsonString(node), ":{\"old_peer\":", JsonString(change.old_peer),
-                    ",\"new_peer\":", JsonString(change.new_peer), ",\"old_client\":", JsonString(change.old_client),
-                    ",\"new_client\":", JsonString(change.new_client), "}");
+    JsonFields json;
+    json.Text("old_peer", change.old_peer).Text("new_peer", change.new_peer);
+    json.Text("old_client", change.old_client).Text("new_client", change.new_client);
+    all.Json(node, json.Close());
   }
-  return files.ReplaceAtomically(AddressesPath(directory), json + "}\n");
+  return files.ReplaceAtomically(AddressesPath(directory), all.Close() + "\n");
 }
 
 }  // namespace raftly

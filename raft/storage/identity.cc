@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/checksum.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -17,6 +18,7 @@ absl::Status CorruptionError(const std::string& path, const std::string& why) {
   return absl::DataLossError(absl::StrCat(path, ": ", why));
 }
 
+// `fields` is a JSON object without its closing brace. The checksum covers exactly these bytes.
 std::string WithChecksumField(std::string_view fields) {
   return absl::StrCat(std::string(fields), ",\"crc32\":\"", absl::Hex(Checksum(fields), absl::kZeroPad8), "\"}\n");
 }
@@ -60,9 +62,11 @@ bool IsLaterIncarnation(std::string_view incarnation, std::string_view than) {
 std::string IdentityPath(const std::string& directory) { return directory + "/identity"; }
 
 std::string EncodeIdentity(const Identity& identity) {
-  return WithChecksumField(
-      absl::StrCat("{\"cluster_id\":", JsonString(identity.cluster_id), ",\"node_id\":", JsonString(identity.node_id),
-                   ",\"incarnation\":", JsonString(identity.incarnation), ",\"format\":", kFormat));
+  JsonFields json;
+  json.Text("cluster_id", identity.cluster_id).Text("node_id", identity.node_id);
+  std::string fields = json.Text("incarnation", identity.incarnation).Number("format", kFormat).Close();
+  fields.pop_back();
+  return WithChecksumField(fields);
 }
 
 absl::StatusOr<Identity> DecodeIdentity(std::string_view text, const std::string& path) {
@@ -101,10 +105,7 @@ absl::Status WriteIdentity(FileSystem& files, const std::string& directory, cons
 }
 
 std::string EncodeConfiguration(const std::string& cluster_id, uint32_t features, const std::string& members) {
-  std::string json = members.empty() ? "{" : members.substr(0, members.size() - 1);
-  if (!cluster_id.empty()) absl::StrAppend(&json, json == "{" ? "" : ",", "\"cluster_id\":", JsonString(cluster_id));
-  if (features != 0) absl::StrAppend(&json, json == "{" ? "" : ",", "\"features\":", features);
-  return json + "}";
+  return JsonFields().FieldsOf(members).TextIfAny("cluster_id", cluster_id).NumberIfAny("features", features).Close();
 }
 
 std::optional<std::string> DecodeClusterId(const Entry& entry) {

@@ -3,8 +3,8 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -41,22 +41,18 @@ std::map<NodeId, Member> ReadMembers(const JsonObject& object) {
 }
 
 std::string ToJson(const std::map<NodeId, Member>& members) {
-  std::string json = "{";
+  JsonFields all;
   for (const auto& [node, member] : members) {
-    absl::StrAppend(&json, json.size() > 1 ? "," : "", JsonString(node),
-                    ":{\"peer_address\":", JsonString(member.peer_address),
-                    ",\"client_address\":", JsonString(member.client_address));
-    if (!member.incarnation.empty()) absl::StrAppend(&json, ",\"incarnation\":", JsonString(member.incarnation));
-    if (member.promote) json += ",\"promote\":true";
-    if (!member.replaces.empty()) absl::StrAppend(&json, ",\"replaces\":", JsonString(member.replaces));
-    if (member.start != 0) absl::StrAppend(&json, ",\"start\":", member.start);
-    if (member.restarted_at) absl::StrAppend(&json, ",\"restarted_at\":", member.restarted_at.value);
-    if (member.held.index) {
-      absl::StrAppend(&json, ",\"held_term\":", member.held.term.value, ",\"held_index\":", member.held.index.value);
-    }
-    json += "}";
+    JsonFields json;
+    json.Text("peer_address", member.peer_address).Text("client_address", member.client_address);
+    json.TextIfAny("incarnation", member.incarnation).BoolIfTrue("promote", member.promote);
+    json.TextIfAny("replaces", member.replaces);
+    json.NumberIfAny("start", member.start).NumberIfAny("restarted_at", member.restarted_at.value);
+    if (member.held.index)
+      json.Number("held_term", member.held.term.value).Number("held_index", member.held.index.value);
+    all.Json(node, json.Close());
   }
-  return json + "}";
+  return all.Close();
 }
 
 }  // namespace
@@ -72,12 +68,13 @@ Members BuildMembers(const Configuration& configuration, const std::map<NodeId, 
 
 std::string EncodeMembers(const Members& members) {
   const Configuration& configuration = members.configuration;
-  return absl::StrCat(
-      "{\"members\":{\"voters\":", JsonStrings(configuration.voters),
-      ",\"outgoing\":", JsonStrings(configuration.outgoing), ",\"learners\":", JsonStrings(configuration.learners),
-      ",\"nodes\":", ToJson(members.nodes), members.joining.empty() ? "" : ",\"joining\":" + ToJson(members.joining),
-      members.admission_keys.empty() ? "" : ",\"admission_keys\":" + JsonStrings(members.admission_keys),
-      members.key_changed_by.empty() ? "" : ",\"key_changed_by\":" + JsonString(members.key_changed_by), "}}");
+  JsonFields json;
+  json.Texts("voters", configuration.voters).Texts("outgoing", configuration.outgoing);
+  json.Texts("learners", configuration.learners).Json("nodes", ToJson(members.nodes));
+  if (!members.joining.empty()) json.Json("joining", ToJson(members.joining));
+  if (!members.admission_keys.empty()) json.Texts("admission_keys", members.admission_keys);
+  json.TextIfAny("key_changed_by", members.key_changed_by);
+  return JsonFields().Json("members", json.Close()).Close();
 }
 
 std::optional<Members> DecodeMembers(std::string_view configuration) {

@@ -6,6 +6,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 #include "server/api/cluster/cluster_view.h"
 
 namespace raftly {
@@ -50,9 +51,9 @@ absl::StatusOr<Timings> ConfigApi::Parse(const std::string& body, Timings curren
 
 HttpResponse ConfigApi::Describe() const {
   MutexLock lock(mutex_);
-  return {.body = absl::StrCat("{\"node\":", JsonString(self_),                                           //
-                               ",\"election_timeout_ms\":", timings_.election_timeout / milliseconds(1),  //
-                               ",\"heartbeat_ms\":", timings_.heartbeat / milliseconds(1), "}")};
+  JsonFields json;
+  json.Text("node", self_).Number("election_timeout_ms", timings_.election_timeout / milliseconds(1));
+  return {.body = json.Number("heartbeat_ms", timings_.heartbeat / milliseconds(1)).Close()};
 }
 
 HttpResponse ConfigApi::Change(const HttpRequest& request) {

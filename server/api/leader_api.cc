@@ -4,9 +4,9 @@
 #include <optional>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -27,8 +27,7 @@ HttpResponse Transfer(const HttpRequest& request, const LeaderProxy& leader_prox
     if (absl::IsFailedPrecondition(leader.status())) return std::nullopt;
     if (!leader.ok()) return TransferError(leader.status());
     const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(SteadyNow() - begin);
-    return HttpResponse{.body =
-                            absl::StrCat("{\"leader_id\":", JsonString(*leader), ",\"took_ms\":", took.count(), "}")};
+    return HttpResponse{.body = JsonFields().Text("leader_id", *leader).Number("took_ms", took.count()).Close()};
   });
 }
 

@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
-#include "base/json.h"
+#include "base/json_fields.h"
 #include "base/parse_number.h"
 #include "base/readable.h"
 #include "base/utf8.h"
@@ -42,26 +41,22 @@ std::string Rendered(const Entry& entry) {
 }
 
 std::string EntryJson(const Entry& entry, const NodeStatus& status) {
-  return absl::StrCat("{\"index\":", entry.index.value,                                              //
-                      ",\"term\":", entry.term.value,                                                //
-                      ",\"type\":", entry.type == EntryType::kNormal ? "\"normal\"" : "\"config\"",  //
-                      ",\"committed\":", entry.index <= status.commit_index ? "true" : "false",      //
-                      ",\"applied\":", entry.index <= status.last_applied ? "true" : "false",        //
-                      ",\"data\":", JsonString(Rendered(entry)), "}");
+  return JsonFields()
+      .Number("index", entry.index.value)
+      .Number("term", entry.term.value)
+      .Text("type", entry.type == EntryType::kNormal ? "normal" : "config")
+      .Bool("committed", entry.index <= status.commit_index)
+      .Bool("applied", entry.index <= status.last_applied)
+      .Text("data", Rendered(entry))
+      .Close();
 }
 
 HttpResponse Describe(const Entries& entries, Index last, const NodeStatus& status) {
-  std::string json = absl::StrCat("{\"node\":", JsonString(status.id),              //
-                                  ",\"last_index\":", last.value,                   //
-                                  ",\"commit_index\":", status.commit_index.value,  //
-                                  ",\"last_applied\":", status.last_applied.value,  //
-                                  ",\"entries\":[");
-  const char* comma = "";
-  for (const Entry& entry : entries) {
-    absl::StrAppend(&json, comma, EntryJson(entry, status));
-    comma = ",";
-  }
-  return {.body = json + "]}"};
+  JsonFields json;
+  json.Text("node", status.id).Number("last_index", last.value);
+  json.Number("commit_index", status.commit_index.value).Number("last_applied", status.last_applied.value);
+  json.List("entries", entries, [&](const Entry& entry) { return EntryJson(entry, status); });
+  return {.body = json.Close()};
 }
 
 }  // namespace

@@ -43,39 +43,32 @@ const char* ToString(PeerStatus::Progress progress) {
 }
 
 std::string MemberJson(const NodeStatus& status, const std::string& version, const NodeId& node, const Member& member) {
-  std::string json = absl::StrCat("{\"id\":", JsonString(node), ",\"grpc\":", JsonString(member.peer_address),
-                                  ",\"http\":", JsonString(member.client_address),
-                                  ",\"role\":", JsonString(RoleOf(status.members->configuration, node)),
-                                  ",\"incarnation\":", JsonString(member.incarnation));
+  JsonFields json;
+  json.Text("id", node).Text("grpc", member.peer_address).Text("http", member.client_address);
+  json.Text("role", RoleOf(status.members->configuration, node)).Text("incarnation", member.incarnation);
   const auto peer_status =
       std::find_if(status.peers.begin(), status.peers.end(), [&](const PeerStatus& one) { return one.id == node; });
   if (node == status.id) {
-    absl::StrAppend(&json, ",\"match_index\":", status.last_index.value, ",\"progress\":\"replicate\"",
-                    ",\"version\":", JsonString(version));
+    json.Number("match_index", status.last_index.value).Text("progress", "replicate").Text("version", version);
   } else if (peer_status != status.peers.end()) {
-    absl::StrAppend(&json, ",\"match_index\":", peer_status->match.value,
-                    ",\"progress\":", JsonString(ToString(peer_status->progress)),
-                    ",\"version\":", JsonString(peer_status->version));
+    json.Number("match_index", peer_status->match.value).Text("progress", ToString(peer_status->progress));
+    json.Text("version", peer_status->version);
     if (status.members->configuration.learners.contains(node)) {
-      absl::StrAppend(&json, ",\"caught_up\":", peer_status->caught_up ? "true" : "false",
-                      ",\"becomes_voter\":", member.promote ? "true" : "false");
+      json.Bool("caught_up", peer_status->caught_up).Bool("becomes_voter", member.promote);
     }
     if (!peer_status->reachable && !peer_status->awaiting_first_reply)
-      absl::StrAppend(&json, ",\"error\":\"no response for an election timeout\"");
+      json.Text("error", "no response for an election timeout");
   }
-  if (!member.replaces.empty()) absl::StrAppend(&json, ",\"replaces\":", JsonString(member.replaces));
-  return json + "}";
+  return json.TextIfAny("replaces", member.replaces).Close();
 }
 
 HttpResponse Describe(const NodeStatus& status, const std::string& version) {
-  std::string json =
-      absl::StrCat("{\"cluster_id\":", JsonString(status.cluster_id), ",\"index\":", status.members_index.value,
-                   ",\"joint\":", status.members->configuration.joint() ? "true" : "false", ",\"members\":[");
-  const char* comma = "";
-  for (const auto& [node, member] : status.members->nodes) {
-    absl::StrAppend(&json, std::exchange(comma, ","), MemberJson(status, version, node, member));
-  }
-  return {.body = json + "]}"};
+  JsonFields json;
+  json.Text("cluster_id", status.cluster_id).Number("index", status.members_index.value);
+  json.Bool("joint", status.members->configuration.joint());
+  json.List("members", status.members->nodes,
+            [&](const auto& one) { return MemberJson(status, version, one.first, one.second); });
+  return {.body = json.Close()};
 }
 
 // ---- Requests -------------------------------------------------------------------------------------------------------

@@ -3,8 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
-#include "base/json.h"
+#include "base/json_fields.h"
 #include "server/api/cluster/cluster_view.h"
 
 namespace raftly {
@@ -12,26 +11,17 @@ namespace {
 
 HttpResponse Ok() { return {.body = R"({"status":"ok"})"}; }
 
-// Returns the optional fields of /status. Each is present only if it has something to report.
-std::string OptionalFieldsJson(const NodeStatus& status) {
-  std::string json = MemoryJson(status.memory) + SnapshotTransfersJson(status.snapshot_transfers);
-  json += StateProblemsJson(status.state_corrupt, status.state_differs_from);
-  if (status.repairing) json += ",\"repairing\":true";
-  if (!status.error.empty()) absl::StrAppend(&json, ",\"error\":", JsonString(status.error));
-  return json;
-}
-
 HttpResponse Describe(const NodeStatus& status, Index oldest_change) {
-  return {.body = absl::StrCat("{\"id\":", JsonString(status.id),                    //
-                               ",\"state\":", JsonString(ToString(status.role)),     //
-                               ",\"term\":", status.term.value,                      //
-                               ",\"leader_id\":", JsonString(status.leader),         //
-                               ",\"commit_index\":", status.commit_index.value,      //
-                               ",\"last_applied\":", status.last_applied.value,      //
-                               ",\"first_index\":", status.first_index.value,        //
-                               ",\"snapshot_index\":", status.snapshot_index.value,  //
-                               ",\"log_bytes\":", status.log_bytes,                  //
-                               ",\"oldest_change\":", oldest_change.value, OptionalFieldsJson(status), "}")};
+  JsonFields json;
+  json.Text("id", status.id).Text("state", ToString(status.role));
+  json.Number("term", status.term.value).Text("leader_id", status.leader);
+  json.Number("commit_index", status.commit_index.value).Number("last_applied", status.last_applied.value);
+  json.Number("first_index", status.first_index.value).Number("snapshot_index", status.snapshot_index.value);
+  json.Number("log_bytes", status.log_bytes).Number("oldest_change", oldest_change.value);
+  AddMemoryUse(json, status.memory);
+  AddSnapshotTransfers(json, status.snapshot_transfers);
+  AddStateProblems(json, status.state_corrupt, status.state_differs_from);
+  return {.body = json.BoolIfTrue("repairing", status.repairing).TextIfAny("error", status.error).Close()};
 }
 
 }  // namespace

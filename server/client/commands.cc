@@ -16,6 +16,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 #include "server/client/backup.h"
 #include "server/client/endpoints.h"
 #include "server/client/health.h"
@@ -38,8 +39,10 @@ absl::StatusOr<std::string> TokenOf(const ClientCommand& command) {
 
 // Returns a text like {"key":"k","value":"v","version":7}, without "value" if `value` is nullopt.
 std::string Json(const std::string& key, const std::optional<std::string>& value, uint64_t version) {
-  return absl::StrCat("{\"key\":", JsonString(key), value ? ",\"value\":" + JsonString(*value) : "",
-                      ",\"version\":", version, "}");
+  JsonFields json;
+  json.Text("key", key);
+  if (value) json.Text("value", *value);
+  return json.Number("version", version).Close();
 }
 
 absl::StatusOr<std::string> Fields(const std::string& body) {
@@ -65,9 +68,10 @@ std::string ToText(const client::TransactionResult& result) {
 }
 
 std::string Json(const client::Change& change) {
-  const std::string value = change.deleted ? "" : ",\"value\":" + JsonString(change.value);
-  return absl::StrCat("{\"id\":", JsonString(change.id), ",\"op\":\"", change.deleted ? "delete" : "put",
-                      "\",\"key\":", JsonString(change.key), value, ",\"version\":", change.version, "}");
+  JsonFields json;
+  json.Text("id", change.id).Text("op", change.deleted ? "delete" : "put").Text("key", change.key);
+  if (!change.deleted) json.Text("value", change.value);
+  return json.Number("version", change.version).Close();
 }
 
 std::string ToText(const client::Change& change) {
@@ -77,8 +81,9 @@ std::string ToText(const client::Change& change) {
 
 std::string Json(const std::string& file, const BackupReport& report) {
   const LogPosition at = report.header.last_included;
-  return absl::StrCat("{\"file\":", JsonString(file), ",\"index\":", at.index.value, ",\"term\":", at.term.value,
-                      ",\"cluster_id\":", JsonString(report.cluster_id), ",\"bytes\":", report.bytes, "}");
+  JsonFields json;
+  json.Text("file", file).Number("index", at.index.value).Number("term", at.term.value);
+  return json.Text("cluster_id", report.cluster_id).Number("bytes", report.bytes).Close();
 }
 
 std::string ToText(const std::string& file, const BackupReport& report) {
@@ -88,9 +93,10 @@ std::string ToText(const std::string& file, const BackupReport& report) {
 }
 
 std::string Json(const client::Lease& lease, bool details) {
-  const std::string more =
-      absl::StrCat(",\"remaining_ms\":", lease.remaining.count(), ",\"keys\":", JsonStrings(lease.keys));
-  return absl::StrCat("{\"id\":", lease.id, ",\"ttl_ms\":", lease.ttl.count(), details ? more : "", "}");
+  JsonFields json;
+  json.Number("id", lease.id).Number("ttl_ms", lease.ttl.count());
+  if (details) json.Number("remaining_ms", lease.remaining.count()).Texts("keys", lease.keys);
+  return json.Close();
 }
 
 std::string ToText(const client::Lease& lease) {
@@ -237,7 +243,7 @@ class Runner {
   absl::Status Revoke(client::Client& client, const client::WriteOptions& write) {
     if (absl::Status status = client.RevokeLease(write.lease, {.idempotency_key = write.idempotency_key}); !status.ok())
       return status;
-    PrintLine(command_.json ? absl::StrCat("{\"id\":", write.lease, "}")
+    PrintLine(command_.json ? JsonFields().Number("id", write.lease).Close()
                             : absl::StrCat("OK: revoked lease ", write.lease));
     return absl::OkStatus();
   }
@@ -370,10 +376,11 @@ class Runner {
     const auto version = client::ConflictingVersion(status);
     const std::string key = client::IdempotencyKeyOf(status);
     if (command_.json) {
-      std::string json = absl::StrCat("{\"error\":", JsonString(message));
-      if (version) absl::StrAppend(&json, ",\"version\":", *version);
-      if (code == ExitCode::kUnknown && !key.empty()) absl::StrAppend(&json, ",\"idempotency_key\":", JsonString(key));
-      std::fprintf(err_, "%s}\n", json.c_str());
+      JsonFields json;
+      json.Text("error", message);
+      if (version) json.Number("version", *version);
+      if (code == ExitCode::kUnknown) json.TextIfAny("idempotency_key", key);
+      std::fprintf(err_, "%s\n", json.Close().c_str());
       return code;
     }
     if (version && *version > 0) absl::StrAppend(&message, " (the key's version is ", *version, ")");

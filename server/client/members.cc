@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 #include "server/client/table.h"
 #include "server/http/url.h"
 
@@ -86,8 +87,9 @@ bool IsMembershipCommand(Verb verb) { return verb >= Verb::kMemberList; }
 client::Request MembersRequest(const ClientCommand& command) {
   const std::string member_path = absl::StrCat(kBase, "/", PercentEncode(command.member));
   const auto new_member_json = [&](const std::string& id) {
-    return absl::StrCat("{\"id\":", JsonString(id), ",\"grpc\":", JsonString(command.grpc),
-                        ",\"http\":", JsonString(command.http), command.learner ? ",\"learner\":true" : "", "}");
+    JsonFields json;
+    json.Text("id", id).Text("grpc", command.grpc).Text("http", command.http);
+    return json.BoolIfTrue("learner", command.learner).Close();
   };
   switch (command.verb) {
     case Verb::kMemberAdd:
@@ -104,7 +106,7 @@ client::Request MembersRequest(const ClientCommand& command) {
     case Verb::kLeader:
       return {.method = "POST",
               .target = "/api/cluster/leader",
-              .body = absl::StrCat("{\"id\":", JsonString(command.member), "}"),
+              .body = JsonFields().Text("id", command.member).Close(),
               .at_most_once = true};
     default:
       return {.target = kBase};

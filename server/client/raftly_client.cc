@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/json.h"
+#include "base/json_fields.h"
 #include "base/net/tls_files.h"
 #include "server/client/endpoints.h"
 #include "server/client/responses.h"
@@ -117,8 +117,8 @@ absl::StatusOr<VersionedValue> Client::Get(const std::string& key, const ReadOpt
 }
 
 absl::StatusOr<uint64_t> Client::Put(const std::string& key, const std::string& value, const WriteOptions& options) {
-  Request request =
-      Write("PUT", key, absl::StrCat("{\"value\":", JsonString(value), LeaseField(options.lease), "}"), options);
+  std::string body = JsonFields().Text("value", value).NumberIfAny("lease", options.lease).Close();
+  Request request = Write("PUT", key, std::move(body), options);
   request.key_optional = !options.if_version;
   return VersionFromResponse(Perform(*endpoints_, std::move(request), options, deadline_));
 }
@@ -131,14 +131,13 @@ absl::StatusOr<uint64_t> Client::Delete(const std::string& key, const WriteOptio
 }
 
 absl::StatusOr<VersionedValue> Client::Add(const std::string& key, int64_t delta, const WriteOptions& options) {
-  return ValueFromResponse(Perform(
-      *endpoints_, Write("POST", key, absl::StrCat("{\"add\":", delta, LeaseField(options.lease), "}"), options),
-      options, deadline_));
+  const std::string body = JsonFields().Number("add", delta).NumberIfAny("lease", options.lease).Close();
+  return ValueFromResponse(Perform(*endpoints_, Write("POST", key, body, options), options, deadline_));
 }
 
 absl::StatusOr<VersionedValue> Client::Append(const std::string& key, const std::string& text,
                                               const WriteOptions& options) {
-  const std::string body = absl::StrCat("{\"append\":", JsonString(text), LeaseField(options.lease), "}");
+  const std::string body = JsonFields().Text("append", text).NumberIfAny("lease", options.lease).Close();
   return ValueFromResponse(Perform(*endpoints_, Write("POST", key, body, options), options, deadline_));
 }
 
@@ -170,7 +169,7 @@ absl::StatusOr<std::string> Client::TransactJson(const std::string& json, const 
 absl::StatusOr<Lease> Client::GrantLease(std::chrono::milliseconds ttl, const WriteOptions& options) {
   if (absl::Status status = CheckOnlyIdempotencyKey(options); !status.ok()) return status;
   const Request request{
-      .method = "POST", .target = "/api/leases", .body = absl::StrCat("{\"ttl_ms\":", ttl.count(), "}")};
+      .method = "POST", .target = "/api/leases", .body = JsonFields().Number("ttl_ms", ttl.count()).Close()};
   return LeaseFromResponse(Perform(*endpoints_, request, options, deadline_));
 }
 

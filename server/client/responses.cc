@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly::client {
 namespace {
@@ -54,19 +55,13 @@ absl::StatusCode CodeOf(int status) {
 
 uint64_t Version(const JsonObject& object, std::string_view name) { return object.Get<uint64_t>(name, 0); }
 
-std::string StepsToJson(const std::vector<Step>& steps) {
-  std::string json = "[";
-  for (const Step& step : steps) {
-    const std::string_view op = kOps[static_cast<size_t>(step.op)];
-    absl::StrAppend(&json, json.size() > 1 ? "," : "", "{\"op\":", JsonString(op), ",\"key\":", JsonString(step.key));
-    // Fields that are set but do not belong to the operation are sent too, so that the server rejects the step.
-    if (step.op == Step::Op::kPut || step.op == Step::Op::kAppend || !step.value.empty()) {
-      absl::StrAppend(&json, ",\"value\":", JsonString(step.value));
-    }
-    if (step.op == Step::Op::kAdd || step.delta != 0) absl::StrAppend(&json, ",\"by\":", step.delta);
-    json += LeaseField(step.lease) + "}";
-  }
-  return json + "]";
+std::string StepToJson(const Step& step) {
+  JsonFields json;
+  json.Text("op", kOps[static_cast<size_t>(step.op)]).Text("key", step.key);
+  // Fields that are set but do not belong to the operation are sent too, so that the server rejects the step.
+  if (step.op == Step::Op::kPut || step.op == Step::Op::kAppend || !step.value.empty()) json.Text("value", step.value);
+  if (step.op == Step::Op::kAdd || step.delta != 0) json.Number("by", step.delta);
+  return json.NumberIfAny("lease", step.lease).Close();
 }
 
 }  // namespace
@@ -163,17 +158,12 @@ absl::StatusOr<Change> ReadChange(const std::string& id, const std::string& data
                                   .version = Version(object, "version")});
 }
 
-std::string LeaseField(uint64_t lease) { return lease == 0 ? "" : absl::StrCat(",\"lease\":", lease); }
-
 std::string ToJson(const Transaction& transaction) {
-  std::string json = "{\"if\":[";
-  for (const Transaction::Comparison& one : transaction.conditions) {
-    absl::StrAppend(&json, json.back() == '[' ? "" : ",", "{\"key\":", JsonString(one.key),
-                    ",\"version\":", one.version, "}");
-  }
-  absl::StrAppend(&json, "],\"then\":", StepsToJson(transaction.then), ",\"else\":", StepsToJson(transaction.otherwise),
-                  "}");
-  return json;
+  JsonFields json;
+  json.List("if", transaction.conditions, [](const Transaction::Comparison& one) {
+    return JsonFields().Text("key", one.key).Number("version", one.version).Close();
+  });
+  return json.List("then", transaction.then, StepToJson).List("else", transaction.otherwise, StepToJson).Close();
 }
 
 }  // namespace raftly::client

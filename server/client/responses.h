@@ -30,7 +30,5 @@ absl::StatusOr<Lease> ReadLease(const std::string& body);
 absl::StatusOr<Change> ReadChange(const std::string& id, const std::string& data);  // an event of GET /api/watch
 
 std::string ToJson(const Transaction& transaction);
-// Returns a comma and the JSON field that attaches a key to the lease, or nothing if `lease` is 0.
-std::string LeaseField(uint64_t lease);
 
 }  // namespace raftly::client

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -353,7 +354,8 @@ WatchHub::ReadResult WatchHub::Watcher::Next(std::string& out) {
   if ((report || !serves.ok()) && next > sent_) AppendPosition(out);
   if (!serves.ok()) {
     ended_ = true;
-    absl::StrAppend(&out, "event: unavailable\ndata: {\"error\":", JsonString(std::string(serves.message())), "}\n\n");
+    const std::string json = JsonFields().Text("error", std::string(serves.message())).Close();
+    absl::StrAppend(&out, "event: unavailable\ndata: ", json, "\n\n");
   }
   return out.size() == before ? ReadResult::kPending : ReadResult::kData;
 }
@@ -371,8 +373,9 @@ WatchHub::ReadResult WatchHub::Watcher::ReadLog(ChangePosition from, ChangePosit
   if (batch.gone) {
     ended_ = true;
     const ChangePosition begin = hub_.changes_.bounds().begin;
-    absl::StrAppend(&out, "event: gone\ndata: {\"error\":", JsonString(EvictedMessage(begin)),
-                    ",\"oldest\":", begin.index.value, "}\n\n");
+    const std::string json =
+        JsonFields().Text("error", EvictedMessage(begin)).Number("oldest", begin.index.value).Close();
+    absl::StrAppend(&out, "event: gone\ndata: ", json, "\n\n");
     return ReadResult::kData;
   }
   for (const Change& change : batch.changes) out += EncodeEvent(change);

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/checksum.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 #include "raft/core/input_output.h"
 #include "raft/repair/directory_report.h"
 #include "raft/state/state_loader.h"
@@ -52,8 +53,9 @@ absl::StatusOr<std::optional<RestoreRecord>> ReadRestoreRecord(FileSystem& files
 }
 
 std::string EncodeRestoreRecord(const RestoreRecord& record) {
-  return absl::StrCat("{\"backup\":", JsonString(record.backup), ",\"index\":", record.index.value,
-                      ",\"fingerprint\":", record.fingerprint, "}\n");
+  JsonFields json;
+  json.Text("backup", record.backup).Number("index", record.index.value).Number("fingerprint", record.fingerprint);
+  return json.Close() + "\n";
 }
 
 absl::Status MarkIncomplete(FileSystem& files, const std::string& directory, const RestoreRecord& record) {

@@ -10,6 +10,7 @@
 #include "absl/strings/str_split.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 #include "server/http/url.h"
 
 namespace raftly {
@@ -271,16 +272,12 @@ HttpResponse AccessControl::End(const HttpRequest& request) {
 }
 
 HttpResponse AccessControl::Describe(const HttpRequest& request) const {
-  std::string roles;
-  if (request.caller != nullptr) {
-    for (const AccessRole role : request.caller->roles) {
-      absl::StrAppend(&roles, roles.empty() ? "" : ",", "\"", ToString(role), "\"");
-    }
-  }
-  const bool encrypted = request.client != nullptr && request.client->encrypted;
-  return {.body = absl::StrCat("{\"required\":", requires_token() ? "true" : "false",
-                               ",\"name\":", JsonString(request.caller == nullptr ? "" : request.caller->name),
-                               ",\"roles\":[", roles, "],\"encrypted\":", encrypted ? "true" : "false", "}")};
+  const bool known = request.caller != nullptr;
+  JsonFields json;
+  json.Bool("required", requires_token()).Text("name", known ? request.caller->name : "");
+  json.List("roles", known ? request.caller->roles : AccessRoles(),
+            [](AccessRole role) { return JsonString(ToString(role)); });
+  return {.body = json.Bool("encrypted", request.client != nullptr && request.client->encrypted).Close()};
 }
 
 }  // namespace raftly

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -110,12 +111,11 @@ std::shared_ptr<const Caller> TokenTable::Find(const Digest& token) const {
 
 NewToken MakeToken(const std::string& name, const AccessRoles& roles, const std::string& random) {
   std::string token = absl::StrCat(kTokenPrefix, random);
-  std::string names;
-  for (const AccessRole role : roles) absl::StrAppend(&names, names.empty() ? "\"" : ",\"", ToString(role), "\"");
-  if (roles.size() > 1) names = absl::StrCat("[", names, "]");
-  std::string line =
-      absl::StrCat("{\"name\":", JsonString(name), ",\"sha256\":\"", ToHex(Sha256(token)), "\",\"role\":", names, "}");
-  return {std::move(token), std::move(line)};
+  const auto role_json = [](AccessRole role) { return JsonString(ToString(role)); };
+  JsonFields line;
+  line.Text("name", name).Text("sha256", ToHex(Sha256(token)));
+  line.Json("role", roles.size() == 1 ? role_json(*roles.begin()) : JsonList(roles, role_json));
+  return {std::move(token), line.Close()};
 }
 
 }  // namespace raftly

@@ -2,8 +2,7 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
-#include "base/json.h"
+#include "base/json_fields.h"
 #include "server/api/chaos/chaos_rules.h"
 #include "server/http/url.h"
 
@@ -28,7 +27,7 @@ void ChaosApi::Register(Router& router) {
 }
 
 HttpResponse ChaosApi::List() const {
-  return {.body = absl::StrCat("{\"node\":", JsonString(self_), ",\"rules\":", faults_.ToJson(), "}")};
+  return {.body = JsonFields().Text("node", self_).Json("rules", faults_.ToJson()).Close()};
 }
 
 HttpResponse ChaosApi::Apply(const HttpRequest& request) {
@@ -36,30 +35,28 @@ HttpResponse ChaosApi::Apply(const HttpRequest& request) {
   if (!faults.ok()) return BadRequest(faults.status());
   const auto ids = faults_.Install(faults->rules, faults->lifetime);
   if (!ids.ok()) return BadRequest(ids.status());
-  return {.body = absl::StrCat("{\"installed\":", JsonStrings(*ids), ",\"node\":", JsonString(self_), "}")};
+  return {.body = JsonFields().Texts("installed", *ids).Text("node", self_).Close()};
 }
 
 HttpResponse ChaosApi::Heal() {
   faults_.Clear();
-  return {.body = absl::StrCat("{\"healed\":", JsonString(self_), "}")};
+  return {.body = JsonFields().Text("healed", self_).Close()};
 }
 
 HttpResponse ChaosApi::Remove(const HttpRequest& request) {
   const auto id = PercentDecode(request.path().substr(sizeof kRulePath - 1));
   if (!id.ok()) return BadRequest(id.status());
   if (!faults_.Remove(*id)) return ErrorResponse(404, "there is no such rule on this node");
-  return {.body = absl::StrCat("{\"removed\":", JsonString(*id), ",\"node\":", JsonString(self_), "}")};
+  return {.body = JsonFields().Text("removed", *id).Text("node", self_).Close()};
 }
 
 HttpResponse ChaosApi::Links() const {
-  std::string json = absl::StrCat("{\"node\":", JsonString(self_), ",\"links\":[");
-  const char* comma = "";
-  for (const LinkTraffic& link : links_()) {
-    absl::StrAppend(&json, comma, "{\"from\":", JsonString(link.from), ",\"to\":", JsonString(link.to),
-                    ",\"appends\":", link.appends, ",\"votes\":", link.votes, ",\"losses\":", link.losses, "}");
-    comma = ",";
-  }
-  return {.body = json + "]}"};
+  const auto link_json = [](const LinkTraffic& link) {
+    JsonFields json;
+    json.Text("from", link.from).Text("to", link.to);
+    return json.Number("appends", link.appends).Number("votes", link.votes).Number("losses", link.losses).Close();
+  };
+  return {.body = JsonFields().Text("node", self_).List("links", links_(), link_json).Close()};
 }
 
 }  // namespace raftly

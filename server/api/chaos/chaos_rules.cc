@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -60,9 +61,7 @@ std::string DescribeRule(const Rule& rule) {
 }
 
 std::string ToJson(absl::Span<const Rule> rules) {
-  std::string json = "[";
-  for (const Rule& rule : rules) absl::StrAppend(&json, &rule == rules.data() ? "" : ",", RuleFields(rule).Close());
-  return json + "]";
+  return JsonList(rules, [](const Rule& rule) { return RuleFields(rule).Close(); });
 }
 
 absl::StatusOr<RequestedFaults> ParseFaults(const std::string& body, absl::Span<const NodeId> nodes) {

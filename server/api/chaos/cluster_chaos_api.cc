@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 #include "server/api/chaos/chaos_api.h"
 #include "server/api/chaos/chaos_rules.h"
 #include "server/api/cluster/cluster_view.h"
@@ -36,8 +37,10 @@ std::string RowJson(const NodeId& node, const FanOut::Body& body) {
     installed = answer.object().Get<std::vector<std::string>>("installed");
     status = answer.status();
   }
-  const std::string error = status.ok() ? "" : ",\"error\":" + JsonString(std::string(status.message()));
-  return absl::StrCat("{\"node\":", JsonString(node), ",\"installed\":", JsonStrings(installed), error, "}");
+  JsonFields json;
+  json.Text("node", node).Texts("installed", installed);
+  if (!status.ok()) json.Text("error", std::string(status.message()));
+  return json.Close();
 }
 
 }  // namespace
@@ -107,14 +110,11 @@ HttpResponse ClusterChaosApi::Loss(const HttpRequest& request) {
 }
 
 HttpResponse ClusterChaosApi::Heal() {
-  std::string json = "{\"healed\":{";
-  const char* comma = "";
+  JsonFields outcomes;
   for (const auto& [node, body] : fan_out_.Broadcast(PostTo("/api/chaos/heal", {}))) {
-    const std::string outcome = body.ok() ? "ok" : std::string(body.status().message());
-    absl::StrAppend(&json, comma, JsonString(node), ":", JsonString(outcome));
-    comma = ",";
+    outcomes.Text(node, body.ok() ? "ok" : std::string(body.status().message()));
   }
-  return {.body = json + "}}"};
+  return {.body = JsonFields().Json("healed", outcomes.Close()).Close()};
 }
 
 HttpResponse ClusterChaosApi::Install(const char* action, const std::vector<NodeId>& nodes,
@@ -124,13 +124,8 @@ HttpResponse ClusterChaosApi::Install(const char* action, const std::vector<Node
   const std::string body = fields.Close();
   std::map<NodeId, HttpRequest> requests;
   for (const NodeId& node : nodes) requests.emplace(node, PostTo("/api/chaos/apply", body));
-  std::string json = absl::StrCat("{\"action\":", JsonString(action), ",\"results\":[");
-  const char* comma = "";
-  for (const auto& [node, answer] : fan_out_.Send(requests)) {
-    absl::StrAppend(&json, comma, RowJson(node, answer));
-    comma = ",";
-  }
-  return {.body = json + "]}"};
+  const auto row_json = [](const auto& response) { return RowJson(response.first, response.second); };
+  return {.body = JsonFields().Text("action", action).List("results", fan_out_.Send(requests), row_json).Close()};
 }
 
 }  // namespace raftly

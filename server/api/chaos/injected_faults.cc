@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/clock.h"
+#include "base/json_fields.h"
 #include "base/readable.h"
 
 namespace raftly {
@@ -82,14 +83,12 @@ void InjectedFaults::ScheduleExpiry() {
 
 std::string InjectedFaults::ToJson() const {
   MutexLock lock(mutex_);
-  std::vector<std::string> objects;
-  for (const Rule& rule : rules_.List()) {
+  return JsonList(rules_.List(), [&expiries = expiries_](const Rule& rule) {
     JsonFields fields = RuleFields(rule);
-    if (const auto found = expiries_.find(rule.id); found != expiries_.end())
+    if (const auto found = expiries.find(rule.id); found != expiries.end())
       fields.Number("for_ms", found->second.lifetime.count()).Number("expires_at", found->second.timestamp_ms);
-    objects.push_back(fields.Close());
-  }
-  return absl::StrCat("[", absl::StrJoin(objects, ","), "]");
+    return fields.Close();
+  });
 }
 
 FaultReport InjectedFaults::Report() const {

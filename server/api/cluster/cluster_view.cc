@@ -7,11 +7,10 @@
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
-
-absl::string_view View(std::string_view text) { return {text.data(), text.size()}; }
 
 // Checks that `answer` came from `node`, and not from another node at its address. `name` is the JSON field that holds
 // the responder's id. Returns an error message, or "" if the id matches.
@@ -21,43 +20,35 @@ std::string CheckResponder(JsonDocument& answer, std::string_view name, const No
   return id == node ? std::string() : absl::StrCat("\"", id, "\" responds at this node's address");
 }
 
-std::string RowJson(const NodeSummary& row) {
-  std::string json = absl::StrCat("{\"id\":", JsonString(row.id),                                                   //
-                                  ",\"state\":", JsonString(row.state),                                             //
-                                  ",\"term\":", row.term,                                                           //
-                                  ",\"leader_id\":", JsonString(row.leader_id),                                     //
-                                  ",\"commit_index\":", row.commit_index,                                           //
-                                  ",\"last_applied\":", row.last_applied,                                           //
-                                  ",\"first_index\":", row.first_index,                                             //
-                                  ",\"snapshot_index\":", row.snapshot_index,                                       //
-                                  ",\"log_bytes\":", row.log_bytes, SnapshotTransfersJson(row.snapshot_transfers),  //
-                                  ",\"reachable\":", row.reachable ? "true" : "false", MemoryJson(row.memory));
-  json += StateProblemsJson(row.state_corrupt, row.state_differs_from);
-  if (!row.error.empty()) absl::StrAppend(&json, ",\"error\":", JsonString(row.error));
-  return json + "}";
+std::string NodeSummaryJson(const NodeSummary& row) {
+  JsonFields json;
+  json.Text("id", row.id).Text("state", row.state).Number("term", row.term).Text("leader_id", row.leader_id);
+  json.Number("commit_index", row.commit_index).Number("last_applied", row.last_applied);
+  json.Number("first_index", row.first_index).Number("snapshot_index", row.snapshot_index);
+  json.Number("log_bytes", row.log_bytes);
+  AddSnapshotTransfers(json, row.snapshot_transfers);
+  json.Bool("reachable", row.reachable);
+  AddMemoryUse(json, row.memory);
+  AddStateProblems(json, row.state_corrupt, row.state_differs_from);
+  return json.TextIfAny("error", row.error).Close();
 }
 
 }  // namespace
 
-std::string MemoryJson(const MemoryUse& memory) {
-  if (memory.limit == 0) return "";
-  return absl::StrCat(",\"memory_bytes\":", memory.bytes, ",\"memory_limit_bytes\":", memory.limit);
+void AddMemoryUse(JsonFields& json, const MemoryUse& memory) {
+  if (memory.limit != 0) json.Number("memory_bytes", memory.bytes).Number("memory_limit_bytes", memory.limit);
 }
 
-std::string SnapshotTransfersJson(const std::vector<SnapshotTransferStatus>& snapshot_transfers) {
-  std::string json;
-  for (const auto& [to, percent] : snapshot_transfers) {
-    absl::StrAppend(&json, json.empty() ? ",\"snapshot_transfers\":[" : ",", "{\"to\":", JsonString(to),
-                    ",\"percent\":", percent, "}");
-  }
-  return json.empty() ? json : json + "]";
+void AddSnapshotTransfers(JsonFields& json, const std::vector<SnapshotTransferStatus>& snapshot_transfers) {
+  if (snapshot_transfers.empty()) return;
+  json.List("snapshot_transfers", snapshot_transfers, [](const SnapshotTransferStatus& transfer) {
+    return JsonFields().Text("to", transfer.to).Number("percent", transfer.percent).Close();
+  });
 }
 
-std::string StateProblemsJson(bool corrupt, const std::vector<NodeId>& differs_from) {
-  std::string json;
-  for (const NodeId& peer : differs_from)
-    absl::StrAppend(&json, json.empty() ? ",\"state_differs_from\":[" : ",", JsonString(peer));
-  return absl::StrCat(corrupt ? ",\"state_corrupt\":true" : "", json, json.empty() ? "" : "]");
+void AddStateProblems(JsonFields& json, bool corrupt, const std::vector<NodeId>& differs_from) {
+  json.BoolIfTrue("state_corrupt", corrupt);
+  if (!differs_from.empty()) json.Texts("state_differs_from", differs_from);
 }
 
 HttpRequest StatusRequest() { return {.method = "GET", .target = "/status"}; }
@@ -115,42 +106,32 @@ ClusterView FetchClusterView(FanOut& fan_out) {
 }
 
 std::string ToJson(const ClusterView& view) {
-  std::string json = "{\"nodes\":[";
-  for (const NodeSummary& row : view.nodes) absl::StrAppend(&json, &row == view.nodes.data() ? "" : ",", RowJson(row));
-  absl::StrAppend(&json, "],\"leader_id\":", JsonString(view.leader_id), ",\"term\":", view.term,
-                  ",\"timestamp\":", view.timestamp_ms, "}");
-  return json;
+  JsonFields json;
+  json.List("nodes", view.nodes, NodeSummaryJson).Text("leader_id", view.leader_id);
+  return json.Number("term", view.term).Number("timestamp", view.timestamp_ms).Close();
 }
 
 std::string MergeResponses(std::string_view name, const FanOut::Bodies& bodies, std::string_view blank) {
-  std::string json = absl::StrCat("{", JsonString(name), ":[");
-  const char* comma = "";
-  for (const auto& [node, body] : bodies) {
-    std::string error;
-    if (!body.ok()) error = std::string(body.status().message());
+  const auto response_json = [blank](const auto& response) {
+    const auto& [node, body] = response;
+    std::string error(body.status().message());
     if (body.ok()) {
       JsonDocument answer(*body);
       error = CheckResponder(answer, "node", node);
     }
-    absl::StrAppend(&json, comma);
-    if (error.empty()) {
-      json += *body;
-    } else {
-      absl::StrAppend(&json, "{\"node\":", JsonString(node), ",", View(blank), ",\"error\":", JsonString(error), "}");
-    }
-    comma = ",";
-  }
-  return json + "]}";
+    return error.empty() ? *body : JsonFields().Text("node", node).FieldsOf(blank).Text("error", error).Close();
+  };
+  return JsonFields().List(name, bodies, response_json).Close();
 }
 
-std::string MergeRules(const FanOut::Bodies& bodies) { return MergeResponses("peers", bodies, R"("rules":[])"); }
+std::string MergeRules(const FanOut::Bodies& bodies) { return MergeResponses("peers", bodies, R"({"rules":[]})"); }
 
 std::string MergeLogs(const FanOut::Bodies& bodies) {
-  return MergeResponses("nodes", bodies, R"("last_index":0,"commit_index":0,"last_applied":0,"entries":[])");
+  return MergeResponses("nodes", bodies, R"({"last_index":0,"commit_index":0,"last_applied":0,"entries":[]})");
 }
 
 std::string MergeTimings(const FanOut::Bodies& bodies) {
-  return MergeResponses("nodes", bodies, R"("election_timeout_ms":0,"heartbeat_ms":0)");
+  return MergeResponses("nodes", bodies, R"({"election_timeout_ms":0,"heartbeat_ms":0})");
 }
 
 }  // namespace raftly

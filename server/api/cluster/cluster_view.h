@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/json_fields.h"
 #include "raft/core/types.h"
 #include "raft/node/node_status.h"
 #include "server/api/cluster/fan_out.h"
@@ -40,14 +41,12 @@ struct ClusterView {
   int64_t timestamp_ms = 0;        // when this view was created, as Unix time
 };
 
-// Returns the JSON fields `,"memory_bytes":…,"memory_limit_bytes":…`, or an empty string if the node has no memory
-// limit.
-std::string MemoryJson(const MemoryUse& memory);
-// Returns the field `,"snapshot_transfers":[…]` for JSON objects, or an empty string if there are no transfers.
-std::string SnapshotTransfersJson(const std::vector<SnapshotTransferStatus>& snapshot_transfers);
-// Returns the fields `,"state_corrupt":true` and `,"state_differs_from":[…]`, each only if there is a problem to
-// report.
-std::string StateProblemsJson(bool corrupt, const std::vector<NodeId>& differs_from);
+// Adds "memory_bytes" and "memory_limit_bytes" if the node has a memory limit.
+void AddMemoryUse(JsonFields& json, const MemoryUse& memory);
+// Adds "snapshot_transfers" if there are any.
+void AddSnapshotTransfers(JsonFields& json, const std::vector<SnapshotTransferStatus>& snapshot_transfers);
+// Adds "state_corrupt" and "state_differs_from", each only if there is a problem to report.
+void AddStateProblems(JsonFields& json, bool corrupt, const std::vector<NodeId>& differs_from);
 
 HttpRequest StatusRequest();
 // Parses the response of `node` to GET /status. If the request failed, the summary marks the node as unreachable.
@@ -62,7 +61,7 @@ std::string ToJson(const ClusterView& view);
 
 // Combines the JSON responses of all nodes into one array: `{"<name>":[…]}`.
 // A node without a valid response gets a placeholder, such as `{"node":"n2","rules":[],"error":"…"}`. `blank` supplies
-// the middle part, here `"rules":[]`: the fields of a normal response, with empty values.
+// the middle part, here `{"rules":[]}`: an object with the fields of a normal response, and empty values.
 std::string MergeResponses(std::string_view name, const FanOut::Bodies& bodies, std::string_view blank);
 std::string MergeRules(const FanOut::Bodies& bodies);    // for GET /api/cluster/chaos/state
 std::string MergeLogs(const FanOut::Bodies& bodies);     // for GET /api/cluster/log

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 
 namespace raftly {
 namespace {
@@ -26,7 +26,7 @@ std::vector<Event> ClusterChanges::Next(const ClusterView& view) {
 // Reports a change only when there is a new leader (docs/api.md), not when the leader is lost.
 void ClusterChanges::Leader(const ClusterView& view, std::vector<Event>& events) {
   if (view.leader_id.empty() || view.leader_id == leader_) return;
-  std::string data = absl::StrCat("{\"from\":", JsonString(leader_), ",\"to\":", JsonString(view.leader_id), "}");
+  std::string data = JsonFields().Text("from", leader_).Text("to", view.leader_id).Close();
   events.push_back({.type = "leader_change", .node = view.leader_id, .data = std::move(data)});
   leader_ = view.leader_id;
 }
@@ -35,7 +35,7 @@ void ClusterChanges::Leader(const ClusterView& view, std::vector<Event>& events)
 // unreachable.
 void ClusterChanges::Term(const ClusterView& view, std::vector<Event>& events) {
   if (view.term <= term_) return;
-  events.push_back({.type = "term_change", .data = absl::StrCat("{\"from\":", term_, ",\"to\":", view.term, "}")});
+  events.push_back({.type = "term_change", .data = JsonFields().Number("from", term_).Number("to", view.term).Close()});
   term_ = view.term;
 }
 
@@ -51,7 +51,7 @@ void ClusterChanges::Nodes(const ClusterView& view, std::vector<Event>& events) 
     known->second = row.reachable;
     events.push_back({.type = row.reachable ? "node_up" : "node_down",
                       .node = row.id,
-                      .data = absl::StrCat("{\"id\":", JsonString(row.id), "}")});
+                      .data = JsonFields().Text("id", row.id).Close()});
   }
 }
 
@@ -80,14 +80,13 @@ void LinkChanges::Add(const NodeId& node, const std::string& answer) {
 }
 
 std::string ToJson(const LinkChanges::Links& links) {
-  std::string json = "{\"links\":[";
-  const char* comma = "";
-  for (const auto& [ends, counts] : links) {
-    absl::StrAppend(&json, comma, "{\"from\":", JsonString(ends.first), ",\"to\":", JsonString(ends.second),
-                    ",\"appends\":", counts.appends, ",\"votes\":", counts.votes, ",\"losses\":", counts.losses, "}");
-    comma = ",";
-  }
-  return json + "]}";
+  const auto link_json = [](const auto& link) {
+    const auto& [ends, counts] = link;
+    JsonFields json;
+    json.Text("from", ends.first).Text("to", ends.second);
+    return json.Number("appends", counts.appends).Number("votes", counts.votes).Number("losses", counts.losses).Close();
+  };
+  return JsonFields().List("links", links, link_json).Close();
 }
 
 }  // namespace raftly

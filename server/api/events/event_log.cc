@@ -3,17 +3,16 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "base/json.h"
+#include "base/json_fields.h"
 #include "base/parse_number.h"
 
 namespace raftly {
 namespace {
 
 std::string Format(const std::string& epoch, uint64_t id, const Event& event) {
-  std::string out = absl::StrCat("id: ", epoch, "-", id, "\ndata: {\"type\":", JsonString(event.type),
-                                 ",\"timestamp\":", event.timestamp_ms);
-  if (!event.node.empty()) absl::StrAppend(&out, ",\"node_id\":", JsonString(event.node));
-  absl::StrAppend(&out, ",\"data\":", event.data, "}\n\n");
+  JsonFields json;
+  json.Text("type", event.type).Number("timestamp", event.timestamp_ms).TextIfAny("node_id", event.node);
+  std::string out = absl::StrCat("id: ", epoch, "-", id, "\ndata: ", json.Json("data", event.data).Close(), "\n\n");
   // Replace line breaks in the JSON with spaces, because they would end the data field of a Server-Sent Event. This
   // changes no value, since line breaks inside JSON strings are escaped.
   std::replace(out.begin() + static_cast<ptrdiff_t>(out.find('\n')) + 1, out.end() - 2, '\n', ' ');

@@ -63,7 +63,7 @@ std::string ToJson(const NodeReport& report) {
       .Number("snapshot_due_ms", report.snapshot.due_ms)
       .Text("snapshot_error", report.snapshot.error)
       .List("certificates", report.certificates, CertificateJson)
-      .Json("faults", JsonStrings(report.faults.descriptions))
+      .Texts("faults", report.faults.descriptions)
       .Number("faults_end_in_ms", report.faults.end_in_ms)
       .Number("requests_last_minute", report.clients.requests_last_minute)
       .Number("watchers", report.clients.watchers)

@@ -169,7 +169,7 @@ std::string MergeHistories(const FanOut::Bodies& bodies, int64_t now_ms) {
   std::vector<NodeSamples> nodes;
   for (const auto& [node, body] : bodies) nodes.push_back(ReadHistory(node, body, events));
   const auto event_json = [](const MergedEvent& one) {
-    return EventFields(one.event).Json("reported_by", JsonStrings(one.reported_by)).Close();
+    return EventFields(one.event).Texts("reported_by", one.reported_by).Close();
   };
   const auto node_json = [](const NodeSamples& row) {
     JsonFields fields = JsonFields().Text("node", row.node).List("samples", row.samples, SampleJson);

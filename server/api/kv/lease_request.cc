@@ -5,8 +5,8 @@
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_fields.h"
 #include "base/parse_number.h"
 #include "server/api/access/roles.h"
 #include "server/http/router.h"
@@ -48,8 +48,9 @@ absl::StatusOr<KvRequest> ParseLeaseWrite(const HttpRequest& request) {
 
 HttpResponse RenderLease(LeaseId id, const std::optional<LeaseInfo>& lease) {
   if (!lease) return ErrorResponse(404, kNoSuchLeaseMessage);
-  return {.body = absl::StrCat(R"({"id":)", id.value, R"(,"ttl_ms":)", lease->ttl_ms, R"(,"remaining_ms":)",
-                               lease->remaining_ms, R"(,"keys":)", JsonStrings(lease->keys), "}")};
+  JsonFields json;
+  json.Number("id", id.value).Number("ttl_ms", lease->ttl_ms).Number("remaining_ms", lease->remaining_ms);
+  return {.body = json.Texts("keys", lease->keys).Close()};
 }
 
 }  // namespace raftly
