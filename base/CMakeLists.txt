@@ -11,7 +11,7 @@ target_link_libraries(raftly_json PUBLIC raftly_options absl::status PRIVATE abs
                                   $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 
 if("raft" IN_LIST RAFTLY_COMPONENTS)
-  add_library(raftly_base STATIC checksum.cc descriptor_reserve.cc parallel.cc readable.cc)
-  target_link_libraries(raftly_base PUBLIC raftly_options absl::core_headers absl::function_ref
+  add_library(raftly_base STATIC checksum.cc descriptor_reserve.cc flags.cc parallel.cc readable.cc)
+  target_link_libraries(raftly_base PUBLIC raftly_options absl::core_headers absl::function_ref absl::status absl::statusor
                                     PRIVATE absl::strings absl::str_format Threads::Threads PkgConfig::isal ZLIB::ZLIB)
 endif()

@@ -53,8 +53,8 @@ std::string ReasonIn(std::string_view message) {
 // Says which fields an object may have instead of the field `unknown`.
 std::string Advice(std::string_view unknown, const std::set<std::string>& valid) {
   if (valid.empty()) return "no field is valid";
-  return absl::StrCat("the nearest valid field is \"", cli::Nearest(unknown, valid),
-                      "\" (all: ", absl::StrJoin(valid, ", "), ")");
+  return absl::StrCat("the nearest valid field is \"", Nearest(unknown, valid), "\" (all: ", absl::StrJoin(valid, ", "),
+                      ")");
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace raftly::cli {
+namespace raftly {
 
 // Returns the number of edits that turn `a` into `b`. An edit inserts, deletes or replaces a character, or swaps two
 // adjacent characters.
@@ -44,7 +44,7 @@ inline std::string LettersOf(std::string_view name) {
 enum class Similarity { kTypo, kSharedPart, kNone };
 
 // Rates how well `valid` explains the mistyped `name`. A smaller result means a better match.
-inline std::pair<Similarity, size_t> Compare(std::string_view name, std::string_view valid) {
+inline std::pair<Similarity, size_t> SimilarityOf(std::string_view name, std::string_view valid) {
   const std::string a = LettersOf(name);
   const std::string b = LettersOf(valid);
   const size_t distance = EditDistance(a, b);
@@ -60,7 +60,7 @@ std::string Nearest(std::string_view name, const Names& valid) {
   constexpr size_t kMaxComparedBytes = 64;
   name = name.substr(0, kMaxComparedBytes);
   return *std::min_element(valid.begin(), valid.end(),
-                           [&](const auto& a, const auto& b) { return Compare(name, a) < Compare(name, b); });
+                           [&](const auto& a, const auto& b) { return SimilarityOf(name, a) < SimilarityOf(name, b); });
 }
 
 // Returns a one-line error that rejects `word` and names the most similar element of `valid`, which must not be empty.
@@ -69,7 +69,8 @@ inline std::string UnknownName(std::string_view kind, std::string_view word, con
   const std::string name(word.substr(0, word.find('=')));
   const std::string nearest = Nearest(name, valid);
   const std::string error = "unknown " + std::string(kind) + " \"" + name + "\"; ";
-  if (Compare(name, nearest).first == Similarity::kNone) return error + "the nearest is " + nearest + ", see --help";
+  if (SimilarityOf(name, nearest).first == Similarity::kNone)
+    return error + "the nearest is " + nearest + ", see --help";
   return error + "did you mean " + nearest + "?";
 }
 
@@ -82,4 +83,4 @@ std::vector<std::string> NamesIn(const Map& map, const std::string& prefix = {})
   return names;
 }
 
-}  // namespace raftly::cli
+}  // namespace raftly

@@ -13,7 +13,7 @@ add_library(raftly_lab_cli STATIC cli/page.cc cli/serve.cc cli/terminal.cc)
 target_link_libraries(raftly_lab_cli PUBLIC raftly_lab raftly_web PRIVATE absl::strings absl::str_format)
 
 add_executable(raftly-lab cli/commands.cc cli/lab_main.cc)
-target_link_libraries(raftly-lab PRIVATE raftly_lab_cli absl::strings)
+target_link_libraries(raftly-lab PRIVATE raftly_lab_cli raftly_base absl::strings)
 
 add_executable(raftly-sim cli/sim_main.cc)
 target_link_libraries(raftly-sim PRIVATE raftly_simulator raftly_sim_restorable_kv raftly_lab_cli)

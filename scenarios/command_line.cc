@@ -1,12 +1,10 @@
 #include "scenarios/command_line.h"
 
-#include <optional>
-
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "base/unknown_name.h"
+#include "base/flags.h"
 #include "lab/course/catalogue.h"
 #include "scenarios/scenario.h"
 
@@ -24,30 +22,23 @@ constexpr std::string_view kUsage =
     "usage: raftly-scenarios NAME [--seed N] [--real] [--trace]\n"
     "       raftly-scenarios --all [--seed N] [--real] [--trace]\n";
 
-// Returns an error message if the arguments are invalid.
-std::optional<std::string> Parse(const std::vector<std::string>& arguments, Options& options) {
-  for (size_t i = 0; i < arguments.size(); ++i) {
-    const std::string& argument = arguments[i];
-    if (argument == "--all") {
-      options.all = true;
-    } else if (argument == "--real") {
-      options.perform.real = true;
-    } else if (argument == "--trace") {
-      options.perform.trace = true;
-    } else if (argument == "--seed") {
-      const std::string value = ++i < arguments.size() ? arguments[i] : "";
-      if (!absl::SimpleAtoi(value, &options.perform.seed)) return absl::StrCat("--seed: not a number: \"", value, "\"");
-    } else if (argument == "--help" || argument == "-h") {
-      options.help = true;
-    } else if (argument.starts_with('-')) {
-      return cli::UnknownName("flag", argument, {"--all", "--real", "--trace", "--seed", "--help"});
-    } else if (!options.name.empty()) {
-      return absl::StrCat("unexpected argument \"", argument, "\": name one scenario, or use --all");
-    } else {
-      options.name = argument;
-    }
-  }
-  return std::nullopt;
+absl::Status ParseSeed(const std::string& flag, const std::string& value, uint64_t& seed) {
+  if (absl::SimpleAtoi(value, &seed)) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat("--", flag, ": not a number: \"", value, "\""));
+}
+
+absl::Status Parse(const std::vector<std::string>& arguments, Options& options) {
+  const FlagTable flags({{"all", SwitchFlag(options.all)},
+                         {"real", SwitchFlag(options.perform.real)},
+                         {"trace", SwitchFlag(options.perform.trace)},
+                         {"seed", ValueFlag(ParseSeed, options.perform.seed)},
+                         {"help", SwitchFlag(options.help)}});
+  const auto names = flags.Parse(arguments);
+  if (!names.ok() || names->empty()) return names.status();
+  options.name = names->front();
+  if (names->size() == 1) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat("unexpected argument \"", (*names)[1], "\": name one scenario, or use --all"));
 }
 
 int ListKnown(const std::string& error, std::ostream& err) {
@@ -85,8 +76,8 @@ int PerformAll(const PerformOptions& options, std::ostream& out) {
 
 int ScenariosMain(const std::vector<std::string>& arguments, std::ostream& out, std::ostream& err) {
   Options options;
-  if (const auto error = Parse(arguments, options)) {
-    err << "raftly-scenarios: " << *error << "\n";
+  if (const absl::Status status = Parse(arguments, options); !status.ok()) {
+    err << "raftly-scenarios: " << status.message() << "\n";
     return 1;
   }
   if (options.help) {

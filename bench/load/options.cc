@@ -2,12 +2,12 @@
 
 #include <charconv>
 #include <fstream>
-#include <functional>
 #include <map>
+#include <type_traits>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/unknown_name.h"
+#include "base/flags.h"
 
 namespace raftly::load {
 namespace {
@@ -17,7 +17,7 @@ absl::Status FlagError(const std::string& flag, const std::string& value, const 
 }
 
 template <class Number>
-absl::Status SetNumber(const std::string& flag, const std::string& value, Number least, Number most, Number& out) {
+absl::Status SetNumber(const std::string& flag, const std::string& value, Number& out, Number least, Number most) {
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), out);
   if (error == std::errc() && end == value.data() + value.size() && out >= least && out <= most) {
     return absl::OkStatus();
@@ -25,9 +25,14 @@ absl::Status SetNumber(const std::string& flag, const std::string& value, Number
   return FlagError(flag, value, absl::StrCat("expected a number from ", least, " to ", most));
 }
 
+template <class Number>
+Flag NumberFlag(Number& out, std::type_identity_t<Number> least, std::type_identity_t<Number> most) {
+  return ValueFlag(SetNumber<Number>, out, least, most);
+}
+
 absl::Status SetSeconds(const std::string& flag, const std::string& value, std::chrono::milliseconds& out) {
   double seconds = 0;
-  absl::Status status = SetNumber(flag, value, 0.0, 86400.0, seconds);
+  absl::Status status = SetNumber(flag, value, seconds, 0.0, 86400.0);
   out = std::chrono::milliseconds(static_cast<int64_t>(seconds * 1000));
   return status;
 }
@@ -46,106 +51,79 @@ absl::Status SetEndpoints(const std::string& flag, const std::string& value, std
   return absl::OkStatus();
 }
 
-absl::Status SetWord(const std::string& flag, const std::string& value, const std::string& off, const std::string& on,
-                     bool& out) {
+absl::Status SetWord(const std::string& flag, const std::string& value, bool& out, const char* off, const char* on) {
   if (value != off && value != on) return FlagError(flag, value, absl::StrCat("expected ", off, " or ", on));
   out = value == on;
   return absl::OkStatus();
 }
 
-using Setter = std::function<absl::Status(Options&, const std::string& flag, const std::string& value)>;
+absl::Status SetApi(const std::string& flag, const std::string& value, Options::Api& out) {
+  bool etcd = false;
+  absl::Status status = SetWord(flag, value, etcd, "raftly", "etcd");
+  out = etcd ? Options::Api::kEtcd : Options::Api::kRaftly;
+  return status;
+}
 
-const std::map<std::string, Setter>& Flags() {
-  using S = const std::string&;
-  static const std::map<std::string, Setter> kFlags = {
-      {"endpoints", [](Options& o, S f, S v) { return SetEndpoints(f, v, o.endpoints); }},
-      {"api",
-       [](Options& o, S f, S v) {
-         bool etcd = false;
-         absl::Status status = SetWord(f, v, "raftly", "etcd", etcd);
-         o.api = etcd ? Options::Api::kEtcd : Options::Api::kRaftly;
-         return status;
-       }},
-      {"consistency", [](Options& o, S f, S v) { return SetWord(f, v, "linearizable", "stale", o.stale); }},
-      {"connections", [](Options& o, S f, S v) { return SetNumber<size_t>(f, v, 1, 10'000, o.connections); }},
-      {"duration", [](Options& o, S f, S v) { return SetSeconds(f, v, o.duration); }},
-      {"warmup", [](Options& o, S f, S v) { return SetSeconds(f, v, o.warmup); }},
-      {"ca",
-       [](Options& o, S, S v) {
-         o.ca_certificates = v;
-         return absl::OkStatus();
-       }},
-      {"token-file",
-       [](Options& o, S, S v) {
-         std::ifstream file(v);
-         file >> o.token;
-         return o.token.empty() ? FlagError("token-file", v, "the file contains no token") : absl::OkStatus();
-       }},
-      {"puts",
-       [](Options& o, S f, S v) {
-         const std::map<std::string, Options::Puts> kinds = {{"plain", Options::Puts::kPlain},
-                                                             {"once", Options::Puts::kOnce},
-                                                             {"conditional", Options::Puts::kConditional}};
-         const auto kind = kinds.find(v);
-         if (kind == kinds.end()) return FlagError(f, v, "expected plain, once or conditional");
-         o.puts = kind->second;
-         return absl::OkStatus();
-       }},
-      {"list", [](Options& o, S f, S v) { return SetNumber<size_t>(f, v, 1, 1000, o.list); }},
-      {"watchers", [](Options& o, S f, S v) { return SetNumber<size_t>(f, v, 1, 50'000, o.watchers); }},
-      {"prefixes", [](Options& o, S f, S v) { return SetNumber<uint64_t>(f, v, 1, 50'000, o.prefixes); }},
-      {"watched", [](Options& o, S f, S v) { return SetNumber(f, v, 0, 100, o.watched); }},
-      {"watch-endpoints", [](Options& o, S f, S v) { return SetEndpoints(f, v, o.watch_endpoints); }},
-      {"rate", [](Options& o, S f, S v) { return SetNumber(f, v, 0.0, 1e7, o.rate); }},
-      {"gets", [](Options& o, S f, S v) { return SetNumber(f, v, 0, 100, o.gets); }},
-      {"key-bytes", [](Options& o, S f, S v) { return SetNumber<size_t>(f, v, 1, 1024, o.key_bytes); }},
-      {"value-bytes", [](Options& o, S f, S v) { return SetNumber<size_t>(f, v, 0, 1 << 20, o.value_bytes); }},
-      {"keys", [](Options& o, S f, S v) { return SetNumber<uint64_t>(f, v, 1, 1'000'000'000, o.keys); }},
-      {"order", [](Options& o, S f, S v) { return SetWord(f, v, "random", "ascending", o.in_order); }},
-      {"seed", [](Options& o, S f, S v) { return SetNumber<uint64_t>(f, v, 0, UINT64_MAX, o.seed); }},
-      {"json",
-       [](Options& o, S f, S v) {
-         o.json = v;
-         return v.empty() ? FlagError(f, v, "expected a file, or - for standard output") : absl::OkStatus();
-       }},
-  };
-  return kFlags;
+absl::Status SetPuts(const std::string& flag, const std::string& value, Options::Puts& out) {
+  const std::map<std::string, Options::Puts> kinds = {
+      {"plain", Options::Puts::kPlain}, {"once", Options::Puts::kOnce}, {"conditional", Options::Puts::kConditional}};
+  if (!kinds.contains(value)) return FlagError(flag, value, "expected plain, once or conditional");
+  out = kinds.at(value);
+  return absl::OkStatus();
+}
+
+absl::Status SetText(const std::string&, const std::string& value, std::string& out) {
+  out = value;
+  return absl::OkStatus();
+}
+
+absl::Status SetToken(const std::string& flag, const std::string& value, std::string& out) {
+  std::ifstream(value) >> out;
+  return out.empty() ? FlagError(flag, value, "the file contains no token") : absl::OkStatus();
+}
+
+absl::Status SetOutput(const std::string& flag, const std::string& value, std::string& out) {
+  out = value;
+  return value.empty() ? FlagError(flag, value, "expected a file, or - for standard output") : absl::OkStatus();
+}
+
+FlagTable FlagsOf(Options& o) {
+  return FlagTable({
+      {"endpoints", ValueFlag(SetEndpoints, o.endpoints)},
+      {"leader", SwitchFlag(o.leader)},
+      {"api", ValueFlag(SetApi, o.api)},
+      {"consistency", ValueFlag(SetWord, o.stale, "linearizable", "stale")},
+      {"connections", NumberFlag(o.connections, 1, 10'000)},
+      {"duration", ValueFlag(SetSeconds, o.duration)},
+      {"warmup", ValueFlag(SetSeconds, o.warmup)},
+      {"ca", ValueFlag(SetText, o.ca_certificates)},
+      {"token-file", ValueFlag(SetToken, o.token)},
+      {"puts", ValueFlag(SetPuts, o.puts)},
+      {"list", NumberFlag(o.list, 1, 1000)},
+      {"watchers", NumberFlag(o.watchers, 1, 50'000)},
+      {"prefixes", NumberFlag(o.prefixes, 1, 50'000)},
+      {"watched", NumberFlag(o.watched, 0, 100)},
+      {"watch-endpoints", ValueFlag(SetEndpoints, o.watch_endpoints)},
+      {"rate", NumberFlag(o.rate, 0, 1e7)},
+      {"gets", NumberFlag(o.gets, 0, 100)},
+      {"key-bytes", NumberFlag(o.key_bytes, 1, 1024)},
+      {"value-bytes", NumberFlag(o.value_bytes, 0, 1 << 20)},
+      {"keys", NumberFlag(o.keys, 1, 1'000'000'000)},
+      {"order", ValueFlag(SetWord, o.in_order, "random", "ascending")},
+      {"seed", NumberFlag(o.seed, 0, UINT64_MAX)},
+      {"json", ValueFlag(SetOutput, o.json)},
+      {"help", SwitchFlag(o.help)},
+  });
 }
 
 }  // namespace
 
 absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments) {
   Options options;
-  for (size_t i = 0; i < arguments.size(); ++i) {
-    std::string name = arguments[i];
-    if (name.size() < 2 || name[0] != '-') return absl::InvalidArgumentError(absl::StrCat("unexpected \"", name, "\""));
-    name = name.substr(name[1] == '-' ? 2 : 1);
-    if (name == "h" || name == "help") {
-      options.help = true;
-      return options;
-    }
-    if (name == "leader") {
-      options.leader = true;
-      continue;
-    }
-    std::string value;
-    const size_t equals = name.find('=');
-    const std::string flag = name.substr(0, equals);
-    const auto known = Flags().find(flag);
-    if (known == Flags().end()) {
-      std::vector<std::string> flags = cli::NamesIn(Flags(), "--");
-      flags.insert(flags.end(), {"--leader", "--help"});
-      return absl::InvalidArgumentError(cli::UnknownName("flag", arguments[i], flags));
-    }
-    if (equals != std::string::npos) {
-      value = name.substr(equals + 1);
-    } else if (++i < arguments.size()) {
-      value = arguments[i];
-    } else {
-      return absl::InvalidArgumentError(absl::StrCat("flag --", flag, " needs a value"));
-    }
-    if (absl::Status status = known->second(options, flag, value); !status.ok()) return status;
-  }
+  const auto operands = FlagsOf(options).Parse(arguments);
+  if (!operands.ok()) return operands.status();
+  if (!operands->empty()) return absl::InvalidArgumentError(absl::StrCat("unexpected \"", operands->front(), "\""));
+  if (options.help) return options;
   if (options.endpoints.empty()) return absl::InvalidArgumentError("flag --endpoints is missing");
   if (options.duration.count() == 0) return FlagError("duration", "0", "must be greater than 0");
   return options;

@@ -2,7 +2,8 @@
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
-#include <set>
+#include <optional>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -11,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "base/flags.h"
 #include "base/unknown_name.h"
 #include "raft/core/protections.h"
 #include "raftly/sim/runner.h"
@@ -50,94 +52,73 @@ absl::Status BadValue(const std::string& flag, const std::string& value, const s
   return absl::InvalidArgumentError(absl::StrCat("--", flag, ": \"", value, "\" is not ", wanted));
 }
 
-absl::Status ParseNumber(const std::string& flag, const std::string& value, uint64_t* number) {
-  return absl::SimpleAtoi(value, number) ? absl::OkStatus() : BadValue(flag, value, "a whole number");
+absl::Status ParseCount(const std::string& flag, const std::string& value, uint64_t& number) {
+  return absl::SimpleAtoi(value, &number) ? absl::OkStatus() : BadValue(flag, value, "a whole number");
 }
 
-absl::Status ParseSeeds(const std::string& value, RunOptions& options) {
+absl::Status ParseOptionalCount(const std::string& flag, const std::string& value, std::optional<uint64_t>& number) {
+  return ParseCount(flag, value, number.emplace());
+}
+
+absl::Status ParseSeeds(const std::string& flag, const std::string& value,
+                        std::optional<std::pair<uint64_t, uint64_t>>& seeds) {
   const std::vector<std::string> ends = absl::StrSplit(value, '-');
-  if (ends.size() != 2 || !absl::SimpleAtoi(ends[0], &options.first_seed) ||
-      !absl::SimpleAtoi(ends[1], &options.last_seed) || options.first_seed > options.last_seed) {
-    return BadValue("seeds", value, "a range like 1-1000");
-  }
-  return absl::OkStatus();
+  auto& [first, last] = seeds.emplace();
+  const bool good = ends.size() == 2 && absl::SimpleAtoi(ends[0], &first) && absl::SimpleAtoi(ends[1], &last);
+  return good && first <= last ? absl::OkStatus() : BadValue(flag, value, "a range like 1-1000");
 }
 
-absl::Status ParseWithout(const std::string& value, Protections& protections) {
+absl::Status ParseWithout(const std::string& flag, const std::string& value, Protections& protections) {
   const std::vector<std::string> names = absl::StrSplit(value, ',');
   for (const std::string& name : names) {
     if (DisableProtection(name, protections)) continue;
     std::vector<std::string> known;
     for (const Protection& protection : AllProtections()) known.emplace_back(protection.name);
-    return absl::InvalidArgumentError("--without: " + cli::UnknownName("protection", name, known));
+    return absl::InvalidArgumentError("--" + flag + ": " + UnknownName("protection", name, known));
   }
   return absl::OkStatus();
 }
 
-absl::Status ParseChoice(const std::string& flag, const std::string& value, const char* yes, const char* no,
-                         std::optional<bool>& choice) {
+absl::Status ParseChoice(const std::string& flag, const std::string& value, std::optional<bool>& choice,
+                         const char* yes, const char* no) {
   if (value != yes && value != no) return BadValue(flag, value, absl::StrCat(yes, " or ", no));
   choice = value == yes;
   return absl::OkStatus();
 }
 
-absl::Status Set(const std::string& flag, const std::string& value, RunOptions& options) {
-  if (flag == "seeds") return ParseSeeds(value, options);
-  if (flag == "without") return ParseWithout(value, options.protections);
-  if (flag == "members") return ParseChoice(flag, value, "always", "never", options.change_members);
-  if (flag == "bandwidth") return ParseChoice(flag, value, "limited", "unlimited", options.limit_bandwidth);
-  if (flag == "minutes") return ParseNumber(flag, value, &options.minutes);
-  if (flag == "pages") {
-    options.pages = value;
-    return value.empty() ? BadValue(flag, value, "a directory") : absl::OkStatus();
-  }
-  if (flag == "threads") return ParseNumber(flag, value, &options.threads);
-  if (flag == "verify-every") return ParseNumber(flag, value, &options.verify_every);
-  if (flag == "max-failures") return ParseNumber(flag, value, &options.max_failures);
-  absl::Status status = ParseNumber(flag, value, &options.first_seed);
-  options.last_seed = options.first_seed;
-  return status;
+absl::Status ParseDirectory(const std::string& flag, const std::string& value, std::string& directory) {
+  directory = value;
+  return value.empty() ? BadValue(flag, value, "a directory") : absl::OkStatus();
 }
 
-// Accepts `--flag value` and `--flag=value`, with one or two dashes. Sets `help` if the user asks for help.
+// Sets `help` if the user asks for help.
 absl::Status Parse(const std::vector<std::string>& arguments, RunOptions& options, bool& help) {
-  const std::vector<std::string> flags = {"--seed",    "--seeds",        "--trace",        "--hashes",   "--minutes",
-                                          "--threads", "--verify-every", "--without",      "--members",  "--bandwidth",
-                                          "--pages",   "--help",         "--max-failures", "--no-shrink"};
-  std::set<std::string> given;
-  for (size_t i = 0; i < arguments.size(); ++i) {
-    const std::string& argument = arguments[i];
-    if (!argument.starts_with('-')) {
-      return absl::InvalidArgumentError(absl::StrCat("\"", argument, "\" is not a flag"));
-    }
-    std::pair<std::string, std::string> flag = absl::StrSplit(argument, absl::MaxSplits('=', 1));
-    flag.first.erase(0, flag.first.starts_with("--") ? 2 : 1);
-    if (bool* const on = flag.first == "trace"                       ? &options.trace
-                         : flag.first == "hashes"                    ? &options.hashes
-                         : flag.first == "no-shrink"                 ? &options.shrink
-                         : flag.first == "h" || flag.first == "help" ? &help
-                                                                     : nullptr) {
-      if (argument.find('=') != argument.npos) {
-        return absl::InvalidArgumentError(absl::StrCat("--", flag.first, " takes no value"));
-      }
-      *on = flag.first != "no-shrink";
-      continue;
-    }
-    if (std::ranges::count(flags, "--" + flag.first) == 0) {
-      return absl::InvalidArgumentError(cli::UnknownName("flag", argument, flags));
-    }
-    if (argument.find('=') == argument.npos) {
-      if (i + 1 == arguments.size()) return absl::InvalidArgumentError(absl::StrCat(argument, ": missing value"));
-      flag.second = arguments[++i];
-    }
-    if (absl::Status status = Set(flag.first, flag.second, options); !status.ok()) return status;
-    given.insert(flag.first);
-  }
-  if (given.contains("seed") && given.contains("seeds")) {
-    return absl::InvalidArgumentError("use either --seed or --seeds, but not both");
-  }
+  std::optional<uint64_t> seed, minutes;
+  std::optional<std::pair<uint64_t, uint64_t>> seeds;
+  const FlagTable flags({
+      {"seed", ValueFlag(ParseOptionalCount, seed)},
+      {"seeds", ValueFlag(ParseSeeds, seeds)},
+      {"minutes", ValueFlag(ParseOptionalCount, minutes)},
+      {"max-failures", ValueFlag(ParseCount, options.max_failures)},
+      {"threads", ValueFlag(ParseCount, options.threads)},
+      {"pages", ValueFlag(ParseDirectory, options.pages)},
+      {"no-shrink", SwitchFlag(options.shrink, false)},
+      {"trace", SwitchFlag(options.trace)},
+      {"hashes", SwitchFlag(options.hashes)},
+      {"verify-every", ValueFlag(ParseCount, options.verify_every)},
+      {"without", ValueFlag(ParseWithout, options.protections)},
+      {"members", ValueFlag(ParseChoice, options.change_members, "always", "never")},
+      {"bandwidth", ValueFlag(ParseChoice, options.limit_bandwidth, "limited", "unlimited")},
+      {"help", SwitchFlag(help)},
+  });
+  const auto operands = flags.Parse(arguments);
+  if (!operands.ok()) return operands.status();
+  if (!operands->empty()) return absl::InvalidArgumentError(absl::StrCat("\"", operands->front(), "\" is not a flag"));
+  if (seed && seeds) return absl::InvalidArgumentError("use either --seed or --seeds, but not both");
+  if (seed) seeds = {*seed, *seed};
+  if (seeds) std::tie(options.first_seed, options.last_seed) = *seeds;
   // Seeds on the command line override a time limit that the program has set, so that a replay runs only its seed.
-  if ((given.contains("seed") || given.contains("seeds")) && !given.contains("minutes")) options.minutes = 0;
+  if (seeds || minutes) options.minutes = minutes.value_or(0);
   return absl::OkStatus();
 }
 

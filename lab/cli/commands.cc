@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "base/flags.h"
 #include "chaos/checkers/operation_text.h"
 #include "chaos/kv/kv_simulation.h"
 #include "chaos/story/comparison.h"
@@ -147,17 +148,34 @@ int PrintGradeAsJson(const std::string& path, const std::string& exercise_name, 
 
 }  // namespace
 
-std::optional<int> RunPortableCommand(std::vector<std::string> arguments) {
-  const OnProgress on_progress = std::erase(arguments, "--progress") > 0 ? PrintPercent : OnProgress();
-  if (arguments.size() >= 4 && arguments[0] == "grade" && arguments[1] == "--json") {
-    return PrintGradeAsJson(arguments[2], arguments[3], {arguments.begin() + 4, arguments.end()});
+std::optional<LabCommandLine> ParseLabCommandLine(const std::vector<std::string>& arguments) {
+  LabCommandLine line;
+  const FlagTable flags({{"shrink", SwitchFlag(line.shrink)},
+                         {"progress", SwitchFlag(line.progress)},
+                         {"json", SwitchFlag(line.json)},
+                         {"help", SwitchFlag(line.help)}});
+  auto words = flags.Parse(arguments);
+  if (!words.ok()) {
+    PrintError(std::string(words.status().message()));
+    return std::nullopt;
   }
-  if ((arguments.size() == 2 || arguments.size() == 3) && arguments[0] == "seeds")
-    return RunSeeds(arguments[1], arguments.size() == 3 ? arguments[2] : "");
-  if (arguments.empty() || arguments.size() > 2) return std::nullopt;
-  const std::string& verb = arguments[0];
-  const std::string operand = arguments.size() == 2 ? arguments[1] : "";
-  if (operand.starts_with("--")) return std::nullopt;
+  line.words = *std::move(words);
+  return line;
+}
+
+std::optional<int> RunPortableCommand(const LabCommandLine& line) {
+  const std::vector<std::string>& words = line.words;
+  if (words.empty() || line.shrink || line.help) return std::nullopt;
+  const std::string& verb = words[0];
+  if (line.json) {
+    if (verb != "grade" || words.size() < 3) return std::nullopt;
+    return PrintGradeAsJson(words[1], words[2], {words.begin() + 3, words.end()});
+  }
+  if (verb == "seeds" && (words.size() == 2 || words.size() == 3))
+    return RunSeeds(words[1], words.size() == 3 ? words[2] : "");
+  if (words.size() > 2) return std::nullopt;
+  const OnProgress on_progress = line.progress ? PrintPercent : OnProgress();
+  const std::string operand = words.size() == 2 ? words[1] : "";
   if (verb == "catalogue") return PrintCatalogue(operand);
   if (verb == "protections" && operand.empty()) return PrintJson(ProtectionsAsJson());
   const std::string source = operand.empty() ? "-" : operand;
@@ -169,7 +187,7 @@ std::optional<int> RunPortableCommand(std::vector<std::string> arguments) {
   if (verb != "run" && verb != "shrink") return std::nullopt;
   const std::optional<Experiment> experiment = ReadExperimentFile(source);
   if (!experiment) return kExitBadDocument;
-  return verb == "run" ? PrintTrace(*experiment, on_progress) : PrintShrunk(*experiment, on_progress != nullptr);
+  return verb == "run" ? PrintTrace(*experiment, on_progress) : PrintShrunk(*experiment, line.progress);
 }
 
 void ExitWhenMemoryRunsOut() {

@@ -16,9 +16,20 @@ namespace raftly {
 inline constexpr int kExitOk = 0, kExitViolation = 1, kExitBadDocument = 2, kExitOutOfMemory = 3;
 inline constexpr int kExitNotSolved = 1;
 
+struct LabCommandLine {
+  std::vector<std::string> words;  // the command and its operands
+  bool shrink = false;
+  bool progress = false;
+  bool json = false;
+  bool help = false;
+};
+
+// Prints an error and returns nullopt if a flag is invalid.
+std::optional<LabCommandLine> ParseLabCommandLine(const std::vector<std::string>& arguments);
+
 // Runs the command `story`, `run`, `shrink`, `seeds`, `check`, `catalogue`, `protections` or `grade --json`, and
-// returns its exit code. Returns nullopt if `arguments` do not form one of these commands.
-std::optional<int> RunPortableCommand(std::vector<std::string> arguments);
+// returns its exit code. Returns nullopt if `line` does not form one of these commands.
+std::optional<int> RunPortableCommand(const LabCommandLine& line);
 
 // Makes the process print an error and exit with kExitOutOfMemory when an allocation fails.
 void ExitWhenMemoryRunsOut();

@@ -127,31 +127,28 @@ std::vector<std::string> CommandNames() {
 }
 
 int Main(const std::vector<std::string>& arguments) {
-  const std::vector<std::string> flags = {"--shrink", "--progress", "--json", "--help"};
-  for (const std::string& word : arguments) {
-    if (word == "--help" || word == "-h") {
-      PrintOutput(kUsage);
+  const std::optional<LabCommandLine> line = ParseLabCommandLine(arguments);
+  if (!line) return kExitBadDocument;
+  if (line->help) {
+    PrintOutput(kUsage);
+    return kExitOk;
+  }
+  if (const std::optional<int> exit_code = RunPortableCommand(*line)) return *exit_code;
+  const std::vector<std::string>& words = line->words;
+  const std::string verb = words.empty() ? "" : words[0];
+  if (verb == "page" && words.size() == 2 && !line->progress && !line->json) return PrintPage(words[1], line->shrink);
+  if (words.size() == arguments.size()) {  // The remaining commands have no flags.
+    if (verb == "show" && words.size() == 2) return ShowOne(words[1]);
+    if (verb == "grade" && words.size() >= 2) return PrintExercisesOrGrade({words.begin() + 1, words.end()});
+    if (verb == "serve" && words.size() <= 2) return Serve(words.size() == 2 ? words[1] : "localhost:8000");
+    if (verb == "list" && words.size() == 1) {
+      PrintOutput(List());
       return kExitOk;
     }
-    const bool is_unknown = word.size() > 1 && word[0] == '-' && std::ranges::count(flags, word) == 0;
-    if (is_unknown) return PrintError(cli::UnknownName("flag", word, flags));
-  }
-  if (const std::optional<int> exit_code = RunPortableCommand(arguments)) return *exit_code;
-  const std::string verb = arguments.empty() ? "" : arguments[0];
-  if (verb == "show" && arguments.size() == 2) return ShowOne(arguments[1]);
-  if (verb == "page" && arguments.size() == 2) return PrintPage(arguments[1], false);
-  if (verb == "page" && arguments.size() == 3 && arguments[1] == "--shrink") return PrintPage(arguments[2], true);
-  if (verb == "grade" && arguments.size() >= 2 && std::ranges::count(arguments, "--json") == 0) {
-    return PrintExercisesOrGrade({arguments.begin() + 1, arguments.end()});
-  }
-  if (verb == "serve" && arguments.size() <= 2) return Serve(arguments.size() == 2 ? arguments[1] : "localhost:8000");
-  if (verb == "list" && arguments.size() == 1) {
-    std::printf("%s", List().c_str());
-    return kExitOk;
   }
   const std::vector<std::string> commands = CommandNames();
   if (std::ranges::count(commands, verb) > 0) return PrintError("wrong arguments for \"" + verb + "\"; see --help");
-  if (!verb.empty()) return PrintError(cli::UnknownName("command", verb, commands));
+  if (!verb.empty()) return PrintError(UnknownName("command", verb, commands));
   std::fprintf(stderr, "%s", kUsage);
   return kExitBadDocument;
 }

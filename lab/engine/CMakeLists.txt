@@ -41,7 +41,7 @@ engine_part(kv server/kv/store/*.cc server/kv/cluster_clock.cc EXCEPT fingerprin
 engine_part(transport transport/*.cc)
 engine_part(node raft/state/*.cc raft/membership/*.cc raft/repair/*.cc raft/node/*.cc)
 engine_part(storage raft/storage/*.cc raft/storage/wal/*.cc)
-engine_part(json base/json.cc base/utf8.cc)
+engine_part(json base/flags.cc base/json.cc base/utf8.cc)
 engine_part(core raft/core/*.cc)
 
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL wasm32)

@@ -5,6 +5,8 @@
 
 int main(int argc, char** argv) {
   raftly::ExitWhenMemoryRunsOut();
-  const std::optional<int> exit_code = raftly::RunPortableCommand({argv + 1, argv + argc});
+  const auto line = raftly::ParseLabCommandLine({argv + 1, argv + argc});
+  if (!line) return raftly::kExitBadDocument;
+  const std::optional<int> exit_code = raftly::RunPortableCommand(*line);
   return exit_code ? *exit_code : raftly::PrintError("the engine does not have this command");
 }

@@ -2,18 +2,17 @@
 
 #include <algorithm>
 #include <cmath>
-#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "base/flags.h"
 #include "base/unknown_name.h"
 #include "raft/storage/node_id.h"
 #include "server/client/endpoints.h"
@@ -61,51 +60,34 @@ const std::map<std::string, VerbSpec>& LeaseVerbs() {
 
 // Returns the commands to suggest for the unknown command `word`, such as "lst" or "member lst".
 std::vector<std::string> CommandsLike(const std::string& word) {
-  std::vector<std::string> names = cli::NamesIn(Verbs());
+  std::vector<std::string> names = NamesIn(Verbs());
   for (const auto& [name, spec] : MemberVerbs()) names.push_back("member " + name);
   for (const auto& [name, spec] : LeaseVerbs()) names.push_back("lease " + name);
   if (word.find(' ') == std::string::npos) names.insert(names.end(), {"member", "lease"});
   return names;
 }
 
-// Stores the value of a flag in `command`. If the value is invalid, returns an error that lists the valid ones.
-using FlagSetter = std::function<absl::Status(ClientCommand& command, const std::string& value)>;
-struct Flag {
-  // The commands that accept the flag. Empty for a global flag, which may also come before the server address.
-  std::vector<Verb> verbs;
-  bool boolean;  // whether the flag is a switch that needs no value, such as -json
-  FlagSetter set;
-};
-
 absl::Status ExpectedError(std::string_view what) {
   return absl::InvalidArgumentError(std::string("expected ") + std::string(what));
 }
 
-FlagSetter Text(std::string ClientCommand::*field) {
-  return [field](ClientCommand& command, const std::string& value) {
-    command.*field = value;
-    return value.empty() ? ExpectedError("a value") : absl::OkStatus();
-  };
+// The functions named Store… return an error that lists the valid values, if `value` is invalid.
+absl::Status StoreText(const std::string& value, std::string& out) {
+  out = value;
+  return value.empty() ? ExpectedError("a value") : absl::OkStatus();
 }
 
-FlagSetter Boolean(bool ClientCommand::*field) {
-  return [field](ClientCommand& command, const std::string& value) {
-    command.*field = value == "true";
-    return value == "true" || value == "false" ? absl::OkStatus() : ExpectedError("true or false");
-  };
+absl::Status StoreBoolean(const std::string& value, bool& out) {
+  out = value == "true";
+  return value == "true" || value == "false" ? absl::OkStatus() : ExpectedError("true or false");
 }
 
-FlagSetter Number(std::optional<uint64_t> ClientCommand::*field, uint64_t minimum) {
-  return [field, minimum](ClientCommand& command, const std::string& value) {
-    uint64_t number = 0;
-    if (!absl::SimpleAtoi(value, &number) || number < minimum)
-      return ExpectedError(absl::StrCat("a number of at least ", minimum));
-    command.*field = number;
-    return absl::OkStatus();
-  };
+absl::Status StorePositive(const std::string& value, std::optional<uint64_t>& out) {
+  const bool good = absl::SimpleAtoi(value, &out.emplace()) && *out >= 1;
+  return good ? absl::OkStatus() : ExpectedError("a number of at least 1");
 }
 
-absl::Status StoreDeadline(ClientCommand& command, const std::string& value) {
+absl::Status StoreDeadline(const std::string& value, ClientCommand& command) {
   double seconds = 0;
   if (!absl::SimpleAtod(value, &seconds) || !(seconds >= 0.001 && seconds <= 3600))
     return ExpectedError("0.001 to 3600 seconds");
@@ -114,7 +96,7 @@ absl::Status StoreDeadline(ClientCommand& command, const std::string& value) {
   return absl::OkStatus();
 }
 
-absl::Status StoreTtl(ClientCommand& command, const std::string& value) {
+absl::Status StoreTtl(const std::string& value, ClientCommand& command) {
   double seconds = 0;
   if (!absl::SimpleAtod(value, &seconds) || !(seconds >= 1 && seconds <= 31'536'000))
     return ExpectedError("1 to 31536000 seconds");
@@ -122,64 +104,83 @@ absl::Status StoreTtl(ClientCommand& command, const std::string& value) {
   return absl::OkStatus();
 }
 
-absl::Status StoreLimit(ClientCommand& command, const std::string& value) {
+absl::Status StoreLimit(const std::string& value, ClientCommand& command) {
   const bool good = absl::SimpleAtoi(value, &command.limit) && command.limit >= 1 && command.limit <= 1000;
   return good ? absl::OkStatus() : ExpectedError("1 to 1000");
 }
 
 // The key may be empty, as it is for the first page.
-absl::Status StoreAfter(ClientCommand& command, const std::string& value) {
+absl::Status StoreAfter(const std::string& value, ClientCommand& command) {
   command.after = value;
   return absl::OkStatus();
 }
 
-absl::Status StoreAbsent(ClientCommand& command, const std::string& value) {
+absl::Status StoreAbsent(const std::string& value, ClientCommand& command) {
   if (value == "true") command.if_version = 0;
   return value == "true" || value == "false" ? absl::OkStatus() : ExpectedError("true or false");
 }
 
-const std::map<std::string, Flag>& Flags() {
-  static const std::vector<Verb> writes = {Verb::kPut, Verb::kDelete, Verb::kAdd, Verb::kAppend};
-  static const std::map<std::string, Flag> flags = {
-      {"ca", {{}, false, Text(&ClientCommand::ca_certificates)}},
-      {"token-file", {{}, false, Text(&ClientCommand::token_file)}},
-      {"allow-plaintext-token", {{}, true, Boolean(&ClientCommand::allow_plaintext_token)}},
-      {"deadline", {{}, false, StoreDeadline}},
-      {"json", {{}, true, Boolean(&ClientCommand::json)}},
-      {"if-version", {writes, false, Number(&ClientCommand::if_version, 1)}},
-      {"if-absent", {{Verb::kPut, Verb::kAdd, Verb::kAppend}, true, StoreAbsent}},
-      {"idempotency-key",
-       {{Verb::kPut, Verb::kDelete, Verb::kAdd, Verb::kAppend, Verb::kTransaction, Verb::kLeaseGrant,
-         Verb::kLeaseRevoke},
-        false,
-        Text(&ClientCommand::idempotency_key)}},
-      {"lease", {{Verb::kPut}, false, Number(&ClientCommand::lease, 1)}},
-      {"once", {{Verb::kLeaseKeepAlive}, true, Boolean(&ClientCommand::once)}},
-      {"stale", {{Verb::kGet, Verb::kList, Verb::kWatch}, true, Boolean(&ClientCommand::stale)}},
-      {"limit", {{Verb::kList}, false, StoreLimit}},
-      {"after", {{Verb::kList}, false, StoreAfter}},
-      {"values", {{Verb::kList}, true, Boolean(&ClientCommand::values)}},
-      {"all", {{Verb::kList}, true, Boolean(&ClientCommand::all)}},
-      {"from", {{Verb::kWatch}, false, Number(&ClientCommand::from, 1)}},
-      {"learner", {{Verb::kMemberAdd}, true, Boolean(&ClientCommand::learner)}},
-      {"last-id", {{Verb::kWatch}, false, Text(&ClientCommand::last_id)}},
+// Returns a flag that calls `store`, and adds its name and value to an error.
+template <class T>
+Flag Storing(absl::Status (*store)(const std::string&, T&), T& out, Flag flag = {}) {
+  flag.set = [store, &out](const std::string& name, const std::string& value) {
+    const absl::Status stored = store(value, out);
+    if (stored.ok()) return stored;
+    return absl::InvalidArgumentError(
+        absl::StrCat("flag -", name, ": ", std::string(stored.message()), ", not \"", value, "\""));
   };
-  return flags;
+  return flag;
+}
+
+// Returns the flags that `verb` accepts in addition to the global ones, or those of all commands if it is nullopt.
+FlagTable::Rows CommandFlags(ClientCommand& c, std::optional<Verb> verb) {
+  using enum ClientCommand::Verb;
+  const Flag boolean = {Flag::Kind::kBoolean};
+  FlagTable::Rows rows;
+  const auto add = [&](const char* name, const Flag& flag, const std::vector<Verb>& verbs) {
+    if (!verb || std::ranges::count(verbs, *verb) > 0) rows.emplace(name, flag);
+  };
+  add("if-version", Storing(StorePositive, c.if_version), {kPut, kDelete, kAdd, kAppend});
+  add("if-absent", Storing(StoreAbsent, c, boolean), {kPut, kAdd, kAppend});
+  add("idempotency-key", Storing(StoreText, c.idempotency_key),
+      {kPut, kDelete, kAdd, kAppend, kTransaction, kLeaseGrant, kLeaseRevoke});
+  add("lease", Storing(StorePositive, c.lease), {kPut});
+  add("once", Storing(StoreBoolean, c.once, boolean), {kLeaseKeepAlive});
+  add("stale", Storing(StoreBoolean, c.stale, boolean), {kGet, kList, kWatch});
+  add("limit", Storing(StoreLimit, c), {kList});
+  add("after", Storing(StoreAfter, c), {kList});
+  add("values", Storing(StoreBoolean, c.values, boolean), {kList});
+  add("all", Storing(StoreBoolean, c.all, boolean), {kList});
+  add("from", Storing(StorePositive, c.from), {kWatch});
+  add("learner", Storing(StoreBoolean, c.learner, boolean), {kMemberAdd});
+  add("last-id", Storing(StoreText, c.last_id), {kWatch});
+  return rows;
+}
+
+// Returns `rows` together with the global flags, which may also come before the command and the server address.
+FlagTable WithGlobalFlags(FlagTable::Rows rows, ClientCommand& c) {
+  rows.insert({{"ca", Storing(StoreText, c.ca_certificates, {.value_name = "file"})},
+               {"token-file", Storing(StoreText, c.token_file, {.value_name = "file"})},
+               {"allow-plaintext-token", Storing(StoreBoolean, c.allow_plaintext_token, {Flag::Kind::kBoolean})},
+               {"deadline", Storing(StoreDeadline, c)},
+               {"json", Storing(StoreBoolean, c.json, {Flag::Kind::kBoolean})}});
+  return FlagTable(std::move(rows), {.dashes = "-", .strict_values = true});
 }
 
 class ArgumentReader {
  public:
-  ArgumentReader(const std::vector<std::string>& words, ClientCommand& command) : words_(words), command_(command) {}
+  ArgumentReader(const std::vector<std::string>& words, ClientCommand& command)
+      : words_(words),
+        command_(command),
+        command_flags_(CommandFlags(command, std::nullopt)),
+        flags_(WithGlobalFlags(command_flags_, command)) {}
 
   // Parses the flags before the command name. Rejects flags that belong to a specific command.
   absl::Status TakeLeadingFlags() {
-    while (at_ < words_.size() && words_[at_].rfind('-', 0) == 0) {
-      const std::string& word = words_[at_];
-      const Flag* flag = FlagOf(word);
-      if (flag == nullptr) return UnknownFlag(word);
-      if (!flag->verbs.empty())
-        return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(word), " must follow the command"));
-      if (absl::Status status = TakeFlag(*flag); !status.ok()) return status;
+    while (at_ < words_.size() && words_[at_].starts_with('-')) {
+      if (const std::string name = FlagNameIn(words_[at_]); command_flags_.contains(name))
+        return absl::InvalidArgumentError(absl::StrCat("flag -", name, " must follow the command"));
+      if (absl::Status status = TakeFlag(); !status.ok()) return status;
     }
     return absl::OkStatus();
   }
@@ -187,26 +188,22 @@ class ArgumentReader {
   // Parses the rest of the command line. Stores the flags that `verb` accepts, and returns all other words as operands.
   // Negative numbers such as -5, and all words after "--", are operands. Any other word that looks like a flag is an
   // error: after an unset shell variable, as in "put k $value -ttl=5", it would become the value.
-  absl::StatusOr<std::vector<std::string>> TakeOperands(const VerbSpec& spec) {
-    const Verb verb = spec.verb;
+  absl::StatusOr<std::vector<std::string>> TakeOperands(Verb verb) {
+    const FlagTable::Rows accepted = CommandFlags(command_, verb);
     std::vector<std::string> operands;
     while (at_ < words_.size()) {
       if (words_[at_] == "--") {
         operands.insert(operands.end(), words_.begin() + static_cast<std::ptrdiff_t>(at_) + 1, words_.end());
         break;
       }
-      const Flag* flag = FlagOf(words_[at_]);
-      const bool accepted =
-          flag != nullptr && (flag->verbs.empty() || std::count(flag->verbs.begin(), flag->verbs.end(), verb) > 0);
-      if (!accepted) {
-        const std::string& word = words_[at_++];
-        if (flag != nullptr)
-          return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(word), " does not apply to this command"));
-        if (LooksLikeFlag(word)) return UnknownFlag(word);
-        operands.push_back(word);
-      } else if (absl::Status status = TakeFlag(*flag); !status.ok()) {
-        return status;
+      if (!LooksLikeFlag(words_[at_])) {
+        operands.push_back(Take());
+        continue;
       }
+      if (const std::string name = FlagNameIn(words_[at_]); command_flags_.contains(name)) {
+        if (absl::Status status = CheckCommandFlag(name, accepted); !status.ok()) return status;
+      }
+      if (absl::Status status = TakeFlag(); !status.ok()) return status;
     }
     return operands;
   }
@@ -215,51 +212,27 @@ class ArgumentReader {
   const std::string& Take() { return words_[at_++]; }
 
  private:
-  static std::string NameIn(const std::string& word) {
-    const size_t dashes = word.rfind("--", 0) == 0 ? 2 : 1;
-    return word.substr(dashes, word.find('=') - dashes);
-  }
-  static bool LooksLikeFlag(const std::string& word) {
-    return word.starts_with('-') && absl::ascii_isalpha(static_cast<unsigned char>(NameIn(word)[0]));
-  }
-  static absl::Status UnknownFlag(const std::string& word) {
-    return absl::InvalidArgumentError(cli::UnknownName("flag", word, cli::NamesIn(Flags(), "-")));
-  }
-  static const Flag* FlagOf(const std::string& word) {
-    if (word.size() < 2 || word.front() != '-') return nullptr;
-    const auto found = Flags().find(NameIn(word));
-    return found == Flags().end() ? nullptr : &found->second;
-  }
-
-  absl::Status TakeFlag(const Flag& flag) {
-    const std::string& word = words_[at_++];
+  absl::Status CheckCommandFlag(const std::string& name, const FlagTable::Rows& accepted) {
+    if (!accepted.contains(name))
+      return absl::InvalidArgumentError(absl::StrCat("flag -", name, " does not apply to this command"));
     // A later flag must not silently replace an earlier condition, lease or idempotency key.
-    if (!flag.verbs.empty() && !taken_.insert(NameIn(word)).second) {
-      return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(word), " is repeated"));
-    }
+    if (!taken_.insert(name).second) return absl::InvalidArgumentError(absl::StrCat("flag -", name, " is repeated"));
     if (taken_.contains("if-version") && taken_.contains("if-absent")) {
       return absl::InvalidArgumentError("use either -if-version or -if-absent");
     }
-    const size_t equals = word.find('=');
-    std::string value = "true";
-    if (equals != std::string::npos) {
-      value = word.substr(equals + 1);
-    } else if (!flag.boolean) {
-      // After an unset shell variable, as in "-idempotency-key $key -if-absent", the next flag is not the value.
-      if (at_ == words_.size() || LooksLikeFlag(words_[at_])) {
-        const bool file = NameIn(word) == "ca" || NameIn(word) == "token-file";
-        return absl::InvalidArgumentError(absl::StrCat("flag -", NameIn(word), " needs a ", file ? "file" : "value"));
-      }
-      value = words_[at_++];
-    }
-    const absl::Status stored = flag.set(command_, value);
-    if (stored.ok()) return stored;
-    return absl::InvalidArgumentError(
-        absl::StrCat("flag -", NameIn(word), ": ", std::string(stored.message()), ", not \"", value, "\""));
+    return absl::OkStatus();
+  }
+
+  absl::Status TakeFlag() {
+    const absl::StatusOr<FlagValue> flag = flags_.Read(words_, at_);
+    ++at_;
+    return flag.ok() ? flags_.Set(*flag) : flag.status();
   }
 
   const std::vector<std::string>& words_;
   ClientCommand& command_;
+  const FlagTable::Rows command_flags_;
+  const FlagTable flags_;
   size_t at_ = 0;
   std::set<std::string> taken_;  // the flags of the command that were read so far
 };
@@ -319,11 +292,11 @@ absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand
       command.key = first;
       return absl::OkStatus();
     case Verb::kLeaseGrant:
-      return Checked("SECONDS", first, StoreTtl(command, first));
+      return Checked("SECONDS", first, StoreTtl(first, command));
     case Verb::kLeaseShow:
     case Verb::kLeaseKeepAlive:
     case Verb::kLeaseRevoke:
-      return Checked("ID", first, Number(&ClientCommand::lease, 1)(command, first));
+      return Checked("ID", first, StorePositive(first, command.lease));
     case Verb::kLeader:
       command.member = first;
       return operands.empty() ? absl::OkStatus() : Checked("ID", first, CheckNodeId(first));
@@ -394,9 +367,9 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
     absl::StrAppend(&word, " ", name);
   }
   const auto verb = verbs.find(name);
-  if (verb == verbs.end()) return absl::InvalidArgumentError(cli::UnknownName("command", word, CommandsLike(word)));
+  if (verb == verbs.end()) return absl::InvalidArgumentError(UnknownName("command", word, CommandsLike(word)));
   command.verb = verb->second.verb;
-  const auto operands = words.TakeOperands(verb->second);
+  const auto operands = words.TakeOperands(command.verb);
   if (!operands.ok()) return operands.status();
   // Check the server addresses again now that all flags are parsed, because the -ca flag requires https://.
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;

@@ -30,7 +30,7 @@ absl::Status CheckHeader(const std::string& name, const std::string& value, cons
   if (std::ranges::none_of(accepted.headers, matches)) {
     const std::string advice = accepted.headers.empty() ? "this request has neither conditions nor an idempotency key"
                                                         : absl::StrCat("the nearest valid header is \"",
-                                                                       cli::Nearest(name, accepted.headers), "\"");
+                                                                       Nearest(name, accepted.headers), "\"");
     return absl::InvalidArgumentError(absl::StrCat("header \"", name, "\" is not expected here; ", advice));
   }
   return value.empty() ? absl::InvalidArgumentError(absl::StrCat("header \"", name, "\" is empty")) : absl::OkStatus();

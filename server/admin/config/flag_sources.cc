@@ -21,17 +21,23 @@ extern char** environ;  // NOLINT(readability-redundant-declaration): no header 
 namespace raftly {
 namespace {
 
+// Whether the flag selects an action other than serving. Such a command is allowed only on the command line.
+bool IsCommand(const std::string& flag) {
+  static const std::set<std::string> kCommands = {"health-check", "help",    "inspect", "new-cluster",
+                                                  "new-token",    "recover", "version"};
+  return kCommands.contains(flag);
+}
+
 // Parses a line such as "id = node1". `earlier` contains the flags of the previous lines.
 absl::StatusOr<FlagValue> ParseConfigLine(absl::string_view line, const std::vector<FlagValue>& earlier,
-                                          const KnownFlags& known) {
+                                          const FlagTable& known) {
   const size_t equals = line.find('=');
   const std::string name(absl::StripAsciiWhitespace(line.substr(0, equals)));
   if (equals == line.npos || name.empty() || name.find_first_of(" \t") != name.npos) {
     return absl::InvalidArgumentError("the line must have the form name = value");
   }
-  const auto flag = known.find(name);
-  if (flag == known.end()) return absl::InvalidArgumentError(cli::UnknownName("flag", name, cli::NamesIn(known)));
-  if (flag->second.command || name == "config") {
+  if (!known.rows().contains(name)) return absl::InvalidArgumentError(UnknownName("flag", name, NamesIn(known.rows())));
+  if (IsCommand(name) || name == "config") {
     return absl::InvalidArgumentError(absl::StrCat("flag -", name, " is not allowed in a configuration file"));
   }
   if (const auto first = std::ranges::find(earlier, name, &FlagValue::name); first != earlier.end()) {
@@ -47,7 +53,7 @@ absl::StatusOr<FlagValue> ParseConfigLine(absl::string_view line, const std::vec
 }
 
 absl::StatusOr<std::vector<FlagValue>> FlagsInFile(const FlagValue& config, const FlagSources& sources,
-                                                   const KnownFlags& known) {
+                                                   const FlagTable& known) {
   const auto text = sources.read_file(config.value);
   if (!text.ok()) return WithOrigin(config.origin, text.status());
   std::vector<FlagValue> flags;
@@ -88,11 +94,11 @@ absl::Status CheckUnknownVariable(const std::string& variable, const std::string
   if (!absl::StartsWithIgnoreCase(variable, "RAFTLY")) return absl::OkStatus();
   if (DescribesService(variable, value) || BelongsToTools(variable)) return absl::OkStatus();
   const std::string name = variable.substr(strlen("RAFTLY"));
-  const auto mentions = [letters = cli::LettersOf(name)](const char* word) { return absl::StrContains(letters, word); };
+  const auto mentions = [letters = LettersOf(name)](const char* word) { return absl::StrContains(letters, word); };
   const bool means_tokens = (mentions("token") || mentions("auth")) && !mentions("join");
-  const std::string nearest = means_tokens ? "tokens" : cli::Nearest(name, settings);
+  const std::string nearest = means_tokens ? "tokens" : Nearest(name, settings);
   const bool protects = means_tokens || mentions("cert") || mentions("conf") || mentions("cafile");
-  if (protects || cli::Compare(name, nearest).first != cli::Similarity::kNone) {
+  if (protects || SimilarityOf(name, nearest).first != Similarity::kNone) {
     return absl::InvalidArgumentError(
         absl::StrCat("unknown variable \"", variable, "\"; did you mean ", VariableOf(nearest), "?"));
   }
@@ -101,11 +107,11 @@ absl::Status CheckUnknownVariable(const std::string& variable, const std::string
 }
 
 // Returns the flags that are set by environment variables.
-absl::StatusOr<std::vector<FlagValue>> FlagsInEnvironment(const FlagSources& sources, const KnownFlags& known,
+absl::StatusOr<std::vector<FlagValue>> FlagsInEnvironment(const FlagSources& sources, const FlagTable& known,
                                                           std::vector<std::string>& warnings) {
   std::vector<std::string> settings;
-  for (const auto& [name, syntax] : known) {
-    if (!syntax.command) settings.push_back(name);
+  for (const auto& [name, flag] : known.rows()) {
+    if (!IsCommand(name)) settings.push_back(name);
   }
   std::vector<FlagValue> flags;
   for (const auto& [variable, value] : sources.variables) {
@@ -120,13 +126,6 @@ absl::StatusOr<std::vector<FlagValue>> FlagsInEnvironment(const FlagSources& sou
     }
   }
   return flags;
-}
-
-// Returns the flag's name in an argument such as "-id" or "--id=node1", or "" if the argument is not a flag.
-std::string FlagNameIn(const std::string& argument) {
-  if (!argument.starts_with('-')) return {};
-  const size_t dashes = argument.starts_with("--") ? 2 : 1;
-  return argument.substr(dashes, argument.find('=') - dashes);
 }
 
 }  // namespace
@@ -146,10 +145,10 @@ std::string VariableOf(const std::string& flag) {
 }
 
 absl::StatusOr<std::vector<FlagValue>> CollectFlags(const std::vector<FlagValue>& command_line,
-                                                    const FlagSources& sources, const KnownFlags& known,
+                                                    const FlagSources& sources, const FlagTable& known,
                                                     std::vector<std::string>& warnings) {
   // Commands such as -recover ignore the environment. Otherwise RAFTLY_PEERS in a container would change their effect.
-  const bool has_command = std::ranges::any_of(command_line, [&](auto& flag) { return known.at(flag.name).command; });
+  const bool has_command = std::ranges::any_of(command_line, IsCommand, &FlagValue::name);
   auto environment = FlagsInEnvironment(has_command ? FlagSources() : sources, known, warnings);
   if (!environment.ok()) return environment;
   std::vector<FlagValue> flags = *std::move(environment);
@@ -162,27 +161,6 @@ absl::StatusOr<std::vector<FlagValue>> CollectFlags(const std::vector<FlagValue>
   auto all = FlagsInFile(*config, sources, known);
   if (all.ok()) all->insert(all->end(), flags.begin(), flags.end());
   return all;
-}
-
-absl::StatusOr<FlagValue> ReadFlag(const std::vector<std::string>& arguments, size_t& at, const KnownFlags& known) {
-  const std::string& argument = arguments[at];
-  if (argument.size() < 2 || argument[0] != '-' || argument == "--") {
-    return absl::InvalidArgumentError(
-        absl::StrCat("unexpected argument \"", argument, "\" (boolean flags need '=', as in -pre-vote=false)"));
-  }
-  const size_t equals = argument.find('=');
-  const std::string name = FlagNameIn(argument);
-  const auto flag = known.find(name);
-  if (flag == known.end()) {
-    return absl::InvalidArgumentError(cli::UnknownName("flag", argument, cli::NamesIn(known, "-")));
-  }
-  if (equals != std::string::npos) return FlagValue{name, argument.substr(equals + 1)};
-  if (flag->second.boolean) return FlagValue{name, "true"};
-  // After an unset shell variable, as in "-data-dir $DIR -chaos=false", the next flag must not be taken as the value.
-  if (at + 1 == arguments.size() || known.contains(FlagNameIn(arguments[at + 1]))) {
-    return absl::InvalidArgumentError(absl::StrCat("flag -", name, " needs a value"));
-  }
-  return FlagValue{name, arguments[++at]};
 }
 
 absl::Status WithOrigin(const std::string& origin, const absl::Status& error) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <climits>
-#include <functional>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -15,6 +14,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "base/flags.h"
 #include "base/parse_number.h"
 #include "raft/storage/node_id.h"
 #include "server/admin/config/local_address.h"
@@ -54,7 +54,7 @@ absl::Status SetMilliseconds(std::string_view flag, const std::string& value, Du
   return absl::OkStatus();
 }
 
-absl::Status SetMebibytes(std::string_view flag, const std::string& value, int& out, int least = 0) {
+absl::Status SetMebibytes(std::string_view flag, const std::string& value, int& out, int least) {
   out = ParseNumber<int>(value).value_or(-1);
   if (out < least || out > kMaxMebibytes) {
     return FlagError(flag, value, absl::StrCat("must be MiB, a whole number from ", least, " to ", kMaxMebibytes));
@@ -124,10 +124,13 @@ absl::Status SetAllowedHosts(std::string_view flag, const std::string& value, st
   return absl::OkStatus();
 }
 
-absl::Status SetFile(TlsFile& file, const std::string& value) {
-  file.path = value;
-  return value.empty() ? FlagError(file.flag, value, "the file name is empty") : absl::OkStatus();
+// `what` is a noun such as "directory".
+absl::Status SetPath(std::string_view flag, const std::string& value, std::string& out, const char* what) {
+  out = value;
+  return value.empty() ? FlagError(flag, value, absl::StrCat("the ", what, " is empty")) : absl::OkStatus();
 }
+
+Flag FileFlag(std::string& path) { return ValueFlag(SetPath, path, "file name"); }
 
 // Reads the name and the role that follow -new-token. `at` is the position of -new-token in `arguments`.
 absl::Status SetNewToken(const std::vector<std::string>& arguments, size_t at, Options& options) {
@@ -146,118 +149,84 @@ absl::Status SetNewToken(const std::vector<std::string>& arguments, size_t at, O
   return absl::OkStatus();
 }
 
-struct Flag {
-  bool boolean = false;
-  std::function<absl::Status(Options&, const std::string& value)> set;
-};
-
-absl::Status SetId(Options& options, const std::string& value) {
-  options.id = value;
-  return CheckId("id", value, value);
+absl::Status SetId(std::string_view flag, const std::string& value, NodeId& out) {
+  out = value;
+  return CheckId(flag, value, value);
 }
 
-absl::Status SetDataDir(Options& options, const std::string& value) {
-  options.data_dir = value;
-  return value.empty() ? FlagError("data-dir", value, "the directory is empty") : absl::OkStatus();
-}
-
-absl::Status SetHealthCheck(Options& options, const std::string& value) {
+absl::Status SetHealthCheck(std::string_view flag, const std::string& value, Options& options) {
   options.action = Options::Action::kHealthCheck;
-  options.health_check_url = value;
-  return value.empty() ? FlagError("health-check", value, "the URL is empty") : absl::OkStatus();
+  return SetPath(flag, value, options.health_check_url, "URL");
 }
 
-absl::Status SetDirectoryAction(std::string_view flag, const std::string& value, Options::Action action,
-                                Options& options) {
+absl::Status SetDirectoryAction(std::string_view flag, const std::string& value, Options& options,
+                                Options::Action action) {
   // "-inspect DIR -recover DIR" may be meant as a dry run, so it must not change the directory.
   if (!options.directory.empty()) return FlagError(flag, value, "use only one -inspect or -recover");
   options.action = action;
-  options.directory = value;
-  return value.empty() ? FlagError(flag, value, "the directory is empty") : absl::OkStatus();
+  return SetPath(flag, value, options.directory, "directory");
 }
 
-absl::Status SetJoin(Options& options, const std::string& value) {
+absl::Status SetJoin(std::string_view flag, const std::string& value, std::optional<ServerUrl>& out) {
   const auto url = ParseServerUrl(value);
-  if (!url.ok()) return FlagError("join", value, std::string(url.status().message()));
-  if (url->path != "/") return FlagError("join", value, "must be http://host:port, without a path");
-  options.join = *url;
+  if (!url.ok()) return FlagError(flag, value, std::string(url.status().message()));
+  if (url->path != "/") return FlagError(flag, value, "must be http://host:port, without a path");
+  out = *url;
   return absl::OkStatus();
 }
 
-absl::Status SetRestore(Options& options, const std::string& value) {
-  options.restore = value;
-  return value.empty() ? FlagError("restore", value, "the file name is empty") : absl::OkStatus();
+absl::Status SetClusterState(std::string_view flag, const std::string& value, bool& exists) {
+  exists = value == "existing";
+  return exists || value == "new" ? absl::OkStatus() : FlagError(flag, value, "must be new or existing");
 }
 
-absl::Status SetClusterState(Options& options, const std::string& value) {
-  options.cluster_exists = value == "existing";
-  if (options.cluster_exists || value == "new") return absl::OkStatus();
-  return FlagError("initial-cluster-state", value, "must be new or existing");
-}
-
-const std::map<std::string, Flag>& Flags() {
-  using V = const std::string&;
-  static const std::map<std::string, Flag> kFlags = {
-      {"config", {false, [](Options&, V) { return absl::OkStatus(); }}},  // CollectFlags() reads the file.
-      {"id", {false, SetId}},
-      {"grpc-addr", {false, [](Options& o, V v) { return SetAddress("grpc-addr", v, o.grpc); }}},
-      {"http-addr", {false, [](Options& o, V v) { return SetAddress("http-addr", v, o.http); }}},
-      {"data-dir", {false, SetDataDir}},
-      {"peers", {false, [](Options& o, V v) { return SetPeers("peers", v, o.peers); }}},
-      {"http-peers", {false, [](Options& o, V v) { return SetPeers("http-peers", v, o.http_peers); }}},
-      {"election-timeout",
-       {false, [](Options& o, V v) { return SetMilliseconds("election-timeout", v, o.timings.election_timeout); }}},
-      {"heartbeat", {false, [](Options& o, V v) { return SetMilliseconds("heartbeat", v, o.timings.heartbeat); }}},
-      {"pre-vote", {true, [](Options& o, V v) { return SetBool("pre-vote", v, o.pre_vote); }}},
-      {"join", {false, SetJoin}},
-      {"join-token-file", {false, [](Options& o, V v) { return SetFile(o.join_token, v); }}},
-      {"reserve-mib", {false, [](Options& o, V v) { return SetMebibytes("reserve-mib", v, o.reserve_mib); }}},
-      {"restore", {false, SetRestore}},
-      {"initial-cluster-state", {false, SetClusterState}},
-      {"new-cluster", {true, [](Options& o, V v) { return SetBool("new-cluster", v, o.new_cluster); }}},
-      {"snapshot-log-mib",
-       {false, [](Options& o, V v) { return SetMebibytes("snapshot-log-mib", v, o.snapshot_log_mib); }}},
-      {"keep-log-mib", {false, [](Options& o, V v) { return SetMebibytes("keep-log-mib", v, o.keep_log_mib); }}},
-      {"memory-limit-mib",
-       {false, [](Options& o, V v) { return SetMebibytes("memory-limit-mib", v, o.memory_limit_mib); }}},
-      {"log-cache-mib",
-       {false, [](Options& o, V v) { return SetMebibytes("log-cache-mib", v, o.log_cache_mib, /*least=*/1); }}},
-      {"scrub-seconds", {false, [](Options& o, V v) { return SetCount("scrub-seconds", v, o.scrub_seconds); }}},
-      {"snapshot-rate-mib",
-       {false, [](Options& o, V v) { return SetMebibytes("snapshot-rate-mib", v, o.snapshot_rate_mib); }}},
-      {"watch-cache-mib",
-       {false, [](Options& o, V v) { return SetMebibytes("watch-cache-mib", v, o.watch_cache_mib, /*least=*/1); }}},
-      {"idempotency-keys",
-       {false, [](Options& o, V v) { return SetCount("idempotency-keys", v, o.idempotency_keys); }}},
-      {"idempotency-minutes",
-       {false, [](Options& o, V v) { return SetCount("idempotency-minutes", v, o.idempotency_minutes); }}},
-      {"log-level", {false, [](Options& o, V v) { return SetLogLevel("log-level", v, o.log_level); }}},
-      {"chaos", {true, [](Options& o, V v) { return SetBool("chaos", v, o.chaos); }}},
-      {"allowed-hosts", {false, [](Options& o, V v) { return SetAllowedHosts("allowed-hosts", v, o.allowed_hosts); }}},
-      {"http-idle-timeout",
-       {false, [](Options& o, V v) { return SetMilliseconds("http-idle-timeout", v, o.http_idle_timeout); }}},
-      {"tls-cert", {false, [](Options& o, V v) { return SetFile(o.tls.certificate, v); }}},
-      {"tls-key", {false, [](Options& o, V v) { return SetFile(o.tls.key, v); }}},
-      {"tls-ca", {false, [](Options& o, V v) { return SetFile(o.tls.ca_certificates, v); }}},
-      {"http-tls-cert", {false, [](Options& o, V v) { return SetFile(o.http_tls.certificate, v); }}},
-      {"http-tls-key", {false, [](Options& o, V v) { return SetFile(o.http_tls.key, v); }}},
-      {"http-client-ca", {false, [](Options& o, V v) { return SetFile(o.http_tls.ca_certificates, v); }}},
-      {"tokens", {false, [](Options& o, V v) { return SetFile(o.tokens, v); }}},
-      {"health-check", {false, SetHealthCheck}},
-      {"inspect",
-       {false, [](Options& o, V v) { return SetDirectoryAction("inspect", v, Options::Action::kInspect, o); }}},
-      {"recover",
-       {false, [](Options& o, V v) { return SetDirectoryAction("recover", v, Options::Action::kRecover, o); }}},
+FlagTable FlagsOf(Options& o) {
+  FlagTable::Rows rows = {
+      {"config", {}},  // CollectFlags() reads the file.
+      {"id", ValueFlag(SetId, o.id)},
+      {"grpc-addr", ValueFlag(SetAddress, o.grpc)},
+      {"http-addr", ValueFlag(SetAddress, o.http)},
+      {"data-dir", ValueFlag(SetPath, o.data_dir, "directory")},
+      {"peers", ValueFlag(SetPeers, o.peers)},
+      {"http-peers", ValueFlag(SetPeers, o.http_peers)},
+      {"election-timeout", ValueFlag(SetMilliseconds, o.timings.election_timeout)},
+      {"heartbeat", ValueFlag(SetMilliseconds, o.timings.heartbeat)},
+      {"pre-vote", BooleanFlag(SetBool, o.pre_vote)},
+      {"join", ValueFlag(SetJoin, o.join)},
+      {"join-token-file", FileFlag(o.join_token.path)},
+      {"reserve-mib", ValueFlag(SetMebibytes, o.reserve_mib, /*least=*/0)},
+      {"restore", FileFlag(o.restore)},
+      {"initial-cluster-state", ValueFlag(SetClusterState, o.cluster_exists)},
+      {"new-cluster", BooleanFlag(SetBool, o.new_cluster)},
+      {"snapshot-log-mib", ValueFlag(SetMebibytes, o.snapshot_log_mib, /*least=*/0)},
+      {"keep-log-mib", ValueFlag(SetMebibytes, o.keep_log_mib, /*least=*/0)},
+      {"memory-limit-mib", ValueFlag(SetMebibytes, o.memory_limit_mib, /*least=*/0)},
+      {"log-cache-mib", ValueFlag(SetMebibytes, o.log_cache_mib, /*least=*/1)},
+      {"scrub-seconds", ValueFlag(SetCount, o.scrub_seconds)},
+      {"snapshot-rate-mib", ValueFlag(SetMebibytes, o.snapshot_rate_mib, /*least=*/0)},
+      {"watch-cache-mib", ValueFlag(SetMebibytes, o.watch_cache_mib, /*least=*/1)},
+      {"idempotency-keys", ValueFlag(SetCount, o.idempotency_keys)},
+      {"idempotency-minutes", ValueFlag(SetCount, o.idempotency_minutes)},
+      {"log-level", ValueFlag(SetLogLevel, o.log_level)},
+      {"chaos", BooleanFlag(SetBool, o.chaos)},
+      {"allowed-hosts", ValueFlag(SetAllowedHosts, o.allowed_hosts)},
+      {"http-idle-timeout", ValueFlag(SetMilliseconds, o.http_idle_timeout)},
+      {"tls-cert", FileFlag(o.tls.certificate.path)},
+      {"tls-key", FileFlag(o.tls.key.path)},
+      {"tls-ca", FileFlag(o.tls.ca_certificates.path)},
+      {"http-tls-cert", FileFlag(o.http_tls.certificate.path)},
+      {"http-tls-key", FileFlag(o.http_tls.key.path)},
+      {"http-client-ca", FileFlag(o.http_tls.ca_certificates.path)},
+      {"tokens", FileFlag(o.tokens.path)},
+      {"health-check", ValueFlag(SetHealthCheck, o)},
+      {"inspect", ValueFlag(SetDirectoryAction, o, Options::Action::kInspect)},
+      {"recover", ValueFlag(SetDirectoryAction, o, Options::Action::kRecover)},
+      // ParseOptions() handles these flags before it reads the environment and the file.
+      {"help", {Flag::Kind::kBoolean}},
+      {"version", {Flag::Kind::kBoolean}},
+      {"new-token", {Flag::Kind::kBoolean}},
   };
-  return kFlags;
-}
-
-KnownFlags SyntaxOfFlags() {
-  KnownFlags known;
-  for (const auto& [name, flag] : Flags()) known[name].boolean = flag.boolean;
-  for (const char* name : {"health-check", "inspect", "recover", "new-cluster"}) known[name].command = true;
-  for (const char* name : {"h", "help", "version", "new-token"}) known[name] = {.boolean = true, .command = true};
-  return known;
+  return FlagTable(std::move(rows), {.dashes = "-"});
 }
 
 // Gives a single node a default id and default addresses. Returns an error if a node with peers or -join lacks -id,
@@ -387,12 +356,16 @@ absl::Status LocateFlagError(const absl::Status& error, const std::vector<FlagVa
 
 absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, Options options,
                                      const FlagSources& sources) {
-  const KnownFlags known = SyntaxOfFlags();
+  const FlagTable known = FlagsOf(options);
   std::vector<FlagValue> command_line;
   for (size_t i = 0; i < arguments.size(); ++i) {
-    auto flag = ReadFlag(arguments, i, known);
+    if (!arguments[i].starts_with('-') || arguments[i] == "-" || arguments[i] == "--") {
+      return absl::InvalidArgumentError(
+          absl::StrCat("unexpected argument \"", arguments[i], "\" (boolean flags need '=', as in -pre-vote=false)"));
+    }
+    auto flag = known.Read(arguments, i);
     if (!flag.ok()) return flag.status();
-    if (flag->name == "h" || flag->name == "help" || flag->name == "version") {
+    if (flag->name == "help" || flag->name == "version") {
       options.action = flag->name == "version" ? Options::Action::kVersion : Options::Action::kHelp;
       return options;
     }
@@ -405,8 +378,8 @@ absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, 
   auto flags = CollectFlags(command_line, sources, known, options.warnings);
   if (!flags.ok()) return flags.status();
   options.flags = *std::move(flags);
-  for (const auto& [name, value, origin] : options.flags) {
-    if (auto status = Flags().at(name).set(options, value); !status.ok()) return WithOrigin(origin, status);
+  for (const FlagValue& flag : options.flags) {
+    if (auto status = known.Set(flag); !status.ok()) return WithOrigin(flag.origin, status);
   }
   if (options.action != Options::Action::kServe) return options;
   if (auto status = ValidateOptions(options); !status.ok()) return LocateFlagError(status, options.flags);
