@@ -32,7 +32,8 @@ struct DrivenMember {
 
   DrivenNode node;
   FaultyFiles files;
-  NodeIdentity identity{files, "data", "a", {.incarnation = DirectoryOf(1), .cluster_id = UniqueId(7, 7), .start = StartOf(1)}};
+  NodeIdentity identity{
+      files, "data", "a", {.incarnation = DirectoryOf(1), .cluster_id = UniqueId(7, 7), .start = StartOf(1)}};
   MemberTable members{{}};
 };
 

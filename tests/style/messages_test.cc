@@ -17,15 +17,22 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 // The source files and folders that contain the error messages for a failed server start or a data repair.
-constexpr const char* kSourcesOfStartErrors[] = {"base/unknown_name.h",
+constexpr const char* kSourcesOfStartErrors[] = {"base/descriptor_reserve.cc",
+                                                 "base/flags.cc",
+                                                 "base/json.cc",
+                                                 "base/unknown_name.h",
                                                  "raft/env",
-                                                 "raft/json",
+
                                                  "raft/membership/node_identity.cc",
+                                                 "raft/repair/directory_report.cc",
                                                  "raft/repair/repair.cc",
                                                  "raft/state/snapshots.cc",
                                                  "raft/state/state_loader.cc",
                                                  "raft/storage",
+                                                 "raft/storage/wal",
                                                  "server/admin",
+                                                 "server/admin/config",
+                                                 "server/admin/offline",
                                                  "server/api/access/tokens.cc",
                                                  "server/http/address.cc",
                                                  "server/http/client/connect_error.cc",

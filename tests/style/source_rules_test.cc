@@ -36,17 +36,13 @@ TEST(Layers, AFileIncludesFromItsOwnLayerOrBelow) {
 TEST(Layers, IncludingAHigherLayerIsRejected) {
   EXPECT_THAT(Including("raft/storage/wal/wal.cc", "raft/state/errors.h"),
               ElementsAre(HasSubstr("raft/state is a higher layer than raft/storage/wal")));
-  const std::pair<const char*, const char*> upward[] = {{"raft/node/raft_node.cc", "transport/grpc/wire.h"},
-                                                        {"server/kv/kv_service.cc", "server/api/kv/kv_api.h"},
-                                                        {"server/kv/store/command.cc", "server/kv/kv_service.h"},
-                                                        {"server/http/router.cc", "server/kv/store/command.h"},
-                                                        {"server/client/watch.cc", "server/api/kv/kv_api.h"},
-                                                        {"server/api/api.cc", "chaos/harness/fault_injector.h"},
-                                                        {"server/api/api.cc", "tests/support/eventually.h"},
-                                                        {"raft/node/raft_node.cc", "raftly/sim/random.h"},
-                                                        {"include/raftly/sim/model.h", "chaos/sim/settings.h"},
-                                                        {"chaos/sim/workload.cc", "chaos/kv/history.h"},
-                                                        {"chaos/story/story.cc", "lab/course/catalogue.h"}};
+  const std::pair<const char*, const char*> upward[] = {
+      {"raft/node/raft_node.cc", "transport/grpc/wire.h"},      {"server/kv/kv_service.cc", "server/api/kv/kv_api.h"},
+      {"server/kv/store/command.cc", "server/kv/kv_service.h"}, {"server/http/router.cc", "server/kv/store/command.h"},
+      {"server/client/watch.cc", "server/api/kv/kv_api.h"},     {"server/api/api.cc", "chaos/harness/fault_injector.h"},
+      {"server/api/api.cc", "tests/support/eventually.h"},      {"raft/node/raft_node.cc", "raftly/sim/random.h"},
+      {"include/raftly/sim/model.h", "chaos/sim/settings.h"},   {"chaos/sim/workload.cc", "chaos/kv/history.h"},
+      {"chaos/story/story.cc", "lab/course/catalogue.h"}};
   for (const auto& [path, included] : upward)
     EXPECT_THAT(Including(path, included), ElementsAre(HasSubstr("is a higher layer"))) << path;
 }
