@@ -18,6 +18,10 @@ constexpr Duration kReportInterval = std::chrono::minutes(1);
 // (100 KiB/s).
 constexpr Duration kMaxReplyTime = std::chrono::minutes(5);
 
+// How long the first request to each peer may take. A peer that is down must not hold up a repair that the next peer
+// could complete at once. If none answers in this time, they are all asked again with the full timeout.
+constexpr Duration kFirstRequestTimeout = std::chrono::seconds(1);
+
 // How often a chunk of a snapshot is requested without a reply before the next peer is asked. That peer's snapshot is
 // another file, so the download would begin again.
 constexpr int kChunkAttempts = 8;
@@ -64,12 +68,11 @@ void Repair::Begin(DirectoryDamage damage) {
 
 MessageHeader Repair::HeaderForPeer() const {
   MessageHeader header = identity_.HeaderFor(peer());
-  // If the identity file is damaged too, the log must tell the peers who this node is. An intact file knows better: a
-  // cluster id that is only in the log may never have been committed.
-  if (header.incarnation.empty()) {
-    header.cluster_id = damage_.cluster_id;
-    header.incarnation = damage_.log->hard_state().owner.incarnation;
-  }
+  if (!header.incarnation.empty()) return header;
+  // The identity file is damaged too, so the log must tell the peers who this node is. They know a member by its
+  // incarnation. A cluster id that is in no snapshot may never have been committed, so it is the last resort.
+  header.incarnation = damage_.log->hard_state().owner.incarnation;
+  if (header.incarnation.empty() || damage_.snapshot.last_included.index) header.cluster_id = damage_.cluster_id;
   return header;
 }
 
@@ -110,7 +113,8 @@ void Repair::Send(Request request) {
       if (const auto repair = weak.lock()) repair->OnCallDone(call, sent_at, reply);
     });
   };
-  environment_.loop.PostAt(sent_at + reply_timeout_,
+  const bool is_first = asked_.insert(peer()).second;
+  environment_.loop.PostAt(sent_at + (is_first ? std::min(reply_timeout_, kFirstRequestTimeout) : reply_timeout_),
                            [done] { done(absl::DeadlineExceededError("no response before the timeout")); });
   environment_.transport.Call(peer(), std::move(request), kMaxReplyTime, done);
 }

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -129,6 +130,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   CallId awaited_call_;
   // How long to wait for a reply before asking the next peer. At least twice the slowest response time seen so far.
   Duration reply_timeout_ = config_.call_timeout;
+  std::set<NodeId> asked_;  // the peers that have been sent a request
   size_t peer_index_ = 0;
   // The requested chunk, and how often it has been requested. While entries are fetched, no attempts are left.
   LogPosition snapshot_;

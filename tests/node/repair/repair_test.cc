@@ -63,7 +63,7 @@ class DamagedNode : public ::testing::Test {
  protected:
   // Creates a log with entries 1 to 5, each synced separately, and corrupts entry 2.
   DamagedNode() : DamagedNode({{1}, {1}, EntryType::kNormal, Bytes("command 1")}) {}
-  explicit DamagedNode(Entry first) {
+  explicit DamagedNode(Entry first, const Owner& owner = {}) {
     std::string path = (std::filesystem::temp_directory_path() / "raftly-repair-XXXXXX").string();
     EXPECT_NE(mkdtemp(path.data()), nullptr);
     root_ = path;
@@ -84,7 +84,7 @@ class DamagedNode : public ::testing::Test {
     };
     store(HardState{{1}, "node2"}, {});
     for (const Entry& entry : log_) store(std::nullopt, {entry});
-    store(HardState{{3}, "node3"}, {});
+    store(HardState{.term = {3}, .voted_for = "node3", .owner = owner}, {});
     EXPECT_TRUE(opened->log->Close().ok());
     FlipIn(config_.data_dir, "command 2");
   }
@@ -160,6 +160,33 @@ TEST_F(DamagedNode, DoesNotWaitLongerAfterRequestsWereLost) {
   server.transport.peers = [&](const Request& request, ReplyFn reply) { reply(Holding(log_)(request)); };
   server.loop.Advance(2 * config_.call_timeout);
   EXPECT_FALSE(server.node.status().repairing);
+}
+
+TEST_F(DamagedNode, DoesNotWaitLongForASilentPeerBeforeItHasAskedTheOthers) {
+  ScriptedNode server(config_, *files_);
+  int requests = 0;
+  server.transport.peers = [&](const Request& request, ReplyFn reply) {
+    if (++requests > 1) reply(Holding(log_)(request));
+  };
+  ASSERT_TRUE(server.node.Start().ok());
+  server.loop.Advance(config_.call_timeout / 2);
+  EXPECT_FALSE(server.node.status().repairing);
+}
+
+// The first leader has proposed a cluster id, but another leader may have replaced that entry.
+class DamagedNodeWithProposedClusterId : public DamagedNode {
+ protected:
+  DamagedNodeWithProposedClusterId()
+      : DamagedNode({{1}, {1}, EntryType::kConfig, Bytes(EncodeClusterId(UniqueId(7, 7)))}, {"node1", UniqueId(1, 1)}) {
+  }
+};
+
+TEST_F(DamagedNodeWithProposedClusterId, NamesOnlyItsIncarnationIfItsIdentityFileIsLost) {
+  FakePeer whole(network_, "node2", Holding(log_));
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(RepairedLog());
+  EXPECT_EQ(whole.asked().front().header.incarnation, UniqueId(1, 1));
+  EXPECT_EQ(whole.asked().front().header.cluster_id, "");
 }
 
 TEST_F(DamagedNode, IgnoresAPeerWhoseEntriesDoNotFit) {
