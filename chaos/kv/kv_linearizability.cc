@@ -164,7 +164,7 @@ class MapState final : public sim::Model {
   }
 
   bool Take(const sim::Step& step) override {
-    if (step.variant == kHasNoEffect) return true;
+    if (step.variant == kHasNoEffect) return MayHaveNoEffect(*step.operation);
     // A write of unknown outcome can take effect only between its first and its last attempt in the log.
     if (const std::vector<Index>& attempts = step.operation->attempts; !attempts.empty()) {
       if (attempts.back().value <= state_.last) return false;
@@ -186,6 +186,16 @@ class MapState final : public sim::Model {
 
  private:
   const Operation& Details(const sim::Operation& operation) const { return history_[operation.number - 1]; }
+  // Whether the store could refuse this write now. It can always refuse a retry whose record it may have dropped, and a
+  // lease may end at any moment.
+  bool MayHaveNoEffect(const sim::Operation& write) const {
+    Operation rejected = Details(write);
+    const auto is_leased = [](const MapModel::Key& key) { return key.lease != 0; };
+    if (write.request.retry || rejected.lease != 0 || std::ranges::any_of(state_.keys, is_leased)) return true;
+    rejected.outcome = Operation::Outcome::kRejected;
+    MapModel::State unchanged = state_;
+    return model_->Happen({.operation = &rejected}, unchanged);
+  }
   Operations InitialPutsFor(const Operations& operations) const {
     Operations puts;
     for (const Operation& put : initial_) {

@@ -292,14 +292,14 @@ void SimCluster::HealLinks() {
 void SimCluster::HealAll() {
   HealLinks();
   for (int node = 0; node < size(); ++node) {
-    if (!is_deployed(node)) continue;
+    // Heal unused disks too, because a node may still join on one.
     disk(node).SetFull(false);
     disk(node).SetCapacity(UINT64_MAX);
     disk(node).StallUntil({});
     disk(node).SetExtraLatency(Duration(0));
     disk(node).ForgetErrors();
     Resume(node);
-    if (!up(node)) Start(node);
+    if (is_deployed(node) && !up(node)) Start(node);
   }
 }
 

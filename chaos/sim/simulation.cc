@@ -98,10 +98,17 @@ class SimulationRun {
     progress_.End();
     nemesis_.Stop();
     if (!AwaitScrubbing()) return;
-    const Time half = scheduler_.now() + settings_.quiet_duration / 2;
-    scheduler_.RunUntil(scheduler_.now() + settings_.quiet_duration / 4);
+    const Time began = scheduler_.now();
+    scheduler_.RunUntil(began + settings_.quiet_duration / 4);
     cut_node_ = nemesis_.CutLeaderInbound();
-    scheduler_.RunUntil(half);
+    const Time cut_at = scheduler_.now();
+    scheduler_.RunUntil(began + settings_.quiet_duration / 2);
+    // After the cut, a majority may need a member that is far behind on a slow link. Wait while it makes progress.
+    const Index committed = safety_checker_.highest_commit();
+    while (cut_node_ >= 0 && workload_.SucceededSince(cut_at) == 0 && safety_checker_.highest_commit() == committed &&
+           !scheduler_.stopped() && CatchingUp()) {
+    }
+    const Time half = std::max(scheduler_.now(), began + settings_.quiet_duration / 2);
     const size_t leaderships = safety_checker_.leaderships();
     scheduler_.RunUntil(half + settings_.quiet_duration / 2);
     workload_.End();

@@ -75,8 +75,12 @@ TEST(Simulation, EntriesAreNotAppliedAgainIfASnapshotIsLostDuringARepair) { EXPE
 // The node lacks raft.end, and the power fails while it writes its last batch again.
 TEST(Simulation, DamageToBytesThatAreWrittenAgainCounts) { EXPECT_TRUE(KvSeedsPass(120359, 120359)); }
 
+TEST(Simulation, AllFaultsEndOnDisksThatAreNotInUseToo) { EXPECT_TRUE(KvSeedsPass(131930, 131930)); }
+
+TEST(Simulation, AMemberGetsTheTimeToCatchUpOverASlowLink) { EXPECT_TRUE(KvSeedsPass(134233, 134233)); }
+
 TEST(Simulation, HistoriesWithManyUnknownOutcomesAreDecided) {
-  for (const uint64_t seed : {100717, 103535, 105132, 106281}) EXPECT_TRUE(KvSeedsPass(seed, seed));
+  for (const uint64_t seed : {100717, 103535, 105132, 106281, 131561}) EXPECT_TRUE(KvSeedsPass(seed, seed));
 }
 
 // Three nodes without clients, so that nothing is committed after the leader's first entry.
