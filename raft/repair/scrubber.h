@@ -1,5 +1,5 @@
 // Regularly reads and verifies all data of a node: the state in memory, the log files and the snapshots. This finds
-// corruption while an intact copy still exists. raft/node/integrity.cc replaces what is corrupt.
+// corruption while an intact copy still exists. integrity.h replaces what is corrupt.
 #pragma once
 
 #include <atomic>

@@ -4,7 +4,7 @@
 //   what is lost                                              reaction
 //   the data directory (deleted, renamed, replaced,           The node stops with StorageLostError. It creates no new
 //   unmounted, hidden by a mount, read-only)                  directory, because that might be on the wrong disk.
-//   a log file or a snapshot (deleted, replaced, shortened)   A new snapshot replaces it (raft/node/integrity.cc).
+//   a log file or a snapshot (deleted, replaced, shortened)   A new snapshot replaces it (integrity.h).
 //   the identity file or raft.end                             The node writes the file again.
 //
 // A check costs a few system calls per file. Reading and verifying all bytes is the task of the Scrubber.

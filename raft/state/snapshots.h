@@ -1,4 +1,4 @@
-// Reads, writes and sends a node's snapshots. RaftNode decides when to take one (raft/node/compaction.cc), and RaftCore
+// Reads, writes and sends a node's snapshots. RaftNode decides when to take one (snapshot_schedule.h), and RaftCore
 // decides which peers need one.
 //
 // Methods are called on the node's loop, unless their comment says otherwise. The state machine is used on the apply

@@ -68,7 +68,7 @@ AsFollower(s) ==
 InTerm(s, term) ==
   IF term > s.term THEN [AsFollower(s) EXCEPT !.term = term, !.vote = Nobody, !.leader = Nobody] ELSE s
 
-\* ---- Which requests a server accepts (raft/membership/node_identity.cc, raft/node/copies.cc, admission.cc) ----
+\* ---- Which requests a server accepts (raft/membership/node_identity.cc, docs/identity.md, admission.cc) ----
 
 \* ConfigurationHistory::MayBeMember. An uncommitted configuration may be rolled back, so the previous one counts too.
 MayBeMember(s, j) ==
@@ -197,7 +197,7 @@ MayChangeTo(s, new) ==
   /\ Rule("remove_before_replace", "A member gets a new incarnation only by leaving the cluster and joining again.",
           \A j \in Members(old) \cap Members(new) : IncarnationOf(old, j) \in {Unknown, IncarnationOf(new, j)})
 
-\* UpdateVotingRight in raft/node/membership.cc.
+\* UpdateVotingRight in MembershipDriver.
 GainVotingRight(i) ==
   LET s == server[i] IN
   /\ Rule("new_directory_cannot_vote", "A new data directory may vote only after a committed configuration names it.",
@@ -378,7 +378,7 @@ MaySend(m) ==
          /\ Rule("transfer_after_catch_up", "A leader transfers leadership only to a voter that has its whole log.",
                  m.to \in Voters(Config(s)) /\ s.match[m.to] = Len(s.log))
 
-\* ---- Disks and restarts (raft/state/disk_writer.cc, raft/node/start.cc) ----
+\* ---- Disks and restarts (raft/state/disk_writer.cc, raft/node/startup.cc) ----
 
 \* The oldest n writes become durable. PersistentState::OnWriteDone.
 Sync(i, n) ==
