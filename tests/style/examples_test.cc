@@ -11,17 +11,17 @@ namespace raftly::style {
 namespace {
 
 namespace fs = std::filesystem;
-using Lines = std::vector<std::string>;
+using CodeLines = std::vector<std::string>;
 
-Lines ReadLines(const fs::path& path) {
-  Lines lines;
+CodeLines ReadLines(const fs::path& path) {
+  CodeLines lines;
   std::ifstream file(path);
   for (std::string line; std::getline(file, line);) lines.push_back(line);
   return lines;
 }
 
 // Returns whether `program` contains the lines of `block` in a row, all indented by the same number of spaces.
-bool IsExcerpt(const Lines& block, const Lines& program) {
+bool IsExcerpt(const CodeLines& block, const CodeLines& program) {
   for (std::string indent; indent.size() <= 8; indent += "  ") {
     const auto same = [&](const std::string& line, const std::string& quoted) {
       return line == (quoted.empty() ? "" : indent + quoted);
@@ -31,8 +31,8 @@ bool IsExcerpt(const Lines& block, const Lines& program) {
   return false;
 }
 
-std::vector<Lines> CodeBlocks(const fs::path& document) {
-  std::vector<Lines> blocks;
+std::vector<CodeLines> CodeBlocks(const fs::path& document) {
+  std::vector<CodeLines> blocks;
   bool inside = false;
   for (const std::string& line : ReadLines(document)) {
     if (line.starts_with("```")) {
@@ -46,7 +46,7 @@ std::vector<Lines> CodeBlocks(const fs::path& document) {
 }
 
 TEST(Examples, ExcerptMayBeIndentedButNotChanged) {
-  const Lines program = {"if a:", "    b()", "", "    c()"};
+  const CodeLines program = {"if a:", "    b()", "", "    c()"};
   EXPECT_TRUE(IsExcerpt({"b()", "", "c()"}, program));
   EXPECT_FALSE(IsExcerpt({"b()", "c()"}, program));
   EXPECT_FALSE(IsExcerpt({"if a:", "b()"}, program));
@@ -54,7 +54,7 @@ TEST(Examples, ExcerptMayBeIndentedButNotChanged) {
 
 TEST(Examples, CodeInDocumentsIsAnExcerptOfAnExample) {
   const fs::path root = fs::canonical(fs::path(RAFTLY_TEST_SOURCE_DIR) / "../..");
-  std::vector<Lines> programs = {ReadLines(root / "tests/packaging/subdirectory/CMakeLists.txt")};
+  std::vector<CodeLines> programs = {ReadLines(root / "tests/packaging/subdirectory/CMakeLists.txt")};
   for (const auto& file : fs::recursive_directory_iterator(root / "examples")) {
     if (file.is_regular_file() && file.path().extension() != ".md") programs.push_back(ReadLines(file.path()));
   }
@@ -67,9 +67,9 @@ TEST(Examples, CodeInDocumentsIsAnExcerptOfAnExample) {
     const std::string name = file->path().filename().string();
     if (name.starts_with("build") || name.starts_with(".") || name == "node_modules") file.disable_recursion_pending();
     if (!name.ends_with(".md")) continue;
-    for (const Lines& block : CodeBlocks(file->path())) {
+    for (const CodeLines& block : CodeBlocks(file->path())) {
       ++blocks;
-      EXPECT_TRUE(std::ranges::any_of(programs, [&](const Lines& program) { return IsExcerpt(block, program); }))
+      EXPECT_TRUE(std::ranges::any_of(programs, [&](const CodeLines& program) { return IsExcerpt(block, program); }))
           << fs::relative(file->path(), root).string() << ": this block is not an excerpt of a file in examples/:\n"
           << testing::PrintToString(block);
     }
