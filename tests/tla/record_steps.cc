@@ -16,7 +16,7 @@
 #include <utility>
 #include <variant>
 
-#include "lab/run/experiment_runner_impl.h"
+#include "lab/run/experiment_runner.h"
 #include "raft/storage/members.h"
 
 namespace raftly {
