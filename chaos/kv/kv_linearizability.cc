@@ -151,8 +151,9 @@ class MapState final : public sim::Model {
       sim::Step step{operation, details.kind == Kind::kGet || details.outcome == Operation::Outcome::kRejected};
       if (const auto version = seen.find(&details); version != seen.end()) step.index = Index{version->second};
       if (!step.read_only && details.version) step.index = Index{*details.version};
-      // A write with a single attempt in the log has its place there. Its condition may have failed, though.
-      const bool placed_by_log = !step.index && operation->attempts.size() == 1;
+      // A write has its place at its first attempt in the log, because the store replays or refuses the later ones. Its
+      // condition may have failed, though.
+      const bool placed_by_log = !step.index && !operation->attempts.empty();
       if (placed_by_log) step.index = operation->attempts.front();
       steps.push_back(step);
       step.variant = kRunsElseBranch;

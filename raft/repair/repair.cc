@@ -106,11 +106,14 @@ void Repair::FetchChunk(LogPosition snapshot, uint64_t offset, int attempt) {
 void Repair::Send(Request request) {
   const CallId call = ++awaited_call_;
   const Time sent_at = environment_.loop.Now();
-  const auto done = [weak = weak_from_this(), call, sent_at](absl::StatusOr<Reply> reply) {
+  const auto* entries = std::get_if<FetchEntriesRequest>(&request);
+  awaited_entries_ = entries == nullptr ? std::nullopt : std::optional(EntryRange{entries->first, entries->anchor});
+  const SentCall sent{call, sent_at, peer(), awaited_entries_};
+  const auto done = [weak = weak_from_this(), sent](absl::StatusOr<Reply> reply) {
     const auto self = weak.lock();
     if (self == nullptr) return;
-    self->environment_.loop.Post([weak, call, sent_at, reply = std::move(reply)] {
-      if (const auto repair = weak.lock()) repair->OnCallDone(call, sent_at, reply);
+    self->environment_.loop.Post([weak, sent, reply = std::move(reply)] {
+      if (const auto repair = weak.lock()) repair->OnCallDone(sent, reply);
     });
   };
   const bool is_first = asked_.insert(peer()).second;
@@ -120,12 +123,18 @@ void Repair::Send(Request request) {
 }
 
 // Handles a peer's reply, an RPC error or a timeout. Each request has both an RPC and a timer, and both call this
-// function. Whichever comes first decides the result. A reply that comes after the timer is used only to lengthen the
-// timeout of future requests.
-void Repair::OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& reply) {
-  if (reply.ok()) reply_timeout_ = std::max(reply_timeout_, 2 * (environment_.loop.Now() - sent_at));
-  if (call != awaited_call_) return;
+// function. Whichever comes first decides the result. A reply that comes after the timer lengthens the timeout of
+// future requests. It counts only if it has the very entries that the repair is still waiting for.
+void Repair::OnCallDone(const SentCall& call, const absl::StatusOr<Reply>& reply) {
+  if (reply.ok()) reply_timeout_ = std::max(reply_timeout_, 2 * (environment_.loop.Now() - call.sent_at));
+  if (call.id != awaited_call_) {
+    const auto* late = reply.ok() ? std::get_if<FetchEntriesReply>(&*reply) : nullptr;
+    if (late == nullptr || late->anchor != AnchorStatus::kHeld || !call.entries || call.entries != awaited_entries_)
+      return;
+    peer_index_ = static_cast<size_t>(std::ranges::find(config_.peers, call.peer) - config_.peers.begin());
+  }
   ++awaited_call_;
+  awaited_entries_.reset();
   On(reply);
 }
 

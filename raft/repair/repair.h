@@ -95,6 +95,14 @@ class Repair : public std::enable_shared_from_this<Repair> {
   void Serve(const Request& request, ReplyFn reply);
 
  private:
+  using EntryRange = std::pair<Index, LogPosition>;  // FetchEntriesRequest::first and anchor
+  struct SentCall {
+    CallId id;
+    Time sent_at;
+    NodeId peer;
+    std::optional<EntryRange> entries;
+  };
+
   absl::StatusOr<Reply> ServeEntries(const FetchEntriesRequest& request) const;
   void ServeChunk(const FetchSnapshotRequest& request, ReplyFn reply);
   // Returns the log index that a peer's snapshot must reach to be useful for this repair.
@@ -104,7 +112,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   void FetchEntries();
   void FetchChunk(LogPosition snapshot, uint64_t offset, int attempt = 1);
   void Send(Request request);
-  void OnCallDone(CallId call, Time sent_at, const absl::StatusOr<Reply>& reply);
+  void OnCallDone(const SentCall& call, const absl::StatusOr<Reply>& reply);
   void On(const absl::StatusOr<Reply>& reply);
   void On(const FetchEntriesReply& reply);
   void On(const FetchSnapshotReply& reply);
@@ -126,8 +134,9 @@ class Repair : public std::enable_shared_from_this<Repair> {
   bool stopped_ = false;
   // True from Begin() until `done_` is called. While false, only the disk executor may access the data directory.
   bool fetching_ = false;
-  // Identifies the request whose reply the repair is waiting for. Data in late replies to earlier requests is not used.
+  // Identifies the request whose reply the repair is waiting for.
   CallId awaited_call_;
+  std::optional<EntryRange> awaited_entries_;  // set while that request asks for entries
   // How long to wait for a reply before asking the next peer. At least twice the slowest response time seen so far.
   Duration reply_timeout_ = config_.call_timeout;
   std::set<NodeId> asked_;  // the peers that have been sent a request

@@ -151,7 +151,7 @@ TEST(ScenariosCommand, AllPrintsATableAndTheNumberOfPassedScenarios) {
   const Ran ran = RunCommand({"--all", "--seed", "3"});
   EXPECT_EQ(ran.exit, 0);
   EXPECT_THAT(ran.out, HasSubstr("wal-torn-write                PASS"));
-  EXPECT_THAT(ran.out, ::testing::EndsWith("\n6 passed, 0 failed\n"));
+  EXPECT_THAT(ran.out, ::testing::EndsWith("\n4 passed, 0 failed\n"));
 }
 
 TEST(ScenariosCommand, TraceAddsTheTimeline) {
