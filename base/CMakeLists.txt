@@ -1,6 +1,6 @@
 # Small helpers that know nothing about Raft. They are several libraries, because the components of Raftly need
 # different dependencies (cmake/components.cmake).
-if(NOT "raft" IN_LIST RAFTLY_COMPONENTS AND NOT "client" IN_LIST RAFTLY_COMPONENTS)
+if(NOT RAFTLY_BUILD_RAFT AND NOT "client" IN_LIST RAFTLY_COMPONENTS)
   return()
 endif()
 add_subdirectory(os)
@@ -10,7 +10,7 @@ add_library(raftly_json STATIC json.cc utf8.cc)
 target_link_libraries(raftly_json PUBLIC raftly_options absl::status PRIVATE absl::strings
                                   $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 
-if("raft" IN_LIST RAFTLY_COMPONENTS)
+if(RAFTLY_BUILD_RAFT)
   add_library(raftly_base STATIC checksum.cc descriptor_reserve.cc flags.cc parallel.cc readable.cc)
   target_link_libraries(raftly_base PUBLIC raftly_options absl::core_headers absl::function_ref absl::status absl::statusor
                                     PRIVATE absl::strings absl::str_format Threads::Threads PkgConfig::isal ZLIB::ZLIB)

@@ -5,17 +5,18 @@
 #include <string>
 #include <thread>
 
-#include "base/check.h"
 #include "bench/raw_sync.h"
 #include "chaos/threads/thread_cluster.h"
 #include "raft/env/posix_files.h"
-#include "raft/env/string_state.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/string_state.h"
 
 namespace raftly::bench {
 
-class Sink : public StateMachine {
+class Sink : public RawStateMachine {
  public:
   std::string Apply(const Entry&) override { return {}; }
+  Traits traits() const override { return {.is_quick = true}; }
   Format format() const override { return {"sink", 1}; }
   std::unique_ptr<StateExporter> Save() override { return NewStringStateExporter({}); }
   std::unique_ptr<StateImporter> Load(uint32_t, Index) override {

@@ -5,13 +5,13 @@
 #include <iterator>
 #include <string>
 
-#include "base/check.h"
 #include "base/clock.h"
 #include "bench/raw_sync.h"
 #include "bench/samples.h"
-#include "raft/core/log.h"
 #include "raft/env/posix_files.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/log.h"
 
 namespace raftly::bench {
 namespace {

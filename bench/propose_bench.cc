@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "base/check.h"
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "bench/local_cluster.h"
 #include "bench/raw_sync.h"
 #include "bench/samples.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly::bench {
 namespace {

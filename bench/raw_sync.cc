@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <thread>
 
-#include "base/check.h"
 #include "base/clock.h"
 #include "base/os/os.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly::bench {
 

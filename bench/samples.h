@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly::bench {
 

@@ -15,12 +15,12 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "bench/raw_sync.h"
 #include "bench/samples.h"
 #include "raft/env/posix_files.h"
+#include "raftly/advanced/check.h"
 #include "transport/grpc/grpc_transport.h"
 
 namespace raftly::bench {

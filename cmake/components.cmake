@@ -1,8 +1,7 @@
 # Lists the libraries that each component of Raftly needs. Raftly's build and find_package(raftly) both read this file.
 set(raftly_core_NEEDS "")
-set(raftly_raft_NEEDS Threads absl ZLIB isal)
-set(raftly_grpc_NEEDS ${raftly_raft_NEEDS} OpenSSL Protobuf gRPC)
-set(raftly_simulator_NEEDS ${raftly_raft_NEEDS})
+set(raftly_simulator_NEEDS Threads absl ZLIB isal)
+set(raftly_node_NEEDS ${raftly_simulator_NEEDS} OpenSSL Protobuf gRPC)
 set(raftly_client_NEEDS Threads absl OpenSSL httplib)
 
 macro(raftly_find_with_pkg_config library module)

@@ -1,37 +1,45 @@
-# Makes the libraries available to other projects as targets such as raftly::core and raftly::raft.
+# Makes the components available to other projects: as targets such as raftly::node, and through pkg-config.
 include(CMakePackageConfigHelpers)
+include(${CMAKE_CURRENT_LIST_DIR}/pkg_config.cmake)
 
-# raftly_export(<component> TARGETS <target>… HEADERS <pattern>…) installs a component if the build contains it.
-# Other projects link the first target. The remaining targets are its parts.
-function(raftly_export component)
-  cmake_parse_arguments(ARG "" "" "TARGETS;HEADERS" ${ARGN})
+# raftly_collect(<target>) prepends the target and those of Raftly's targets that it links to the list `parts`, in the
+# order that a linker needs. It appends the libraries of other projects to the list `foreign`.
+function(raftly_collect target)
+  get_property(links TARGET ${target} PROPERTY INTERFACE_LINK_LIBRARIES)
+  list(FILTER links EXCLUDE REGEX "BUILD_INTERFACE")
+  list(TRANSFORM links REPLACE "^\\$<LINK_ONLY:(.*)>$" "\\1")
+  foreach(link IN LISTS links)
+    if(NOT link MATCHES "^raftly_")
+      list(APPEND foreign ${link})
+    elseif(NOT link IN_LIST parts)
+      raftly_collect(${link})
+    endif()
+  endforeach()
+  list(PREPEND parts ${target})
+  return(PROPAGATE parts foreign)
+endfunction()
+
+# raftly_export(<component> <target> <pkg-config module> <description>) offers a component if the build contains it.
+function(raftly_export component target module description)
   if(NOT component IN_LIST RAFTLY_COMPONENTS)
     return()
   endif()
-  list(GET ARG_TARGETS 0 target)
   add_library(raftly::${component} ALIAS ${target})
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${component})
-  set(exported_targets ${exported_targets} ${ARG_TARGETS} PARENT_SCOPE)
-  file(GLOB headers RELATIVE ${PROJECT_SOURCE_DIR} ${ARG_HEADERS})
-  set(exported_headers ${exported_headers} ${headers} PARENT_SCOPE)
+  if(PROJECT_IS_TOP_LEVEL)
+    set(parts "")
+    set(foreign "")
+    raftly_collect(${target})
+    raftly_install_pkg_config(${module} "${description}" "${parts}" "${foreign}")
+    set(exported_targets ${exported_targets} ${parts} PARENT_SCOPE)
+  endif()
 endfunction()
 
 set(exported_targets "")
-set(exported_headers "")
-raftly_export(core TARGETS raftly_core raftly_options HEADERS base/check.h base/time.h raft/core/*.h)
-raftly_export(raft
-  TARGETS raftly_raft raftly_node raftly_repair raftly_membership raftly_state raftly_storage raftly_env raftly_base
-          raftly_json raftly_os raftly_transport
-  HEADERS base/big_endian.h base/checksum.h base/clock.h base/mutex.h base/os/os.h raft/env/*.h raft/storage/*.h
-          raft/storage/wal/*.h raft/state/*.h raft/membership/*.h raft/repair/*.h raft/node/*.h transport/*.h)
-raftly_export(grpc TARGETS raftly_grpc raftly_listener raftly_proto raftly_proto_grpc raftly_tls
-  HEADERS base/net/tls_files.h transport/grpc/grpc_acceptor.h transport/grpc/grpc_credentials.h
-          transport/grpc/grpc_limits.h transport/grpc/grpc_resolver.h transport/grpc/grpc_transport.h
-          transport/grpc/grpc_versions.h transport/grpc/peer_probe.h)
-raftly_export(client TARGETS raftly_client raftly_http_client raftly_url raftly_json raftly_os raftly_tls
-  HEADERS server/client/raftly_client.h)
-raftly_export(simulator TARGETS raftly_simulator raftly_story raftly_trace raftly_sim raftly_checkers raftly_sim_env
-  HEADERS include/raftly/sim/*.h)
+raftly_export(node raftly_library raftly "Replicates a state machine with Raft")
+raftly_export(core raftly_core raftly-core "The Raft protocol without threads or I/O")
+raftly_export(client raftly_client raftly-client "A client for raftly-server")
+raftly_export(simulator raftly_simulator raftly-simulator "Tests a state machine in a simulated cluster")
 
 # A project that includes Raftly with add_subdirectory installs only its own files.
 if(NOT PROJECT_IS_TOP_LEVEL)
@@ -40,11 +48,7 @@ endif()
 
 list(REMOVE_DUPLICATES exported_targets)
 install(TARGETS ${exported_targets} EXPORT raftly ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}/raftly COMPONENT library)
-foreach(header IN LISTS exported_headers)
-  cmake_path(GET header PARENT_PATH folder)
-  string(REGEX REPLACE "^include/raftly/" "" folder ${folder})
-  install(FILES ${header} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/raftly/${folder} COMPONENT library)
-endforeach()
+install(DIRECTORY include/raftly DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT library FILES_MATCHING PATTERN *.h)
 add_custom_target(library)
 add_dependencies(library ${exported_targets})
 

@@ -25,9 +25,12 @@ add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
 set(RAFTLY_SANITIZE "" CACHE STRING "address,undefined or thread; empty for none")
 
+# Only Raftly's own targets see the private headers. They come before the include directories of an enclosing project,
+# which may have its own base/ or raft/.
+include_directories(BEFORE ${PROJECT_SOURCE_DIR})
+
 add_library(raftly_options INTERFACE)
 target_include_directories(raftly_options INTERFACE
-  $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/raftly>
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
 target_compile_features(raftly_options INTERFACE cxx_std_20)
 if(CMAKE_CXX_COMPILER_ID STREQUAL AppleClang)

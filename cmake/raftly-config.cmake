@@ -1,11 +1,11 @@
-# Implements find_package(raftly COMPONENTS core raft grpc client simulator). Each component is a target, such as
-# raftly::raft. Only the libraries of the requested components must be installed. The default component is raft.
+# Implements find_package(raftly COMPONENTS node core client simulator). Each component is a target, such as
+# raftly::node. Only the libraries of the requested components must be installed. The default component is node.
 include(${CMAKE_CURRENT_LIST_DIR}/components.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/raftly-targets.cmake)
 
 if(NOT raftly_FIND_COMPONENTS)
-  set(raftly_FIND_COMPONENTS raft)
-  set(raftly_FIND_REQUIRED_raft TRUE)
+  set(raftly_FIND_COMPONENTS node)
+  set(raftly_FIND_REQUIRED_node TRUE)
 endif()
 foreach(raftly_component IN LISTS raftly_FIND_COMPONENTS)
   set(raftly_${raftly_component}_FOUND FALSE)

@@ -8,11 +8,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "base/check.h"
 #include "chaos/harness/sim_harness.h"
 #include "chaos/harness/thread_harness.h"
 #include "lab/course/catalogue.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly {
 namespace {

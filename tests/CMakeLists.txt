@@ -36,7 +36,7 @@ function(raftly_python_test file)
   set_tests_properties(python_${name} PROPERTIES TIMEOUT 600 ENVIRONMENT "${environment}")
 endfunction()
 
-foreach(folder base core env storage node transport server chaos chaos/runner lab scenarios bench cluster compatibility
-               fuzz mutations packaging style tla)
+foreach(folder base core env storage node transport library server chaos chaos/runner lab scenarios bench cluster compatibility
+               examples fuzz mutations packaging style tla)
   add_subdirectory(${folder})
 endforeach()

@@ -54,6 +54,7 @@ for group in "$@"; do
       need 'libgtest-dev libgmock-dev' 'gtest-devel gmock-devel' gtest googletest
       need libbenchmark-dev google-benchmark-devel benchmark google-benchmark
       need libyaml-cpp-dev yaml-cpp-devel yaml-cpp yaml-cpp
+      need libsqlite3-dev sqlite-devel sqlite -
       need procps procps-ng procps-ng -
       need python3 python3 python -
       ;;

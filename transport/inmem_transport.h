@@ -14,7 +14,7 @@
 
 #include "base/mutex.h"
 #include "raft/env/executor.h"
-#include "raft/env/transport.h"
+#include "raftly/advanced/transport.h"
 #include "transport/open_calls.h"
 
 namespace raftly {

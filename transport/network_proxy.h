@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "raft/env/executor.h"
-#include "raft/env/transport.h"
+#include "raftly/advanced/transport.h"
 #include "transport/network_rules.h"
 
 namespace raftly {

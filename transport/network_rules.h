@@ -19,8 +19,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/mutex.h"
-#include "base/time.h"
-#include "raft/core/types.h"
+#include "raftly/time.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "base/mutex.h"
-#include "raft/core/types.h"
 #include "raft/env/executor.h"
-#include "raft/env/transport.h"
+#include "raftly/advanced/transport.h"
+#include "raftly/types.h"
 #include "transport/gate.h"
 
 namespace raftly {

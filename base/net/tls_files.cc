@@ -44,7 +44,8 @@ int NoPassphrase(char*, int, int, void*) { return 0; }
 
 absl::Status FlagError(const TlsFile& file, const std::string& why) {
   ERR_clear_error();
-  return absl::InvalidArgumentError(absl::StrCat("flag -", file.flag, ": \"", file.path, "\": ", why));
+  return absl::InvalidArgumentError(
+      absl::StrCat(file.is_option ? "option " : "flag -", file.flag, ": \"", file.path, "\": ", why));
 }
 
 absl::StatusOr<std::string> Read(const TlsFile& file) {

@@ -19,8 +19,9 @@ struct x509_st;
 namespace raftly {
 
 struct TlsFile {
-  std::string flag = {};  // the command-line flag that names this file, such as "tls-cert"; for error messages
-  std::string path = {};  // empty if no file was configured
+  std::string flag = {};   // the command-line flag that names this file, such as "tls-cert"; for error messages
+  std::string path = {};   // empty if no file was configured
+  bool is_option = false;  // `flag` names a field of NodeOptions instead
 };
 
 struct TlsFiles {

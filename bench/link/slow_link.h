@@ -13,7 +13,7 @@
 #include <thread>
 
 #include "absl/status/statusor.h"
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

@@ -14,9 +14,9 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
 #include "bench/load/options.h"
-#include "server/client/raftly_client.h"
+#include "raftly/advanced/check.h"
+#include "raftly/client.h"
 
 namespace raftly::soak {
 namespace {

@@ -4,11 +4,17 @@
 #include "raftly/sim/random.h"
 
 namespace raftly {
+namespace {
+
+// How many of 1000 calls end in a crash. A run has thousands of batches, dozens of syncs and a few loads.
+constexpr uint32_t kCrashesInApply = 1, kCrashesInSync = 20, kCrashesInLoad = 150;
+
+}  // namespace
 
 class CheckedMachine::Exporter : public StateExporter {
  public:
   explicit Exporter(CheckedMachine& owner) : owner_(owner), inner_(owner.machine_.Save()) {
-    if (inner_ == nullptr) owner_.report_violation_("application: StateMachine::Save returned no exporter");
+    if (inner_ == nullptr) owner_.report_violation_("application: RawStateMachine::Save returned no exporter");
   }
 
   bool Read(size_t bytes, std::string& out) override {
@@ -19,7 +25,10 @@ class CheckedMachine::Exporter : public StateExporter {
         absl::StrCat("application: a snapshot is not complete after ", kMaxReads, " calls of StateExporter::Read"));
     return false;
   }
-  absl::Status Verify() const override { return inner_ == nullptr ? absl::OkStatus() : inner_->Verify(); }
+  absl::Status Verify() const override {
+    const absl::Status status = inner_ == nullptr ? absl::OkStatus() : inner_->Verify();
+    return absl::IsDataLoss(status) || absl::IsAborted(status) ? status : owner_.Require(status);
+  }
 
  private:
   static constexpr int kMaxReads = 5000;
@@ -38,7 +47,7 @@ class CheckedMachine::Importer : public StateImporter {
  public:
   Importer(CheckedMachine& owner, uint32_t version, Index at)
       : owner_(owner), inner_(owner.machine_.Load(version, at)), at_(at) {
-    if (inner_ == nullptr) owner_.report_violation_("application: StateMachine::Load returned no importer");
+    if (inner_ == nullptr) owner_.report_violation_("application: RawStateMachine::Load returned no importer");
   }
 
   // A node splits only large snapshots, and simulated snapshots are small. So this method splits the data itself.
@@ -49,13 +58,17 @@ class CheckedMachine::Importer : public StateImporter {
     if (status.ok()) status = inner_->Write(bytes.substr(split));
     return Check("Write", status);
   }
-  absl::Status Finish() override { return Check("Finish", inner_ ? inner_->Finish() : Missing()); }
+  absl::Status Finish() override {
+    if (owner_.before_load_) owner_.before_load_();
+    return Check("Finish",
+                 owner_.Interruptible("Load", kCrashesInLoad, [&] { return inner_ ? inner_->Finish() : Missing(); }));
+  }
 
  private:
   static absl::Status Missing() { return absl::InternalError("there is no importer"); }
 
   absl::Status Check(const char* method, absl::Status status) {
-    if (status.ok()) return status;
+    if (status.ok() || owner_.crashed()) return status;
     owner_.report_violation_(absl::StrCat("snapshot: on ", owner_.node_, ", StateImporter::", method,
                                           " rejects the intact snapshot at index ", at_.value, ": ", status.message()));
     return status;
@@ -66,12 +79,41 @@ class CheckedMachine::Importer : public StateImporter {
   const Index at_;
 };
 
+void CheckedMachine::OpenWithCrashes(std::shared_ptr<CrashingStorage> storage, std::function<bool()> may_crash) {
+  storage_ = std::move(storage);
+  may_crash_ = std::move(may_crash);
+  const absl::Status status = machine_.Open(storage_);
+  if (status.ok()) return;
+  report_violation_(
+      absl::StrCat("stored state: ", node_, " cannot open the files that it has left: ", status.message()));
+}
+
+absl::Status CheckedMachine::ApplyBatch(std::span<const Entry> entries, std::span<std::string> results) {
+  return Require(Interruptible("Apply", kCrashesInApply, [&] { return machine_.ApplyBatch(entries, results); }));
+}
+
+absl::Status CheckedMachine::Sync() {
+  return Require(Interruptible("Sync", kCrashesInSync, [&] { return machine_.Sync(); }));
+}
+
+absl::Status CheckedMachine::Interruptible(const char* method, uint32_t crash_permille,
+                                           absl::FunctionRef<absl::Status()> call) {
+  return storage_ == nullptr ? call() : storage_->Run(method, may_crash_() ? crash_permille : 0, call);
+}
+
+// The simulated files of a state machine fail only in a crash.
+absl::Status CheckedMachine::Require(absl::Status status) {
+  if (!status.ok() && !crashed()) report_violation_(absl::StrCat("application: ", node_, " stops: ", status.message()));
+  return status;
+}
+
 uint64_t CheckedMachine::MeasureSnapshot() {
   constexpr size_t kSliceBytes = 4096;
   Exporter exporter(*this);
   std::string snapshot;
   while (exporter.Read(kSliceBytes, snapshot)) {
   }
+  exporter.Verify().IgnoreError();  // reports a violation
   return snapshot.size();
 }
 

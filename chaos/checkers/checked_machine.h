@@ -9,20 +9,30 @@
 #include <string_view>
 #include <utility>
 
-#include "raft/env/state_machine.h"
+#include "chaos/env/crashing_storage.h"
+#include "raftly/advanced/raw_state_machine.h"
 
 namespace raftly {
 
-class CheckedMachine : public StateMachine {
+class CheckedMachine : public RawStateMachine {
  public:
   // `machine` must outlive this object, and this object must outlive its exporters and importers.
-  CheckedMachine(StateMachine& machine, NodeId node, std::function<void(std::string)> report_violation)
+  CheckedMachine(RawStateMachine& machine, NodeId node, std::function<void(std::string)> report_violation)
       : machine_(machine), node_(std::move(node)), report_violation_(std::move(report_violation)) {}
 
   // Makes exporters return some empty parts early in each snapshot. The node needs time to write each part.
   void StretchSnapshots() { stretches_snapshots_ = true; }
+  // `action` runs whenever a snapshot is about to replace the state.
+  void BeforeLoad(std::function<void()> action) { before_load_ = std::move(action); }
+  // Opens the state machine's files. While `may_crash` returns true, a crash may interrupt Apply, Sync and Load.
+  void OpenWithCrashes(std::shared_ptr<CrashingStorage> storage, std::function<bool()> may_crash);
+  bool crashed() const { return storage_ != nullptr && storage_->crashed(); }
 
+  Traits traits() const override { return machine_.traits(); }
+  std::optional<Stored> stored() const override { return machine_.stored(); }
+  absl::Status Sync() override;
   std::string Apply(const Entry& entry) override { return machine_.Apply(entry); }
+  absl::Status ApplyBatch(std::span<const Entry> entries, std::span<std::string> results) override;
   std::optional<uint64_t> running_digest() const override { return machine_.running_digest(); }
   uint64_t memory_bytes() const override { return machine_.memory_bytes(); }
   bool FreesSpace(std::string_view command) const override { return machine_.FreesSpace(command); }
@@ -37,9 +47,15 @@ class CheckedMachine : public StateMachine {
   class Exporter;
   class Importer;
 
-  StateMachine& machine_;
+  absl::Status Interruptible(const char* method, uint32_t crash_permille, absl::FunctionRef<absl::Status()> call);
+  absl::Status Require(absl::Status status);
+
+  RawStateMachine& machine_;
   const NodeId node_;
   const std::function<void(std::string)> report_violation_;
+  std::shared_ptr<CrashingStorage> storage_;  // null if the state lives in memory
+  std::function<bool()> may_crash_;
+  std::function<void()> before_load_;
   bool stretches_snapshots_ = false;
 };
 

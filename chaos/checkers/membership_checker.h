@@ -18,7 +18,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "chaos/checkers/quorum_config.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 

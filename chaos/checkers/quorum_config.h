@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "raft/core/membership.h"
+#include "raftly/advanced/membership.h"
 
 namespace raftly {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/core/membership.h"
+#include "raftly/advanced/membership.h"
 
 namespace raftly {
 
@@ -375,7 +375,7 @@ std::string SafetyChecker::NamesOf(NodeSet nodes) const {
   return names;
 }
 
-void SafetyChecker::OnApplied(int node_index, const Entry& entry, uint64_t state_hash) {
+void SafetyChecker::OnApplied(int node_index, const Entry& entry, std::optional<uint64_t> state_hash) {
   Node& node = nodes_[node_index];
   const uint64_t index = entry.index.value;
   if (index != node.applied.value + 1) {
@@ -393,15 +393,27 @@ void SafetyChecker::OnApplied(int node_index, const Entry& entry, uint64_t state
                                         " an entry of term ", entry.term.value,
                                         " other than the committed one of term ", known.term.value));
   }
-  if (state_hashes_.size() < index) {
-    state_hashes_.push_back(state_hash);
-  } else if (state_hashes_[index - 1] != state_hash) {
+  if (!AgreesWithOthers(index, state_hash)) {
     ReportViolation(absl::StrCat("equal states: after index ", index, " the state of ", node.id,
                                  " differs from that of other nodes"));
   }
 }
 
-void SafetyChecker::OnStateLoaded(int node_index, LogPosition at, uint64_t state_hash) {
+// The first node that reports a hash for an index defines it.
+bool SafetyChecker::AgreesWithOthers(uint64_t index, std::optional<uint64_t> state_hash) {
+  if (state_hashes_.size() < index) state_hashes_.resize(index);
+  std::optional<uint64_t>& known = state_hashes_[index - 1];
+  if (!known) known = state_hash;
+  return !state_hash || known == state_hash;
+}
+
+void SafetyChecker::OnStateOpened(int node_index, Index stored, uint64_t state_hash) {
+  if (stored <= highest_commit() && AgreesWithOthers(stored.value, state_hash)) return;
+  ReportViolation(absl::StrCat("stored state: ", nodes_[node_index].id, " restarts with the stored position ",
+                               stored.value, ", but its data is not the state at that index"));
+}
+
+void SafetyChecker::OnStateLoaded(int node_index, LogPosition at, std::optional<uint64_t> state_hash) {
   Node& node = nodes_[node_index];
   const uint64_t index = at.index.value;
   if (index < node.applied.value) {
@@ -412,7 +424,7 @@ void SafetyChecker::OnStateLoaded(int node_index, LogPosition at, uint64_t state
     return ReportViolation(absl::StrCat("snapshot: ", node.id, " loaded the snapshot at index ", index, " (term ",
                                         at.term.value, "), which does not match the committed log"));
   }
-  if (index <= state_hashes_.size() && state_hashes_[index - 1] != state_hash) {
+  if (index <= state_hashes_.size() && !AgreesWithOthers(index, state_hash)) {
     return ReportViolation(absl::StrCat("equal states: the snapshot at index ", index, " that ", node.id,
                                         " loaded differs from the state of other nodes at that index"));
   }
@@ -423,7 +435,7 @@ void SafetyChecker::OnStateLoaded(int node_index, LogPosition at, uint64_t state
 uint64_t SafetyChecker::HashOfCommandsAndStates() const {
   uint64_t hash = 0;
   for (const Committed& entry : committed_) hash = Mix64(hash ^ entry.data);
-  for (const uint64_t state_hash : state_hashes_) hash = Mix64(hash ^ state_hash);
+  for (const std::optional<uint64_t>& state_hash : state_hashes_) hash = Mix64(hash ^ state_hash.value_or(0));
   return hash;
 }
 

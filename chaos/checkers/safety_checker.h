@@ -27,8 +27,8 @@
 #include "chaos/checkers/membership_checker.h"
 #include "chaos/checkers/offset_vector.h"
 #include "chaos/env/sim_scheduler.h"
-#include "raft/core/raft_core.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 
@@ -47,9 +47,11 @@ class SafetyChecker {
   void OnRecovered(int node_index, const Wal::OpenResult& opened, const Configuration& first);
   void OnTruncated(int node_index, Index from);
   void OnStep(int node_index, const RaftCore& core);
-  void OnApplied(int node_index, const Entry& entry, uint64_t state_hash);
+  void OnApplied(int node_index, const Entry& entry, std::optional<uint64_t> state_hash);
   // Call this after a node has loaded its state from a snapshot. `at` is the last log position in the snapshot.
-  void OnStateLoaded(int node_index, LogPosition at, uint64_t state_hash);
+  void OnStateLoaded(int node_index, LogPosition at, std::optional<uint64_t> state_hash);
+  // The node has started with a state on disk that claims to contain the entries up to `stored`.
+  void OnStateOpened(int node_index, Index stored, uint64_t state_hash);
   // ---- Called by a node's transport, for votes and acknowledgements that the node sends
   void OnVote(int node_index, Term term, const NodeId& candidate);
   void OnAppendAcknowledged(int node_index, LogPosition up_to);
@@ -73,7 +75,7 @@ class SafetyChecker {
   Index first_index() const { return first_index_; }
   // Returns the digest of the state at `index`, or nullopt if no node has reported one.
   std::optional<uint64_t> StateHashAt(Index index) const {
-    return index.value <= state_hashes_.size() ? std::optional(state_hashes_[index.value - 1]) : std::nullopt;
+    return index.value <= state_hashes_.size() ? state_hashes_[index.value - 1] : std::nullopt;
   }
   // Returns the hash (HashOf) of the data in the committed entry at `index`.
   uint64_t CommittedHash(Index index) const { return committed_[index.value - 1].data; }
@@ -84,6 +86,7 @@ class SafetyChecker {
   size_t leaderships() const { return leaders_.size(); }
 
  private:
+  bool AgreesWithOthers(uint64_t index, std::optional<uint64_t> state_hash);
   // The checker's record of one node. A restart of the node resets all fields, unless their comment says otherwise.
   struct Node {
     NodeId id;
@@ -158,8 +161,9 @@ class SafetyChecker {
   std::map<std::pair<Term, NodeId>, NodeSet> granted_;  // (term, candidate) -> the nodes that voted for it
   // Element i lists every entry that any node has ever had at log index i + 1.
   OffsetVector<std::vector<Known>> known_;
-  OffsetVector<Committed> committed_;    // element i is the committed entry at index i + 1
-  OffsetVector<uint64_t> state_hashes_;  // element i is the hash of the state machine after applying index i + 1
+  OffsetVector<Committed> committed_;  // element i is the committed entry at index i + 1
+  // Element i is the hash of the state after index i + 1. A state on disk has a hash only at the end of a batch.
+  OffsetVector<std::optional<uint64_t>> state_hashes_;
   Index first_index_{1};
   std::string violation_;
 };

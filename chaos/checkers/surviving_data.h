@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "chaos/env/sim_disk.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

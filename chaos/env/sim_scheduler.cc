@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 

@@ -25,11 +25,11 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "chaos/harness/timeline.h"
-#include "raft/core/config.h"
 #include "raft/env/executor.h"
 #include "raft/env/files.h"
 #include "raft/node/node_status.h"
 #include "raft/node/raft_node.h"
+#include "raftly/advanced/config.h"
 #include "transport/network_rules.h"
 
 namespace raftly {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
 #include "raft/storage/wal/wal_record.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
 #include "base/mutex.h"
 #include "chaos/kv/kv_machine.h"
 #include "chaos/sim/sim_node.h"
 #include "raft/env/posix_files.h"
+#include "raftly/advanced/check.h"
 #include "transport/network_proxy.h"
 
 namespace raftly {

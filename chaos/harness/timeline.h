@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

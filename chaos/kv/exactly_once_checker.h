@@ -13,7 +13,7 @@
 #include "chaos/checkers/offset_vector.h"
 #include "chaos/kv/history.h"
 #include "chaos/kv/kv_machine.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/kv/store/outcome.h"
 
 namespace raftly {

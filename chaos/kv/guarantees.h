@@ -12,8 +12,8 @@
 #include "chaos/checkers/guarantee.h"
 #include "chaos/checkers/operation_text.h"
 #include "chaos/kv/history.h"
-#include "raft/core/types.h"
 #include "raft/node/node_status.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

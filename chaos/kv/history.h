@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
+#include "raftly/time.h"
 #include "server/kv/store/transaction.h"
 
 namespace raftly {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "raft/core/config.h"
-#include "raft/env/state_machine.h"
+#include "raftly/advanced/config.h"
+#include "raftly/advanced/raw_state_machine.h"
 #include "server/kv/store/command.h"
 #include "server/kv/store/kv_store.h"
 
@@ -19,7 +19,7 @@ namespace raftly {
 // Returns the key's value, or nullopt if the key is absent. Thread-safe.
 std::optional<std::string> ValueIn(const KvStore& store, std::string_view key);
 
-class KvMachine : public StateMachine {
+class KvMachine : public RawStateMachine {
  public:
   explicit KvMachine(const Protections& protections = {}) : store_(protections, /*change_bytes=*/size_t{1} << 20) {}
 
@@ -60,7 +60,7 @@ class KvMachine : public StateMachine {
 };
 
 // Requires that `machine` is a KvMachine.
-inline const KvMachine& AsKvMachine(const StateMachine& machine) { return static_cast<const KvMachine&>(machine); }
+inline const KvMachine& AsKvMachine(const RawStateMachine& machine) { return static_cast<const KvMachine&>(machine); }
 
 // Shorthands for the encoders in server/kv/store/command.h. They return an empty string instead of an error, so use
 // them only with keys and values that are known to be valid.

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "chaos/kv/kv_machine.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/kv/store/change_log.h"
 
 namespace raftly {

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <condition_variable>
 #include <csignal>
 #include <mutex>
 #include <tuple>
@@ -44,6 +45,14 @@ CrashNotice::~CrashNotice() {
   if (--notices > 0) return;
   for (const int signal : kCrashSignals) sigaction(signal, &previous_actions[signal], nullptr);
 }
+
+SlowRunNotice::SlowRunNotice(std::chrono::seconds limit, std::function<void()> report)
+    : thread_([limit, report = std::move(report)](const std::stop_token& ended) {
+        std::mutex mutex;
+        std::unique_lock lock(mutex);
+        std::condition_variable_any().wait_for(lock, ended, limit, [] { return false; });
+        if (!ended.stop_requested()) report();
+      }) {}
 
 SignalStack::SignalStack() : memory_(kSignalStackBytes) {
   stack_t stack = {};

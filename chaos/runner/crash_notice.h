@@ -1,8 +1,11 @@
-// Tells the user which seed was running when the application crashed the process.
+// Tells the user which seed was running when the application crashed the process, or got stuck.
 #pragma once
 
+#include <chrono>
 #include <csignal>
+#include <functional>
 #include <string>
+#include <thread>
 #include <vector>
 
 namespace raftly::sim {
@@ -18,6 +21,15 @@ class CrashNotice {
 
  private:
   const std::string text_;
+};
+
+// Runs `report` on another thread if this object still exists after `limit` of real time.
+class SlowRunNotice {
+ public:
+  SlowRunNotice(std::chrono::seconds limit, std::function<void()> report);
+
+ private:
+  std::jthread thread_;
 };
 
 // While a SignalStack exists, the thread that created it handles signals on a separate stack. A CrashNotice needs that

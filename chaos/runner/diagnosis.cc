@@ -7,7 +7,9 @@
 #include "chaos/checkers/guarantee.h"
 #include "chaos/checkers/operation_text.h"
 #include "chaos/runner/snapshot_probe.h"
+#include "chaos/sim/state_files.h"
 #include "chaos/trace/wording.h"
+#include "raft/machine/envelope.h"
 
 namespace raftly::sim {
 namespace {
@@ -19,14 +21,14 @@ constexpr Guarantee kOtherChecks{kRaftSafety.name, "all checks of the applicatio
 std::string AdviceFor(SnapshotBug bug) {
   switch (bug) {
     case SnapshotBug::kRoundTrip:
-      return "Even without a cluster, Save() followed by Load() does not restore this state. Compare what the exporter "
-             "writes with what the importer reads, field by field.";
+      return "Even without a cluster, Save() followed by Load() does not restore this state. Compare what Save() "
+             "writes with what Load() reads, field by field.";
     case SnapshotBug::kSmallParts:
       return "Save() and Load() restore this state if the snapshot stays in one piece, but not if it is split into "
              "small parts. Look at StateExporter::Read() and StateImporter::Write(). A part may end at any byte.";
     case SnapshotBug::kOldState:
       return "Save() and Load() restore this state in a new state machine, but not in one that has a state already. "
-             "Look at the importer that Load() returns. Its Finish() must replace all of the old state.";
+             "Look at Load(). It must replace all of the old state.";
     case SnapshotBug::kLaterEntries:
       return "Save() and Load() restore this state if nothing else happens meanwhile, but not if the state machine "
              "applies further entries while the snapshot is being written. Look at the exporter that Save() returns. "
@@ -44,7 +46,8 @@ std::string CommandsBetween(AnyApplication& application, const Evidence& evidenc
   std::vector<std::string> texts;
   for (const auto& [index, entry] : evidence.log) {
     if (index <= after || index > through || entry.type == EntryType::kConfig || entry.data.view().empty()) continue;
-    const Request request = Request::Write(std::string(entry.data.view()));
+    const Envelope envelope = DecodeEnvelope(entry.data.view()).value_or(Envelope{entry.data.view()});
+    const Request request = Request::Write(std::string(envelope.command));
     texts.push_back(absl::StrCat("\"", Shortened(RequestText(application, request)), "\""));
   }
   if (texts.size() > kMaxNamed) {
@@ -185,6 +188,11 @@ class StateDiagnosis {
         "Look at Apply() and Digest(). Both must depend only on the entries: not on clocks, random "
         "numbers, addresses, global variables or the order of a hash table. Reads and Save() must "
         "not change the state."};
+    if (probe_.Replay(Index{})->stored()) {
+      diagnosis_.advice.emplace_back(
+          "The state must not depend on where a batch ends. Also check that a crash keeps all changes of a batch or "
+          "none, including Batch::ChangedRecords().");
+    }
     if (!culprit.snapshot) return;
     diagnosis_.advice.push_back(absl::StrCat(culprit.node, " has loaded a snapshot at index ",
                                              culprit.snapshot->index.value,
@@ -211,7 +219,7 @@ std::optional<Clue> ClueAboutRepeatedWrite(AnyApplication& application, const Ev
   std::multimap<std::string_view, const Operation*> senders;
   for (const auto& [number, operation] : evidence.operations) senders.emplace(operation.request.command, &operation);
   std::map<const Operation*, std::pair<Index, std::string>> first_attempts;
-  const auto machine = application.NewStateMachine();
+  const auto machine = NewScratchMachine(application);
   for (const auto& [index, entry] : evidence.log) {
     const uint64_t before = application.Digest(*machine);
     const std::string response = machine->Apply(entry);
@@ -295,7 +303,10 @@ Diagnosis Diagnose(AnyApplication& application, const Evidence& evidence) {
   const Guarantee& guarantee = is_liveness ? kProgress : kOtherChecks;
   Diagnosis diagnosis{.verdicts = {{guarantee.name, guarantee.rule, finding}}};
   // An application that breaks the rules of the interface, for example with an endless snapshot, cannot be probed.
-  if (!violation.starts_with("application:")) diagnosis.advice = AdviceAboutSnapshots(application, evidence);
+  // The simulation itself has advice about files and reads.
+  const bool is_explained = violation.starts_with("stored state:") || violation.starts_with("reads after Load:");
+  if (!violation.starts_with("application:") && !is_explained)
+    diagnosis.advice = AdviceAboutSnapshots(application, evidence);
   return diagnosis;
 }
 

@@ -13,8 +13,9 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "base/flags.h"
+#include "base/os/os.h"
 #include "base/unknown_name.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 #include "raftly/sim/runner.h"
 
 namespace raftly::sim {
@@ -35,7 +36,7 @@ std::string Usage(const std::string& program, const RunOptions& defaults, const 
       "  --hashes          print a hash of each run's events, to compare two builds\n"
       "  --verify-every N  run the first seed, every N-th seed and each failing seed\n"
       "                    twice, and compare the runs (default: %d; 0: never)\n"
-      "  --without P,Q     switch off protections (raft/core/protections.h), to see\n"
+      "  --without P,Q     switch off protections (include/raftly/advanced/protections.h), to see\n"
       "                    the failures that they prevent\n"
       "  --members always|never\n"
       "                    change members in all seeds, or in none (default: in some)\n"
@@ -142,6 +143,8 @@ int Main(const ApplicationFactory& application, int argc, char** argv, RunOption
   const auto early_exit = ReadFlags(std::filesystem::path(argv[0]).filename(), {argv + 1, argv + argc}, options);
   return static_cast<int>(early_exit ? *early_exit : RunSeeds(application, options, std::cout).exit_code);
 }
+
+std::string ProgramPath() { return os::ProgramPath(); }
 
 std::string QuotedForShell(const std::string& word) {
   const auto is_plain = [](char c) {

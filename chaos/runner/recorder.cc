@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "chaos/checkers/operation_text.h"
 #include "chaos/sim/sim_cluster.h"
+#include "chaos/sim/state_files.h"
 #include "chaos/trace/trace_fields.h"
 
 namespace raftly::sim {
@@ -57,12 +58,12 @@ class Recorder : public Trace {
     if (what != Process::kPaused && what != Process::kResumed && what != Process::kStarted) nodes_[node].process = {};
   }
 
-  void OnApplied(int node, const Entry& entry, const StateMachine& machine) override {
+  void OnApplied(int node, const Entry& entry, const RawStateMachine& machine) override {
     evidence_.log.try_emplace(entry.index, entry);
-    Observe("apply", node, entry.position(), machine);
+    if (IsStateAt(machine, entry.index)) Observe("apply", node, entry.position(), machine);
   }
 
-  void OnStateLoaded(int node, LogPosition at, const StateMachine& machine) override {
+  void OnStateLoaded(int node, LogPosition at, const RawStateMachine& machine) override {
     NodeHistory& history = nodes_[node];
     history.process.snapshot = {.index = at.index, .moment = Next(), .applied_before = history.process.applied};
     if (history.snapshots.contains(at.index)) history.process.snapshot->origin = history.snapshots.at(at.index);
@@ -134,7 +135,7 @@ class Recorder : public Trace {
     if (sent.contains(snapshot)) nodes_[message.to].snapshots.try_emplace(snapshot, sent.at(snapshot));
   }
 
-  void Observe(const char* event, int node, LogPosition at, const StateMachine& machine) {
+  void Observe(const char* event, int node, LogPosition at, const RawStateMachine& machine) {
     NodeHistory& history = nodes_[node];
     history.process.applied = at.index;
     history.reached[at.index] = Next();

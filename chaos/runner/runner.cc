@@ -106,6 +106,11 @@ class SeedRunner {
 
   Outcome RunSeed(uint64_t seed) const {
     const CrashNotice notice = NoticeFor(seed);
+    const SlowRunNotice slow(std::chrono::seconds(options_.slow_seed_seconds), [&] {
+      std::cerr << absl::StrCat(
+          "seed ", seed, " is still running after ", options_.slow_seed_seconds,
+          " s; the application may be in an endless loop\n  reproduce: ", ReplayCommand(seed, options_), "\n");
+    });
     SimulationOptions simulation = SimulationOf(seed, options_);
     simulation.trace = options_.trace;
     Outcome outcome{.result = RunSimulation(application_, simulation)};

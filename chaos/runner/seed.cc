@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly::sim {
 

@@ -2,16 +2,18 @@
 
 #include <algorithm>
 
+#include "chaos/sim/state_files.h"
+
 namespace raftly::sim {
 
-void SnapshotProbe::Apply(StateMachine& machine, Index after, Index through) const {
+void SnapshotProbe::Apply(RawStateMachine& machine, Index after, Index through) const {
   for (auto entry = log_.upper_bound(after); entry != log_.end() && entry->first <= through; ++entry) {
     machine.Apply(entry->second);
   }
 }
 
-std::unique_ptr<StateMachine> SnapshotProbe::Replay(Index index) const {
-  std::unique_ptr<StateMachine> machine = application_.NewStateMachine();
+std::unique_ptr<RawStateMachine> SnapshotProbe::Replay(Index index) const {
+  std::unique_ptr<RawStateMachine> machine = NewScratchMachine(application_);
   Apply(*machine, Index{0}, index);
   return machine;
 }

@@ -24,7 +24,7 @@ class SnapshotProbe {
       : application_(application), log_(log) {}
 
   // Returns a new state machine that has applied all entries up to and including `index`.
-  std::unique_ptr<StateMachine> Replay(Index index) const;
+  std::unique_ptr<RawStateMachine> Replay(Index index) const;
   // Takes a snapshot at the index `snapshot` and loads it, under several conditions. The loaded state then applies the
   // entries up to `compared_at`, and is compared with Replay(compared_at). `replaced` is the index of the old state.
   SnapshotBug FindBug(Index snapshot, Index replaced, Index compared_at) const;
@@ -40,7 +40,7 @@ class SnapshotProbe {
     uint64_t later_entries = 0;           // how many entries are applied then, at most
   };
 
-  void Apply(StateMachine& machine, Index after, Index through) const;
+  void Apply(RawStateMachine& machine, Index after, Index through) const;
   bool Restores(Index snapshot, Index compared_at, const Conditions& conditions) const;
 
   AnyApplication& application_;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/sim/state_files.h"
 #include "chaos/sim/stray_node.h"
 #include "raft/state/state_loader.h"
 #include "raft/storage/snapshot_store.h"
@@ -25,7 +26,8 @@ sim::RestoreRequest DrawRestoreRequest(const NodeConfig& node, Random& random) {
           .wall_clock_ms = random.Chance(200) ? 0 : random.Between(kYear2027, 2 * kYear2027)};
 }
 
-absl::StatusOr<SnapshotHeader> LoadNewestSnapshot(SimDisk& disk, const std::string& directory, StateMachine& machine) {
+absl::StatusOr<SnapshotHeader> LoadNewestSnapshot(SimDisk& disk, const std::string& directory,
+                                                  RawStateMachine& machine) {
   SnapshotStore store(disk, directory);
   if (absl::Status status = store.List(); !status.ok()) return status;
   if (store.indexes().empty()) return absl::NotFoundError("it has no snapshot");
@@ -188,7 +190,7 @@ absl::Status Restores::RunRestore(Random& random) {
 
 // Checks the state with which the first node will start, and makes it the starting point for all other checks.
 absl::Status Restores::CheckRestoredState(const Remains& remains) {
-  const std::unique_ptr<StateMachine> machine = cluster_.application().NewStateMachine();
+  const std::unique_ptr<RawStateMachine> machine = NewScratchMachine(cluster_.application());
   const absl::StatusOr<SnapshotHeader> header = LoadNewestSnapshot(cluster_.disk(0), request_->directory, *machine);
   if (!header.ok())
     return absl::DataLossError(absl::StrCat(cluster_.id(0), " may start, but ", header.status().message()));

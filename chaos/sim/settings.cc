@@ -344,6 +344,32 @@ void FitToSnapshotSize(Settings& settings, uint64_t bytes) {
   settings.quiet_duration += 4 * TransferTime(settings, bytes);
 }
 
+void FitToOptions(Settings& settings, const NodeOptions& options) {
+  const NodeOptions usual;
+  // Larger factors would leave a short run without snapshots, or with nothing else.
+  const auto scale = [](auto& setting, double factor) {
+    if (factor == 1) return;
+    using Type = std::remove_reference_t<decltype(setting)>;
+    const double limited = factor == 0 ? 0 : std::clamp(factor, 0.25, 4.0);
+    if constexpr (std::is_same_v<Type, Duration>) {
+      setting = std::chrono::duration_cast<Duration>(setting * limited);
+    } else {
+      setting = static_cast<Type>(static_cast<double>(setting) * limited);
+    }
+  };
+  const auto ratio = [](auto a, auto b) { return 1.0 * a / b; };
+  scale(settings.snapshots.log_bytes, ratio(options.snapshot_log_bytes, usual.snapshot_log_bytes));
+  scale(settings.snapshots.keep_bytes, ratio(options.keep_log_bytes, usual.keep_log_bytes));
+  scale(settings.limits.bytes_in_memory, ratio(options.log_cache_bytes, usual.log_cache_bytes));
+  scale(settings.scrub_interval, ratio(options.scrub_interval, usual.scrub_interval));
+  scale(settings.remembered_requests, ratio(std::max(options.remembered_requests, 1u), usual.remembered_requests));
+  // The seed fits the election timeout to its links and disks, so only the heartbeat follows the application.
+  const double heartbeat =
+      ratio(options.heartbeat, options.election_timeout) / ratio(usual.heartbeat, usual.election_timeout);
+  if (heartbeat > 0 && heartbeat * settings.timings.heartbeat < settings.timings.election_timeout / 2)
+    scale(settings.timings.heartbeat, heartbeat);
+}
+
 Settings SettingsAfterRestore(Settings settings) {
   // Keep the addresses of all old nodes, but few others, so that new members often get the address of an old node.
   settings.spares = std::max(settings.nodes + settings.spares, 4) - 1;

@@ -12,8 +12,9 @@
 
 #include "chaos/env/sim_disk.h"
 #include "chaos/env/sim_scheduler.h"
-#include "raft/core/config.h"
 #include "raft/state/snapshot_policy.h"
+#include "raftly/advanced/config.h"
+#include "raftly/options.h"
 #include "raftly/sim/application.h"
 
 namespace raftly {
@@ -107,9 +108,10 @@ struct Settings {
   Duration clock_offset = std::chrono::hours(1);
   int64_t clock_drift_ppm = 0;  // each node's clock runs fast or slow by up to this many parts per million
   uint64_t segment_bytes = 1 << 20;
-  SnapshotPolicy snapshots;           // by default, nodes take no snapshots
-  uint64_t large_snapshot_bytes = 0;  // set by FitToSnapshotSize
-  Duration scrub_interval{};          // see NodeConfig::scrub_interval
+  SnapshotPolicy snapshots;            // by default, nodes take no snapshots
+  uint64_t large_snapshot_bytes = 0;   // set by FitToSnapshotSize
+  uint32_t remembered_requests = 100;  // see NodeOptions
+  Duration scrub_interval{};           // see NodeConfig::scrub_interval
 
   int clients = 3;
   Duration think = std::chrono::milliseconds(60);
@@ -154,6 +156,8 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing = MembershipCha
                     BandwidthMode bandwidth = BandwidthMode::kBySeed);
 // Enlarges snapshot chunks and deadlines, so that a correct cluster can take and send snapshots of this size in time.
 void FitToSnapshotSize(Settings& settings, uint64_t bytes);
+// Changes the settings by the factors by which an application's options differ from the defaults.
+void FitToOptions(Settings& settings, const NodeOptions& options);
 // Returns the settings for the cluster that is restored from a backup of a cluster with `settings`. It begins with one
 // node, and then grows and shrinks at random.
 Settings SettingsAfterRestore(Settings settings);

@@ -5,12 +5,13 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "base/check.h"
 #include "chaos/checkers/surviving_data.h"
 #include "chaos/sim/restores.h"
 #include "chaos/sim/sim_node.h"
 #include "chaos/sim/stray_node.h"
+#include "raft/machine/envelope.h"
 #include "raft/repair/directory_report.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 
@@ -45,7 +46,11 @@ SimCluster::SimCluster(SimScheduler& scheduler, SafetyChecker& safety_checker, s
 }
 
 SimCluster::Machine::Machine(const NodeId& id, DiskSettings disk_settings, uint64_t seed)
-    : disk(disk_settings, seed), rules(id) {}
+    : disk(disk_settings, seed),
+      state_disk({.lost_permille = disk_settings.lost_permille, .damaged_permille = disk_settings.damaged_permille},
+                 ~seed),
+      state_crashes{Random(Mix64(~seed))},
+      rules(id) {}
 SimCluster::Machine::~Machine() = default;
 
 SimCluster::~SimCluster() {
@@ -83,6 +88,7 @@ NodeConfig SimCluster::ConfigOf(int node) const {
   config.repair_timeout = std::chrono::seconds(3);
   config.record_progress_every = settings_.record_progress_every;
   config.snapshots = settings_.snapshots;
+  config.snapshots.keep_unused = std::chrono::seconds(1);
   config.scrub_interval = settings_.scrub_interval;
   config.wal = WithProtections({.reserve_bytes = settings_.wal_reserve,
                                 .low_water_bytes = settings_.wal_reserve / 4,
@@ -194,6 +200,7 @@ void SimCluster::EndRun(int node, SimDisk::Crash crash, bool in_a_write) {
     run.snapshots.RunPendingTask();
   }
   machine.disk.Fail(crash);
+  machine.state_disk.Fail(crash);
   if (settings_.disks.garbled_permille > 0 && HasDamagedFile(disk(node))) machine.damaged = true;
   machine.refuses_connections = scheduler_.random().Chance(500);
   run.TearDown();
@@ -227,7 +234,8 @@ void SimCluster::OnFatal(NodeRun& run, const absl::Status& why) {
   scheduler_.At(scheduler_.now() + std::chrono::milliseconds(1), 0, [this, &run] {
     if (!run.alive) return;
     // If only the process ends, the next one reads what a failed sync has left in the page cache.
-    const bool only_process = settings_.syncs_during_crash > 0 && crash_random_.Chance(500);
+    const bool only_process =
+        (settings_.syncs_during_crash > 0 || run.checked_machine.crashed()) && crash_random_.Chance(500);
     Crash(run.index, only_process ? SimDisk::Crash::kProcess : SimDisk::Crash::kPower);
     if (ended_) ended_(run.index);
   });
@@ -350,6 +358,7 @@ void SimCluster::Carry(const InMemEnvelope& envelope, Task deliver) {
 void SimCluster::WipeDataDirectory(int node) {
   Machine& machine = *machines_[node];
   machine.disk.Wipe();
+  machine.state_disk.Wipe();
   machine.old_copy.reset();
   machine.damaged = machine.repair_failed = false;
   machine.lost_directory = true;
@@ -375,6 +384,7 @@ void SimCluster::Retire(int node) {
   Crash(node, SimDisk::Crash::kProcess);
   LogTrace(absl::StrCat(ids_[node], " is shut down permanently"));
   machine.disk.Wipe();
+  machine.state_disk.Wipe();
   machine.old_copy.reset();
   machine.is_deployed = machine.damaged = machine.lost_directory = false;
   safety_checker_.OnRetired(node);
@@ -589,7 +599,13 @@ void SimCluster::Propose(int node, const std::string& command, Duration timeout,
     if (!applied.ok()) return done(applied.status());
     safety_checker_.OnClientAcknowledged(applied->at, command);
     if (observer_ != nullptr) observer_->OnWriteConfirmed(run.index, applied->at, command);
-    Require(application_.OnResponse(command, applied->at.index, applied->result));
+    const std::optional<Envelope> envelope = has_request_ids(run.index) ? DecodeEnvelope(command) : std::nullopt;
+    if (envelope) {
+      absl::StatusOr<std::string> result = DecodeResponse(std::move(applied->result));
+      if (!result.ok()) return done(result.status());
+      applied->result = *std::move(result);
+    }
+    Require(application_.OnResponse(envelope ? envelope->command : command, applied->at.index, applied->result));
     done(std::move(applied));
   };
   run.node->Propose(command, run.loop.Now() + timeout, std::move(on_response));
@@ -597,6 +613,11 @@ void SimCluster::Propose(int node, const std::string& command, Duration timeout,
 
 void SimCluster::Read(int node, const std::string& query, Duration timeout, ReadCallback done) {
   NodeRun& run = *machines_[node]->run;
+  constexpr size_t kRecentQueries = 32;
+  if (has_request_ids(node) && std::ranges::count(recent_queries_, query) == 0) {
+    recent_queries_.push_back(query);
+    if (recent_queries_.size() > kRecentQueries) recent_queries_.pop_front();
+  }
   run.node->Read(run.loop.Now() + timeout, [this, &run, query, done = std::move(done)](absl::Status status) mutable {
     if (!run.alive) return;
     if (!status.ok()) return done(std::move(status));
@@ -623,7 +644,7 @@ NodeStatus SimCluster::status(int node) const { return machines_[node]->run->nod
 const bool& SimCluster::alive(int node) const { return machines_[node]->run->alive; }
 Time SimCluster::NowOn(int node) const { return machines_[node]->run->loop.Now(); }
 RaftNode& SimCluster::node(int node) { return *machines_[node]->run->node; }
-const StateMachine& SimCluster::machine(int node) const { return *machines_[node]->run->machine; }
+const RawStateMachine& SimCluster::machine(int node) const { return *machines_[node]->run->machine; }
 
 int SimCluster::leader() const {
   int leader = -1;

@@ -12,6 +12,7 @@
 // own task.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -21,6 +22,7 @@
 #include <vector>
 
 #include "chaos/checkers/safety_checker.h"
+#include "chaos/env/crashing_storage.h"
 #include "chaos/env/sim_disk.h"
 #include "chaos/env/sim_scheduler.h"
 #include "chaos/sim/disk_damage.h"
@@ -184,6 +186,8 @@ class SimCluster {
   // ---- Clients. `done` does not run if the node dies first.
 
   void Propose(int node, const std::string& command, Duration timeout, ProposeCallback done);
+  // Whether the node's state machine executes a command with a request id only once (raft/machine/envelope.h).
+  bool has_request_ids(int node) const { return machine(node).traits().has_request_ids; }
   // Performs a linearizable read. `done` receives the result of Application::Read.
   void Read(int node, const std::string& query, Duration timeout, ReadCallback done);
 
@@ -208,7 +212,7 @@ class SimCluster {
   NodeStatus status(int node) const;
   uint64_t repaired() const { return repaired_; }
   RaftNode& node(int node);
-  const StateMachine& machine(int node) const;
+  const RawStateMachine& machine(int node) const;
   // The leader with the highest term, or -1 if there is no leader.
   int leader() const;
 
@@ -226,6 +230,9 @@ class SimCluster {
     Machine(const NodeId& id, DiskSettings disk_settings, uint64_t seed);
     ~Machine();
     SimDisk disk;
+    // Holds the files of a DiskStateMachine. It crashes together with `disk`, but suffers no other faults.
+    SimDisk state_disk;
+    CrashPlan state_crashes;
     NetworkRules rules;
     SimExecutor::ClockError clock;
     std::unique_ptr<NodeRun> run;  // null while the node is down
@@ -275,6 +282,7 @@ class SimCluster {
   std::function<void(int)> ended_;
   std::string cluster_id_;  // the first cluster id that any node reported; all nodes must report the same
   std::string outside_fault_model_;
+  std::deque<std::string> recent_queries_;  // of the clients' reads, without duplicates
   uint64_t runs_ = 0;
   uint64_t repaired_ = 0;
   int dying_ = -1;  // the node whose process is ending; its messages are dropped

@@ -1,6 +1,7 @@
 #include "chaos/sim/sim_node.h"
 
 #include "absl/strings/str_cat.h"
+#include "chaos/sim/state_files.h"
 
 namespace raftly {
 
@@ -130,9 +131,14 @@ void SimCluster::Observer::OnApplied(const Entry& entry) {
   // The simulator may have flipped a bit in this node's memory. That is not a bug in the node, so undo the flip while
   // the checkers run. They still notice if the node spreads the corruption, for example into a snapshot.
   run_.ToggleFlippedBit();
-  cluster_.safety_checker_.OnApplied(run_.index, entry, cluster_.application_.Digest(*run_.machine));
-  CheckInvariants("after index", entry.index);
-  cluster_.Require(cluster_.application_.OnApplied(run_.index, entry, *run_.machine));
+  run_.has_applied = true;
+  if (IsStateAt(*run_.machine, entry.index)) {
+    cluster_.safety_checker_.OnApplied(run_.index, entry, cluster_.application_.Digest(*run_.machine));
+    CheckInvariants("after index", entry.index);
+    cluster_.Require(cluster_.application_.OnApplied(run_.index, entry, *run_.machine));
+  } else {
+    cluster_.safety_checker_.OnApplied(run_.index, entry, std::nullopt);
+  }
   run_.ToggleFlippedBit();
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnApplied(run_.index, entry, *run_.machine);
 }
@@ -140,9 +146,34 @@ void SimCluster::Observer::OnApplied(const Entry& entry) {
 void SimCluster::Observer::On(const StateLoaded& event) {
   if (!run_.alive) return;
   run_.flipped_value = {};
+  if (!IsStateAt(*run_.machine, event.at.index))
+    return cluster_.safety_checker_.OnStateLoaded(run_.index, event.at, std::nullopt);
   cluster_.safety_checker_.OnStateLoaded(run_.index, event.at, cluster_.application_.Digest(*run_.machine));
   CheckInvariants("after loading the snapshot at index", event.at.index);
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnStateLoaded(run_.index, event.at, *run_.machine);
+  if (run_.has_applied && !cluster_.recent_queries_.empty()) CompareReadsWithCopy(event.at.index);
+}
+
+// A value that survives Load, such as a cached one, is in neither the digest nor the snapshot. A client might read it
+// only rarely. A new state machine with the same snapshot does not have it.
+void SimCluster::Observer::CompareReadsWithCopy(Index loaded) {
+  sim::AnyApplication& application = cluster_.application_;
+  const std::unique_ptr<RawStateMachine> copy = CopyMachine(application, *run_.machine, loaded);
+  if (copy == nullptr)
+    return cluster_.ReportViolation("snapshot: on a new node, Load fails with what Save has returned");
+  for (const std::string& query : cluster_.recent_queries_) {
+    const std::string ours = application.Read(*run_.machine, query), expected = application.Read(*copy, query);
+    if (ours == expected) continue;
+    return cluster_.ReportViolation(absl::StrCat("reads after Load: ", cluster_.id(run_.index),
+                                                 " has loaded the snapshot at index ", loaded.value, ", and answers \"",
+                                                 query, "\" with \"", ours, "\" instead of \"", expected, "\""));
+  }
+}
+
+void SimCluster::Observer::On(const StateOutdated& event) {
+  cluster_.ReportViolation(absl::StrCat("stored state: ", cluster_.id(run_.index), " restarts with the state at index ",
+                                        event.stored.value, ", although index ", event.synced.value,
+                                        " had been synced"));
 }
 
 void SimCluster::Observer::CheckInvariants(const char* when, Index index) {
@@ -312,9 +343,28 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
                                                   .files = *files,
                                                   .transport = tap,
                                                   .seed = Mix64(cluster.seed_ + number)},
-                                      checked_machine, &observer)),
+                                      OpenMachine(cluster), &observer)),
       background_work(cluster.application_.StartBackgroundWork(*machine, *node, loop)) {
   if (cluster.application_.StretchesSnapshots()) checked_machine.StretchSnapshots();
+}
+
+CheckedMachine& SimCluster::NodeRun::OpenMachine(SimCluster& cluster) {
+  // A node that needs a snapshot has rarely served a read since its last entry. These reads fill its caches, so that
+  // CompareReadsWithCopy notices if one of them survives.
+  checked_machine.BeforeLoad([this, &cluster] {
+    if (!alive || !has_applied || checked_machine.crashed()) return;
+    for (const std::string& query : cluster.recent_queries_) cluster.application_.Read(*machine, query);
+  });
+  if (!machine->stored()) return checked_machine;
+  Machine& host = *cluster.machines_[index];
+  checked_machine.OpenWithCrashes(
+      std::make_shared<CrashingStorage>(NewSimStorage(host.state_disk.OpenForProcess()), host.state_crashes),
+      [&cluster] { return cluster.scheduler_.now() < Time(cluster.settings_.chaos_duration); });
+  const Index stored = machine->stored()->position.index;
+  if (!stored) return checked_machine;
+  cluster.LogTrace(absl::StrCat(cluster.id(index), " finds its state at index ", stored.value));
+  cluster.safety_checker_.OnStateOpened(index, stored, cluster.application_.Digest(*machine));
+  return checked_machine;
 }
 
 void SimCluster::NodeRun::ToggleFlippedBit() {

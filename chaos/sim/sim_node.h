@@ -35,6 +35,7 @@ class SimCluster::Observer : public NodeObserver {
   void On(const StateLoaded& event);
   void On(const SnapshotAttempted& event);
   void On(const SnapshotDamaged& event);
+  void On(const StateOutdated& event);
   void On(const Corruption& corruption);
   void On(const ClusterIdLearned& event);
   void On(const OldCopyFound& event);
@@ -43,6 +44,7 @@ class SimCluster::Observer : public NodeObserver {
   void On(const auto&) {}
 
   void CheckInvariants(const char* when, Index index);
+  void CompareReadsWithCopy(Index loaded);
 
   SimCluster& cluster_;
   NodeRun& run_;
@@ -84,6 +86,9 @@ struct SimCluster::NodeRun {
   NodeRun(SimCluster& cluster, int node_index, uint64_t number, NodeConfig config);
   static SimExecutor::ServiceTime ServiceTimeOf(SimCluster& cluster, int node_index);
 
+  // Opens the files of a state machine that has some, and checks them. Returns `checked_machine`.
+  CheckedMachine& OpenMachine(SimCluster& cluster);
+
   std::array<SimExecutor*, 4> executors() { return {&loop, &disk, &snapshots, &apply}; }
   // Runs the remaining tasks of a dead node, so that its pending requests complete, and destroys the RaftNode. Keeps
   // the rest of this object, because pending timers refer to it.
@@ -97,6 +102,7 @@ struct SimCluster::NodeRun {
   bool stopping = false;
   // The value in `machine` that FlipMemoryBit has corrupted. Empty again once the node has loaded a snapshot.
   Bytes flipped_value;
+  bool has_applied = false;
   bool memory_was_flipped = false;
   bool disk_was_damaged = false;  // during this run
   SimExecutor loop;
@@ -104,7 +110,7 @@ struct SimCluster::NodeRun {
   SimExecutor snapshots;
   SimExecutor apply;
   const std::unique_ptr<FileSystem> files;
-  const std::unique_ptr<StateMachine> machine;
+  const std::unique_ptr<RawStateMachine> machine;
   CheckedMachine checked_machine;
   Observer observer;
   InMemTransport transport;

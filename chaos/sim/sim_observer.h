@@ -10,11 +10,11 @@
 
 #include "absl/status/statusor.h"
 #include "chaos/env/sim_disk.h"
-#include "raft/core/core_event.h"
-#include "raft/core/raft_core.h"
-#include "raft/env/state_machine.h"
 #include "raft/state/observer.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/core_event.h"
+#include "raftly/advanced/raft_core.h"
+#include "raftly/advanced/raw_state_machine.h"
 #include "raftly/sim/operation.h"
 
 namespace raftly {
@@ -63,8 +63,8 @@ class SimObserver {
   virtual void OnWriteConfirmed(int /*node*/, LogPosition /*at*/, const std::string& /*command*/) {}
   virtual void OnCoreEvent(int /*node*/, const CoreEvent&) {}
   virtual void OnStep(int /*node*/, const RaftCore&) {}
-  virtual void OnApplied(int /*node*/, const Entry&, const StateMachine&) {}
-  virtual void OnStateLoaded(int /*node*/, LogPosition, const StateMachine&) {}
+  virtual void OnApplied(int /*node*/, const Entry&, const RawStateMachine&) {}
+  virtual void OnStateLoaded(int /*node*/, LogPosition, const RawStateMachine&) {}
   virtual void OnSnapshotTaken(int /*node*/, LogPosition) {}
   virtual void OnCorruption(int /*node*/, const Corruption&) {}
   virtual void OnRepair(int /*node*/, const RepairEvent&) {}

@@ -12,6 +12,7 @@
 #include "chaos/sim/nemesis.h"
 #include "chaos/sim/restores.h"
 #include "chaos/sim/sim_cluster.h"
+#include "chaos/sim/state_files.h"
 #include "chaos/sim/workload.h"
 
 namespace raftly {
@@ -307,8 +308,10 @@ SimulationResult RunAndRestore(sim::AnyApplication& application, SimulationOptio
 // application cannot be simulated at all, and otherwise an empty string.
 std::string PrepareFor(sim::AnyApplication* application, Settings& settings) {
   if (application == nullptr) return "application: the factory returned no application";
-  const std::unique_ptr<StateMachine> first = application->NewStateMachine();
-  const std::unique_ptr<StateMachine> second = application->NewStateMachine();
+  absl::Status opened;
+  const std::unique_ptr<RawStateMachine> first = NewScratchMachine(*application, &opened);
+  const std::unique_ptr<RawStateMachine> second = NewScratchMachine(*application);
+  if (!opened.ok()) return absl::StrCat("application: without any files, ", opened.message());
   if (first == nullptr || second == nullptr) return "application: NewStateMachine returned no state machine";
   if (application->Digest(*first) != application->Digest(*second)) {
     return "application: two new state machines have different digests; Digest and the initial state must not depend "
@@ -318,8 +321,22 @@ std::string PrepareFor(sim::AnyApplication* application, Settings& settings) {
   if (!invariants.ok()) return absl::StrCat("invariant: in the initial state: ", invariants.message());
   std::string violation;
   CheckedMachine checked(*first, "a new node", [&](std::string found) { violation = std::move(found); });
+  FitToOptions(settings, application->Options());
   FitToSnapshotSize(settings, std::max<uint64_t>(checked.MeasureSnapshot(), application->ExpectedSnapshotBytes()));
   return violation;
+}
+
+std::string AdviceAboutStoredState(std::string_view violation) {
+  if (violation.find("stored position") != violation.npos) {
+    return "A crash has kept only a part of a batch. Apply must store Batch::ChangedRecords() in the same transaction "
+           "as the effects of the commands. Load must not leave a mix of the old and the new state.";
+  }
+  if (violation.find("had been synced") != violation.npos) {
+    return "The node compacts its log once Sync or Load has returned, so the state must be durable by then. Check that "
+           "both methods sync every file that Open needs.";
+  }
+  return "A crash can interrupt Apply, Sync and Load at any point, and can lose or garble every write that was not "
+         "synced. Open must accept the files that remain.";
 }
 
 std::string AdviceFor(std::string_view violation) {
@@ -331,6 +348,10 @@ std::string AdviceFor(std::string_view violation) {
   if (violation.starts_with("equal states: the snapshot")) {
     return "Check that the exporter writes all state as it was when Save was called, although Apply continues "
            "between the calls of Read. Check that the importer replaces all of the old state.";
+  }
+  if (violation.starts_with("stored state: ")) return AdviceAboutStoredState(violation);
+  if (violation.starts_with("reads after Load: ")) {
+    return "Load must replace everything that reads depend on. Look for a cache or an index that survives it.";
   }
   if (violation.starts_with("snapshot: on ")) {
     return "The importer must accept whatever the exporter writes. Write may receive the data split at any byte.";

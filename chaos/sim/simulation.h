@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "chaos/sim/settings.h"
-#include "raft/core/config.h"
+#include "raftly/advanced/config.h"
 #include "raftly/sim/any_application.h"
 
 namespace raftly {

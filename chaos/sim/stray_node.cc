@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/sim/state_files.h"
 
 namespace raftly {
 
@@ -11,7 +12,7 @@ StrayNode::StrayNode(SimCluster& cluster, int node, const std::map<std::string, 
       seed_(seed),
       disk_({}, seed),
       loop_(cluster.scheduler(), SimCluster::ActorOf(node, 0), cluster.settings().wakeup_latency, {}),
-      machine_(cluster.application().NewStateMachine()),
+      machine_(NewScratchMachine(cluster.application())),
       transport_(cluster.endpoints(), cluster.id(node), loop_) {
   for (const auto& [path, contents] : files) disk_.Put(path, contents);
 }

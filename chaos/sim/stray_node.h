@@ -26,7 +26,7 @@ class StrayNode : public NodeObserver, public Transport {
   const uint64_t seed_;
   SimDisk disk_;
   SimExecutor loop_;
-  const std::unique_ptr<StateMachine> machine_;
+  const std::unique_ptr<RawStateMachine> machine_;
   InMemTransport transport_;
 
  private:

@@ -5,7 +5,9 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "chaos/checkers/operation_text.h"
+#include "raft/machine/envelope.h"
 #include "raft/state/errors.h"
 
 namespace raftly {
@@ -45,6 +47,7 @@ class Workload::Client {
   void Try();
   void Arrive(uint64_t attempt);
   void Propose(uint64_t attempt);
+  std::string EntryFor(const std::string& command) const;
   void OnProposed(uint64_t attempt, const absl::StatusOr<Applied>& applied);
   void OnRead(uint64_t attempt, const absl::StatusOr<std::string>& response);
   void OnTimeout(uint64_t attempt);
@@ -150,13 +153,23 @@ void Workload::Client::Propose(uint64_t attempt) {
     return cluster().ReportViolation(
         "application: BeforePropose returned an empty command, which Raft reserves for no-op entries");
   }
+  const std::string entry = cluster().has_request_ids(node_) ? EntryFor(proposal.command) : proposal.command;
   std::vector<uint64_t>& hashes = workload_.attempts_[operation_.number].hashes;
   // Without Request::retry, a client makes another attempt only if the previous attempt certainly failed.
   if (!retries()) hashes.clear();
-  hashes.push_back(HashOf(proposal.command));
+  hashes.push_back(HashOf(entry));
+  workload_.attempts_[operation_.number].has_request_id = retries() && cluster().has_request_ids(node_);
   // A real node starts the deadline of a request when it reads the request from its socket, which is after the pause.
   const Duration in_socket = cluster().paused(node_) ? workload_.settings_.long_pause : Duration(0);
-  cluster().Propose(node_, proposal.command, in_socket + Timeout(), respond);
+  cluster().Propose(node_, entry, in_socket + Timeout(), respond);
+}
+
+// Does what Node::Propose does with a request id.
+std::string Workload::Client::EntryFor(const std::string& command) const {
+  const Index committed = workload_.attempts_.at(operation_.number).committed_before;
+  const std::string id = retries() ? MakeRequestId(committed, absl::StrCat(operation_.number)) : "";
+  const Envelope envelope{command, id, workload_.settings_.remembered_requests};
+  return NeedsEnvelope(envelope) ? EncodeEnvelope(envelope) : command;
 }
 
 void Workload::Client::OnProposed(uint64_t attempt, const absl::StatusOr<Applied>& applied) {
@@ -213,7 +226,8 @@ void Workload::Client::Finish(Outcome outcome) {
   in_progress_ = false;
   operation_.outcome = outcome;
   operation_.returned = now();
-  if (outcome != Outcome::kUnknown) workload_.attempts_.erase(operation_.number);
+  if (outcome != Outcome::kUnknown && !workload_.attempts_[operation_.number].has_request_id)
+    workload_.attempts_.erase(operation_.number);
   cluster().Require(cluster().application().OnCompleted(operation_));
   if (outcome == Outcome::kOk && cluster().tracing())
     cluster().LogTrace(OperationText(cluster().application(), operation_));
@@ -257,7 +271,29 @@ sim::History Workload::history() const {
     if (client->open() != nullptr) history.push_back(*client->open());
   }
   FindUnknownWritesInLog(history);
+  FindFirstAttemptsInLog(history);
   return history;
+}
+
+// A write with a request id takes effect in its first committed attempt. The history shows it as a single write at that
+// index, because the linearizability checker may give up if it has to search for the order of the writes.
+void Workload::FindFirstAttemptsInLog(sim::History& history) const {
+  const SafetyChecker& log = cluster_.safety_checker();
+  for (sim::Operation& operation : history) {
+    const auto found = attempts_.find(operation.number);
+    if (found == attempts_.end() || !found->second.has_request_id || operation.outcome == Outcome::kFailed) continue;
+    const Attempts& attempts = found->second;
+    // Beyond this index, the cluster may have refused the first attempt because its id was too old.
+    const Index last = operation.outcome == Outcome::kOk ? operation.index.value_or(Index{})
+                                                         : attempts.committed_before + settings_.remembered_requests;
+    const Index first = std::max(attempts.committed_before + 1, log.first_index());
+    for (Index index = first; index <= std::min(last, log.highest_commit()); ++index) {
+      if (std::ranges::count(attempts.hashes, log.CommittedHash(index)) == 0) continue;
+      operation.index = index;
+      operation.request.retry = false;
+      break;
+    }
+  }
 }
 
 // Sets Operation::index for the writes of unknown outcome. Otherwise the linearizability checker would have to try

@@ -33,9 +33,11 @@ class Workload {
   struct Attempts {
     Index committed_before;        // the highest committed index when the client began the write
     std::vector<uint64_t> hashes;  // the hash of each proposed command that may have entered the log
+    bool has_request_id = false;
   };
 
   void ScheduleLargeValue();
+  void FindFirstAttemptsInLog(sim::History& history) const;
   void FindUnknownWritesInLog(sim::History& history) const;
 
   SimScheduler& scheduler_;
@@ -44,7 +46,7 @@ class Workload {
   std::vector<std::unique_ptr<Client>> clients_;
   sim::History history_;
   uint64_t operation_count_ = 0;
-  std::map<uint64_t, Attempts> attempts_;  // by Operation::number; only for writes whose outcome is not known
+  std::map<uint64_t, Attempts> attempts_;  // by Operation::number; for writes of unknown outcome or with an id
   bool ending_ = false;
 };
 

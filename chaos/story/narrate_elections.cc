@@ -4,7 +4,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "chaos/story/narration.h"
-#include "raft/core/core_event.h"
+#include "raftly/advanced/core_event.h"
 
 namespace raftly {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
-#include "base/check.h"
 #include "base/json_fields.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {

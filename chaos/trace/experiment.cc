@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
 #include "chaos/trace/simplifications.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly {
 namespace {

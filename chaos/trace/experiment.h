@@ -20,7 +20,7 @@
 #include "absl/status/statusor.h"
 #include "chaos/sim/settings.h"
 #include "nlohmann/json.hpp"
-#include "raft/core/config.h"
+#include "raftly/advanced/config.h"
 
 namespace raftly {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "base/check.h"
 #include "chaos/trace/result.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {

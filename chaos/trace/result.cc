@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/trace/simplifications.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly {
 namespace {

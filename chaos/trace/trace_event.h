@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
 #include "nlohmann/json.hpp"
+#include "raftly/time.h"
 
 namespace raftly {
 

@@ -64,6 +64,8 @@ struct Content {
     fields["kind"] = "forward";
     fields["commands"] = m.commands.size();
   }
+  void operator()(const JoinRequest&) const { fields["kind"] = "join"; }
+  void operator()(const JoinReply& m) const { fields["kind"] = m.refusal.empty() ? "joined" : "not_joined"; }
   void operator()(const VoteReply& m) const {
     fields["kind"] = m.granted ? "granted" : "not_granted";
     fields["term"] = m.term.value;

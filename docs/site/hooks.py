@@ -2,17 +2,19 @@
 
 The documents are written to be read in the repository, so they link to source files and folders. On the site, such a
 link leads to a generated page that shows the file or lists the folder. Links to missing files stay as they are, and
-MkDocs reports them.
+MkDocs reports them. The pages of the public headers form the API reference.
 """
 
 import os
 import re
 from pathlib import Path
 
+from api_reference import reference_page
 from mkdocs.structure.files import File, InclusionLevel
 from pygments.lexers import find_lexer_class_for_filename
 
 ROOT = Path(__file__).resolve().parents[2]
+INCLUDE = ROOT / "include"
 IMAGES = (".png", ".svg")
 # Finds relative Markdown links and captures their targets in the group `path`. The pattern also matches code in
 # backticks, without setting `path`, so that text inside code is not mistaken for a link.
@@ -20,8 +22,15 @@ CODE_OR_LINK = re.compile(r"(`+).*?\1|(?<=\]\()(?P<path>[^\s:#)]+)(?=[#)])", re.
 SOURCE_PAGE_SETTINGS = "---\nhide: [toc]\nsearch:\n  exclude: true\n---\n"
 
 
+def on_config(config):
+    headers = sorted(INCLUDE.rglob("*.h"), key=lambda header: (header.parent, header.name))
+    pages = [{path.relative_to(INCLUDE).as_posix(): page_of(path).relative_to(ROOT).as_posix()} for path in headers]
+    next(section for section in config.nav if "API reference" in section)["API reference"] = pages
+
+
 def on_files(files, config):
     pending = [ROOT / "README.md", ROOT / config.theme["logo"], *sorted(ROOT.glob("docs/**/*.md"))]
+    pending += INCLUDE.rglob("*.h")
     while pending:
         path = pending.pop()
         uri = page_of(path).relative_to(ROOT).as_posix()
@@ -33,14 +42,17 @@ def on_files(files, config):
             text, targets = rewrite_links(path)
             files.append(File.generated(config, uri, content=text))
             pending += targets
+        elif path.suffix == ".h" and path.is_relative_to(INCLUDE):
+            page = reference_page(path.relative_to(INCLUDE).as_posix(), path.read_text(encoding="utf-8"))
+            files.append(File.generated(config, uri, content=page))
         else:
             files.append(File.generated(config, uri, content=source_page(path), inclusion=InclusionLevel.NOT_IN_NAV))
     return files
 
 
 def on_page_markdown(markdown, page, **_):
-    # Rank design decisions low in search results: a reader who searches for "disk full" needs the instructions first.
-    if page.file.src_uri.startswith("docs/decisions/"):
+    # Rank decisions and internals low in search results: a reader who searches for "disk full" needs instructions.
+    if page.file.src_uri.startswith(("docs/decisions/", "include/raftly/advanced/")):
         page.meta["search"] = {"boost": 0.1}
     return markdown
 

@@ -47,6 +47,8 @@ nav:
       - docs/api.md
       - docs/clients.md
       - docs/leases.md
+  - Use the library:
+      - Guide: docs/library.md
       - Test it in the simulator: docs/simulator.md
   - Operate a cluster:
       - Overview: docs/operations/index.md
@@ -73,6 +75,7 @@ nav:
       - docs/formats.md
       - docs/glossary.md
       - Decisions: docs/decisions/index.md
+  - API reference: []  # hooks.py lists the public headers here
   - Project:
       - CONTRIBUTING.md
       - CHANGELOG.md

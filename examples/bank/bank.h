@@ -2,13 +2,11 @@
 #pragma once
 
 #include <map>
-#include <memory>
 #include <sstream>
 #include <string>
-#include <utility>
+#include <string_view>
 
-#include "raft/env/state_machine.h"
-#include "raft/env/string_state.h"
+#include "raftly/state_machine.h"
 
 namespace bank {
 
@@ -24,50 +22,33 @@ struct Transfer {
   int amount = 0;
 };
 
-// Writes one line for each account. Each call of Read writes only one line, so that a large bank never blocks its node.
-class Exporter : public raftly::StateExporter {
+class Bank : public raftly::MemoryStateMachine {
  public:
-  explicit Exporter(const Accounts& accounts) : accounts_(accounts), next_(accounts_.begin()) {}
-
-  bool Read(size_t /*bytes*/, std::string& out) override {
-    out += next_->first + " " + std::to_string(next_->second) + "\n";
-    return ++next_ != accounts_.end();
-  }
-
- private:
-  const Accounts& accounts_;
-  Accounts::const_iterator next_;
-};
-
-class Bank : public raftly::StateMachine {
- public:
-  std::string Apply(const raftly::Entry& entry) override {
-    const Transfer transfer(entry.data.view());
-    if (!accounts_.contains(transfer.from) || !accounts_.contains(transfer.to)) return "no such account";
-    if (transfer.amount <= 0 || transfer.amount > accounts_[transfer.from]) return "declined";
-    accounts_[transfer.from] -= transfer.amount;
+  std::string Apply(std::string_view command) override {
+    const Transfer transfer(command);
+    if (transfer.amount <= 0 || transfer.amount > balance(transfer.from)) return "declined";
     accounts_[transfer.to] += transfer.amount;
+    accounts_[transfer.from] -= transfer.amount;
+    if (accounts_[transfer.from] == 0) accounts_.erase(transfer.from);
     return "done";
   }
 
-  Format format() const override { return {.name = "bank", .version = 1}; }
-  std::unique_ptr<raftly::StateExporter> Save() override { return std::make_unique<Exporter>(accounts_); }
-  std::unique_ptr<raftly::StateImporter> Load(uint32_t /*version*/, raftly::Index /*at*/) override {
-    return raftly::NewStringStateImporter([this](const std::string& snapshot) {
-      Accounts loaded;
-      std::istringstream lines(snapshot);
-      for (std::string name; lines >> name;) {
-        if (!(lines >> loaded[name])) return absl::DataLossError("the account " + name + " has no balance");
-      }
-      accounts_ = std::move(loaded);
-      return absl::OkStatus();
-    });
+  std::string Save() const override {
+    std::string state;
+    for (const auto& [name, amount] : accounts_) state += name + " " + std::to_string(amount) + "\n";
+    return state;
   }
 
+  void Load(std::string_view state) override {
+    std::istringstream lines{std::string(state)};
+    for (std::string name; lines >> name;) lines >> accounts_[name];
+  }
+
+  int balance(const std::string& name) const { return accounts_.contains(name) ? accounts_.at(name) : 0; }
   const Accounts& accounts() const { return accounts_; }
 
  private:
-  Accounts accounts_ = OpeningBalances();
+  Accounts accounts_ = OpeningBalances();  // Empty accounts are closed, so that they need no memory.
 };
 
 }  // namespace bank

@@ -42,11 +42,11 @@ class BankSimulation : public sim::Application<Bank> {
     const uint64_t from = random.Below(4);
     if (random.Chance(200)) return sim::Request::Read(names[from]);
     const uint64_t to = (from + 1 + random.Below(3)) % 4;
-    return sim::Request::Write(names[from] + " " + names[to] + " " + std::to_string(1 + random.Below(50)));
+    return sim::Request::Write(names[from] + " " + names[to] + " " + std::to_string(25 * (1 + random.Below(4))));
   }
 
   std::string Read(const Bank& bank, std::string_view name) override {
-    return std::to_string(bank.accounts().at(std::string(name)));
+    return std::to_string(bank.balance(std::string(name)));
   }
 
   absl::Status CheckInvariants(const Bank& bank) override {

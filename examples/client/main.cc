@@ -3,7 +3,7 @@
 //   client localhost:8001 localhost:8002 localhost:8003
 #include <iostream>
 
-#include "server/client/raftly_client.h"
+#include "raftly/client.h"
 
 namespace {
 

@@ -2,7 +2,7 @@
 // standard library.
 #include <iostream>
 
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace {
 

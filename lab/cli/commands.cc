@@ -17,7 +17,7 @@
 #include "lab/course/catalogue.h"
 #include "lab/course/grading.h"
 #include "lab/run/experiment_runner.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly {
 namespace {

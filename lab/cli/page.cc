@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "base/check.h"
 #include "chaos/story/page_file.h"
 #include "lab/run/experiment_runner.h"
+#include "raftly/advanced/check.h"
 #include "server/api/assets.h"
 
 namespace raftly {

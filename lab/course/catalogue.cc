@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "base/check.h"
 #include "base/json.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly {
 namespace {

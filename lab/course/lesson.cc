@@ -9,7 +9,7 @@
 #include "base/json.h"
 #include "lab/course/grading.h"
 #include "lab/run/experiment_runner.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly {
 namespace {

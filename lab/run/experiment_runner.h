@@ -47,7 +47,7 @@ class ExperimentRunner : public KvTrace {
     if (experiment_.trace_cores) NoteCore(node, core);
     verdicts_.RecordSafetyViolation();
   }
-  void OnApplied(int node, const Entry& entry, const StateMachine& machine) override {
+  void OnApplied(int node, const Entry& entry, const RawStateMachine& machine) override {
     KvTrace::OnApplied(node, entry, machine);
     verdicts_.RecordSafetyViolation();
   }

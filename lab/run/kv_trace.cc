@@ -71,7 +71,7 @@ std::set<std::string> KeysOf(const Entry& entry, const KvMachine& machine) {
 KvTrace::KvTrace(std::vector<NodeId> nodes)
     : Trace(std::move(nodes), [](std::string_view command) { return CommandText(command); }) {}
 
-void KvTrace::OnApplied(int node, const Entry& entry, const StateMachine& machine) {
+void KvTrace::OnApplied(int node, const Entry& entry, const RawStateMachine& machine) {
   const Fields fields = {{"node", id(node)}, {"index", entry.index.value}, {"term", entry.term.value}};
   const std::set<std::string> keys = KeysOf(entry, AsKvMachine(machine));
   for (const std::string& key : keys) {
@@ -84,7 +84,7 @@ void KvTrace::OnApplied(int node, const Entry& entry, const StateMachine& machin
   if (keys.empty()) Add("apply", fields);
 }
 
-void KvTrace::OnStateLoaded(int node, LogPosition at, const StateMachine& machine) {
+void KvTrace::OnStateLoaded(int node, LogPosition at, const RawStateMachine& machine) {
   Fields state = Fields::object();
   for (const auto& [key, value] : AsKvMachine(machine).all()) state[key] = Abbreviated(value);
   Add("loaded", {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", state}});

@@ -12,8 +12,8 @@ class KvTrace : public Trace {
  public:
   explicit KvTrace(std::vector<NodeId> nodes);
 
-  void OnApplied(int node, const Entry& entry, const StateMachine& machine) override;
-  void OnStateLoaded(int node, LogPosition at, const StateMachine& machine) override;
+  void OnApplied(int node, const Entry& entry, const RawStateMachine& machine) override;
+  void OnStateLoaded(int node, LogPosition at, const RawStateMachine& machine) override;
 
   // `node` is -1 if the client found no leader.
   Fields CallOf(uint64_t op, int attempt, int node, const Operation& operation) const;

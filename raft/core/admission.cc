@@ -2,7 +2,7 @@
 // §6 requires two exceptions: a new member that our log does not list yet, and a leader that has just removed itself.
 #include <variant>
 
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

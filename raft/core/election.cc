@@ -2,8 +2,8 @@
 // §4.2.3).
 #include <algorithm>
 
-#include "base/check.h"
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

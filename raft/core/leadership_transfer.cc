@@ -4,8 +4,8 @@
 // immediately (TimeoutNow). The usual election rules apply, so a transfer cannot endanger committed entries.
 #include <utility>
 
-#include "base/check.h"
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

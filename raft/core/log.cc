@@ -1,9 +1,9 @@
-#include "raft/core/log.h"
+#include "raftly/advanced/log.h"
 
 #include <algorithm>
 #include <iterator>
 
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 

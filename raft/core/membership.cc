@@ -1,11 +1,11 @@
 // Membership changes: §6, and chapter 4 of the thesis.
-#include "raft/core/membership.h"
+#include "raftly/advanced/membership.h"
 
 #include <algorithm>
 #include <iterator>
 
-#include "base/check.h"
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 namespace {

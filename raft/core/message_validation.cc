@@ -2,7 +2,7 @@
 // core checks each message before it uses it, so an invalid one cannot change this node's term or log.
 #include <variant>
 
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 
@@ -94,7 +94,7 @@ std::optional<InvalidMessage> RaftCore::ValidateMessage(const TimeoutNowRequest&
 
 std::optional<InvalidMessage> RaftCore::ValidateMessage(const PendingCall& call, const Reply& reply) const {
   if (!IsReplyTo(call.kind, reply)) return InvalidMessage::kUnexpectedReply;
-  const Term theirs = std::visit([](const auto& any) { return any.term; }, reply);
+  const Term theirs = TermOfReply(reply);
   const auto* read = std::get_if<ReadIndexReply>(&reply);
   if (theirs > kMaxTerm || (read != nullptr && read->commit > kMaxIndex)) return InvalidMessage::kOutOfRange;
   const auto* append = std::get_if<AppendReply>(&reply);

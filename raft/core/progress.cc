@@ -1,4 +1,4 @@
-#include "raft/core/progress.h"
+#include "raftly/advanced/progress.h"
 
 #include <algorithm>
 #include <chrono>

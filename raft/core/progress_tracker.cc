@@ -1,4 +1,4 @@
-#include "raft/core/progress_tracker.h"
+#include "raftly/advanced/progress_tracker.h"
 
 #include <utility>
 

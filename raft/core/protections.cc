@@ -1,4 +1,4 @@
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 
 #include <algorithm>
 

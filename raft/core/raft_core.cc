@@ -1,10 +1,10 @@
 // Handles RaftCore's inputs and timers, and holds back messages that must wait for a disk write.
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/raft_core.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
@@ -26,6 +26,7 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
       commit_(recovered.snapshot.index),
       snapshot_(recovered.snapshot),
       snapshot_size_(recovered.snapshot_size),
+      snapshot_has_state_(recovered.snapshot_has_state),
       configurations_(config_.self, InitialConfiguration(config_)),
       applying_(recovered.snapshot.index) {
   RAFTLY_CHECK(snapshot_.index >= log().base().index && log().Matches(snapshot_),
@@ -44,6 +45,7 @@ RaftCore::RaftCore(CoreConfig config, RecoveredState recovered, uint64_t seed, T
   const Index configured_through = recovered.configuration ? snapshot_.index : log().base().index;
   if (recovered.configuration) ReplaceConfigurations(snapshot_.index, std::move(recovered.configuration));
   for (Index index = configured_through + 1; index <= log().last().index; ++index) AdoptConfiguration(log().At(index));
+  if (recovered.applied.index > commit_ && log().Matches(recovered.applied)) commit_ = recovered.applied.index;
   OnConfigurationsCommitted();
   // Discard the events caused by loading the saved state, because they report nothing new.
   out_.events.clear();
@@ -166,7 +168,7 @@ void RaftCore::On(CallDone& input) {
   calls_.erase(found);
 
   if (!input.reply) return HandleFailedCall(call, input.rejected);
-  const Term reply_term = std::visit([](const auto& reply) { return reply.term; }, *input.reply);
+  const Term reply_term = TermOfReply(*input.reply);
   if (const auto error = ValidateMessage(call, *input.reply)) {
     out_.events.push_back(MessageRejected{call.peer, *error, reply_term});
     return HandleFailedCall(call, /*rejected=*/true);

@@ -7,7 +7,7 @@
 // A follower asks the leader for the commit index, applies its log up to that index, and then serves the read.
 #include <algorithm>
 
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 namespace {

@@ -3,8 +3,8 @@
 #include <iterator>
 #include <utility>
 
-#include "base/check.h"
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 
@@ -24,6 +24,7 @@ void RaftCore::On(const SnapshotTaken& input) {
   if (input.last_included.index >= snapshot_.index) {
     snapshot_ = input.last_included;
     snapshot_size_ = input.size;
+    snapshot_has_state_ = input.has_state;
   }
   compactable_ = std::max(compactable_, std::min(input.log_through, snapshot_.index));
   retention_limit_ = input.retention_limit;
@@ -107,6 +108,7 @@ void RaftCore::On(const ChunkStored& input) {
   if (input.complete && valid && !IsStaleSnapshot(input.last_included.index)) {
     snapshot_ = input.last_included;
     snapshot_size_ = input.size;
+    snapshot_has_state_ = true;
     InstallSnapshot(input);
     out_.events.push_back(SnapshotInstalled{input.last_included, chunk->leader});
   }
@@ -141,9 +143,14 @@ void RaftCore::InstallSnapshot(const ChunkStored& stored) {
 
 // ---- Leader --------------------------------------------------------------------------------------------------------
 
-// Starts to send our snapshot to `peer`. Returns false instead if too many peers are already receiving one.
+// Starts to send our snapshot to `peer`. Returns false instead if too many peers are already receiving one,
+// or if the node must first take a snapshot with the state.
 bool RaftCore::BeginSnapshotTransfer(const NodeId& peer, Progress& progress) {
   if (progress_.SnapshotTransfers() >= config_.limits.snapshot_transfers) return false;
+  if (!snapshot_has_state_) {
+    out_.needs_full_snapshot = true;
+    return false;
+  }
   progress.BeginSnapshot(now_, snapshot_, snapshot_size_);
   out_.events.push_back(SnapshotTransferEvent{peer, snapshot_, SnapshotTransferEvent::Phase::kBegun});
   return true;

@@ -1,7 +1,7 @@
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
-#include "base/check.h"
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

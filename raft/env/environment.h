@@ -6,7 +6,7 @@
 
 #include "raft/env/executor.h"
 #include "raft/env/files.h"
-#include "raft/env/transport.h"
+#include "raftly/advanced/transport.h"
 
 namespace raftly {
 

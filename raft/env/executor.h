@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/functional/any_invocable.h"
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "base/os/os.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {

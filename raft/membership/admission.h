@@ -13,8 +13,8 @@
 #include <string>
 #include <utility>
 
-#include "raft/core/messages.h"
 #include "raft/storage/members.h"
+#include "raftly/advanced/messages.h"
 
 namespace raftly {
 

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
-#include "raft/core/raft_core.h"
 #include "raft/storage/address_changes.h"
 #include "raft/storage/members.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

@@ -13,12 +13,12 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
-#include "raft/core/raft_core.h"
 #include "raft/membership/member_table.h"
 #include "raft/membership/membership_steps.h"
 #include "raft/membership/node_identity.h"
 #include "raft/membership/proposal_pacer.h"
 #include "raft/state/pending.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "raft/storage/identity.h"
+#include "raft/storage/node_id.h"
 
 namespace raftly {
 namespace {
@@ -170,6 +171,18 @@ absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old,
   }
   next.joining.insert_or_assign(node, std::move(member));
   return next;
+}
+
+absl::StatusOr<Members> JoinMember(const Members& current, const NodeId& node, Member member) {
+  if (absl::Status status = CheckNodeId(node); !status.ok()) return status;
+  if (member.peer_address.empty() || member.incarnation.empty())
+    return absl::InvalidArgumentError("a node that joins needs an address and an incarnation");
+  const auto known = current.nodes.find(node);
+  const bool lost_directory = known != current.nodes.end() && known->second.peer_address == member.peer_address &&
+                              !known->second.incarnation.empty() &&
+                              !IsSameDirectory(member.incarnation, known->second.incarnation);
+  return lost_directory ? ReplaceMember(current, node, node, std::move(member))
+                        : AddMember(current, node, std::move(member), /*stays_learner=*/false);
 }
 
 absl::StatusOr<Members> RemoveMember(const Members& current, const NodeId& node) {

@@ -28,6 +28,8 @@ absl::StatusOr<Members> AddMember(const Members& current, const NodeId& node, Me
 // - `old` is a learner: it is replaced immediately.
 // - Otherwise `node` joins as a learner. Once it has caught up, one step makes it a voter and removes `old`.
 absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old, const NodeId& node, Member member);
+// Adds a node that asks for it. If a member with the same id and address has lost its data directory, replaces it.
+absl::StatusOr<Members> JoinMember(const Members& current, const NodeId& node, Member member);
 absl::StatusOr<Members> RemoveMember(const Members& current, const NodeId& node);
 // Marks a learner for promotion. NextMembershipStep() makes it a voter later, once it has caught up with the log.
 absl::StatusOr<Members> PromoteMember(const Members& current, const NodeId& node);

@@ -18,11 +18,11 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/messages.h"
 #include "raft/env/files.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/members.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/messages.h"
 
 namespace raftly {
 

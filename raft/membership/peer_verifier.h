@@ -10,10 +10,10 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "raft/core/raft_core.h"
 #include "raft/membership/admission.h"
 #include "raft/membership/member_table.h"
 #include "raft/membership/node_identity.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "base/time.h"
-#include "raft/core/types.h"
+#include "raftly/time.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "raft/core/messages.h"
 #include "raft/node/raft_node.h"
+#include "raftly/advanced/messages.h"
 
 namespace raftly {
 

@@ -5,8 +5,8 @@
 #include <cstddef>
 
 #include "absl/status/statusor.h"
-#include "raft/env/transport.h"
 #include "raft/state/results.h"
+#include "raftly/advanced/transport.h"
 
 namespace raftly {
 

@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
-#include "base/check.h"
-#include "raft/env/transport.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/transport.h"
 
 namespace raftly {
 

@@ -7,9 +7,9 @@
 #include <map>
 
 #include "absl/status/status.h"
-#include "raft/core/membership.h"
-#include "raft/core/types.h"
 #include "raft/state/errors.h"
+#include "raftly/advanced/membership.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

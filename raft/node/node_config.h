@@ -5,11 +5,11 @@
 #include <map>
 #include <string>
 
-#include "raft/core/config.h"
 #include "raft/membership/admission.h"
 #include "raft/membership/node_identity.h"
 #include "raft/state/snapshot_policy.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/config.h"
 
 namespace raftly {
 
@@ -21,8 +21,8 @@ struct NodeLimits {
   size_t pending_proposals = 16384;
   size_t pending_bytes = size_t{64} << 20;  // limit on the total size of pending proposals
   size_t pending_reads = 16384;
-  // This node's limit on StateMachine::memory_bytes(), or 0 for no limit. Nodes may have different limits. The leader
-  // rejects a command if applying it could exceed the lowest limit among the voters.
+  // This node's limit on RawStateMachine::memory_bytes(), or 0 for no limit. Nodes may have different limits. The
+  // leader rejects a command if applying it could exceed the lowest limit among the voters.
   uint64_t memory_bytes = 0;
 };
 
@@ -37,6 +37,8 @@ struct NodeConfig {
   // Decides which leaders this node accepts while it joins a cluster. True: only nodes that were passed to
   // IntroduceMembers(). False: the first leader that contacts it.
   bool needs_introduction = false;
+  // Whether this node, as leader, adds the sender of a JoinRequest to the cluster.
+  bool accepts_joins = false;
   // Creates the secret keys with which members prove their membership. Only simulations should replace this function.
   std::function<std::string()> new_admission_key = RandomAdmissionKey;
   std::string version = {};  // version of this program, which the leader shows in its status

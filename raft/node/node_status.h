@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
-#include "raft/core/config.h"
-#include "raft/core/membership.h"
-#include "raft/core/types.h"
 #include "raft/storage/members.h"
+#include "raftly/advanced/config.h"
+#include "raftly/advanced/membership.h"
+#include "raftly/time.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -9,9 +9,9 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "raft/core/raft_core.h"
 #include "raft/membership/member_table.h"
 #include "raft/membership/membership_driver.h"
+#include "raft/membership/membership_steps.h"
 #include "raft/membership/peer_verifier.h"
 #include "raft/node/forward_queue.h"
 #include "raft/node/forwarding.h"
@@ -32,6 +32,7 @@
 #include "raft/state/pending.h"
 #include "raft/state/snapshot_schedule.h"
 #include "raft/state/snapshots.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 namespace {
@@ -91,11 +92,12 @@ NodeConfig WithDefaults(NodeConfig config, uint64_t seed) {
 // Tasks and callbacks hold a shared_ptr or a weak_ptr to this object, so they never use a node that was destroyed.
 class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  Impl(NodeConfig config, Environment environment, StateMachine& state_machine, NodeObserver& observer);
+  Impl(NodeConfig config, Environment environment, RawStateMachine& state_machine, NodeObserver& observer);
 
   absl::Status Start();
   void Stop(absl::AnyInvocable<void()> stopped);
   void Abandon();
+  void Abort(absl::Status why);
   void Propose(std::string command, Time deadline, ProposalCompletion::Callback done, Batching batching, Effect effect,
                uint32_t features);
   void Read(Time deadline, ReadCompletion::Callback done, Batching batching);
@@ -104,6 +106,11 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   }
   void TransferLeadership(NodeId to, Time deadline, absl::AnyInvocable<void(absl::StatusOr<NodeId>)> done);
   void IntroduceMembers(std::set<NodeId> members);
+  void WithState(ReadCompletion task) {
+    environment_.apply.Post([applier = applier_, task = std::move(task)]() mutable {
+      task(applier->failed() ? StoppingError() : absl::OkStatus());
+    });
+  }
   void EndBatch();
   void SetTimings(Timings timings) { Enqueue(Input(TimingsChanged{timings})); }
   void TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done) {
@@ -225,6 +232,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void UpdateIdentity(const Entries& committed);
   void OnIdentityLearned(const absl::StatusOr<bool>& learned);
   void SaveIdentity();
+  void ServeJoin(const JoinRequest& request, ReplyFn reply);
   void Handle(MembershipChangeRequest& item);
   void AdvanceMembershipChange();
   static ProposeRequest RequestFor(MembershipDriver::Proposal proposal, Effect effect, ProposalCompletion done = {});
@@ -234,7 +242,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void StoreChunk(SnapshotChunk chunk);
   void LoadState(LogPosition at);
   void Handle(TakeSnapshotRequest& item) { snapshot_schedule_.AddRequest(std::move(item.done)); }
-  void MaybeTakeSnapshot();
+  void MaybeTakeSnapshot(bool peer_needs_state);
+  bool KeepsFullSnapshot();
+  void BeginSnapshot(bool with_state, bool required, std::vector<SnapshotSchedule::Callback> requests);
   void RequireSnapshotForPeers();
   void OnSnapshotTaken(const Snapshots::Info& info);
   void MaybeFreeDiskSpace();
@@ -258,6 +268,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
 
   const NodeConfig config_;
   const Environment environment_;
+  const RawStateMachine& state_machine_;  // used only at startup; afterwards it belongs to the apply executor
   NodeObserver& observer_;
   const std::shared_ptr<Applier> applier_;
   const std::shared_ptr<Snapshots> snapshots_;
@@ -289,6 +300,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   // The index of the snapshot that was newest when the disk ran out of space. As long as it remains the newest, the
   // node saves space by keeping no older snapshot as a fallback.
   Index sole_snapshot_;
+  uint64_t state_bytes_ = 0;  // size of the last full snapshot that this node has taken
   Time started_at_;
   bool files_may_vanish_ = false;  // false if the file system is simulated; see FileSystem::Stat
   Time armed_for_ = kNever;        // when the earliest pending timer fires
@@ -297,9 +309,10 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
 
 // ---- Starting and stopping ------------------------------------------------------------------------------------------
 
-RaftNode::Impl::Impl(NodeConfig config, Environment environment, StateMachine& state_machine, NodeObserver& observer)
+RaftNode::Impl::Impl(NodeConfig config, Environment environment, RawStateMachine& state_machine, NodeObserver& observer)
     : config_(WithDefaults(std::move(config), environment.seed)),
       environment_(environment),
+      state_machine_(state_machine),
       observer_(observer),
       applier_(std::make_shared<Applier>(environment, state_machine, observer)),
       snapshots_(std::make_shared<Snapshots>(environment, state_machine, applier_, config_.data_dir, config_.snapshots,
@@ -317,7 +330,8 @@ RaftNode::Impl::Impl(NodeConfig config, Environment environment, StateMachine& s
                    .call_timeout = config_.call_timeout,
                    .record_progress_every = config_.record_progress_every},
                   identity_, member_table_),
-      startup_(std::make_shared<Startup>(config_, environment, identity_, member_table_, snapshots_, observer)) {
+      startup_(std::make_shared<Startup>(config_, environment, identity_, member_table_, snapshots_,
+                                         state_machine.stored(), observer)) {
   if (!config_.core.protections.new_directory_cannot_vote) identity_.IgnoreIncarnations();
 }
 
@@ -325,6 +339,9 @@ absl::Status RaftNode::Impl::Start() {
   started_at_ = Now();
   files_may_vanish_ = !absl::IsUnimplemented(environment_.files.Stat(config_.data_dir).status());
   snapshots_->SetCorruptionHandler(NewCorruptionHandler());
+  applier_->SetFailureHandler([weak = weak_from_this()](const absl::Status& why) {
+    if (const auto self = weak.lock()) self->Abort(why);
+  });
   absl::StatusOr<DirectoryContents> found = startup_->ReadDirectory();
   if (!found.ok()) return found.status();
   absl::StatusOr<AddressChanges> moved = ReadAddressChanges(environment_.files, config_.data_dir);
@@ -396,13 +413,18 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
       if (absl::Status status = opened.log->ResetTo(snapshot.last_included); !status.ok()) return status;
     }
     recovered.configuration = DecodeConfiguration({.type = EntryType::kConfig, .data = Bytes(snapshot.configuration)});
+    recovered.snapshot_has_state = snapshot.has_state;
+    if (snapshot.has_state && snapshots_->state_is_on_disk()) snapshot_schedule_.OnFullSnapshotUsed(Now());
     const absl::StatusOr<bool> learned = identity_.OnSnapshot(snapshot.last_included.index, snapshot.configuration);
     if (!learned.ok()) return learned.status();
+    if (absl::Status status = startup_->CheckClusterOfState(); !status.ok()) return status;
     // If the node has just learned its cluster id from the snapshot, save the id. A failed write is harmless, because
     // after a restart the node finds the id in the snapshot again.
     if (*learned) WriteIdentity(environment_.files, config_.data_dir, identity_.identity()).IgnoreError();
     log_sizes_.OnSnapshot(snapshot.last_included.index);
   }
+  if (const auto stored = state_machine_.stored()) recovered.applied = stored->position;
+  if (absl::Status status = CheckStateAheadOfLog(config_, recovered); !status.ok()) return status;
   opened.base = recovered.base;
   opened.entries = std::move(recovered.entries);
   if (startup_->truncation()) observer_.OnEvent(RaftEvent{Now(), *startup_->truncation()});
@@ -484,6 +506,13 @@ void RaftNode::Impl::Stop(absl::AnyInvocable<void()> stopped) {
 void RaftNode::Impl::Fail(const absl::Status& why) {
   observer_.OnEvent(FatalError{why});
   Halt(why);
+}
+
+// May be called on any thread.
+void RaftNode::Impl::Abort(absl::Status why) {
+  environment_.loop.Post([self = shared_from_this(), why = std::move(why)] {
+    if (!self->halted_) self->Fail(why);
+  });
 }
 
 // Stops taking part in the cluster: makes no more decisions, sends no more replies, and fails all open requests.
@@ -601,7 +630,7 @@ void RaftNode::Impl::ProcessOutput() {
   AdvanceMembershipChange();
   MaybeFreeDiskSpace();
   DropCommittedAddressChanges();
-  MaybeTakeSnapshot();
+  MaybeTakeSnapshot(output.needs_full_snapshot && !core_->snapshot_has_state());
   ArmTimer();
   if (core_->HasCommittedEntries()) applier_->NotifyWhenBatchApplied([self = shared_from_this()] { self->Drain(); });
 }
@@ -899,6 +928,7 @@ void RaftNode::Impl::Handle(ForwardedReply& item) {
 
 void RaftNode::Impl::Handle(PeerRequest& item) {
   using Kind = PeerVerifier::Verdict::Kind;
+  if (const auto* join = std::get_if<JoinRequest>(&item.request)) return ServeJoin(*join, std::move(item.reply));
   const Time now = Now();
   const NodeId& from = SenderOf(item.request);
   const MessageHeader& header = HeaderOf(item.request);
@@ -994,10 +1024,7 @@ void RaftNode::Impl::CheckForClone(PeerRequest item) {
 // May be called on any thread.
 void RaftNode::Impl::StopIfClone(const NodeId& peer, const Reply& reply) {
   const absl::Status status = PeerVerifier::CheckNotClone(config_.core.self, peer, reply);
-  if (status.ok()) return;
-  environment_.loop.Post([self = shared_from_this(), status] {
-    if (!self->halted_) self->Fail(status);
-  });
+  if (!status.ok()) Abort(status);
 }
 
 // Finds out which process is running at the address of `peer`. The process identifies itself by its data directory id
@@ -1092,6 +1119,7 @@ void RaftNode::Impl::UpdateIdentity(const Entries& committed) {
 void RaftNode::Impl::OnIdentityLearned(const absl::StatusOr<bool>& learned) {
   if (!learned.ok()) return Fail(learned.status());
   if (!*learned) return;
+  if (absl::Status status = startup_->CheckClusterOfState(); !status.ok()) return Fail(status);
   observer_.OnEvent(ClusterIdLearned{identity_.cluster_id(), identity_.incarnation()});
   SaveIdentity();
 }
@@ -1102,6 +1130,27 @@ void RaftNode::Impl::SaveIdentity() {
     // the cluster id, from the log or a snapshot.
     WriteIdentity(self->environment_.files, self->config_.data_dir, identity).IgnoreError();
   });
+}
+
+void RaftNode::Impl::ServeJoin(const JoinRequest& request, ReplyFn reply) {
+  constexpr char kJoinsAreOff[] = "accept_joins is off, so call AddMember on the leader";
+  const auto refuse = [&](std::string why) { reply(Reply(JoinReply{.refusal = std::move(why)})); };
+  if (!config_.accepts_joins && !members().nodes.contains(request.from)) return refuse(kJoinsAreOff);
+  const std::string& cluster = request.header.cluster_id;
+  if (!cluster.empty() && cluster != identity_.cluster_id()) return refuse("it belongs to another cluster");
+  const Member member{.peer_address = request.address, .incarnation = request.header.incarnation};
+  JoinReply answer{.leader = core_->leader(), .members = member_table_.PeerAddresses(members().nodes, /*self=*/{})};
+  if (!config_.accepts_joins) {
+    // A node that AddMember has added may know only a follower. It accepts the leader once that follower has named it.
+    answer.refusal = kJoinsAreOff;
+    return reply(Reply(std::move(answer)));
+  }
+  ChangeMembers([node = request.from, member](const Members& now) { return JoinMember(now, node, member); },
+                Now() + config_.call_timeout,
+                [answer, reply = std::move(reply)](const absl::StatusOr<Applied>& applied) mutable {
+                  answer.refusal = std::string(applied.status().message());
+                  reply(Reply(std::move(answer)));
+                });
 }
 
 void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
@@ -1152,6 +1201,7 @@ void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
       return self->Enqueue(Input(ChunkStored{.call = call, .failed = true}));
     }
     if (stored->complete) {
+      if (self->snapshots_->state_is_on_disk()) self->snapshot_schedule_.OnFullSnapshotUsed(self->Now());
       stored->configuration = DecodeConfiguration({.type = EntryType::kConfig, .data = Bytes(configuration)});
       self->member_table_.Record(stored->last_included.index, configuration);
       self->OnIdentityLearned(self->identity_.OnSnapshot(stored->last_included.index, configuration));
@@ -1164,7 +1214,7 @@ void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
 
 void RaftNode::Impl::LoadState(LogPosition at) {
   pending_.Skip(at.index);
-  snapshots_->Load(at, [self = shared_from_this()](const absl::Status& why) { self->Fail(why); });
+  snapshots_->Load(at);
   membership_.OnDelivered(at.term);
   if (!integrity_.state_corrupt()) return;
   // Allow reads again once the snapshot has replaced the corrupt state. The task that loads it runs before this one.
@@ -1176,7 +1226,7 @@ void RaftNode::Impl::LoadState(LogPosition at) {
   });
 }
 
-void RaftNode::Impl::MaybeTakeSnapshot() {
+void RaftNode::Impl::MaybeTakeSnapshot(bool peer_needs_state) {
   if (snapshots_->taking()) {
     if (IsSnapshotUrgent(config_.snapshots, log_sizes_.bytes_since_snapshot())) snapshots_->StopThrottling();
     return;
@@ -1185,12 +1235,22 @@ void RaftNode::Impl::MaybeTakeSnapshot() {
     for (auto& done : snapshot_schedule_.TakeRequests()) done(CorruptStateError());
     return;
   }
+  // The state is ahead of the applied index, so a snapshot would be wrong.
+  if (applier_->skipping()) return;
   RequireSnapshotForPeers();
+  if (peer_needs_state) snapshot_schedule_.Require(core_->snapshot().index);
+  const bool keeps_full = KeepsFullSnapshot();
   const bool required = snapshot_schedule_.TakeRequired(Now(), applier_->applied());
-  const bool idle = limiter_.proposals() == 0;
-  if (!required && !snapshot_schedule_.IsDue(Now(), log_sizes_.bytes_since_snapshot(), idle)) return;
+  // A peer may be about to fetch the full snapshot, so do not replace it just because the log has grown a little.
+  const uint64_t log_bytes = log_sizes_.bytes_since_snapshot();
+  const uint64_t due_bytes = keeps_full && !IsSnapshotUrgent(config_.snapshots, log_bytes) ? 0 : log_bytes;
+  if (!required && !snapshot_schedule_.IsDue(Now(), due_bytes, /*idle=*/limiter_.proposals() == 0)) return;
+  const bool with_state =
+      !snapshots_->state_is_on_disk() || peer_needs_state || snapshot_schedule_.requests_need_state();
   std::vector<SnapshotSchedule::Callback> requests = snapshot_schedule_.TakeRequests();
-  if (!required && applier_->applied() <= core_->snapshot().index) {
+  const bool is_current = applier_->applied() <= core_->snapshot().index;
+  if (!required && is_current && (core_->snapshot_has_state() || !with_state)) {
+    if (keeps_full && with_state) snapshot_schedule_.OnFullSnapshotUsed(Now());
     for (auto& done : requests) {
       if (core_->snapshot().index) {
         done(SnapshotInfo{core_->snapshot(), core_->snapshot_size()});
@@ -1200,12 +1260,31 @@ void RaftNode::Impl::MaybeTakeSnapshot() {
     }
     return;
   }
+  BeginSnapshot(with_state, required, std::move(requests));
+}
+
+// Whether a state on disk has a full snapshot that may still be needed. Otherwise schedules the header that replaces
+// it.
+bool RaftNode::Impl::KeepsFullSnapshot() {
+  if (!snapshot_schedule_.has_full_snapshot()) return false;
+  const auto is_receiving = [](const auto& peer) { return peer.second.snapshot_transfer().has_value(); };
+  const Time now = Now();
+  if (std::any_of(core_->progress().begin(), core_->progress().end(), is_receiving))
+    snapshot_schedule_.OnFullSnapshotUsed(now);
+  if (!snapshot_schedule_.IsFullSnapshotUnused(now)) return true;
+  snapshot_schedule_.OnFullSnapshotDropped();
+  repair_server_.ForgetDownloads();
+  snapshot_schedule_.Require(core_->snapshot().index);
+  return false;
+}
+
+void RaftNode::Impl::BeginSnapshot(bool with_state, bool required, std::vector<SnapshotSchedule::Callback> requests) {
   snapshot_schedule_.OnStarted();
   if (!config_.core.protections.durable_snapshot_before_compaction) disk_->CompactTo(applier_->applied());
   const std::string configuration =
       config_.core.protections.configuration_in_snapshot ? identity_.SnapshotConfiguration() : std::string();
-  snapshots_->Take(configuration, [self = shared_from_this(), required,
-                                   requests = std::move(requests)](absl::StatusOr<Snapshots::Info> taken) mutable {
+  auto on_taken = [self = shared_from_this(), required,
+                   requests = std::move(requests)](absl::StatusOr<Snapshots::Info> taken) mutable {
     if (!taken.ok()) {
       self->snapshot_schedule_.OnFailed(self->Now());
       if (required) self->snapshot_schedule_.Require(self->applier_->applied());
@@ -1221,7 +1300,8 @@ void RaftNode::Impl::MaybeTakeSnapshot() {
       }
     }
     if (self->snapshot_schedule_.has_requests()) self->Drain();
-  });
+  };
+  snapshots_->Take(configuration, std::move(on_taken), with_state);
 }
 
 // On a leader, schedules a new snapshot if the current one is too old for a peer that needs a snapshot.
@@ -1238,11 +1318,13 @@ void RaftNode::Impl::RequireSnapshotForPeers() {
 // Reports a new, durable snapshot to the core, which then decides how much of the log is compacted.
 void RaftNode::Impl::OnSnapshotTaken(const Snapshots::Info& info) {
   log_sizes_.OnSnapshot(info.last_included.index);
-  SnapshotTaken taken{.last_included = info.last_included, .size = info.size};
+  SnapshotTaken taken{.last_included = info.last_included, .size = info.size, .has_state = info.has_state};
+  if (info.has_state) state_bytes_ = info.size;
+  if (info.has_state && snapshots_->state_is_on_disk()) snapshot_schedule_.OnFullSnapshotUsed(Now());
   // Compact the log only if automatic snapshots are enabled.
   if (config_.snapshots.log_bytes > 0) {
     taken.log_through = log_sizes_.CompactionPoint(config_.snapshots.keep_bytes);
-    taken.retention_limit = log_sizes_.CompactionPoint(MaxRetainedLogBytes(config_.snapshots, info.size));
+    taken.retention_limit = log_sizes_.CompactionPoint(MaxRetainedLogBytes(config_.snapshots, state_bytes_));
     log_sizes_.ForgetBefore(taken.retention_limit);
   }
   if (const std::optional<Index> through = integrity_.TakeSegmentsCoveredBy(info.last_included.index)) {
@@ -1258,12 +1340,13 @@ void RaftNode::Impl::OnSnapshotTaken(const Snapshots::Info& info) {
 void RaftNode::Impl::MaybeFreeDiskSpace() {
   const Time now = Now();
   if (core_->space() == DiskSpace::kAvailable || !snapshot_schedule_.BeginCleanup(now)) return;
-  snapshot_schedule_.AddRequest([self = shared_from_this(), now](const absl::StatusOr<SnapshotInfo>& taken) {
+  const auto on_taken = [self = shared_from_this(), now](const absl::StatusOr<SnapshotInfo>& taken) {
     if (self->halted_) return;
     self->snapshot_schedule_.EndCleanup(now, self->Now());
     if (self->core_->space() == DiskSpace::kAvailable) return;
     self->KeepOnlySnapshot((taken.ok() ? taken->last_included : self->core_->snapshot()).index);
-  });
+  };
+  snapshot_schedule_.AddRequest(on_taken, /*needs_state=*/false);
 }
 
 // Frees disk space. Keeps the snapshot at index `snapshot`, and deletes older snapshots and the log up to that index.
@@ -1273,13 +1356,14 @@ void RaftNode::Impl::KeepOnlySnapshot(Index snapshot) {
   Enqueue(Input(SnapshotTaken{.last_included = core_->snapshot(),
                               .log_through = snapshot,
                               .size = core_->snapshot_size(),
-                              .retention_limit = snapshot}));
+                              .retention_limit = snapshot,
+                              .has_state = core_->snapshot_has_state()}));
 }
 
 // Deletes old snapshots and log segments. The log after the oldest remaining snapshot stays on disk, so that the node
 // can start from that snapshot if the newest one turns out to be corrupt.
 void RaftNode::Impl::DeleteCompactedFiles(LogCompacted compacted) {
-  if (config_.snapshots.log_bytes == 0) return;
+  if (config_.snapshots.log_bytes == 0 && !snapshots_->state_is_on_disk()) return;
   const size_t retained = core_->snapshot().index == sole_snapshot_ ? 1 : SnapshotStore::kRetainedSnapshots;
   compacted.snapshots_in_use.merge(repair_server_.SnapshotsInUse(Now(), /*short_of_space=*/retained == 1));
   snapshots_->Prune(
@@ -1343,6 +1427,7 @@ void RaftNode::Impl::ServeSnapshot(const FetchSnapshotRequest& request, ReplyFn 
     if (!taken.ok()) return reply(taken.status());
     self->environment_.loop.Post([self, request, reply = std::move(reply)]() mutable {
       if (self->halted_) return reply(StoppingError());
+      if (!self->core_->snapshot_has_state()) return reply(Reply(FetchSnapshotReply{.term = self->core_->term()}));
       self->SendSnapshotChunk(request, {self->core_->snapshot(), self->core_->snapshot_size()}, std::move(reply));
     });
   });
@@ -1350,6 +1435,7 @@ void RaftNode::Impl::ServeSnapshot(const FetchSnapshotRequest& request, ReplyFn 
 
 void RaftNode::Impl::SendSnapshotChunk(const FetchSnapshotRequest& request, SnapshotInfo snapshot, ReplyFn reply) {
   repair_server_.OnChunkRequested(request.from, snapshot, Now());
+  if (snapshots_->state_is_on_disk()) snapshot_schedule_.OnFullSnapshotUsed(Now());
   ReplyWithChunk(
       *snapshots_, {snapshot.last_included.index, request.offset, config_.snapshots.chunk_bytes, request.from},
       {.term = core_->term(), .last_included = snapshot.last_included, .size = snapshot.bytes}, std::move(reply));
@@ -1440,7 +1526,7 @@ NodeStatus RaftNode::Impl::status() const {
 
 // ---- RaftNode ------------------------------------------------------------------------------------------------------
 
-RaftNode::RaftNode(NodeConfig config, Environment environment, StateMachine& state_machine, NodeObserver* observer)
+RaftNode::RaftNode(NodeConfig config, Environment environment, RawStateMachine& state_machine, NodeObserver* observer)
     : impl_(std::make_shared<Impl>(std::move(config), environment, state_machine,
                                    observer != nullptr ? *observer : NoObserver())) {}
 RaftNode::~RaftNode() { impl_->Abandon(); }
@@ -1458,6 +1544,10 @@ void RaftNode::Propose(std::string command, Time deadline, absl::AnyInvocable<vo
 }
 void RaftNode::Read(Time deadline, absl::AnyInvocable<void(absl::Status)> done, Batching batching) {
   impl_->Read(deadline, std::move(done), batching);
+}
+void RaftNode::Abort(absl::Status why) { impl_->Abort(std::move(why)); }
+void RaftNode::WithState(absl::AnyInvocable<void(absl::Status)> task) {
+  impl_->WithState(ReadCompletion(std::move(task)));
 }
 void RaftNode::EndBatch() { impl_->EndBatch(); }
 void RaftNode::ChangeMembers(MembersChange change, Time deadline,

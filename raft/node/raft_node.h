@@ -5,8 +5,9 @@
 //   if (absl::Status started = node.Start(); !started.ok()) return started;
 //   node.Propose(command, deadline, [](absl::StatusOr<Applied> applied) { ... });
 //
-// RaftNode combines the protocol (raft/core/raft_core.h) with a clock, a disk, a network and a state machine. These
-// come from the caller (Environment), so the same class runs in production, in tests and in the simulator.
+// RaftNode combines the protocol (include/raftly/advanced/raft_core.h) with a clock, a disk, a network and a state
+// machine. These come from the caller (Environment), so the same class runs in production, in tests and in the
+// simulator.
 //
 // A node stops if its disk fails, and within a second if its data directory disappears (raft/repair/storage_monitor.h).
 // A FatalError event reports both.
@@ -27,12 +28,12 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "raft/env/environment.h"
-#include "raft/env/state_machine.h"
 #include "raft/node/node_config.h"
 #include "raft/node/node_status.h"
 #include "raft/state/observer.h"
 #include "raft/state/results.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/raw_state_machine.h"
 
 namespace raftly {
 
@@ -41,14 +42,14 @@ namespace raftly {
 enum class Batching { kImmediate, kBatched };
 
 // Whether a command can make the state larger. If not, propose it with kShrinksState. The node then accepts it even if
-// the memory is full. On a full disk it may use the reserved space, provided that StateMachine::FreesSpace agrees.
+// the memory is full. On a full disk it may use the reserved space, provided that RawStateMachine::FreesSpace agrees.
 enum class Effect { kGrowsState, kShrinksState };
 
 class RaftNode {
  public:
   // `state_machine`, `observer` and everything that `environment` refers to must outlive the node. `observer` may be
-  // null.
-  RaftNode(NodeConfig config, Environment environment, StateMachine& state_machine, NodeObserver* observer);
+  // null. RawStateMachine::Open must have been called if the state lives on disk.
+  RaftNode(NodeConfig config, Environment environment, RawStateMachine& state_machine, NodeObserver* observer);
   // Fails all open requests with Unavailable.
   // Requires: the executors are not running any task of this node, and will not run one later.
   // For a clean shutdown, call Stop() before destroying the node. Otherwise its files look as if it had crashed.
@@ -64,6 +65,7 @@ class RaftNode {
   // Errors:
   //   DataLoss             the log or the snapshots are corrupt, and peers cannot help
   //   FailedPrecondition   the directory belongs to another node or cluster, or another process has locked it
+  //                        (also if the state machine's own files belong to another log)
   //   Unimplemented        a newer version, or another state machine, wrote the snapshot
   //   other codes          from the file system or from Transport::Start
   absl::Status Start();
@@ -74,6 +76,8 @@ class RaftNode {
   void Stop(absl::AnyInvocable<void()> stopped);
   // Stops the node, and returns when it has stopped.
   void Stop();
+  // Makes the node fail as after a disk error: it reports a FatalError, and takes no further part in the cluster.
+  void Abort(absl::Status why);
 
   // Proposes `command` for the replicated log. `done` receives the result once the command is committed and applied, or
   // an error from raft/state/errors.h. The error's code tells whether the command may still take effect.
@@ -88,6 +92,8 @@ class RaftNode {
   //
   // Fails with an error of raft/state/errors.h. It is always safe to try again.
   void Read(Time deadline, absl::AnyInvocable<void(absl::Status)> done, Batching batching = Batching::kImmediate);
+  // Runs `task` on the apply executor, between two batches. It receives an error if the state machine has failed.
+  void WithState(absl::AnyInvocable<void(absl::Status)> task);
   // Wakes the node so that it processes the requests queued with Batching::kBatched. Call it at the end of each batch.
   void EndBatch();
   // Computes the desired members from the current ones (examples: raft/membership/membership_steps.h). Runs on the
@@ -121,7 +127,7 @@ class RaftNode {
   void SetTimings(Timings timings);
 
   // Makes sure that a durable snapshot contains everything that this node has applied so far. Takes a new one if
-  // necessary. Fails with Unavailable if nothing was applied yet.
+  // necessary. The snapshot includes the state. Fails with Unavailable if nothing was applied yet.
   void TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done);
   NodeStatus status() const;
   // Passes the last `n` entries of the log to `done`, or fewer if older ones are not in memory.

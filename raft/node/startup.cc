@@ -1,7 +1,9 @@
 #include "raft/node/startup.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "raft/state/errors.h"
 
 namespace raftly {
@@ -12,9 +14,25 @@ constexpr Duration kFullDiskRetry = std::chrono::seconds(1);
 
 }  // namespace
 
+absl::Status CheckStateAheadOfLog(const NodeConfig& config, const RecoveredState& recovered) {
+  if (recovered.applied.index <= recovered.last().index || !recovered.hard_state.may_vote) return absl::OkStatus();
+  std::optional<Configuration> newest = recovered.configuration;
+  for (const Entry& entry : recovered.entries) {
+    if (auto found = DecodeConfiguration(entry)) newest = std::move(found);
+  }
+  const bool is_only_voter = newest ? newest->voters == std::set{config.core.self} && newest->outgoing.empty()
+                                    : config.core.peers.empty() && !config.core.joins;
+  if (!is_only_voter) return absl::OkStatus();
+  return absl::DataLossError(absl::StrCat("the state machine's files in ", config.data_dir,
+                                          " contain the entries up to index ", recovered.applied.index.value,
+                                          ", but the log ends at index ", recovered.last().index.value,
+                                          "; bring the newer log back, or keep this state with RecoverAlone"));
+}
+
 absl::StatusOr<DirectoryContents> Startup::ReadDirectory() {
   const absl::StatusOr<bool> known = identity_.LoadFile();
   if (!known.ok()) return known.status();
+  if (absl::Status status = *known ? CheckClusterOfState() : CheckStateHasLog(); !status.ok()) return status;
   WalOptions wal = config_.wal;
   wal.must_exist = *known;
   auto opened = Wal::Open(environment_.files, config_.data_dir, wal);
@@ -28,6 +46,25 @@ absl::StatusOr<DirectoryContents> Startup::ReadDirectory() {
   }
   if (!snapshot.ok()) return snapshot.status();
   return DirectoryContents{.opened = *std::move(opened), .snapshot = *std::move(snapshot), .damage = {}};
+}
+
+absl::Status Startup::CheckClusterOfState() const {
+  const std::string& ours = identity_.cluster_id();
+  if (stored_.cluster_id.empty() || ours.empty() || stored_.cluster_id == ours) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("the state machine's files in ", config_.data_dir, " belong to cluster ", stored_.cluster_id,
+                   ", but this node belongs to ", ours, "; move them away, and the node fetches the right state"));
+}
+
+// A new log would give the indexes of the stored entries to new commands, which the node would then skip.
+absl::Status Startup::CheckStateHasLog() const {
+  if (!stored_.position.index) return absl::OkStatus();
+  const auto names = environment_.files.List(config_.data_dir);
+  if (names.ok() && std::ranges::any_of(*names, [](const std::string& name) { return name.starts_with("raft"); }))
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      "the state machine's files in ", config_.data_dir, " contain the entries up to index ",
+      stored_.position.index.value, ", but the log is missing; bring it back, or join with an empty directory"));
 }
 
 // Finds out which entries are missing, because the log or the snapshot before it is corrupt. If this node's intact data

@@ -26,16 +26,20 @@ class Startup : public std::enable_shared_from_this<Startup> {
  public:
   // All references must stay valid while the executors run tasks of this object.
   Startup(const NodeConfig& config, Environment environment, NodeIdentity& identity, const MemberTable& members,
-          std::shared_ptr<Snapshots> snapshots, NodeObserver& observer)
+          std::shared_ptr<Snapshots> snapshots, std::optional<RawStateMachine::Stored> stored, NodeObserver& observer)
       : config_(config),
         environment_(environment),
         identity_(identity),
         members_(members),
         snapshots_(std::move(snapshots)),
+        stored_(std::move(stored).value_or(RawStateMachine::Stored{})),
         observer_(observer) {}
 
   // Blocks. Repairs the damage for which it needs no peer. RaftNode::Start lists the errors.
   absl::StatusOr<DirectoryContents> ReadDirectory();
+
+  // Fails if the state machine's own files, as they were at the start, belong to another cluster than this node.
+  absl::Status CheckClusterOfState() const;
 
   // The remaining methods must be called on the node's loop.
 
@@ -52,6 +56,7 @@ class Startup : public std::enable_shared_from_this<Startup> {
   const std::optional<LogTruncated>& truncation() const { return truncation_; }
 
  private:
+  absl::Status CheckStateHasLog() const;
   absl::StatusOr<DirectoryContents> AssessDamage(const absl::Status& what, const WalOptions& wal);
   void Fetch(DirectoryDamage damage);
   void OnFetched(const absl::Status& status, DirectoryDamage damage);
@@ -64,6 +69,7 @@ class Startup : public std::enable_shared_from_this<Startup> {
   NodeIdentity& identity_;
   const MemberTable& members_;
   const std::shared_ptr<Snapshots> snapshots_;
+  const RawStateMachine::Stored stored_;  // empty if the state lives in memory
   NodeObserver& observer_;
 
   Done done_;
@@ -72,5 +78,9 @@ class Startup : public std::enable_shared_from_this<Startup> {
   bool repaired_ = false;
   std::optional<LogTruncated> truncation_;
 };
+
+// A state on disk may be ahead of the log if other voters have committed its entries. A node that is the only voter
+// applies only durable entries, so it has lost a part of its log, and would reuse those indexes. Returns DataLoss then.
+absl::Status CheckStateAheadOfLog(const NodeConfig& config, const RecoveredState& recovered);
 
 }  // namespace raftly

@@ -46,8 +46,9 @@ absl::Status ReadSnapshots(FileSystem& files, const std::string& directory, Dire
     SnapshotReport snapshot{.last_included = {Term{}, index}};
     const auto header = store.Read(
         index, [](std::string_view) { return absl::OkStatus(); }, &snapshot.bytes);
-    if (header.ok()) snapshot.last_included = header->last_included;
     if (header.ok()) {
+      snapshot.last_included = header->last_included;
+      snapshot.has_state = header->has_state;
       if (auto id = DecodeClusterId({.type = EntryType::kConfig, .data = Bytes(header->configuration)}))
         report.cluster_id_in_log = id;
     }

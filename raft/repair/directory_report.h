@@ -8,18 +8,19 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
 #include "raft/env/files.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/members.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/types.h"
 
 namespace raftly {
 
 struct SnapshotReport {
   LogPosition last_included;
   uint64_t bytes = 0;
-  absl::Status status;  // DataLoss if the snapshot is corrupt
+  absl::Status status;    // DataLoss if the snapshot is corrupt
+  bool has_state = true;  // see SnapshotHeader
 };
 
 struct DirectoryReport {

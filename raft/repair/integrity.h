@@ -12,9 +12,9 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "raft/core/raft_core.h"
 #include "raft/state/digest_history.h"
 #include "raft/state/events.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

@@ -6,8 +6,8 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "raft/core/log.h"
 #include "raft/state/errors.h"
+#include "raftly/advanced/log.h"
 
 namespace raftly {
 namespace {
@@ -249,7 +249,7 @@ absl::StatusOr<Reply> Repair::ServeEntries(const FetchEntriesRequest& request) c
 void Repair::ServeChunk(const FetchSnapshotRequest& request, ReplyFn reply) {
   const LogPosition ours = damage_.snapshot.last_included;
   const bool fits = request.last_included.index ? request.last_included == ours : ours.index >= request.at_least;
-  if (!ours.index || !fits) return reply(Reply(FetchSnapshotReply{}));
+  if (!ours.index || !fits || !damage_.snapshot.has_state) return reply(Reply(FetchSnapshotReply{}));
   ReplyWithChunk(*snapshots_, {ours.index, request.offset, config_.chunk_bytes, request.from, /*verify=*/false},
                  {.last_included = ours, .size = damage_.snapshot.size}, std::move(reply));
 }

@@ -64,12 +64,14 @@ RepairServer::SnapshotChoice RepairServer::ChooseSnapshot(const FetchSnapshotReq
   using Kind = SnapshotChoice::Kind;
   const LogPosition newest = core.snapshot();
   const bool wants_specific = bool{request.last_included.index};
-  if (wants_specific ? request.last_included == newest : newest.index && newest.index >= request.at_least)
-    return {Kind::kExisting, {newest, core.snapshot_size()}};
+  const bool fits = wants_specific ? request.last_included == newest : newest.index && newest.index >= request.at_least;
+  if (fits && core.snapshot_has_state()) return {Kind::kExisting, {newest, core.snapshot_size()}};
   const auto download = downloads_.find(request.from);
-  if (download != downloads_.end() && download->second.snapshot.last_included == request.last_included)
+  if (download != downloads_.end() && download->second.snapshot.last_included == request.last_included && !fits)
     return {Kind::kExisting, download->second.snapshot};
-  return {wants_specific || applied < request.at_least ? Kind::kNone : Kind::kTakeNew};
+  // A state on disk has no full snapshot until a peer asks for one. A download that has not begun can use any new one.
+  const bool may_take_new = !wants_specific || (!core.snapshot_has_state() && request.offset == 0);
+  return {may_take_new && applied >= request.at_least ? Kind::kTakeNew : Kind::kNone};
 }
 
 void RepairServer::OnChunkRequested(const NodeId& peer, SnapshotInfo snapshot, Time now) {

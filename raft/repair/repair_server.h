@@ -8,9 +8,9 @@
 #include <variant>
 
 #include "absl/status/statusor.h"
-#include "raft/core/raft_core.h"
 #include "raft/membership/member_table.h"
 #include "raft/state/results.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 
@@ -37,6 +37,7 @@ class RepairServer {
   void OnChunkRequested(const NodeId& peer, SnapshotInfo snapshot, Time now);
   // Returns the indexes of the snapshots that must not be deleted. A lack of space ends all downloads.
   std::set<Index> SnapshotsInUse(Time now, bool short_of_space);
+  void ForgetDownloads() { downloads_.clear(); }
 
  private:
   struct Download {

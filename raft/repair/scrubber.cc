@@ -44,9 +44,10 @@ Duration Scrubber::PauseAfterStep() const {
 void Scrubber::CheckState() {
   if (state_ == nullptr) state_ = snapshots_->ExportState();
   std::string bytes;
-  if (state_->Read(kScrubStepBytes, bytes))
+  if (state_ != nullptr && state_->Read(kScrubStepBytes, bytes))
     return Schedule(environment_.apply, &Scrubber::CheckState, PauseAfterStep());
-  snapshots_->VerifyState(*std::exchange(state_, nullptr)).IgnoreError();  // VerifyState reports corruption itself
+  // VerifyState reports corruption itself.
+  if (state_ != nullptr) snapshots_->VerifyState(*std::exchange(state_, nullptr)).IgnoreError();
   const auto log = log_.lock();
   if (log == nullptr) return;
   log->ListSegments([self = shared_from_this(), pause = PauseAfterStep()](std::vector<WalSegment> segments) {

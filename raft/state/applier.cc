@@ -2,13 +2,14 @@
 
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "raft/state/errors.h"
 
 namespace raftly {
 namespace {
 
-// Small batches, up to these limits, are applied directly on the event loop's thread if the state machine is idle. That
-// saves waking another thread. A larger batch would block the event loop for too long.
+// A quick state machine that is idle applies small batches, up to these limits, directly on the event loop's thread.
+// That saves waking another thread. A larger batch would block the event loop for too long.
 constexpr size_t kQuickApplyEntries = 64;
 constexpr size_t kQuickApplyBytes = size_t{64} << 10;
 
@@ -21,7 +22,7 @@ bool IsQuick(const std::vector<CommittedEntry>& entries) {
 }  // namespace
 
 void Applier::Apply(std::vector<CommittedEntry> entries, Time committed_at) {
-  const bool quick = IsQuick(entries);
+  const bool quick = is_quick_ && IsQuick(entries);
   ++queued_batches_;
   Task apply = [self = shared_from_this(), entries = std::move(entries), committed_at]() mutable {
     self->ApplyAll(entries, committed_at);
@@ -35,26 +36,76 @@ void Applier::Apply(std::vector<CommittedEntry> entries, Time committed_at) {
 
 void Applier::ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at) {
   if (stopped_) entries.clear();  // destroying an entry fails the requests that wait for it, with StoppingError
-  for (CommittedEntry& item : entries) {
-    std::string result = state_machine_.Apply(item.entry);
-    SetPosition(item.entry.position());
-    observer_.OnApplied(item.entry);
-    for (ProposalCompletion& done : item.waiters) done(Applied{item.entry.position(), result});
-  }
+  const absl::Status status = is_on_disk_ ? ApplyTogether(entries) : ApplyOneByOne(entries);
+  if (!status.ok()) Fail(status);
   observer_.OnEvent(BatchApplied{entries.size(), environment_.loop.Now() - committed_at});
   --queued_batches_;
   PostNotification();
 }
 
+// A state in memory can be compared with that of other nodes after every entry.
+absl::Status Applier::ApplyOneByOne(std::span<CommittedEntry> entries) {
+  for (CommittedEntry& item : entries) {
+    std::string result;
+    if (absl::Status status = state_machine_.ApplyBatch({&item.entry, 1}, {&result, 1}); !status.ok()) return status;
+    Complete(item, result);
+  }
+  return absl::OkStatus();
+}
+
+// Removes the entries that the state already contains from the front of `entries`.
+absl::Status Applier::SkipStoredEntries(std::span<CommittedEntry>& entries) {
+  const LogPosition stored = state_machine_.stored()->position;
+  for (; !entries.empty() && entries.front().entry.index <= stored.index; entries = entries.subspan(1)) {
+    CommittedEntry& item = entries.front();
+    const Entry& entry = item.entry;
+    // A client can wait only for an entry that is newer than the restart.
+    if (entry.term > stored.term || (entry.index == stored.index && entry.term != stored.term) ||
+        !item.waiters.empty()) {
+      return absl::FailedPreconditionError(
+          absl::StrCat("the state machine's files contain the entries up to index ", stored.index.value, " of term ",
+                       stored.term.value, ", but the cluster has committed another entry at index ", entry.index.value,
+                       "; the files and the log do not belong together"));
+    }
+    Complete(item, {});
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Applier::ApplyTogether(std::span<CommittedEntry> entries) {
+  if (absl::Status status = SkipStoredEntries(entries); !status.ok() || entries.empty()) return status;
+  Entries batch;
+  batch.reserve(entries.size());
+  for (const CommittedEntry& item : entries) batch.push_back(item.entry);
+  std::vector<std::string> results(batch.size());
+  if (absl::Status status = state_machine_.ApplyBatch(batch, results); !status.ok()) return status;
+  for (size_t i = 0; i < entries.size(); ++i) Complete(entries[i], results[i]);
+  return absl::OkStatus();
+}
+
+void Applier::Complete(CommittedEntry& item, const std::string& result) {
+  SetPosition(item.entry.position());
+  observer_.OnApplied(item.entry);
+  for (ProposalCompletion& done : item.waiters) done(Applied{item.entry.position(), result});
+}
+
+void Applier::Fail(const absl::Status& why) {
+  if (!stopped_.exchange(true)) on_failure_(why);
+}
+
 void Applier::SetPosition(LogPosition at) {
   position_ = at;
-  if (const auto hash = state_machine_.running_digest()) digests_.Add({at.index, *hash});
+  if (is_on_disk_) {
+    skipping_ = state_machine_.stored()->position.index > at.index;
+  } else if (const auto hash = state_machine_.running_digest()) {
+    digests_.Add({at.index, *hash});
+  }
   applied_.store(at.index.value, std::memory_order_release);
 }
 
 void Applier::CompleteAfter(Index index, ReadCompletion done) {
   if (applied() >= index) {
-    done(absl::OkStatus());
+    done(stopped_ ? StoppingError() : absl::OkStatus());
     return;
   }
   // The entries up to `index` are already queued on the apply executor, so `done` runs after they are applied.

@@ -5,16 +5,18 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <memory>
+#include <span>
 #include <string_view>
 #include <vector>
 
 #include "base/mutex.h"
 #include "raft/env/environment.h"
-#include "raft/env/state_machine.h"
 #include "raft/state/digest_history.h"
 #include "raft/state/observer.h"
 #include "raft/state/pending.h"
+#include "raftly/advanced/raw_state_machine.h"
 
 namespace raftly {
 
@@ -23,8 +25,11 @@ class Applier : public std::enable_shared_from_this<Applier> {
   // Maximum number of batches that wait for the state machine. More batches would need memory without being faster.
   static constexpr size_t kMaxBatches = 2;
 
-  Applier(Environment environment, StateMachine& state_machine, NodeObserver& observer)
+  Applier(Environment environment, RawStateMachine& state_machine, NodeObserver& observer)
       : environment_(environment), state_machine_(state_machine), observer_(observer) {}
+
+  // `handler` runs once, on the apply executor, when the state machine has failed. Call this before the node runs.
+  void SetFailureHandler(std::function<void(const absl::Status&)> handler) { on_failure_ = std::move(handler); }
 
   // May be called from any thread.
   uint64_t memory_bytes() const { return state_machine_.memory_bytes(); }
@@ -41,11 +46,16 @@ class Applier : public std::enable_shared_from_this<Applier> {
   // Replaces any task that is still waiting.
   void NotifyWhenBatchApplied(Task task);
 
-  // Tells the applier that the state machine now contains all entries up to `at`. Called on the apply executor.
+  // Tells the applier that the next entry follows `at`, and that the state machine contains all entries up to there.
+  // Called on the apply executor.
   void SetPosition(LogPosition at);
-  // Called on the apply executor if a snapshot could not be loaded. From then on, all entries and reads fail, even
-  // those already queued, because they need the snapshot's state.
-  void Stop() { stopped_ = true; }
+  // Called on the apply executor if the state machine has failed, or a snapshot could not be loaded. From then on, all
+  // entries and reads fail, even those already queued.
+  void Fail(const absl::Status& why);
+  bool failed() const { return stopped_; }
+  // Whether a state that has survived a restart is ahead of position(). The applier then skips the entries that the
+  // state contains. May be called from any thread.
+  bool skipping() const { return skipping_; }
   // The last entry that the state machine has applied. Called on the apply executor.
   LogPosition position() const { return position_; }
 
@@ -55,13 +65,22 @@ class Applier : public std::enable_shared_from_this<Applier> {
 
  private:
   void ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at);
+  absl::Status ApplyOneByOne(std::span<CommittedEntry> entries);
+  absl::Status SkipStoredEntries(std::span<CommittedEntry>& entries);
+  absl::Status ApplyTogether(std::span<CommittedEntry> entries);
+  void Complete(CommittedEntry& item, const std::string& result);
   void PostNotification();
 
   const Environment environment_;
-  StateMachine& state_machine_;
+  RawStateMachine& state_machine_;
   NodeObserver& observer_;
 
-  bool stopped_ = false;  // used only on the executor that applies entries
+  const bool is_quick_ = state_machine_.traits().is_quick;
+  const bool is_on_disk_ = state_machine_.stored().has_value();
+  std::function<void(const absl::Status&)> on_failure_ = [](const absl::Status&) {};
+
+  std::atomic<bool> stopped_ = false;
+  std::atomic<bool> skipping_ = false;
   LogPosition position_;  // last applied entry; used only on the executor that applies entries
   // Index of the last applied entry. Unlike `position_`, it may be read from any thread.
   std::atomic<uint64_t> applied_{0};

@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "base/mutex.h"
-#include "raft/core/messages.h"
+#include "raftly/advanced/messages.h"
 
 namespace raftly {
 

@@ -11,10 +11,10 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "base/mutex.h"
-#include "raft/core/raft_core.h"
 #include "raft/env/environment.h"
 #include "raft/state/observer.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

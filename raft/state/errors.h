@@ -21,7 +21,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -10,8 +10,8 @@
 #include <variant>
 
 #include "absl/status/status.h"
-#include "base/time.h"
-#include "raft/core/core_event.h"
+#include "raftly/advanced/core_event.h"
+#include "raftly/time.h"
 
 namespace raftly {
 
@@ -93,6 +93,12 @@ struct SnapshotRejected {
 struct SnapshotDamaged {
   absl::Status why;
 };
+// A state machine has lost entries that it had synced, so the node applies them again or fetches a snapshot. On the
+// same threads as SnapshotDamaged.
+struct StateOutdated {
+  Index stored;  // the last entry that the state contains
+  Index synced;
+};
 // The progress of a node that fetches lost data from its peers (raft/repair/repair.h). On the event loop, on the disk
 // executor, or in RaftNode::Start().
 struct RepairEvent {
@@ -141,6 +147,6 @@ struct FatalError {
 using NodeEvent =
     std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt, OldCopyFound, LogSynced,
                  BatchApplied, ProposalCompleted, SnapshotAttempted, ApplyPaused, StateLoaded, SnapshotRejected,
-                 SnapshotDamaged, RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
+                 SnapshotDamaged, StateOutdated, RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
 
 }  // namespace raftly

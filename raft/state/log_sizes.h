@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <deque>
 
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

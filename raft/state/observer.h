@@ -4,11 +4,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/time.h"
-#include "raft/core/raft_core.h"
 #include "raft/state/events.h"
 #include "raft/storage/members.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/raft_core.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

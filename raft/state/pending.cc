@@ -1,7 +1,7 @@
 #include "raft/state/pending.h"
 
-#include "base/check.h"
 #include "raft/state/errors.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 

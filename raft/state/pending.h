@@ -15,9 +15,9 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "base/time.h"
-#include "raft/core/types.h"
 #include "raft/state/results.h"
+#include "raftly/time.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

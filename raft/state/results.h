@@ -4,14 +4,14 @@
 #include <cstdint>
 #include <string>
 
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 
 // The result of a proposal that was committed and applied.
 struct Applied {
   LogPosition at;
-  std::string result;  // the return value of StateMachine::Apply
+  std::string result;  // the return value of RawStateMachine::Apply
   // The id of the leader to which this node forwarded the command; empty if it was not forwarded. That leader has
   // applied the command, but this node may not have done so yet.
   NodeId by = {};

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 
@@ -22,6 +22,8 @@ struct SnapshotPolicy {
   Duration max_pause = std::chrono::milliseconds(250);
   uint64_t chunk_bytes = uint64_t{1} << 20;   // the maximum number of snapshot bytes in one message
   Duration retry = std::chrono::seconds(10);  // pause after a failed attempt to take a snapshot
+  // If the state lives on disk, a full snapshot is deleted when nobody has used it for this long.
+  Duration keep_unused = std::chrono::seconds(10);
   // How much disk space to set aside, so that a snapshot of up to this size can be saved even if the disk fills up.
   uint64_t reserve_bytes = 0;
 };

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -21,9 +22,22 @@ class SnapshotSchedule {
   explicit SnapshotSchedule(const SnapshotPolicy& policy) : policy_(policy) {}
 
   // Makes a snapshot due immediately, even if automatic snapshots are disabled or have just failed.
-  void AddRequest(Callback done) { requests_.push_back(std::move(done)); }
+  void AddRequest(Callback done, bool needs_state = true) {
+    requests_.push_back(std::move(done));
+    requests_need_state_ |= needs_state;
+  }
   bool has_requests() const { return !requests_.empty(); }
-  std::vector<Callback> TakeRequests() { return std::exchange(requests_, {}); }
+  bool requests_need_state() const { return requests_need_state_; }
+  std::vector<Callback> TakeRequests() {
+    requests_need_state_ = false;
+    return std::exchange(requests_, {});
+  }
+
+  // For a state on disk, whose full snapshots exist only while a peer or a backup uses them.
+  void OnFullSnapshotUsed(Time now) { full_snapshot_until_ = now + policy_.keep_unused; }
+  bool has_full_snapshot() const { return full_snapshot_until_.has_value(); }
+  bool IsFullSnapshotUnused(Time now) const { return has_full_snapshot() && now >= *full_snapshot_until_; }
+  void OnFullSnapshotDropped() { full_snapshot_until_.reset(); }
 
   // Requests an automatic snapshot without waiting for the log to reach its size threshold.
   void Expedite() { expedited_ = true; }
@@ -61,6 +75,8 @@ class SnapshotSchedule {
   const SnapshotPolicy policy_;
   std::vector<Callback> requests_;
   std::set<Index> required_;
+  bool requests_need_state_ = false;
+  std::optional<Time> full_snapshot_until_;
   bool expedited_ = false;
   Time retry_at_ = Time::min();
   Time next_cleanup_at_ = Time::min();

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/state/errors.h"
 #include "raft/storage/identity.h"
+#include "raftly/advanced/string_state.h"
 
 namespace raftly {
 
@@ -41,16 +43,26 @@ absl::StatusOr<std::optional<Snapshots::Info>> Snapshots::Open(LogPosition log_b
   absl::Status newest_damage;
   while (!store_.indexes().empty() && store_.indexes().back() >= log_base.index) {
     const Index index = store_.indexes().back();
-    absl::StatusOr<Info> info = Load(index);
+    absl::StatusOr<Info> info = state_is_on_disk_ ? Resume(index) : Load(index);
     if (info.ok()) {
       applier_->SetPosition(info->last_included);
       return *std::move(info);
+    }
+    if (absl::IsOutOfRange(info.status())) {
+      // Keep the file, because the operator may still bring the right state back.
+      if (newest_damage.ok()) {
+        newest_damage = info.status();
+        observer_.OnEvent(StateOutdated{machine_.stored()->position.index, index});
+      }
+      store_.Ignore(index);
+      continue;
     }
     if (!absl::IsDataLoss(info.status())) return info.status();
     if (newest_damage.ok()) newest_damage = info.status();
     observer_.OnEvent(SnapshotDamaged{info.status()});
     if (absl::Status status = store_.Quarantine(index); !status.ok()) return status;
   }
+  if (!log_base.index && state_is_on_disk_) applier_->SetPosition({});
   // A repair calls this function several times. A state machine cannot be emptied, so the log's entries would be
   // applied a second time on top of the snapshot that an earlier call has loaded.
   if (!log_base.index && applier_->applied())
@@ -62,6 +74,25 @@ absl::StatusOr<std::optional<Snapshots::Info>> Snapshots::Open(LogPosition log_b
                          : absl::StrCat(std::string(newest_damage.message()),
                                         "; no older snapshot includes the entries before the log, ",
                                         "which starts after index ", log_base.index.value)));
+}
+
+// Makes sure that a state on disk contains the snapshot's entries. Returns OutOfRange if it cannot be brought there.
+absl::StatusOr<Snapshots::Info> Snapshots::Resume(Index index) {
+  const absl::StatusOr<SnapshotHeader> header = store_.ReadHeader(index);
+  if (!header.ok()) return header.status();
+  if (absl::Status status = CheckLoadable(*header, format_); !status.ok()) return status;
+  const Index stored = machine_.stored()->position.index;
+  if (stored < index && header->has_state) return Load(index);
+  if (stored < index) {
+    return absl::OutOfRangeError(absl::StrCat("the state machine's files are missing or too old: they end at index ",
+                                              stored.value, ", but index ", index.value, " was synced"));
+  }
+  if (header->has_state) {
+    if (absl::Status status = machine_.Sync(); !status.ok()) return status;
+    store_.DropState(*header).IgnoreError();  // Prune tries again.
+  }
+  DropUnneededStates({});
+  return Info{header->last_included, 0, header->configuration, /*has_state=*/false};
 }
 
 absl::StatusOr<Snapshots::Info> Snapshots::Load(Index index) {
@@ -82,15 +113,19 @@ absl::StatusOr<Snapshots::Info> Snapshots::FinishLoading(Index index, StateLoade
 
 // ---- Taking a snapshot ---------------------------------------------------------------------------------------------
 
-void Snapshots::Take(std::string configuration, absl::AnyInvocable<void(absl::StatusOr<Info>)> done) {
+void Snapshots::Take(std::string configuration, absl::AnyInvocable<void(absl::StatusOr<Info>)> done, bool with_state) {
   taking_ = true;
   unthrottled_ = false;
   auto job = std::make_shared<SnapshotJob>();
   job->header.configuration = std::move(configuration);
+  job->header.has_state = with_state;
   job->begun = environment_.loop.Now();
   job->done = std::move(done);
   environment_.apply.Post([self = shared_from_this(), job] {
-    job->reader = self->machine_.Save();
+    // A full snapshot syncs too, so that it can drop its state later. A state machine that has failed may be broken.
+    job->verified = self->applier_->failed() ? StoppingError() : self->machine_.Sync();
+    if (!job->verified.ok()) self->applier_->Fail(job->verified);
+    job->reader = job->verified.ok() && job->header.has_state ? self->machine_.Save() : NewStringStateExporter("");
     if (self->atomic_snapshot_index_) return self->Begin(job);
     self->environment_.snapshots.Post(
         [self, job] { self->environment_.apply.Post([self, job] { self->Begin(job); }); });
@@ -121,7 +156,7 @@ void Snapshots::ReadSlice(const std::shared_ptr<SnapshotJob>& job) {
   const Time begin = environment_.loop.Now();
   std::string bytes;
   const bool more = job->reader->Read(policy_.slice_bytes, bytes);
-  if (!more) job->verified = VerifyState(*std::exchange(job->reader, nullptr));
+  if (!more) job->verified.Update(VerifyState(*std::exchange(job->reader, nullptr)));
   const Duration took = environment_.loop.Now() - begin;
   observer_.OnEvent(ApplyPaused{took});
   environment_.snapshots.Post([self = shared_from_this(), job, bytes = std::move(bytes), more, took] {
@@ -130,7 +165,12 @@ void Snapshots::ReadSlice(const std::shared_ptr<SnapshotJob>& job) {
 }
 
 absl::Status Snapshots::VerifyState(const StateExporter& exporter) {
-  absl::Status status = state_verification_ ? exporter.Verify() : absl::OkStatus();
+  absl::Status status = exporter.Verify();
+  if (!status.ok() && !absl::IsDataLoss(status) && !absl::IsAborted(status)) {
+    applier_->Fail(status);
+    return status;
+  }
+  if (!state_verification_) return absl::OkStatus();
   if (absl::IsDataLoss(status)) on_corruption_({Corruption::Place::kState, status});
   return status;
 }
@@ -160,7 +200,7 @@ void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::s
                      busy && !unthrottled_ ? std::min(policy_.pause_factor * took, policy_.max_pause) : Duration(0));
   }
   job->ended = true;
-  absl::StatusOr<Info> outcome = Info{job->header.last_included, 0, {}};
+  absl::StatusOr<Info> outcome = Info{job->header.last_included, 0, {}, job->header.has_state};
   if (status.ok()) {
     outcome->size = job->writer->bytes();
   } else {
@@ -190,11 +230,24 @@ void Snapshots::Prune(std::set<Index> needed, size_t retained, absl::AnyInvocabl
       [self = shared_from_this(), needed = std::move(needed), retained, done = std::move(done)]() mutable {
         // Ignore errors: files that cannot be deleted now are deleted after the next snapshot.
         self->store_.Prune(needed, retained).IgnoreError();
+        if (self->state_is_on_disk_) self->DropUnneededStates(needed);
         const std::vector<Index>& kept = self->store_.indexes();
         // Calling `done` allows log compaction, so skip the call until `retained` snapshots exist. Until then, the log
         // is our fallback for rebuilding the state if a snapshot becomes corrupt.
         if (kept.size() >= retained) done(kept.front());
       });
+}
+
+// A snapshot without a state proves that the state machine has synced the entries of all older snapshots.
+void Snapshots::DropUnneededStates(const std::set<Index>& needed) {
+  bool is_synced = false;
+  const std::vector<Index> newest_first(store_.indexes().rbegin(), store_.indexes().rend());
+  for (const Index index : newest_first) {
+    const absl::StatusOr<SnapshotHeader> header = store_.ReadHeader(index);
+    if (!header.ok()) continue;
+    if (is_synced && header->has_state && !needed.contains(index)) store_.DropState(*header).IgnoreError();
+    is_synced |= !header->has_state;
+  }
 }
 
 void Snapshots::CheckFiles() {
@@ -261,6 +314,7 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
                                             chunk.last_included.term.value));
   }
   if (absl::Status status = CheckLoadable(*header, format_); !status.ok()) return status;
+  if (!header->has_state) return absl::DataLossError("the peer has sent a snapshot without a state");
   const auto snapshot_cluster =
       DecodeClusterId(Entry{.type = EntryType::kConfig, .data = Bytes(header->configuration)});
   if (snapshot_cluster && !cluster_id.empty() && *snapshot_cluster != cluster_id) {
@@ -277,7 +331,7 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
 // Loads the first part of a snapshot while the rest is still arriving. Each call continues up to the file offset `end`.
 // Ignores errors, because Load() reports them later. Runs on the executor that applies entries.
 void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
-  if (stopping_ || at.index <= applier_->position().index)
+  if (stopping_ || applier_->failed() || at.index <= applier_->position().index)
     return eager_loader_.reset();  // stop loading: the state machine does not need this snapshot any more
   if (!eager_loader_ || eager_snapshot_ != at)
     eager_loader_.emplace(machine_, format_, at.index, "the snapshot received");
@@ -287,8 +341,9 @@ void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
   if (bytes.ok()) eager_loader_->Feed(*bytes).IgnoreError();
 }
 
-void Snapshots::Load(LogPosition at, absl::AnyInvocable<void(absl::Status)> failed) {
-  environment_.apply.Post([self = shared_from_this(), at, failed = std::move(failed)]() mutable {
+void Snapshots::Load(LogPosition at) {
+  environment_.apply.Post([self = shared_from_this(), at] {
+    if (self->applier_->failed()) return;
     std::optional<StateLoader> loader = std::exchange(self->eager_loader_, std::nullopt);
     const bool begun = loader && self->eager_snapshot_ == at;
     const absl::StatusOr<Info> info = begun ? self->FinishLoading(at.index, *loader) : self->Load(at.index);
@@ -297,10 +352,8 @@ void Snapshots::Load(LogPosition at, absl::AnyInvocable<void(absl::Status)> fail
       self->observer_.OnEvent(StateLoaded{at});
       return;
     }
-    self->applier_->Stop();
     self->stopping_ = true;
-    self->environment_.loop.Post(
-        [failed = std::move(failed), status = info.status()]() mutable { failed(std::move(status)); });
+    self->applier_->Fail(info.status());
   });
 }
 

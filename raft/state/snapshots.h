@@ -15,14 +15,14 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/raft_core.h"
 #include "raft/env/environment.h"
-#include "raft/env/state_machine.h"
 #include "raft/state/applier.h"
 #include "raft/state/observer.h"
 #include "raft/state/snapshot_policy.h"
 #include "raft/state/state_loader.h"
 #include "raft/storage/snapshot_store.h"
+#include "raftly/advanced/raft_core.h"
+#include "raftly/advanced/raw_state_machine.h"
 
 namespace raftly {
 
@@ -32,9 +32,10 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
     LogPosition last_included;
     uint64_t size = 0;
     std::string configuration;
+    bool has_state = true;  // see SnapshotHeader
   };
 
-  Snapshots(Environment environment, StateMachine& machine, std::shared_ptr<Applier> applier, std::string directory,
+  Snapshots(Environment environment, RawStateMachine& machine, std::shared_ptr<Applier> applier, std::string directory,
             SnapshotPolicy policy, const Protections& protections, NodeObserver& observer)
       : environment_(environment),
         machine_(machine),
@@ -50,6 +51,7 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
 
   // Loads the newest intact snapshot into the state machine at startup. Corrupt snapshots are renamed and skipped.
   // The log has been compacted up to `log_base`, so only a snapshot that reaches at least that far is usable.
+  // A state on disk is replaced only if it is older than that snapshot.
   //
   // Without a usable snapshot, returns nullopt if the log was never compacted, and DataLoss otherwise.
   // Returns Unimplemented if the snapshot was written by a newer version or by a different state machine.
@@ -58,16 +60,18 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // Returns the header of the newest snapshot, even if the rest of it is corrupt. Call this only before the node runs.
   std::optional<SnapshotHeader> NewestHeader() const { return store_.NewestHeader(); }
 
+  // Whether the state survives a restart, so that a snapshot needs it only for a peer or a backup.
+  bool state_is_on_disk() const { return state_is_on_disk_; }
   // Takes a snapshot of the state machine. `done` runs on the node's event loop once the snapshot is durable, or after
-  // an error. Only one snapshot may be in progress.
-  void Take(std::string configuration, absl::AnyInvocable<void(absl::StatusOr<Info>)> done);
+  // an error. Only one snapshot may be in progress. Requires: `with_state`, or state_is_on_disk().
+  void Take(std::string configuration, absl::AnyInvocable<void(absl::StatusOr<Info>)> done, bool with_state = true);
   bool taking() const { return taking_; }
   // Writes the rest of the current snapshot at full speed, even if the node is busy. May be called from any thread.
   void StopThrottling() { unthrottled_ = true; }
   // Cancels the snapshot that is being taken, and the one that is being loaded. May be called from any thread.
   void Stop();
   // Deletes old snapshots. `retained` says how many of the newest to keep. Also keeps those in `needed`, which peers
-  // still use.
+  // still use. If the newest has no state, the others drop theirs unless they are needed.
   //
   // If at least `retained` snapshots remain, calls done(index) on the snapshots executor. `index` is the last entry
   // that the oldest remaining snapshot covers. The log may be compacted up to there.
@@ -85,9 +89,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   void Store(InstallSnapshotRequest chunk, std::string cluster_id, EagerLoad eager_load,
              absl::AnyInvocable<void(absl::StatusOr<ChunkStored>, std::string configuration)> done);
   // Loads a received snapshot into the state machine, once the entries already queued have been applied. `at` is the
-  // snapshot's last log position. If loading fails, the callback `failed` runs on the node's event loop, and no more
-  // entries can be applied.
-  void Load(LogPosition at, absl::AnyInvocable<void(absl::Status)> failed);
+  // snapshot's last log position. If loading fails, so does the Applier.
+  void Load(LogPosition at);
 
   struct Range {
     Index snapshot;
@@ -110,8 +113,9 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // Gives access to the snapshot files. Call it on the executor that reads and writes those files.
   const SnapshotStore& store() const { return store_; }
 
-  // Returns an object that serializes the state machine's data. Call it on the executor that applies entries.
-  std::unique_ptr<StateExporter> ExportState() { return machine_.Save(); }
+  // Returns an object that serializes the state machine's data for VerifyState, or null if that could detect nothing.
+  // Call it on the executor that applies entries.
+  std::unique_ptr<StateExporter> ExportState() { return machine_.traits().verifies_state ? machine_.Save() : nullptr; }
   // Detects memory corruption: reports an error if the data from `exporter` does not match the state machine's
   // checksum. Requires: `exporter` has been read to the end. Call it on the executor that applies entries.
   absl::Status VerifyState(const StateExporter& exporter);
@@ -119,7 +123,9 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
  private:
   struct SnapshotJob;
 
+  absl::StatusOr<Info> Resume(Index index);
   absl::StatusOr<Info> Load(Index index);
+  void DropUnneededStates(const std::set<Index>& needed);
   absl::StatusOr<Info> FinishLoading(Index index, StateLoader& loader);
   void LoadEagerly(LogPosition at, uint64_t end);
   void Begin(const std::shared_ptr<SnapshotJob>& job);
@@ -130,8 +136,9 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
                                           EagerLoad eager_load, std::string& configuration);
 
   const Environment environment_;
-  StateMachine& machine_;
-  const StateMachine::Format format_ = machine_.format();
+  RawStateMachine& machine_;
+  const RawStateMachine::Format format_ = machine_.format();
+  const bool state_is_on_disk_ = machine_.stored().has_value();
   const std::shared_ptr<Applier> applier_;
   const SnapshotPolicy policy_;
   // If true (the normal case), a snapshot captures the state and the last applied index at the same instant.

@@ -4,7 +4,7 @@
 
 namespace raftly {
 
-absl::Status CheckLoadable(const SnapshotHeader& header, const StateMachine::Format& supported) {
+absl::Status CheckLoadable(const SnapshotHeader& header, const RawStateMachine::Format& supported) {
   if (header.machine != supported.name) {
     return absl::UnimplementedError(absl::StrCat("the snapshot of index ", header.last_included.index.value,
                                                  " was written by \"", header.machine, "\", but this node runs \"",
@@ -35,6 +35,7 @@ absl::Status StateLoader::BeginState() {
   const SnapshotHeader& header = decoder_.header();
   absl::Status status = decoder_.CheckIndex(index_);
   if (status.ok()) status = CheckLoadable(header, supported_);
+  if (status.ok() && !header.has_state) status = absl::DataLossError("the snapshot has only a header, and no state");
   if (status.ok()) writer_ = machine_.Load(header.machine_version, header.last_included.index);
   return status;
 }

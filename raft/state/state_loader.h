@@ -15,19 +15,19 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/env/state_machine.h"
 #include "raft/storage/snapshot_format.h"
+#include "raftly/advanced/raw_state_machine.h"
 
 namespace raftly {
 
 // Checks that the state machine can load the snapshot. Returns Unimplemented if the snapshot's format name differs from
 // `supported.name`, or its format version is above `supported.version`.
-absl::Status CheckLoadable(const SnapshotHeader& header, const StateMachine::Format& supported);
+absl::Status CheckLoadable(const SnapshotHeader& header, const RawStateMachine::Format& supported);
 
 class StateLoader {
  public:
   // `source` describes the snapshot's origin in error messages.
-  StateLoader(StateMachine& machine, StateMachine::Format supported, Index index, std::string source)
+  StateLoader(RawStateMachine& machine, RawStateMachine::Format supported, Index index, std::string source)
       : machine_(machine), supported_(std::move(supported)), index_(index), decoder_(std::move(source)) {}
 
   // Loads the next bytes of the snapshot. Returns DataLoss if it is corrupt, or Unimplemented if its format is not
@@ -39,8 +39,8 @@ class StateLoader {
  private:
   absl::Status BeginState();
 
-  StateMachine& machine_;
-  const StateMachine::Format supported_;
+  RawStateMachine& machine_;
+  const RawStateMachine::Format supported_;
   const Index index_;
   SnapshotDecoder decoder_;
   std::unique_ptr<StateImporter> writer_;  // null until the snapshot's header has been read

@@ -17,8 +17,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
 #include "raft/env/files.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -15,8 +15,8 @@
 #include <string_view>
 #include <vector>
 
-#include "raft/core/membership.h"
-#include "raft/core/types.h"
+#include "raftly/advanced/membership.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

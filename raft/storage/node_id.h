@@ -2,7 +2,7 @@
 #pragma once
 
 #include "absl/status/status.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

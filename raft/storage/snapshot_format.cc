@@ -5,8 +5,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/big_endian.h"
-#include "base/check.h"
 #include "base/checksum.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
@@ -48,7 +48,7 @@ class FieldReader {
 
 void SnapshotEncoder::Header(const SnapshotHeader& header, std::string& out) {
   std::string fields;
-  PutBigEndian(fields, kSnapshotFormat);
+  PutBigEndian(fields, header.has_state ? kSnapshotFormat : kHeaderOnlySnapshotFormat);
   PutBigEndian(fields, header.last_included.index.value);
   PutBigEndian(fields, header.last_included.term.value);
   PutBigEndian(fields, header.configuration_index.value);
@@ -131,11 +131,13 @@ size_t SnapshotDecoder::TakeHeader(std::string_view bytes) {
 // corruption.
 bool SnapshotDecoder::ParseFields(std::string_view fields) {
   FieldReader reader(fields);
-  if (const auto format = reader.Number<uint32_t>(); format != kSnapshotFormat && fields.size() >= sizeof format) {
+  const auto format = reader.Number<uint32_t>();
+  if (format != kSnapshotFormat && format != kHeaderOnlySnapshotFormat && fields.size() >= sizeof format) {
     status_ = absl::UnimplementedError(absl::StrCat(source_, ": the snapshot has format ", format,
-                                                    ", but this version supports only format ", kSnapshotFormat));
+                                                    ", but this version supports only formats 1 and 2"));
     return false;
   }
+  header_.has_state = format == kSnapshotFormat;
   header_.last_included.index.value = reader.Number<uint64_t>();
   header_.last_included.term.value = reader.Number<uint64_t>();
   header_.configuration_index.value = reader.Number<uint64_t>();

@@ -11,6 +11,8 @@
 // Integers are stored with the most significant byte first, and all checksums are CRC-32 as in zlib. `all` is the
 // checksum of the fields followed by the data of all blocks. It detects blocks that are missing, reordered or from
 // another snapshot. A file without the end part is incomplete.
+//
+// Format 1 holds a state. Format 2 has no blocks, because the state machine keeps the state in its own files.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +21,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 
@@ -27,6 +29,7 @@ namespace raftly {
 inline constexpr std::string_view kSnapshotMagic{"\xd1\x83\x1f\x6e\x52\x53\x6e\x61\x70\x9c\x07\xb4\xe8\x2a\x65\xf3",
                                                  16};
 inline constexpr uint32_t kSnapshotFormat = 1;
+inline constexpr uint32_t kHeaderOnlySnapshotFormat = 2;
 inline constexpr uint32_t kMaxSnapshotBlockBytes = uint32_t{1} << 20;
 // Maximum total size of the fields in a snapshot's header. A larger header counts as corrupt.
 inline constexpr uint32_t kMaxSnapshotFieldBytes = uint32_t{1} << 20;
@@ -38,6 +41,7 @@ struct SnapshotHeader {
   std::string configuration;
   std::string machine;           // name of the state machine that wrote the state
   uint32_t machine_version = 0;  // version of the state machine's format
+  bool has_state = true;         // If false, the file only says that the state machine has synced this position.
 
   bool operator==(const SnapshotHeader&) const = default;
 };

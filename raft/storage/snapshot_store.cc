@@ -157,6 +157,28 @@ absl::StatusOr<SnapshotHeader> SnapshotStore::Read(Index index, SnapshotDecoder:
   return decoder.header();
 }
 
+absl::StatusOr<SnapshotHeader> SnapshotStore::ReadHeader(Index index) const {
+  constexpr uint64_t kStepBytes = 4096;
+  SnapshotDecoder decoder(PathOf(index));
+  for (uint64_t offset = 0; !decoder.has_header(); offset += kStepBytes) {
+    const absl::StatusOr<std::string> bytes = ReadBytes(index, offset, kStepBytes);
+    if (!bytes.ok()) return bytes.status();
+    if (bytes->empty()) return decoder.Finish();
+    const absl::Status status = decoder.Feed(*bytes, [](std::string_view) { return absl::OkStatus(); });
+    if (!status.ok()) return status;
+  }
+  if (absl::Status status = decoder.CheckIndex(index); !status.ok()) return status;
+  return decoder.header();
+}
+
+absl::Status SnapshotStore::DropState(SnapshotHeader header) {
+  // The reserved space has room for only one Writer.
+  if (writing_) return absl::UnavailableError("another snapshot is being written");
+  header.has_state = false;
+  const absl::StatusOr<std::unique_ptr<Writer>> writer = Create(header);
+  return writer.ok() ? (*writer)->Commit() : writer.status();
+}
+
 std::optional<SnapshotHeader> SnapshotStore::NewestHeader() const {
   const absl::StatusOr<std::vector<std::string>> names = files_.List(directory_);
   std::optional<SnapshotHeader> newest;

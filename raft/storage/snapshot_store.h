@@ -61,6 +61,8 @@ class SnapshotStore {
   // Reads a snapshot, and calls `on_block` for each block. If this returns an error, the snapshot is missing or
   // corrupt, and the caller must discard the blocks that it got. `size` receives the size of the file.
   absl::StatusOr<SnapshotHeader> Read(Index index, SnapshotDecoder::OnBlock on_block, uint64_t* size = nullptr) const;
+  // Reads only the header of a snapshot. Returns DataLoss if it is corrupt.
+  absl::StatusOr<SnapshotHeader> ReadHeader(Index index) const;
   // Returns the newest intact snapshot header, or nullopt. The rest of that snapshot may be corrupt. The header lists
   // the cluster's members, which a node needs in order to repair its data.
   std::optional<SnapshotHeader> NewestHeader() const;
@@ -89,6 +91,10 @@ class SnapshotStore {
   void RestoreMissingReserve();
   // Renames the file of a corrupt snapshot, so that it is not loaded again but can still be examined.
   absl::Status Quarantine(Index index);
+  // Removes a snapshot from indexes() until the next Open, and keeps its file.
+  void Ignore(Index index) { std::erase(indexes_, index); }
+  // Replaces a snapshot by one with the same header and no state.
+  absl::Status DropState(SnapshotHeader header);
 
  private:
   struct Verification {

@@ -9,9 +9,9 @@
 
 #include "absl/status/status.h"
 #include "base/net/tls_files.h"
+#include "library/logging/log.h"
 #include "raft/env/thread_loop.h"
 #include "server/admin/config/options.h"
-#include "server/admin/logging/log.h"
 
 namespace raftly {
 

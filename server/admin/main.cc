@@ -20,18 +20,18 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
+#include "library/logging/log.h"
+#include "library/logging/log_rate_limiter.h"
+#include "library/randomness.h"
 #include "raft/env/posix_files.h"
 #include "raft/repair/directory_report.h"
 #include "server/admin/config/memory_size.h"
 #include "server/admin/config/options.h"
 #include "server/admin/exit_status.h"
 #include "server/admin/health_check.h"
-#include "server/admin/logging/log.h"
-#include "server/admin/logging/log_rate_limiter.h"
 #include "server/admin/offline/addresses.h"
 #include "server/admin/offline/data_dir_tools.h"
 #include "server/admin/offline/restore.h"
-#include "server/admin/randomness.h"
 #include "server/admin/remedy.h"
 #include "server/admin/server.h"
 #include "server/api/access/tokens.h"
@@ -137,6 +137,7 @@ NewCluster DrawNewCluster() {
 
 // Restores a backup if the flag -restore requires it. Checks that the node may start with its data directory.
 absl::Status PrepareDataDirectory(FileSystem& files, const Options& options, const Logger& log) {
+  if (auto status = CheckIsServerDirectory(files, options.data_dir); !status.ok()) return status;
   if (options.restore.empty()) return CheckMayStart(files, options);
   const absl::StatusOr<Restored> restored = RestoreBackup(files, options, DrawNewCluster());
   if (!restored.ok()) return restored.status();
@@ -202,6 +203,7 @@ int Serve(const Options& options) {
 
 int InspectDirectory(const std::string& directory) {
   const auto files = NewPosixFileSystem();
+  if (auto status = CheckIsServerDirectory(*files, directory); !status.ok()) return Fail(status);
   if (auto status = CheckRestoreFinished(*files, directory); !status.ok()) return Fail(status);
   const auto report = InspectDataDirectory(*files, directory);
   if (!report.ok()) return Fail(report.status());
@@ -211,6 +213,7 @@ int InspectDirectory(const std::string& directory) {
 }
 
 absl::Status RunRecovery(const RecoverDependencies& dependencies, const Options& options) {
+  if (auto status = CheckIsServerDirectory(dependencies.files, options.directory); !status.ok()) return status;
   if (options.new_cluster) return ContinueAlone(dependencies, options, DrawNewCluster());
   if (auto status = CheckRestoreFinished(dependencies.files, options.directory); !status.ok()) return status;
   if (!options.peers.empty() || !options.http_peers.empty()) return ChangeAddresses(dependencies, options);

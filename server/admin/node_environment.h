@@ -1,17 +1,11 @@
-// Everything that a Raft node needs from its process: threads, files, and gRPC connections to the other nodes.
+// The NodeHost of the server, with what only the server needs: a thread for watches, and rules that disturb the
+// network.
 #pragma once
 
-#include <cstdint>
-#include <functional>
 #include <memory>
-#include <string>
 
-#include "raft/env/environment.h"
-#include "raft/env/files.h"
-#include "raft/env/node_threads.h"
+#include "library/host.h"
 #include "server/admin/config/options.h"
-#include "server/admin/logging/log.h"
-#include "transport/grpc/grpc_transport.h"
 #include "transport/network_proxy.h"
 #include "transport/network_rules.h"
 
@@ -19,22 +13,18 @@ namespace raftly {
 
 class NodeEnvironment {
  public:
-  // Called when a message names `node` as its sender, but the sender's certificate names another node.
-  using OnPeerIdentityMismatch = std::function<void(const NodeId& node, const std::string& why)>;
-
-  // `credentials` encrypt the connections between nodes, and are null if TLS is off. `on_identity_mismatch` is called
-  // on the node's event loop when a message's sender id does not match the sender's certificate.
+  // See NodeHost for the arguments.
   NodeEnvironment(const Options& options, const Logger& log, std::shared_ptr<PeerCredentials> credentials,
-                  OnPeerIdentityMismatch on_identity_mismatch);
+                  NodeHost::OnPeerIdentityMismatch on_identity_mismatch);
   ~NodeEnvironment() { Stop(); }
 
-  Environment get() { return threads_.With(*files_, network_, seed_); }
-  EventLoop& loop() { return threads_.loop; }
+  Environment get() { return host_.EnvironmentWith(network_); }
+  EventLoop& loop() { return host_.threads().loop; }
   // The event loop that sends changes to clients that watch keys. It has its own thread, so that many such clients do
   // not slow the node down.
   EventLoop& watch_loop() { return watch_loop_; }
-  GrpcAcceptorStatus peer_port() const { return grpc_.acceptor_status(); }
-  bool CheckConnection(const NodeId& peer) { return grpc_.CheckConnection(peer); }
+  GrpcAcceptorStatus peer_port() const { return host_.grpc().acceptor_status(); }
+  bool CheckConnection(const NodeId& peer) { return host_.grpc().CheckConnection(peer); }
   NetworkRules& rules() { return rules_; }
   const NetworkProxy& network() const { return network_; }
 
@@ -42,12 +32,9 @@ class NodeEnvironment {
   void Stop();
 
  private:
-  const uint64_t seed_;
-  NodeThreads threads_;
+  NodeHost host_;
   ThreadLoop watch_loop_{"raftly-watch"};
-  const std::unique_ptr<FileSystem> files_;
   NetworkRules rules_;
-  GrpcTransport grpc_;
   NetworkProxy network_;
 };
 

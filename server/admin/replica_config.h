@@ -6,6 +6,8 @@
 
 namespace raftly {
 
+// Returns the flags that the library has too.
+NodeOptions NodeOptionsOf(const Options& options);
 // Builds the replica's configuration from the flags. The result includes new random ids for the cluster and the data
 // directory, which the node uses only if its data directory is new.
 KvReplicaConfig ReplicaConfig(const Options& options);

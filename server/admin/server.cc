@@ -9,12 +9,12 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "library/randomness.h"
 #include "raft/state/errors.h"
 #include "server/admin/cluster_joiner.h"
 #include "server/admin/config/credentials.h"
 #include "server/admin/node_environment.h"
 #include "server/admin/node_reporter.h"
-#include "server/admin/randomness.h"
 #include "server/admin/replica_config.h"
 #include "server/admin/telemetry.h"
 #include "server/api/api.h"

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "library/logging/log.h"
 #include "server/admin/config/options.h"
-#include "server/admin/logging/log.h"
 
 namespace raftly {
 

@@ -3,10 +3,10 @@
 
 #include <string>
 
-#include "raft/core/types.h"
+#include "library/logging/log.h"
+#include "library/logging/node_logger.h"
+#include "raftly/types.h"
 #include "server/admin/config/options.h"
-#include "server/admin/logging/log.h"
-#include "server/admin/logging/node_logger.h"
 #include "server/admin/metrics/metrics.h"
 #include "server/admin/node_environment.h"
 #include "server/admin/offline/addresses.h"

@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "raft/core/config.h"
 #include "raft/env/environment.h"
 #include "raft/env/thread_loop.h"
+#include "raftly/advanced/config.h"
 #include "server/api/access/access_control.h"
 #include "server/api/access/request_filter.h"
 #include "server/api/chaos/chaos_api.h"

@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/mutex.h"
-#include "raft/core/config.h"
+#include "raftly/advanced/config.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/http/router.h"
 

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/api/cluster/leader_proxy.h"
 #include "server/http/router.h"
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "raft/core/types.h"
 #include "raft/node/node_status.h"
+#include "raftly/types.h"
 #include "server/http/router.h"
 
 namespace raftly {

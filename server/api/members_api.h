@@ -6,9 +6,9 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
 #include "raft/node/node_status.h"
 #include "raft/node/raft_node.h"
+#include "raftly/types.h"
 #include "server/api/cluster/leader_proxy.h"
 #include "server/http/router.h"
 

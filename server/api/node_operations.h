@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
 #include "raft/env/environment.h"
 #include "raft/node/raft_node.h"
+#include "raftly/types.h"
 #include "server/api/config_api.h"
 #include "server/kv/kv_replica.h"
 

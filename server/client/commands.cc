@@ -17,11 +17,11 @@
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
 #include "base/json_fields.h"
+#include "raftly/client.h"
 #include "server/client/backup.h"
 #include "server/client/endpoints.h"
 #include "server/client/health.h"
 #include "server/client/members.h"
-#include "server/client/raftly_client.h"
 #include "server/client/responses.h"
 #include "server/http/client/http_client.h"
 

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raftly/client.h"
 #include "server/client/endpoints.h"
 #include "server/client/fork.h"
-#include "server/client/raftly_client.h"
 
 namespace raftly::client {
 namespace {

@@ -1,4 +1,4 @@
-#include "server/client/raftly_client.h"
+#include "raftly/client.h"
 
 #include <algorithm>
 #include <random>

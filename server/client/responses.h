@@ -1,12 +1,12 @@
-// Converts the JSON and the HTTP statuses of the key-value API to and from the types of raftly_client.h.
+// Converts the JSON and the HTTP statuses of the key-value API to and from the types of raftly/client.h.
 #pragma once
 
 #include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "raftly/client.h"
 #include "server/client/endpoints.h"
-#include "server/client/raftly_client.h"
 
 namespace raftly::client {
 

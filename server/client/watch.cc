@@ -8,9 +8,9 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "raftly/client.h"
 #include "server/client/endpoints.h"
 #include "server/client/fork.h"
-#include "server/client/raftly_client.h"
 #include "server/client/responses.h"
 #include "server/client/sse_parser.h"
 #include "server/http/client/http_client.h"

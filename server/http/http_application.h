@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/time.h"
+#include "raftly/time.h"
 #include "server/http/http_handler.h"
 #include "server/http/http_message.h"
 

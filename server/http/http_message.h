@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

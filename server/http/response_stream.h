@@ -8,7 +8,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "base/time.h"
+#include "raftly/time.h"
 #include "server/http/http_handler.h"
 
 namespace raftly {

@@ -4,9 +4,9 @@
 #include <cstdint>
 
 #include "base/mutex.h"
-#include "base/time.h"
-#include "raft/core/types.h"
 #include "raft/state/observer.h"
+#include "raftly/time.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -25,8 +25,8 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/statusor.h"
 #include "base/mutex.h"
-#include "base/time.h"
 #include "raft/env/executor.h"
+#include "raftly/time.h"
 #include "server/kv/store/change_log.h"
 
 namespace raftly {

@@ -11,8 +11,8 @@
 #include <chrono>
 #include <memory>
 
-#include "base/time.h"
 #include "raft/env/executor.h"
+#include "raftly/time.h"
 #include "server/kv/consensus.h"
 #include "server/kv/store/kv_store.h"
 #include "server/kv/watch_hub.h"

@@ -34,7 +34,7 @@ SimulationResult FirstFailure(Arguments... arguments) {
 
 TEST(Application, ACorrectOnePassesUnderAllKindsOfFaults) {
   struct Counts : SimObserver {
-    void OnStateLoaded(int, LogPosition, const StateMachine&) override { ++snapshots_loaded; }
+    void OnStateLoaded(int, LogPosition, const RawStateMachine&) override { ++snapshots_loaded; }
     void OnRepair(int, const RepairEvent&) override { ++repairs; }
     void OnRecovered(int, const Wal::OpenResult& opened) override { torn_writes += opened.torn_tail ? 1 : 0; }
     void OnAnswer(int, const sim::Operation& operation) override {

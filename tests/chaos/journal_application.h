@@ -22,7 +22,7 @@ struct JournalState {
 };
 
 // Each snapshot begins with `padding` bytes that carry no information.
-class Journal : public StateMachine {
+class Journal : public RawStateMachine {
  public:
   explicit Journal(size_t padding) : padding_(padding) {}
 

@@ -39,7 +39,7 @@ struct TallyState {
   int64_t total = 0;
 };
 
-class Tally : public StateMachine {
+class Tally : public RawStateMachine {
  public:
   Tally(TallyBug bug, int process) : bug_(bug), process_(process) {}
 

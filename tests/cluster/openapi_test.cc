@@ -6,7 +6,7 @@
 #include <set>
 #include <sstream>
 
-#include "server/admin/logging/log.h"
+#include "library/logging/log.h"
 #include "server/admin/server.h"
 #include "tests/cluster/support/openapi_spec.h"
 

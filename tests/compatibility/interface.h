@@ -8,7 +8,7 @@ namespace raftly::compatibility {
 
 using Facts = std::set<std::string>;
 
-// Returns the RPCs and the fields of proto/raft.proto, and the bytes of a sample of every message.
+// Returns the RPCs and the fields in proto/, and the bytes of a sample of every message.
 // Aborts the program if a message type has no sample, or if decoding the bytes of a sample gives another value.
 Facts WireFacts();
 

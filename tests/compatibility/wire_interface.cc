@@ -8,7 +8,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 #include "tests/compatibility/interface.h"
 #include "transport/grpc/wire.h"
 
@@ -63,6 +63,7 @@ void AddRequests(Samples& samples) {
       FetchSnapshotRequest{.from = "n1", .at_least = {200}, .last_included = kPosition, .offset = 9, .header = header});
   samples.Add(ReadIndexRequest{.from = "n1", .term = {7}, .header = header});
   samples.Add(ForwardRequest{"n1", {{"put", false, 2}, {"delete", true, 4}}, std::chrono::seconds(5), header});
+  samples.Add(JoinRequest{.from = "n1", .address = "host:7001", .header = header});
   header.to_held = {.term = {2}, .index = {100}};
   samples.Add(TimeoutNowRequest{.term = {7}, .leader = "n1", .header = header});
   header.admission_keys = {"key1", "key2"};
@@ -91,6 +92,7 @@ void AddReplies(Samples& samples) {
   samples.Add(FetchEntriesReply{.term = {8}, .anchor = AnchorStatus::kReplaced});
   samples.Add(FetchEntriesReply{.term = {9}, .anchor = AnchorStatus::kCompacted});
   samples.Add(FetchSnapshotReply{.term = {7}, .last_included = kPosition, .size = 14, .data = Bytes("chunk")});
+  samples.Add(JoinReply{.leader = "n2", .members = {{"n2", "host:7002"}, {"n3", "host:7003"}}, .refusal = "why"});
   samples.Add(ForwardReply{.term = {7},
                            .results = {{.at = kPosition, .text = "result"},
                                        {.code = 8, .text = "disk", .disk_full = true},
@@ -137,8 +139,10 @@ Facts WireFacts() {
     RAFTLY_CHECK(samples.Covers(file.message_type(i)), "every message type needs a sample in wire_interface.cc");
     AddFields(*file.message_type(i), facts);
   }
-  for (int i = 0; i < file.service(0)->method_count(); ++i) {
-    const google::protobuf::MethodDescriptor& rpc = *file.service(0)->method(i);
+  const google::protobuf::ServiceDescriptor* service = file.pool()->FindServiceByName("raft.RaftService");
+  RAFTLY_CHECK(service != nullptr, "the service must keep its name, which is part of the path of each call");
+  for (int i = 0; i < service->method_count(); ++i) {
+    const google::protobuf::MethodDescriptor& rpc = *service->method(i);
     facts.insert(absl::StrCat("rpc ", rpc.full_name(), ": ", rpc.client_streaming() ? "stream " : "",
                               rpc.input_type()->name(), " -> ", rpc.server_streaming() ? "stream " : "",
                               rpc.output_type()->name()));

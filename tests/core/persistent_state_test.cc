@@ -1,4 +1,4 @@
-#include "raft/core/persistent_state.h"
+#include "raftly/advanced/persistent_state.h"
 
 #include <gtest/gtest.h>
 

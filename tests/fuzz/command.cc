@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "base/check.h"
 #include "base/json.h"
+#include "raftly/advanced/check.h"
 #include "server/kv/store/command.h"
 #include "server/kv/store/kv_store.h"
 #include "server/kv/store/outcome.h"

@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "base/check.h"
 #include "base/checksum.h"
 #include "base/utf8.h"
 #include "chaos/trace/experiment.h"
 #include "lab/course/catalogue.h"
 #include "lab/run/experiment_runner.h"
+#include "raftly/advanced/check.h"
 #include "tests/fuzz/targets.h"
 
 namespace raftly::fuzz {

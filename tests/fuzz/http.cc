@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "absl/strings/match.h"
-#include "base/check.h"
 #include "base/utf8.h"
+#include "raftly/advanced/check.h"
 #include "server/api/access/allowed_hosts.h"
 #include "server/api/kv/kv_request.h"
 #include "server/http/engine/request_reader.h"

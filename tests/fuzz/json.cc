@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
 #include "base/json.h"
 #include "base/utf8.h"
+#include "raftly/advanced/check.h"
 #include "server/api/chaos/chaos_rules.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/config_api.h"

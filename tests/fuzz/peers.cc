@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 #include "tests/core/support/core_checker.h"
 #include "tests/core/support/driver.h"
 #include "tests/fuzz/input.h"
@@ -122,6 +122,9 @@ class CoreFuzzer {
   }
 
   void Receive(uint8_t kind, std::string_view bytes) {
+    // The core sees neither of these messages, so only their decoding is checked.
+    Received<pb::JoinRequest>(bytes);
+    Received<pb::JoinResponse>(bytes);
     auto request = RequestOf(kind, bytes);
     // Skip malformed requests. Also skip the request types that a real node handles in RaftNode, outside the core.
     if (!request || std::holds_alternative<ForwardRequest>(*request) ||

@@ -2,9 +2,9 @@
 #include <string>
 #include <vector>
 
-#include "base/check.h"
 #include "base/utf8.h"
 #include "raft/storage/identity.h"
+#include "raftly/advanced/check.h"
 #include "server/admin/config/options.h"
 #include "server/api/access/allowed_hosts.h"
 #include "server/api/access/tokens.h"

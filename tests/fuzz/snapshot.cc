@@ -2,8 +2,8 @@
 #include <string>
 #include <vector>
 
-#include "base/check.h"
 #include "raft/storage/snapshot_format.h"
+#include "raftly/advanced/check.h"
 #include "server/kv/store/command.h"
 #include "server/kv/store/kv_state.h"
 #include "server/kv/store/kv_store.h"

@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "base/check.h"
 #include "raft/repair/directory_report.h"
 #include "raft/storage/wal/segments.h"
 #include "raft/storage/wal/wal.h"
 #include "raft/storage/wal/wal_record.h"
 #include "raft/storage/wal/wal_recovery.h"
+#include "raftly/advanced/check.h"
 #include "tests/fuzz/framing.h"
 #include "tests/fuzz/input.h"
 #include "tests/fuzz/targets.h"

@@ -10,7 +10,7 @@
 #include "absl/strings/str_replace.h"
 #include "chaos/story/comparison.h"
 #include "lab/run/experiment_runner.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly {
 namespace {

@@ -12,7 +12,7 @@
 #include "chaos/story/shrink.h"
 #include "lab/course/catalogue.h"
 #include "lab/run/experiment_runner.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 #include "tests/support/process.h"
 
 namespace raftly {

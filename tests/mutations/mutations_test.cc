@@ -6,7 +6,7 @@
 #include <string>
 
 #include "absl/strings/str_split.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly {
 

@@ -13,3 +13,5 @@ raftly_test(node_parts_test
   SOURCES membership/membership_driver_test.cc membership/peer_verifier_test.cc repair/integrity_test.cc
           repair/repair_server_test.cc ../core/support/driver.cc ../core/support/notation.cc
   LIBS raftly_repair absl::strings)
+
+raftly_test(adapter_test SOURCES adapter_test.cc LIBS raftly_machine raftly_sim_env)

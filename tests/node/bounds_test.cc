@@ -40,7 +40,7 @@ class Slow : public Recorder {
 
 // A cluster of one node, with the given state machine.
 struct Alone {
-  explicit Alone(StateMachine& state)
+  explicit Alone(RawStateMachine& state)
       : node(Config(), Environment{loop, disk, disk, apply, *files, transport, 1}, state, nullptr) {}
   ~Alone() {
     node.Stop();

@@ -16,7 +16,7 @@
 #include "base/mutex.h"
 #include "chaos/threads/thread_cluster.h"
 #include "raft/env/posix_files.h"
-#include "raft/env/string_state.h"
+#include "raftly/advanced/string_state.h"
 
 namespace raftly::testing {
 
@@ -24,7 +24,7 @@ namespace raftly::testing {
 inline constexpr Duration kTimeout = std::chrono::seconds(30);
 
 // A state machine that records the applied commands. The result of each command is its log index.
-class Recorder : public StateMachine {
+class Recorder : public RawStateMachine {
  public:
   std::string Apply(const Entry& entry) override;
   Format format() const override { return {"recorder", 1}; }

@@ -19,6 +19,28 @@ SIMULATOR_LIBRARIES = {"absl", "PkgConfig", "ZLIB"}
 COUNTER_LIBRARIES = CLIENT_LIBRARIES | {"gRPC", "Protobuf", "ZLIB"}
 ALL_LIBRARIES = COUNTER_LIBRARIES | {"mimalloc", "nlohmann_json", "prometheus-cpp"}
 
+# Raftly's messages once had this namespace, so this destructor was replaced by that of the message.
+OWN_NAMESPACE_RAFT = """
+#include <string>
+#include <vector>
+#include "raft/core/config.h"
+namespace raft {
+struct LogEntry { std::string command; std::vector<int> parts; };
+}
+static int Use() { raft::LogEntry entry{"hello", {1, 2, 3}}; return int(entry.parts.size()) + OwnSettings().size; }
+static const int used = Use();
+"""
+
+
+def add_colliding_headers(project):
+    """Gives a project its own raft/core/config.h, and a broken header with the name of each private one of Raftly."""
+    headers = {path.relative_to(ROOT): "#error Raftly has included a header of the project\n"
+               for folder in ("base", "raft", "transport", "library") for path in (ROOT / folder).rglob("*.h")}
+    headers["raft/core/config.h"] = "struct OwnSettings { int size = 0; };\n"
+    for name, text in headers.items():
+        (project / "include" / name).parent.mkdir(parents=True, exist_ok=True)
+        (project / "include" / name).write_text(text)
+
 
 def only(libraries):
     """Returns the CMake flags that hide all other libraries, as on a machine that lacks them."""
@@ -66,7 +88,7 @@ class InstalledLibraryTest(ProjectTest):
 
     def test_no_example_lacks_a_test(self):
         projects = {path.parent.name for path in ROOT.glob("examples/*/CMakeLists.txt")}
-        self.assertEqual(projects, {"bank", "client", "core", "counter"})
+        self.assertEqual(projects, {"bank", "client", "core", "counter", "sqlite"})
 
     def test_core_needs_no_other_library(self):
         self.build(ROOT / "examples/core", self.find_raftly, *only(set()))
@@ -76,21 +98,69 @@ class InstalledLibraryTest(ProjectTest):
         self.build(ROOT / "examples/client", self.find_raftly, *only(CLIENT_LIBRARIES))
         self.assert_client_example_works(self.home / "build/client")
 
-    def test_header_of_the_client_includes_only_abseil_and_the_standard_library(self):
-        header = self.prefix / "include/raftly/server/client/raftly_client.h"
-        includes = [line for line in header.read_text().splitlines() if line.startswith("#include")]
-        for line in includes:
-            self.assertRegex(line, r'^#include ("absl/.*"|<\w+>)$')
+    def test_only_the_public_headers_are_installed(self):
+        def files(root):
+            return {path.relative_to(root) for path in root.rglob("*") if path.is_file()}
+
+        self.assertEqual(files(self.prefix / "include"), files(ROOT / "include"))
+        self.assertEqual([path.name for path in (self.prefix / "include").iterdir()], ["raftly"])
 
     def test_installed_headers_include_only_installed_headers(self):
-        include = self.prefix / "include/raftly"
+        include = self.prefix / "include"
         source = "".join(f'#include "{header}"\n' for header in include.rglob("*.h"))
-        self.assertIn("raft_node.h", source)
+        self.assertIn("raftly/node.h", source)
         run("g++", "-std=c++20", "-M", "-I", include, "-x", "c++", "-", input=source, cwd=self.home)
+
+    def test_every_symbol_is_in_the_namespace_raftly(self):
+        lines = run("nm", "--extern-only", "--defined-only", *self.prefix.rglob("*.a")).splitlines()
+        symbols = {tuple(line.split()[1:]) for line in lines if len(line.split()) == 3}
+        self.assertGreater(len(symbols), 1000)
+        # Inline functions and templates of other libraries are weak symbols, which every user of those libraries has.
+        weak = {name for kind, name in symbols if kind in "WVu"}
+        self.assertEqual([name for name in weak if re.match(r"_Z[A-Z]*4raft", name)], [])
+        # protoc puts two tables into the global namespace, and names them after the file raftly_messages.proto.
+        ours = re.compile(r"_Z[A-Za-z]*?\d*_?NK?6raftly|.*_proto_2fraftly_5fmessages_2eproto")
+        # protoc also specializes a template of Protobuf for each message.
+        specialized = re.compile(r"_ZN6google8protobuf.*N6raftly2pb")
+        strong = {name for _, name in symbols} - weak
+        self.assertEqual([name for name in strong if not ours.match(name) and not specialized.match(name)], [])
+
+    def test_project_may_have_its_own_namespace_raft_and_its_own_folder_raft(self):
+        source = shutil.copytree(ROOT / "examples/counter", self.home / "source")
+        add_colliding_headers(source)
+        (source / "own.cc").write_text(OWN_NAMESPACE_RAFT)
+        with open(source / "CMakeLists.txt", "a") as project:
+            project.write("target_include_directories(counter PRIVATE include)\n")
+            project.write("target_sources(counter PRIVATE own.cc)\n")
+        self.build(source, self.find_raftly)
+        self.assert_counter_counts_alone()
+
+    def pkg_config_build(self, module, example, *flags):
+        environment = os.environ | {"PKG_CONFIG_PATH": str(next(self.prefix.rglob("pkgconfig")))}
+        flags += tuple(run("pkg-config", "--cflags", "--libs", module, env=environment).split())
+        (self.home / "build").mkdir(exist_ok=True)
+        run("g++", "-std=c++20", ROOT / "examples" / example / "main.cc", "-o", self.home / "build" / example, *flags)
+        return self.home / "build" / example
+
+    def test_pkg_config_provides_the_node(self):
+        self.pkg_config_build("raftly", "counter")
+        self.assert_counter_counts_alone()
+
+    def test_pkg_config_provides_the_other_components(self):
+        self.assert_core_example_works(self.pkg_config_build("raftly-core", "core"))
+        self.assert_client_example_works(self.pkg_config_build("raftly-client", "client"))
+        self.assertIn("--seeds", run(self.pkg_config_build("raftly-simulator", "bank"), "--help"))
+
+    def test_sql_service_keeps_its_rows_across_a_restart(self):
+        self.build(ROOT / "examples/sqlite", self.find_raftly, *only(COUNTER_LIBRARIES))
+        command = self.home / "build/sql-node", f"127.0.0.1:{free_ports(1)[0]}"
+        options = {"cwd": self.home, "timeout": TIMEOUT}
+        self.assertEqual(run(*command, input="write CREATE TABLE t(a); INSERT INTO t VALUES (7)\n", **options), "ok\n")
+        self.assertEqual(run(*command, input="read SELECT a FROM t\n", **options), "ok 7\n")
 
     def test_missing_library_of_a_component_is_named(self):
         error = failure(*self.configure(ROOT / "examples/counter", self.find_raftly, *only(ALL_LIBRARIES - {"gRPC"})))
-        self.assertIn("raftly::grpc needs these missing libraries: gRPC.", error)
+        self.assertIn("raftly::node needs these missing libraries: gRPC.", error)
 
     def test_reader_of_the_tutorial_finds_and_fixes_the_bug_of_the_bank(self):
         """Runs the commands of docs/simulator.md, on a machine without gRPC, OpenSSL and nlohmann/json."""
@@ -115,18 +185,18 @@ class InstalledLibraryTest(ProjectTest):
         status, output = shell(find)
         self.assertEqual(status, 1, output)
         page = (bank / re.search(r"page: (.*)", output)[1]).read_text()
-        taken = re.search(r"(n\d) finishes the snapshot at index (\d+)\. Meanwhile, it has also applied", page)
+        taken = re.search(r"(n\d) finishes the snapshot at index (\d+)\.", page)
         self.assertTrue(taken, output)
         self.assertTrue(re.search(rf"loads the snapshot at index {taken[2]} that (it|{taken[1]}) has taken", page), output)
-        self.assertTrue("Look at the exporter that Save() returns" in page, output)
+        self.assertTrue("Compare what Save() writes with what Load() reads" in page, output)
 
         status, output = shell(test)
         self.assertEqual(status, 1, output)
         seed, replay = re.search(r"(FAILED seed \d+).*?reproduce: ([^\n]*)", output, re.S).groups()
         self.assertRegex(shell(replay)[1], rf"(?s){seed} .*\n0 passed, 1 failed")
 
-        wrong, right = re.search(r"```diff\n-(.*)\n\+(.*)\n", tutorial).groups()
-        (bank / "bank.h").write_text((bank / "bank.h").read_text().replace(wrong, right))
+        context, added = re.search(r"```diff\n (.*\n)\+(.*\n)", tutorial).groups()
+        (bank / "bank.h").write_text((bank / "bank.h").read_text().replace(context, context + added))
         self.assertIn("\n20 passed, 0 failed\n", succeeds(verify))
         self.assertIn("\n20 passed, 0 failed\n", succeeds(test))
 
@@ -149,6 +219,13 @@ class InstalledLibraryTest(ProjectTest):
 
         self.assertTrue(eventually(counts), lines[-1])
         return int(lines[-1])
+
+    def assert_counter_counts_alone(self):
+        address = f"127.0.0.1:{free_ports(1)[0]}"
+        counter = self.start_counter(address, [address])
+        self.assertLess(self.increment(counter), self.increment(counter))
+        counter.stdin.close()
+        self.assertEqual(counter.wait(TIMEOUT), 0)
 
     def test_counter_survives_a_crash_and_a_restart(self):
         self.build(ROOT / "examples/counter", self.find_raftly, *only(COUNTER_LIBRARIES))
@@ -193,6 +270,30 @@ class SubdirectoryTest(ProjectTest):
         commands = run("ninja", "-C", self.home / "build", "-t", "commands", "program")
         self.assertIn("libraftly_simulator.a", commands)
         self.assertNotRegex(commands, r"raftly_(kv|sim_kv|api|lab|grpc|tls)\b")
+
+
+class FetchContentTest(ProjectTest):
+    def project(self, example):
+        source = shutil.copytree(ROOT / "tests/packaging/fetch_content", self.home / "source")
+        shutil.copy(ROOT / "examples" / example / "main.cc", source)
+        add_colliding_headers(source)
+        return source
+
+    def test_core_builds_and_runs(self):
+        self.build(self.project("core"), f"-DRAFTLY_SOURCE={ROOT}", "-DCOMPONENT=core", *only(set()))
+        self.assert_core_example_works(self.home / "build/program")
+
+    def test_node_and_project_see_only_their_own_private_headers(self):
+        # Compiling the whole node again would take minutes, so this test compiles the program and one part of Raftly.
+        source = self.project("counter")
+        run(*self.configure(source, f"-DRAFTLY_SOURCE={ROOT}", "-DCOMPONENT=node",
+                            *only(COUNTER_LIBRARIES | {"nlohmann_json"})))
+        run("ninja", "-C", self.home / "build", "raftly_os")
+        commands = json.loads((self.home / "build/compile_commands.json").read_text())
+        own = next(one for one in commands if one["file"] == str(source / "main.cc"))
+        self.assertEqual(re.findall(r" -I(\S+)", own["command"]), [f"{source}/include", f"{ROOT}/include"])
+        run("sh", "-c", own["command"], cwd=own["directory"])
+        self.assertIn("libraftly_library.a", run("ninja", "-C", self.home / "build", "-t", "commands", "program"))
 
 
 class CheckoutTest(ProjectTest):

@@ -11,6 +11,6 @@ if [[ ! -d $prefix ]]; then
   command -v micromamba >/dev/null || { echo 'This check needs micromamba: https://mamba.readthedocs.io/' >&2; exit 1; }
   micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge gxx cmake ninja pkg-config zlib \
     openssl libgrpc libprotobuf libabseil cpp-httplib prometheus-cpp nlohmann_json isa-l mimalloc gtest gmock benchmark \
-    yaml-cpp
+    yaml-cpp libsqlite
 fi
 PATH=$prefix/bin:$PATH CMAKE_PREFIX_PATH=$prefix exec tools/test.sh newest "$1"

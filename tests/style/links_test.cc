@@ -59,8 +59,8 @@ TEST(Documents, RelativeLinksLeadToExistingFilesAndHeadings) {
   const fs::path root = fs::canonical(fs::path(RAFTLY_TEST_SOURCE_DIR) / "../..");
   static const std::regex link(R"(\]\(([^)\s#]*)(#[^)\s]*)?\))");
   std::set<fs::path> documents;
-  for (const char* folder : {"docs", "base", "tools", "raft", "server", "chaos", "lab", "scenarios", "bench", "tests",
-                             "docker", "web", "examples", "packaging"}) {
+  for (const char* folder : {"docs", "base", "tools", "raft", "library", "server", "chaos", "lab", "scenarios", "bench",
+                             "tests", "docker", "web", "examples", "packaging"}) {
     for (fs::recursive_directory_iterator file(root / folder), end; file != end; ++file) {
       const std::string name = file->path().filename().string();
       if (file->is_directory() && (name == "node_modules" || name == "dist")) file.disable_recursion_pending();

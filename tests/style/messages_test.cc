@@ -17,12 +17,13 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 // The source files and folders that contain the error messages for a failed server start or a data repair.
-constexpr const char* kSourcesOfStartErrors[] = {"base/descriptor_reserve.cc",
-                                                 "base/flags.cc",
+constexpr const char* kSourcesOfStartErrors[] = {"base/flags.cc",
                                                  "base/json.cc",
                                                  "base/unknown_name.h",
+                                                 "library/directory.cc",
+                                                 "library/host.cc",
                                                  "raft/env",
-
+                                                 "raft/node/startup.cc",
                                                  "raft/membership/node_identity.cc",
                                                  "raft/repair/directory_report.cc",
                                                  "raft/repair/repair.cc",
@@ -74,9 +75,12 @@ void ExpectDocumented(const Source& source, const std::vector<Message>& messages
 
 TEST(Messages, EveryWarningAndErrorOfTheLogIsDocumented) {
   size_t events = 0;
-  for (const auto& file : fs::recursive_directory_iterator(Root() / "server")) {
-    if (file.path().extension() != ".cc") continue;
-    const Source source = Read(file.path());
+  std::vector<fs::path> files;
+  for (const char* folder : {"library", "server"})
+    files.insert(files.end(), fs::recursive_directory_iterator(Root() / folder), {});
+  for (const fs::path& file : files) {
+    if (file.extension() != ".cc") continue;
+    const Source source = Read(file);
     const std::vector<Message> found = LoggedEvents(source);
     events += found.size();
     for (const Message& event : found) {

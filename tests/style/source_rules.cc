@@ -11,42 +11,61 @@ namespace {
 // of earlier ones. docs/architecture.md says what each folder holds.
 // clang-format off
 constexpr std::string_view kLayers[] = {
+    "include/raftly", "include/raftly/advanced", "include/raftly/sim",
     "base/os", "base", "base/net",
-    "raft/core", "raft/env", "raft/storage", "raft/storage/wal", "raft/state", "raft/membership", "raft/repair",
-    "raft/node",
+    "raft/core", "raft/env", "raft/storage", "raft/storage/wal", "raft/machine", "raft/state", "raft/membership",
+    "raft/repair", "raft/node",
     "transport", "transport/grpc",
+    "library/logging", "library",
     "server/http", "server/http/client", "server/http/engine", "server/client", "server/kv/store", "server/kv",
     "server/api/access", "server/api/cluster", "server/api/kv", "server/api/events", "server/api/health",
-    "server/api/chaos", "server/api", "server/admin/logging", "server/admin/config", "server/admin/metrics",
-    "server/admin/offline", "server/admin",
-    "include/raftly/sim", "chaos/env", "chaos/checkers", "chaos/sim", "chaos/trace", "chaos/story", "chaos/runner",
+    "server/api/chaos", "server/api", "server/admin/config", "server/admin/metrics", "server/admin/offline",
+    "server/admin",
+    "chaos/env", "chaos/checkers", "chaos/sim", "chaos/trace", "chaos/story", "chaos/runner",
     "chaos/threads", "chaos/kv", "chaos/harness",
     "lab/run", "lab/course", "lab/cli", "lab/engine", "scenarios",
     "bench/link", "bench/load", "bench/soak", "bench",
-    "tests"};
+    "examples", "tests"};
 // clang-format on
+
+// These public headers do not belong to the protocol core, although they lie beside its headers.
+constexpr std::string_view kAdvancedHeadersOutsideCore[] = {"adapter.h", "raw_state_machine.h", "string_state.h",
+                                                            "transport.h"};
 
 // Parts that must not even include some lower layers. Both lists contain prefixes of paths.
 struct Independence {
   std::vector<std::string_view> parts;
   std::vector<std::string_view> of;
   std::string_view why;
+  std::vector<std::string_view> allowed = {};  // files in `of` that have nothing to do with the reason
 };
 
 const std::vector<Independence>& Independences() {
   static const std::vector<Independence> all = {
+      {{"base/"},
+       {"include/"},
+       "base/ must not depend on Raft",
+       {"include/raftly/time.h", "include/raftly/advanced/check.h"}},
       {{"transport/"},
-       {"raft/storage/", "raft/state/", "raft/membership/", "raft/repair/", "raft/node/"},
+       {"raft/storage/", "raft/machine/", "raft/state/", "raft/membership/", "raft/repair/", "raft/node/"},
        "transports only carry messages"},
+      {{"raft/", "transport/"}, {"include/raftly/node.h"}, "library/ implements raftly::Node on top of this part"},
+      {{"raft/", "transport/", "library/", "server/"},
+       {"include/raftly/sim/"},
+       "production code must not depend on the simulator"},
       {{"server/http/"},
-       {"raft/core/", "raft/storage/", "raft/state/", "raft/membership/", "raft/repair/", "raft/node/", "transport/"},
-       "the HTTP code must not depend on Raft"},
+       {"include/", "raft/core/", "raft/storage/", "raft/machine/", "raft/state/", "raft/membership/", "raft/repair/",
+        "raft/node/", "transport/", "library/"},
+       "the HTTP code must not depend on Raft",
+       {"include/raftly/time.h", "include/raftly/advanced/check.h"}},
       {{"server/kv/", "server/client/"}, {"transport/"}, "this part must not depend on a transport"},
       {{"server/kv/"}, {"server/http/"}, "the key-value service must not use HTTP"},
-      {{"server/kv/", "server/api/", "server/admin/"}, {"server/client/"}, "the server must not depend on its client"},
-      {{"include/", "chaos/env/", "chaos/checkers/", "chaos/sim/", "chaos/trace/", "chaos/story/", "chaos/runner/",
+      {{"raft/", "transport/", "library/", "server/kv/", "server/api/", "server/admin/"},
+       {"server/client/", "include/raftly/client.h"},
+       "the server must not depend on its client"},
+      {{"chaos/env/", "chaos/checkers/", "chaos/sim/", "chaos/trace/", "chaos/story/", "chaos/runner/",
         "chaos/threads/"},
-       {"server/"},
+       {"server/", "include/raftly/client.h"},
        "the simulator must know applications only through raftly/sim/application.h"},
   };
   return all;
@@ -72,8 +91,8 @@ const std::vector<Ban>& Bans() {
       {"",
        R"((steady_clock|system_clock|high_resolution_clock)::now|SteadyNow|WallClockMs)",
        "code that also runs in virtual time must get the time from its event loop",
-       {"base/clock", "raft/env/thread_loop", "chaos/runner/runner", "transport/grpc/grpc_", "server/", "tests/",
-        "bench/"}},
+       {"base/clock", "raft/env/thread_loop", "chaos/runner/runner", "transport/grpc/grpc_", "library/", "server/",
+        "tests/", "bench/"}},
       {"server/kv/", R"((steady_clock|system_clock|high_resolution_clock)::now|SteadyNow|WallClockMs)",
        "the key-value service must get the time from its event loop"},
       {"", R"(absl::Mutex|absl::MutexLock)",
@@ -84,7 +103,7 @@ const std::vector<Ban>& Bans() {
       {"",
        R"(sizeof\((std::|absl::|[A-Z])[\w:]*\))",
        "the size of a class depends on the C++ library, but limits and traces must be the same on every platform",
-       {"base/big_endian", "raft/storage/snapshot_format", "base/utf8", "tests/"}},
+       {"base/big_endian", "raft/storage/snapshot_format", "base/utf8", "examples/sqlite/storage_vfs", "tests/"}},
       {"",
        R"(epoll_\w+|eventfd|accept4|dup3|pipe2|memfd_create|SOCK_CLOEXEC|SOCK_NONBLOCK|fsync|fdatasync|posix_fadvise|sync_file_range|pthread_setname_np|sigtimedwait|gettid|st_[acm]tim|POLLRDHUP)",
        "this call differs on macOS; use base/os/os.h",
@@ -138,6 +157,14 @@ bool IsStandardHeader(std::string_view included) {
   return included.find('/') == std::string_view::npos && included.find('.') == std::string_view::npos;
 }
 
+// Whether the file belongs to the protocol core, which keeps its headers in include/.
+bool IsCore(std::string_view path) {
+  if (StartsWith(path, "raft/core/") || path == "include/raftly/time.h" || path == "include/raftly/types.h")
+    return true;
+  return StartsWith(path, "include/raftly/advanced/") &&
+         std::ranges::count(kAdvancedHeadersOutsideCore, path.substr(path.rfind('/') + 1)) == 0;
+}
+
 // Returns why the file `path` may not include `included`, or an empty string if it may.
 std::string BrokenInclude(std::string_view path, std::string_view included) {
   const std::string target = (StartsWith(included, "raftly/") ? "include/" : "") + std::string(included);
@@ -147,12 +174,17 @@ std::string BrokenInclude(std::string_view path, std::string_view included) {
   if (own && other && *other > *own)
     return quoted + std::string(kLayers[*other]) + " is a higher layer than " + std::string(kLayers[*own]);
   for (const Independence& rule : Independences()) {
-    if (StartsWithAny(path, rule.parts) && StartsWithAny(target, rule.of)) return quoted + std::string(rule.why);
+    if (StartsWithAny(path, rule.parts) && StartsWithAny(target, rule.of) && !StartsWithAny(target, rule.allowed))
+      return quoted + std::string(rule.why);
   }
-  const bool is_pure =
-      IsStandardHeader(included) || StartsWithAny(included, {"raft/core/", "base/check.h", "base/time.h"});
-  if (StartsWith(path, "raft/core/") && !is_pure)
-    return quoted + "the core may include only the standard library, base/check.h and base/time.h";
+  if (StartsWith(included, "include/")) return quoted + "write the path of a public header as raftly/...";
+  if (IsCore(path) && !IsStandardHeader(included) && !IsCore(target))
+    return quoted + "the core may include only its own headers and the standard library";
+  const bool is_public = IsStandardHeader(included) || StartsWithAny(included, {"raftly/", "absl/"}) ||
+                         (path == "include/raftly/sim/gtest.h" && included == "gtest/gtest.h");
+  if (StartsWith(path, "include/") && !is_public)
+    return quoted + "a public header may include only public headers, Abseil and the standard library";
+  if (StartsWith(path, "examples/") && other && !is_public) return quoted + "an example may use only public headers";
   const bool generated = included.find(".pb.h") != std::string_view::npos;
   if (generated && !StartsWith(included, "google/") && !StartsWith(path, "transport/") &&
       !StartsWith(path, "tests/transport/")) {
@@ -188,7 +220,7 @@ void CheckIncludes(const Source& source, const std::vector<std::string>& lines, 
 void CheckWords(const Source& source, const std::vector<std::string>& code, const std::vector<std::string>& lines,
                 std::vector<Violation>& violations) {
   for (const Ban& ban : Bans()) {
-    if (!StartsWith(source.path, ban.folder)) continue;
+    if (!StartsWith(IsCore(source.path) ? "raft/core/" : source.path, ban.folder)) continue;
     if (StartsWithAny(source.path, ban.except)) continue;
     const std::regex word{std::string(ban.word)};
     for (size_t i = 0; i < code.size(); ++i) {
@@ -235,8 +267,10 @@ void CheckShape(const Source& source, std::vector<Violation>& violations) {
 }  // namespace
 
 std::optional<size_t> LayerOf(std::string_view path) {
-  // All tests are one layer. The files in lab/engine/wasi replace headers when the engine is compiled.
+  // All tests are one layer, and so are all examples. The files in lab/engine/wasi replace headers when the engine is
+  // compiled.
   const std::string_view folder = StartsWith(path, "tests/")        ? "tests"
+                                  : StartsWith(path, "examples/")   ? "examples"
                                   : StartsWith(path, "lab/engine/") ? "lab/engine"
                                                                     : path.substr(0, path.rfind('/'));
   const auto* layer = std::ranges::find(kLayers, folder);

@@ -1,7 +1,7 @@
 // Checks the project's rules for source files: which layers a file may include, which identifiers a folder may use, how
 // long functions may be, and that headers begin with a comment.
 //
-//   for (const Violation& violation : Check({.path = "raft/core/log.h", .text = "..."})) { ... }
+//   for (const Violation& violation : Check({.path = "include/raftly/advanced/log.h", .text = "..."})) { ... }
 //
 // The checks use regular expressions instead of a C++ parser. They rely on the formatting of clang-format.
 #pragma once
@@ -14,7 +14,7 @@
 namespace raftly::style {
 
 struct Source {
-  std::string path;  // relative to the project's root, such as "raft/core/log.h"
+  std::string path;  // relative to the project's root, such as "include/raftly/advanced/log.h"
   std::string text;
 };
 

@@ -17,7 +17,7 @@ std::vector<std::string> WhatIsWrong(const std::string& path, const std::string&
 }
 
 std::vector<std::string> Including(const std::string& path, const std::string& included) {
-  return WhatIsWrong(path, "#include \"" + included + "\"\n");
+  return WhatIsWrong(path, "// A file.\n#pragma once\n#include \"" + included + "\"\n");
 }
 
 std::string Lines(size_t n, const std::string& line) {
@@ -37,27 +37,52 @@ TEST(Layers, IncludingAHigherLayerIsRejected) {
   EXPECT_THAT(Including("raft/storage/wal/wal.cc", "raft/state/errors.h"),
               ElementsAre(HasSubstr("raft/state is a higher layer than raft/storage/wal")));
   const std::pair<const char*, const char*> upward[] = {
-      {"raft/node/raft_node.cc", "transport/grpc/wire.h"},      {"server/kv/kv_service.cc", "server/api/kv/kv_api.h"},
+      {"raft/node/raft_node.cc", "transport/gate.h"},           {"server/kv/kv_service.cc", "server/api/kv/kv_api.h"},
       {"server/kv/store/command.cc", "server/kv/kv_service.h"}, {"server/http/router.cc", "server/kv/store/command.h"},
       {"server/client/watch.cc", "server/api/kv/kv_api.h"},     {"server/api/api.cc", "chaos/harness/fault_injector.h"},
-      {"server/api/api.cc", "tests/support/eventually.h"},      {"raft/node/raft_node.cc", "raftly/sim/random.h"},
+      {"server/api/api.cc", "tests/support/eventually.h"},      {"raft/node/raft_node.cc", "library/host.h"},
       {"include/raftly/sim/model.h", "chaos/sim/settings.h"},   {"chaos/sim/workload.cc", "chaos/kv/history.h"},
-      {"chaos/story/story.cc", "lab/course/catalogue.h"}};
+      {"chaos/story/story.cc", "lab/course/catalogue.h"},       {"library/node.cc", "server/kv/kv_service.h"},
+      {"raft/machine/adapter.cc", "raft/state/errors.h"}};
   for (const auto& [path, included] : upward)
     EXPECT_THAT(Including(path, included), ElementsAre(HasSubstr("is a higher layer"))) << path;
 }
 
 TEST(Layers, SomePartsAreIndependentOfLowerLayers) {
   EXPECT_THAT(Including("server/http/router.cc", "raft/env/executor.h"), IsEmpty());
-  EXPECT_THAT(Including("server/http/router.cc", "raft/core/types.h"), ElementsAre(HasSubstr("not depend on Raft")));
+  EXPECT_THAT(Including("server/http/router.cc", "raftly/types.h"), ElementsAre(HasSubstr("not depend on Raft")));
   EXPECT_THAT(Including("transport/grpc/wire.cc", "raft/node/node_status.h"), ElementsAre(HasSubstr("only carry")));
   EXPECT_THAT(Including("server/api/kv/kv_api.cc", "server/kv/kv_service.h"), IsEmpty());
+  EXPECT_THAT(Including("raft/node/raft_node.cc", "raftly/sim/random.h"), ElementsAre(HasSubstr("the simulator")));
+  EXPECT_THAT(Including("server/api/api.cc", "raftly/client.h"), ElementsAre(HasSubstr("its client")));
+  EXPECT_THAT(Including("base/json.cc", "raftly/types.h"), ElementsAre(HasSubstr("not depend on Raft")));
+  EXPECT_THAT(Including("base/json.cc", "raftly/time.h"), IsEmpty());
 }
 
 TEST(Layers, TheCoreIncludesTheStandardLibraryOnly) {
-  EXPECT_THAT(WhatIsWrong("raft/core/log.cc", "#include <algorithm>\n#include \"raft/core/log.h\"\n"), IsEmpty());
+  EXPECT_THAT(WhatIsWrong("raft/core/log.cc", "#include <algorithm>\n#include \"raftly/advanced/log.h\"\n"), IsEmpty());
   EXPECT_THAT(Including("raft/core/log.cc", "absl/strings/str_cat.h"), ElementsAre(HasSubstr("standard library")));
   EXPECT_THAT(WhatIsWrong("raft/core/log.cc", "#include <unistd.h>\n"), ElementsAre(HasSubstr("standard library")));
+  for (const char* path : {"raft/core/log.cc", "include/raftly/advanced/log.h"}) {
+    EXPECT_THAT(Including(path, "absl/status/status.h"), ElementsAre(HasSubstr("the core")));
+    EXPECT_THAT(Including(path, "raftly/advanced/transport.h"), ElementsAre(HasSubstr("the core")));
+    EXPECT_THAT(WhatIsWrong(path, "// A file.\n#pragma once\nstd::mutex a;\n"), ElementsAre(HasSubstr("threads")));
+  }
+}
+
+TEST(Layers, PublicHeadersIncludeOnlyEachOtherAbseilAndTheStandardLibrary) {
+  for (const char* included : {"raftly/options.h", "absl/status/status.h", "string"})
+    EXPECT_THAT(Including("include/raftly/node.h", included), IsEmpty());
+  for (const char* included : {"unistd.h", "gtest/gtest.h"})
+    EXPECT_THAT(Including("include/raftly/node.h", included), ElementsAre(HasSubstr("a public header")));
+  for (const char* included : {"base/mutex.h", "raftly/advanced/config.h"})
+    EXPECT_THAT(Including("include/raftly/node.h", included), ElementsAre(HasSubstr("is a higher layer")));
+}
+
+TEST(Layers, ExamplesUseOnlyPublicHeaders) {
+  for (const char* included : {"raftly/node.h", "sqlite3.h"})
+    EXPECT_THAT(Including("examples/sqlite/main.cc", included), IsEmpty());
+  EXPECT_THAT(Including("examples/sqlite/main.cc", "raft/env/files.h"), ElementsAre(HasSubstr("only public")));
 }
 
 TEST(Layers, TheSimulatorDoesNotKnowTheKeyValueServer) {
@@ -67,8 +92,9 @@ TEST(Layers, TheSimulatorDoesNotKnowTheKeyValueServer) {
 }
 
 TEST(Layers, RulesForSingleFoldersAndLibrariesAreChecked) {
-  EXPECT_THAT(Including("raft/node/raft_node.cc", "proto/raft.pb.h"), ElementsAre(HasSubstr("only transport/")));
-  EXPECT_THAT(Including("transport/grpc/wire.cc", "proto/raft.pb.h"), IsEmpty());
+  EXPECT_THAT(Including("raft/node/raft_node.cc", "proto/raftly_messages.pb.h"),
+              ElementsAre(HasSubstr("only transport/")));
+  EXPECT_THAT(Including("transport/grpc/wire.cc", "proto/raftly_messages.pb.h"), IsEmpty());
   EXPECT_THAT(Including("chaos/cluster.cc", "gtest/gtest.h"), ElementsAre(HasSubstr("gtest")));
   EXPECT_THAT(Including("server/kv/store/kv_store.cc", "httplib.h"), ElementsAre(HasSubstr("HTTP")));
 }

@@ -14,8 +14,8 @@ namespace fs = std::filesystem;
 
 std::vector<Source> Sources(const fs::path& root) {
   std::vector<Source> sources;
-  for (const char* folder :
-       {"base", "raft", "transport", "server", "include", "chaos", "scenarios", "lab", "bench", "tests"}) {
+  for (const char* folder : {"base", "raft", "transport", "library", "server", "include", "chaos", "scenarios", "lab",
+                             "bench", "examples", "tests"}) {
     for (const auto& file : fs::recursive_directory_iterator(root / folder)) {
       const fs::path extension = file.path().extension();
       if (extension != ".h" && extension != ".cc") continue;

@@ -4,15 +4,15 @@
 #include <variant>
 #include <vector>
 
-#include "raft/core/messages.h"
+#include "raftly/advanced/messages.h"
 
 namespace raftly {
 
-// Returns sample requests of every type except Inquiry, which anybody may send, with `from` as the sender. They use the
-// high term 100, so that the receiver does not reject them as outdated. The list begins with: pre-vote, vote,
-// AppendEntries, InstallSnapshot.
+// Returns sample requests of every type except Inquiry and JoinRequest, which anybody may send, with `from` as the
+// sender. They use the high term 100, so that the receiver does not reject them as outdated. The list begins with:
+// pre-vote, vote, AppendEntries, InstallSnapshot.
 inline std::vector<Request> EveryRequestFrom(const NodeId& from, const MessageHeader& header = {}) {
-  static_assert(std::variant_size_v<Request> == 9, "add the new type of request here");
+  static_assert(std::variant_size_v<Request> == 10, "add the new type of request here");
   const Term term{100};
   const LogPosition last{Term{99}, Index{1000}};
   return {VoteRequest{.term = term, .candidate = from, .last_log = last, .pre_vote = true, .header = header},

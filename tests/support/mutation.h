@@ -9,8 +9,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "base/check.h"
-#include "raft/core/protections.h"
+#include "raftly/advanced/check.h"
+#include "raftly/advanced/protections.h"
 
 namespace raftly {
 

@@ -5,7 +5,7 @@ EXTENDS Naturals, Sequences, FiniteSets
 Min(a, b) == IF a < b THEN a ELSE b
 Max(a, b) == IF a > b THEN a ELSE b
 
-\* ---- Logs (section 5.3; raft/core/log.h) ----
+\* ---- Logs (section 5.3; include/raftly/advanced/log.h) ----
 \* A log is a sequence of entries [term, data, config], and always begins at index 1. The compacted part of a real log
 \* lives on in its snapshot, so the specification keeps that part.
 
@@ -20,7 +20,7 @@ IsPrefix(short, long) == Len(short) <= Len(long) /\ short = Prefix(long, Len(sho
 \* Section 5.4.1: a log that ends at position a is at least as up to date as a log that ends at position b.
 AtLeast(a, b) == a.term > b.term \/ (a.term = b.term /\ a.index >= b.index)
 
-\* ---- Configurations (section 6; raft/core/membership.h, raft/storage/members.h) ----
+\* ---- Configurations (section 6; include/raftly/advanced/membership.h, raft/storage/members.h) ----
 \* `outgoing` contains the old voters of a joint configuration, and is empty otherwise.
 \* `named` is a set of pairs <<member, incarnation>>. An incarnation is the id of one data directory.
 

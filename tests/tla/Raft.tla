@@ -14,7 +14,7 @@ VARIABLES server,  \* the state of each server; see Blank
 vars == <<server, history>>
 
 \* Every condition of an action is a rule with a name and a sentence, so that a rejected trace can say which one failed.
-\* A rule that can be switched off in the code has the name of its protection (raft/core/config.h).
+\* A rule that can be switched off in the code has the name of its protection (include/raftly/advanced/config.h).
 Rule(name, sentence, holds) == IF holds THEN TRUE ELSE Waived(name, sentence)
 
 \* ---- State (Figure 2; PersistentState) ----

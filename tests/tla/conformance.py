@@ -146,10 +146,10 @@ def mutations():
 
 
 def expect_complete_tables(listed):
-    struct = re.search(r"struct Protections \{.*?\n\};", (ROOT / "raft/core/protections.h").read_text(), re.DOTALL)[0]
+    struct = re.search(r"struct Protections \{.*?\n\};", (ROOT / "include/raftly/advanced/protections.h").read_text(), re.DOTALL)[0]
     wrong = set(listed) ^ set(re.findall(r"bool (\w+) =\s+true", struct))
     if wrong:
-        return False, f"mutations.md and raft/core/protections.h disagree about: {', '.join(sorted(wrong))}"
+        return False, f"mutations.md and include/raftly/advanced/protections.h disagree about: {', '.join(sorted(wrong))}"
     return True, f"mutations.md lists all {len(listed)} protections"
 
 

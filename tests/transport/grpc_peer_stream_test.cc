@@ -21,7 +21,6 @@
 namespace raftly {
 namespace {
 
-namespace pb = ::raft;
 using testing::HasSubstr;
 
 constexpr Duration kStreamTimeout = 60s;

@@ -90,7 +90,7 @@ TEST_F(GrpcTls, RejectsMissingForeignAndExpiredCertificates) {
 }
 
 TEST_F(GrpcTls, RejectsMessageFromAnotherNodeId) {
-  for (const Request& request : {VoteOf("c"), AppendOf("c")}) {
+  for (const Request& request : {VoteOf("c"), AppendOf("c"), Request(JoinRequest{.from = "c"})}) {
     const absl::Status status =
         FromB(Credentials(authority, authority.Sign({.names = "URI:raftly:a,URI:other:c"})), request);
     EXPECT_EQ(status.code(), absl::StatusCode::kPermissionDenied);

@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "proto/raft.grpc.pb.h"
+#include "proto/raftly_service.grpc.pb.h"
 #include "tests/transport/inbox.h"
 #include "tests/transport/requests.h"
 #include "transport/grpc/grpc_versions.h"
@@ -21,7 +21,6 @@
 namespace raftly {
 namespace {
 
-namespace pb = ::raft;
 using testing::HasSubstr;
 
 // Timeout for operations that should succeed. It is far longer than any of them takes.
@@ -141,6 +140,7 @@ TEST_F(GrpcTransportTest, TransfersEveryRequestAndReplyUnchanged) {
                                      .data = Bytes(std::string("\0\xff", 2))};
   ExpectRoundTrip(chunk, InstallSnapshotReply{.term = {3}, .offset = 7, .installed = false});
   ExpectRoundTrip(chunk, InstallSnapshotReply{.term = {3}, .offset = 100, .installed = true});
+  ExpectRoundTrip(JoinRequest{.from = "a", .address = "host:1"}, JoinReply{.leader = "b", .members = {{"b", "b:2"}}});
 }
 
 TEST_F(GrpcTransportTest, CarriesMoreThanTheDefaultLimitOf4MiB) {

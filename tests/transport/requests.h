@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "raft/env/transport.h"
+#include "raftly/advanced/transport.h"
 
 namespace raftly {
 

@@ -159,6 +159,13 @@ TEST(Wire, FetchSnapshot) {
   EXPECT_TRUE(absl::IsInvalidArgument(Decode(std::move(damaged)).status()));
 }
 
+TEST(Wire, Join) {
+  ExpectGolden<pb::JoinRequest>(JoinRequest{.from = "n4", .address = "h:1", .header = {.incarnation = "d"}},
+                                "0a 02 6e34  12 03 683a31  b206 01 64");
+  ExpectGolden<pb::JoinResponse>(JoinReply{.leader = "n1", .members = {{"n1", "h:2"}}, .refusal = "no"},
+                                 "0a 02 6e31  12 09 0a026e31 1203683a32  1a 02 6e6f");
+}
+
 TEST(Wire, Forward) {
   const ForwardRequest request{.from = "n2",
                                .commands = {{.data = "x"}, {.data = "", .frees_space = true}},

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-#include "proto/raft.pb.h"
+#include "proto/raftly_messages.pb.h"
 #include "transport/grpc/wire.h"
 
 namespace raftly {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/mutex.h"
-#include "raft/core/messages.h"
+#include "raftly/advanced/messages.h"
 
 namespace raftly {
 

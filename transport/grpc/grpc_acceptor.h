@@ -17,7 +17,7 @@
 #include "absl/status/status.h"
 #include "base/mutex.h"
 #include "base/os/os.h"
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

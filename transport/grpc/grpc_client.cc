@@ -276,6 +276,12 @@ void GrpcClient::Call(const NodeId& to, const Request& request, Duration timeout
       return stub.PrepareAsyncFetchSnapshot(context, message, &completions_);
     });
   }
+  if (const auto* join = std::get_if<JoinRequest>(&request)) {
+    const auto message = Encode(*join);
+    return Start<pb::JoinResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
+      return stub.PrepareAsyncJoin(context, message, &completions_);
+    });
+  }
   CallOnStream(peer, request, timeout, std::move(done));
 }
 

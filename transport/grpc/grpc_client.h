@@ -13,8 +13,8 @@
 #include <utility>
 
 #include "base/mutex.h"
-#include "proto/raft.grpc.pb.h"
-#include "raft/env/transport.h"
+#include "proto/raftly_service.grpc.pb.h"
+#include "raftly/advanced/transport.h"
 #include "transport/gate.h"
 #include "transport/grpc/append_encoder.h"
 #include "transport/grpc/grpc_credentials.h"

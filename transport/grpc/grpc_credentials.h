@@ -16,7 +16,7 @@
 #include "base/mutex.h"
 #include "base/net/tls_files.h"
 #include "base/os/os.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace grpc::experimental {
 class CertificateProviderInterface;

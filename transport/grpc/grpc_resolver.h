@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "base/time.h"
-#include "raft/core/types.h"
+#include "raftly/time.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -11,8 +11,8 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
 #include "base/net/tls_files.h"
+#include "raftly/advanced/check.h"
 #include "transport/gate.h"
 #include "transport/grpc/completion.h"
 #include "transport/grpc/grpc_limits.h"
@@ -43,10 +43,10 @@ void SetOptions(grpc::ServerBuilder& builder) {
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
 }
 
-// Infers from our node's reply whether the caller is a cluster member. A non-member gets either an error or a VoteReply
-// with no term and no member list.
+// Infers from our node's reply whether the caller is a cluster member. A non-member gets an error, a JoinReply, or a
+// VoteReply with no term and no member list.
 bool IsReplyToMember(const absl::StatusOr<Reply>& reply) {
-  if (!reply.ok()) return false;
+  if (!reply.ok() || std::holds_alternative<JoinReply>(*reply)) return false;
   const auto* vote = std::get_if<VoteReply>(&*reply);
   return vote == nullptr || vote->term != Term{} || !vote->members.empty();
 }
@@ -400,6 +400,7 @@ void GrpcServer::AwaitEach() {
   Await<IncomingCall<pb::TimeoutNowRequest, pb::TimeoutNowResponse>>(&Service::RequestTimeoutNow, false);
   Await<IncomingCall<pb::FetchEntriesRequest, pb::FetchEntriesResponse>>(&Service::RequestFetchEntries, false);
   Await<IncomingCall<pb::FetchSnapshotRequest, pb::FetchSnapshotResponse>>(&Service::RequestFetchSnapshot, false);
+  Await<IncomingCall<pb::JoinRequest, pb::JoinResponse>>(&Service::RequestJoin, false);
   Await<IncomingStream>();
 }
 

@@ -10,8 +10,8 @@
 #include <thread>
 
 #include "base/mutex.h"
-#include "proto/raft.grpc.pb.h"
-#include "raft/env/transport.h"
+#include "proto/raftly_service.grpc.pb.h"
+#include "raftly/advanced/transport.h"
 #include "transport/grpc/grpc_acceptor.h"
 #include "transport/grpc/grpc_credentials.h"
 #include "transport/grpc/wire.h"

@@ -1,4 +1,4 @@
-// The transport for production: Raft messages over gRPC (proto/raft.proto).
+// The transport for production: Raft messages over gRPC (proto/raftly_service.proto).
 //
 //   GrpcTransport transport({.listen_address = ":7001", .peers = {{"node2", ":7002"}, {"node3", "host:7003"}}});
 //   absl::Status started = transport.Start(handler);
@@ -18,7 +18,7 @@
 #include <string>
 
 #include "base/mutex.h"
-#include "raft/env/transport.h"
+#include "raftly/advanced/transport.h"
 #include "transport/grpc/grpc_acceptor.h"
 #include "transport/grpc/grpc_limits.h"
 #include "transport/grpc/grpc_resolver.h"

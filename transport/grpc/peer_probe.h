@@ -7,8 +7,8 @@
 #include <string>
 
 #include "base/mutex.h"
-#include "raft/core/types.h"
 #include "raft/env/thread_loop.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

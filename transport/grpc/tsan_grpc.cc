@@ -10,7 +10,7 @@
 #include <grpc/grpc.h>
 #include <sanitizer/tsan_interface.h>
 
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 
 namespace {
 

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
 #include "base/checksum.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
@@ -75,7 +75,7 @@ AnchorStatus DecodeAnchorStatus(pb::FetchEntriesResponse::AnchorStatus anchor) {
   }
 }
 
-// The following functions handle the fields that several messages of proto/raft.proto have in common.
+// The following functions handle the fields that several messages have in common.
 template <class Message>
 void EncodeHeader(const MessageHeader& header, Message& message) {
   if (!header.cluster_id.empty()) message.set_cluster_id(header.cluster_id);
@@ -491,6 +491,42 @@ absl::StatusOr<ForwardReply> Decode(pb::ForwardResponse&& message) {
                              .disk_full = result.disk_full(),
                              .memory_full = result.memory_full()});
   }
+  return reply;
+}
+
+// ---- Joining --------------------------------------------------------------------------------------------------------
+
+pb::JoinRequest Encode(const JoinRequest& request) {
+  pb::JoinRequest message;
+  message.set_from(request.from);
+  message.set_address(request.address);
+  EncodeHeader(request.header, message);
+  return message;
+}
+
+absl::StatusOr<JoinRequest> Decode(pb::JoinRequest&& message) {
+  return JoinRequest{.from = std::move(*message.mutable_from()),
+                     .address = std::move(*message.mutable_address()),
+                     .header = DecodeHeader(message)};
+}
+
+pb::JoinResponse Encode(const JoinReply& reply) {
+  pb::JoinResponse message;
+  message.set_leader_id(reply.leader);
+  for (const auto& [id, address] : reply.members) {
+    pb::MemberAddress& added = *message.add_members();
+    added.set_id(id);
+    added.set_address(address);
+  }
+  message.set_refusal(reply.refusal);
+  return message;
+}
+
+absl::StatusOr<JoinReply> Decode(pb::JoinResponse&& message) {
+  JoinReply reply{.leader = std::move(*message.mutable_leader_id()),
+                  .members = {},
+                  .refusal = std::move(*message.mutable_refusal())};
+  for (const pb::MemberAddress& member : message.members()) reply.members.emplace(member.id(), member.address());
   return reply;
 }
 

@@ -1,4 +1,4 @@
-// Converts messages between the core's types and protobuf. proto/raft.proto describes the fields.
+// Converts messages between the core's types and protobuf. proto/raftly_messages.proto describes the fields.
 //
 // Decode returns InvalidArgument for malformed messages, which no correct peer sends. The error names the field. Decode
 // accepts unknown entry types. It also accepts messages that contradict the node's state, because the Raft core checks
@@ -6,12 +6,10 @@
 #pragma once
 
 #include "absl/status/statusor.h"
-#include "proto/raft.pb.h"
-#include "raft/core/messages.h"
+#include "proto/raftly_messages.pb.h"
+#include "raftly/advanced/messages.h"
 
 namespace raftly {
-
-namespace pb = ::raft;
 
 pb::VoteRequest Encode(const VoteRequest& request);
 pb::VoteRequest Encode(const Inquiry& inquiry);
@@ -31,6 +29,8 @@ pb::ReadIndexRequest Encode(const ReadIndexRequest& request);
 pb::ReadIndexResponse Encode(const ReadIndexReply& reply);
 pb::ForwardRequest Encode(const ForwardRequest& request);
 pb::ForwardResponse Encode(const ForwardReply& reply);
+pb::JoinRequest Encode(const JoinRequest& request);
+pb::JoinResponse Encode(const JoinReply& reply);
 
 // To avoid copies, the Decode() functions move ids and entry data out of `message`.
 absl::StatusOr<VoteRequest> Decode(pb::VoteRequest&& message);
@@ -49,6 +49,8 @@ absl::StatusOr<ReadIndexRequest> Decode(pb::ReadIndexRequest&& message);
 absl::StatusOr<ReadIndexReply> Decode(pb::ReadIndexResponse&& message);
 absl::StatusOr<ForwardRequest> Decode(pb::ForwardRequest&& message);
 absl::StatusOr<ForwardReply> Decode(pb::ForwardResponse&& message);
+absl::StatusOr<JoinRequest> Decode(pb::JoinRequest&& message);
+absl::StatusOr<JoinReply> Decode(pb::JoinResponse&& message);
 
 // Returns a VoteRequest or an Inquiry.
 absl::StatusOr<Request> DecodeVoteOrInquiry(pb::VoteRequest&& message);

@@ -26,7 +26,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "raft/env/state_machine.h"
+#include "raftly/advanced/raw_state_machine.h"
+#include "raftly/options.h"
 #include "raftly/sim/model.h"
 #include "raftly/sim/operation.h"
 #include "raftly/sim/random.h"
@@ -85,6 +86,8 @@ struct RestoreRequest {
   int64_t wall_clock_ms = 0;
 };
 
+// `Machine` derives from MemoryStateMachine, DiskStateMachine or RawStateMachine. A DiskStateMachine gets simulated
+// files, and crashes can strike between any two operations on them. Its states are compared at the ends of batches.
 template <class Machine>
 class Application {
  public:
@@ -101,6 +104,10 @@ class Application {
   virtual Request NextRequest(Random& random, const Client& client) = 0;
   // Returns the response to Request::Read(query).
   virtual std::string Read(const Machine& machine, std::string_view query) = 0;
+
+  // Returns the options of the application's nodes in production. The simulator uses small sizes and short times. It
+  // changes them by the same factors by which these options differ from the defaults.
+  virtual NodeOptions Options() { return {}; }
 
   // ---- Checks. A status other than OK fails the run, and the report shows its message.
 
@@ -132,7 +139,8 @@ class Application {
 
   // Runs before the nodes start. `now` returns the true time, as in Operation::invoked. Only checks may use it.
   virtual void OnClusterCreated(const std::function<Time()>& /*now*/) {}
-  // Runs after the node with the number `node` has applied `entry`. Nodes are numbered from 0.
+  // Runs after the node with the number `node` has applied `entry`. Nodes are numbered from 0. For a DiskStateMachine,
+  // `entry` is the last one of a batch.
   virtual absl::Status OnApplied(int /*node*/, const Entry&, const Machine&) { return absl::OkStatus(); }
   // Runs when a node responds to a write that was committed at `index`, even if the client no longer waits.
   virtual absl::Status OnResponse(std::string_view /*command*/, Index /*index*/, std::string_view /*response*/) {

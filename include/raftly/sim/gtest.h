@@ -13,7 +13,6 @@
 #include <system_error>
 #include <vector>
 
-#include "base/os/os.h"
 #include "raftly/sim/runner.h"
 
 namespace raftly::sim {
@@ -25,8 +24,8 @@ inline testing::AssertionResult SeedsPass(const ApplicationFactory& application,
                                           SeedReport* report = nullptr) {
   const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();
   const std::string name = std::string(test.test_suite_name()) + "." + test.name();
-  options.replay = "RAFTLY_SIM='--seed {seed}{flags}' " + QuotedForShell(os::ProgramPath()) +
-                   " --gtest_filter=" + QuotedForShell(name);
+  options.replay =
+      "RAFTLY_SIM='--seed {seed}{flags}' " + QuotedForShell(ProgramPath()) + " --gtest_filter=" + QuotedForShell(name);
   if (name.find("DISABLED_") != name.npos) options.replay += " --gtest_also_run_disabled_tests";
   if (!options.pages.empty()) options.pages += "/" + name;
 

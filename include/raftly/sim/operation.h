@@ -7,21 +7,21 @@
 #include <utility>
 #include <vector>
 
-#include "base/time.h"
-#include "raft/core/types.h"
+#include "raftly/time.h"
+#include "raftly/types.h"
 
 namespace raftly::sim {
 
 struct Request {
-  // A write goes through the log to StateMachine::Apply. The command must not be empty.
+  // A write goes through the log to RawStateMachine::Apply. The command must not be empty.
   static Request Write(std::string command) { return {.command = std::move(command)}; }
   // A read goes to Application::Read, after RaftNode::Read has succeeded.
   static Request Read(std::string query) { return {.command = std::move(query), .is_read = true}; }
 
   std::string command;
   bool is_read = false;
-  // If true, the client repeats the request when no response arrives. The state machine must then recognize a repeated
-  // write, for example by Client::operation, and return the first response again.
+  // If true, the client repeats the request when no response arrives. A write then gets a request id. A
+  // RawStateMachine must recognize the repetition itself, for example by Client::operation.
   bool retry = false;
 };
 
@@ -37,7 +37,7 @@ struct Operation {
   int client = 0;
   Request request = {};
   Outcome outcome = Outcome::kUnknown;
-  std::string response = {};  // the result of StateMachine::Apply or Application::Read
+  std::string response = {};  // the result of RawStateMachine::Apply or Application::Read
   Time invoked = {};
   Time returned = {};
   // The log index of a write, if the simulator knows it. Index 0 means that the write was never committed. For a

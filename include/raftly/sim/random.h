@@ -11,7 +11,7 @@
 #include <cstring>
 #include <string_view>
 
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

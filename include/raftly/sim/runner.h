@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "raft/core/config.h"
+#include "raftly/advanced/config.h"
 #include "raftly/sim/any_application.h"
 
 namespace raftly::sim {
@@ -37,6 +37,8 @@ struct RunOptions {
   // To check that the application is deterministic, the runner repeats the first seed, each failing seed, and each
   // multiple of this number. 0 turns the check off.
   uint64_t verify_every = 16;
+  // A line on standard error names each seed that takes longer than this in real time. The seed goes on.
+  uint64_t slow_seed_seconds = 60;
   bool trace = false;   // whether to print all events of each run
   bool hashes = false;  // whether to print a hash of the events of each run
   bool shrink = true;   // whether the report of a failing seed searches for a shorter run with the same failure
@@ -73,5 +75,7 @@ int Main(const ApplicationFactory& application, int argc, char** argv, RunOption
 
 // Puts quotes around `word` if a shell would otherwise change it.
 std::string QuotedForShell(const std::string& word);
+// Returns the absolute path of the running program, or an empty string if it is unknown.
+std::string ProgramPath();
 
 }  // namespace raftly::sim

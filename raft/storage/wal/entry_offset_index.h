@@ -6,7 +6,7 @@
 #include <deque>
 #include <optional>
 
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly::wal {
 

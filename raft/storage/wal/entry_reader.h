@@ -6,8 +6,8 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "raft/core/types.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/types.h"
 
 namespace raftly::wal {
 

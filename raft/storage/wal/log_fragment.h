@@ -7,7 +7,7 @@
 
 #include <optional>
 
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

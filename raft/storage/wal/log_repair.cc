@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "base/check.h"
 #include "raft/storage/wal/entry_offset_index.h"
 #include "raft/storage/wal/segment_writer.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {

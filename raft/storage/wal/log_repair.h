@@ -52,11 +52,11 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/messages.h"
-#include "raft/core/types.h"
 #include "raft/env/files.h"
 #include "raft/storage/wal/segments.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/messages.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

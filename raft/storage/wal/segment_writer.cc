@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
 #include "raft/storage/wal/wal_record.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly::wal {
 namespace {

@@ -10,11 +10,11 @@
 
 #include "absl/status/status.h"
 #include "absl/types/span.h"
-#include "raft/core/types.h"
 #include "raft/env/files.h"
 #include "raft/storage/wal/entry_offset_index.h"
 #include "raft/storage/wal/wal.h"
 #include "raft/storage/wal/wal_recovery.h"
+#include "raftly/types.h"
 
 namespace raftly::wal {
 

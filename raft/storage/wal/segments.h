@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
 #include "raft/env/files.h"
 #include "raft/storage/wal/wal_recovery.h"
+#include "raftly/types.h"
 
 namespace raftly::wal {
 

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
 #include "raft/storage/wal/entry_reader.h"
 #include "raft/storage/wal/log_end.h"
 #include "raft/storage/wal/segment_writer.h"
 #include "raft/storage/wal/segments.h"
 #include "raft/storage/wal/wal_record.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {

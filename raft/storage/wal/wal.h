@@ -18,9 +18,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
-#include "raft/core/protections.h"
-#include "raft/core/types.h"
 #include "raft/env/files.h"
+#include "raftly/advanced/protections.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

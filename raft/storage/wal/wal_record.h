@@ -34,7 +34,7 @@
 #include <string_view>
 #include <variant>
 
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly::wal {
 

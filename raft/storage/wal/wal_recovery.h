@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
 #include "raft/storage/wal/entry_offset_index.h"
 #include "raft/storage/wal/log_end.h"
 #include "raft/storage/wal/log_fragment.h"
 #include "raft/storage/wal/wal.h"
 #include "raft/storage/wal/wal_record.h"
+#include "raftly/types.h"
 
 namespace raftly::wal {
 

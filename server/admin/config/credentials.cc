@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 #include "server/http/engine/tls_context.h"
 #include "transport/grpc/grpc_credentials.h"
 

@@ -11,9 +11,9 @@
 #include "absl/status/status.h"
 #include "base/mutex.h"
 #include "base/net/tls_files.h"
+#include "library/logging/log.h"
 #include "server/admin/config/file_watch.h"
 #include "server/admin/config/options.h"
-#include "server/admin/logging/log.h"
 #include "server/api/access/tokens.h"
 #include "server/api/health/node_report.h"
 

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "library/logging/log.h"
 #include "raft/env/thread_loop.h"
-#include "server/admin/logging/log.h"
 
 namespace raftly {
 

@@ -10,15 +10,19 @@
 
 #include "absl/status/statusor.h"
 #include "base/net/tls_files.h"
-#include "raft/core/config.h"
-#include "raft/core/types.h"
+#include "library/logging/log.h"
+#include "raftly/advanced/config.h"
+#include "raftly/options.h"
+#include "raftly/types.h"
 #include "server/admin/config/flag_sources.h"
-#include "server/admin/logging/log.h"
 #include "server/api/access/roles.h"
 #include "server/http/address.h"
 #include "server/http/server_url.h"
 
 namespace raftly {
+
+// Returns the default of one of the library's sizes, in MiB.
+inline int DefaultMib(uint64_t NodeOptions::*size) { return static_cast<int>(NodeOptions().*size >> 20); }
 
 struct Options {
   enum class Action { kServe, kHelp, kVersion, kHealthCheck, kInspect, kRecover, kNewToken };
@@ -40,14 +44,14 @@ struct Options {
   std::optional<ServerUrl> join;         // -join: HTTP address of any node of the cluster to join
   bool cluster_exists = false;           // -initial-cluster-state=existing
   TlsFile join_token = {"join-token-file"};
-  Timings timings;
+  Timings timings = {NodeOptions().election_timeout, NodeOptions().heartbeat};
   bool pre_vote = true;
-  int reserve_mib = 16;
-  std::string restore;        // backup file to restore at startup; empty without -restore
-  int snapshot_log_mib = 64;  // log size that triggers a snapshot; 0: no automatic snapshots
-  int keep_log_mib = 16;
+  int reserve_mib = DefaultMib(&NodeOptions::reserve_bytes);
+  std::string restore;  // backup file to restore at startup; empty without -restore
+  int snapshot_log_mib = DefaultMib(&NodeOptions::snapshot_log_bytes);  // 0: no automatic snapshots
+  int keep_log_mib = DefaultMib(&NodeOptions::keep_log_bytes);
   int memory_limit_mib = 0;  // limit on the memory for stored data; 0: no limit
-  int log_cache_mib = 64;
+  int log_cache_mib = DefaultMib(&NodeOptions::log_cache_bytes);
   // Size of the cache of recent key changes. A watching client that reconnects gets the changes it missed from there.
   int watch_cache_mib = 32;
   uint64_t idempotency_keys = 100'000;
@@ -55,7 +59,7 @@ struct Options {
   // Rate limit for sending a snapshot to a peer, in MiB/s. 0 means 24 MiB/s while clients are writing, and no limit at
   // other times.
   int snapshot_rate_mib = 0;
-  uint64_t scrub_seconds = 600;
+  uint64_t scrub_seconds = NodeOptions().scrub_interval / std::chrono::seconds(1);
   LogLevel log_level = LogLevel::kInfo;
   bool chaos = true;
   std::vector<std::string> allowed_hosts;  // host names to accept in addition to DefaultAllowedHosts

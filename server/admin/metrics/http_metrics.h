@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/mutex.h"
-#include "base/time.h"
+#include "raftly/time.h"
 #include "server/admin/metrics/prometheus_helpers.h"
 
 namespace raftly {

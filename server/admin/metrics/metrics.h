@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
-#include "raft/core/types.h"
 #include "raft/node/node_status.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/types.h"
 #include "server/admin/metrics/health_metrics.h"
 #include "server/admin/metrics/http_metrics.h"
 #include "server/admin/metrics/integrity_metrics.h"

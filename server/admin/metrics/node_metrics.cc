@@ -5,8 +5,8 @@
 #include <utility>
 #include <variant>
 
-#include "base/check.h"
 #include "raft/state/errors.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {

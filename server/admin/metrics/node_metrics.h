@@ -7,8 +7,8 @@
 #include <atomic>
 #include <vector>
 
-#include "raft/core/types.h"
 #include "raft/state/observer.h"
+#include "raftly/types.h"
 #include "server/admin/metrics/prometheus_helpers.h"
 
 namespace raftly {

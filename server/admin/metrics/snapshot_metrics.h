@@ -4,8 +4,8 @@
 #include <map>
 #include <vector>
 
-#include "raft/core/types.h"
 #include "raft/state/observer.h"
+#include "raftly/types.h"
 #include "server/admin/metrics/node_metrics.h"
 
 namespace raftly {

@@ -5,10 +5,10 @@
 #include <map>
 
 #include "absl/status/status.h"
+#include "library/logging/log.h"
 #include "raft/state/observer.h"
 #include "raft/storage/members.h"
 #include "server/admin/config/options.h"
-#include "server/admin/logging/log.h"
 #include "server/admin/offline/data_dir_tools.h"
 
 namespace raftly {

@@ -7,9 +7,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
 #include "raft/env/files.h"
 #include "raft/repair/directory_report.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

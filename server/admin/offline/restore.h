@@ -1,36 +1,19 @@
 // Creates a new cluster of one node from existing data: from a backup (-restore), or from the data directory of the
 // last surviving node (-recover -new-cluster). The cluster gets a new id, so that the nodes of the old one cannot mix
-// with it.
-//
-// While either operation is in progress, the data directory contains a file named "restoring", which keeps a node from
-// starting there. If the operation is interrupted, run it again to finish it. The last step renames the file to
-// "restored". An example of its contents:
-//
-//   {"backup":"/backup/raftly.snap","index":1798171200000000,"fingerprint":2876541093}
+// with it. raft/repair/new_cluster.h has the steps, and describes what happens after an interruption.
 #pragma once
 
-#include <cstdint>
 #include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
 #include "raft/env/files.h"
-#include "raft/membership/node_identity.h"
+#include "raft/repair/new_cluster.h"
+#include "raftly/types.h"
 #include "server/admin/config/options.h"
 #include "server/admin/offline/data_dir_tools.h"
 
 namespace raftly {
-
-struct NewCluster {
-  FreshIds ids;
-  int64_t wall_clock_ms = 0;
-};
-
-// Returns the log index at which a restored cluster starts. `last` is the last index of the restored data. The old
-// cluster may have used higher indexes, which clients still hold as key versions. The result must exceed all of them.
-// So it is normally the time in microseconds since 1970, which grows faster than any log.
-Index IndexAfterRestore(Index last, int64_t wall_clock_ms);
 
 enum class Restored {
   kNow,
@@ -52,6 +35,8 @@ absl::Status WriteRestoreReceipt(FileSystem& files, const Options& options);
 // node's whole log as committed, because the old cluster may have acknowledged any of its entries to a client.
 absl::Status ContinueAlone(const RecoverDependencies& dependencies, const Options& options, const NewCluster& cluster);
 
+// Fails with FailedPrecondition if the directory belongs to an application of the library. Changes nothing.
+absl::Status CheckIsServerDirectory(FileSystem& files, const std::string& directory);
 // Fails if RestoreBackup() or ContinueAlone() was interrupted in this directory.
 absl::Status CheckRestoreFinished(FileSystem& files, const std::string& directory);
 // Fails if a node must not start with `options.data_dir`, because its data is incomplete or was lost.

@@ -15,7 +15,7 @@
 #include <string>
 
 #include "base/mutex.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/api/access/sessions.h"
 #include "server/api/access/tokens.h"
 #include "server/http/http_message.h"

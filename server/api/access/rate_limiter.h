@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/mutex.h"
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/time.h"
+#include "raftly/time.h"
 #include "server/api/access/access_control.h"
 #include "server/api/access/allowed_hosts.h"
 #include "server/api/access/rate_limiter.h"

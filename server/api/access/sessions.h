@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "base/mutex.h"
-#include "base/time.h"
+#include "raftly/time.h"
 #include "server/api/access/tokens.h"
 
 namespace raftly {

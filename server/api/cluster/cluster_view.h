@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/json_fields.h"
-#include "raft/core/types.h"
 #include "raft/node/node_status.h"
+#include "raftly/types.h"
 #include "server/api/cluster/fan_out.h"
 
 namespace raftly {

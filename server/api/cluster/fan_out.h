@@ -16,7 +16,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/mutex.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/api/cluster/peer_client.h"
 #include "server/http/engine/worker_pool.h"
 #include "server/http/http_message.h"

@@ -5,7 +5,7 @@
 #include <functional>
 #include <optional>
 
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/api/cluster/peer_client.h"
 #include "server/http/http_message.h"
 #include "server/kv/leader_tracker.h"

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/mutex.h"
-#include "raft/core/types.h"
 #include "raft/state/observer.h"
 #include "raft/storage/members.h"
+#include "raftly/types.h"
 #include "server/http/address.h"
 
 namespace raftly {

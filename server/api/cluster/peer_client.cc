@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
 #include "base/mutex.h"
 #include "raft/env/thread_loop.h"
+#include "raftly/advanced/check.h"
 #include "server/api/access/access_control.h"
 #include "server/http/client/http_client.h"
 #include "server/http/client/httplib_versions.h"

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/net/tls_files.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/http/address.h"
 #include "server/http/http_message.h"
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/api/cluster/cluster_view.h"
 #include "server/api/events/event_log.h"
 

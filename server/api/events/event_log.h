@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "base/mutex.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "base/time.h"
-#include "raft/core/membership.h"
+#include "raftly/advanced/membership.h"
+#include "raftly/time.h"
 #include "server/api/health/health.h"
 #include "server/api/health/node_report.h"
 

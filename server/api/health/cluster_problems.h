@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "raft/core/membership.h"
+#include "raftly/advanced/membership.h"
 #include "server/api/health/assessment.h"
 
 namespace raftly {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/api/health/node_report.h"
 
 namespace raftly {

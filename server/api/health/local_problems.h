@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/time.h"
+#include "raftly/time.h"
 #include "server/api/health/health.h"
 #include "server/api/health/node_report.h"
 

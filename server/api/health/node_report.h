@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
 #include "raft/node/node_status.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

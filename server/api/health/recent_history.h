@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/mutex.h"
-#include "base/time.h"
+#include "raftly/time.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/health/health.h"
 

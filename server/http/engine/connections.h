@@ -10,7 +10,7 @@
 #include <unordered_map>
 
 #include "base/mutex.h"
-#include "base/time.h"
+#include "raftly/time.h"
 
 namespace raftly {
 

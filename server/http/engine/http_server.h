@@ -23,7 +23,7 @@
 
 #include "absl/status/status.h"
 #include "base/os/os.h"
-#include "base/time.h"
+#include "raftly/time.h"
 #include "server/http/address.h"
 #include "server/http/engine/connections.h"
 #include "server/http/engine/http_connection.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/kv/store/command.h"
 #include "server/kv/store/kv_state.h"
 #include "server/kv/store/lease.h"

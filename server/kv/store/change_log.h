@@ -15,7 +15,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/mutex.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

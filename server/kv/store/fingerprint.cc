@@ -3,7 +3,7 @@
 #include <openssl/evp.h>
 
 #include "base/big_endian.h"
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 

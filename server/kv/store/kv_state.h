@@ -16,7 +16,7 @@
 #include <utility>
 
 #include "base/big_endian.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

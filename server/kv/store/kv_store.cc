@@ -132,7 +132,7 @@ class KvStore::Writer : public StateImporter {
   std::shared_ptr<State> state_;
 };
 
-StateMachine::Format KvStore::format() const { return {std::string(kKvFormatName), kKvFormatVersion}; }
+RawStateMachine::Format KvStore::format() const { return {std::string(kKvFormatName), kKvFormatVersion}; }
 
 std::unique_ptr<StateExporter> KvStore::Save() { return std::make_unique<Reader>(*this); }
 

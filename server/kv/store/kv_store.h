@@ -12,9 +12,9 @@
 
 #include "absl/functional/function_ref.h"
 #include "base/mutex.h"
-#include "raft/core/config.h"
-#include "raft/core/types.h"
-#include "raft/env/state_machine.h"
+#include "raftly/advanced/config.h"
+#include "raftly/advanced/raw_state_machine.h"
+#include "raftly/types.h"
 #include "server/kv/store/apply_command.h"
 #include "server/kv/store/change_log.h"
 #include "server/kv/store/command.h"
@@ -23,7 +23,7 @@
 
 namespace raftly {
 
-class KvStore : public StateMachine {
+class KvStore : public RawStateMachine {
  public:
   // A hash of the state. If two nodes have applied the same entries, their digests must be equal.
   struct Digest {
@@ -40,10 +40,11 @@ class KvStore : public StateMachine {
   explicit KvStore(const Protections& protections = {}, size_t change_bytes = kDefaultChangeLogBytes);
   ~KvStore() override;
 
-  // The StateMachine interface. Apply(), Save() and Load() all run on the same executor. Apply() returns an encoded
+  // The RawStateMachine interface. Apply(), Save() and Load() all run on the same executor. Apply() returns an encoded
   // WriteOutcome.
   std::string Apply(const Entry& entry) override;
   std::optional<uint64_t> running_digest() const override { return digest().hash; }
+  Traits traits() const override { return {.is_quick = true}; }
   Format format() const override;
   std::unique_ptr<StateExporter> Save() override;
   std::unique_ptr<StateImporter> Load(uint32_t version, Index at) override;

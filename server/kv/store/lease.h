@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

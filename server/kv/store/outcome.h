@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
-#include "raft/core/types.h"
+#include "raftly/types.h"
 
 namespace raftly {
 

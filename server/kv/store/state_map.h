@@ -14,7 +14,7 @@
 
 #include "absl/container/btree_map.h"
 #include "absl/container/node_hash_map.h"
-#include "raft/env/state_machine.h"
+#include "raftly/advanced/raw_state_machine.h"
 #include "server/kv/store/kv_state.h"
 
 namespace raftly {

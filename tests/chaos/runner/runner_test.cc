@@ -11,7 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "raft/env/string_state.h"
+#include "raftly/advanced/string_state.h"
 #include "raftly/sim/gtest.h"
 
 namespace raftly::sim {
@@ -40,7 +40,7 @@ int OverflowStack(const volatile int* depth) {
 }
 
 // Two jars with ten coins in all. Each command moves one coin. The hidden field `moves` decides the direction.
-struct Jars : StateMachine {
+struct Jars : RawStateMachine {
   explicit Jars(Bug planted) : bug(planted) {}
 
   std::string Apply(const Entry& entry) override {
@@ -196,7 +196,7 @@ TEST_F(Runner, ReadThatChangesTheStateIsNotBlamedOnAnEarlierSnapshot) {
 
 TEST_F(Runner, ImporterThatKeepsOldStateIsBlamed) {
   const std::string output = Run(Bug::kLoadAdds, {.shrink = false});
-  EXPECT_THAT(output, HasSubstr("Finish() must replace all of the old state"));
+  EXPECT_THAT(output, HasSubstr("It must replace all of the old state"));
   EXPECT_THAT(output, HasSubstr("differ in something that DescribeState() does not show"));
 }
 
@@ -363,6 +363,26 @@ TEST_F(Runner, StackOverflowNamesItsSeed) {
     uint64_t Digest(const Jars& jars) override { return static_cast<uint64_t>(OverflowStack(&jars.moves)); }
   };
   EXPECT_DEATH(Run<EndlessRecursion>(Bug::kNone, {.last_seed = 1}), "FAILED seed 1 \\(crash\\)");
+}
+
+TEST_F(Runner, EndlessLoopNamesItsSeed) {
+  // Ends the process once the notice appears.
+  struct Watch : std::stringbuf {
+    std::streamsize xsputn(const char* text, std::streamsize size) override {
+      std::fwrite(text, 1, static_cast<size_t>(size), stderr);
+      std::_Exit(1);
+    }
+  };
+  struct EndlessLoop : JarsSimulation {
+    using JarsSimulation::JarsSimulation;
+    uint64_t Digest(const Jars&) override {
+      while (true) pause();
+    }
+  };
+  Watch watch;
+  EXPECT_DEATH((std::cerr.rdbuf(&watch),
+                Run<EndlessLoop>(Bug::kNone, {.first_seed = 4, .last_seed = 4, .slow_seed_seconds = 1})),
+               "seed 4 is still running.*\n  reproduce: --seed 4");
 }
 
 TEST_F(Runner, SignalHandlersOfTheProgramAreRestored) {

@@ -13,7 +13,7 @@
 #include <thread>
 #include <vector>
 
-#include "server/client/raftly_client.h"
+#include "raftly/client.h"
 #include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {

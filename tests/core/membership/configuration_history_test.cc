@@ -1,4 +1,4 @@
-#include "raft/core/configuration_history.h"
+#include "raftly/advanced/configuration_history.h"
 
 #include <gtest/gtest.h>
 

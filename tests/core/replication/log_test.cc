@@ -1,4 +1,4 @@
-#include "raft/core/log.h"
+#include "raftly/advanced/log.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Tests the state transitions of Progress, the leader's record of replication to one peer.
-#include "raft/core/progress.h"
+#include "raftly/advanced/progress.h"
 
 #include <gtest/gtest.h>
 

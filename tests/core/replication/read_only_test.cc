@@ -1,4 +1,4 @@
-#include "raft/core/read_only.h"
+#include "raftly/advanced/read_only.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "raft/core/send_window.h"
+#include "raftly/advanced/send_window.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "raft/core/snapshot_receiver.h"
+#include "raftly/advanced/snapshot_receiver.h"
 
 #include <gtest/gtest.h>
 

@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/raft_core.h"
 #include "tests/core/support/notation.h"
 #include "tests/support/mutation.h"
 

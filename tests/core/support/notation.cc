@@ -39,6 +39,7 @@ struct ReplyText {
     return Join(reply.data.size(), " bytes of a snapshot");
   }
   std::string operator()(const ForwardReply& reply) const { return Join(reply.results.size(), " results"); }
+  std::string operator()(const JoinReply& reply) const { return reply.refusal.empty() ? "joined" : reply.refusal; }
 };
 
 struct RequestText {
@@ -67,6 +68,7 @@ struct RequestText {
     return Join("a snapshot at or after ", request.at_least.value);
   }
   std::string operator()(const ForwardRequest& request) const { return Join(request.commands.size(), " commands"); }
+  std::string operator()(const JoinRequest& request) const { return Join("Join from ", request.from); }
 };
 
 struct OutcomeText {

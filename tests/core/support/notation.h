@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "raft/core/raft_core.h"
+#include "raftly/advanced/raft_core.h"
 
 namespace raftly {
 

@@ -7,7 +7,7 @@
 #include <sstream>
 #include <vector>
 
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 #include "tests/core/support/virtual_cluster.h"
 
 namespace raftly {
@@ -81,7 +81,7 @@ class TranscriptRunner {
   void Move(const Words& words, void (VirtualCluster::*move)(size_t)) {
     size_t position = 0;
     for (size_t left = cluster().network().size(); left > 0; --left) {
-      const Envelope& envelope = cluster().network()[position];
+      const InFlight& envelope = cluster().network()[position];
       if (words.empty() || words[0] == envelope.from + "->" + envelope.to) {
         (cluster().*move)(position);
       } else {

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <chrono>
 
-#include "base/check.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 
 using namespace std::chrono_literals;
 
-std::string Text(const Envelope& envelope) {
+std::string Text(const InFlight& envelope) {
   const auto* request = std::get_if<Request>(&envelope.content);
   return envelope.from + "->" + envelope.to + " " +
          (request ? Text(*request) : Text(std::get<std::optional<Reply>>(envelope.content)));
@@ -73,7 +73,7 @@ void VirtualCluster::CollectFrom(const NodeId& name, DrivenNode& node) {
 }
 
 void VirtualCluster::Deliver(size_t position) {
-  const Envelope envelope = std::move(network_[position]);
+  const InFlight envelope = std::move(network_[position]);
   network_.erase(network_.begin() + static_cast<std::ptrdiff_t>(position));
   if (IsCut(envelope)) {
     trace.push_back(Text(envelope) + " X");

@@ -21,7 +21,7 @@
 
 namespace raftly {
 
-struct Envelope {
+struct InFlight {
   NodeId from;
   NodeId to;
   CallId call;  // the id that the calling node gave to the request
@@ -40,7 +40,7 @@ class VirtualCluster {
   NodeId leader() const;  // the leader with the highest term; empty if there is none
 
   // ---- The network
-  const std::deque<Envelope>& network() const { return network_; }
+  const std::deque<InFlight>& network() const { return network_; }
   void Deliver(size_t position);
   void Drop(size_t position);
   void Repeat(size_t position);  // adds a duplicate of the message at `position` to the network
@@ -70,7 +70,7 @@ class VirtualCluster {
   std::vector<std::string> trace;
 
  private:
-  bool IsCut(const Envelope& envelope) const { return cuts_.contains({envelope.from, envelope.to}); }
+  bool IsCut(const InFlight& envelope) const { return cuts_.contains({envelope.from, envelope.to}); }
   void CollectFrom(const NodeId& name, DrivenNode& node);
   void Note(const NodeId& node, const std::string& what) { trace.push_back(node + ": " + what); }
 
@@ -85,12 +85,12 @@ class VirtualCluster {
   std::map<NodeId, DrivenNode> nodes_;
   std::map<NodeId, uint64_t> restarts_;
   std::map<NodeId, size_t> noted_commits_;
-  std::deque<Envelope> network_;
+  std::deque<InFlight> network_;
   std::map<CallId, PendingRequest> asked_;  // unanswered requests, keyed by their call id at the receiving node
   CallId last_asked_;
   std::set<std::pair<NodeId, NodeId>> cuts_;
 };
 
-std::string Text(const Envelope& envelope);
+std::string Text(const InFlight& envelope);
 
 }  // namespace raftly

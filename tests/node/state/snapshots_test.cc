@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "raft/env/string_state.h"
 #include "raft/storage/snapshot_format.h"
+#include "raftly/advanced/string_state.h"
 #include "tests/support/faulty_files.h"
 #include "tests/support/manual_loop.h"
 #include "transport/inmem_transport.h"
@@ -46,7 +46,7 @@ class AtOnce : public Executor {
 
 // A state machine that saves its state in ten parts, which take 1 ms each by default. It calls `apply_one` after each
 // part, so that a test can simulate client writes during a snapshot.
-class Busy : public StateMachine {
+class Busy : public RawStateMachine {
  public:
   explicit Busy(ManualLoop& loop) : loop_(loop) {}
   std::string Apply(const Entry&) override { return {}; }
@@ -77,7 +77,7 @@ class Busy : public StateMachine {
   ManualLoop& loop_;
 };
 
-class Constant : public StateMachine {
+class Constant : public RawStateMachine {
  public:
   std::string Apply(const Entry&) override { return {}; }
   Format format() const override { return {"constant", 1}; }
@@ -176,7 +176,7 @@ TEST_F(SnapshotsSent, AChunkAfterTheEndIsAnError) {
 }
 
 // A state machine whose state is one string. It collects the bytes of an incoming snapshot in `arrived`.
-class Letters : public StateMachine {
+class Letters : public RawStateMachine {
  public:
   explicit Letters(std::string letters = "") : state(std::move(letters)) {}
   std::string Apply(const Entry&) override { return {}; }
@@ -233,7 +233,8 @@ class SnapshotsReceived : public ::testing::Test {
     return stored.value_or(ChunkStored{});
   }
   void Load() {
-    snapshots_->Load(kReceivedAt, [](const absl::Status& why) { ADD_FAILURE() << why; });
+    applier_->SetFailureHandler([](const absl::Status& why) { ADD_FAILURE() << why; });
+    snapshots_->Load(kReceivedAt);
   }
 
   ManualLoop loop_;
@@ -264,7 +265,8 @@ TEST_F(SnapshotsReceived, LoadingBeginsBeforeTheWholeSnapshotHasArrived) {
 
 TEST_F(SnapshotsReceived, NothingIsAppliedOrReadAfterAFailedLoad) {
   absl::Status loaded, read;
-  snapshots_->Load(kReceivedAt, [&](const absl::Status& why) { loaded = why; });  // the file does not exist
+  applier_->SetFailureHandler([&](const absl::Status& why) { loaded = why; });
+  snapshots_->Load(kReceivedAt);  // the file does not exist
   std::vector<CommittedEntry> next(1);
   next.front().entry.index = kReceivedAt.index + 1;
   applier_->Apply(std::move(next), loop_.Now());

@@ -1,6 +1,6 @@
 // Tests that a logged value cannot fake additional log lines, and that logging never blocks if the output is read
 // slowly or not at all.
-#include "server/admin/logging/log.h"
+#include "library/logging/log.h"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>

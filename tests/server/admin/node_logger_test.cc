@@ -1,5 +1,5 @@
 // Tests which events of a node are logged, with which fields, and how often.
-#include "server/admin/logging/node_logger.h"
+#include "library/logging/node_logger.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "raft/core/types.h"
+#include "raftly/types.h"
 #include "server/http/address.h"
 
 namespace raftly {

@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_split.h"
+#include "raftly/client.h"
 #include "server/client/endpoints.h"
-#include "server/client/raftly_client.h"
 
 namespace raftly {
 namespace {

@@ -13,9 +13,9 @@
 #include <thread>
 
 #include "absl/strings/match.h"
+#include "raftly/client.h"
 #include "server/client/commands.h"
 #include "server/client/endpoints.h"
-#include "server/client/raftly_client.h"
 #include "tests/server/client/scripted_server.h"
 #include "tests/support/certificates.h"
 #include "tests/support/process.h"

@@ -6,8 +6,8 @@
 #include <cstdio>
 #include <thread>
 
+#include "raftly/client.h"
 #include "server/client/commands.h"
-#include "server/client/raftly_client.h"
 #include "tests/server/client/scripted_server.h"
 #include "tests/support/certificates.h"
 #include "tests/support/process.h"

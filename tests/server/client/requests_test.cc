@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "server/client/raftly_client.h"
+#include "raftly/client.h"
 #include "tests/server/client/scripted_server.h"
 
 namespace raftly::client {

@@ -6,7 +6,7 @@
 #include <chrono>
 #include <thread>
 
-#include "server/client/raftly_client.h"
+#include "raftly/client.h"
 #include "tests/server/client/scripted_server.h"
 
 namespace raftly::client {

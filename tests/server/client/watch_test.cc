@@ -4,7 +4,7 @@
 
 #include <thread>
 
-#include "server/client/raftly_client.h"
+#include "raftly/client.h"
 #include "server/client/sse_parser.h"
 #include "tests/server/client/scripted_server.h"
 

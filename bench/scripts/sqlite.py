@@ -1,0 +1,151 @@
+#!/usr/bin/env python3
+"""Measures the disk space, restarts and snapshots of examples/sqlite with a large database: sqlite.py [MIB]
+
+Three nodes receive the rows through their log. One of them restarts, and a fourth one joins.
+Exits with status 1 if a requirement is missed. The requirements are meant for 1024 MiB or more. Needs Linux, and seven
+times the size of the database in TMPDIR.
+"""
+import contextlib
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+PROGRAM = Path(__file__).resolve().parents[2] / "build/release/bin/sql-node"
+MIB = 2**20
+ROW_BYTES = 16 * 1024
+ROWS_PER_WRITE = 16
+
+
+class Node:
+    def __init__(self, home, address, *arguments):
+        self.directory = home / f"sql-{address}"
+        self._command = [PROGRAM, address, *arguments]
+        self.start()
+
+    def start(self):
+        self._process = subprocess.Popen(self._command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+                                         cwd=self.directory.parent)
+
+    def kill(self):
+        self._process.kill()
+        self._process.wait()
+
+    def ask(self, request):
+        """Repeats a request until it succeeds, and returns the answer."""
+        deadline = time.monotonic() + 600
+        while True:
+            print(request, file=self._process.stdin, flush=True)
+            line = self._process.stdout.readline().strip()
+            if line.startswith("ok"):
+                return line[3:]
+            if not line.startswith("failed") or time.monotonic() > deadline:
+                sys.exit(f"{self.directory.name} cannot execute \"{request[:60]}\": {line or 'it has stopped'}")
+            time.sleep(0.1)
+
+    def write(self, statement):
+        self.ask(f"once {self.ask('id')} {statement}")
+
+    def counter(self, file, name):
+        return int(re.search(rf"{name}:\s*(\d+)", Path(f"/proc/{self._process.pid}/{file}").read_text())[1])
+
+    def reset_peak_memory(self):
+        Path(f"/proc/{self._process.pid}/clear_refs").write_text("5")
+
+    def disk_bytes(self, pattern="**/*"):
+        total = 0
+        for path in self.directory.glob(pattern):
+            with contextlib.suppress(FileNotFoundError):
+                total += path.stat().st_blocks * 512
+        return total
+
+    def transfer_bytes(self):
+        """Returns the size of the snapshot files. A snapshot without the state needs only one block."""
+        return self.disk_bytes("**/*.snap*") + self.disk_bytes("**/raftly-incoming")
+
+    def disk_ratio(self):
+        return self.disk_bytes() / (self.disk_bytes("state/db") + self.disk_bytes("raft*.wal"))
+
+
+def free_addresses(count):
+    with contextlib.ExitStack() as stack:
+        listeners = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
+        return ["127.0.0.1:%d" % listener.getsockname()[1] for listener in listeners]
+
+
+def report(name, value, unit, limit=None):
+    """Prints a result, and returns whether it is within its limit."""
+    met = limit is None or value <= limit
+    requirement = "" if limit is None else f"at most {limit}" + ("" if met else "  MISSED")
+    print(f"{name:<52}{value:>9.2f} {unit:<5}{requirement}", flush=True)
+    return met
+
+
+def measure(home, mib, nodes):
+    *founders, fourth = free_addresses(4)
+    nodes += [Node(home, address, *founders) for address in founders]
+    nodes[0].write("CREATE TABLE t(value)")
+    rows, row = 0, f"('{'x' * ROW_BYTES}')"
+    began = time.monotonic()
+    while rows * ROW_BYTES < mib * MIB:
+        nodes[0].write("INSERT INTO t VALUES " + ",".join([row] * ROWS_PER_WRITE))
+        rows += ROWS_PER_WRITE
+
+    def wait_until_current(node):
+        if node.ask("read SELECT max(rowid) FROM t") != str(rows):
+            sys.exit(f"{node.directory.name} does not have {rows} rows")
+
+    def wait_for_rest():
+        deadline = time.monotonic() + 120
+        while max(node.transfer_bytes() for node in nodes) > MIB and time.monotonic() < deadline:
+            time.sleep(0.1)
+
+    for node in nodes:
+        wait_until_current(node)
+    yield report("time to fill the database", time.monotonic() - began, "s")
+    wait_for_rest()
+    database = nodes[1].disk_bytes("state/db")
+    yield report("database", database / MIB, "MiB")
+    yield report("log", nodes[1].disk_bytes("raft*.wal") / MIB, "MiB")
+    yield report("disk at rest / (database + log)", max(node.disk_ratio() for node in nodes), "x", 1.3)
+
+    nodes[1].kill()
+    nodes[1].start()
+    wait_until_current(nodes[1])
+    read = nodes[1].counter("io", "rchar")
+    yield report("read by a restart", read / MIB, "MiB")
+    yield report("read by a restart / database", 100 * read / database, "%", 5)
+
+    for node in nodes:
+        node.reset_peak_memory()
+    began = time.monotonic()
+    nodes.append(Node(home, fourth, "--join", *founders))
+    wait_until_current(nodes[3])
+    yield report("time to join", time.monotonic() - began, "s")
+    peaks = [node.counter("status", "VmHWM") / 1024 for node in nodes]
+    yield report("peak memory of the sender and the other founders", max(peaks[:3]), "MiB", 200)
+    yield report("peak memory of the receiver", peaks[3], "MiB", 200)
+
+    began = time.monotonic()
+    wait_for_rest()
+    yield report("time until the transfer's files are deleted", time.monotonic() - began, "s")
+    yield report("snapshot files that remain", max(node.transfer_bytes() for node in nodes) / MIB, "MiB", 1)
+    yield report("disk after the transfer / (database + log)", max(node.disk_ratio() for node in nodes), "x", 1.3)
+
+
+def main():
+    nodes = []
+    with tempfile.TemporaryDirectory(prefix="raftly-sqlite-") as home:
+        try:
+            results = list(measure(Path(home), int(sys.argv[1]) if len(sys.argv) > 1 else 1024, nodes))
+        finally:
+            for node in nodes:
+                node.kill()
+    sys.exit(0 if all(results) else 1)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,400 @@
+// The messages that the nodes of a cluster send each other, independent of their encoding.
+//
+// Raft paper: Figure 2 (RequestVote, AppendEntries), Figure 13 (InstallSnapshot). Ongaro's thesis: §9.6 (PreVote), §6.4
+// (ReadIndex), §3.10 (TimeoutNow).
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "raftly/time.h"
+#include "raftly/types.h"
+
+namespace raftly {
+
+// Lets the receiver of a request check that the request is meant for it and comes from its own cluster. The code in
+// raft/membership/node_identity.h fills in and checks this header; RaftCore ignores it.
+struct MessageHeader {
+  // The id of the sender's cluster, or empty if the sender does not know it yet.
+  std::string cluster_id;
+  NodeId to;
+  std::string incarnation;  // id of the sender's data directory
+  // The id that the sender expects the receiver's data directory to have, or empty if unknown. Used to detect that the
+  // directory was replaced.
+  std::string to_incarnation = {};
+  bool wants_peer_info = false;  // asks the receiver to set `peer_info` in its AppendReply or VoteReply
+  // Secret keys that prove that the sender is a cluster member. They are needed if the receiver's log does not list the
+  // sender yet (raft/membership/admission.h).
+  std::vector<std::string> admission_keys = {};
+  // Identifies the sender's process: a random number that is chosen again after each restart.
+  uint64_t start = 0;
+  // The position of a committed entry that the receiver is known to have stored. If the receiver's log now ends before
+  // that entry, the receiver has lost data, for example because its data directory was replaced by an old copy.
+  LogPosition to_held = {};
+
+  bool operator==(const MessageHeader&) const = default;
+};
+
+struct PeerInfo {
+  std::string incarnation;  // id of the peer's data directory
+  std::string version;
+  uint64_t start = 0;  // a random number that the peer draws each time it starts
+
+  bool operator==(const PeerInfo&) const = default;
+};
+
+// Asks for a vote. A pre-vote only asks whether the receiver would vote for the candidate in `term`, and changes
+// neither the receiver's term nor its vote.
+struct VoteRequest {
+  Term term;  // the term of the election; in a pre-vote, the candidate's current term + 1
+  NodeId candidate;
+  LogPosition last_log;
+  bool pre_vote = false;
+  // Set if the leader requested this election with TimeoutNow. Voters may then grant their vote even though they still
+  // have a live leader.
+  bool leadership_transfer = false;
+  MessageHeader header = {};
+
+  bool operator==(const VoteRequest&) const = default;
+};
+
+// Asks a peer what it thinks of the sender, without any effect on either. The answer tells whether the address leads to
+// the expected node, and whether the sender was removed or is a clone. A candidate learns the same, so the answer is a
+// VoteReply, without a term or a vote. With MessageHeader::wants_peer_info, it only says who the peer is.
+struct Inquiry {
+  NodeId from;
+  MessageHeader header = {};
+
+  bool operator==(const Inquiry&) const = default;
+};
+
+struct VoteReply {
+  Term term;  // the voter's current term
+  bool granted = false;
+  // Tells the candidate that it may have been removed: the configuration at this log index is committed and does not
+  // list it. 0 if there is nothing to report. The report counts only if this configuration is newer than the last one
+  // that lists the candidate. An older one may date from before the candidate joined.
+  Index excluded_at = {};
+  // Tells a lagging candidate who the voters are, so that it can accept requests from newly added ones. The candidate
+  // needs this only until it has a committed admission key, the usual proof of membership
+  // (raft/membership/admission.h). Set only if the vote is rejected and the candidate is a member. During a membership
+  // change, both old and new voters are listed. Learners are never listed.
+  std::set<NodeId> members = {};
+  std::optional<PeerInfo> peer_info = {};  // set if the request has MessageHeader::wants_peer_info
+  // True if the candidate is a duplicate of a running node and must shut down. The voter has called the candidate's
+  // configured address, and a different process answered with the candidate's data directory id.
+  bool candidate_is_clone = false;
+
+  bool operator==(const VoteReply&) const = default;
+};
+
+// AppendEntries: carries the entries that directly follow `prev` in the leader's log. A heartbeat carries no entries.
+struct AppendRequest {
+  Term term;
+  NodeId leader;
+  LogPosition prev;
+  Entries entries;
+  // The leader's commit index, capped at the last index that this request covers: prev.index + entries.size().
+  Index commit;
+  Index leader_last;
+  MessageHeader header = {};
+  // Marks an empty append that checks whether earlier entries have arrived. Unlike a heartbeat, it uses the same
+  // connection as those entries, so it cannot overtake them. This field is not transmitted.
+  bool probe = false;
+
+  bool operator==(const AppendRequest&) const = default;
+};
+
+// A hash of a node's state machine after it has applied the entry at `index`. Index 0 means that there is no hash.
+struct StateDigest {
+  Index index;
+  uint64_t hash = 0;
+
+  bool operator==(const StateDigest&) const = default;
+};
+
+// If a follower rejects an append, two fields tell the leader where to continue (§5.3, last paragraph). `conflict_term`
+// is the term of the follower's conflicting entry, and `conflict_index` is the follower's first index with that term.
+// If the follower's log is too short, `conflict_term` is 0 and `conflict_index` is its last index + 1.
+struct AppendReply {
+  Term term;
+  bool success = false;
+  Term conflict_term;
+  Index conflict_index;
+  DiskSpace space = DiskSpace::kAvailable;  // free space on the follower's disk
+  uint32_t features = 0;                    // bit mask of the optional features that the follower supports
+  bool may_vote = true;                     // whether the follower is allowed to vote (HardState::may_vote)
+  std::optional<PeerInfo> peer_info = {};   // set if the request has MessageHeader::wants_peer_info
+  // True while the follower is writing received data to disk. It tells the leader that missing acknowledgements may
+  // just be late, not lost.
+  bool writing = false;
+  // How long the follower took to reply. The leader subtracts this from the round-trip time to get the network delay.
+  Duration processing_time{};
+  uint64_t memory_limit = 0;  // the follower's limit on the size of its state, in bytes; 0: none
+  // Normally 0. A follower that cannot apply entries because its data is corrupt sets this to ask for a snapshot. The
+  // snapshot must cover the log at least up to this index.
+  Index needed_snapshot = {};
+  StateDigest digest = {};  // lets the leader compare the follower's state with its own; RaftCore ignores it
+
+  bool operator==(const AppendReply&) const = default;
+};
+
+// A chunk of the leader's snapshot. The core decides which chunk to send, and the node then reads `data` from disk. A
+// request without data is a probe, which only asks how much of the snapshot has arrived.
+struct InstallSnapshotRequest {
+  Term term;
+  NodeId leader;
+  LogPosition last_included;
+  uint64_t offset = 0;  // position of `data` in the snapshot file
+  uint64_t size = 0;    // size of the whole snapshot file
+  Bytes data = {};
+  MessageHeader header = {};
+
+  bool operator==(const InstallSnapshotRequest&) const = default;
+};
+
+struct InstallSnapshotReply {
+  Term term;
+  uint64_t offset = 0;  // the follower has all bytes before this offset; the leader continues here
+  // True if the follower has installed the snapshot or does not need it.
+  bool installed = false;
+  Duration processing_time{};  // how long the follower needed to reply
+
+  bool operator==(const InstallSnapshotReply&) const = default;
+};
+
+// A follower asks the leader for its commit index (thesis §6.4). Once the follower has applied its log up to that
+// index, it can serve the reads that it received before this request.
+struct ReadIndexRequest {
+  NodeId from;
+  // The follower's current term. If it equals the leader's term, the leader treats this ReadIndexRequest like a
+  // heartbeat reply: as proof that the follower has seen no newer leader. If leader and follower form a quorum, as in a
+  // cluster of three, the read then needs no heartbeats. A follower without the right to vote sends 0.
+  Term term;
+  MessageHeader header = {};
+
+  bool operator==(const ReadIndexRequest&) const = default;
+};
+
+struct ReadIndexReply {
+  Term term;
+  std::optional<Index> commit;  // the leader's commit index; nullopt if the replying node is not the leader
+
+  bool operator==(const ReadIndexReply&) const = default;
+};
+
+// The leader asks the receiver to take over leadership, by starting an election immediately (thesis §3.10). The
+// receiver already has the whole log of the leader.
+struct TimeoutNowRequest {
+  Term term;
+  NodeId leader;
+  MessageHeader header = {};
+
+  bool operator==(const TimeoutNowRequest&) const = default;
+};
+
+struct TimeoutNowReply {
+  Term term;
+  bool campaigns = false;  // whether the receiver has started an election
+
+  bool operator==(const TimeoutNowReply&) const = default;
+};
+
+// A node with a corrupt log asks a peer for the entries that it has lost (raft/storage/wal/log_repair.h). This status
+// says whether the peer can supply them. The last requested entry is called the "anchor".
+enum class AnchorStatus {
+  // The peer can help: it has the last requested entry, so all its earlier entries match the requester's log too (Log
+  // Matching, §5.3). A peer that is repairing its own log may omit entries at the start of the requested range.
+  kHeld,
+  // The requester's log is outdated: the last entry it asked for conflicts with an entry that the cluster has
+  // committed. The peer sends its own committed entries instead, up to and including the one that conflicts.
+  kReplaced,
+  kCompacted,  // the peer has removed some of the requested entries from its log, because a snapshot contains them
+  // The peer cannot supply the requested entries, because it lacks the anchor. None of the peer's committed entries
+  // conflicts with the anchor, so the anchor may still be valid.
+  kMissing,
+};
+
+// A node whose log is corrupt asks a peer for the lost entries. `first` and `anchor` identify the first and the last
+// entry requested. RaftNode handles this request, not RaftCore.
+struct FetchEntriesRequest {
+  NodeId from;
+  Index first;
+  LogPosition anchor;
+  MessageHeader header = {};
+
+  bool operator==(const FetchEntriesRequest&) const = default;
+};
+
+struct FetchEntriesReply {
+  Term term;
+  AnchorStatus anchor = AnchorStatus::kMissing;
+  // Position of the entry just before `entries`. Set only if the field `anchor` is kHeld or kReplaced.
+  LogPosition previous;
+  Entries entries;        // as many of the requested entries as fit into one message
+  Index first_index;      // the first index in the peer's log
+  LogPosition snapshot;   // last entry that the peer's newest snapshot covers; index 0 if it has no snapshot
+  LogPosition held = {};  // like MessageHeader::to_held: an entry that the sender of the request is known to have had
+
+  bool operator==(const FetchEntriesReply&) const = default;
+};
+
+// A node with corrupt data asks a peer for a chunk of a snapshot. If the peer has no snapshot that covers the log index
+// `at_least`, it first tries to take one.
+struct FetchSnapshotRequest {
+  NodeId from;
+  Index at_least;
+  LogPosition last_included;  // identifies the snapshot by its last entry; index 0 asks for the newest snapshot
+  uint64_t offset = 0;
+  MessageHeader header = {};
+
+  bool operator==(const FetchSnapshotRequest&) const = default;
+};
+
+struct FetchSnapshotReply {
+  Term term;
+  // The last log entry that the requested snapshot covers. If the peer does not have that snapshot, the index is 0.
+  LogPosition last_included;
+  uint64_t size = 0;  // size of the whole snapshot file
+  Bytes data = {};
+
+  bool operator==(const FetchSnapshotReply&) const = default;
+};
+
+// Client commands that another node forwards to the leader. RaftNode handles this request and proposes each command to
+// its core.
+struct ForwardRequest {
+  struct Command {
+    std::string data;
+    bool frees_space = false;
+    // The optional features that this command needs on every node, as a bit mask (see CoreConfig::features).
+    uint32_t features = 0;
+
+    bool operator==(const Command&) const = default;
+  };
+  NodeId from;
+  std::vector<Command> commands;
+  Duration timeout{};  // the longest remaining timeout among `commands`
+  MessageHeader header = {};
+
+  bool operator==(const ForwardRequest&) const = default;
+};
+
+struct ForwardReply {
+  // The outcome of one forwarded command. On success, holds the command's log position and the state machine's
+  // response. On failure, holds an error (raft/state/errors.h).
+  struct Result {
+    // An absl::StatusCode. 0 (OK) means that the leader has committed and applied the command.
+    uint32_t code = 0;
+    LogPosition at;
+    std::string text;          // the response, or the error message
+    bool disk_full = false;    // the command failed because a disk is full
+    bool memory_full = false;  // the command failed because of a memory limit
+
+    bool operator==(const Result&) const = default;
+  };
+  Term term;
+  std::vector<Result> results;  // one per command, in the same order
+
+  bool operator==(const ForwardReply&) const = default;
+};
+
+// A new node asks a member to add it to the cluster. `header.incarnation` is the id of its data directory.
+struct JoinRequest {
+  NodeId from;
+  std::string address;  // where the other members can reach the sender, as "host:port"
+  MessageHeader header = {};
+
+  bool operator==(const JoinRequest&) const = default;
+};
+
+struct JoinReply {
+  NodeId leader;                          // empty if the receiver knows no leader
+  std::map<NodeId, std::string> members;  // the address of each member
+  std::string refusal = {};               // why the receiver has not added the sender; empty if it has
+
+  bool operator==(const JoinReply&) const = default;
+};
+
+using Request = std::variant<VoteRequest, AppendRequest, InstallSnapshotRequest, ReadIndexRequest, ForwardRequest,
+                             TimeoutNowRequest, FetchEntriesRequest, FetchSnapshotRequest, Inquiry, JoinRequest>;
+using Reply = std::variant<VoteReply, AppendReply, InstallSnapshotReply, ReadIndexReply, ForwardReply, TimeoutNowReply,
+                           FetchEntriesReply, FetchSnapshotReply, JoinReply>;
+
+// Returns the node from which the request claims to come.
+inline const NodeId& SenderOf(const Request& request) {
+  if (const auto* vote = std::get_if<VoteRequest>(&request)) return vote->candidate;
+  if (const auto* chunk = std::get_if<InstallSnapshotRequest>(&request)) return chunk->leader;
+  if (const auto* read = std::get_if<ReadIndexRequest>(&request)) return read->from;
+  if (const auto* forward = std::get_if<ForwardRequest>(&request)) return forward->from;
+  if (const auto* timeout_now = std::get_if<TimeoutNowRequest>(&request)) return timeout_now->leader;
+  if (const auto* entries = std::get_if<FetchEntriesRequest>(&request)) return entries->from;
+  if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&request)) return chunk->from;
+  if (const auto* inquiry = std::get_if<Inquiry>(&request)) return inquiry->from;
+  if (const auto* join = std::get_if<JoinRequest>(&request)) return join->from;
+  return std::get<AppendRequest>(request).leader;
+}
+// Returns the term of the node that sent the reply, or 0 if the reply does not carry a term.
+inline Term TermOfReply(const Reply& reply) {
+  const auto term_of = [](const auto& any) {
+    if constexpr (requires { any.term; }) return any.term;
+    return Term{};
+  };
+  return std::visit(term_of, reply);
+}
+// Whether a VoteReply answers the request.
+inline bool IsVoteOrInquiry(const Request& request) {
+  return std::holds_alternative<VoteRequest>(request) || std::holds_alternative<Inquiry>(request);
+}
+inline const MessageHeader& HeaderOf(const Request& request) {
+  return std::visit([](const auto& any) -> const MessageHeader& { return any.header; }, request);
+}
+
+// A node has two connections to each peer, so that heartbeats and votes never wait behind large messages. A reply uses
+// the connection of its request.
+enum class Channel {
+  kControl,  // heartbeats, votes and other small requests
+  kData,     // requests that carry or fetch entries, commands or snapshot chunks
+};
+inline Channel ChannelOf(const Request& request) {
+  if (const auto* append = std::get_if<AppendRequest>(&request))
+    return append->entries.empty() && !append->probe ? Channel::kControl : Channel::kData;
+  const bool small = IsVoteOrInquiry(request) || std::holds_alternative<ReadIndexRequest>(request) ||
+                     std::holds_alternative<TimeoutNowRequest>(request);
+  return small ? Channel::kControl : Channel::kData;
+}
+
+// A request from this node to a peer. The core assigns `id`; CallDone carries the same id.
+struct Call {
+  CallId id;
+  NodeId to;
+  Request request;
+  // Added to the usual RPC timeout, because large messages take longer on a slow link.
+  Duration extra_timeout{};
+  // How many bytes of the snapshot file to send with an InstallSnapshotRequest; 0 for other requests. RaftCore does no
+  // I/O, so its caller must read these bytes into the request's `data` field before sending.
+  size_t chunk_bytes = 0;
+
+  bool operator==(const Call&) const = default;
+};
+
+// This node's answer to a peer's request. `id` is the id of that request (RequestReceived::call). If `reply` is
+// nullopt, the peer gets an error.
+struct Answer {
+  CallId id;
+  std::optional<Reply> reply;
+  // The error message that the peer gets if `reply` is nullopt. If this is empty, the peer gets "temporarily
+  // unavailable, try again".
+  std::string rejected = {};
+
+  bool operator==(const Answer&) const = default;
+};
+
+using Message = std::variant<Call, Answer>;
+
+}  // namespace raftly

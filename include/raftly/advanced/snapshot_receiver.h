@@ -1,0 +1,54 @@
+// Tracks a snapshot that a follower is receiving: how many bytes are stored, and which chunks are still being written.
+#pragma once
+
+#include <algorithm>
+#include <deque>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "raftly/advanced/input_output.h"
+
+namespace raftly {
+
+class SnapshotReceiver {
+ public:
+  struct PendingChunk {
+    NodeId leader;
+    LogPosition last_included;
+    // The InstallSnapshot RPCs to answer once this chunk is stored. The first RPC delivered the chunk. Any later ones
+    // carried no data and only asked how much of the snapshot is stored.
+    std::vector<CallId> calls;
+  };
+
+  bool IsStoring() const { return !chunks_.empty(); }
+  bool IsStoring(LogPosition snapshot) const { return IsStoring() && chunks_.back().last_included == snapshot; }
+  uint64_t StoredBytes(LogPosition snapshot) const { return snapshot == snapshot_ ? offset_ : 0; }
+
+  // Remembers an InstallSnapshot RPC, so that it can be answered once its chunk is on disk.
+  // A request without data is a progress query, and is answered together with the most recently added chunk. Add such a
+  // request only while IsStoring() is true.
+  void Add(CallId call, const InstallSnapshotRequest& request) {
+    if (!request.data.empty()) chunks_.push_back({request.leader, request.last_included});
+    chunks_.back().calls.push_back(call);
+  }
+  // Call this when the disk write of a snapshot chunk has ended, successfully or not. Stops tracking the chunk and
+  // returns it, with the RPCs that now need an answer. Returns nullopt if the chunk is unknown.
+  std::optional<PendingChunk> Stored(const ChunkStored& stored) {
+    const auto found = std::find_if(chunks_.begin(), chunks_.end(),
+                                    [&](const PendingChunk& chunk) { return chunk.calls.front() == stored.call; });
+    if (found == chunks_.end()) return std::nullopt;
+    PendingChunk chunk = std::move(*found);
+    chunks_.erase(found);
+    snapshot_ = stored.failed || stored.complete ? LogPosition{} : stored.last_included;
+    offset_ = stored.offset;
+    return chunk;
+  }
+
+ private:
+  std::deque<PendingChunk> chunks_;
+  LogPosition snapshot_;
+  uint64_t offset_ = 0;
+};
+
+}  // namespace raftly

@@ -1,0 +1,155 @@
+// One member of a Raft cluster, with its threads, files and connections. docs/library.md is the guide.
+//
+//   auto node = raftly::Node::Start({.id = "a", .directory = "data", .application = "counter",
+//                                    .members = {{"a", "host1:7001"}, {"b", "host2:7001"}, {"c", "host3:7001"}}},
+//                                   counter);
+//   absl::StatusOr<std::string> result = (*node)->Propose("increment");
+//   absl::StatusOr<uint64_t> count = (*node)->Read([&] { return counter.count; });
+//
+// Threads: any thread may call any method. Each request has a blocking form and a form with a callback. Callbacks run
+// exactly once, one after another, on the node's callback thread. A slow callback delays only other callbacks. Inside a
+// callback or the state machine, a blocking form fails with FailedPrecondition, because it could wait for itself.
+//
+// An exception from a callback, or an error of the state machine or the disk, stops the node for good. The node logs
+// the cause, Status::error holds it, and all further requests fail with Unavailable.
+//
+// Errors: a request that fails with one of these codes may still take effect.
+//   DeadlineExceeded     there was no result before the timeout
+//   Unavailable          the node has stopped, or has lost its connection to the leader
+//   OutOfRange           the cluster no longer remembers whether it has executed this request id
+// With any other code, this attempt certainly has no effect.
+//   FailedPrecondition   no leader is known, or the request needs the leader and this node is not the leader
+//   Aborted              the leader has changed
+//   ResourceExhausted    too many requests are open, or the disks are full
+//   InvalidArgument      the request is wrong, for example a command of more than 3 MiB
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <type_traits>
+#include <utility>
+
+#include "absl/functional/any_invocable.h"
+#include "absl/functional/function_ref.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "raftly/options.h"
+#include "raftly/state_machine.h"
+
+namespace raftly {
+
+inline constexpr Duration kDefaultTimeout = std::chrono::seconds(5);
+
+struct ProposeOptions {
+  Duration timeout = kDefaultTimeout;
+  // An id from Node::NewRequestId. The cluster executes the command at most once, however often it is proposed with
+  // this id and on whichever node. Every attempt gets the first result (§8, thesis §6.3).
+  std::string request_id = {};
+  // If set, the command is executed only if it enters the log in this term. Otherwise the proposal fails with Aborted.
+  Term only_in_term = {};
+};
+
+class Node {
+ public:
+  template <class Result>
+  using Callback = absl::AnyInvocable<void(Result)>;
+
+  struct Member {
+    std::string address;    // as "host:port"
+    bool is_voter = false;  // false while a new member catches up
+  };
+  struct Status {
+    NodeId id;
+    Role role = Role::kFollower;
+    Term term;
+    NodeId leader;  // empty if no leader is known
+    Index commit_index;
+    Index applied_index;
+    bool ready = false;  // A leader is known, and this node has caught up since its start.
+    std::map<NodeId, Member> members;
+    absl::Status error;  // why the node has stopped; OK while it runs
+  };
+
+  // Reads the directory, brings `machine` to the stored state, and starts to take part in the cluster. Does not wait
+  // for a leader. `machine` must be new, and must outlive the node.
+  //
+  // Errors:
+  //   InvalidArgument      an option is wrong; the message names it
+  //   FailedPrecondition   the directory is in use, or belongs to another node, cluster or application
+  //   DataLoss             data is damaged or missing, and there are no peers to repair it
+  //   Unavailable          the node cannot listen on its address
+  //   Internal             the disk or the state machine has failed
+  static absl::StatusOr<std::unique_ptr<Node>> Start(NodeOptions options, StateMachine& machine);
+  // Hands over leadership, fails the open requests, waits for their callbacks, and stops all threads. A request
+  // that begins meanwhile may get no callback. Must not run inside a callback or the state machine.
+  virtual ~Node() = default;
+
+  // Replicates a command, and returns the state machine's result (§5.3). A follower forwards the command to the leader.
+  // While no leader is known, the call waits for one.
+  virtual absl::StatusOr<std::string> Propose(std::string command, const ProposeOptions& options = {}) = 0;
+  virtual void Propose(std::string command, const ProposeOptions& options,
+                       Callback<absl::StatusOr<std::string>> done) = 0;
+  // Returns a new id for ProposeOptions::request_id. It is printable, so a client may keep it and retry on another
+  // node. The call waits only while the node is not ready.
+  virtual absl::StatusOr<std::string> NewRequestId(Duration timeout = kDefaultTimeout) = 0;
+  virtual void NewRequestId(Duration timeout, Callback<absl::StatusOr<std::string>> done) = 0;
+
+  // Performs a linearizable read, on any member (thesis §6.4). Waits until the state contains every command that was
+  // acknowledged before this call. Then runs `read` on the state machine's thread, and returns a copy of its result.
+  // If `read` has begun before the timeout, the call waits for its end.
+  template <class Function, class Result = std::decay_t<std::invoke_result_t<Function&>>>
+  auto Read(Function read, Duration timeout = kDefaultTimeout) {
+    if constexpr (std::is_void_v<Result>) {
+      return RunRead(read, timeout);
+    } else {
+      std::optional<Result> result;
+      const absl::Status status = RunRead([&] { result.emplace(read()); }, timeout);
+      return status.ok() ? absl::StatusOr<Result>(*std::move(result)) : absl::StatusOr<Result>(status);
+    }
+  }
+  // If `done` receives OK, it runs on the state machine's thread and may read the state.
+  virtual void Read(Duration timeout, Callback<absl::Status> done) = 0;
+
+  // Adds a node that was started with NodeOptions::join. Only the leader can do this. The node becomes a voter once it
+  // has caught up, which may be after the call (§6, thesis §4.2.1). If `id` is a member already, that member is
+  // replaced, for example after it has lost its directory. Fails with AlreadyExists during another change.
+  virtual absl::Status AddMember(NodeId id, std::string address, Duration timeout = kDefaultTimeout) = 0;
+  virtual void AddMember(NodeId id, std::string address, Duration timeout, Callback<absl::Status> done) = 0;
+  // Removes a member, which may be this node. Only the leader can do this (§6). Fails with NotFound if there is no such
+  // member, and with AlreadyExists during another change.
+  virtual absl::Status RemoveMember(NodeId id, Duration timeout = kDefaultTimeout) = 0;
+  virtual void RemoveMember(NodeId id, Duration timeout, Callback<absl::Status> done) = 0;
+  // Hands leadership to the voter `to`, or to the best one if `to` is empty. Only the leader can do this. Returns the
+  // new leader, which in rare cases is not `to` (thesis §3.10). Fails with NotFound if `to` is not a voter.
+  virtual absl::StatusOr<NodeId> TransferLeadership(NodeId to, Duration timeout = kDefaultTimeout) = 0;
+  virtual void TransferLeadership(NodeId to, Duration timeout, Callback<absl::StatusOr<NodeId>> done) = 0;
+  // Writes a snapshot to the file `path`, for Restore(). It contains every command that was acknowledged before this
+  // call. An existing file is replaced only by a complete backup. Choose a timeout that allows two copies of the state.
+  virtual absl::Status Backup(std::string path, Duration timeout) = 0;
+  virtual void Backup(std::string path, Duration timeout, Callback<absl::Status> done) = 0;
+
+  // Returns this node's view of the cluster, without waiting.
+  virtual Status status() const = 0;
+
+ private:
+  virtual absl::Status RunRead(absl::FunctionRef<void()> read, Duration timeout) = 0;
+};
+
+// The next two functions create a new cluster whose only member is `options.id`. Afterwards, start that node with a new
+// state machine, and let the other nodes join with empty directories. The new cluster has a new id, so it refuses the
+// nodes of the old one. It also refuses old request ids whose results it does not know.
+//
+// Both functions block, and need a new `machine`. If one is interrupted, no node starts in the directory until the call
+// has been repeated. They fail with FailedPrecondition if a node is running, or if the data is another application's.
+
+// Restores a file that Node::Backup has written. Fails with AlreadyExists if `options.directory` holds a node's data,
+// and with DataLoss if the backup is damaged.
+absl::Status Restore(const NodeOptions& options, StateMachine& machine, const std::string& backup);
+// Continues with the data in `options.directory`, after a majority of the members is lost for good. Commands that never
+// reached this node are lost. Commands in its log count as committed. Fails with DataLoss if the data is damaged.
+absl::Status RecoverAlone(const NodeOptions& options, StateMachine& machine);
+
+}  // namespace raftly

@@ -1,0 +1,30 @@
+// Prepares the data directory of an application's node, before the node or an offline tool uses it.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "raft/env/files.h"
+#include "raftly/advanced/raw_state_machine.h"
+#include "raftly/options.h"
+
+namespace raftly {
+
+// Fails with FailedPrecondition if `options.directory` belongs to another application or to raftly-server. Changes
+// nothing. The directory may be missing.
+absl::Status CheckApplication(FileSystem& files, const NodeOptions& options);
+// Fails with FailedPrecondition if Restore() or RecoverAlone() was interrupted in the directory.
+absl::Status CheckNotInterrupted(FileSystem& files, const std::string& directory);
+
+// Creates the directory, and records that it belongs to `options.application`. Changes nothing if one of the two checks
+// above fails.
+absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options);
+
+// Creates and locks the directory for the state machine's files, and opens the machine. The lock keeps a second node
+// from touching these files, so hold it for as long as the machine is in use.
+absl::StatusOr<std::unique_ptr<FileLock>> OpenState(std::shared_ptr<FileSystem> files, const std::string& data_dir,
+                                                    RawStateMachine& machine);
+
+}  // namespace raftly

@@ -1,0 +1,125 @@
+#include "library/host.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "base/parse_number.h"
+#include "library/randomness.h"
+#include "raft/env/posix_files.h"
+#include "raft/storage/node_id.h"
+
+namespace raftly {
+namespace {
+
+absl::Status WrongOption(const char* name, const std::string& why) {
+  return absl::InvalidArgumentError(absl::StrCat("option ", name, ": ", why));
+}
+
+absl::Status CheckMembers(const NodeOptions& options) {
+  if (!options.members.contains(options.id))
+    return WrongOption("members", absl::StrCat("it must contain this node, \"", options.id, "\""));
+  if (options.join && options.members.size() < 2)
+    return WrongOption("members", "a node that joins needs the address of a running member");
+  if (options.members.size() > kMaxMembers)
+    return WrongOption("members", absl::StrCat("a cluster has at most ", kMaxMembers, " members"));
+  std::set<std::string> addresses;
+  for (const auto& [id, address] : options.members) {
+    absl::Status status = CheckNodeId(id);
+    if (status.ok() && options.transport == nullptr) status = CheckPeerAddress(address);
+    if (!status.ok()) return WrongOption("members", absl::StrCat("\"", id, "\": ", status.message()));
+    if (!addresses.insert(address).second) return WrongOption("members", "two members have the address " + address);
+  }
+  return absl::OkStatus();
+}
+
+std::map<NodeId, std::string> PeersOf(const NodeOptions& options) {
+  std::map<NodeId, std::string> peers = options.members;
+  peers.erase(options.id);
+  return peers;
+}
+
+}  // namespace
+
+absl::Status CheckPeerAddress(const std::string& address) {
+  const size_t colon = address.rfind(':');
+  if (colon != address.npos && ParseNumber<uint16_t>(address.substr(colon + 1)).value_or(0) > 0)
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat("the address \"", address, "\" must have the form host:port"));
+}
+
+absl::Status CheckOptions(const NodeOptions& options) {
+  if (absl::Status id = CheckNodeId(options.id); !id.ok()) return WrongOption("id", std::string(id.message()));
+  if (options.directory.empty()) return WrongOption("directory", "it is empty");
+  if (!CheckNodeId(options.application).ok())
+    return WrongOption("application", "it must be a short name without spaces, such as \"counter\"");
+  if (absl::Status status = CheckMembers(options); !status.ok()) return status;
+  if (const absl::Status listen = CheckPeerAddress(options.listen_address);
+      !options.listen_address.empty() && !listen.ok())
+    return WrongOption("listen_address", std::string(listen.message()));
+  const TlsOptions& tls = options.tls;
+  if (tls.certificate.empty() != tls.key.empty() || tls.key.empty() != tls.ca_certificates.empty())
+    return WrongOption("tls", "it needs all three files: certificate, key and ca_certificates");
+  if (!tls.key.empty() && options.transport != nullptr) return WrongOption("tls", "it has no effect on your transport");
+  if (options.heartbeat <= Duration(0) || options.heartbeat >= options.election_timeout)
+    return WrongOption("heartbeat", "it must be positive, and shorter than election_timeout");
+  if (options.election_timeout > std::chrono::hours(1)) return WrongOption("election_timeout", "the limit is one hour");
+  if (options.scrub_interval < Duration(0)) return WrongOption("scrub_interval", "it is negative");
+  if (options.remembered_requests == 0) return WrongOption("remembered_requests", "it must be at least 1");
+  return absl::OkStatus();
+}
+
+NodeConfig MakeNodeConfig(const NodeOptions& options) {
+  NodeConfig config;
+  config.data_dir = options.directory;
+  config.core.self = options.id;
+  config.fresh_ids = {.incarnation = NewUniqueId(), .cluster_id = NewUniqueId()};
+  config.core.joins = options.join;
+  if (!options.join) {
+    for (const auto& [id, address] : PeersOf(options)) config.core.peers.push_back(id);
+    for (const auto& [id, address] : options.members) config.first_members[id].peer_address = address;
+  }
+  config.core.timings = {.election_timeout = options.election_timeout, .heartbeat = options.heartbeat};
+  config.members_may_change = true;
+  config.needs_introduction = true;
+  config.accepts_joins = options.accept_joins;
+  config.forward = true;
+  config.version = RAFTLY_VERSION;
+  config.core.limits.bytes_in_memory = options.log_cache_bytes;
+  // Some disk space is set aside for recovering from a full disk. The log gets three quarters, to store the commands
+  // that delete data. The rest is for the snapshot that the node takes afterwards.
+  config.snapshots.reserve_bytes = options.reserve_bytes / 4;
+  config.wal.delete_reserve_bytes = options.reserve_bytes - config.snapshots.reserve_bytes;
+  config.snapshots.log_bytes = options.snapshot_log_bytes;
+  config.snapshots.keep_bytes = options.keep_log_bytes;
+  config.scrub_interval = options.scrub_interval;
+  // Keep log files small, so that compaction frees disk space promptly: it can delete only whole files.
+  if (options.snapshot_log_bytes > 0)
+    config.wal.segment_bytes = std::clamp(options.snapshot_log_bytes / 4, uint64_t{1} << 20, config.wal.segment_bytes);
+  return config;
+}
+
+NodeHost::NodeHost(const NodeOptions& options, const Logger& log, std::shared_ptr<PeerCredentials> credentials,
+                   OnPeerIdentityMismatch on_identity_mismatch)
+    : seed_(RandomSeed()), files_(NewPosixFileSystem()), transport_(options.transport) {
+  if (transport_ != nullptr) {
+    transport_->SetPeers(PeersOf(options));
+    return;
+  }
+  GrpcTransportConfig config{
+      .listen_address = options.listen_address.empty() ? options.members.at(options.id) : options.listen_address,
+      .peers = PeersOf(options),
+      .credentials = std::move(credentials)};
+  config.acceptor.on_error_changed = [&log](const std::string& error) {
+    if (error.empty()) return log.Info("peers can connect to this node again");
+    log.Error("peers cannot connect to this node", {{"reason", error}});
+  };
+  config.on_identity_mismatch = [this, report = std::move(on_identity_mismatch)](const NodeId& node,
+                                                                                 const std::string& why) {
+    threads_.loop.Post([report, node, why] { report(node, why); });
+  };
+  transport_ = std::make_shared<GrpcTransport>(std::move(config));
+}
+
+}  // namespace raftly

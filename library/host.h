@@ -1,0 +1,52 @@
+// The threads, files and connections of a node in production, and its settings. raftly::Node and raftly-server both
+// build on them.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "library/logging/log.h"
+#include "raft/env/files.h"
+#include "raft/env/node_threads.h"
+#include "raft/node/node_config.h"
+#include "raftly/options.h"
+#include "transport/grpc/grpc_transport.h"
+
+namespace raftly {
+
+// Returns InvalidArgument with a message that names the wrong option.
+absl::Status CheckOptions(const NodeOptions& options);
+// Returns InvalidArgument unless the address has the form "host:port".
+absl::Status CheckPeerAddress(const std::string& address);
+// Switches on everything that a cluster needs in production.
+NodeConfig MakeNodeConfig(const NodeOptions& options);
+
+class NodeHost {
+ public:
+  // Runs on the node's event loop when a message names `node` as its sender, but the certificate names another node.
+  using OnPeerIdentityMismatch = std::function<void(const NodeId& node, const std::string& why)>;
+
+  // `credentials` encrypt the connections between nodes, and are null if TLS is off. `log` must outlive the host.
+  NodeHost(const NodeOptions& options, const Logger& log, std::shared_ptr<PeerCredentials> credentials,
+           OnPeerIdentityMismatch on_identity_mismatch);
+  ~NodeHost() { threads_.Stop(); }
+
+  // `network` is transport(), or a wrapper around it.
+  Environment EnvironmentWith(Transport& network) { return threads_.With(*files_, network, seed_); }
+  NodeThreads& threads() { return threads_; }
+  const std::shared_ptr<FileSystem>& files() const { return files_; }
+  Transport& transport() const { return *transport_; }
+  // Requires: NodeOptions::transport was null.
+  GrpcTransport& grpc() const { return static_cast<GrpcTransport&>(*transport_); }
+  uint64_t seed() const { return seed_; }
+
+ private:
+  const uint64_t seed_;
+  NodeThreads threads_;
+  const std::shared_ptr<FileSystem> files_;
+  std::shared_ptr<Transport> transport_;
+};
+
+}  // namespace raftly

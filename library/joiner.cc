@@ -1,0 +1,91 @@
+#include "library/joiner.h"
+
+#include <set>
+#include <utility>
+
+#include "raft/storage/identity.h"
+
+namespace raftly {
+namespace {
+
+constexpr Duration kJoinPause = std::chrono::milliseconds(200);
+constexpr Duration kJoinCallTimeout = std::chrono::seconds(5);
+
+}  // namespace
+
+Joiner::Joiner(const NodeOptions& options, RaftNode& node, Environment environment, const Logger& log)
+    : self_(options.id),
+      address_(options.members.at(options.id)),
+      marker_(options.directory + "/joined"),
+      node_(node),
+      environment_(environment),
+      log_(log),
+      peers_(options.members) {
+  peers_.erase(self_);
+}
+
+void Joiner::Start() {
+  const absl::StatusOr<std::string> joined_as = environment_.files.Read(marker_);
+  if (joined_as.ok() && IsSameDirectory(*joined_as, node_.status().incarnation)) return;
+  environment_.loop.Post([this] { Step(); });
+}
+
+void Joiner::Step() {
+  if (stopped_) return;
+  const NodeStatus status = node_.status();
+  const auto own = status.members->nodes.find(self_);
+  const bool is_listed = own != status.members->nodes.end() && own->second.incarnation == status.incarnation;
+  if (is_listed && status.members_index <= status.commit_index) return Finish(status.incarnation);
+  if (status.repairing || (is_listed && !status.leader.empty()))
+    return environment_.loop.PostAt(environment_.loop.Now() + kJoinPause, [this] { Step(); });
+  Introduce();
+  Ask(status);
+}
+
+void Joiner::Finish(const std::string& incarnation) {
+  node_.IntroduceMembers({});
+  // After a failed write, the next start asks again, which changes nothing for a member.
+  environment_.disk.Post(
+      [this, incarnation] { environment_.files.ReplaceAtomically(marker_, incarnation).IgnoreError(); });
+}
+
+void Joiner::Introduce() {
+  std::set<NodeId> ids;
+  for (const auto& [id, address] : peers_) ids.insert(id);
+  node_.IntroduceMembers(std::move(ids));
+}
+
+void Joiner::Ask(const NodeStatus& status) {
+  // Once the log names members, the node keeps the transport's addresses up to date.
+  if (status.members->nodes.empty()) environment_.transport.SetPeers(peers_);
+  const auto next = peers_.lower_bound(next_);
+  const NodeId peer = (next == peers_.end() ? peers_.begin() : next)->first;
+  const JoinRequest request{.from = self_,
+                            .address = address_,
+                            .header = {.cluster_id = status.cluster_id, .to = peer, .incarnation = status.incarnation}};
+  environment_.transport.Call(peer, request, kJoinCallTimeout, [this, peer](absl::StatusOr<Reply> reply) {
+    environment_.loop.Post([this, peer, reply = std::move(reply)] { OnReply(peer, reply); });
+  });
+}
+
+void Joiner::OnReply(const NodeId& asked, const absl::StatusOr<Reply>& reply) {
+  if (absl::IsCancelled(reply.status())) return;
+  const auto* answer = reply.ok() ? std::get_if<JoinReply>(&*reply) : nullptr;
+  const bool names_leader = answer != nullptr && !answer->leader.empty();
+  next_ = names_leader ? answer->leader : asked + '\0';
+  if (answer != nullptr) {
+    for (const auto& [id, address] : answer->members) {
+      if (id != self_) peers_[id] = address;
+    }
+    Introduce();
+  }
+  const std::string reason = answer != nullptr ? answer->refusal : std::string(reply.status().message());
+  const bool is_redirect = names_leader && answer->leader != asked;
+  if (!reason.empty() && !is_redirect && node_.status().leader.empty() &&
+      std::exchange(logged_reasons_[asked], reason) != reason) {
+    log_.Warn("not a member of the cluster yet: retrying to join", {{"cluster", asked}, {"reason", reason}});
+  }
+  environment_.loop.PostAt(environment_.loop.Now() + kJoinPause, [this] { Step(); });
+}
+
+}  // namespace raftly

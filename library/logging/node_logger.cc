@@ -1,0 +1,352 @@
+#include "library/logging/node_logger.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "raft/machine/user_code.h"
+#include "raft/state/errors.h"
+
+namespace raftly {
+namespace {
+
+// Initial interval between log lines about elections. The interval grows while there is no leader.
+constexpr Duration kMinElectionLogInterval = std::chrono::seconds(1);
+// Maximum interval between log lines about elections while there is no leader.
+constexpr Duration kMaxElectionLogInterval = std::chrono::minutes(1);
+
+template <class Tag>
+std::string Number(Counter<Tag> counter) {
+  return std::to_string(counter.value);
+}
+
+std::string OrNone(const NodeId& node) { return node.empty() ? "none" : node; }
+
+std::string InMilliseconds(Duration duration) {
+  return absl::StrFormat("%.1f", std::chrono::duration<double, std::milli>(duration).count());
+}
+
+const char* ReasonOf(ElectionReason reason) {
+  switch (reason) {
+    case ElectionReason::kTimeout:
+      return "no contact with a leader";
+    case ElectionReason::kPreVoteWon:
+      return "pre-vote won";
+    case ElectionReason::kLeadershipTransfer:
+      return "leadership transfer";
+    case ElectionReason::kLeaderFailureSuspected:
+      return "the leader's process seems to have stopped";
+  }
+  return "";
+}
+
+}  // namespace
+
+void NodeLogger::OnRecovered(const Wal::OpenResult& opened, Duration took) {
+  if (!opened.end_damage.ok()) {
+    log_.Warn("the record of the log's end was damaged: the node keeps every intact entry; check the disk",
+              {{"error", std::string(opened.end_damage.message())}});
+  }
+  if (opened.torn_tail) {
+    log_.Warn(
+        opened.end_damage.ok()
+            ? "torn tail removed from the log: an interrupted write that was never acknowledged"
+            : "damaged end removed from the log: it may have been acknowledged, because raft.end was damaged too",
+        {{"offset", std::to_string(opened.torn_tail->offset)}, {"bytes", std::to_string(opened.torn_tail->bytes)}});
+  }
+  const LogPosition last = opened.entries.empty() ? opened.base : opened.entries.back().position();
+  log_.Info("recovered", {{"entries", std::to_string(opened.entries.size())},
+                          {"last_index", Number(last.index)},
+                          {"last_term", Number(last.term)},
+                          {"term", Number(opened.hard_state.term)},
+                          {"voted_for", OrNone(opened.hard_state.voted_for)},
+                          {"may_vote", opened.hard_state.may_vote ? "true" : "false"},
+                          {"took_ms", InMilliseconds(took)}});
+}
+
+void NodeLogger::On(const RaftEvent& raft) {
+  now_ = raft.at;
+  std::visit([this](const auto& one) { LogEvent(one); }, raft.what);
+}
+
+void NodeLogger::On(const RepairEvent& event) {
+  switch (event.what) {
+    case RepairEvent::Phase::kBegun:
+      return log_.Warn(
+          "log or snapshot is corrupt: repairing it; this node does not vote or acknowledge writes meanwhile",
+          {{"damage", event.text}});
+    case RepairEvent::Phase::kWaits:
+      return log_.Warn("repair is waiting: no peer could provide the missing data yet", {{"answers", event.text}});
+    case RepairEvent::Phase::kFetched:
+      return log_.Info("repair has restored all missing entries",
+                       {{"entries", std::to_string(event.entries)}, {"from", OrNone(event.peer)}});
+    case RepairEvent::Phase::kDone:
+      return log_.Info("repair completed: this node takes part in the cluster again");
+  }
+}
+
+void NodeLogger::OnStep(Time now, const RaftCore& core) {
+  now_ = now;
+  if (unreachable_.empty()) return;
+  std::vector<NodeId> responded;
+  for (const auto& [peer, progress] : core.progress()) {
+    const auto failed = unreachable_.find(peer);
+    // Look for unreachable peers that have replied again. Skip a peer that has not replied in this term at all, because
+    // its last_contact() is not the time of a real reply.
+    if (failed == unreachable_.end() || !progress.confirmed()) continue;
+    if (progress.last_contact() > failed->second) responded.push_back(peer);
+  }
+  for (const NodeId& peer : responded) MarkReachable(peer);
+}
+
+void NodeLogger::On(const CallFailed& event) {
+  if (IsPeerRejected(event.why)) return RejectedBy(event.peer, std::string(event.why.message()));
+  const bool first = unreachable_.insert_or_assign(event.peer, now_).second;
+  if (first) log_.Warn("peer unreachable", {{"peer", event.peer}, {"reason", std::string(event.why.message())}});
+}
+
+void NodeLogger::On(const RequestMisdirected& event) {
+  const auto suppressed_count = rejections_.Allow(absl::StrCat("misdirected ", event.from), now_);
+  if (!suppressed_count) return;
+  log_.Warn("misdirected message rejected: it was meant for another node or cluster",
+            {{"peer", OrNone(event.from)}, {"reason", event.why}, {"not_logged", std::to_string(*suppressed_count)}});
+}
+
+void NodeLogger::OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now) {
+  const auto suppressed_count = rejections_.Allow(absl::StrCat("identity ", claimed), now);
+  if (!suppressed_count) return;
+  log_.Warn("unauthenticated message rejected: the sender's certificate names another node",
+            {{"peer", OrNone(claimed)}, {"reason", why}, {"not_logged", std::to_string(*suppressed_count)}});
+}
+
+void NodeLogger::On(const ClusterIdLearned& event) {
+  log_.Info("cluster id learned", {{"cluster_id", event.cluster_id}, {"incarnation", event.incarnation}});
+}
+
+void NodeLogger::On(const IdentityRebuilt& event) {
+  log_.Warn("identity file rebuilt from the log", {{"reason", std::string(event.damage.message())}});
+}
+
+void NodeLogger::On(const OldCopyFound& event) {
+  log_.Warn("data directory is an old copy: this node does not vote until the leader has admitted it again",
+            {{"reason", event.evidence}});
+}
+
+void NodeLogger::On(const FatalError& event) {
+  if (absl::IsAlreadyExists(event.why)) {
+    return log_.Error("this process is a clone of a running node: it stops",
+                      {{"reason", std::string(event.why.message())}});
+  }
+  if (IsStorageLost(event.why)) {
+    return log_.Error(
+        "data directory is lost or read-only: this node takes no part in the cluster until it is restarted",
+        {{"reason", std::string(event.why.message())}});
+  }
+  if (IsUserCodeError(event.why))
+    return log_.Error("the application has failed: the node stops", {{"reason", std::string(event.why.message())}});
+  const bool other_cluster = absl::IsFailedPrecondition(event.why);
+  log_.Error(other_cluster ? "data directory does not match this node, cluster or version: the node stops"
+                           : "disk failed or data is unreadable: the node stops",
+             {{"reason", event.why.ToString()}});
+}
+
+void NodeLogger::MarkReachable(const NodeId& peer) {
+  if (unreachable_.erase(peer) > 0) log_.Info("peer reachable again", {{"peer", peer}});
+}
+
+// Whether to omit the log line about this election. While there is no leader, the first election is logged, and later
+// ones at growing intervals.
+bool NodeLogger::ShouldSuppress(const ElectionStarted& event) {
+  if (event.reason == ElectionReason::kPreVoteWon) return search_.suppressed;
+  const bool first = search_.campaigns++ == 0;
+  if (first)
+    search_ = {.campaigns = 1,
+               .since = now_,
+               .next_line = now_ + kMinElectionLogInterval,
+               .interval = kMinElectionLogInterval};
+  search_.suppressed = !first && now_ < search_.next_line;
+  if (!first && !search_.suppressed) {
+    search_.interval = std::min(2 * search_.interval, kMaxElectionLogInterval);
+    search_.next_line = now_ + search_.interval;
+  }
+  return search_.suppressed;
+}
+
+void NodeLogger::LogEvent(const ElectionStarted& event) {
+  if (ShouldSuppress(event)) return;
+  const bool pre_vote = event.role == Role::kPreCandidate;
+  const char* reason = ReasonOf(event.reason);
+  log_.Info(pre_vote ? "pre-vote started" : "election started",
+            {{"term", Number(event.term)},
+             {"reason", reason},
+             {"last_leader", OrNone(event.last_leader)},
+             {"campaigns", std::to_string(search_.campaigns)},
+             {"searching_ms", InMilliseconds(now_ - search_.since)}});
+}
+
+void NodeLogger::LogEvent(const RoleChanged& event) {
+  const bool campaign =
+      event.to == Role::kPreCandidate || event.to == Role::kCandidate || event.reason == RoleReason::kHigherTerm;
+  if (campaign && search_.suppressed) return;
+  log_.Info("role changed", {{"from", std::string(ToString(event.from))},
+                             {"to", std::string(ToString(event.to))},
+                             {"term", Number(event.term)},
+                             {"reason", std::string(ToString(event.reason))}});
+}
+
+void NodeLogger::LogEvent(const LeaderChanged& event) {
+  if (!event.leader.empty()) search_ = {};
+  log_.Info("leader changed", {{"leader", OrNone(event.leader)}, {"term", Number(event.term)}});
+  MarkReachable(event.leader);
+}
+
+void NodeLogger::LogEvent(const VoteCast& event) {
+  log_.Info("vote cast", {{"candidate", event.candidate}, {"term", Number(event.term)}});
+}
+
+void NodeLogger::LogEvent(const LogTruncated& event) {
+  log_.Warn("log truncated: entries conflicted with the log of the leader",
+            {{"from", Number(event.from)}, {"entries", std::to_string(event.entries)}, {"leader", event.leader}});
+}
+
+void NodeLogger::LogEvent(const PeerLostLog& event) {
+  log_.Error("peer lost entries that it had acknowledged: replace it as a member under its own id",
+             {{"peer", event.peer}, {"acknowledged", Number(event.acknowledged)}});
+}
+
+void NodeLogger::LogEvent(const VotingRightGranted& event) {
+  log_.Info("this node may vote: the cluster configuration names its data directory",
+            {{"commit_index", Number(event.commit)}});
+}
+
+void NodeLogger::LogEvent(const RemovalLearned& event) {
+  log_.Warn("this node was removed from the cluster",
+            {{"peer", event.from}, {"configuration_index", Number(event.configuration)}});
+}
+
+void NodeLogger::LogEvent(const MessageRejected& event) {
+  const auto suppressed_count = rejections_.Allow(absl::StrCat("from ", event.from, static_cast<int>(event.why)), now_);
+  if (!suppressed_count) return;
+  log_.Warn("invalid message rejected", {{"peer", OrNone(event.from)},
+                                         {"term", Number(event.term)},
+                                         {"reason", std::string(ToString(event.why))},
+                                         {"not_logged", std::to_string(*suppressed_count)}});
+}
+
+// Rejected pre-votes are frequent and harmless, so they are only logged at level debug.
+void NodeLogger::LogEvent(const VoteRejected& event) {
+  if (event.pre_vote && !log_.IsEnabled(LogLevel::kDebug)) return;
+  const auto suppressed_count = votes_.Allow(
+      absl::StrCat(event.pre_vote ? "pre-vote " : "vote ", event.candidate, static_cast<int>(event.why)), now_);
+  if (!suppressed_count) return;
+  const LogFields fields = {
+      {"candidate", OrNone(event.candidate)},           {"term", Number(event.term)},
+      {"reason", std::string(ToString(event.why))},     {"their_last_index", Number(event.theirs.index)},
+      {"their_last_term", Number(event.theirs.term)},   {"our_last_index", Number(event.ours.index)},
+      {"our_last_term", Number(event.ours.term)},       {"voted_for", OrNone(event.voted_for)},
+      {"not_logged", std::to_string(*suppressed_count)}};
+  event.pre_vote ? log_.Debug("pre-vote rejected", fields) : log_.Info("vote rejected", fields);
+}
+
+void NodeLogger::LogEvent(const SnapshotTransferEvent& event) {
+  using Phase = SnapshotTransferEvent::Phase;
+  const LogFields fields = {{"peer", event.peer},
+                            {"last_included_index", Number(event.last_included.index)},
+                            {"last_included_term", Number(event.last_included.term)}};
+  switch (event.what) {
+    case Phase::kBegun:
+      return log_.Info("sending a snapshot to a peer", fields);
+    case Phase::kDone:
+      return log_.Info("snapshot sent to a peer", fields);
+    case Phase::kAborted:
+      return log_.Warn("snapshot transfer to a peer aborted: it will be retried", fields);
+  }
+}
+
+void NodeLogger::LogEvent(const ConfigurationChanged& event) {
+  // Log only if the members or their roles changed. Most configuration entries just record replication progress.
+  if (event.configuration == logged_configuration_) return;
+  logged_configuration_ = event.configuration;
+  log_.Info("cluster configuration changed",
+            {{"members", ToString(event.configuration)}, {"index", std::to_string(event.at.value)}});
+}
+
+void NodeLogger::LogEvent(const LeadershipTransferEvent& event) {
+  using Phase = LeadershipTransferEvent::Phase;
+  LogFields fields = {{"peer", event.to}, {"term", Number(event.term)}};
+  if (event.why) fields.emplace_back("reason", ToString(*event.why));
+  switch (event.what) {
+    case Phase::kBegun:
+      return log_.Info("leadership transfer started", fields);
+    case Phase::kTimeoutNowSent:
+      return log_.Info("leadership transfer: the target was told to start an election", fields);
+    case Phase::kDone:
+      return log_.Info("leadership transferred to another node", fields);
+    case Phase::kLate:
+      return log_.Warn("leadership transfer timed out", fields);
+    case Phase::kRejected:
+      return log_.Warn("leadership transfer rejected by the target", fields);
+    case Phase::kLeft:
+      return log_.Warn("leadership transfer cancelled: the target was removed from the cluster", fields);
+  }
+}
+
+void NodeLogger::LogEvent(const SnapshotInstalled& event) {
+  log_.Info("installed a snapshot from the leader", {{"leader", OrNone(event.leader)},
+                                                     {"last_included_index", Number(event.last_included.index)},
+                                                     {"last_included_term", Number(event.last_included.term)}});
+}
+
+void NodeLogger::On(const SnapshotAttempted& event) {
+  if (!event.status.ok()) {
+    return log_.Warn("snapshot failed: keeping the previous one", {{"reason", event.status.ToString()}});
+  }
+  log_.Info("snapshot taken", {{"last_included_index", Number(event.last_included.index)},
+                               {"bytes", std::to_string(event.bytes)},
+                               {"took_ms", InMilliseconds(event.took)}});
+}
+
+void NodeLogger::On(const StateOutdated& event) {
+  log_.Error("the state machine has lost synced entries: it is rebuilt from the log or from a peer",
+             {{"stored_index", absl::StrCat(event.stored.value)}, {"synced_index", absl::StrCat(event.synced.value)}});
+}
+
+void NodeLogger::On(const SnapshotDamaged& event) {
+  log_.Error("corrupt snapshot moved away: an older one is used if there is one",
+             {{"reason", std::string(event.why.message())}});
+}
+
+void NodeLogger::On(const Corruption& corruption) {
+  if (corruption.place == Corruption::Place::kMetadata)
+    return log_.Warn("file is lost or corrupt: writing it again", {{"reason", std::string(corruption.why.message())}});
+  log_.Error(corruption.place == Corruption::Place::kState
+                 ? "state in memory is corrupt: this node serves no reads until it has a snapshot from the leader"
+                 : "file is corrupt or unreadable: a new snapshot replaces it",
+             {{"reason", std::string(corruption.why.message())}});
+}
+
+void NodeLogger::On(const StatesDiffer& event) {
+  if (!rejections_.Allow("state of " + event.peer, now_)) return;
+  log_.Error("state of a peer differs from the state of the leader",
+             {{"peer", event.peer}, {"index", std::to_string(event.at.value)}});
+}
+
+void NodeLogger::On(const SnapshotRejected& event) {
+  const auto suppressed_count = rejections_.Allow("snapshot", now_);
+  if (!suppressed_count) return;
+  log_.Warn("snapshot from the leader rejected",
+            {{"reason", event.why.ToString()}, {"not_logged", std::to_string(*suppressed_count)}});
+}
+
+void NodeLogger::RejectedBy(const NodeId& peer, const std::string& why) {
+  const auto suppressed_count = rejections_.Allow(absl::StrCat("by ", peer), now_);
+  if (!suppressed_count) return;
+  log_.Warn("peer rejects this node",
+            {{"peer", peer}, {"reason", why}, {"not_logged", std::to_string(*suppressed_count)}});
+}
+
+}  // namespace raftly

@@ -1,0 +1,84 @@
+// Writes a log line for each important event of a Raft node, but limits how often the same event is logged.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "library/logging/log.h"
+#include "library/logging/log_rate_limiter.h"
+#include "raft/state/observer.h"
+
+namespace raftly {
+
+class NodeLogger : public NodeObserver {
+ public:
+  // `log` must outlive this object.
+  explicit NodeLogger(const Logger& log) : log_(log) {}
+
+  void OnRecovered(const Wal::OpenResult& opened, Duration took) override;
+  void OnEvent(const NodeEvent& event) override {
+    std::visit([this](const auto& one) { On(one); }, event);
+  }
+  void OnStep(Time now, const RaftCore& core) override;
+  // Logs that a message's sender id does not match the sender's TLS certificate. Call it on the node's event loop.
+  void OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now);
+
+ private:
+  void On(const RaftEvent& raft);
+  void On(const CallFailed& event);
+  void On(const RequestMisdirected& event);
+  void On(const ClusterIdLearned& event);
+  void On(const IdentityRebuilt& event);
+  void On(const OldCopyFound& event);
+  void On(const RepairEvent& event);
+  void On(const SnapshotAttempted& event);
+  void On(const SnapshotDamaged& event);
+  void On(const StateOutdated& event);
+  void On(const Corruption& corruption);
+  void On(const StatesDiffer& event);
+  void On(const SnapshotRejected& event);
+  void On(const FatalError& event);
+  void On(const auto&) {}
+
+  void LogEvent(const ElectionStarted& event);
+  void LogEvent(const RoleChanged& event);
+  void LogEvent(const LeaderChanged& event);
+  void LogEvent(const VoteCast& event);
+  void LogEvent(const LogTruncated& event);
+  void LogEvent(const CommitAdvanced&) {}  // not logged, because it happens with every write
+  void LogEvent(const PeerLostLog& event);
+  void LogEvent(const RemovalLearned& event);
+  void LogEvent(const VotingRightGranted& event);
+  void LogEvent(const MessageRejected& event);
+  void LogEvent(const SnapshotTransferEvent& event);
+  void LogEvent(const SnapshotInstalled& event);
+  void LogEvent(const ConfigurationChanged& event);
+  void LogEvent(const LeadershipTransferEvent& event);
+  void LogEvent(const VoteRejected& event);
+  bool ShouldSuppress(const ElectionStarted& event);
+  void RejectedBy(const NodeId& peer, const std::string& why);
+  void MarkReachable(const NodeId& peer);
+
+  const Logger& log_;
+  // All following fields are used only on the node's event loop.
+  Time now_ = Time::min();              // the time passed to the latest RaftEvent or OnStep
+  std::map<NodeId, Time> unreachable_;  // unreachable peers, with the time of the latest failed call
+  // Tracks the elections that this node has started since it last had a leader, so that only some of them are logged.
+  struct Search {
+    uint64_t campaigns = 0;
+    Time since;
+    Time next_line;
+    Duration interval;
+    bool suppressed = false;  // if true, no log messages are printed about the start of the current election
+  };
+  Search search_;
+  Configuration logged_configuration_;
+  // Limits the log lines about rejected messages, because a faulty peer could cause any number of them.
+  LogRateLimiter rejections_{std::chrono::minutes(1)};
+  // Limits the log lines about rejected requests for votes.
+  LogRateLimiter votes_{std::chrono::seconds(1)};
+};
+
+}  // namespace raftly

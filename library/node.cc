@@ -1,0 +1,454 @@
+#include "raftly/node.h"
+
+#include <openssl/ssl.h>
+
+#include <atomic>
+#include <fstream>
+#include <future>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "library/backup.h"
+#include "library/directory.h"
+#include "library/host.h"
+#include "library/joiner.h"
+#include "library/leadership_watch.h"
+#include "library/logging/node_logger.h"
+#include "library/metrics.h"
+#include "library/open_requests.h"
+#include "library/randomness.h"
+#include "raft/machine/envelope.h"
+#include "raft/machine/user_code.h"
+#include "raft/membership/membership_steps.h"
+#include "raft/state/errors.h"
+#include "raft/storage/node_id.h"
+#include "raft/storage/snapshot_store.h"
+#include "raftly/advanced/adapter.h"
+#include "raftly/advanced/check.h"
+#include "transport/grpc/grpc_credentials.h"
+
+namespace raftly {
+namespace {
+
+constexpr Duration kRetryPause = std::chrono::milliseconds(20);
+constexpr Duration kMetricsInterval = std::chrono::seconds(1);
+constexpr Duration kHandOverTimeout = std::chrono::milliseconds(1500);
+constexpr int kMaxQueuedLogLines = 10'000;
+
+// The node that owns the current thread, and whether the application may wait for that node on it.
+thread_local const Node* owner_of_thread = nullptr;
+thread_local bool thread_may_block = true;
+
+absl::StatusOr<std::shared_ptr<PeerCredentials>> ReadCredentials(const TlsOptions& tls, const NodeId& self) {
+  if (tls.certificate.empty()) return std::shared_ptr<PeerCredentials>();
+  const TlsFiles files{.certificate = {"tls.certificate", tls.certificate, /*is_option=*/true},
+                       .key = {"tls.key", tls.key, /*is_option=*/true},
+                       .ca_certificates = {"tls.ca_certificates", tls.ca_certificates, /*is_option=*/true}};
+  const absl::StatusOr<TlsMaterial> material = ReadTlsFiles(files);
+  if (!material.ok()) return absl::InvalidArgumentError(material.status().message());
+  const absl::StatusOr<SslContext> context = NewSslContext(*material, files, /*server=*/true);
+  if (!context.ok()) return context.status();
+  if (NodeIdsFromCertificate(SSL_CTX_get0_certificate(context->get())) != std::vector{self}) {
+    return absl::InvalidArgumentError(absl::StrCat("option tls.certificate: \"", tls.certificate,
+                                                   "\" must name this node with the URI raftly:", self));
+  }
+  return PeerCredentials::Create(*material);
+}
+
+// Whether the request had no effect, and another attempt may succeed once a leader is known.
+bool LacksLeader(const absl::Status& status) { return absl::IsFailedPrecondition(status) || absl::IsAborted(status); }
+
+// Each kind of request has one private method, whose callback runs on any thread and does not block. The public forms
+// wrap that method with Wait or with Deliver.
+class RunningNode final : public Node, private NodeObserver {
+ public:
+  RunningNode(NodeOptions options, StateMachine& machine, std::shared_ptr<PeerCredentials> credentials);
+  ~RunningNode() override;
+  absl::Status Open();
+
+  absl::StatusOr<std::string> Propose(std::string command, const ProposeOptions& options) override {
+    return Wait<Text>([&](auto done) { BeginProposal(std::move(command), options, std::move(done)); });
+  }
+  void Propose(std::string command, const ProposeOptions& options,
+               Callback<absl::StatusOr<std::string>> done) override {
+    BeginProposal(std::move(command), options, Deliver(std::move(done)));
+  }
+  absl::StatusOr<std::string> NewRequestId(Duration timeout) override {
+    if (status().ready) return RequestIdOfNow();
+    return Wait<Text>([&](auto done) { BeginRequestId(timeout, std::move(done)); });
+  }
+  void NewRequestId(Duration timeout, Callback<absl::StatusOr<std::string>> done) override {
+    BeginRequestId(timeout, Deliver(std::move(done)));
+  }
+  void Read(Duration timeout, Callback<absl::Status> done) override;
+  absl::Status AddMember(NodeId id, std::string address, Duration timeout) override {
+    return Wait<absl::Status>([&](auto done) { BeginChange(Addition(id, address), timeout, std::move(done)); });
+  }
+  void AddMember(NodeId id, std::string address, Duration timeout, Callback<absl::Status> done) override {
+    BeginChange(Addition(id, address), timeout, Deliver(std::move(done)));
+  }
+  absl::Status RemoveMember(NodeId id, Duration timeout) override {
+    return Wait<absl::Status>([&](auto done) { BeginChange(Removal(id), timeout, std::move(done)); });
+  }
+  void RemoveMember(NodeId id, Duration timeout, Callback<absl::Status> done) override {
+    BeginChange(Removal(id), timeout, Deliver(std::move(done)));
+  }
+  absl::StatusOr<NodeId> TransferLeadership(NodeId to, Duration timeout) override {
+    return Wait<Text>([&](auto done) { BeginTransfer(to, timeout, std::move(done)); });
+  }
+  void TransferLeadership(NodeId to, Duration timeout, Callback<absl::StatusOr<NodeId>> done) override {
+    BeginTransfer(to, timeout, Deliver(std::move(done)));
+  }
+  absl::Status Backup(std::string path, Duration timeout) override {
+    return Wait<absl::Status>([&](auto done) { BeginBackup(path, timeout, std::move(done)); });
+  }
+  void Backup(std::string path, Duration timeout, Callback<absl::Status> done) override {
+    BeginBackup(path, timeout, Deliver(std::move(done)));
+  }
+  Status status() const override;
+
+ private:
+  using Text = absl::StatusOr<std::string>;
+  template <class Result>
+  using Handle = OpenRequests::Handle<Result>;
+
+  absl::Status RunRead(absl::FunctionRef<void()> read, Duration timeout) override;
+  void OnEvent(const NodeEvent& event) override;
+
+  // Calls begin(done), and waits for the result.
+  template <class Result, class Begin>
+  Result Wait(Begin begin) {
+    if (owner_of_thread == this && !thread_may_block) {
+      return absl::FailedPreconditionError(
+          "a callback or the state machine must not wait for its own node; use the form with a callback");
+    }
+    std::promise<Result> promise;
+    std::future<Result> future = promise.get_future();
+    begin(Callback<Result>(
+        [promise = std::move(promise)](Result result) mutable { promise.set_value(std::move(result)); }));
+    return future.get();
+  }
+  // Returns a function that runs `done` on the callback thread.
+  template <class Result>
+  Callback<Result> Deliver(Callback<Result> done) {
+    return [this, done = std::move(done)](Result result) mutable {
+      if (!done) return;
+      callbacks_.Post([this, done = std::move(done), result = std::move(result)]() mutable {
+        Guard("a callback", [&] { done(std::move(result)); }).IgnoreError();
+      });
+    };
+  }
+  // Runs code of the application, and stops the node if it throws.
+  template <class Function>
+  absl::Status Guard(const char* name, Function&& function) {
+    absl::Status status = CallUserCode(name, function);
+    if (!status.ok()) Fail(status);
+    return status;
+  }
+  // The event loop reports a failure of the state machine first. So the request gets that cause, if there is one.
+  template <class Result>
+  void FinishWithError(const Handle<Result>& request, absl::Status why) {
+    loop().Post([this, request, why = std::move(why)] { requests_.Finish(request, why); });
+  }
+  // Runs `attempt` after a pause if a leader may be known by then. Otherwise fails the request.
+  template <class Result>
+  void RetryOrFail(const Handle<Result>& request, absl::Status why, bool may_retry, Task attempt) {
+    const Time at = loop().Now() + kRetryPause;
+    if (!may_retry || at + kRetryPause >= request->deadline()) return FinishWithError(request, std::move(why));
+    loop().PostAt(at, [this, request, attempt = std::move(attempt)]() mutable {
+      if (requests_.IsOpen(request->key)) attempt();
+    });
+  }
+  // Runs `then` once the state contains every command that was acknowledged before this call.
+  template <class Result>
+  void WhenCurrent(const Handle<Result>& request, std::function<void()> then) {
+    raft_->Read(request->deadline(), [this, request, then](absl::Status status) {
+      if (status.ok()) return then();
+      const bool may_retry = LacksLeader(status) || absl::IsUnavailable(status);
+      RetryOrFail(request, std::move(status), may_retry, [this, request, then] { WhenCurrent(request, then); });
+    });
+  }
+
+  void BeginProposal(std::string command, const ProposeOptions& options, Callback<Text> done);
+  void TryProposal(const Handle<Text>& request, std::string entry, bool has_envelope);
+  std::string RequestIdOfNow() const;
+  void BeginRequestId(Duration timeout, Callback<Text> done);
+  void BeginRead(Duration timeout, Callback<absl::Status> done);
+  RaftNode::MembersChange Addition(const NodeId& id, const std::string& address) const;
+  static RaftNode::MembersChange Removal(const NodeId& id);
+  void BeginChange(RaftNode::MembersChange change, Duration timeout, Callback<absl::Status> done);
+  void BeginTransfer(const NodeId& to, Duration timeout, Callback<Text> done);
+  void BeginBackup(const std::string& path, Duration timeout, Callback<absl::Status> done);
+  void CopySnapshot(const Handle<absl::Status>& request, Index snapshot, const std::string& path);
+
+  void Fail(const absl::Status& why);
+  Logger::Sink LogSink();
+  void Lead(Term term, std::stop_token lost);
+  void ReportMetrics();
+  void HandOver();
+  EventLoop& loop() { return host_.threads().loop; }
+
+  const NodeOptions options_;
+  const std::string unique_ = NewUniqueId();  // tells this node's request ids from those of all others
+  mutable std::atomic<uint64_t> request_ids_ = 0;
+  std::atomic<int> queued_log_lines_ = 0;
+  mutable Mutex mutex_;
+  absl::Status error_ ABSL_GUARDED_BY(mutex_);
+
+  ThreadLoop callbacks_{"raftly-callback"};
+  ThreadLoop leading_{"raftly-leading"};
+  ThreadLoop losses_{"raftly-lost"};  // requests the stop of on_leading, which must not wait for a slow callback
+  ThreadLoop backups_{"raftly-backup"};
+  const Logger log_;
+  NodeLogger node_logger_{log_};
+  EventCounters counters_;
+  LeadershipWatch leadership_;
+  Observers observers_{{this, &node_logger_, &leadership_}};
+  NodeHost host_;
+  OpenRequests requests_{loop()};
+  std::unique_ptr<FileLock> state_lock_;
+  const std::unique_ptr<Adapter> machine_;
+  std::unique_ptr<RaftNode> raft_;  // created when the state machine is open
+  std::unique_ptr<Joiner> joiner_;
+  bool started_ = false;
+};
+
+// ---- Starting and stopping ------------------------------------------------------------------------------------------
+
+RunningNode::RunningNode(NodeOptions options, StateMachine& machine, std::shared_ptr<PeerCredentials> credentials)
+    : options_(std::move(options)),
+      log_(options_.id, options_.log_level, /*fd=*/2, LogSink()),
+      leadership_([this](Term term, std::stop_token lost) { Lead(term, std::move(lost)); },
+                  [this](std::stop_source source) { losses_.Post([source]() mutable { source.request_stop(); }); }),
+      host_(options_, log_, std::move(credentials),
+            [this](const NodeId& node, const std::string& why) {
+              node_logger_.OnPeerIdentityMismatch(node, why, loop().Now());
+            }),
+      machine_(Adapt({&machine, [](StateMachine*) {}}, options_.application)) {
+  if (options_.on_metrics) observers_.Add(counters_);
+  for (ThreadLoop* thread : {&callbacks_, &leading_, &losses_, &host_.threads().apply}) {
+    thread->Post([this, thread] {
+      owner_of_thread = this;
+      thread_may_block = thread == &leading_;
+    });
+  }
+}
+
+absl::Status RunningNode::Open() {
+  if (absl::Status status = ClaimDirectory(*host_.files(), options_); !status.ok()) return status;
+  absl::StatusOr<std::unique_ptr<FileLock>> lock = OpenState(host_.files(), options_.directory, *machine_);
+  if (!lock.ok()) return lock.status();
+  state_lock_ = *std::move(lock);
+  raft_ = std::make_unique<RaftNode>(MakeNodeConfig(options_), host_.EnvironmentWith(host_.transport()), *machine_,
+                                     &observers_);
+  if (options_.join)
+    joiner_ = std::make_unique<Joiner>(options_, *raft_, host_.EnvironmentWith(host_.transport()), log_);
+  if (absl::Status status = raft_->Start(); !status.ok()) return status;
+  started_ = true;
+  if (joiner_ != nullptr) joiner_->Start();
+  if (options_.on_metrics) callbacks_.Post([this] { ReportMetrics(); });
+  return absl::OkStatus();
+}
+
+RunningNode::~RunningNode() {
+  RAFTLY_CHECK(owner_of_thread != this, "a node cannot be destroyed by its own callback or state machine");
+  leadership_.Stop();
+  if (started_) HandOver();
+  requests_.Close(StoppingError());
+  losses_.Stop();
+  leading_.Stop();
+  backups_.Stop();
+  if (started_) raft_->Stop();
+  host_.threads().Stop();
+  callbacks_.Stop();
+}
+
+// Spares the cluster an election timeout.
+void RunningNode::HandOver() {
+  const Status now = status();
+  if (now.role == Role::kLeader && now.members.size() > 1) TransferLeadership({}, kHandOverTimeout).IgnoreError();
+}
+
+// Stops the node for good. RaftNode then reports a FatalError, which is logged.
+void RunningNode::Fail(const absl::Status& why) {
+  {
+    MutexLock lock(mutex_);
+    if (!error_.ok()) return;
+    error_ = why;
+  }
+  requests_.Close(absl::UnavailableError(absl::StrCat("the node has stopped: ", why.message())));
+  if (joiner_ != nullptr) joiner_->Stop();
+  raft_->Abort(why);
+}
+
+void RunningNode::OnEvent(const NodeEvent& event) {
+  if (const auto* fatal = std::get_if<FatalError>(&event)) Fail(fatal->why);
+}
+
+Node::Status RunningNode::status() const {
+  const NodeStatus raft = raft_->status();
+  Status result{
+      .id = options_.id, .term = raft.term, .commit_index = raft.commit_index, .applied_index = raft.last_applied};
+  // During a joint configuration, the old voters are still needed. A new one cannot yet stand in for any of them (§6).
+  const Configuration& configuration = raft.members->configuration;
+  const std::set<NodeId>& voters = configuration.joint() ? configuration.outgoing : configuration.voters;
+  for (const auto& [id, member] : raft.members->nodes) result.members[id] = {member.peer_address, voters.contains(id)};
+  MutexLock lock(mutex_);
+  result.error = error_;
+  if (!error_.ok()) return result;
+  result.role = raft.role;
+  result.leader = raft.leader;
+  result.ready = raft.ready;
+  return result;
+}
+
+// ---- Hooks ---------------------------------------------------------------------------------------------------------
+
+Logger::Sink RunningNode::LogSink() {
+  if (!options_.log) return nullptr;
+  return [this](LogLevel level, std::string line) {
+    if (queued_log_lines_ >= kMaxQueuedLogLines) return;
+    ++queued_log_lines_;
+    callbacks_.Post([this, level, line = std::move(line)] {
+      --queued_log_lines_;
+      const absl::Status status = CallUserCode("the function NodeOptions::log", [&] { options_.log(level, line); });
+      if (!status.ok()) Fail(status);
+    });
+  };
+}
+
+void RunningNode::Lead(Term term, std::stop_token lost) {
+  if (!options_.on_leading) return;
+  leading_.Post([this, term, lost = std::move(lost)] {
+    if (!lost.stop_requested()) Guard("on_leading", [&] { options_.on_leading(*this, term, lost); }).IgnoreError();
+  });
+}
+
+void RunningNode::ReportMetrics() {
+  if (!Guard("on_metrics", [&] { options_.on_metrics(counters_.Collect(raft_->status())); }).ok()) return;
+  callbacks_.PostAt(callbacks_.Now() + kMetricsInterval, [this] { ReportMetrics(); });
+}
+
+// ---- Proposals and reads --------------------------------------------------------------------------------------------
+
+void RunningNode::BeginProposal(std::string command, const ProposeOptions& options, Callback<Text> done) {
+  if (!options.request_id.empty() && !IndexOfRequestId(options.request_id))
+    return done(absl::InvalidArgumentError("a request id must come from Node::NewRequestId"));
+  const Envelope envelope{command, options.request_id, options_.remembered_requests, options.only_in_term};
+  const bool has_envelope = NeedsEnvelope(envelope);
+  TryProposal(requests_.Begin(options.timeout, std::move(done)),
+              has_envelope ? EncodeEnvelope(envelope) : std::move(command), has_envelope);
+}
+
+void RunningNode::TryProposal(const Handle<Text>& request, std::string entry, bool has_envelope) {
+  auto on_result = [this, request, copy = entry, has_envelope](absl::StatusOr<Applied> applied) mutable {
+    if (applied.ok()) {
+      std::string& response = applied->result;
+      return requests_.Finish(request, has_envelope ? DecodeResponse(std::move(response)) : Text(std::move(response)));
+    }
+    RetryOrFail(request, applied.status(), LacksLeader(applied.status()),
+                [this, request, copy = std::move(copy), has_envelope]() mutable {
+                  TryProposal(request, std::move(copy), has_envelope);
+                });
+  };
+  raft_->Propose(std::move(entry), request->deadline(), std::move(on_result));
+}
+
+std::string RunningNode::RequestIdOfNow() const {
+  return MakeRequestId(raft_->status().commit_index, absl::StrCat(unique_, "-", ++request_ids_));
+}
+
+// A node that has just started knows only an old commit index, which would make the id look too old.
+void RunningNode::BeginRequestId(Duration timeout, Callback<Text> done) {
+  const Handle<Text> request = requests_.Begin(timeout, std::move(done));
+  const auto finish = [this, request] { requests_.Finish(request, RequestIdOfNow()); };
+  status().ready ? finish() : WhenCurrent(request, finish);
+}
+
+// `done` receives OK on the state machine's thread.
+void RunningNode::BeginRead(Duration timeout, Callback<absl::Status> done) {
+  const Handle<absl::Status> request = requests_.Begin(timeout, std::move(done));
+  WhenCurrent(request, [this, request] {
+    raft_->WithState([this, request](absl::Status status) {
+      status.ok() ? requests_.Finish(request, status) : FinishWithError(request, status);
+    });
+  });
+}
+
+absl::Status RunningNode::RunRead(absl::FunctionRef<void()> read, Duration timeout) {
+  return Wait<absl::Status>([&](Callback<absl::Status> done) {
+    BeginRead(timeout, [this, read, done = std::move(done)](absl::Status status) mutable {
+      done(status.ok() ? Guard("the function of Read", read) : status);
+    });
+  });
+}
+
+void RunningNode::Read(Duration timeout, Callback<absl::Status> done) {
+  BeginRead(timeout, [this, done = std::move(done)](absl::Status status) mutable {
+    if (!status.ok() || !done) return Deliver(std::move(done))(status);
+    Guard("the callback of Read", [&] { done(status); }).IgnoreError();
+  });
+}
+
+// ---- Members and backups --------------------------------------------------------------------------------------------
+
+RaftNode::MembersChange RunningNode::Addition(const NodeId& id, const std::string& address) const {
+  absl::Status valid = CheckNodeId(id);
+  if (valid.ok() && options_.transport == nullptr) valid = CheckPeerAddress(address);
+  return [valid, id, member = raftly::Member{.peer_address = address}](const Members& now) -> absl::StatusOr<Members> {
+    if (!valid.ok()) return valid;
+    const bool is_voter = now.configuration.IsVoter(id);
+    return is_voter ? ReplaceMember(now, id, id, member) : raftly::AddMember(now, id, member, /*stays_learner=*/false);
+  };
+}
+
+RaftNode::MembersChange RunningNode::Removal(const NodeId& id) {
+  return [id](const Members& now) { return raftly::RemoveMember(now, id); };
+}
+
+void RunningNode::BeginChange(RaftNode::MembersChange change, Duration timeout, Callback<absl::Status> done) {
+  const Handle<absl::Status> request = requests_.Begin(timeout, std::move(done));
+  raft_->ChangeMembers(std::move(change), request->deadline(), [this, request](const absl::StatusOr<Applied>& applied) {
+    requests_.Finish(request, applied.status());
+  });
+}
+
+void RunningNode::BeginTransfer(const NodeId& to, Duration timeout, Callback<Text> done) {
+  const Handle<Text> request = requests_.Begin(timeout, std::move(done));
+  raft_->TransferLeadership(to, request->deadline(),
+                            [this, request](Text leader) { requests_.Finish(request, std::move(leader)); });
+}
+
+void RunningNode::BeginBackup(const std::string& path, Duration timeout, Callback<absl::Status> done) {
+  const Handle<absl::Status> request = requests_.Begin(timeout, std::move(done));
+  WhenCurrent(request, [this, request, path] {
+    raft_->TakeSnapshot([this, request, path](const absl::StatusOr<SnapshotInfo>& taken) {
+      taken.ok() ? CopySnapshot(request, taken->last_included.index, path) : FinishWithError(request, taken.status());
+    });
+  });
+}
+
+// Opens the file at once, so that the copy can go on after the node has deleted the snapshot.
+void RunningNode::CopySnapshot(const Handle<absl::Status>& request, Index snapshot, const std::string& path) {
+  std::ifstream file(SnapshotStore(*host_.files(), options_.directory).PathOf(snapshot), std::ios::binary);
+  backups_.Post([this, request, path, file = std::move(file)]() mutable {
+    requests_.Finish(request, WriteBackup(*host_.files(), file, path, [&] { return requests_.IsOpen(request->key); }));
+  });
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<Node>> Node::Start(NodeOptions options, StateMachine& machine) {
+  if (absl::Status status = CheckOptions(options); !status.ok()) return status;
+  auto* const in_memory = dynamic_cast<MemoryStateMachine*>(&machine);
+  if (in_memory != nullptr && in_memory->has_run_)
+    return absl::InvalidArgumentError("this state machine has been used by a node before; create a new one");
+  absl::StatusOr<std::shared_ptr<PeerCredentials>> credentials = ReadCredentials(options.tls, options.id);
+  if (!credentials.ok()) return credentials.status();
+  auto node = std::make_unique<RunningNode>(std::move(options), machine, *std::move(credentials));
+  if (absl::Status status = node->Open(); !status.ok()) return status;
+  if (in_memory != nullptr) in_memory->has_run_ = true;
+  return node;
+}
+
+}  // namespace raftly

@@ -1,0 +1,18 @@
+// Restore() and RecoverAlone() of raftly/node.h on any file system, so that tests can interrupt them at every step.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "absl/status/status.h"
+#include "raft/env/files.h"
+#include "raftly/options.h"
+#include "raftly/state_machine.h"
+
+namespace raftly {
+
+absl::Status RestoreOn(std::shared_ptr<FileSystem> files, const NodeOptions& options, StateMachine& machine,
+                       const std::string& backup);
+absl::Status RecoverAloneOn(std::shared_ptr<FileSystem> files, const NodeOptions& options, StateMachine& machine);
+
+}  // namespace raftly

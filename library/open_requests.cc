@@ -1,0 +1,70 @@
+#include "library/open_requests.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "raft/state/errors.h"
+
+namespace raftly {
+
+OpenRequests::Key OpenRequests::NewKey(Duration timeout) {
+  // Messages between nodes hold a timeout as 32 bits of milliseconds.
+  constexpr Duration kLongest = std::chrono::hours(24 * 20);
+  MutexLock lock(mutex_);
+  return {loop_.Now() + std::clamp(timeout, Duration(0), kLongest), ++count_};
+}
+
+void OpenRequests::Add(const Key& key, Fail fail) {
+  absl::Status closed;
+  {
+    MutexLock lock(mutex_);
+    if (closed_.ok()) {
+      open_.emplace(key, std::move(fail));
+      return ArmTimer();
+    }
+    closed = closed_;
+  }
+  fail(closed);
+}
+
+bool OpenRequests::Remove(const Key& key) {
+  MutexLock lock(mutex_);
+  return open_.erase(key) > 0;
+}
+
+bool OpenRequests::IsOpen(const Key& key) const {
+  MutexLock lock(mutex_);
+  return open_.contains(key);
+}
+
+void OpenRequests::Close(const absl::Status& why) {
+  std::map<Key, Fail> open;
+  {
+    MutexLock lock(mutex_);
+    closed_.Update(why);
+    open.swap(open_);
+  }
+  for (auto& [key, fail] : open) fail(why);
+}
+
+void OpenRequests::ArmTimer() {
+  if (open_.empty() || open_.begin()->first.first >= armed_for_) return;
+  armed_for_ = open_.begin()->first.first;
+  loop_.PostAt(armed_for_, [this, armed_for = armed_for_] { Expire(armed_for); });
+}
+
+void OpenRequests::Expire(Time armed_for) {
+  std::vector<Fail> expired;
+  {
+    MutexLock lock(mutex_);
+    if (armed_for != armed_for_) return;
+    const Time now = loop_.Now();
+    while (!open_.empty() && open_.begin()->first.first <= now)
+      expired.push_back(std::move(open_.extract(open_.begin()).mapped()));
+    armed_for_ = kNever;
+    ArmTimer();
+  }
+  for (Fail& fail : expired) fail(TimedOutError());
+}
+
+}  // namespace raftly

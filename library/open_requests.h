@@ -1,0 +1,66 @@
+// Gives each request of the application exactly one result, and gives it by its deadline, whatever the state machine is
+// doing. Thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "absl/functional/any_invocable.h"
+#include "absl/status/status.h"
+#include "base/mutex.h"
+#include "raft/env/executor.h"
+
+namespace raftly {
+
+class OpenRequests {
+ public:
+  using Key = std::pair<Time, uint64_t>;
+  template <class Result>
+  struct Request {
+    Time deadline() const { return key.first; }
+
+    Key key;
+    absl::AnyInvocable<void(Result)> done;
+  };
+  template <class Result>
+  using Handle = std::shared_ptr<Request<Result>>;
+
+  // `loop` runs the timers, and must stop before this object is destroyed.
+  explicit OpenRequests(EventLoop& loop) : loop_(loop) {}
+
+  // `done` runs on the thread that calls Finish or Close, or on the loop after the timeout.
+  template <class Result>
+  Handle<Result> Begin(Duration timeout, absl::AnyInvocable<void(Result)> done) {
+    auto request = std::make_shared<Request<Result>>(Request<Result>{NewKey(timeout), std::move(done)});
+    Add(request->key, [request](const absl::Status& why) { std::exchange(request->done, nullptr)(why); });
+    return request;
+  }
+  // Does nothing if the request already has a result.
+  template <class Result, class Value>
+  void Finish(const Handle<Result>& request, Value&& value) {
+    if (Remove(request->key)) std::exchange(request->done, nullptr)(std::forward<Value>(value));
+  }
+  bool IsOpen(const Key& key) const;
+  // Fails all open and future requests. Later calls do not change the error.
+  void Close(const absl::Status& why);
+
+ private:
+  using Fail = absl::AnyInvocable<void(const absl::Status&)>;
+
+  Key NewKey(Duration timeout);
+  void Add(const Key& key, Fail fail);
+  bool Remove(const Key& key);
+  void ArmTimer() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Expire(Time armed_for);
+
+  EventLoop& loop_;
+  mutable Mutex mutex_;
+  std::map<Key, Fail> open_ ABSL_GUARDED_BY(mutex_);
+  uint64_t count_ ABSL_GUARDED_BY(mutex_) = 0;
+  Time armed_for_ ABSL_GUARDED_BY(mutex_) = kNever;
+  absl::Status closed_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace raftly

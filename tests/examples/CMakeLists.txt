@@ -1,0 +1,18 @@
+# Builds the examples here too, so that their tests need no installation. tests/packaging builds them as users do.
+set(examples ${PROJECT_SOURCE_DIR}/examples)
+
+add_executable(counter ${examples}/counter/main.cc)
+target_link_libraries(counter PRIVATE raftly::node)
+add_executable(bank-sim ${examples}/bank/main.cc)
+target_link_libraries(bank-sim PRIVATE raftly::simulator)
+
+add_library(example_sql_vfs STATIC ${examples}/sqlite/storage_vfs.cc)
+target_link_libraries(example_sql_vfs PUBLIC raftly_options SQLite::SQLite3 absl::statusor absl::strings)
+add_executable(sql-node ${examples}/sqlite/main.cc)
+target_link_libraries(sql-node PRIVATE example_sql_vfs raftly::node)
+add_executable(sql-sim ${examples}/sqlite/simulate.cc)
+target_link_libraries(sql-sim PRIVATE example_sql_vfs raftly::simulator)
+
+raftly_test(sql_machine_test SOURCES sql_machine_test.cc LIBS example_sql_vfs raftly_machine)
+raftly_test(sql_simulation_test SLOW SOURCES sql_simulation_test.cc LIBS example_sql_vfs raftly::simulator)
+raftly_python_test(sql_cluster_test.py)

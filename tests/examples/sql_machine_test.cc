@@ -1,0 +1,130 @@
+// Tests the state machine of examples/sqlite on real files, without a cluster.
+#include "examples/sqlite/sql_machine.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+
+#include "raft/env/posix_files.h"
+#include "raft/machine/file_storage.h"
+
+namespace raftly {
+namespace {
+
+using testing::ElementsAre;
+using testing::StartsWith;
+
+class FixedBatch final : public Batch {
+ public:
+  FixedBatch(const std::vector<std::string>& texts, Records records) : records_(std::move(records)) {
+    for (const std::string& text : texts) commands_.push_back({Index{commands_.size() + 1}, text});
+  }
+  std::span<Command> commands() override { return commands_; }
+  Records ChangedRecords() override { return records_; }
+
+ private:
+  std::vector<Command> commands_;
+  const Records records_;
+};
+
+class SqlMachineTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    ASSERT_NE(mkdtemp(directory_.data()), nullptr);
+    storage_ = NewFileStorage(NewPosixFileSystem(), directory_, directory_);
+    Restart();
+    Apply({"CREATE TABLE t(n UNIQUE)"});
+  }
+  void TearDown() override { std::filesystem::remove_all(directory_); }
+
+  Records Restart() {
+    machine_ = std::make_unique<sql::SqlMachine>();
+    return machine_->Open(storage_).value();
+  }
+  std::vector<std::string> Apply(const std::vector<std::string>& texts, Records records = {}) {
+    FixedBatch batch(texts, std::move(records));
+    EXPECT_EQ(machine_->Apply(batch), absl::OkStatus());
+    std::vector<std::string> results;
+    for (const Batch::Command& command : batch.commands()) results.push_back(command.result);
+    return results;
+  }
+  std::string Rows() { return machine_->Query("SELECT n FROM t"); }
+
+  std::string directory_ = testing::TempDir() + "sql-XXXXXX";
+  std::shared_ptr<Storage> storage_;
+  std::unique_ptr<sql::SqlMachine> machine_;
+};
+
+TEST_F(SqlMachineTest, RowsAndRecordsSurviveARestart) {
+  const std::string bytes("\0'\xff", 3);
+  Apply({"INSERT INTO t VALUES (1)"}, {{bytes, bytes}, {"old", "value"}});
+  Apply({}, {{"old", ""}});
+  EXPECT_EQ(Restart(), (Records{{bytes, bytes}}));
+  EXPECT_EQ(Rows(), "ok 1");
+}
+
+TEST_F(SqlMachineTest, FailedCommandLeavesNoTraceAndSparesTheRestOfItsBatch) {
+  EXPECT_THAT(Apply({"INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (2); INSERT INTO t VALUES (1)",
+                     "INSERT OR ROLLBACK INTO t VALUES (3), (1)", "INSERT INTO t VALUES (4) RETURNING n"}),
+              ElementsAre("ok", StartsWith("error UNIQUE"), StartsWith("error UNIQUE"), "ok 4"));
+  EXPECT_EQ(Rows(), "ok 1;4");
+}
+
+TEST_F(SqlMachineTest, RefusesCommandsThatCouldMakeNodesDiffer) {
+  for (const char* text :
+       {"COMMIT", "RELEASE command", "PRAGMA user_version = 1", "ATTACH 'other' AS other", "VACUUM",
+        "DELETE FROM RAFTLY_RECORDS", "SELECT count(*) FROM raftly_records", "ALTER TABLE raftly_records RENAME TO x",
+        "CREATE TEMP TABLE x(n)", "CREATE TABLE temp.x(n)", "CREATE TRIGGER temp.x INSERT ON t BEGIN SELECT 1; END",
+        "SELECT random()", "SELECT datetime('now')", "SELECT last_insert_rowid()", "SELECT * FROM pragma_page_count",
+        "CREATE TABLE x(n DEFAULT CURRENT_TIMESTAMP); INSERT INTO x DEFAULT VALUES"}) {
+    EXPECT_THAT(Apply({text}), ElementsAre(StartsWith("error "))) << text;
+  }
+}
+
+TEST_F(SqlMachineTest, AllowsChangesOfTheSchema) {
+  EXPECT_THAT(Apply({"ALTER TABLE t RENAME TO u", "ALTER TABLE u ADD m", "CREATE INDEX i ON u(m)", "DROP TABLE u"}),
+              testing::Each("ok"));
+}
+
+TEST_F(SqlMachineTest, QueryCannotWrite) {
+  EXPECT_THAT(machine_->Query("INSERT INTO t VALUES (1)"), StartsWith("error "));
+  EXPECT_THAT(machine_->Query("VACUUM"), StartsWith("error "));
+  EXPECT_EQ(Rows(), "ok");
+}
+
+TEST_F(SqlMachineTest, ExporterShowsTheOldStateAfterWritesThatWouldTriggerACheckpoint) {
+  Apply({"INSERT INTO t VALUES (1)"}, {{"index", "1"}});
+  ASSERT_EQ(machine_->Sync(), absl::OkStatus());
+  DiskStateMachine::Exporter exporter = machine_->Save().value();
+  Apply({"INSERT INTO t VALUES (zeroblob(5000000))"}, {{"index", "2"}});
+  std::string snapshot;
+  for (bool more = true; more;) more = exporter(4096, snapshot).value();
+  exporter = nullptr;
+
+  ASSERT_EQ(storage_->Write("snapshot", 0, snapshot), absl::OkStatus());
+  EXPECT_EQ(machine_->Load("snapshot").value(), (Records{{"index", "1"}}));
+  EXPECT_EQ(Rows(), "ok 1");
+}
+
+TEST_F(SqlMachineTest, WalWithoutItsDatabaseGivesAnEmptyState) {
+  Apply({"INSERT INTO t VALUES (1)"}, {{"index", "1"}});
+  ASSERT_EQ(storage_->Remove("db"), absl::OkStatus());
+  EXPECT_EQ(Restart(), Records{});
+  EXPECT_EQ(Rows(), "error no such table: t");
+}
+
+TEST(SqlExample, HasAtMost200Lines) {
+  int lines = 0;
+  for (const std::string name : {"main.cc", "sql_machine.h"}) {
+    std::ifstream file(RAFTLY_TEST_SOURCE_DIR "/../../examples/sqlite/" + name);
+    ASSERT_TRUE(file.is_open()) << name;
+    for (std::string line; std::getline(file, line);) ++lines;
+  }
+  EXPECT_LE(lines, 200);
+}
+
+}  // namespace
+}  // namespace raftly

@@ -1,0 +1,216 @@
+// A state on disk: resuming, compaction, and files that do not match the log.
+#include <filesystem>
+
+#include "tests/library/cluster.h"
+
+namespace raftly::test {
+namespace {
+
+class DiskState : public Cluster {
+ protected:
+  DiskState() { kind_ = Kind::kDisk; }
+
+  // These stop the node first.
+  Files Database(const NodeId& id) {
+    Stop(id);
+    return ReadTree(Path(id + "/state"));
+  }
+  void SetDatabase(const NodeId& id, const Files& files) {
+    Stop(id);
+    WriteTree(Path(id + "/state"), files);
+  }
+  Files DatabaseOfAnotherCluster() {
+    StartCluster({"other"});
+    Write("foreign");
+    written_.clear();
+    return Database("other");
+  }
+
+  // Gives the node an earlier copy of its log, and keeps its database.
+  void MakeDatabaseAheadOfLog(const NodeId& id) {
+    Write("x");
+    Stop(id);
+    const Files earlier = ReadTree(Path(id));
+    Start(id);
+    for (const char* command : {"y", "z"}) Write(command);
+    EXPECT_EQ(Text(id), written_);
+    const Files database = Database(id);
+    WriteTree(Path(id), earlier);
+    SetDatabase(id, database);
+  }
+
+  void ExpectWorksAcrossRestarts(const NodeId& id) {
+    for (int round = 0; round < 2; ++round) {
+      Start(id);
+      ASSERT_EQ(Text(id), written_);
+      Write("new");
+      ASSERT_EQ(Text(id), written_);
+    }
+  }
+
+  void ExpectRefusedUntilPutBack(const NodeId& id, const Files& wrong, Code code, const std::string& why) {
+    const Files right = Database(id);
+    SetDatabase(id, wrong);
+    for (int attempt = 0; attempt < 2; ++attempt) EXPECT_TRUE(Fails(TryStart(id), code, why));
+    SetDatabase(id, right);
+    ExpectWorksAcrossRestarts(id);
+  }
+};
+
+TEST_F(DiskState, RestartAppliesNothingTwice) {
+  StartCluster({"a", "b", "c"});
+  for (int i = 0; i < 10; ++i) Write("row");
+  EXPECT_EQ(Text("c"), written_);
+  Start("c");
+  for (const char* name : {"a", "b", "c"}) EXPECT_EQ(Text(name), written_);
+  EXPECT_EQ(probe("c").calls("Apply"), 10);
+}
+
+TEST_F(DiskState, CompactionSyncsAndNeverCopiesTheState) {
+  kind_ = Kind::kLazyDisk;
+  StartCluster({"a"});
+  WriteUntilCompacted("a");
+  ExpectWorksAcrossRestarts("a");
+  EXPECT_GT(probe("a").calls("Sync"), 0);
+  EXPECT_EQ(probe("a").calls("Save"), 0);
+  EXPECT_EQ(probe("a").calls("Load"), 0);
+}
+
+TEST_F(DiskState, LatePeerGetsAFullSnapshotWhoseFilesAreDeletedAfterwards) {
+  StartCluster({"a", "b", "c"});
+  Stop("c");
+  const std::string marker(2000, 'm');
+  Write(marker);
+  for (const char* name : {"a", "b"}) WriteUntilCompacted(name);
+  EXPECT_EQ(probe("a").calls("Save") + probe("b").calls("Save"), 0);
+  Start("c");
+  EXPECT_EQ(Text("c"), written_);
+  EXPECT_GE(probe("c").calls("Load"), 1);
+  for (const char* name : {"a", "b", "c"}) {
+    EXPECT_TRUE(Eventually([&] {
+      for (const auto& file : std::filesystem::directory_iterator(Path(name))) {
+        if (file.path().filename().string().starts_with("snapshot") &&
+            ReadFile(file.path()).find(marker) != marker.npos)
+          return false;
+      }
+      return true;
+    })) << name;
+  }
+  EXPECT_FALSE(std::filesystem::exists(Path("c/state/raftly-incoming")));
+  ExpectWorksAcrossRestarts("c");
+}
+
+TEST_F(DiskState, ApplyThatIgnoresTheRecordsStopsTheNode) {
+  struct Forgetful : DiskStateMachine {
+    absl::StatusOr<Records> Open(std::shared_ptr<Storage>) override { return Records(); }
+    absl::Status Apply(Batch&) override { return absl::OkStatus(); }
+    absl::Status Sync() override { return absl::OkStatus(); }
+    absl::StatusOr<Exporter> Save() override { return absl::UnimplementedError("Save"); }
+    absl::StatusOr<Records> Load(const std::string&) override { return Records(); }
+  } machine;
+  const std::unique_ptr<Node> a = Node::Start(options("a"), machine).value();
+  EXPECT_TRUE(Eventually([&] { return Fails(a->status().error, Code::kInternal, "ChangedRecords") ? true : false; }));
+}
+
+// ---- Without peers -------------------------------------------------------------------------------------------------
+
+TEST_F(DiskState, MissingDatabaseIsRebuiltFromACompleteLog) {
+  StartCluster({"a"});
+  Write("x");
+  SetDatabase("a", {});
+  ExpectWorksAcrossRestarts("a");
+}
+
+TEST_F(DiskState, MissingDatabaseIsRefusedWithoutPeers) {
+  StartCluster({"a"});
+  WriteUntilCompacted("a");
+  ExpectRefusedUntilPutBack("a", {}, Code::kDataLoss, "state machine");
+}
+
+TEST_F(DiskState, DatabaseOlderThanTheLogIsRefusedWithoutPeers) {
+  StartCluster({"a"});
+  Write("x");
+  const Files old = Database("a");
+  Start("a");
+  WriteUntilCompacted("a");
+  ExpectRefusedUntilPutBack("a", old, Code::kDataLoss, "state machine");
+}
+
+TEST_F(DiskState, DatabaseAheadOfTheLogIsRefusedWithoutPeersUntilRecoverAlone) {
+  StartCluster({"a"});
+  MakeDatabaseAheadOfLog("a");
+  for (int attempt = 0; attempt < 2; ++attempt) EXPECT_TRUE(Fails(TryStart("a"), Code::kDataLoss, "RecoverAlone"));
+  ASSERT_EQ(RecoverAlone(options("a"), NewJournal(kind_, probe("a"))->machine()), absl::OkStatus());
+  ExpectWorksAcrossRestarts("a");
+}
+
+TEST_F(DiskState, DatabaseOfAnotherClusterIsRefusedWithoutPeers) {
+  const Files foreign = DatabaseOfAnotherCluster();
+  StartCluster({"a"});
+  Write("x");
+  ExpectRefusedUntilPutBack("a", foreign, Code::kFailedPrecondition, "cluster");
+}
+
+TEST_F(DiskState, DatabaseWithoutAnyLogIsRefused) {
+  SetDatabase("a", DatabaseOfAnotherCluster());
+  for (int attempt = 0; attempt < 2; ++attempt)
+    EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "log is missing"));
+}
+
+// ---- With peers ----------------------------------------------------------------------------------------------------
+
+TEST_F(DiskState, MissingDatabaseIsFetchedFromPeers) {
+  StartCluster({"a", "b", "c"});
+  WriteUntilCompacted("c");
+  SetDatabase("c", {});
+  ExpectWorksAcrossRestarts("c");
+}
+
+TEST_F(DiskState, MissingDatabaseIsFetchedAfterAllNodesRestart) {
+  StartCluster({"a", "b", "c"});
+  WriteUntilCompacted("c");
+  StopAll();
+  SetDatabase("c", {});
+  for (const char* name : {"c", "a", "b"}) Start(name);
+  EXPECT_EQ(Text("c"), written_);
+}
+
+TEST_F(DiskState, DatabaseOlderThanTheLogIsReplacedFromPeers) {
+  StartCluster({"a", "b", "c"});
+  Write("x");
+  const Files old = Database("c");
+  Start("c");
+  WriteUntilCompacted("c");
+  SetDatabase("c", old);
+  ExpectWorksAcrossRestarts("c");
+}
+
+TEST_F(DiskState, DatabaseAheadOfTheLogResumesWithPeers) {
+  StartCluster({"a", "b", "c"});
+  MakeDatabaseAheadOfLog("c");
+  ExpectWorksAcrossRestarts("c");
+}
+
+TEST_F(DiskState, DatabaseOfAnotherClusterIsRefusedWithPeers) {
+  const Files foreign = DatabaseOfAnotherCluster();
+  StartCluster({"a", "b", "c"});
+  Write("x");
+  ExpectRefusedUntilPutBack("c", foreign, Code::kFailedPrecondition, "cluster");
+}
+
+TEST_F(DiskState, FailureDuringLoadIsRepairedByARestart) {
+  StartCluster({"a", "b", "c"});
+  WriteUntilCompacted("c");
+  Stop("c");
+  for (const char* name : {"a", "b"}) WriteUntilCompacted(name);
+  for (const Fault fault : {Fault::kError, Fault::kThrow}) {
+    probe("c").Set("Load", fault);
+    const absl::Status started = TryStart("c");
+    EXPECT_TRUE(Fails(started.ok() ? WaitForError("c") : started, Code::kInternal, "planted in Load"));
+  }
+  probe("c").Clear();
+  ExpectWorksAcrossRestarts("c");
+}
+
+}  // namespace
+}  // namespace raftly::test

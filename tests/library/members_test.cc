@@ -1,0 +1,202 @@
+// Membership changes, leadership transfer, and the connections between nodes.
+#include <filesystem>
+
+#include "raft/env/thread_loop.h"
+#include "tests/library/cluster.h"
+#include "tests/support/certificates.h"
+#include "transport/inmem_transport.h"
+
+namespace raftly::test {
+namespace {
+
+using Membership = Cluster;
+
+TEST_F(Membership, JoiningNodeIsAddedThroughAFollowerIfJoinsAreAccepted) {
+  defaults_.accept_joins = true;
+  StartCluster({"a", "b", "c"});
+  WriteUntilCompacted(Leader());
+  Join("d", Follower());
+  WaitUntilVoter("d");
+  EXPECT_EQ(Text("d"), written_);
+  // The application may leave `join` set.
+  Start("d");
+  Write("later");
+  EXPECT_EQ(Text("d"), written_);
+  EXPECT_EQ(node("d").status().members.size(), 4U);
+}
+
+TEST_F(Membership, JoiningNodeWaitsForAddMemberByDefault) {
+  StartCluster({"a"});
+  Write("x");
+  Join("b", "a");
+  ASSERT_TRUE(Eventually([&] { return Log("b").find("accept_joins") != std::string::npos; }));
+  EXPECT_EQ(node("a").status().members.size(), 1U);
+  EXPECT_FALSE(node("b").status().ready);
+  EXPECT_EQ(node("a").AddMember("b", address("b"), kTimeout), absl::OkStatus());
+  WaitUntilVoter("b");
+  EXPECT_EQ(Text("b"), written_);
+}
+
+TEST_F(Membership, AddedNodeNeedsToKnowOnlyAFollower) {
+  StartCluster({"a", "b", "c"});
+  Join("d", Follower());
+  OnLeader([&](Node& leader) { return leader.AddMember("d", address("d")); });
+  WaitUntilVoter("d");
+}
+
+TEST_F(Membership, WrongChangesAreRefused) {
+  defaults_.election_timeout = 1s;
+  StartCluster({"a", "b", "c"});
+  Node& leader = node(Leader());
+  EXPECT_TRUE(Fails(leader.AddMember("d", "no port"), Code::kInvalidArgument));
+  EXPECT_TRUE(Fails(leader.AddMember("d d", address("d")), Code::kInvalidArgument));
+  EXPECT_TRUE(Fails(leader.RemoveMember("d"), Code::kNotFound));
+  EXPECT_TRUE(Fails(leader.TransferLeadership("d"), Code::kNotFound));
+  Node& follower = node(Follower());
+  EXPECT_TRUE(Fails(follower.AddMember("d", address("d")), Code::kFailedPrecondition));
+  EXPECT_TRUE(Fails(follower.RemoveMember("a"), Code::kFailedPrecondition));
+  EXPECT_TRUE(Fails(follower.TransferLeadership("a"), Code::kFailedPrecondition));
+}
+
+TEST_F(Membership, LeaderRemovesItselfAndTheOthersContinue) {
+  StartCluster({"a", "b", "c"});
+  const NodeId removed = Leader(), other = Follower();
+  OnLeader([&](Node& leader) {
+    const absl::Status status = leader.RemoveMember(removed);
+    return absl::IsNotFound(status) ? absl::OkStatus() : status;
+  });
+  EXPECT_TRUE(Eventually([&] { return !node(other).status().members.contains(removed); }));
+  Stop(removed);
+  Write("x");
+}
+
+TEST_F(Membership, RemovedNodeDoesNotJoinAgainByItself) {
+  defaults_.accept_joins = true;
+  StartCluster({"a"});
+  Join("b", "a");
+  WaitUntilVoter("b");
+  OnLeader([](Node& leader) { return leader.RemoveMember("b"); });
+
+  Start("b");
+  EXPECT_FALSE(node("b").Read([] {}, 2s).ok());
+  EXPECT_FALSE(node("a").status().members.contains("b"));
+}
+
+TEST_F(Membership, NodeThatWasRemovedWhileItWasDownDoesNotJoinAgain) {
+  defaults_.accept_joins = true;
+  StartCluster({"a", "b"});
+  Join("c", "a");
+  WaitUntilVoter("c");
+  ASSERT_TRUE(Eventually([&] { return std::filesystem::exists(options("c").directory + "/joined"); }));
+  Stop("c");
+  OnLeader([](Node& leader) { return leader.RemoveMember("c"); });
+  ASSERT_TRUE(Eventually([&] { return !node("a").status().members.contains("c"); }));
+
+  Start("c");
+  EXPECT_FALSE(node("c").Read([] {}, 2s).ok());
+  EXPECT_FALSE(node("a").status().members.contains("c"));
+}
+
+TEST_F(Membership, LostDirectoryIsReplacedByJoining) {
+  defaults_.accept_joins = true;
+  StartCluster({"a", "b", "c"});
+  Write("x");
+  Join("c", "a");
+  WaitUntilVoter("c");
+  Stop("a");
+  Write("y");
+  EXPECT_EQ(Text("c"), written_);
+}
+
+TEST_F(Membership, LostDirectoryIsReplacedByAddMember) {
+  StartCluster({"a", "b", "c"});
+  Write("x");
+  Stop("c");
+  Join("c", Follower());
+  OnLeader([&](Node& leader) { return leader.AddMember("c", address("c")); });
+  WaitUntilVoter("c");
+  Stop("a");
+  Write("y");
+  EXPECT_EQ(Text("c"), written_);
+}
+
+TEST_F(Membership, WipedNodeDoesNotElectALeaderThatLacksAnAcknowledgedWrite) {
+  StartCluster({"a", "b", "c"});
+  Stop("c");
+  Write("acknowledged");
+  StopAll();
+  std::filesystem::remove_all(Path("b"));
+  Start("b");
+  Start("c");
+  EXPECT_FALSE(node("c").Read([] {}, 10 * defaults_.election_timeout).ok());
+  Start("a");
+  EXPECT_EQ(Text("c"), written_);
+}
+
+TEST_F(Membership, LeadershipMovesToTheChosenVoter) {
+  StartCluster({"a", "b", "c"});
+  const NodeId target = Follower();
+  OnLeader([&](Node& leader) {
+    const absl::StatusOr<NodeId> next = leader.TransferLeadership(target);
+    return next.ok() && *next != target ? absl::AbortedError(*next + " has won") : next.status();
+  });
+  EXPECT_TRUE(Eventually([&] { return node(target).status().role == Role::kLeader; }));
+}
+
+class Connections : public Cluster {
+ protected:
+  void UseTls(const NodeId& id, const Authority& signer) {
+    const Signed own = signer.Sign({.names = "URI:raftly:" + id});
+    const TlsOptions& tls = options(id).tls = {Path(id + ".crt"), Path(id + ".key"), Path("ca.crt")};
+    WriteFile(tls.certificate, own.certificate);
+    WriteFile(tls.key, own.key);
+    WriteFile(tls.ca_certificates, authority_.certificate());
+  }
+
+  const Authority authority_{"cluster"};
+};
+
+TEST_F(Connections, OnlyNodesWithACertificateOfTheAuthorityJoin) {
+  defaults_.accept_joins = true;
+  for (const char* name : {"a", "b"}) UseTls(name, authority_);
+  StartCluster({"a"});
+  Write("x");
+  Join("plain", "a");
+  Join("b", "a");
+  WaitUntilVoter("b");
+  EXPECT_EQ(Text("b"), written_);
+  EXPECT_FALSE(node("plain").Read([] {}, 1s).ok());
+  EXPECT_EQ(node("a").status().members.size(), 2U);
+}
+
+TEST_F(Connections, MissingOrWrongCertificateIsRefusedAtTheStart) {
+  UseTls("a", authority_);
+  options("b").tls = options("a").tls;
+  EXPECT_TRUE(Fails(TryStart("b"), Code::kInvalidArgument));
+  std::filesystem::remove(options("a").tls.key);
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kInvalidArgument, "a.key"));
+}
+
+class OwnTransport : public Cluster {
+ protected:
+  void TearDown() override {
+    Cluster::TearDown();
+    for (const char* name : {"a", "b", "c"}) options(name).transport = nullptr;
+  }
+
+  InMemNetwork network_;
+  ThreadLoop timers_{"timers"};
+};
+
+TEST_F(OwnTransport, ReplacesGrpc) {
+  for (const char* name : {"a", "b", "c"})
+    options(name).transport = std::make_shared<InMemTransport>(network_, name, timers_);
+  StartCluster({"a", "b", "c"});
+  EXPECT_EQ(Retry(Follower(), "x", NewId("a")), "1");
+  // No node listens on its address.
+  options("d").members["d"] = address("a");
+  EXPECT_EQ(TryStart("d"), absl::OkStatus());
+}
+
+}  // namespace
+}  // namespace raftly::test

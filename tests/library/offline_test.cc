@@ -1,0 +1,268 @@
+// Backup, Restore and RecoverAlone, and what raftly-server does with an application's directory.
+#include "library/offline.h"
+
+#include <filesystem>
+#include <random>
+
+#include "library/directory.h"
+#include "tests/library/cluster.h"
+#include "tests/support/faulty_files.h"
+
+namespace raftly::test {
+namespace {
+
+class Offline : public ClusterOfKind {
+ protected:
+  using Operation = std::function<absl::Status(std::shared_ptr<FileSystem>, const NodeOptions&, StateMachine&)>;
+
+  absl::Status RestoreAs(const NodeId& id, const std::string& backup) {
+    return Restore(options(id), NewJournal(kind_, probe(id))->machine(), backup);
+  }
+  absl::Status Recover(const NodeId& id) { return RecoverAlone(options(id), NewJournal(kind_, probe(id))->machine()); }
+
+  // Executes a request whose result a new cluster must know, and draws the id of one that it must refuse.
+  void BeginRequests(const NodeId& id) {
+    known_ = NewId(id);
+    ASSERT_EQ(Retry(id, "known", known_), "1");
+    written_ = "known;";
+    unknown_ = NewId(id);
+  }
+
+  void MakeBackup() {
+    StartCluster({"old"});
+    BeginRequests("old");
+    ASSERT_EQ(node("old").Backup(Path("backup"), kTimeout), absl::OkStatus());
+    Stop("old");
+  }
+
+  // Leaves "a" with a compacted log whose last entry is not committed, and stops both nodes.
+  void LoseMajority() {
+    defaults_.election_timeout = 1s;
+    StartCluster({"a", "b"});
+    BeginRequests("a");
+    WriteUntilCompacted("a");
+    OnLeader([](Node& leader) {
+      return leader.status().id == "a" ? absl::OkStatus() : leader.TransferLeadership("a").status();
+    });
+    Write("committed");
+    Stop("b");
+    EXPECT_FALSE(node("a").Propose("uncommitted", {.timeout = 300ms}).ok());
+    written_ += "uncommitted;";
+    Stop("a");
+  }
+
+  void ExpectNewCluster(const NodeId& id) {
+    const std::string before = written_;
+    Start(id);
+    EXPECT_EQ(Text(id), written_);
+    EXPECT_EQ(node(id).status().members.size(), 1U);
+    EXPECT_EQ(Retry(id, "known", known_), "1");
+    EXPECT_TRUE(Fails(node(id).Propose("unknown", {.request_id = unknown_}), Code::kOutOfRange));
+    Write("new");
+    Start(id);
+    EXPECT_EQ(Text(id), written_);
+    Stop(id);
+    written_ = before;
+  }
+
+  // Interrupts `operation` twice after 0, 1, 2, ... file operations, by a kill and by a power failure. Then completes
+  // it, and starts "a" on the result. The directory "d" begins with the files `before`.
+  void InterruptAtEveryStep(const Files& before, const Operation& operation) {
+    options("a").election_timeout = 20ms;
+    options("a").heartbeat = 5ms;
+    NodeOptions simulated = options("a");
+    simulated.directory = "d";
+    std::mt19937_64 random(1);
+    int steps = 0;
+    for (bool finished = false; !finished && !HasFailure(); ++steps) {
+      for (const bool power_fails : {false, true}) {
+        SCOPED_TRACE(std::to_string(steps) + (power_fails ? " steps, power failure" : " steps, kill"));
+        const auto files = std::make_shared<testing::FaultyFiles>();
+        files->Put("backup", ReadFile(Path("backup")));
+        for (const auto& [name, contents] : before) files->Put("d/" + name, contents);
+        const auto run = [&](int limit) {
+          files->operations_until_power_loss = limit;
+          const absl::Status status = operation(files, simulated, NewJournal(kind_, probe("a"))->machine());
+          files->operations_until_power_loss = -1;
+          if (power_fails) files->Crash(random, 512);
+          return status;
+        };
+        finished = run(steps).ok();
+        ExpectUnchangedOrBlockedOrDone(*files, before);
+        if (!finished) run(steps / 2).IgnoreError();
+        ASSERT_EQ(run(-1), absl::OkStatus());
+        Files after;
+        for (auto& [path, contents] : files->Everything()) {
+          if (path.starts_with("d/")) after[path.substr(2)] = std::move(contents);
+        }
+        WriteTree(Path("a"), after);
+        ExpectNewCluster("a");
+      }
+    }
+    EXPECT_GT(steps, 10);
+  }
+
+  static void ExpectUnchangedOrBlockedOrDone(testing::FaultyFiles& files, const Files& before) {
+    if (!CheckNotInterrupted(files, "d").ok() || files.Read("d/restored").ok()) return;
+    for (const auto& [name, contents] : before) EXPECT_TRUE(files.Contents("d/" + name) == contents) << name;
+    EXPECT_EQ(files.Read("d/state/journal").ok(), before.contains("state/journal"));
+  }
+
+  std::string known_, unknown_;  // request ids
+};
+
+INSTANTIATE_TEST_SUITE_P(, Offline, ::testing::Values(Kind::kMemory, Kind::kDisk, Kind::kLazyDisk), KindName);
+
+TEST_P(Offline, BackupOfAFollowerStartsANewClusterThatOthersJoin) {
+  defaults_.accept_joins = true;
+  StartCluster({"a", "b", "c"});
+  BeginRequests("a");
+  Write("acknowledged");
+  ASSERT_EQ(node(Follower()).Backup(Path("backup"), kTimeout), absl::OkStatus());
+  EXPECT_EQ(Retry("a", "unknown", unknown_), "3");
+  StopAll();
+  ASSERT_EQ(RestoreAs("d", Path("backup")), absl::OkStatus());
+  ExpectNewCluster("d");
+  Start("d");
+  Join("a", "d");
+  WaitUntilVoter("a");
+  EXPECT_EQ(Text("a"), written_ + "new;");
+  EXPECT_TRUE(Fails(node("a").Propose("unknown", {.timeout = kTimeout, .request_id = unknown_}), Code::kOutOfRange));
+}
+
+TEST_P(Offline, BackupToAWrongPathFailsAndRepeatedBackupsWork) {
+  StartCluster({"a"});
+  BeginRequests("a");
+  EXPECT_FALSE(node("a").Backup(Path("missing/backup"), kTimeout).ok());
+  WriteFile(Path("backup"), std::string(100'000, 'x'));
+  for (int i = 0; i < 2; ++i) ASSERT_EQ(node("a").Backup(Path("backup"), kTimeout), absl::OkStatus());
+  Stop("a");
+  ASSERT_EQ(RestoreAs("b", Path("backup")), absl::OkStatus());
+  ExpectNewCluster("b");
+}
+
+TEST_P(Offline, RestoreOverwritesNothingAndRefusesWrongBackups) {
+  MakeBackup();
+  const Files old = ReadTree(Path("old"));
+  EXPECT_TRUE(Fails(RestoreAs("old", Path("backup")), Code::kAlreadyExists));
+  EXPECT_TRUE(ReadTree(Path("old")) == old);
+  Start("old");
+  EXPECT_TRUE(Fails(RestoreAs("old", Path("backup")), Code::kFailedPrecondition));
+  EXPECT_TRUE(Fails(Recover("old"), Code::kFailedPrecondition));
+  Stop("old");
+
+  EXPECT_TRUE(Fails(RestoreAs("a", Path("missing")), Code::kNotFound));
+  options("a").application = "other";
+  EXPECT_TRUE(Fails(RestoreAs("a", Path("backup")), Code::kFailedPrecondition, "\"journal\""));
+  EXPECT_FALSE(std::filesystem::exists(Path("a")));
+
+  const std::string backup = ReadFile(Path("backup"));
+  WriteFile(Path("cut"), backup.substr(0, backup.size() - 1));
+  EXPECT_TRUE(Fails(RestoreAs("b", Path("cut")), Code::kDataLoss));
+  EXPECT_TRUE(Fails(TryStart("b"), Code::kFailedPrecondition, "Restore"));
+  ASSERT_EQ(RestoreAs("b", Path("backup")), absl::OkStatus());
+  ExpectNewCluster("b");
+  EXPECT_TRUE(Fails(RestoreAs("b", Path("backup")), Code::kAlreadyExists));
+}
+
+TEST_P(Offline, FailureDuringLoadIsRepairedByRepeatingRestore) {
+  MakeBackup();
+  probe("a").Set("Load", Fault::kThrow);
+  EXPECT_TRUE(Fails(RestoreAs("a", Path("backup")), Code::kInternal, "planted"));
+  probe("a").Clear();
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "Restore"));
+  EXPECT_TRUE(Fails(Recover("a"), Code::kFailedPrecondition, "Restore"));
+  ASSERT_EQ(RestoreAs("a", Path("backup")), absl::OkStatus());
+  ExpectNewCluster("a");
+}
+
+TEST_P(Offline, RestoreIsRepeatableAtEveryStep) {
+  MakeBackup();
+  InterruptAtEveryStep({}, [](auto files, const NodeOptions& simulated, StateMachine& machine) {
+    return RestoreOn(files, simulated, machine, "backup");
+  });
+}
+
+TEST_P(Offline, SurvivorKeepsItsWholeLogAndRefusesTheOldCluster) {
+  LoseMajority();
+  probe("a").Set("Apply", Fault::kThrow);
+  EXPECT_TRUE(Fails(Recover("a"), Code::kInternal, "planted"));
+  probe("a").Clear();
+  ASSERT_EQ(Recover("a"), absl::OkStatus());
+  Start("b");
+  ExpectNewCluster("a");
+  EXPECT_FALSE(node("b").status().ready);
+}
+
+TEST_P(Offline, RecoverAloneIsRepeatableAtEveryStep) {
+  LoseMajority();
+  InterruptAtEveryStep(ReadTree(Path("a")), RecoverAloneOn);
+}
+
+TEST_P(Offline, RecoverAloneRefusesWrongDataAndChangesNothing) {
+  MakeBackup();
+  LoseMajority();
+  const Files right = ReadTree(Path("a"));
+  const auto expect_refused = [&](const Files& wrong, Code code) {
+    WriteTree(Path("a"), wrong);
+    EXPECT_TRUE(Fails(Recover("a"), code));
+    EXPECT_TRUE(ReadTree(Path("a")) == wrong);
+  };
+  expect_refused(ReadTree(Path("b")), Code::kFailedPrecondition);
+  Files wrong = right;
+  wrong["application"] = "other\n";
+  expect_refused(wrong, Code::kFailedPrecondition);
+  wrong = right;
+  std::erase_if(wrong, [](const auto& file) { return file.first.starts_with("s"); });  // snapshots and state
+  expect_refused(wrong, Code::kDataLoss);
+  if (kind_ == Kind::kMemory) return;
+  wrong = right;
+  wrong["state/journal"] = ReadFile(Path("old/state/journal"));
+  expect_refused(wrong, Code::kFailedPrecondition);
+}
+
+class ServerTools : public Cluster {
+ protected:
+  void ExpectAllRefuse() {
+    const Files before = ReadTree(Path("a"));
+    const std::string directory = Path("a"), peers = "-peers=a=" + address("a"), http = address("http");
+    const std::vector<std::string> start = {"-id=a", "-data-dir=" + directory, "-grpc-addr=" + address("a"),
+                                            "-http-addr=" + http};
+    std::vector<std::string> restore = start;
+    restore.push_back("-restore=" + Path("backup"));
+    for (std::vector<std::string> arguments :
+         {start,
+          restore,
+          {"-inspect=" + directory},
+          {"-recover=" + directory},
+          {"-recover=" + directory, peers},
+          {"-recover=" + directory, "-new-cluster", peers, "-http-peers=a=" + http}}) {
+      arguments.insert(arguments.begin(), ServerBinary());
+      const RunResult result = RunToEnd(arguments);
+      EXPECT_NE(result.exit.value_or(0), 0) << arguments.back();
+      EXPECT_NE(result.err.find("belongs to the application \"journal\""), std::string::npos) << result.err;
+      EXPECT_TRUE(ReadTree(directory) == before) << arguments.back();
+    }
+  }
+};
+
+TEST_F(ServerTools, RefuseTheDirectoryOfAnApplication) {
+  StartCluster({"a"});
+  Write("x");
+  Stop("a");
+  ExpectAllRefuse();
+  Start("a");
+  EXPECT_EQ(Text("a"), written_);
+}
+
+TEST_F(ServerTools, RefuseTheSnapshotsOfAnApplicationWhoseNameIsLost) {
+  StartCluster({"a"});
+  WriteUntilCompacted("a");
+  Stop("a");
+  std::filesystem::remove(Path("a/application"));
+  ExpectAllRefuse();
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "raftly-server"));
+}
+
+}  // namespace
+}  // namespace raftly::test

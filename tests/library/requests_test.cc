@@ -1,0 +1,261 @@
+// Options, proposals, request ids and the hooks of a node.
+#include <atomic>
+#include <thread>
+
+#include "raft/env/posix_files.h"
+#include "raft/repair/directory_report.h"
+#include "tests/library/cluster.h"
+
+namespace raftly::test {
+namespace {
+
+using Starting = Cluster;
+
+TEST_F(Starting, WrongOptionIsNamedAndCreatesNoDirectory) {
+  const std::vector<std::pair<std::string, std::function<void(NodeOptions&)>>> mistakes = {
+      {"id", [](NodeOptions& wrong) { wrong.id = ""; }},
+      {"id",
+       [](NodeOptions& wrong) {
+         wrong.members = {{wrong.id = "a b", "127.0.0.1:1"}};
+       }},
+      {"directory", [](NodeOptions& wrong) { wrong.directory = ""; }},
+      {"application", [](NodeOptions& wrong) { wrong.application = ""; }},
+      {"members", [](NodeOptions& wrong) { wrong.members = {}; }},
+      {"members", [](NodeOptions& wrong) { wrong.id = "other"; }},
+      {"members", [](NodeOptions& wrong) { wrong.members["b"] = "no port"; }},
+      {"members", [](NodeOptions& wrong) { wrong.members["b"] = wrong.members["a"]; }},
+      {"join", [](NodeOptions& wrong) { wrong.join = true; }},
+      {"listen_address", [](NodeOptions& wrong) { wrong.listen_address = "no port"; }},
+      {"tls", [](NodeOptions& wrong) { wrong.tls.key = "only.key"; }},
+      {"heartbeat", [](NodeOptions& wrong) { wrong.heartbeat = wrong.election_timeout; }},
+      {"heartbeat", [](NodeOptions& wrong) { wrong.heartbeat = 0s; }},
+      {"scrub_interval", [](NodeOptions& wrong) { wrong.scrub_interval = -1s; }},
+      {"remembered_requests", [](NodeOptions& wrong) { wrong.remembered_requests = 0; }}};
+  const NodeOptions right = options("a");
+  for (const auto& [name, mistake] : mistakes) {
+    mistake(options("a") = right);
+    EXPECT_TRUE(Fails(TryStart("a"), Code::kInvalidArgument, name)) << name;
+    EXPECT_TRUE(ReadTree(Path("")).empty()) << name;
+  }
+}
+
+TEST_F(Starting, DirectoryInUseOrOfAnotherNodeOrApplicationIsRefused) {
+  StartCluster({"a"});
+  Write("x");
+  options("b").directory = Path("a");
+  EXPECT_TRUE(Fails(TryStart("b"), Code::kFailedPrecondition));
+  Stop("a");
+  const Files before = ReadTree(Path("a"));
+  EXPECT_TRUE(Fails(TryStart("b"), Code::kFailedPrecondition));
+  options("a").application = "other";
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "\"journal\""));
+  EXPECT_TRUE(ReadTree(Path("a")) == before);
+}
+
+TEST_F(Starting, AddressInUseIsRefusedUntilItIsFree) {
+  StartCluster({"a"});
+  options("b").members["b"] = address("a");
+  EXPECT_TRUE(Fails(TryStart("b"), Code::kInvalidArgument, "in use by this process"));
+  Stop("a");
+  EXPECT_EQ(TryStart("b"), absl::OkStatus());
+}
+
+TEST_F(Starting, AddressOfAnotherProcessIsUnavailable) {
+  const Process server({ServerBinary(), "-id=s", "-data-dir=" + Path("s"), "-grpc-addr=" + address("a"),
+                        "-http-addr=" + address("http")},
+                       Path("server"));
+  ASSERT_TRUE(Eventually([&] { return ReadFile(Path("server.err")).find("serving") != std::string::npos; }));
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kUnavailable, "cannot listen"));
+  options("s").directory = Path("s");
+  EXPECT_TRUE(Fails(TryStart("s"), Code::kFailedPrecondition, "raftly-server"));
+}
+
+TEST_F(Starting, UsedStateInMemoryIsRefused) {
+  StartCluster({"a"});
+  Write("x");
+  Stop("a");
+  EXPECT_FALSE(Node::Start(options("a"), journal("a").machine()).ok());
+}
+
+TEST_F(Starting, DefaultsCompactTheLog) {
+  options("a") = {.id = "a", .directory = Path("a"), .application = "journal", .members = {{"a", address("a")}}};
+  StartCluster({"a"});
+  const auto files = NewPosixFileSystem();
+  // The log reaches back to the older of two snapshots.
+  for (uint64_t mib = 0; mib < 3 * (NodeOptions().snapshot_log_bytes >> 20); mib += 2)
+    Write("big " + std::string(2 << 20, 'x'));
+  EXPECT_TRUE(Eventually([&] {
+    const auto report = InspectDataDirectory(*files, Path("a"));
+    return report.ok() && report->base.index;
+  }));
+}
+
+using Requests = ClusterOfKind;
+INSTANTIATE_TEST_SUITE_P(, Requests, ::testing::Values(Kind::kMemory, Kind::kDisk, Kind::kLazyDisk), KindName);
+
+TEST_P(Requests, AnyBytesAreACommandUpToTheLimit) {
+  StartCluster({"a"});
+  EXPECT_EQ(Show(node("a").Propose("")), "1");
+  const std::string like_envelope = "\xff\x52" + std::string(16, '\0') + "x";
+  EXPECT_EQ(Show(node("a").Propose(like_envelope)), "2");
+  EXPECT_TRUE(Fails(node("a").Propose(std::string((3 << 20) + 1, 'x')), Code::kInvalidArgument));
+  EXPECT_TRUE(Fails(node("a").Propose("x", {.request_id = "my own id"}), Code::kInvalidArgument));
+  EXPECT_EQ(Text("a"), ";" + like_envelope + ";");
+}
+
+TEST_P(Requests, RetryGetsFirstResultOnAnyNodeAndAfterCompactionAndRestart) {
+  StartCluster({"a", "b", "c"});
+  const std::string id = NewId("a");
+  for (const char* name : {"a", "b", "c"}) EXPECT_EQ(Retry(name, "once", id), "1");
+  written_ = "once;";
+  WriteUntilCompacted("b");
+  StopAll();
+  StartCluster({"a", "b", "c"});
+  EXPECT_EQ(Retry("b", "once", id), "1");
+  for (const char* name : {"a", "b", "c"}) EXPECT_EQ(Text(name), written_);
+}
+
+TEST_P(Requests, RetryIsRefusedAfterItsRecordWasDropped) {
+  defaults_.remembered_requests = 2;
+  StartCluster({"a"});
+  const std::string id = NewId("a");
+  EXPECT_EQ(Retry("a", "once", id), "1");
+  written_ = "once;";
+  for (const char* command : {"x", "y"}) Write(command);
+  EXPECT_TRUE(Fails(node("a").Propose("once", {.request_id = id}), Code::kOutOfRange));
+  Start("a");
+  EXPECT_TRUE(Fails(node("a").Propose("once", {.timeout = kTimeout, .request_id = id}), Code::kOutOfRange));
+  Write("z");
+  EXPECT_EQ(Text("a"), written_);
+}
+
+TEST_P(Requests, DuplicatesInOneBatchAreExecutedOnce) {
+  StartCluster({"a"});
+  const std::string id = NewId("a");
+  probe("a").Set("Apply", Fault::kBlock);
+  node("a").Propose("blocker", {}, [](auto) {});
+  ASSERT_TRUE(Eventually([&] { return probe("a").calls("Apply") == 1; }));
+  const Index blocker = node("a").status().commit_index;
+  std::vector<Outcome<absl::StatusOr<std::string>>> attempts(5);
+  for (auto& attempt : attempts) node("a").Propose("once", {.timeout = kTimeout, .request_id = id}, attempt.callback());
+  ASSERT_TRUE(Eventually([&] { return node("a").status().commit_index >= blocker + attempts.size(); }));
+  probe("a").Clear();
+  for (auto& attempt : attempts) EXPECT_EQ(Show(attempt.Wait()), "2");
+  EXPECT_EQ(Text("a"), "blocker;once;");
+}
+
+using Proposals = Cluster;
+
+TEST_F(Proposals, CommandForAnEarlierTermIsAborted) {
+  StartCluster({"a"});
+  const Term term = node("a").status().term;
+  EXPECT_EQ(Show(node("a").Propose("x", {.only_in_term = term})), "1");
+  Start("a");
+  EXPECT_TRUE(Fails(node("a").Propose("late", {.timeout = kTimeout, .only_in_term = term}), Code::kAborted));
+  EXPECT_EQ(Text("a"), "x;");
+}
+
+TEST_F(Proposals, RequestsWaitForTheFirstLeader) {
+  SetMembers({"a", "b", "c"});
+  Start("a");
+  EXPECT_FALSE(node("a").Propose("alone", {.timeout = 50ms}).ok());
+  EXPECT_FALSE(node("a").Read([] {}, 50ms).ok());
+  EXPECT_FALSE(node("a").NewRequestId(50ms).ok());
+  Outcome<absl::StatusOr<std::string>> id;
+  node("a").NewRequestId(kTimeout, id.callback());
+  Start("b");
+  Start("c");
+  EXPECT_EQ(Retry("a", "x", id.Wait().value()), "1");
+}
+
+TEST_F(Proposals, TimeoutMayBeEndless) {
+  StartCluster({"a"});
+  EXPECT_EQ(Show(node("a").Propose("x", {.timeout = Duration::max()})), "1");
+  EXPECT_EQ(node("a").Read([] {}, Duration::max()), absl::OkStatus());
+}
+
+TEST_F(Proposals, DestructorCompletesEveryOpenRequest) {
+  StartCluster({"a", "b", "c"});
+  const NodeId leader = Leader();
+  for (const char* name : {"a", "b", "c"}) {
+    if (name != leader) Stop(name);
+  }
+  std::atomic<int> failed = 0;
+  const auto count = [&](const auto& result) { failed += !result.ok(); };
+  node(leader).Propose("x", {.timeout = 1h}, count);
+  node(leader).Read(1h, count);
+  node(leader).Backup(Path("backup"), 1h, count);
+  node(leader).AddMember("d", address("d"), 1h, count);
+  node(leader).TransferLeadership("", 1h, count);
+  Stop(leader);
+  EXPECT_EQ(failed, 5);
+}
+
+TEST_F(Proposals, CallbackMayProposeAgainWhileTheNodeIsDestroyed) {
+  StartCluster({"a"});
+  Node& a = node("a");
+  std::atomic<int> open = 0;
+  std::function<void()> propose = [&] {
+    ++open;
+    a.Propose("x", {}, [&](const absl::StatusOr<std::string>& result) {
+      if (result.ok()) propose();
+      --open;
+    });
+  };
+  for (int i = 0; i < 8; ++i) propose();
+  EXPECT_TRUE(Eventually([&] { return probe("a").calls("Apply") > 100; }));
+  Stop("a");
+  EXPECT_EQ(open, 0);
+}
+
+using Hooks = Cluster;
+
+TEST_F(Hooks, LogAndMetricsReachTheApplication) {
+  const auto proposals = std::make_shared<std::atomic<double>>(0);
+  defaults_.on_metrics = [proposals](std::map<std::string, double> metrics) {
+    if (metrics["raft_commit_index"] > 0) *proposals = metrics["raft_proposals_total"];
+  };
+  StartCluster({"a"});
+  Write("x");
+  EXPECT_TRUE(Eventually([&] { return *proposals >= 1; }));
+  EXPECT_TRUE(Eventually([&] { return Log("a").find("term=") != std::string::npos; }));
+}
+
+TEST_F(Hooks, OnLeadingMayProposeAndStopsWithTheLeadership) {
+  struct Runs {
+    std::atomic<int> begun = 0, ended = 0, current = 0;
+  };
+  const auto runs = std::make_shared<Runs>();
+  for (const char* name : {"a", "b", "c"}) {
+    options(name).on_leading = [runs](Node& self, Term term, std::stop_token lost) {
+      ++runs->begun;
+      if (self.Propose("leading", {.only_in_term = term}).ok()) ++runs->current;
+      EXPECT_TRUE(Eventually([&] { return lost.stop_requested(); }, 2 * kTimeout));
+      ++runs->ended;
+    };
+  }
+  StartCluster({"a", "b", "c"});
+  ASSERT_TRUE(Eventually([&] { return runs->current >= 1; }));
+  OnLeader([](Node& leader) { return leader.TransferLeadership("").status(); });
+  EXPECT_TRUE(Eventually([&] { return runs->current >= 2 && runs->begun == runs->ended + 1; }));
+  StopAll();
+  EXPECT_EQ(runs->begun, runs->ended);
+}
+
+TEST_F(Hooks, OnLeadingWaitsUntilTheLogIsApplied) {
+  StartCluster({"a"});
+  Write("earlier");
+  Stop("a");
+  const auto runs = std::make_shared<std::atomic<int>>(0);
+  options("a").on_leading = [runs](Node&, Term, std::stop_token) { ++*runs; };
+  probe("a").Set("Apply", Fault::kBlock);
+  Start("a");
+  ASSERT_TRUE(Eventually([&] { return probe("a").calls("Apply") == 2; }));
+  EXPECT_FALSE(node("a").Read([] {}, 200ms).ok());
+  EXPECT_EQ(*runs, 0);
+  probe("a").Clear();
+  EXPECT_TRUE(Eventually([&] { return *runs == 1; }));
+}
+
+}  // namespace
+}  // namespace raftly::test
