@@ -35,7 +35,9 @@ void Joiner::Step() {
   const NodeStatus status = node_.status();
   const auto own = status.members->nodes.find(self_);
   const bool is_listed = own != status.members->nodes.end() && own->second.incarnation == status.incarnation;
-  if (is_listed && status.members_index <= status.commit_index) return Finish(status.incarnation);
+  // The right to vote shows that the node has joined, even if it stopped before it could write the marker.
+  const bool has_joined = status.may_vote && !status.repairing && !status.members->nodes.empty();
+  if (has_joined || (is_listed && status.members_index <= status.commit_index)) return Finish(status.incarnation);
   if (status.repairing || (is_listed && !status.leader.empty()))
     return environment_.loop.PostAt(environment_.loop.Now() + kJoinPause, [this] { Step(); });
   Introduce();

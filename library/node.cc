@@ -33,6 +33,7 @@ namespace {
 constexpr Duration kRetryPause = std::chrono::milliseconds(20);
 constexpr Duration kMetricsInterval = std::chrono::seconds(1);
 constexpr Duration kHandOverTimeout = std::chrono::milliseconds(1500);
+constexpr Duration kSlowStop = std::chrono::seconds(5);
 constexpr int kMaxQueuedLogLines = 10'000;
 
 // The node that owns the current thread, and whether the application may wait for that node on it.
@@ -255,6 +256,10 @@ RunningNode::~RunningNode() {
   leadership_.Stop();
   if (started_) HandOver();
   requests_.Close(StoppingError());
+  // The timer is dropped when the loop stops.
+  loop().PostAt(loop().Now() + kSlowStop, [this] {
+    log_.Warn("the node is slow to stop: it waits for on_leading, the state machine or the disk");
+  });
   losses_.Stop();
   leading_.Stop();
   backups_.Stop();
@@ -440,15 +445,23 @@ void RunningNode::CopySnapshot(const Handle<absl::Status>& request, Index snapsh
 
 absl::StatusOr<std::unique_ptr<Node>> Node::Start(NodeOptions options, StateMachine& machine) {
   if (absl::Status status = CheckOptions(options); !status.ok()) return status;
-  auto* const in_memory = dynamic_cast<MemoryStateMachine*>(&machine);
-  if (in_memory != nullptr && in_memory->has_run_)
-    return absl::InvalidArgumentError("this state machine has been used by a node before; create a new one");
+  if (absl::Status status = CheckUnused(machine); !status.ok()) return status;
   absl::StatusOr<std::shared_ptr<PeerCredentials>> credentials = ReadCredentials(options.tls, options.id);
   if (!credentials.ok()) return credentials.status();
   auto node = std::make_unique<RunningNode>(std::move(options), machine, *std::move(credentials));
   if (absl::Status status = node->Open(); !status.ok()) return status;
-  if (in_memory != nullptr) in_memory->has_run_ = true;
+  MarkUsed(machine);
   return node;
+}
+
+absl::Status Node::CheckUnused(StateMachine& machine) {
+  const auto* const in_memory = dynamic_cast<MemoryStateMachine*>(&machine);
+  if (in_memory == nullptr || !in_memory->has_run_) return absl::OkStatus();
+  return absl::InvalidArgumentError("this state machine has been used by a node before; create a new one");
+}
+
+void Node::MarkUsed(StateMachine& machine) {
+  if (auto* const in_memory = dynamic_cast<MemoryStateMachine*>(&machine)) in_memory->has_run_ = true;
 }
 
 }  // namespace raftly

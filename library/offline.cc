@@ -188,6 +188,8 @@ absl::Status Restore(const NodeOptions& options, StateMachine& machine, const st
 }
 
 absl::Status RecoverAlone(const NodeOptions& options, StateMachine& machine) {
+  if (absl::Status status = Node::CheckUnused(machine); !status.ok()) return status;
+  Node::MarkUsed(machine);
   return RecoverAloneOn(NewPosixFileSystem(), options, machine);
 }
 

@@ -361,7 +361,13 @@ CheckedMachine& SimCluster::NodeRun::OpenMachine(SimCluster& cluster) {
       std::make_shared<CrashingStorage>(NewSimStorage(host.state_disk.OpenForProcess()), host.state_crashes),
       [&cluster] { return cluster.scheduler_.now() < Time(cluster.settings_.chaos_duration); });
   const Index stored = machine->stored()->position.index;
-  if (!stored) return checked_machine;
+  if (!stored) {
+    if (cluster.application_.Digest(*machine) == cluster.application_.Digest(*NewScratchMachine(cluster.application_)))
+      return checked_machine;
+    cluster.ReportViolation(
+        absl::StrCat("stored state: ", cluster.id(index), " restarts with data, but Open returns no stored position"));
+    return checked_machine;
+  }
   cluster.LogTrace(absl::StrCat(cluster.id(index), " finds its state at index ", stored.value));
   cluster.safety_checker_.OnStateOpened(index, stored, cluster.application_.Digest(*machine));
   return checked_machine;

@@ -329,7 +329,8 @@ std::string PrepareFor(sim::AnyApplication* application, Settings& settings) {
 std::string AdviceAboutStoredState(std::string_view violation) {
   if (violation.find("stored position") != violation.npos) {
     return "A crash has kept only a part of a batch. Apply must store Batch::ChangedRecords() in the same transaction "
-           "as the effects of the commands. Load must not leave a mix of the old and the new state.";
+           "as the effects of the commands. Load must not leave a mix of the old and the new state. If no crash was "
+           "involved, check that Apply stores every effect, and that Open returns all records.";
   }
   if (violation.find("had been synced") != violation.npos) {
     return "The node compacts its log once Sync or Load has returned, so the state must be durable by then. Check that "

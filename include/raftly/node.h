@@ -22,6 +22,7 @@
 //   Aborted              the leader has changed
 //   ResourceExhausted    too many requests are open, or the disks are full
 //   InvalidArgument      the request is wrong, for example a command of more than 3 MiB
+//   Internal             the function that was passed to Read has thrown an exception
 #pragma once
 
 #include <chrono>
@@ -135,6 +136,10 @@ class Node {
   virtual Status status() const = 0;
 
  private:
+  friend absl::Status RecoverAlone(const NodeOptions& options, StateMachine& machine);
+  static absl::Status CheckUnused(StateMachine& machine);
+  static void MarkUsed(StateMachine& machine);
+
   virtual absl::Status RunRead(absl::FunctionRef<void()> read, Duration timeout) = 0;
 };
 

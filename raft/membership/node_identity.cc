@@ -38,7 +38,7 @@ absl::StatusOr<bool> NodeIdentity::LoadFile() {
 absl::Status NodeIdentity::CheckNode(const NodeId& owner) const {
   if (owner == self_) return absl::OkStatus();
   return IdentityError(absl::StrCat("this is the data directory of ", owner, ", but this node is ", self_,
-                                    "; correct -id or -data-dir"));
+                                    "; correct the id or the data directory"));
 }
 
 absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened) {

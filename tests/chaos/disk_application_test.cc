@@ -67,6 +67,16 @@ TEST(DiskApplication, PositionThatIsStoredSeparatelyIsFound) {
   EXPECT_THAT(result.advice, HasSubstr("in the same transaction"));
 }
 
+TEST(DiskApplication, OpenThatReturnsNoRecordsIsFound) {
+  struct NoRecords : DiskCounter {
+    absl::StatusOr<Records> Open(std::shared_ptr<Storage> storage) override {
+      const absl::Status status = DiskCounter::Open(std::move(storage)).status();
+      return status.ok() ? absl::StatusOr<Records>(Records()) : status;
+    }
+  };
+  EXPECT_THAT(FirstFailure<NoRecords>().violation, HasSubstr("Open returns no stored position"));
+}
+
 TEST(DiskApplication, MissingSyncIsFound) {
   struct NoSync : DiskCounter {
     absl::Status Sync() override { return absl::OkStatus(); }

@@ -75,6 +75,7 @@ TEST_F(Starting, UsedStateInMemoryIsRefused) {
   Write("x");
   Stop("a");
   EXPECT_FALSE(Node::Start(options("a"), journal("a").machine()).ok());
+  EXPECT_TRUE(absl::IsInvalidArgument(RecoverAlone(options("a"), journal("a").machine())));
 }
 
 TEST_F(Starting, DefaultsCompactTheLog) {
