@@ -7,7 +7,7 @@
 namespace raftly {
 
 absl::Status RestorableKvApplication::Restore(FileSystem& files, const sim::RestoreRequest& request) {
-  Options options;
+  raftly::Options options;
   options.id = request.node;
   options.data_dir = request.directory;
   options.restore = request.backup;
@@ -17,7 +17,7 @@ absl::Status RestorableKvApplication::Restore(FileSystem& files, const sim::Rest
 }
 
 absl::Status RestorableKvApplication::CheckMayStart(FileSystem& files, const std::string& directory) {
-  Options options;
+  raftly::Options options;
   options.data_dir = directory;
   return raftly::CheckMayStart(files, options);
 }
