@@ -316,10 +316,6 @@ void SimDisk::Inflict(Damage damage, const std::string& path, uint64_t offset) {
     case Damage::kShortened:
       for (std::string* image : {&inode.durable, &inode.current})
         image->resize(std::min<uint64_t>(image->size(), offset));
-      // One fault must not undo another, so a page that was unreadable stays so.
-      if (const auto bad = inode.unreadable.lower_bound(offset);
-          bad != inode.unreadable.end() && *bad / kPage * kPage < offset)
-        inode.unreadable.insert((offset - 1) / kSector * kSector);
       inode.unreadable.erase(inode.unreadable.lower_bound(offset), inode.unreadable.end());
       return;
     case Damage::kDeleted:

@@ -38,7 +38,7 @@ absl::StatusOr<bool> NodeIdentity::LoadFile() {
 absl::Status NodeIdentity::CheckNode(const NodeId& owner) const {
   if (owner == self_) return absl::OkStatus();
   return IdentityError(absl::StrCat("this is the data directory of ", owner, ", but this node is ", self_,
-                                    "; correct the id or the data directory"));
+                                    "; correct the id or the directory (raftly-server: -id or -data-dir)"));
 }
 
 absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened) {

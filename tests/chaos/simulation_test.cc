@@ -79,6 +79,9 @@ TEST(Simulation, AllFaultsEndOnDisksThatAreNotInUseToo) { EXPECT_TRUE(KvSeedsPas
 
 TEST(Simulation, AMemberGetsTheTimeToCatchUpOverASlowLink) { EXPECT_TRUE(KvSeedsPass(134233, 134233)); }
 
+// A founder has joined again without -peers, and all members in its damaged log are gone.
+TEST(Simulation, TheOperatorReplacesANodeThatKnowsNoMember) { EXPECT_TRUE(KvSeedsPass(144703, 144703)); }
+
 TEST(Simulation, HistoriesWithManyUnknownOutcomesAreDecided) {
   for (const uint64_t seed : {100717, 103535, 105132, 106281, 131561}) EXPECT_TRUE(KvSeedsPass(seed, seed));
 }

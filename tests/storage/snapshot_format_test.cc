@@ -121,12 +121,12 @@ TEST(SnapshotFormat, OtherFileTypesAreRejected) {
 
 TEST(SnapshotFormat, LaterFormatIsUnimplementedNamingTheFormat) {
   std::string fields;
-  for (const char c : {0, 0, 0, 2}) fields.push_back(c);
+  for (const char c : {0, 0, 0, 3}) fields.push_back(c);
   std::string bytes(kSnapshotMagic);
   bytes += Length(4) + fields + Length(Checksum(fields));
   const Found found = Read(bytes);
   EXPECT_TRUE(absl::IsUnimplemented(found.status));
-  EXPECT_EQ(Message(found.status), "file: the snapshot has format 2, but this version supports only format 1");
+  EXPECT_EQ(Message(found.status), "file: the snapshot has format 3, but this version supports only formats 1 and 2");
 }
 
 TEST(SnapshotFormat, ErrorFromCallbackIsFinal) {
