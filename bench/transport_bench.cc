@@ -62,7 +62,11 @@ class RawGrpc {
   }
   ~RawGrpc() {
     server_->Shutdown();
-    incoming_->Shutdown();
+    {
+      MutexLock lock(mutex_);
+      stopped_ = true;
+      incoming_->Shutdown();
+    }
     thread_.join();
   }
 
@@ -93,12 +97,18 @@ class RawGrpc {
     return incoming_->Next(&tag, &ok) && ok;
   }
 
+  // gRPC aborts if a call is requested on a queue that has been shut down.
+  bool Await(Call& call) {
+    MutexLock lock(mutex_);
+    if (!stopped_) service_.RequestCall(&call.context, &call.stream, incoming_.get(), incoming_.get(), nullptr);
+    return !stopped_;
+  }
+
   // Runs the server, which handles one call at a time.
   void Serve() {
     while (true) {
       Call call;
-      service_.RequestCall(&call.context, &call.stream, incoming_.get(), incoming_.get(), nullptr);
-      if (!Next()) break;
+      if (!Await(call) || !Next()) break;
       call.stream.Read(&call.request, nullptr);
       RAFTLY_CHECK(Next(), "an echo was cut short");
       if (on_request_) on_request_(call.request);
@@ -120,6 +130,8 @@ class RawGrpc {
   std::unique_ptr<grpc::Server> server_;
   grpc::CompletionQueue outgoing_;
   std::unique_ptr<grpc::GenericStub> stub_;
+  Mutex mutex_;
+  bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 
