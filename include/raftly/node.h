@@ -84,7 +84,7 @@ class Node {
   //   Unavailable          the node cannot listen on its address
   //   Internal             the disk or the state machine has failed
   static absl::StatusOr<std::unique_ptr<Node>> Start(NodeOptions options, StateMachine& machine);
-  // Hands over leadership, fails the open requests, waits for their callbacks, and stops all threads. A request
+  // Transfers leadership, fails the open requests, waits for their callbacks, and stops all threads. A request
   // that begins meanwhile may get no callback. Must not run inside a callback or the state machine.
   virtual ~Node() = default;
 
@@ -94,7 +94,7 @@ class Node {
   virtual void Propose(std::string command, const ProposeOptions& options,
                        Callback<absl::StatusOr<std::string>> done) = 0;
   // Returns a new id for ProposeOptions::request_id. It is printable, so a client may keep it and retry on another
-  // node. The call waits only while the node is not ready.
+  // node. The call waits only while the node is not ready, so only then does it fail inside a callback.
   virtual absl::StatusOr<std::string> NewRequestId(Duration timeout = kDefaultTimeout) = 0;
   virtual void NewRequestId(Duration timeout, Callback<absl::StatusOr<std::string>> done) = 0;
 
@@ -123,8 +123,8 @@ class Node {
   // member, and with AlreadyExists during another change.
   virtual absl::Status RemoveMember(NodeId id, Duration timeout = kDefaultTimeout) = 0;
   virtual void RemoveMember(NodeId id, Duration timeout, Callback<absl::Status> done) = 0;
-  // Hands leadership to the voter `to`, or to the best one if `to` is empty. Only the leader can do this. Returns the
-  // new leader, which in rare cases is not `to` (thesis §3.10). Fails with NotFound if `to` is not a voter.
+  // Transfers leadership to the voter `to`, or to the best one if `to` is empty. Only the leader can do this. Returns
+  // the new leader, which in rare cases is not `to` (thesis §3.10). Fails with NotFound if `to` is not a voter.
   virtual absl::StatusOr<NodeId> TransferLeadership(NodeId to, Duration timeout = kDefaultTimeout) = 0;
   virtual void TransferLeadership(NodeId to, Duration timeout, Callback<absl::StatusOr<NodeId>> done) = 0;
   // Writes a snapshot to the file `path`, for Restore(). It contains every command that was acknowledged before this

@@ -1,5 +1,5 @@
-// What an application implements to be replicated. Every node applies the same commands in the same order to its state
-// machine, so all nodes reach the same state (§2).
+// An application implements one of these interfaces. Every node applies the same commands in the same order to its
+// state machine, so all nodes reach the same state (§2).
 //
 // Derive from MemoryStateMachine if the state lives in memory, and from DiskStateMachine if it lives in files.
 //
@@ -80,7 +80,7 @@ class Storage {
   virtual absl::Status Remove(const std::string& name) = 0;
 };
 
-// What the node keeps inside a DiskStateMachine: its position in the log, the cluster's id, and the results of recent
+// The node's own data inside a DiskStateMachine: its position in the log, the cluster's id, and the results of recent
 // requests. Keys and values are opaque, and may contain any bytes.
 using Records = std::map<std::string, std::string>;
 

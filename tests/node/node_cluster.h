@@ -1,4 +1,4 @@
-// A ThreadCluster in a temporary directory, with functions that wait for it and fail the test if they wait in vain.
+// A ThreadCluster in a temporary directory, with functions that wait for it and fail the test after a timeout.
 //
 //   NodeCluster cluster(3);
 //   const NodeId leader = cluster.WaitForLeader();
