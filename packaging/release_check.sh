@@ -3,11 +3,15 @@
 #
 # Without arguments, the script runs all steps, which takes hours. The GitHub workflow runs the same steps.
 # The variable RELEASE names the revision from which the step `upgrade` starts.
+#
+# build/release-check keeps the output of each step, and the commit at which it has passed. A step that has passed is
+# skipped until a file changes, so an interrupted check continues where it has stopped.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(version ci lint files debian containers arm64 upgrade openapi portable debian13 newest macos sanitizers mutants
-       sim conformance hostile libraries fuzz soak)
+steps=(version ci lint files debian containers arm64 upgrade openapi portable debian13 newest macos asan tsan mutants sim
+       conformance hostile libraries fuzz soak)
+results=build/release-check
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
 dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
 
@@ -82,9 +86,17 @@ step_debian13() { tests/platforms/debian13.sh; }
 step_newest() { tests/platforms/newest.sh "$(nproc)"; }
 step_macos() { tests/platforms/macos.sh "$(nproc)"; }
 
-step_sanitizers() { make test PRESET=asan; make test PRESET=tsan; }
+step_asan() { make test PRESET=asan; }
+step_tsan() { make test PRESET=tsan; }
 step_mutants() { make mutants; }
-step_sim() { make sim SEEDS=1-10000; }
+
+# The commit chooses the seeds, so each release tries new ones, and a second run tries the same.
+step_sim() {
+  local first=$(((100 + 0x$(git rev-parse HEAD | cut -c 1-4)) * 10000 + 1))
+  echo "Seeds $first to $((first + 9999))"
+  make sim SEEDS="$first-$((first + 9999))"
+}
+
 step_conformance() { make conformance DEEP=1; }
 step_hostile() {
   tools/build.sh release "$(nproc)" core_test
@@ -106,12 +118,30 @@ for step in "${chosen[@]}"; do
   [[ " ${steps[*]} " == *" $step "* ]] || fail "There is no step \"$step\". The steps are:"$'\n'"  ${steps[*]}"
 done
 
+# Succeeds if the files are those of the commit $1. The page of results does not count, because it is written afterwards.
+unchanged_since() {
+  git diff --quiet "$1" -- . ':!docs/release-checks.md' 2>/dev/null && [[ -z $(git ls-files --others --exclude-standard) ]]
+}
+
+mkdir -p $results
 failed=()
 for step in "${chosen[@]}"; do
+  record=$results/$step.passed
+  if [[ -s $record ]] && unchanged_since "$(cut -d ' ' -f 1 "$record")"; then
+    echo "=== $step: passed before; to repeat it, delete $record"
+    continue
+  fi
   echo "=== $step"
+  rm -f "$record"
+  commit=$(git rev-parse --short HEAD) began=$SECONDS
+  unchanged_since HEAD || commit=
   # Read each step's exit status on a separate line, because bash ignores `set -e` on the left side of `||`.
-  (set -e; "step_$step")
-  (($? == 0)) || failed+=("$step")
+  (set -e; "step_$step") 2>&1 | tee "$results/$step.log"
+  if ((PIPESTATUS[0] != 0)); then
+    failed+=("$step")
+  elif [[ -n $commit ]] && unchanged_since "$commit"; then
+    echo "$commit $((SECONDS - began)) s" >"$record"
+  fi
 done
 echo "$((${#chosen[@]} - ${#failed[@]})) passed, ${#failed[@]} failed${failed:+: ${failed[*]}}"
 ((${#failed[@]} == 0))

@@ -18,7 +18,7 @@ jobs:
       matrix:
         steps: >-
           ${{ fromJSON(startsWith(github.ref, 'refs/tags/v')
-          && '["ci", "lint", "version files debian upgrade openapi", "sanitizers", "mutants sim hostile", "conformance", "fuzz soak",
+          && '["ci", "lint", "version files debian upgrade openapi", "asan", "tsan", "mutants sim hostile", "conformance", "fuzz soak",
           "libraries", "arm64", "containers", "portable", "debian13", "newest macos"]'
           || '["ci"]') }}
     runs-on: ubuntu-latest

@@ -1,4 +1,4 @@
-"""Tests the scripts that a newcomer runs first, for systems that this machine is not."""
+"""Tests the scripts that a newcomer runs first, for systems that this machine is not, and the release check."""
 
 import pathlib
 import re
@@ -47,6 +47,44 @@ class DependenciesTest(unittest.TestCase):
         command = self.deps(["apt-get"], "--print", "build").stdout
         self.assertIn("libabsl-dev", command)
         self.assertNotRegex(command, "grpc|proto|httplib|prometheus|gtest")
+
+
+class ReleaseCheckTest(unittest.TestCase):
+    """Runs release_check.sh in a repository whose targets only print their names, or fail if a file tells them to."""
+
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.root / "packaging").mkdir()
+        shutil.copy(ROOT / "packaging/release_check.sh", self.root / "packaging")
+        (self.root / "Makefile").write_text("lint mutants:\n\t@echo ran $@; test ! -e build/$@.fails\n")
+        (self.root / "CMakeLists.txt").write_text("project(raftly VERSION 1.0.0)\n")
+        (self.root / ".gitignore").write_text("build\n")
+        (self.root / "build").mkdir()
+        for command in ("init", "add .", "-c user.name=a -c user.email=a@b commit -m first"):
+            subprocess.run(["git", *command.split()], cwd=self.root, check=True, capture_output=True)
+
+    def check(self):
+        """Returns the steps that have run, and the last line."""
+        command = [self.root / "packaging/release_check.sh", "lint", "mutants"]
+        output = subprocess.run(command, text=True, capture_output=True).stdout
+        return re.findall(r"^ran (\w+)", output, re.M), output.splitlines()[-1]
+
+    def test_second_run_repeats_only_the_steps_that_have_not_passed(self):
+        (self.root / "build/mutants.fails").touch()
+        self.assertEqual(self.check(), (["lint", "mutants"], "1 passed, 1 failed: mutants"))
+        (self.root / "build/mutants.fails").unlink()
+        self.assertEqual(self.check(), (["mutants"], "2 passed, 0 failed"))
+        self.assertEqual(self.check(), ([], "2 passed, 0 failed"))
+
+    def test_changed_or_new_file_repeats_all_steps(self):
+        self.check()
+        (self.root / "new.cc").touch()
+        self.assertEqual(self.check()[0], ["lint", "mutants"])
+        # That run has not checked the commit, so it does not count for it.
+        (self.root / "new.cc").unlink()
+        self.assertEqual(self.check()[0], ["lint", "mutants"])
+        (self.root / "CMakeLists.txt").write_text("project(raftly VERSION 1.0.1)\n")
+        self.assertEqual(self.check()[0], ["lint", "mutants"])
 
 
 class MacosTest(unittest.TestCase):
