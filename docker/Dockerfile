@@ -29,6 +29,7 @@ RUN apt-get -q update \
  && install -d -o raftly -g raftly -m 0700 /data
 COPY --from=build /out/bin/ /usr/local/bin/
 COPY docker/kubernetes/pod.sh /usr/local/bin/
+COPY LICENSE THIRD_PARTY_NOTICES /usr/local/share/doc/raftly/
 ARG VERSION=unknown
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="raftly" \

@@ -23,7 +23,8 @@ foreach(program IN LISTS programs)
   install(FILES ${stem}.zsh DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/site-functions RENAME _${program} COMPONENT zsh)
 endforeach()
 add_custom_target(programs ALL DEPENDS ${manuals})
-install(FILES ../CHANGELOG.md ../README.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT manuals)
+install(FILES ../CHANGELOG.md ../README.md ../THIRD_PARTY_NOTICES DESTINATION ${CMAKE_INSTALL_DOCDIR}
+        COMPONENT manuals)
 install(FILES ../server/client/python/raftly/__init__.py DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME raftly.py
         COMPONENT manuals)
 install(FILES ../LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright COMPONENT manuals)

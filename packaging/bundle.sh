@@ -20,7 +20,9 @@ mkdir -p $libraries $licences
 needed=$(ldd $programs/* | awk '$2 == "=>" { print $3 } $1 ~ "^/" { print $1 }' | grep -Ev "$left_out" | sort -u)
 for library in $needed; do
   cp --dereference "$library" $libraries/
-  package=$(dpkg-query --search "*/$(basename "$(realpath "$library")")" | sed -n '1s/:.*//p')
+  # dpkg knows some files of /usr/lib as /lib. The name alone would also match the libraries of a cross compiler.
+  path=$(realpath "$library")
+  package=$(dpkg-query --search "*${path#/usr}" | sed -n '1s/:.*//p')
   cp --dereference "/usr/share/doc/$package/copyright" "$licences/$package.copyright"
   dpkg-query --show --showformat '${Package} ${Version} from Debian source package ${source:Package}\n' "$package"
 done | sort -u >$licences/VERSIONS

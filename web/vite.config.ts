@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path/posix";
 import tailwindcss from "@tailwindcss/vite";
 import react from "@vitejs/plugin-react";
@@ -38,12 +39,25 @@ const markdown: Plugin = {
 
 const here = (path: string) => new URL(path, import.meta.url).pathname;
 
+// Appends the notices of third parties to the main script of a page. There they reach every copy of the page, even a
+// saved one. The build fails if it bundles a package that has no notice.
+const notices = readFileSync(here("../THIRD_PARTY_NOTICES"), "utf8");
+const thirdPartyNotices: Plugin = {
+  name: "third-party-notices",
+  footer: ({ isEntry }) => (isEntry ? `/*!\n${notices}*/` : ""),
+  moduleParsed({ id }) {
+    const name = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(id)?.[1];
+    if (name && !new RegExp(`^(.*, )?${name}[,:]`, "m").test(notices))
+      this.error(`Add ${name} to THIRD_PARTY_NOTICES.`);
+  },
+};
+
 // The dashboard and the lab are built separately (`--mode lab`), so that dashboard users do not download the lab's
 // code. Some dashboard tabs and some pages of the lab go into further scripts, which are loaded lazily.
 export default defineConfig(({ mode }) => ({
   // Links are relative, so that a reverse proxy can serve the pages under a path prefix.
   base: "./",
-  plugins: [react(), tailwindcss(), nestedLabPage, markdown],
+  plugins: [react(), tailwindcss(), nestedLabPage, markdown, thirdPartyNotices],
   resolve: {
     alias: { "@": here("src"), "@lab": here("../lab"), "@chaos": here("../chaos"), "@docs": here("../docs") },
   },

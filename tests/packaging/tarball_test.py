@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import tempfile
 import unittest
 import urllib.request
@@ -46,6 +47,15 @@ class TarballTest(unittest.TestCase):
         packages = {line.split()[0] for line in (licences / "VERSIONS").read_text().splitlines()}
         self.assertLessEqual({"libc6", "libssl3"}, packages)
         self.assertEqual({path.stem for path in licences.glob("*.copyright")}, packages)
+        self.assertEqual([package for package in packages if package.endswith("-cross")], [])
+
+    def test_each_library_of_the_build_has_a_notice(self):
+        documents = self.unpacked / "share/doc/raftly"
+        notices = (documents / "THIRD_PARTY_NOTICES").read_text() + (documents / "libraries/VERSIONS").read_text()
+        libraries = set(re.findall(r"^set\(about_(\S+)", (ROOT / "cmake/dependencies.cmake").read_text(), re.M))
+        libraries -= {"Threads", "GTest", "benchmark", "yaml-cpp", "SQLite3", "Python3"}  # in glibc, or not shipped
+        self.assertIn("nlohmann_json", libraries)
+        self.assertEqual([name for name in libraries if name.lower() not in notices.lower()], [])
 
 
 if __name__ == "__main__":
