@@ -38,7 +38,7 @@ class TerminalTest(unittest.TestCase):
                 self.assertEqual([line for line in lines if len(line) > 80 and not LOG_LINE.match(line)], [])
 
     def test_help_begins_with_an_example_and_fits(self):
-        for name in PROGRAMS:
+        for name in (*PROGRAMS, "bench"):
             self.assertRegex(shown(f"{name} --help"), f"^example: raftly-{name}")
             self.assert_fit(f"{name} --help")
 
