@@ -1,5 +1,5 @@
-# Publishes the lab and the documentation of each release to GitHub Pages. lab/engine/README.md lists the repository
-# settings that this workflow needs.
+# Publishes the lab and the documentation of each release to GitHub Pages. The source of Pages must be "GitHub
+# Actions" in the repository's settings, and the environment github-pages must accept the tags v*.
 name: pages
 
 on:

@@ -6,6 +6,7 @@ use_directory_urls: false
 hooks: [hooks.py]
 extra_css: [site.css]
 extra_javascript: [search.js]
+exclude_docs: /assets/javascripts/lunr/  # the search needs these scripts only for other languages than English
 
 # A broken link, a missing heading, or a page of docs/ that is missing from `nav` fails the build.
 strict: true
@@ -80,4 +81,5 @@ nav:
   - Project:
       - CONTRIBUTING.md
       - CHANGELOG.md
+      - docs/release-checks.md
       - Report a vulnerability: SECURITY.md
