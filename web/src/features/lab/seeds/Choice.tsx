@@ -24,7 +24,7 @@ export const isChoice = (protections: Protection[], off: string[]): boolean =>
   off.length === 0 || groupsOf(protections).some(({ choices }) => choices.some((one) => one.join() === off.join()));
 
 function oddsOf(off: string[]): string {
-  if (off.length === 0) return "This is Raftly as it is released. No seed should fail.";
+  if (off.length === 0) return "This is Raftly with all its protections. No seed should fail.";
   const within = withinOf(off);
   if (within) return `One of the first ${within} seeds finds this bug.`;
   return (
