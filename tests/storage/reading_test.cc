@@ -40,12 +40,12 @@ TEST(EntryOffsetIndex, HasLocationWhereEntriesWereReplaced) {
   EXPECT_EQ(entry_offsets.Find(Index{3})->begin, (wal::EntryOffsetIndex::Location{Index{3}, 0, 50}));
 }
 
-TEST(EntryOffsetIndex, HasOneLocationPer64KiBOfSmallEntries) {
+TEST(EntryOffsetIndex, HasOneLocationPer16KiBOfSmallEntries) {
   wal::EntryOffsetIndex entry_offsets;
   for (uint64_t index = 1; index <= 3000; ++index) entry_offsets.Add(Index{index}, index * 100);
-  // The index stores one file offset per 64 KiB of log. It takes 656 entries of 100 bytes to fill 64 KiB, so the first
-  // two offsets belong to entries 1 and 657.
-  EXPECT_EQ(entry_offsets.Find(Index{1})->end->index, Index{657});
+  // The index stores one file offset per 16 KiB of log. It takes 164 entries of 100 bytes to fill 16 KiB, so the first
+  // two offsets belong to entries 1 and 165.
+  EXPECT_EQ(entry_offsets.Find(Index{1})->end->index, Index{165});
 }
 
 TEST(EntryOffsetIndex, DropsLocationsOfDeletedSegments) {

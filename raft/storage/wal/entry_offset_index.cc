@@ -6,7 +6,7 @@
 namespace raftly::wal {
 namespace {
 
-constexpr uint64_t kStep = uint64_t{64} << 10;
+constexpr uint64_t kStep = uint64_t{16} << 10;
 
 }  // namespace
 

@@ -1,4 +1,4 @@
-// Finds a log entry on disk by its index. To save memory, only some file offsets are stored: one about every 64 KiB,
+// Finds a log entry on disk by its index. To save memory, only some file offsets are stored: one about every 16 KiB,
 // and one for the first entry after each log truncation. A reader scans forward from the nearest stored offset.
 #pragma once
 
