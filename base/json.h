@@ -55,6 +55,7 @@ class JsonDocument {
  public:
   // `text` must outlive the document, which refers to it.
   explicit JsonDocument(std::string_view text);
+  // NOLINTNEXTLINE(bugprone-forwarding-reference-overload): the check does not know concepts.
   explicit JsonDocument(std::same_as<std::string> auto&& text) = delete;
   JsonDocument(const JsonDocument&) = delete;
   JsonDocument& operator=(const JsonDocument&) = delete;

@@ -223,7 +223,9 @@ RunningNode::RunningNode(NodeOptions options, StateMachine& machine, std::shared
     : options_(std::move(options)),
       log_(options_.id, options_.log_level, /*fd=*/2, LogSink()),
       leadership_([this](Term term, std::stop_token lost) { Lead(term, std::move(lost)); },
-                  [this](std::stop_source source) { losses_.Post([source]() mutable { source.request_stop(); }); }),
+                  [this](std::stop_source source) {
+                    losses_.Post([source = std::move(source)]() mutable { source.request_stop(); });
+                  }),
       host_(options_, log_, std::move(credentials),
             [this](const NodeId& node, const std::string& why) {
               node_logger_.OnPeerIdentityMismatch(node, why, loop().Now());
@@ -391,7 +393,7 @@ void RunningNode::BeginRequestId(Duration timeout, Callback<Text> done) {
 void RunningNode::BeginRead(Duration timeout, Callback<absl::Status> done) {
   const Handle<absl::Status> request = requests_.Begin(timeout, std::move(done));
   WhenCurrent(request, [this, request] {
-    raft_->WithState([this, request](absl::Status status) {
+    raft_->WithState([this, request](const absl::Status& status) {
       status.ok() ? requests_.Finish(request, status) : FinishWithError(request, status);
     });
   });
@@ -399,7 +401,7 @@ void RunningNode::BeginRead(Duration timeout, Callback<absl::Status> done) {
 
 absl::Status RunningNode::RunRead(absl::FunctionRef<void()> read, Duration timeout) {
   return Wait<absl::Status>([&](Callback<absl::Status> done) {
-    BeginRead(timeout, [this, read, done = std::move(done)](absl::Status status) mutable {
+    BeginRead(timeout, [this, read, done = std::move(done)](const absl::Status& status) mutable {
       done(status.ok() ? Guard("the function of Read", read) : status);
     });
   });

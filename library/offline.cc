@@ -96,8 +96,9 @@ class Founder {
 
   absl::Status OpenMachine() {
     absl::StatusOr<std::unique_ptr<FileLock>> lock = OpenState(files_, directory_, *machine_);
-    if (lock.ok()) state_lock_ = *std::move(lock);
-    return lock.status();
+    if (!lock.ok()) return lock.status();
+    state_lock_ = *std::move(lock);
+    return absl::OkStatus();
   }
 
   Index stored_index() const { return machine_->stored() ? machine_->stored()->position.index : Index{}; }

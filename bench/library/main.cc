@@ -1,15 +1,15 @@
 // Measures the library as an application uses it: three processes, raftly::Node with its defaults, gRPC on loopback,
 // commands of 100 bytes, and a state machine that does nothing. The leader keeps a fixed number of commands in flight.
-#include <signal.h>
-#include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
+#include <cstdlib>
+#include <ctime>
 #include <filesystem>
 #include <iostream>
 #include <string>

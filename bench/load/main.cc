@@ -31,7 +31,7 @@ bool Leads(const Address& address, const Options& options) {
   const auto created = NewHttpClient(address, options.ca_certificates.empty() ? nullptr : &*trusted);
   if (!created.ok()) return false;
   httplib::Client& client = **created;
-  if (!options.token.empty()) client.set_bearer_token_auth(options.token.c_str());
+  if (!options.token.empty()) client.set_bearer_token_auth(options.token);
   client.set_read_timeout(2);
   const bool etcd = api == Options::Api::kEtcd;
   auto answer = etcd ? client.Post("/v3/maintenance/status", "{}", "application/json") : client.Get("/status");

@@ -38,6 +38,7 @@ absl::Status Watchers::Connect() {
   epoll_ = epoll_create1(EPOLL_CLOEXEC);
   const auto& endpoints = options_.watch_endpoints.empty() ? options_.endpoints : options_.watch_endpoints;
   std::vector<std::vector<SocketAddress>> addresses;
+  addresses.reserve(endpoints.size());
   for (const Address& address : endpoints) addresses.push_back(Resolve(address));
   streams_.resize(options_.watchers);
   for (size_t i = 0; i < streams_.size(); ++i) {

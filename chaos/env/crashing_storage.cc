@@ -12,7 +12,7 @@ absl::Status CrashingStorage::Run(const std::string& method, uint32_t crash_perm
   uint64_t& expected = plan_.changes_of_last_call.try_emplace(method, kFirstGuess).first->second;
   changes_ = 0;
   if (plan_.random.Chance(crash_permille)) crash_after_ = plan_.random.Below(expected + 2);
-  const absl::Status status = call();
+  absl::Status status = call();
   if (!crash_after_) {
     if (changes_ > 0) expected = changes_;
     return status;

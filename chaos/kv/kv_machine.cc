@@ -36,11 +36,11 @@ std::optional<std::string> ValueIn(const KvStore& store, std::string_view key) {
   return value ? std::optional(std::string(value->view())) : std::nullopt;
 }
 
-std::string PutCommand(std::string_view key, std::string_view value, Condition condition) {
+std::string PutCommand(std::string_view key, std::string_view value, const Condition& condition) {
   return EncodePut(key, value, condition).value_or("");
 }
 
-std::string AppendCommand(std::string_view key, std::string_view word, Condition condition) {
+std::string AppendCommand(std::string_view key, std::string_view word, const Condition& condition) {
   return EncodeAppend(key, word, condition).value_or("");
 }
 

@@ -6,9 +6,13 @@
 #include "server/kv/store/lease.h"
 
 namespace raftly {
+namespace {
+
+using Kind = Operation::Kind;
+
+}  // namespace
 
 bool LeaseGenerator::MaybeReplace(Operation& operation, uint64_t number, uint32_t permille) {
-  using Kind = Operation::Kind;
   if (!random_.Chance(permille)) return false;
   operation.key.clear();
   operation.value.reset();
@@ -27,7 +31,6 @@ bool LeaseGenerator::MaybeReplace(Operation& operation, uint64_t number, uint32_
 }
 
 void LeaseGenerator::ChooseKeyRequest(Operation& operation, uint64_t number) {
-  using Kind = Operation::Kind;
   operation.key = kLeasedKeys[random_.Below(kLeasedKeys.size())];
   const uint64_t dice = random_.Below(1000);
   operation.kind = dice < 500 ? Kind::kGet : dice < 560 ? Kind::kDelete : Kind::kPut;

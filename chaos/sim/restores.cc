@@ -180,7 +180,7 @@ absl::Status Restores::RunRestore(Random& random) {
     if (interruptions > 0) cluster_.disk(0).BeginCrash(random.Below(kSyncsOfARestore));
     absl::Status status = cluster_.application().Restore(*cluster_.disk(0).OpenForProcess(), *request_);
     cluster_.disk(0).Fail(random.Chance(700) ? SimDisk::Crash::kPower : SimDisk::Crash::kProcess);
-    const absl::Status may_start = cluster_.application().CheckMayStart(cluster_.disk(0), request_->directory);
+    absl::Status may_start = cluster_.application().CheckMayStart(cluster_.disk(0), request_->directory);
     if (status.ok()) return may_start;
     if (interruptions == 0) return status;
     cluster_.LogTrace(absl::StrCat("the restore is interrupted: ", status.message()));

@@ -488,7 +488,7 @@ int SimCluster::clones_stopped() const {
 
 std::string SimCluster::DamageFile(int node, SimDisk::Damage damage, DamagedFiles which) {
   Random& random = scheduler_.random();
-  const std::string path = ChooseFile(disk(node), ConfigOf(node).data_dir, which, random);
+  std::string path = ChooseFile(disk(node), ConfigOf(node).data_dir, which, random);
   if (path.empty()) return "";
   const uint64_t offset = ChooseOffset(disk(node).Contents().at(path), random);
   LogTrace(absl::StrCat(path, " is damaged at offset ", offset));

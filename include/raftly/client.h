@@ -256,7 +256,7 @@ class Client {
   //
   // To keep an up-to-date copy of all keys, read them with List, and then watch from the first page's Page::index + 1.
   absl::Status Watch(const WatchOptions& options, const std::function<bool(const Change&)>& on_change,
-                     std::stop_token stop = {});
+                     const std::stop_token& stop = {});
 
  private:
   friend class HeldLease::Impl;

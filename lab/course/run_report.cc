@@ -69,7 +69,7 @@ std::string SentenceAboutWrite(const RunFacts& facts) {
 std::string SentencesAboutAllWrites(const RunFacts& facts, const TraceSummary& summary) {
   const uint64_t writes = summary.acknowledged + summary.failed + summary.unknown;
   if (writes == 0) return "";
-  const std::string count = absl::StrCat("Writes that got an OK: ", summary.acknowledged, " of ", writes, ".");
+  std::string count = absl::StrCat("Writes that got an OK: ", summary.acknowledged, " of ", writes, ".");
   const std::set<NodeId>& healthy = facts.cluster.healthy();
   if (healthy.empty()) return count;
   return absl::StrCat("At the end, a majority can work together: ", JoinWithAnd({healthy.begin(), healthy.end()}), ". ",

@@ -33,8 +33,8 @@ class ExperimentRunner : public KvTrace {
 
   LabResult Run(const OnProgress& on_progress);
 
-  void OnCall(int node, const sim::Operation& operation) override;
-  void OnAnswer(int node, const sim::Operation& operation) override;
+  void OnCall(int node, const sim::Operation& call) override;
+  void OnAnswer(int node, const sim::Operation& answer) override;
   void OnFault(uint64_t number, const std::string& what) override {
     Trace::OnFault(number, what);
     NoteLinks(cluster_);

@@ -122,8 +122,8 @@ size_t Verdicts::ExplainLostWrites(const std::vector<Violation>& found, const No
   if (found.empty()) return 0;
   const std::vector<AcknowledgedWrite> writes = clients_.acknowledged();
   std::map<size_t, size_t> logs_without;  // for each operation, the number of logs that lack its write
-  for (size_t i = 0; i < logs.size(); ++i) {
-    for (const Violation& lost : FindLostWrites(writes, {logs[i]})) ++logs_without[lost.operations.front()];
+  for (const auto& log : logs) {
+    for (const Violation& lost : FindLostWrites(writes, {log})) ++logs_without[lost.operations.front()];
   }
   std::vector<std::string> gone;
   for (const auto& [operation, count] : logs_without) {

@@ -148,7 +148,7 @@ class MemoryAdapter final : public BaseAdapter<MemoryStateMachine> {
   absl::Status ApplyBatch(std::span<const Entry> entries, std::span<std::string> responses) override {
     NoticeRestore(entries);
     PlannedBatch batch(entries, table_);
-    const absl::Status status = CallUserCode("Apply", [&] {
+    absl::Status status = CallUserCode("Apply", [&] {
       for (Batch::Command& command : batch.commands()) command.result = machine_->Apply(command.data);
     });
     if (status.ok()) batch.Respond(responses);
@@ -219,8 +219,8 @@ class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
  public:
   using BaseAdapter::BaseAdapter;
 
-  absl::Status Open(std::shared_ptr<Storage> storage) override {
-    storage_ = std::move(storage);
+  absl::Status Open(const std::shared_ptr<Storage>& storage) override {
+    storage_ = storage;
     if (absl::Status status = storage_->Remove(kIncomingFile); !status.ok()) return status;
     return CallUserCode("Open", [&] { return Adopt(machine_->Open(storage_)); });
   }
@@ -247,7 +247,7 @@ class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
 
   absl::Status Sync() override {
     CancelExport();
-    const absl::Status status = is_synced_ ? absl::OkStatus() : CallUserCode("Sync", [&] { return machine_->Sync(); });
+    absl::Status status = is_synced_ ? absl::OkStatus() : CallUserCode("Sync", [&] { return machine_->Sync(); });
     is_synced_ = status.ok();
     return status;
   }
@@ -324,7 +324,7 @@ class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
 
   absl::Status LoadIncomingFile(Index at) {
     CancelExport();
-    const absl::Status status = CallUserCode("Load", [&] { return Adopt(machine_->Load(kIncomingFile)); });
+    absl::Status status = CallUserCode("Load", [&] { return Adopt(machine_->Load(kIncomingFile)); });
     is_synced_ = status.ok();
     if (!status.ok() || applied_.index == at) return status;
     return UserCodeError(absl::StrCat("Load returned the records of index ", applied_.index.value,
@@ -355,7 +355,7 @@ class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
 
 }  // namespace
 
-std::unique_ptr<Adapter> Adapt(std::shared_ptr<StateMachine> machine, std::string application) {
+std::unique_ptr<Adapter> Adapt(const std::shared_ptr<StateMachine>& machine, std::string application) {
   if (auto on_disk = std::dynamic_pointer_cast<DiskStateMachine>(machine))
     return std::make_unique<DiskAdapter>(std::move(on_disk), std::move(application));
   return std::make_unique<MemoryAdapter>(std::static_pointer_cast<MemoryStateMachine>(machine), std::move(application));

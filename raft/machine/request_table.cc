@@ -59,7 +59,7 @@ bool RequestTable::MayHaveForgotten(std::string_view id) const {
 }
 
 std::shared_ptr<RequestTable::Request> RequestTable::Add(std::string_view id, Index index, uint32_t limit) {
-  const auto request = std::make_shared<Request>(Request{std::string(id), index});
+  auto request = std::make_shared<Request>(Request{std::string(id), index});
   oldest_first_.push_back(request);
   by_id_.emplace(request->id, request);
   changed_[request->id] = request;

@@ -57,11 +57,11 @@ std::string ToJson(const std::map<NodeId, Member>& members) {
 
 }  // namespace
 
-Members BuildMembers(const Configuration& configuration, const std::map<NodeId, Member>& known) {
+Members BuildMembers(const Configuration& configuration, const std::map<NodeId, Member>& nodes) {
   Members members{.configuration = configuration};
   for (const NodeId& node : configuration.OtherMembers({})) {
-    const auto found = known.find(node);
-    members.nodes[node] = found == known.end() ? Member() : found->second;
+    const auto found = nodes.find(node);
+    members.nodes[node] = found == nodes.end() ? Member() : found->second;
   }
   return members;
 }

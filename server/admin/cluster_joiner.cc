@@ -33,7 +33,7 @@ std::string BodyOf(const Options& options, const std::string& incarnation) {
 
 }  // namespace
 
-ClusterJoiner::ClusterJoiner(const Options& options, std::string incarnation, std::string token,
+ClusterJoiner::ClusterJoiner(const Options& options, const std::string& incarnation, std::string token,
                              Dependencies dependencies, const Logger& log)
     : url_(*options.join),
       body_(BodyOf(options, incarnation)),

@@ -33,7 +33,7 @@ class ClusterJoiner {
   };
 
   // `log` must outlive this object. Requires: options.join is set.
-  ClusterJoiner(const Options& options, std::string incarnation, std::string token, Dependencies dependencies,
+  ClusterJoiner(const Options& options, const std::string& incarnation, std::string token, Dependencies dependencies,
                 const Logger& log);
   // If a join request is in flight, blocks until it ends. This can take seconds.
   ~ClusterJoiner() { Stop(); }

@@ -124,7 +124,7 @@ absl::Status StoreAbsent(const std::string& value, ClientCommand& command) {
 template <class T>
 Flag Storing(absl::Status (*store)(const std::string&, T&), T& out, Flag flag = {}) {
   flag.set = [store, &out](const std::string& name, const std::string& value) {
-    const absl::Status stored = store(value, out);
+    absl::Status stored = store(value, out);
     if (stored.ok()) return stored;
     return absl::InvalidArgumentError(
         absl::StrCat("flag -", name, ": ", std::string(stored.message()), ", not \"", value, "\""));

@@ -128,8 +128,8 @@ struct Endpoints::Connection {
   // A child process abandons the connections of its parent, because destroying one shuts it down for both processes.
   struct DeleteUnlessInherited {
     Origin origin;
-    void operator()(httplib::Client* client) const {
-      if (!origin.inherited()) delete client;
+    void operator()(httplib::Client* owned) const {
+      if (!origin.inherited()) delete owned;
     }
   };
 
@@ -374,7 +374,7 @@ std::unique_ptr<httplib::Client> Endpoints::Connect(size_t index) const {
   client->set_tcp_nodelay(true);
   SendPathsAsTheyAre(*client);
   client->set_follow_location(false);
-  if (!token_.empty()) client->set_bearer_token_auth(token_.c_str());
+  if (!token_.empty()) client->set_bearer_token_auth(token_);
   return client;
 }
 

@@ -126,7 +126,7 @@ class Stream {
 }  // namespace
 
 absl::Status Client::Watch(const WatchOptions& options, const std::function<bool(const Change&)>& on_change,
-                           std::stop_token stop) {
+                           const std::stop_token& stop) {
   std::string target = "/api/watch?prefix=" + PercentEncode(options.prefix);
   if (options.from) absl::StrAppend(&target, "&from=", *options.from);
   if (options.stale) target += "&consistency=stale";

@@ -111,7 +111,7 @@ KvResult ResultOf(WriteOutcome outcome) {
 
 }  // namespace
 
-absl::StatusOr<KvWrite> MakePut(std::string_view key, std::string_view value, Condition condition) {
+absl::StatusOr<KvWrite> MakePut(std::string_view key, std::string_view value, const Condition& condition) {
   if (auto bad = CheckKey(key); !bad.ok()) return bad;
   if (auto bad = CheckValue(value); !bad.ok()) return bad;
   auto command = EncodePut(key, value, condition);
@@ -119,7 +119,7 @@ absl::StatusOr<KvWrite> MakePut(std::string_view key, std::string_view value, Co
   return KvWrite{*std::move(command), Effect::kGrowsState};
 }
 
-absl::StatusOr<KvWrite> MakeAppend(std::string_view key, std::string_view value, Condition condition) {
+absl::StatusOr<KvWrite> MakeAppend(std::string_view key, std::string_view value, const Condition& condition) {
   if (auto bad = CheckKey(key); !bad.ok()) return bad;
   if (auto bad = CheckValue(value); !bad.ok()) return bad;
   auto command = EncodeAppend(key, value, condition);
@@ -127,7 +127,7 @@ absl::StatusOr<KvWrite> MakeAppend(std::string_view key, std::string_view value,
   return KvWrite{*std::move(command), Effect::kGrowsState};
 }
 
-absl::StatusOr<KvWrite> MakeAdd(std::string_view key, int64_t by, Condition condition) {
+absl::StatusOr<KvWrite> MakeAdd(std::string_view key, int64_t by, const Condition& condition) {
   if (auto bad = CheckKey(key); !bad.ok()) return bad;
   return KvWrite{EncodeAdd(key, by, condition), Effect::kGrowsState};
 }
@@ -147,7 +147,7 @@ absl::StatusOr<KvWrite> MakeTransaction(const Transaction& transaction) {
   return KvWrite{*std::move(command), shrinks ? Effect::kShrinksState : Effect::kGrowsState};
 }
 
-absl::StatusOr<KvWrite> MakeDelete(std::string_view key, Condition condition) {
+absl::StatusOr<KvWrite> MakeDelete(std::string_view key, const Condition& condition) {
   if (auto bad = CheckKey(key); !bad.ok()) return bad;
   return KvWrite{EncodeDelete(key, condition), Effect::kShrinksState};
 }

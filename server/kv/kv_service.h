@@ -68,12 +68,12 @@ struct KvWrite {
 
 // The following functions create writes. They return InvalidArgument if an argument is invalid, and OutOfRange if it is
 // too long.
-absl::StatusOr<KvWrite> MakePut(std::string_view key, std::string_view value, Condition condition = {});
-absl::StatusOr<KvWrite> MakeDelete(std::string_view key, Condition condition = {});
-absl::StatusOr<KvWrite> MakeAdd(std::string_view key, int64_t by, Condition condition = {});
+absl::StatusOr<KvWrite> MakePut(std::string_view key, std::string_view value, const Condition& condition = {});
+absl::StatusOr<KvWrite> MakeDelete(std::string_view key, const Condition& condition = {});
+absl::StatusOr<KvWrite> MakeAdd(std::string_view key, int64_t by, const Condition& condition = {});
 KvWrite WithIdempotencyKey(KvWrite write, std::string_view key, std::optional<Index> index = {});
 absl::StatusOr<KvWrite> MakeTransaction(const Transaction& transaction);
-absl::StatusOr<KvWrite> MakeAppend(std::string_view key, std::string_view value, Condition condition = {});
+absl::StatusOr<KvWrite> MakeAppend(std::string_view key, std::string_view value, const Condition& condition = {});
 
 // Executes a transaction that only reads. `keys` is the result of KvService::FindKeysOf for that transaction.
 KvResult ExecuteReadOnly(const Transaction& transaction, const KvStore::Page& keys);

@@ -17,6 +17,6 @@ class Adapter : public RawStateMachine {
 };
 
 // `application` becomes the name of the snapshot format.
-std::unique_ptr<Adapter> Adapt(std::shared_ptr<StateMachine> machine, std::string application);
+std::unique_ptr<Adapter> Adapt(const std::shared_ptr<StateMachine>& machine, std::string application);
 
 }  // namespace raftly

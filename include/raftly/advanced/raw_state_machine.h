@@ -97,7 +97,7 @@ class RawStateMachine {
   // ---- A state that survives restarts
 
   // The owner of the node calls this method once, before all others.
-  virtual absl::Status Open(std::shared_ptr<Storage> /*storage*/) { return absl::OkStatus(); }
+  virtual absl::Status Open(const std::shared_ptr<Storage>& /*storage*/) { return absl::OkStatus(); }
   struct Stored {
     LogPosition position;    // the last entry that the state contains
     std::string cluster_id;  // empty if none of its entries has named the cluster

@@ -58,7 +58,7 @@ absl::Status SegmentWriter::Reserve(uint64_t bytes) {
       space_ = left(size);
       return absl::OkStatus();
     }
-    if (!absl::IsResourceExhausted(status)) return Fail(std::move(status));
+    if (!absl::IsResourceExhausted(status)) return Fail(status);
     full = std::move(status);
   }
   return need <= reserved ? absl::OkStatus() : full;
@@ -126,7 +126,7 @@ absl::Status SegmentWriter::ReleasePreallocation() {
   if (!status_.ok()) return status_;
   RAFTLY_CHECK(buffer_.empty(), "preallocated space must not be released before the last batch is written");
   if (reserved_ == end_) return absl::OkStatus();
-  if (absl::Status status = file_->Truncate(end_); !status.ok()) return Fail(std::move(status));
+  if (absl::Status status = file_->Truncate(end_); !status.ok()) return Fail(status);
   reserved_ = end_.load();
   return options_.sync ? SyncFile() : absl::OkStatus();
 }
@@ -136,7 +136,7 @@ absl::Status SegmentWriter::WriteFirstMarker() {
   if (reserved_ < kMarkerRecordBytes) {
     absl::Status status = file_->Reserve(reserved_, kMarkerRecordBytes);
     if (absl::IsResourceExhausted(status)) return status;
-    if (!status.ok()) return Fail(std::move(status));
+    if (!status.ok()) return Fail(status);
     reserved_ = kMarkerRecordBytes;
   }
   AppendMarker(buffer_, {.offset = 0, .synced_to = 0});
@@ -145,7 +145,7 @@ absl::Status SegmentWriter::WriteFirstMarker() {
 }
 
 absl::Status SegmentWriter::WriteBuffer() {
-  if (absl::Status status = file_->WriteAt(end_, buffer_); !status.ok()) return Fail(std::move(status));
+  if (absl::Status status = file_->WriteAt(end_, buffer_); !status.ok()) return Fail(status);
   end_ += buffer_.size();
   if (reserved_ < end_) reserved_ = end_.load();
   buffer_.clear();
@@ -156,14 +156,14 @@ absl::Status SegmentWriter::WriteBuffer() {
 absl::Status SegmentWriter::SyncFile() {
   absl::Status status = file_->Sync();
   if (!status.ok() && !options_.sync_failure_is_fatal) status = file_->Sync();
-  if (!status.ok()) return Fail(std::move(status));
+  if (!status.ok()) return Fail(status);
   durable_ = end_;
   return absl::OkStatus();
 }
 
 // Makes all later calls return this error. After a failed sync, the kernel may drop the data and still report success
 // for the next sync (known as fsyncgate, 2018).
-absl::Status SegmentWriter::Fail(absl::Status status) {
+absl::Status SegmentWriter::Fail(const absl::Status& status) {
   status_ = PermanentError(status);
   return status_;
 }

@@ -56,7 +56,7 @@ class SegmentWriter {
   uint64_t reserved() const { return reserved_; }  // size of the file, including preallocated space
   const absl::Status& status() const { return status_; }
   // Marks the writer as failed: all later operations report the error in `status`.
-  absl::Status Fail(absl::Status status);
+  absl::Status Fail(const absl::Status& status);
 
  private:
   absl::Status CheckSizes(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries) const;

@@ -159,7 +159,7 @@ absl::Status SegmentedWal::StartRecordingEnd() {
 absl::Status SegmentedWal::RecordEnd() {
   if (!end_writer_) return absl::OkStatus();
   absl::Status status = end_writer_->Write(CurrentEnd());
-  return status.ok() ? status : file_->Fail(std::move(status));
+  return status.ok() ? status : file_->Fail(status);
 }
 
 absl::Status SegmentedWal::Close() {
@@ -198,7 +198,7 @@ absl::Status SegmentedWal::StartSegment(wal::SegmentHeader segment) {
   }
   absl::Status renamed = files_.Rename(temporary_path, path);
   if (renamed.ok()) renamed = files_.SyncDirectory(directory_);
-  if (!renamed.ok()) return file_->Fail(std::move(renamed));
+  if (!renamed.ok()) return file_->Fail(renamed);
 
   std::vector<std::string> discarded_log;
   if (segment.discarded_log) {
@@ -279,7 +279,7 @@ absl::Status SegmentedWal::Remove(const std::vector<std::string>& paths) {
   for (const std::string& path : paths) {
     absl::Status status = files_.Remove(path);
     if (status.ok()) status = files_.SyncDirectory(directory_);
-    if (!status.ok()) return file_->Fail(std::move(status));
+    if (!status.ok()) return file_->Fail(status);
   }
   return absl::OkStatus();
 }

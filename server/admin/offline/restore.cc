@@ -34,7 +34,7 @@ std::string ReceiptPath(const Options& options) { return absl::StrCat(options.re
 absl::Status CheckNoReceipt(FileSystem& files, const Options& options) {
   const std::string receipt = ReceiptPath(options), marker = RestoredPath(options.data_dir);
   if (!files.Read(receipt).ok()) return absl::OkStatus();
-  const absl::Status marked = MarkRestored(files, options.data_dir, {.backup = options.restore});
+  absl::Status marked = MarkRestored(files, options.data_dir, {.backup = options.restore});
   if (!marked.ok()) return marked;
   return absl::FailedPreconditionError(
       absl::StrCat(options.data_dir, ": contains no data, but this node has restored the backup before. ",

@@ -213,7 +213,8 @@ void KvApi::HandleGetIndex(const HttpRequest& request, HttpResponder reply) {
 void AfterReadBarrier(KvService& service, Time deadline, HttpResponder reply,
                       std::function<void(HttpResponder, const KvResult&)> send, KvService::Kind kind,
                       Batching batching) {
-  auto done = [&service, deadline, send, kind, reply = std::move(reply)](std::optional<KvResult> result) mutable {
+  auto done = [&service, deadline, send = std::move(send), kind,
+               reply = std::move(reply)](std::optional<KvResult> result) mutable {
     if (result) return send(std::move(reply), *result);
     reply.ContinueOnWorker([&service, deadline, send, kind](HttpResponder later) {
       send(std::move(later), service.ReadBarrier(deadline, kind));

@@ -101,7 +101,7 @@ HttpResponse FailedPreconditionOfRead(const Preconditions& preconditions, Index 
   return response;
 }
 
-absl::StatusOr<KvWrite> ParsePut(const HttpRequest& request, const std::string& key, Condition condition) {
+absl::StatusOr<KvWrite> ParsePut(const HttpRequest& request, const std::string& key, const Condition& condition) {
   StrictJsonDocument body(request.body);
   const auto value = body.object().Get<std::string_view>("value");
   const LeaseId lease{body.object().Get<uint64_t>("lease", 0)};
@@ -114,7 +114,7 @@ absl::StatusOr<KvWrite> ParsePut(const HttpRequest& request, const std::string& 
 }
 
 // Parses a body such as {"add":5} or {"append":"text"}.
-absl::StatusOr<KvWrite> ParseUpdate(const HttpRequest& request, const std::string& key, Condition condition) {
+absl::StatusOr<KvWrite> ParseUpdate(const HttpRequest& request, const std::string& key, const Condition& condition) {
   StrictJsonDocument body(request.body);
   const JsonObject change = body.object();
   const auto add = change.Find<int64_t>("add");

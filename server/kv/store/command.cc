@@ -16,7 +16,7 @@ std::string WithField(std::string command, const char* name, const absl::AlphaNu
   return command;
 }
 
-void End(std::string& out, Condition condition) {
+void End(std::string& out, const Condition& condition) {
   if (const auto& allowed = condition.one_of; allowed && allowed->size() == 1) {
     // Encode a single version as a plain number, because JSON without lists is parsed much faster.
     absl::StrAppend(&out, ",\"if_version\":", allowed->front());
@@ -36,7 +36,7 @@ Condition DecodeCondition(const JsonObject& command) {
 }
 
 absl::StatusOr<std::string> EncodeWithValue(std::string_view head, std::string_view key, std::string_view value,
-                                            Condition condition) {
+                                            const Condition& condition) {
   std::string out;
   out.reserve(head.size() + key.size() + value.size() + 40);
   out.append(head);
@@ -72,15 +72,15 @@ absl::Status CheckValue(std::string_view value) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::string> EncodePut(std::string_view key, std::string_view value, Condition condition) {
+absl::StatusOr<std::string> EncodePut(std::string_view key, std::string_view value, const Condition& condition) {
   return EncodeWithValue(R"({"op":"put","key":)", key, value, condition);
 }
 
-absl::StatusOr<std::string> EncodeAppend(std::string_view key, std::string_view value, Condition condition) {
+absl::StatusOr<std::string> EncodeAppend(std::string_view key, std::string_view value, const Condition& condition) {
   return EncodeWithValue(R"({"op":"append","key":)", key, value, condition);
 }
 
-std::string EncodeAdd(std::string_view key, int64_t delta, Condition condition) {
+std::string EncodeAdd(std::string_view key, int64_t delta, const Condition& condition) {
   std::string out = R"({"op":"add","key":)";
   AppendJsonString(out, key);
   absl::StrAppend(&out, ",\"by\":", delta);
@@ -88,7 +88,7 @@ std::string EncodeAdd(std::string_view key, int64_t delta, Condition condition) 
   return out;
 }
 
-std::string EncodeDelete(std::string_view key, Condition condition) {
+std::string EncodeDelete(std::string_view key, const Condition& condition) {
   std::string out = R"({"op":"delete","key":)";
   AppendJsonString(out, key);
   End(out, condition);

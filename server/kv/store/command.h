@@ -84,10 +84,10 @@ absl::Status CheckValue(std::string_view value);
 
 // The following functions encode commands. Keys and values must be valid UTF-8. The result is OutOfRange if the encoded
 // command exceeds kMaxCommandBytes.
-absl::StatusOr<std::string> EncodePut(std::string_view key, std::string_view value, Condition condition = {});
-absl::StatusOr<std::string> EncodeAppend(std::string_view key, std::string_view value, Condition condition = {});
-std::string EncodeAdd(std::string_view key, int64_t delta, Condition condition = {});
-std::string EncodeDelete(std::string_view key, Condition condition = {});
+absl::StatusOr<std::string> EncodePut(std::string_view key, std::string_view value, const Condition& condition = {});
+absl::StatusOr<std::string> EncodeAppend(std::string_view key, std::string_view value, const Condition& condition = {});
+std::string EncodeAdd(std::string_view key, int64_t delta, const Condition& condition = {});
+std::string EncodeDelete(std::string_view key, const Condition& condition = {});
 std::string EncodeClock(const ClockTick& tick);
 std::string EncodeGrant(uint64_t ttl_ms);
 std::string EncodeKeepAlive(LeaseId lease);
