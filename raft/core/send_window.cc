@@ -34,11 +34,11 @@ Time SendWindow::NextSlot() const {
 }
 
 // Returns the size limit for the next message. The aim is to fit at least two messages into the send window, so that
-// the network stays busy while we wait for a reply.
+// the network stays busy while we wait for a reply. Pacing may allow only two, so each gets half of the jitter.
 size_t SendWindow::NextMessageBytes() const {
   const size_t room = size_ - std::min(size_, bytes_in_flight_);
   if (bandwidth_ == 0) return room;
-  const Duration time = std::max(heartbeat_ / 4, 2 * round_trip() / kMessagesPerRoundTrip);
+  const Duration time = std::max(heartbeat_ / 4, 2 * round_trip() / kMessagesPerRoundTrip) + jitter_ / 2;
   return std::min<uint64_t>(room, std::max<uint64_t>(BytesIn(time), kMinBytes / 2));
 }
 
@@ -78,7 +78,7 @@ void SendWindow::RecordTransmission(size_t bytes, Duration took) {
     recent_time_ = heartbeat_;
     recent_bytes_ = BytesIn(heartbeat_);
   }
-  const uint64_t target = std::max<uint64_t>(BytesIn(round_trip() + heartbeat_ / 2), kMinBytes);
+  const uint64_t target = std::max<uint64_t>(BytesIn(round_trip() + jitter_ + heartbeat_ / 2), kMinBytes);
   size_ = std::min<uint64_t>({target, size_ + kMaxGrowth * bytes, max_size_});
 }
 
@@ -87,12 +87,19 @@ void SendWindow::RecordTransmission(size_t bytes, Duration took) {
 // A shorter time always replaces the estimate. A longer time counts only while we send little data. Otherwise the
 // heartbeat may just have been queued behind our own data. Raising the estimate would then enlarge the send window, and
 // make that queue even longer.
+//
+// Under load the estimate therefore tends to the shortest round trip, so the window needs extra room for jitter.
+// Without it, late replies would look like low bandwidth, and the window would shrink to its minimum. The room is
+// limited, because one stall of the peer also looks like jitter, and our own queue could then delay heartbeats for too
+// long.
 void SendWindow::RecordRoundTrip(Duration round_trip, size_t bytes_ahead) {
   if (!round_trip_ || round_trip < *round_trip_ || bytes_ahead <= kMinBytes) round_trip_ = round_trip;
   if (in_flight_.size() > 1 && size_ > kMinBytes) return throttled_round_trips_.clear();
   throttled_round_trips_.push_back(round_trip);
   if (throttled_round_trips_.size() < kRoundTripSamples) return;
-  round_trip_ = *std::min_element(throttled_round_trips_.begin(), throttled_round_trips_.end());
+  const auto [shortest, longest] = std::ranges::minmax(throttled_round_trips_);
+  round_trip_ = shortest;
+  jitter_ = std::min(longest - shortest, heartbeat_);
   throttled_round_trips_.clear();
 }
 

@@ -76,6 +76,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
     Put(0, bytes, [this, bytes] { PutInALoop(bytes); });
   }
   void PutEvery(Duration interval, uint64_t bytes) {
+    if (!clients_write_) return;
     Put(0, bytes);
     scheduler_.At(scheduler_.now() + interval, kEnvironment, [this, interval, bytes] { PutEvery(interval, bytes); });
   }
@@ -136,12 +137,22 @@ class SlowLinks : public ::testing::Test, private SimObserver {
   // Returns the average number of writes that a client completes per network round trip (100 ms).
   double WritesPerRoundTrip(int clients) {
     UseRoundTripOf100Ms();
+    return PrintRatio("writes per second", WritesPerSecond(clients), clients * 10);
+  }
+  // Returns the throughput with round trips of 0 to 80 ms, relative to the most that a constant 80 ms would allow.
+  double JitterRatio(int clients) {
+    settings_.links.latency_low = 0ms;
+    settings_.links.latency_high = 40ms;
+    settings_.timings.election_timeout = 1s;
+    return PrintRatio("writes per second", WritesPerSecond(clients), clients / Seconds(80ms));
+  }
+  double WritesPerSecond(int clients) {
     Start();
     for (int i = 0; i < clients; ++i) PutAfterShortPauses();
     RunFor(2s);
     acknowledged_ = 0;
     RunFor(3s);
-    return PrintRatio("writes per second", static_cast<double>(acknowledged_) / 3, clients * 10);
+    return static_cast<double>(acknowledged_) / 3;
   }
   // Writes in a loop, with random pauses. Without the pauses, all clients would write at the same instant, and the
   // leader would batch their writes into one message.
@@ -170,6 +181,7 @@ class SlowLinks : public ::testing::Test, private SimObserver {
   int follower_ = 0;
   Term first_term_;
   uint64_t acknowledged_ = 0;
+  bool clients_write_ = true;  // false ends PutEvery()
   uint64_t missed_bytes_ = 0;
   int installed_snapshots_ = 0;  // number of snapshots that the follower has installed
   SimScheduler scheduler_{1};
@@ -252,6 +264,14 @@ TEST_F(SlowLinks, EachOf64ClientsWritesOncePerRoundTrip) { EXPECT_GE(WritesPerRo
 
 TEST_F(SlowLinks, EachOf1024ClientsWritesOncePerRoundTrip) { EXPECT_GE(WritesPerRoundTrip(1024), 0.9); }
 
+TEST_F(SlowLinks, JitterIsNoWorseThanItsLongestRoundTrip) { EXPECT_GE(JitterRatio(512), 1); }
+
+// TCP keeps messages in order, but an injected delay does not. A follower rejects an append that has overtaken another.
+TEST_F(SlowLinks, JitterThatReordersMessagesIsNoWorseThanItsLongestRoundTrip) {
+  settings_.ordered_connections = false;
+  EXPECT_GE(JitterRatio(512), 1);
+}
+
 TEST_F(SlowLinks, ANodeThatReturnsUnderLoadNeedsOneSnapshotAndSlowsNoClient) {
   ReturnUnderLoad();
   const Time begin = scheduler_.now();
@@ -259,6 +279,25 @@ TEST_F(SlowLinks, ANodeThatReturnsUnderLoadNeedsOneSnapshotAndSlowsNoClient) {
   const double seconds = Seconds(scheduler_.now() - begin);
   PrintRatio("seconds", seconds, 4);
   EXPECT_GE(PrintRatio("writes per second", static_cast<double>(acknowledged_) / seconds, kLoadPerSecond), 0.95);
+  EXPECT_EQ(installed_snapshots_, 1);
+  EXPECT_EQ(NewTerms(), 0u);
+}
+
+TEST_F(SlowLinks, AFollowerThatIsSlowerThanTheClientsDelaysNobodyAndCatchesUpWhenTheyStop) {
+  ReturnUnderLoad();
+  const ByteRate bandwidth{kMiB / 4};  // a quarter of what the clients write
+  cluster_->network().SetBandwidth(leader_, follower_, bandwidth);
+  RunFor(30s);
+  EXPECT_FALSE(FollowerLacksAtMost(10 * kLoadPerSecond));
+  EXPECT_GE(PrintRatio("writes per second", static_cast<double>(acknowledged_) / 30, kLoadPerSecond), 0.95);
+  // The leader keeps two snapshots' worth of log for the follower: 8 MiB, which the clients write in 8 s.
+  EXPECT_LE(safety_checker_.highest_commit() - cluster_->status(leader_).first_index, 10u * kLoadPerSecond);
+
+  clients_write_ = false;
+  const Time begin = scheduler_.now();
+  const Duration snapshot_and_log = bandwidth.TimeFor(4 * kMiB + 8 * kMiB);
+  EXPECT_TRUE(RunUntil(snapshot_and_log, [&] { return FollowerLacksAtMost(0); }));
+  PrintRatio("seconds", Seconds(scheduler_.now() - begin), Seconds(snapshot_and_log));
   EXPECT_EQ(installed_snapshots_, 1);
   EXPECT_EQ(NewTerms(), 0u);
 }

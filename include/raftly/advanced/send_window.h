@@ -2,7 +2,7 @@
 //
 // The window limits how many bytes may be sent but not yet acknowledged. A window that is too small leaves the network
 // idle. One that is too large makes heartbeats wait behind queued data. The target size is bandwidth × (round trip +
-// half a heartbeat interval). See docs/decisions/consensus/0046-flow-control.md.
+// jitter + half a heartbeat interval). See docs/decisions/consensus/0046-flow-control.md.
 #pragma once
 
 #include <cstdint>
@@ -87,6 +87,7 @@ class SendWindow {
   // Recent round-trip times, measured while we sent too little data to slow down the link. Once there are enough
   // samples, their minimum replaces `round_trip_`. This lets that estimate rise when the network becomes slower.
   std::vector<Duration> throttled_round_trips_;
+  Duration jitter_{};  // by how much those samples differed; at most one heartbeat interval
   // The bandwidth is estimated as `recent_bytes_` / `recent_time_`: the bytes sent recently, divided by the time spent
   // transmitting them. Idle time does not count.
   uint64_t recent_bytes_ = 0;

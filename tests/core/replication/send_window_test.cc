@@ -64,6 +64,12 @@ TEST_F(SendWindowTest, RecoversAfterTheRoundTripHasGrown) {
   }
 }
 
+TEST_F(SendWindowTest, AStallOfThePeerCountsAsOneHeartbeatIntervalOfJitter) {
+  for (const Duration round_trip : {5ms, 5ms, 5ms, 900ms, 5ms, 5ms, 5ms, 5ms}) window.RecordRoundTrip(round_trip, 0);
+  Saturate(kMegabyte, 5ms, 2s);
+  EXPECT_NEAR(window.size(), 80'000, 800) << "1 MB/s for 5 ms + 50 ms + 25 ms";
+}
+
 TEST_F(SendWindowTest, AnOversizedMessageIsSentAlone) {
   EXPECT_TRUE(window.HasRoomFor(3 * kMegabyte));
   window.Add(now, {CallId{1}, 1, 3 * kMegabyte, now});
