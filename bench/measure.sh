@@ -12,6 +12,7 @@ Usage: bench/measure.sh PART [ARGUMENT...]
   load [JSON_FILE]          throughput and latency, beside etcd if installed
   library [IN_FLIGHT...]    CPU time per command of the library, in 3 processes
   failover [TIMES]          time from kill -9 of the leader to the next write
+  rolling [ROUNDS]          longest wait of a client in a rolling restart
   startup [ENTRIES...]      time and memory of a restart, by length of the log
   years [WRITES [MIB]]      memory, restarts and snapshots after many writes
   keys [COUNT...]           memory, restart and snapshots, by number of keys
@@ -29,6 +30,7 @@ case ${1:-} in
   load) script=load.sh programs=(raftly-load raftly-trivial-http) ;;
   library) script=library.sh programs=(raftly-library-bench) ;;
   failover) script=failover.sh programs=() ;;
+  rolling) script=rolling.sh programs=(raftly-load) ;;
   startup) script=startup.sh programs=(raftly-load) ;;
   years) script=years.sh programs=(raftly-load raftly-bench) ;;
   keys) script=keys.py programs=(raftly-load) ;;
