@@ -74,7 +74,7 @@ TEST(Health, HealthyClusterStaysSilentUnderLoadAndDuringALeadershipTransfer) {
   };
 
   expect_silence(began + 7'000);
-  ASSERT_EQ(cluster.Ask(1, "POST", "/api/cluster/leader", R"({"id":"node2"})").status, 200);
+  ASSERT_TRUE(MakeLeader(cluster, 2));
   expect_silence(HealthOf(cluster, 1)["timestamp"].get<int64_t>() + 7'000);
 
   const json health = HealthOf(cluster, 3);
@@ -209,7 +209,7 @@ TEST(Health, FailingRequestsAreReportedAndForgottenAfterAnElection) {
   })) << health.dump(2);
   EXPECT_THAT(ProblemField(health, "requests_failing", "evidence"), HasSubstr("with status 507"));
 
-  ASSERT_EQ(cluster.Ask(1, "POST", "/api/cluster/leader", R"({"id":"node3"})").status, 200);
+  ASSERT_TRUE(MakeLeader(cluster, 3));
   ASSERT_TRUE(cluster.WaitForAgreement());
   EXPECT_EQ(GetJson(cluster, 2, "/api/health")["failed_requests"], 0);
   AwaitProblems(cluster, 1, {});

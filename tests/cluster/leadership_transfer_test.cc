@@ -21,6 +21,12 @@ class TransferLeadership : public ::testing::Test {
     EXPECT_EQ(cluster_.Put(1, "key", "value").status, 200);
   }
 
+  // A transfer gives up after one election timeout. Sets the longest one, so that it succeeds on a busy machine too.
+  void AllowSlowTransfers() {
+    EXPECT_EQ(cluster_.Ask(1, "POST", "/api/cluster/config", R"({"election_timeout_ms":2000})").status, 200);
+    EXPECT_TRUE(cluster_.WaitForLeader());
+  }
+
   Answer Ask(int node, const std::string& to) {
     return cluster_.Ask(node, "POST", "/api/cluster/leader", "{\"id\":\"" + to + "\"}");
   }
@@ -36,6 +42,7 @@ class TransferLeadership : public ::testing::Test {
 };
 
 TEST_F(TransferLeadership, AnyNodeTransfersLeadershipToTheNamedNode) {
+  AllowSlowTransfers();
   for (int asked = 1; asked <= 3; ++asked) {
     for (int to = 1; to <= 3; ++to) {
       const Answer answer = AskUntilDone(asked, cluster_.Name(to));
@@ -48,6 +55,7 @@ TEST_F(TransferLeadership, AnyNodeTransfersLeadershipToTheNamedNode) {
 }
 
 TEST_F(TransferLeadership, LeaderChoosesTargetWhenNoneIsNamed) {
+  AllowSlowTransfers();
   const int before = *cluster_.Leader();
   const Answer answer = AskUntilDone(1, "");
   ASSERT_EQ(answer.status, 200) << answer.body;
@@ -78,6 +86,7 @@ TEST_F(TransferLeadership, FailsWith503WhenNoFollowerResponds) {
 // Stops the leader, twice, while clients write through the other nodes. No write may fail.
 TEST_F(TransferLeadership, StoppingLeaderTransfersLeadershipWithoutFailedWrites) {
   for (int round = 0; round < 2; ++round) {
+    AllowSlowTransfers();
     const int leader = *cluster_.Leader();
     std::atomic<bool> done{false};
     std::atomic<int> written{0};

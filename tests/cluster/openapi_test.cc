@@ -68,13 +68,20 @@ class OpenApi : public ::testing::Test {
     return page.substr(begin, page.find('"', begin) - begin);
   }
 
-  // Sends a request. Expects this status, and a response that conforms to the OpenAPI document.
-  static void Expect(int status, const Operation& operation, const std::string& target, const std::string& body,
-                     const std::multimap<std::string, std::string>& headers = {}) {
-    const Answer answer = AskNode(operation.method, target, body, headers);
-    EXPECT_EQ(answer.status, status) << operation.method << " " << target << ": " << answer.body;
+  // Sends a request, and expects a response that conforms to the OpenAPI document.
+  static Answer AskAndCheck(const Operation& operation, const std::string& target, const std::string& body,
+                            const std::multimap<std::string, std::string>& headers = {}) {
+    Answer answer = AskNode(operation.method, target, body, headers);
     EXPECT_EQ(ServerApiSpec().CheckResponse(operation, answer), "") << operation.method << " " << target;
     EXPECT_NE(answer.Header("raftly-node"), "") << operation.name();
+    return answer;
+  }
+
+  // Like AskAndCheck, and also expects this status.
+  static void Expect(int status, const Operation& operation, const std::string& target, const std::string& body,
+                     const std::multimap<std::string, std::string>& headers = {}) {
+    const Answer answer = AskAndCheck(operation, target, body, headers);
+    EXPECT_EQ(answer.status, status) << operation.method << " " << target << ": " << answer.body;
   }
 
  private:
@@ -87,7 +94,14 @@ TEST_F(OpenApi, EveryExampleReturns200AndMatchesTheSpec) {
   for (const Operation& operation : ServerApiSpec().operations()) {
     if (IsStream(operation.path)) continue;
     ResetCluster();
-    Expect(200, operation, TargetOf(operation), operation.body);
+    // Repeat the request after a 503, as the document tells clients to. For example, a leadership transfer gives up
+    // after one election timeout, which a busy machine can exceed.
+    Answer answer;
+    Eventually([&] {
+      answer = AskAndCheck(operation, TargetOf(operation), operation.body);
+      return answer.status != 503;
+    });
+    EXPECT_EQ(answer.status, 200) << operation.name() << ": " << answer.body;
   }
 }
 

@@ -42,11 +42,14 @@ class LeadershipTransfer : public ::testing::Test {
                                    [&](absl::StatusOr<NodeId> leader) { result.set_value(std::move(leader)); });
     return result.get_future().get();
   }
-  // Transfers the leadership. Retries if the target has not replied to the leader yet.
-  absl::StatusOr<NodeId> TransferSoon(const NodeId& from, const NodeId& to = {}) {
-    absl::StatusOr<NodeId> leader = absl::UnknownError("never asked");
-    EXPECT_TRUE(Eventually(
-        [&] { return (leader = TransferLeadership(from, to)).ok() || !absl::IsUnavailable(leader.status()); }));
+  // Asks the current leader until a transfer succeeds. A transfer fails if the target has not replied to the leader
+  // yet, or needs more than an election timeout. In the second case, the target may still take over afterwards.
+  absl::StatusOr<NodeId> TransferSoon(const NodeId& to = {}) {
+    absl::StatusOr<NodeId> leader;
+    EXPECT_TRUE(Eventually([&] {
+      leader = TransferLeadership(cluster_.WaitForLeader(), to);
+      return !absl::IsUnavailable(leader.status()) && !absl::IsFailedPrecondition(leader.status());
+    }));
     return leader;
   }
 
@@ -55,7 +58,7 @@ class LeadershipTransfer : public ::testing::Test {
 };
 
 TEST_F(LeadershipTransfer, TheRequestedTargetBecomesLeader) {
-  EXPECT_EQ(*TransferSoon(leader_, follower_), follower_);
+  EXPECT_EQ(*TransferSoon(follower_), follower_);
   EXPECT_TRUE(Eventually([&] { return cluster_.at(follower_).node.status().role == Role::kLeader; }));
   EXPECT_EQ(*TransferLeadership(follower_, follower_), follower_)
       << "a transfer to the current leader succeeds immediately";
@@ -116,18 +119,10 @@ TEST_F(LeadershipTransfer, NoWriteIsLostOrAppliedTwiceDuringTransfers) {
       }
     });
   }
-  NodeId leads = leader_;
-  for (int i = 0; i < 20; ++i) {
-    const auto next = TransferSoon(leads);
-    if (!next.ok()) {
-      leads = cluster_.WaitForLeader();
-      continue;
-    }
-    leads = *next;
-    EXPECT_TRUE(Eventually([&] { return cluster_.at(leads).node.status().role == Role::kLeader; }));
-  }
+  for (int i = 0; i < 20; ++i) EXPECT_EQ(TransferSoon().status(), absl::OkStatus());
   for (std::thread& client : clients) client.join();
   EXPECT_EQ(lost, 0);
+  const NodeId leads = cluster_.WaitForLeader();
   ASSERT_TRUE(cluster_.Read(leads).ok());
   const std::vector<std::string> commands = cluster_.at(leads).state.commands();
   EXPECT_EQ(commands.size(), 1 + 3u * kWrites) << "each write once";

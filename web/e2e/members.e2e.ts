@@ -70,8 +70,14 @@ it("grows a cluster from one node to three", async () => {
 });
 
 it("transfers leadership", async () => {
-  await press("node2", "Make leader");
-  await expect.poll(() => dashboard.pill("leader")).toBe("node2");
+  // Press again if the transfer fails. It gives up after one election timeout, which a busy machine can exceed.
+  const button = row("node2").getByRole("button", { name: "Make leader", exact: true });
+  await expect
+    .poll(async () => {
+      if (await button.isVisible()) await button.click({ timeout: 2_000 });
+      return dashboard.pill("leader");
+    })
+    .toBe("node2");
   await dashboard.waitForNodeStatus("node2", "leader");
   await row("node2").getByText("leader, voter").waitFor();
   await dashboard.waitForTimelineEvent("leader_elected", "node2");

@@ -55,12 +55,18 @@ inline std::string ProblemField(const nlohmann::json& health, const std::string&
   return "";
 }
 
+// Transfers leadership to `node`. Repeats the request until that node leads, because a transfer gives up after one
+// election timeout, which a busy machine can exceed.
+inline bool MakeLeader(const TestCluster& cluster, int node) {
+  const std::string id = cluster.Name(node), body = R"({"id":")" + id + R"("})";
+  return Eventually([&] { return cluster.Ask(1, "POST", "/api/cluster/leader", body).Field("leader_id") == id; });
+}
+
 // Waits until node 1 is the leader and every node calls the cluster healthy.
 inline void AwaitHealthyUnderNode1(const TestCluster& cluster) {
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
   ASSERT_TRUE(cluster.WaitForMembers());
-  ASSERT_TRUE(
-      Eventually([&] { return cluster.Ask(1, "POST", "/api/cluster/leader", R"({"id":"node1"})").status == 200; }));
+  ASSERT_TRUE(MakeLeader(cluster, 1));
   ASSERT_TRUE(cluster.WaitForAgreement());
   for (int node = 1; node <= cluster.nodes(); ++node) AwaitProblems(cluster, node, {});
 }
