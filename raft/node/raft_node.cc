@@ -1269,7 +1269,8 @@ bool RaftNode::Impl::KeepsFullSnapshot() {
   if (!snapshot_schedule_.has_full_snapshot()) return false;
   const auto is_receiving = [](const auto& peer) { return peer.second.snapshot_transfer().has_value(); };
   const Time now = Now();
-  if (std::any_of(core_->progress().begin(), core_->progress().end(), is_receiving))
+  if (std::any_of(core_->progress().begin(), core_->progress().end(), is_receiving) ||
+      repair_server_.ExpectsChunkRequests(now))
     snapshot_schedule_.OnFullSnapshotUsed(now);
   if (!snapshot_schedule_.IsFullSnapshotUnused(now)) return true;
   snapshot_schedule_.OnFullSnapshotDropped();
@@ -1434,7 +1435,7 @@ void RaftNode::Impl::ServeSnapshot(const FetchSnapshotRequest& request, ReplyFn 
 }
 
 void RaftNode::Impl::SendSnapshotChunk(const FetchSnapshotRequest& request, SnapshotInfo snapshot, ReplyFn reply) {
-  repair_server_.OnChunkRequested(request.from, snapshot, Now());
+  repair_server_.OnChunkRequested(request.from, snapshot, request.offset + config_.snapshots.chunk_bytes, Now());
   if (snapshots_->state_is_on_disk()) snapshot_schedule_.OnFullSnapshotUsed(Now());
   ReplyWithChunk(
       *snapshots_, {snapshot.last_included.index, request.offset, config_.snapshots.chunk_bytes, request.from},

@@ -60,10 +60,7 @@ void Repair::Begin(DirectoryDamage damage) {
   std::stable_partition(config_.peers.begin(), config_.peers.end(),
                         [this](const NodeId& node) { return damage_.members.contains(node); });
   observer_.OnEvent(damage_.Describe());
-  peer_index_ = 0;
-  peer_answers_.clear();
-  all_lack_data_ = true;
-  AskPeer();
+  BeginRound();
 }
 
 MessageHeader Repair::HeaderForPeer() const {
@@ -77,6 +74,13 @@ MessageHeader Repair::HeaderForPeer() const {
 }
 
 // ---- Requests ------------------------------------------------------------------------------------------------------
+
+void Repair::BeginRound() {
+  peer_index_ = 0;
+  peer_answers_.clear();
+  all_lack_data_ = true;
+  AskPeer();
+}
 
 void Repair::AskPeer() {
   if (stopped_) return;
@@ -293,12 +297,24 @@ void Repair::EndRound() {
   }
   environment_.loop.PostAt(now + config_.retry, [weak = weak_from_this()] {
     const auto self = weak.lock();
-    if (self == nullptr || self->stopped_) return;
-    self->peer_index_ = 0;
-    self->peer_answers_.clear();
-    self->all_lack_data_ = true;
-    self->AskPeer();
+    if (self != nullptr && !self->stopped_) self->RetryUnreadableBlock();
   });
+}
+
+// Runs between two rounds of requests. A read error can be temporary, and the block may hold the only copy of an entry.
+// Tries only one block each time, because a disk can take seconds to fail a read.
+void Repair::RetryUnreadableBlock() {
+  const std::vector<wal::UnreadableBlock>& blocks = damage_.log->unreadable_blocks();
+  if (blocks.empty()) return BeginRound();
+  environment_.disk.Post(
+      [weak = weak_from_this(), environment = environment_, block = blocks[retried_blocks_++ % blocks.size()]] {
+        const bool readable = !environment.files.ReadPart(block.path, block.offset, block.size).value_or("").empty();
+        environment.loop.Post([weak, readable] {
+          const auto self = weak.lock();
+          if (self == nullptr || self->stopped_) return;
+          readable ? self->Finish(absl::OkStatus()) : self->BeginRound();
+        });
+      });
 }
 
 void Repair::Finish(absl::Status status) {

@@ -72,7 +72,8 @@ class Repair : public std::enable_shared_from_this<Repair> {
     bool detects_old_copies = true;
     Duration retry = std::chrono::seconds(1);  // after all peers have failed, wait this long before asking again
   };
-  // Called on the event loop when the repair ends. The status is OK if all missing data was fetched from peers. It is
+  // Called on the event loop when the repair ends. The status is OK if the caller should read the directory again:
+  // the missing entries or a snapshot were fetched from peers, or an unreadable block has become readable. It is
   // DataLoss if no peer has the data; the error message then lists the peers' answers. It is Aborted if a peer's answer
   // shows that the data directory is an old copy. The caller must record that, because the peer's data would hide it.
   using Done = std::function<void(absl::Status, DirectoryDamage)>;
@@ -108,6 +109,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   // Returns the log index that a peer's snapshot must reach to be useful for this repair.
   Index MinSnapshotIndex() const { return damage_.log->base().index + 1; }
   MessageHeader HeaderForPeer() const;
+  void BeginRound();
   void AskPeer();
   void FetchEntries();
   void FetchChunk(LogPosition snapshot, uint64_t offset, int attempt = 1);
@@ -120,6 +122,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   enum class PeerFailure { kTemporary, kDataMissing };
   void SkipPeer(PeerFailure failure, const std::string& why);
   void EndRound();
+  void RetryUnreadableBlock();
   void Finish(absl::Status status);
   const NodeId& peer() const { return config_.peers[peer_index_]; }
 
@@ -141,6 +144,7 @@ class Repair : public std::enable_shared_from_this<Repair> {
   Duration reply_timeout_ = config_.call_timeout;
   std::set<NodeId> asked_;  // the peers that have been sent a request
   size_t peer_index_ = 0;
+  size_t retried_blocks_ = 0;  // selects the unreadable block to try next
   // The requested chunk, and how often it has been requested. While entries are fetched, no attempts are left.
   LogPosition snapshot_;
   uint64_t offset_ = 0;

@@ -63,19 +63,27 @@ RepairServer::SnapshotChoice RepairServer::ChooseSnapshot(const FetchSnapshotReq
                                                           Index applied) const {
   using Kind = SnapshotChoice::Kind;
   const LogPosition newest = core.snapshot();
-  const bool wants_specific = bool{request.last_included.index};
-  const bool fits = wants_specific ? request.last_included == newest : newest.index && newest.index >= request.at_least;
-  if (fits && core.snapshot_has_state()) return {Kind::kExisting, {newest, core.snapshot_size()}};
   const auto download = downloads_.find(request.from);
-  if (download != downloads_.end() && download->second.snapshot.last_included == request.last_included && !fits)
+  if (download != downloads_.end() && download->second.snapshot.last_included == request.last_included &&
+      request.last_included != newest)
     return {Kind::kExisting, download->second.snapshot};
-  // A state on disk has no full snapshot until a peer asks for one. A download that has not begun can use any new one.
-  const bool may_take_new = !wants_specific || (!core.snapshot_has_state() && request.offset == 0);
-  return {may_take_new && applied >= request.at_least ? Kind::kTakeNew : Kind::kNone};
+  // A download that has not begun can use any snapshot that is recent enough. The one that it names may have been
+  // replaced while the request was in flight, and on a slow link that could happen every time.
+  const bool has_begun = request.offset > 0;
+  const bool fits = has_begun ? request.last_included == newest : newest.index && newest.index >= request.at_least;
+  // A state on disk has no full snapshot until a peer asks for one.
+  if (fits && core.snapshot_has_state()) return {Kind::kExisting, {newest, core.snapshot_size()}};
+  return {!has_begun && applied >= request.at_least ? Kind::kTakeNew : Kind::kNone};
 }
 
-void RepairServer::OnChunkRequested(const NodeId& peer, SnapshotInfo snapshot, Time now) {
-  downloads_[peer] = {snapshot, now + kDownloadLifetime};
+void RepairServer::OnChunkRequested(const NodeId& peer, SnapshotInfo snapshot, uint64_t chunk_end, Time now) {
+  downloads_[peer] = {snapshot, now + kDownloadLifetime, /*has_more_chunks=*/chunk_end < snapshot.bytes};
+}
+
+bool RepairServer::ExpectsChunkRequests(Time now) const {
+  return std::ranges::any_of(downloads_, [&](const auto& download) {
+    return download.second.has_more_chunks && now < download.second.expires;
+  });
 }
 
 std::set<Index> RepairServer::SnapshotsInUse(Time now, bool short_of_space) {

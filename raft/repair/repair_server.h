@@ -33,8 +33,11 @@ class RepairServer {
   };
   // `applied` is the last index that a new snapshot would cover.
   SnapshotChoice ChooseSnapshot(const FetchSnapshotRequest& request, const RaftCore& core, Index applied) const;
-  // Keeps `snapshot` available to `peer` for a while, even if newer ones are taken.
-  void OnChunkRequested(const NodeId& peer, SnapshotInfo snapshot, Time now);
+  // Keeps `snapshot` available to `peer` for a while, even if newer ones are taken. The requested chunk ends at the
+  // offset `chunk_end`.
+  void OnChunkRequested(const NodeId& peer, SnapshotInfo snapshot, uint64_t chunk_end, Time now);
+  // Whether a peer is in the middle of a download.
+  bool ExpectsChunkRequests(Time now) const;
   // Returns the indexes of the snapshots that must not be deleted. A lack of space ends all downloads.
   std::set<Index> SnapshotsInUse(Time now, bool short_of_space);
   void ForgetDownloads() { downloads_.clear(); }
@@ -43,6 +46,7 @@ class RepairServer {
   struct Download {
     SnapshotInfo snapshot;
     Time expires;
+    bool has_more_chunks = false;
   };
 
   const bool checks_terms_;

@@ -3,12 +3,14 @@
 #include <gtest/gtest.h>
 
 #include "chaos/sim/settings.h"
+#include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/simulation.h"
 #include "tests/support/disk_counter.h"
 
 namespace raftly {
 namespace {
 
+using namespace std::chrono_literals;
 using ::testing::Contains;
 using ::testing::HasSubstr;
 
@@ -52,6 +54,45 @@ TEST(DiskApplication, SurvivesCrashesInEachMethod) {
                          [](const std::string& line) { return line.find("the process crashes") != line.npos; });
   }
   for (const char* method : {"in Apply", "in Sync", "in Load"}) EXPECT_THAT(crashes, Contains(HasSubstr(method)));
+}
+
+// Regression test: with this seed, a block with the only copy of some entries becomes readable during a repair.
+TEST(DiskApplication, RepairUsesABlockThatHasBecomeReadable) {
+  EXPECT_EQ(RunSimulation(sim::FactoryOf<CounterOnDisk<DiskCounter>>(), {.seed = 366}).violation, "");
+}
+
+// Each chunk takes longer than SnapshotPolicy::keep_unused, after which a peer deletes a full snapshot that nobody
+// uses.
+TEST(DiskApplication, RepairFinishesTheDownloadOfASnapshotOverASlowLink) {
+  Settings settings;
+  settings.snapshots = {.log_bytes = 100, .chunk_bytes = 50};
+  settings.segment_bytes = 200;
+  settings.chaos_duration = {};  // no crashes in the state machine
+  SimScheduler scheduler(1);
+  SafetyChecker checker(scheduler, SimCluster::Ids(3));
+  const auto application = sim::FactoryOf<CounterOnDisk<DiskCounter>>()(ProfileOf(settings));
+  SimCluster cluster(scheduler, checker, *application, settings, 1, nullptr);
+  const auto run_for = [&](Duration time) { scheduler.RunUntil(scheduler.now() + time); };
+  cluster.HealAll();
+  run_for(2s);
+  const int leader = cluster.leader(), damaged = (leader + 1) % 3;
+  for (int i = 0; i < 20; ++i) {
+    cluster.Propose(leader, "increment", 1s, [](const absl::StatusOr<Applied>&) {});
+    run_for(100ms);
+  }
+  cluster.Crash(damaged, SimDisk::Crash::kProcess);
+  for (const auto& [path, contents] : cluster.disk(damaged).Contents()) {
+    if (path.ends_with(".snap")) cluster.DamageFile(damaged, SimDisk::Damage::kDeleted, path, 0);
+  }
+  for (int peer = 0; peer < 3; ++peer) cluster.link(peer, damaged) = {.latency_low = 1500ms, .latency_high = 1500ms};
+
+  cluster.Start(damaged);
+  run_for(1s);
+  ASSERT_TRUE(cluster.status(damaged).repairing);
+  run_for(60s);
+
+  EXPECT_FALSE(cluster.status(damaged).repairing);
+  EXPECT_EQ(checker.violation(), "");
 }
 
 TEST(DiskApplication, PositionThatIsStoredSeparatelyIsFound) {

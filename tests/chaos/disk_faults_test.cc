@@ -253,6 +253,23 @@ TEST_F(DiskFaults, UnreadableSectorsAreRepaired) {
   EXPECT_GT(cluster_->repaired(), 0u);
 }
 
+// A bad sector in the preallocated space hides the first block of the log, until the file is cut off before that
+// sector. No peer is running that could supply the entries.
+TEST_F(DiskFaults, AWaitingRepairUsesABlockThatHasBecomeReadable) {
+  Start();
+  PutKeys(1);
+  for (int node = 0; node < 3; ++node) cluster_->Crash(node, SimDisk::Crash::kProcess);
+  const std::string log = wal::FirstSegmentPath(Directory(follower_));
+  constexpr uint64_t kLastSectorOfBlock = 4096 - 512;
+  cluster_->DamageFile(follower_, Damage::kUnreadableSector, log, kLastSectorOfBlock);
+  cluster_->Start(follower_);
+  RunFor(5s);
+  ASSERT_TRUE(cluster_->status(follower_).repairing);
+  cluster_->DamageFile(follower_, Damage::kShortened, log, kLastSectorOfBlock);
+  EXPECT_TRUE(RunUntil([&] { return !cluster_->status(follower_).repairing; }));
+  ExpectAllRecover();
+}
+
 TEST_F(DiskFaults, NodesThatAreAllDamagedInSeveralPlacesRepairEachOther) {
   Start();
   PutKeys(20);
@@ -276,6 +293,27 @@ TEST_F(DiskFaults, ANodeUnderRepairSendsItsSnapshot) {
   cluster_->Start(follower_);
   EXPECT_TRUE(RunUntil([&] { return !cluster_->status(follower_).repairing; }));
   EXPECT_TRUE(cluster_->status(leader_).repairing) << "only the node that is down has the entry";
+  ExpectAllRecover();
+}
+
+// Both peers take a snapshot after every write, and so several during each round trip of the damaged node.
+TEST_F(DiskFaults, ARepairFinishesAlthoughThePeersTakeSnapshotsFasterThanItFetchesThem) {
+  settings_.snapshots = {.log_bytes = 100, .chunk_bytes = 1000};
+  settings_.segment_bytes = 2000;
+  Start();
+  PutKeys(5);
+  Stop(follower_);
+  for (const auto& [path, contents] : cluster_->disk(follower_).Contents()) {
+    if (path.ends_with(".snap")) cluster_->DamageFile(follower_, Damage::kFlippedBit, path, contents.size() / 2);
+  }
+  for (const int peer : {leader_, other_})
+    cluster_->link(peer, follower_) = {.latency_low = 100ms, .latency_high = 100ms};
+  PutKeys(5);
+  cluster_->Start(follower_);
+  ASSERT_TRUE(RunUntil([&] { return cluster_->status(follower_).repairing; }));
+  const Time deadline = scheduler_.now() + 3s;
+  while (cluster_->status(follower_).repairing && scheduler_.now() < deadline) ASSERT_TRUE(Put(0));
+  EXPECT_FALSE(cluster_->status(follower_).repairing);
   ExpectAllRecover();
 }
 

@@ -30,6 +30,7 @@
 //   ... and a peer has compacted the missing entries       loads the peer's snapshot, then starts again
 //   ... and the node knows of no other cluster member      gives up: there is no peer to ask
 //   ... and a peer cannot be reached                       tries again; meanwhile it neither votes nor accepts entries
+//   ... and an unreadable block becomes readable           reads its files again, if the peers have not helped
 //   ... and for a minute all peers lack that entry         gives up (the minute lets a lagging peer catch up)
 //   the end of the log is lost                             repairs it in the same way: raft.end has these facts
 //   a corrupt part, and raft.end is lost as well           becomes a new incarnation, which the leader must admit
@@ -73,6 +74,7 @@ class LogRepair {
 
   // The intact parts of the corrupt log, oldest first. Exception: parts from log files that lack a header come last.
   const std::vector<LogFragment>& fragments() const { return found_.contents.fragments; }
+  const std::vector<wal::UnreadableBlock>& unreadable_blocks() const { return found_.unreadable; }
   // Returns a readable description of the corrupt records and the missing entries. If all records are intact, the
   // description begins with `cause`, the error that made the repair necessary.
   std::string Describe(const absl::Status& cause = {}) const;

@@ -49,8 +49,8 @@ struct SegmentBytes {
 };
 
 // Reads a log file even if some of its disk blocks are unreadable. Those blocks are returned as 0xff bytes, which
-// never form a valid record.
-absl::StatusOr<SegmentBytes> ReadAroundErrors(FileSystem& files, const std::string& path) {
+// never form a valid record, and are added to `found.unreadable`.
+absl::StatusOr<SegmentBytes> ReadAroundErrors(FileSystem& files, const std::string& path, RecoveredLog& found) {
   constexpr uint64_t kBlockBytes = 4096;
   // After this many unreadable blocks, the rest of the file counts as lost. If every read fails, we would otherwise
   // never find its end.
@@ -65,6 +65,7 @@ absl::StatusOr<SegmentBytes> ReadAroundErrors(FileSystem& files, const std::stri
       read.bytes += *block;
       if (block->size() < kBlockBytes) return read;
     } else if (absl::IsDataLoss(block.status())) {
+      found.unreadable.push_back({path, read.bytes.size(), kBlockBytes});
       read.unreadable_to = read.bytes.append(kBlockBytes, '\xff').size();
       ++errors;
     } else {
@@ -126,7 +127,7 @@ absl::StatusOr<std::vector<SegmentFile>> ListSegments(FileSystem& files, const s
       auto header = ReadSegmentHeader(beginning.value_or(""));
       if (!header) {
         // Read the whole file, including the header: the first attempt to read it may have hit a transient error.
-        absl::StatusOr<SegmentBytes> read = ReadAroundErrors(files, file.path);
+        absl::StatusOr<SegmentBytes> read = ReadAroundErrors(files, file.path, found);
         if (!read.ok() && !absl::IsDataLoss(read.status())) return read.status();
         std::string bytes = read.ok() ? std::move(read->bytes) : "";
         header = CorrectSegmentHeader(bytes);
@@ -202,7 +203,7 @@ class LogReader {
   // were durable all the same. If they are damaged, the segment counts as headerless, and not as an interrupted write.
   absl::Status CheckUnrecordedSegment(std::vector<SegmentFile>& segments) {
     if (segments.empty() || segments.back().header.sequence <= (end_ ? end_->sequence : 0)) return absl::OkStatus();
-    absl::StatusOr<SegmentBytes> read = ReadAroundErrors(files_, segments.back().path);
+    absl::StatusOr<SegmentBytes> read = ReadAroundErrors(files_, segments.back().path, found_);
     if (!read.ok() || HasFirstHardState(read->bytes)) return read.status();
     found_.headerless.push_back({segments.back().path, std::move(read->bytes)});
     segments.pop_back();
@@ -240,7 +241,7 @@ class LogReader {
   }
 
   absl::Status Read(const SegmentFile& file, bool last) {
-    absl::StatusOr<SegmentBytes> read = file.exists ? ReadAroundErrors(files_, file.path) : SegmentBytes{};
+    absl::StatusOr<SegmentBytes> read = file.exists ? ReadAroundErrors(files_, file.path, found_) : SegmentBytes{};
     if (!read.ok()) return read.status();
     if (file.header_corrected) {
       if (absl::Status status = OnHeaderCorrupt(file.path); !status.ok()) return status;

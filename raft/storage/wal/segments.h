@@ -29,6 +29,13 @@ struct HeaderlessSegment {
   uint64_t end = 0;   // where its records end, if raft.end shows that
 };
 
+// A part of a log file that the disk could not read.
+struct UnreadableBlock {
+  std::string path;
+  uint64_t offset = 0;
+  uint64_t size = 0;
+};
+
 struct RecoveredLog {
   WalContents contents;
   std::vector<RecoveredSegment> segments;  // the log's files, in order; at least one
@@ -38,6 +45,7 @@ struct RecoveredLog {
   std::vector<std::string> obsolete_files;
   // Log files whose header is lost. Filled only if RecoverLog() is called with OnCorruption::kCollect.
   std::vector<HeaderlessSegment> headerless;
+  std::vector<UnreadableBlock> unreadable;
   uint64_t next_sequence = 1;  // higher than the sequence number in any file of the directory
   // DataLoss if raft.end is missing or damaged, although the log has records.
   absl::Status end_damage;

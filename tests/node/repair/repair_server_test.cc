@@ -20,8 +20,9 @@ class RepairServerTest : public ::testing::Test {
   FetchEntriesReply Fetch(uint64_t first, std::string_view anchor) const {
     return std::get<FetchEntriesReply>(Ask(first, anchor).value());
   }
-  Kind Choose(uint64_t at_least, std::string_view specific = "") const {
-    const FetchSnapshotRequest request{.from = "b", .at_least = {at_least}, .last_included = PositionOf(specific)};
+  Kind Choose(uint64_t at_least, std::string_view specific = "", uint64_t offset = 0) const {
+    const FetchSnapshotRequest request{
+        .from = "b", .at_least = {at_least}, .last_included = PositionOf(specific), .offset = offset};
     return server_.ChooseSnapshot(request, a_.core(), /*applied=*/Index{4}).kind;
   }
 
@@ -59,13 +60,27 @@ TEST_F(RepairServerTest, TakesANewSnapshotOnlyIfThatWouldBeRecentEnough) {
   EXPECT_EQ(Choose(5), Kind::kNone);
 }
 
-TEST_F(RepairServerTest, KeepsAnOlderSnapshotDuringItsDownloadUnlessSpaceIsShort) {
-  server_.OnChunkRequested("b", {PositionOf("1:2"), 100}, a_.now());
+TEST_F(RepairServerTest, ADownloadThatHasNotBegunGetsTheNewestSnapshot) {
   a_.node.TakeSnapshot(4, 0);
-  EXPECT_EQ(Choose(1, "1:2"), Kind::kExisting);
+  const FetchSnapshotRequest request{.from = "b", .at_least = {1}, .last_included = PositionOf("1:2")};
+  EXPECT_EQ(server_.ChooseSnapshot(request, a_.core(), /*applied=*/Index{4}).snapshot.last_included, PositionOf("3:4"));
+}
+
+TEST_F(RepairServerTest, ExpectsChunkRequestsUntilTheLastOneOrUntilThePeerIsSilent) {
+  server_.OnChunkRequested("b", {PositionOf("1:2"), 100}, /*chunk_end=*/50, a_.now());
+  EXPECT_TRUE(server_.ExpectsChunkRequests(a_.now() + 59s));
+  EXPECT_FALSE(server_.ExpectsChunkRequests(a_.now() + 60s));
+  server_.OnChunkRequested("b", {PositionOf("1:2"), 100}, /*chunk_end=*/100, a_.now());
+  EXPECT_FALSE(server_.ExpectsChunkRequests(a_.now()));
+}
+
+TEST_F(RepairServerTest, KeepsAnOlderSnapshotDuringItsDownloadUnlessSpaceIsShort) {
+  server_.OnChunkRequested("b", {PositionOf("1:2"), 100}, /*chunk_end=*/50, a_.now());
+  a_.node.TakeSnapshot(4, 0);
+  EXPECT_EQ(Choose(1, "1:2", /*offset=*/50), Kind::kExisting);
   EXPECT_EQ(server_.SnapshotsInUse(a_.now() + 59s, /*short_of_space=*/false), std::set{Index{2}});
   EXPECT_TRUE(server_.SnapshotsInUse(a_.now(), /*short_of_space=*/true).empty());
-  EXPECT_EQ(Choose(1, "1:2"), Kind::kNone);
+  EXPECT_EQ(Choose(1, "1:2", /*offset=*/50), Kind::kNone);
 }
 
 }  // namespace
