@@ -137,7 +137,7 @@ TEST(LinearizabilityOfVersions, SearchStaysShortWithManyWritesOfUnknownOutcome) 
   for (int i = 0; i < 40; ++i) history.push_back(Unknown(Put("lost" + std::to_string(i), i, i)));
   // This write is rejected because the key has version 2. Any of the 40 writes above could have created that version.
   history.push_back(Rejected(2, If(1, Put("", 40, 41))));
-  for (int i = 1; i < 60; ++i) history.push_back(At(static_cast<uint64_t>(i * 10), Put("w", 40 + i * 2, 41 + i * 2)));
+  for (int i = 1; i < 60; ++i) history.push_back(At(static_cast<uint64_t>(i) * 10, Put("w", 40 + i * 2, 41 + i * 2)));
   EXPECT_EQ(CheckLinearizable(history, 100'000).result, Linearizability::kHolds);
   history.push_back(At(1, Get("w", 500, 501)));
   history.erase(history.begin(), history.begin() + 37);

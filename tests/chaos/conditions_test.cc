@@ -24,8 +24,7 @@ class Conditions : public ::testing::Test {
   }
   // Proposes all operations before any of them is applied, and returns them with their outcomes.
   std::vector<Operation> AtOnce(std::vector<Operation> operations) {
-    for (size_t i = 0; i < operations.size(); ++i) {
-      Operation& operation = operations[i];
+    for (Operation& operation : operations) {
       operation.outcome = Operation::Outcome::kUnknown;
       const auto take = [&operation](const absl::StatusOr<Applied>& applied) {
         ASSERT_TRUE(applied.ok()) << applied.status();

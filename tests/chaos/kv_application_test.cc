@@ -13,10 +13,10 @@ namespace {
 // Completes the application's first operation with `answer`.
 sim::Operation CompleteWith(KvApplication& application, const WriteOutcome& answer) {
   Random random(1);
-  const sim::Operation operation{.number = 1,
-                                 .request = application.NextRequest(random, {.operation = 1}),
-                                 .outcome = sim::Operation::Outcome::kOk,
-                                 .response = EncodeOutcome(answer)};
+  sim::Operation operation{.number = 1,
+                           .request = application.NextRequest(random, {.operation = 1}),
+                           .outcome = sim::Operation::Outcome::kOk,
+                           .response = EncodeOutcome(answer)};
   EXPECT_TRUE(application.OnCompleted(operation).ok());
   return operation;
 }

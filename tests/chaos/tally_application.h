@@ -46,7 +46,7 @@ class Tally : public RawStateMachine {
   std::string Apply(const Entry& entry) override {
     if (entry.type != EntryType::kNormal || entry.data.empty()) return "";
     previous = state;
-    const std::string result = state.Execute(sim::Request::Write(std::string(entry.data.view())));
+    std::string result = state.Execute(sim::Request::Write(std::string(entry.data.view())));
     if (bug_ == TallyBug::kForgetsTotal && entry.data.view() == "b7") state.total = previous.total;
     if (bug_ == TallyBug::kNondeterministicApply) state.Execute(sim::Request::Write(process_ % 2 == 0 ? "a0" : "a1"));
     return result;

@@ -108,7 +108,7 @@ TEST_F(ChaosEffect, AnIsolatedLeaderIsReplacedAndCommitsNothing) {
   auto lost = std::async(std::launch::async, [&] { return cluster_.Put(leader_, "lost", "x").status; });
   ASSERT_TRUE(Eventually([&] {
     const Answer status = cluster_.Status(other_);
-    return status.Field("leader_id") != "" && status.Field("leader_id") != Name(leader_);
+    return !status.Field("leader_id").empty() && status.Field("leader_id") != Name(leader_);
   }));
   EXPECT_GT(Number(other_, "term"), term_);
   EXPECT_TRUE(Eventually([&] { return cluster_.Put(other_, "kept", "x").status == 200; }));

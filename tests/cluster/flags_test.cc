@@ -8,6 +8,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_cat.h"
 #include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
@@ -144,7 +145,7 @@ TEST(Startup, PortInUseIsReportedWithItsAddressAndProcess) {
   for (const char* flag : {"-http-addr", "-grpc-addr"}) {
     const RunResult result = StartWith(cluster, flag, address);
     EXPECT_EQ(result.exit, 75) << flag;
-    EXPECT_THAT(LastLine(result.err), HasSubstr(address + ": the port is in use by " + owner)) << flag;
+    EXPECT_THAT(LastLine(result.err), HasSubstr(absl::StrCat(address, ": the port is in use by ", owner))) << flag;
     const std::string all_interfaces = ":" + std::to_string(taken.port());
     EXPECT_THAT(LastLine(StartWith(cluster, flag, all_interfaces).err), HasSubstr(owner)) << flag;
   }

@@ -35,8 +35,8 @@ class MakeCluster : public ::testing::Test {
 
   std::vector<std::string> Command(int nodes, const std::string& data) const {
     return {"/usr/bin/env",
-            "RAFTLY_BIN=" RAFTLY_BIN_DIR,
-            RAFTLY_TEST_SOURCE_DIR "/../../tools/cluster.sh",
+            ("RAFTLY_BIN=" RAFTLY_BIN_DIR),
+            (RAFTLY_TEST_SOURCE_DIR "/../../tools/cluster.sh"),
             std::to_string(nodes),
             data,
             host_};
@@ -142,7 +142,7 @@ TEST_F(MakeCluster, NodesOfDifferentClustersAreRefused) {
   ASSERT_EQ(Client(1, {"put", "k", "v"}), "OK: k = v\n");
   Stop();
   const char* continue_alone = R"(echo yes | "$0" -recover "$1" -new-cluster)";
-  ASSERT_EQ(RunToEnd({"/bin/sh", "-c", continue_alone, RAFTLY_BIN_DIR "/raftly-server", data_ + "/node1"}).exit, 0);
+  ASSERT_EQ(RunToEnd({"/bin/sh", "-c", continue_alone, (RAFTLY_BIN_DIR "/raftly-server"), data_ + "/node1"}).exit, 0);
   EXPECT_FALSE(Start(3));
   EXPECT_THAT(Output(), HasSubstr("belong to different clusters"));
 }

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
@@ -30,7 +31,7 @@ TEST(Programs, WrongFlagCausesOneLineWithTheNearestValidFlag) {
     const RunResult result = RunToEnd(arguments);
     EXPECT_NE(result.exit, 0) << program;
     EXPECT_EQ(result.out, "");
-    EXPECT_EQ(result.err, program + ": " + error + "\n");
+    EXPECT_EQ(result.err, absl::StrCat(program, ": ", error, "\n"));
     EXPECT_THAT(RunToEnd({arguments[0], "--help"}).out, ::testing::HasSubstr("\nusage: " + program));
   }
 }

@@ -45,6 +45,7 @@ Footprint Measure(pid_t pid) {
 
 void OpenAndDrop(int port) {
   std::vector<std::unique_ptr<EventStream>> streams;
+  streams.reserve(kStreams);
   for (int i = 0; i < kStreams; ++i) {
     streams.push_back(std::make_unique<EventStream>(port, EventStream::Options{.include = "chaos,log,links"}));
   }

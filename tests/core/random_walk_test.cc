@@ -6,6 +6,7 @@
 #include <map>
 #include <random>
 
+#include "absl/strings/str_cat.h"
 #include "tests/core/support/virtual_cluster.h"
 
 namespace raftly {
@@ -150,9 +151,10 @@ class RandomWalk {
         for (Index index = std::min(one.last().index, other.last().index); index; index = index - 1) {
           must_match = must_match || one.TermAt(index) == other.TermAt(index);
           if (must_match && one.TermAt(index) != other.TermAt(index))
-            RecordViolation(a + " and " + b + ": logs do not match");
+            RecordViolation(absl::StrCat(a, " and ", b, ": logs do not match"));
           if (!one.IsInMemory(index) || !other.IsInMemory(index)) continue;
-          if (must_match && one.At(index) != other.At(index)) RecordViolation(a + " and " + b + ": logs do not match");
+          if (must_match && one.At(index) != other.At(index))
+            RecordViolation(absl::StrCat(a, " and ", b, ": logs do not match"));
         }
       }
     }

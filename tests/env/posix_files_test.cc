@@ -1,11 +1,11 @@
 // Tests PosixFileSystem with real files in a temporary directory.
 #include "raft/env/posix_files.h"
 
-#include <signal.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+#include <csignal>
 
 #include <cerrno>
 #include <filesystem>

@@ -218,6 +218,7 @@ TEST(ThreadLoop, NoTaskOfManyProducersIsLostOrReordered) {
   std::vector<std::vector<int>> ran(kProducers);
   int timers = 0;
   std::vector<std::thread> producers;
+  producers.reserve(kProducers);
   for (int p = 0; p < kProducers; ++p) {
     producers.emplace_back([&, p] {
       for (int i = 0; i < kTasks; ++i) {
@@ -300,6 +301,7 @@ TEST(ThreadLoop, TasksNeverOverlapWhicheverThreadRunsThem) {
   int timers = 0;
   std::vector<std::thread> threads;
   const auto turn = [&] { overlapped = overlapped || inside.exchange(1) != 0 || inside.exchange(0) != 1; };
+  threads.reserve(kThreads);
   for (int t = 0; t < kThreads; ++t) {
     threads.emplace_back([&, t] {
       for (int i = 0; i < kTasks; ++i) {
@@ -335,6 +337,7 @@ TEST(ThreadLoop, AStoppedLoopRunsNoDispatchedTask) {
 TEST(ThreadLoop, SeveralThreadsMayStopTheLoop) {
   ThreadLoop loop("test");
   std::vector<std::thread> stoppers;
+  stoppers.reserve(4);
   for (int i = 0; i < 4; ++i) stoppers.emplace_back([&] { loop.Stop(); });
   for (std::thread& stopper : stoppers) stopper.join();
 }

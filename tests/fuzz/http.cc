@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "base/utf8.h"
 #include "raftly/advanced/check.h"
 #include "server/api/access/allowed_hosts.h"
@@ -77,7 +78,7 @@ void CheckRoundTrip(const HttpRequest& request) {
   // The request is serialized as HTTP/1.1, which requires a Host header. An HTTP/1.0 original may not have one.
   if (!has_host) plain.headers.emplace_back("Host", "x");
   std::string bytes = plain.method + " " + plain.target + " HTTP/1.1\r\n";
-  for (const auto& [name, value] : plain.headers) bytes += name + ":" + value + "\r\n";
+  for (const auto& [name, value] : plain.headers) absl::StrAppend(&bytes, name, ":", value, "\r\n");
   if (!plain.body.empty()) {
     plain.headers.emplace_back("Content-Length", std::to_string(plain.body.size()));
     bytes += "Content-Length: " + std::to_string(plain.body.size()) + "\r\n";
@@ -159,8 +160,8 @@ std::vector<std::string> HttpSeeds() {
       " " + put("If-None-Match: *\r\nOrigin: https://raftly.example.com\r\n", R"({"value":"\u00e4\n"})"),
       " POST /keys/n HTTP/1.1\r\n" + host +
           "Transfer-Encoding: chunked\r\n\r\n9;x=y\r\n{\"add\":-1\r\n1\r\n}\r\n0\r\nX: y\r\n\r\n",
-      " POST /api/txn HTTP/1.1\r\nHost: [::1]:80\r\nExpect: 100-continue\r\nContent-Length: 52\r\n\r\n"
-      R"({"if":[{"key":"a","version":1}],"then":[{"op":"get","key":"a"}]})",
+      (" POST /api/txn HTTP/1.1\r\nHost: [::1]:80\r\nExpect: 100-continue\r\nContent-Length: 52\r\n\r\n"
+       R"({"if":[{"key":"a","version":1}],"then":[{"op":"get","key":"a"}]})"),
       " \r\nDELETE http://node1:1/keys/a HTTP/1.0\r\nConnection: close\r\n\r\nOPTIONS * HTTP/1.1\r\nHost: x\r\n\r\n",
       "\xff" + put("", R"({"value":"1"})") + put("", R"({"value":"2"})") +
           "GET /api/log?limit=5&limit=%35 HTTP/1.1\r\n" + host + "\r\n",

@@ -110,8 +110,8 @@ std::vector<std::string> JsonSeeds() {
       R"({"value":"world"})",
       R"({ "value" : "\u00e4\ud83d\ude00\"\\\/\b\f\n\r\t" , "key":"ä" })",
       R"({"a":-12,"b":1.5e-3,"c":true,"d":false,"e":null,"f":[1,[2,{"g":"h"}]],"a":18446744073709551615})",
-      R"({"rules":[{"id":"mine","from_node":"node1","to_node":"node2","action":"delay",)"
-      R"("params":{"delay_ms":20,"jitter_ms":5.5}},{"action":"loss","params":{"loss_rate":0.1}},{"action":"drop"}]})",
+      (R"({"rules":[{"id":"mine","from_node":"node1","to_node":"node2","action":"delay",)"
+       R"("params":{"delay_ms":20,"jitter_ms":5.5}},{"action":"loss","params":{"loss_rate":0.1}},{"action":"drop"}]})"),
       R"({"election_timeout_ms":150,"heartbeat_ms":50.0})",
       R"({"a":{"a":{"a":{"a":{"a":{"a":{"a":{"a":[[[[[[[[{}]]]]]]]]}}}}}}}})",
   };

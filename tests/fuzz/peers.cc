@@ -157,7 +157,7 @@ class CoreFuzzer {
     if (!node_.reads.empty() && what < 195) return node_.FinishRead();
     if (node_.chunks.empty()) return;
     const uint64_t size = node_.chunks.front().request.size;
-    what % 8 == 7 ? node_.StoreChunk(size / 2, /*whole=*/false) : node_.StoreChunk(size);
+    what % 8 == 7 ? node_.StoreChunk(size / 2, /*complete=*/false) : node_.StoreChunk(size);
   }
 
   void AdvanceTime(uint8_t what) {
@@ -212,7 +212,7 @@ constexpr uint8_t kVote = 0, kInstallSnapshotStep = 1, kReadIndex = 2, kAppend =
 const std::string kDisk = "\xa1", kTimeout = "\xc9", kPropose = "\xe8", kRead = "\xf1", kSnapshot = "\xf8",
                   kCrash = "\xff", kTransferLeadership = "\xef";
 
-AppendRequest AppendOf(uint64_t term, LogPosition prev, std::vector<Term> terms, uint64_t commit) {
+AppendRequest AppendOf(uint64_t term, LogPosition prev, const std::vector<Term>& terms, uint64_t commit) {
   AppendRequest append{.term = {term}, .leader = "b", .prev = prev, .commit = {commit}};
   for (const Term entry_term : terms) {
     append.entries.push_back({.index = prev.index + append.entries.size() + 1, .term = entry_term, .data = Bytes("x")});

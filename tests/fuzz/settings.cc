@@ -21,7 +21,7 @@ const char kDigest[] = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15
 // every configuration file.
 void CheckFlags(std::string_view text) {
   const size_t gap = std::min(text.find("\n\n"), text.size());
-  const std::string file(text.substr(gap));
+  std::string file(text.substr(gap));
   text = text.substr(0, gap);
   std::vector<std::string> arguments;
   while (!text.empty()) {

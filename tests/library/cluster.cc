@@ -41,7 +41,7 @@ Files ReadTree(const std::string& directory) {
 void WriteTree(const std::string& directory, const Files& files) {
   std::filesystem::remove_all(directory);
   for (const auto& [name, contents] : files) {
-    const std::filesystem::path path = directory + "/" + name;
+    const std::filesystem::path path = std::filesystem::path(directory) / name;
     std::filesystem::create_directories(path.parent_path());
     WriteFile(path, contents);
   }
@@ -113,8 +113,9 @@ absl::Status Cluster::TryStart(const NodeId& id) {
   one.node.reset();
   one.journal = NewJournal(kind_, one.probe);
   absl::StatusOr<std::unique_ptr<Node>> started = Node::Start(options(id), one.journal->machine());
-  if (started.ok()) one.node = *std::move(started);
-  return started.status();
+  if (!started.ok()) return started.status();
+  one.node = *std::move(started);
+  return absl::OkStatus();
 }
 
 void Cluster::Start(const NodeId& id) {

@@ -82,7 +82,7 @@ class Offline : public ClusterOfKind {
         for (const auto& [name, contents] : before) files->Put("d/" + name, contents);
         const auto run = [&](int limit) {
           files->operations_until_power_loss = limit;
-          const absl::Status status = operation(files, simulated, NewJournal(kind_, probe("a"))->machine());
+          absl::Status status = operation(files, simulated, NewJournal(kind_, probe("a"))->machine());
           files->operations_until_power_loss = -1;
           if (power_fails) files->Crash(random, 512);
           return status;

@@ -248,7 +248,7 @@ TEST_F(Hooks, OnLeadingWaitsUntilTheLogIsApplied) {
   Write("earlier");
   Stop("a");
   const auto runs = std::make_shared<std::atomic<int>>(0);
-  options("a").on_leading = [runs](Node&, Term, std::stop_token) { ++*runs; };
+  options("a").on_leading = [runs](Node&, Term, const std::stop_token&) { ++*runs; };
   probe("a").Set("Apply", Fault::kBlock);
   Start("a");
   ASSERT_TRUE(Eventually([&] { return probe("a").calls("Apply") == 2; }));

@@ -43,7 +43,7 @@ TEST_F(SlowCode, BlockedReaderKeepsTheLeader) {
   defaults_.election_timeout = 1s;
   StartCluster({"a", "b", "c"});
   const NodeId leader = Leader();
-  node(leader).Read(kTimeout, [block = Blocker(leader)](absl::Status) { block(); });
+  node(leader).Read(kTimeout, [block = Blocker(leader)](const absl::Status&) { block(); });
   WaitUntilBlocked(leader);
   ExpectTimeoutWithoutElection(leader);
 }
@@ -79,7 +79,7 @@ TEST_F(SlowCode, DeadlinesHoldWhileApplyIsBlocked) {
 
 TEST_F(SlowCode, DeadlinesHoldWhileAReaderIsBlocked) {
   StartCluster({"a"});
-  node("a").Read(kTimeout, [block = Blocker("a")](absl::Status) { block(); });
+  node("a").Read(kTimeout, [block = Blocker("a")](const absl::Status&) { block(); });
   WaitUntilBlocked("a");
   EXPECT_TRUE(Fails(node("a").Read([] { ADD_FAILURE() << "a read ran late"; }, 100ms), Code::kDeadlineExceeded));
   Outcome<absl::Status> read;

@@ -80,12 +80,13 @@ TEST(Bounds, ASlowStateMachineDelaysOnlyItsOwnClients) {
   std::atomic<int> done{0};
   for (int i = 0; i < 100; ++i) {
     alone.node.Propose("x", alone.loop.Now() + kTimeout,
-                       [&](absl::StatusOr<Applied> applied) { done += applied.ok(); });
+                       [&](const absl::StatusOr<Applied>& applied) { done += applied.ok(); });
   }
   ASSERT_TRUE(Eventually([&] { return alone.node.status().commit_index.value > 0; }));
   EXPECT_EQ(done, 0);
   slow.Go();
-  alone.node.Propose("y", alone.loop.Now() + kTimeout, [&](absl::StatusOr<Applied> applied) { done += applied.ok(); });
+  alone.node.Propose("y", alone.loop.Now() + kTimeout,
+                     [&](const absl::StatusOr<Applied>& applied) { done += applied.ok(); });
   EXPECT_TRUE(Eventually([&] { return alone.node.status().last_applied == alone.node.status().commit_index; }));
 }
 
@@ -106,7 +107,7 @@ absl::Status ProposedTo(Alone& alone) {
 }
 absl::Status ReadFrom(Alone& alone) {
   std::promise<absl::Status> result;
-  alone.node.Read(alone.loop.Now() + kTimeout, [&](absl::Status status) { result.set_value(status); });
+  alone.node.Read(alone.loop.Now() + kTimeout, [&](const absl::Status& status) { result.set_value(status); });
   return result.get_future().get();
 }
 
@@ -124,7 +125,7 @@ TEST(Bounds, ANodeThatFailedToStartRejectsRequestsAsUnavailable) {
   Recorder state;
   Alone alone(state);
   InMemTransport first(alone.network, "alone", alone.loop);
-  ASSERT_TRUE(first.Start([](Request, ReplyFn) {}).ok());
+  ASSERT_TRUE(first.Start([](const Request&, ReplyFn) {}).ok());
   EXPECT_TRUE(absl::IsAlreadyExists(alone.node.Start()));
   EXPECT_TRUE(absl::IsUnavailable(ProposedTo(alone)));
   EXPECT_TRUE(absl::IsUnavailable(ReadFrom(alone)));

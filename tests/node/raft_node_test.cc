@@ -91,6 +91,7 @@ TEST(RaftNode, ManySimultaneousClientsAllGetResultsAndAllServersAgree) {
   constexpr int kEach = 50;
   std::atomic<int> done{0};
   std::vector<std::thread> clients;
+  clients.reserve(kClients);
   for (int client = 0; client < kClients; ++client) {
     clients.emplace_back([&, client] {
       for (int i = 0; i < kEach; ++i) {
@@ -142,7 +143,7 @@ TEST(RaftNode, AWriteToAnIsolatedLeaderIsNeverReportedAsDone) {
   std::promise<absl::Status> result;
   Server& server = cluster.at(old_leader);
   server.node.Propose("lost", server.loop.Now() + kTimeout,
-                      [&](absl::StatusOr<Applied> applied) { result.set_value(applied.status()); });
+                      [&](const absl::StatusOr<Applied>& applied) { result.set_value(applied.status()); });
   const NodeId new_leader = cluster.WaitForLeader(old_leader);
   ASSERT_TRUE(cluster.Propose(new_leader, "kept").ok());
   cluster.Heal();
@@ -158,7 +159,7 @@ TEST(RaftNode, StopCompletesEveryOpenRequest) {
   std::atomic<int> result{0};
   Server& server = cluster.at(leader);
   for (int i = 0; i < 10; ++i) {
-    server.node.Propose("x", server.loop.Now() + kTimeout, [&](absl::StatusOr<Applied> applied) {
+    server.node.Propose("x", server.loop.Now() + kTimeout, [&](const absl::StatusOr<Applied>& applied) {
       EXPECT_FALSE(applied.ok());
       ++result;
     });

@@ -19,6 +19,7 @@ Entry Put(uint64_t index, uint64_t term, const std::string& key, const std::stri
 
 std::vector<std::string> Texts(const std::vector<Violation>& found) {
   std::vector<std::string> texts;
+  texts.reserve(found.size());
   for (const Violation& evidence : found) texts.push_back(evidence.text);
   return texts;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <random>
 
+#include "absl/strings/str_cat.h"
 #include "raft/storage/wal/segments.h"
 #include "tests/storage/wal_fixture.h"
 
@@ -18,7 +19,7 @@ std::vector<std::string> LogFiles(FaultyFiles& files) {
   std::vector<std::string> names;
   const auto all = files.List(kDirectory);
   for (const std::string& name : *all) {
-    names.push_back(kDirectory + "/" + name);
+    names.push_back(absl::StrCat(kDirectory, "/", name));
   }
   return names;
 }

@@ -12,7 +12,7 @@ std::string TypesIn(const std::string& bytes) {
   std::string types;
   uint64_t offset = 0;
   while (const auto frame = wal::ReadFrame(bytes, offset)) {
-    types += "?SEMV"[static_cast<size_t>(frame->data.front())];
+    types += "?SEMV"[static_cast<unsigned char>(frame->data.front())];
     offset += frame->size;
   }
   return types;

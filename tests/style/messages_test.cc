@@ -120,6 +120,7 @@ TEST(Messages, EveryErrorThatStopsAStartIsDocumented) {
 
 std::vector<std::string> TextsOf(const std::vector<Message>& messages) {
   std::vector<std::string> texts;
+  texts.reserve(messages.size());
   for (const Message& message : messages) texts.push_back(message.text);
   return texts;
 }

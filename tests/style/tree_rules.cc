@@ -227,6 +227,7 @@ void CheckDraws(const std::vector<std::pair<std::string, std::string>>& files, s
 
 std::vector<Violation> CheckTogether(const std::vector<Source>& sources) {
   std::vector<std::pair<std::string, std::string>> files;  // each file's path and its code
+  files.reserve(sources.size());
   for (const Source& source : sources) files.emplace_back(source.path, ParsableCode(source.text));
   std::vector<Violation> violations;
   std::map<std::string, std::vector<TypeDefinition>> types;

@@ -179,6 +179,7 @@ TEST_F(PeerStreamTest, BrokenStreamLosesOnlyMessagesInFlight) {
   Send(AppendOf(1, {"x"}));
   Send(AppendOf(2, {"y"}));
   std::vector<Arrived> lost;
+  lost.reserve(2);
   for (int i = 0; i < 2; ++i) lost.push_back(*arrived_.Take());
   b_.reset();
   std::vector<std::pair<uint64_t, absl::StatusCode>> codes{NextCode(), NextCode()};

@@ -47,7 +47,7 @@ struct Voter {
   absl::Status Ask(const NodeId& to, Request request) {
     BlockingQueue<absl::Status> answer;
     transport.Call(to, std::move(request), kTlsTimeout,
-                   [&](absl::StatusOr<Reply> reply) { answer.Put(reply.status()); });
+                   [&](const absl::StatusOr<Reply>& reply) { answer.Put(reply.status()); });
     return answer.Take().value_or(absl::UnknownError("no answer"));
   }
 
@@ -70,7 +70,7 @@ struct GrpcTls : testing::Test {
   Voter b{Credentials(authority, authority.Sign({.names = "URI:raftly:b"}))};
 
   // Starts the node "a" with these credentials, sends a request from it to b, and returns the result.
-  absl::Status FromB(std::shared_ptr<PeerCredentials> own, Request request = VoteOf("a")) {
+  absl::Status FromB(std::shared_ptr<PeerCredentials> own, Request request = VoteOf("a")) const {
     Voter a(std::move(own), {{"b", b.address()}});
     return a.Ask("b", std::move(request));
   }

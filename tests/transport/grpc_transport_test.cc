@@ -354,7 +354,7 @@ TEST_F(GrpcTransportTest, ConcurrentCallsGetTheirOwnReplies) {
 struct PlainStubTest : testing::Test {
   void SetUp() override {
     ASSERT_TRUE(transport
-                    .Start([this](Request request, ReplyFn reply) {
+                    .Start([this](const Request& request, ReplyFn reply) {
                       seen.Put(request);
                       if (std::holds_alternative<VoteRequest>(request))
                         return reply(VoteReply{.term = {4}, .granted = true});

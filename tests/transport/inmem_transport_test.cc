@@ -80,12 +80,12 @@ TEST_F(InMemTransportTest, UnansweredCallTimesOutAndIgnoresLateReply) {
 
 TEST_F(InMemTransportTest, StopCancelsOpenCallsAndNothingRunsAfterwards) {
   a.transport.Call("b", Vote("a"), 100ms, answers.Callback());
-  b.transport.Call("a", Vote("b"), 100ms, [](absl::StatusOr<Reply>) {});
+  b.transport.Call("a", Vote("b"), 100ms, [](const absl::StatusOr<Reply>&) {});
   a.transport.Stop();
   EXPECT_EQ(answers.codes(), Codes{kCancelled});
   b.Answer(Granted());  // b replies to a call that was cancelled
   a.Answer(Granted());  // node `a` replies after its transport has stopped
-  b.transport.Call("a", Vote("b"), 1ms, [](absl::StatusOr<Reply>) {});
+  b.transport.Call("a", Vote("b"), 1ms, [](const absl::StatusOr<Reply>&) {});
   loop.Advance(1s);
   EXPECT_EQ(answers.codes(), Codes{kCancelled});
   EXPECT_EQ(a.requests.size(), 1u);
@@ -221,14 +221,14 @@ TEST(InMemTransportThreads, EveryCallCompletesOnceWhileANodeStops) {
   InMemNetwork network;
   InMemTransport a(network, "a", loop);
   InMemTransport b(network, "b", loop);
-  const auto grant = [](Request, ReplyFn reply) { reply(Granted()); };
+  const auto grant = [](const Request&, ReplyFn reply) { reply(Granted()); };
   ASSERT_TRUE(a.Start(grant).ok());
   ASSERT_TRUE(b.Start(grant).ok());
 
   BlockingQueue<absl::StatusCode> answers;
   const auto call = [&](InMemTransport& from, const NodeId& to) {
     for (int i = 0; i < kCalls; ++i) {
-      from.Call(to, Vote("x"), 10s, [&](absl::StatusOr<Reply> answer) { answers.Put(answer.status().code()); });
+      from.Call(to, Vote("x"), 10s, [&](const absl::StatusOr<Reply>& answer) { answers.Put(answer.status().code()); });
     }
   };
   std::thread caller_a([&] { call(a, "b"); });

@@ -30,8 +30,7 @@ struct Node {
     });
   }
   void Install(std::optional<NodeId> from, std::optional<NodeId> to, decltype(Rule::action) action) {
-    ASSERT_TRUE(
-        rules.Install({.from_node = std::move(from), .to_node = std::move(to), .action = std::move(action)}).ok());
+    ASSERT_TRUE(rules.Install({.from_node = std::move(from), .to_node = std::move(to), .action = action}).ok());
   }
 
   bool answers = true;
@@ -204,7 +203,7 @@ TEST_F(NetworkProxyTest, LossMatchesRateAndIsReproducibleBySeed) {
   Node a2(again, "a", loop), b2(again, "b", loop);
   ASSERT_TRUE(a2.Start().ok() && b2.Start().ok());
   a2.Install("a", "b", Loss{0.4});
-  for (int i = 0; i < 1000; ++i) a2.proxy.Call("b", Vote("a"), 1s, [](absl::StatusOr<Reply>) {});
+  for (int i = 0; i < 1000; ++i) a2.proxy.Call("b", Vote("a"), 1s, [](const absl::StatusOr<Reply>&) {});
   EXPECT_EQ(b2.terms.size(), arrived);
 }
 
@@ -255,7 +254,7 @@ TEST_F(NetworkProxyTest, TimersAndRepliesMayOutliveTheProxy) {
   a.proxy.Call("c", Vote("a"), 1s, answers.Callback());
   ReplyFn reply = std::move(c->held[0]);
   c->Install("c", "b", Delay{100ms});
-  c->proxy.Call("b", Vote("c"), 1s, [](absl::StatusOr<Reply>) {});
+  c->proxy.Call("b", Vote("c"), 1s, [](const absl::StatusOr<Reply>&) {});
   c.reset();
   reply(Granted());
   loop.Advance(1s);
@@ -288,13 +287,13 @@ TEST(NetworkProxyThreads, EveryCallCompletesOnce) {
   InMemTransport transport_a(network, "a", loop), transport_b(network, "b", loop);
   NetworkRules rules("a");
   NetworkProxy a(transport_a, "a", rules, loop, 1), b(transport_b, "b", rules, loop, 2);
-  const auto grant = [](Request, ReplyFn reply) { reply(Granted()); };
+  const auto grant = [](const Request&, ReplyFn reply) { reply(Granted()); };
   ASSERT_TRUE(a.Start(grant).ok() && b.Start(grant).ok());
 
   BlockingQueue<absl::StatusCode> answers;
   std::thread caller([&] {
     for (int i = 0; i < kCalls; ++i) {
-      a.Call("b", Vote("a"), 1ms, [&](absl::StatusOr<Reply> answer) { answers.Put(answer.status().code()); });
+      a.Call("b", Vote("a"), 1ms, [&](const absl::StatusOr<Reply>& answer) { answers.Put(answer.status().code()); });
     }
   });
   std::thread chaos([&] {

@@ -167,7 +167,7 @@ TEST_F(NetworkRulesTest, RulesCompose) {
 }
 
 TEST(NetworkRuleValidation, NamesTheField) {
-  const auto error = [](Rule rule) {
+  const auto error = [](const Rule& rule) {
     const absl::Status status = Validate(rule);
     EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument);
     return std::string(status.message());

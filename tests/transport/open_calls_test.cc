@@ -38,7 +38,9 @@ TEST_F(OpenCallsTest, TimesOutExactlyAtDeadlineAndIgnoresLateReply) {
 
 TEST_F(OpenCallsTest, CallsTimeOutInOrderOfTheirDeadlines) {
   std::vector<int> order;
-  const auto note = [&](int which) { return [&order, which](absl::StatusOr<Reply>) { order.push_back(which); }; };
+  const auto note = [&](int which) {
+    return [&order, which](const absl::StatusOr<Reply>&) { order.push_back(which); };
+  };
   calls->Open(300ms, note(300));
   calls->Open(100ms, note(100));
   calls->Open(200ms, note(200));
@@ -90,7 +92,7 @@ TEST(OpenCallsThreads, EachCallCompletesExactlyOnce) {
   std::thread opener([&] {
     for (int i = 0; i < kCalls; ++i) {
       const Duration timeout = std::chrono::microseconds(i % 7 * 20);
-      const CallId call = calls->Open(timeout, [&answered, i](absl::StatusOr<Reply>) { ++answered[i]; });
+      const CallId call = calls->Open(timeout, [&answered, i](const absl::StatusOr<Reply>&) { ++answered[i]; });
       opened = std::max(opened.load(), call.value);
     }
   });

@@ -22,6 +22,7 @@ constexpr unsigned kRefreshSeconds = 1;
 
 std::vector<std::string> Strings(const std::vector<grpc::string_ref>& names) {
   std::vector<std::string> strings;
+  strings.reserve(names.size());
   for (const grpc::string_ref& name : names) strings.emplace_back(name.data(), name.size());
   return strings;
 }

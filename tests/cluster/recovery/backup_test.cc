@@ -81,7 +81,7 @@ TEST_F(Backups, BackupIsPrivateAndReplacesTheOldFileOnlyAfterASync) {
   WriteFile(file, "old");
   WriteFile(Path("sync"), "full");  // makes every sync fail
   const RunResult failed =
-      RunToEnd({"/usr/bin/env", "LD_PRELOAD=" RAFTLY_SLOW_SYNC, "SLOW_SYNC_FILE=" + Path("sync"),
+      RunToEnd({"/usr/bin/env", ("LD_PRELOAD=" RAFTLY_SLOW_SYNC), "SLOW_SYNC_FILE=" + Path("sync"),
                 "ASAN_OPTIONS=verify_asan_link_order=0", ClientBinary(), Local(cluster_.http_port(1)), "backup", file});
   EXPECT_EQ(failed.exit, 1);
   EXPECT_THAT(failed.err, HasSubstr("cannot be synced"));

@@ -65,6 +65,7 @@ TEST(Crash, AcknowledgedWritesSurviveRepeatedLeaderKills) {
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
   std::vector<std::unique_ptr<Writer>> writers;
+  writers.reserve(kWriters);
   for (int i = 0; i < kWriters; ++i) writers.push_back(std::make_unique<Writer>(cluster, i));
 
   for (int round = 0; round < kRounds; ++round) {

@@ -171,7 +171,7 @@ class ThreeDirectories : public ::testing::Test {
   // restarted. Before returning, waits until the copy is detectably old: node 2's member list must show that node 3 has
   // stored newer entries.
   std::string CopyNode3() {
-    const std::string copy = cluster_.DataDirectory(3) + ".copy";
+    std::string copy = cluster_.DataDirectory(3) + ".copy";
     cluster_.Kill(3);
     std::filesystem::copy(cluster_.DataDirectory(3), copy);
     cluster_.Start(3);

@@ -114,6 +114,7 @@ TEST(MemoryLimit, ConcurrentWritesDoNotExceedIt) {
   TestCluster cluster(1, {"-memory-limit-mib", "1"});
   cluster.StartAll();
   std::vector<std::future<Answer>> writes;
+  writes.reserve(30);
   for (int key = 0; key < 30; ++key)
     writes.push_back(std::async(std::launch::async, PutTenth, std::cref(cluster), 1, key));
   for (auto& answer : writes) answer.wait();

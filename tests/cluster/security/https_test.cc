@@ -79,10 +79,10 @@ TEST_F(HttpsCluster, PythonClientUsesHttps) {
   const std::string url = "https://localhost:" + std::to_string(cluster_.http_port(2));
   const auto python = [&](const std::string& ca_certificates) {
     return RunToEnd({RAFTLY_PYTHON, "-B", "-c",
-                     "import sys; sys.path.insert(0, sys.argv[1]); import raftly\n"
-                     "client = raftly.Client([sys.argv[2]], ca=sys.argv[3])\n"
-                     "client.put('k', 'v'); print(client.get('k').value)",
-                     RAFTLY_TEST_SOURCE_DIR "/../../server/client/python", url, files_.Path(ca_certificates)});
+                     ("import sys; sys.path.insert(0, sys.argv[1]); import raftly\n"
+                      "client = raftly.Client([sys.argv[2]], ca=sys.argv[3])\n"
+                      "client.put('k', 'v'); print(client.get('k').value)"),
+                     (RAFTLY_TEST_SOURCE_DIR "/../../server/client/python"), url, files_.Path(ca_certificates)});
   };
   const RunResult trusted = python("ca.crt");
   EXPECT_EQ(trusted.out, "v\n") << trusted.err;

@@ -14,6 +14,7 @@ using std::chrono::steady_clock;
 
 std::unique_ptr<client::Client> ClientOf(const TestCluster& cluster, int first_node, milliseconds deadline) {
   std::vector<std::string> endpoints;
+  endpoints.reserve(cluster.nodes());
   for (int i = 0; i < cluster.nodes(); ++i) {
     endpoints.push_back("127.0.0.1:" + std::to_string(cluster.http_port(1 + (first_node + i - 1) % cluster.nodes())));
   }

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "absl/strings/str_cat.h"
+
 namespace raftly::test {
 namespace {
 
@@ -173,7 +175,7 @@ std::string OpenApiSpec::Check(const Json& reference, const Json& value, const s
   }
   for (const auto& [keyword, limit] : schema.items()) {
     if (silent.contains(keyword) || nested.contains(keyword)) continue;
-    if (!scalar.contains(keyword)) return where + ": the test does not know the keyword " + keyword;
+    if (!scalar.contains(keyword)) return absl::StrCat(where, ": the test does not know the keyword ", keyword);
     const std::string wrong = CheckScalar(keyword, limit, value);
     if (!wrong.empty()) return where + " " + wrong;
   }
@@ -194,7 +196,7 @@ std::string OpenApiSpec::CheckObject(const Json& schema, const Json& value, cons
   const Json properties = schema.value("properties", Json::object());
   const Json others = schema.value("additionalProperties", Json(true));
   for (const auto& [name, member] : value.items()) {
-    const std::string location = where + "." + name;
+    const std::string location = absl::StrCat(where, ".", name);
     std::string wrong;
     if (properties.contains(name)) {
       wrong = Check(properties[name], member, location);

@@ -52,7 +52,7 @@ class OpenApiSpec {
  private:
   const Json& Resolve(const Json& node) const;
   Operation MakeOperation(const std::string& path, const std::string& method, const Json& item) const;
-  std::string Check(const Json& schema, const Json& value, const std::string& where) const;
+  std::string Check(const Json& reference, const Json& value, const std::string& where) const;
   std::string CheckObject(const Json& schema, const Json& value, const std::string& where) const;
   std::string CheckOneOf(const Json& schemas, const Json& value, const std::string& where) const;
 

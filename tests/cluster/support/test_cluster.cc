@@ -65,7 +65,7 @@ Answer Ask(int port, const std::string& method, const std::string& path, const s
            const std::multimap<std::string, std::string>& headers, const Access& access) {
   const std::string scheme = access.ca_certificates.empty() ? "http://" : "https://";
   httplib::Client client(scheme + access.host + ":" + std::to_string(port), access.certificate, access.key);
-  if (!access.ca_certificates.empty()) client.set_ca_cert_path(access.ca_certificates.c_str());
+  if (!access.ca_certificates.empty()) client.set_ca_cert_path(access.ca_certificates);
   client.set_tcp_nodelay(true);
   client.set_decompress(!headers.contains("Accept-Encoding"));  // some builds of httplib lack gzip
   const SigpipeBlocker no_sigpipe;
@@ -77,7 +77,7 @@ Answer Ask(int port, const std::string& method, const std::string& path, const s
   request.method = method;
   request.path = path;
   request.body = body;
-  for (const auto& [name, value] : headers) request.set_header(name.c_str(), value);
+  for (const auto& [name, value] : headers) request.set_header(name, value);
   if (!access.token.empty()) request.set_header("Authorization", "Bearer " + access.token);
   if (!body.empty()) request.set_header("Content-Type", "application/json");
   const httplib::Result result = client.send(request);
@@ -121,7 +121,7 @@ std::string ServerBinary() { return RAFTLY_BIN_DIR "/raftly-server"; }
 std::string ClientBinary() { return RAFTLY_BIN_DIR "/raftly-client"; }
 
 TestCluster::TestCluster(int nodes, std::vector<std::string> flags)
-    : nodes_(nodes), flags_(std::move(flags)), ports_(FreePorts(static_cast<size_t>(2 * nodes + 1))) {}
+    : nodes_(nodes), flags_(std::move(flags)), ports_(FreePorts(2 * static_cast<size_t>(nodes) + 1)) {}
 
 std::string TestCluster::DataDirectory(int node) const {
   const auto custom = data_.find(node);

@@ -83,7 +83,7 @@ class TestCluster {
 
   int nodes() const { return nodes_; }
   int http_port(int node) const { return ports_[static_cast<size_t>(node)]; }
-  int grpc_port(int node) const { return ports_[static_cast<size_t>(nodes_ + node)]; }
+  int grpc_port(int node) const { return ports_[nodes_ + node]; }
   std::string Name(int node) const { return "node" + std::to_string(node); }
   std::string DataDirectory(int node) const;
   std::string Wal(int node) const { return DataDirectory(node) + "/raft.wal"; }

@@ -12,7 +12,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // Returns a leader whose only log entry is on all nodes.
-DrivenNode ElectedLeader(NodeSetup start = {}) {
+DrivenNode ElectedLeader(const NodeSetup& start = {}) {
   auto a = Leader(start);
   a.FinishWrites();
   for (const NodeId& peer : a.core().configuration().OtherMembers("a")) a.AnswerFrom(peer, Accept(1));
@@ -261,7 +261,7 @@ TEST(LeadershipTransfer, TheTargetsOwnVoteIsDurableBeforeItRequestsOthers) {
 }
 
 TEST(LeadershipTransfer, ANodeRejectsTimeoutNowFromOthersThanItsLeaderOrIfItMayNotCampaign) {
-  const auto stays = [](DrivenNode node, const Request& request, std::optional<Reply> answer) {
+  const auto stays = [](DrivenNode node, const Request& request, const std::optional<Reply>& answer) {
     const Term before = node.core().term();
     EXPECT_EQ(node.Ask(request), answer);
     EXPECT_EQ(node.core().role(), Role::kFollower);

@@ -71,7 +71,7 @@ TEST(Quorum, Sec6_QuorumsOfConsecutiveConfigurationsOverlap) {
   for (const std::string& before : sets) {
     for (const std::string& after : sets) {
       if (before.empty() || after.empty() || before == after) continue;
-      const std::string joint = after + "/" + before;
+      const std::string joint = std::string(after).append("/").append(before);
       for (const std::string& one : sets) {
         for (const std::string& other : sets) {
           const bool disjoint =

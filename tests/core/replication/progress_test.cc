@@ -16,12 +16,12 @@ class ProgressTest : public testing::Test {
     for (Index index{1}; index <= Index{10}; ++index) log.Append({.index = index, .term = Term{1}});
   }
   PendingCall SendEntry(size_t bytes = 100) {
-    const PendingCall call{.id = ++last_call,
-                           .sent_at = now,
-                           .prev = {Term{1}, peer.next() - 1},
-                           .last = peer.next(),
-                           .match_when_sent = peer.match(),
-                           .bytes = bytes};
+    PendingCall call{.id = ++last_call,
+                     .sent_at = now,
+                     .prev = {Term{1}, peer.next() - 1},
+                     .last = peer.next(),
+                     .match_when_sent = peer.match(),
+                     .bytes = bytes};
     peer.Sent(call, Index{});
     return call;
   }

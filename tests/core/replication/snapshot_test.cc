@@ -45,7 +45,7 @@ std::vector<InstallSnapshotRequest> ChunksTo(DrivenNode& node, const NodeId& pee
 }
 
 // Answers each pending InstallSnapshot call to `peer` with `reply`. Other calls get no reply.
-void AnswerChunks(DrivenNode& node, const NodeId& peer, std::optional<Reply> reply) {
+void AnswerChunks(DrivenNode& node, const NodeId& peer, const std::optional<Reply>& reply) {
   for (const Call& call : node.TakeCallsTo(peer)) {
     if (std::holds_alternative<InstallSnapshotRequest>(call.request)) node.Answer(call, reply);
   }

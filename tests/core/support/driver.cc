@@ -60,7 +60,7 @@ std::optional<Reply> DrivenNode::Ask(const Request& request) {
 
 void DrivenNode::Answer(const Call& call, std::optional<Reply> reply) { Step(CallDone{call.id, std::move(reply)}); }
 
-void DrivenNode::AnswerFrom(const NodeId& peer, std::optional<Reply> reply) {
+void DrivenNode::AnswerFrom(const NodeId& peer, const std::optional<Reply>& reply) {
   for (const Call& call : TakeCallsTo(peer)) Answer(call, reply);
 }
 

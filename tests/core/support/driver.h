@@ -24,7 +24,7 @@ namespace raftly {
 struct NodeSetup {
   NodeId self = "a";
   size_t servers = 3;
-  std::string_view log = "";
+  std::string_view log = {};
   uint64_t term = 0;  // the node's initial term; 0 selects the term of the last log entry
   NodeId voted_for = {};
   bool joins = false;
@@ -46,7 +46,7 @@ class DrivenNode {
   std::optional<Reply> Ask(const Request& request);
   void Answer(const Call& call, std::optional<Reply> reply);
   // Removes all requests to `peer` from `outbox`, and answers each of them with `reply`.
-  void AnswerFrom(const NodeId& peer, std::optional<Reply> reply);
+  void AnswerFrom(const NodeId& peer, const std::optional<Reply>& reply);
   // Makes the oldest pending write durable and sends the messages that waited for it, but does not notify the core yet.
   void StoreWrite();
   void FinishWrite();                    // completes the oldest disk write, and reports it to the core

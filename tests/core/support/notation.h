@@ -26,8 +26,8 @@ LogPosition PositionOf(std::string_view position);
 struct AppendSpec {
   uint64_t term = 1;
   NodeId leader = "b";
-  std::string_view prev = "";
-  std::string_view entries = "";
+  std::string_view prev = {};
+  std::string_view entries = {};
   uint64_t commit = 0;
   // The leader's last log index. Defaults to the last index that this append covers.
   std::optional<uint64_t> leader_last = {};
@@ -37,7 +37,7 @@ Request Append(const AppendSpec& spec);
 struct VoteSpec {
   uint64_t term = 1;
   NodeId candidate = "b";
-  std::string_view last = "";
+  std::string_view last = {};
 };
 Request RequestVote(const VoteSpec& spec);
 Request RequestPreVote(const VoteSpec& spec);

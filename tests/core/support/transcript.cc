@@ -63,7 +63,7 @@ class TranscriptRunner {
     for (size_t i = 1; i < words.size(); ++i) log += words[i] + " ";
     NodeSetup own = start_;
     own.log = log;
-    own.seed = static_cast<uint64_t>(words.at(0)[0]);
+    own.seed = static_cast<unsigned char>(words.at(0)[0]);
     cluster().Replace(words.at(0), own);
   }
 

@@ -18,7 +18,7 @@ struct Client {
   std::optional<absl::Status> result;
 
   ProposalCompletion Proposal() {
-    return ProposalCompletion([this](absl::StatusOr<Applied> applied) { SetResult(applied.status()); });
+    return ProposalCompletion([this](const absl::StatusOr<Applied>& applied) { SetResult(applied.status()); });
   }
   ReadCompletion Read() {
     return ReadCompletion([this](absl::Status status) { SetResult(std::move(status)); });

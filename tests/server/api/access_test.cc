@@ -51,7 +51,7 @@ class AccessTest : public ::testing::Test {
     ASSERT_TRUE(table.ok()) << table.status();
     access_.SetTokens(*table);
   }
-  HttpResponse HandleLocally(HttpRequest request) {
+  HttpResponse HandleLocally(const HttpRequest& request) {
     const RequestFilter front(router_, {}, {}, {.access = &access_});
     const auto enter = [&](HttpRequest asked, HttpResponder reply) { front.Handle(asked, std::move(reply)); };
     return Await(enter, request);

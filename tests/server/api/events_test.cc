@@ -122,6 +122,7 @@ NodeSummary Row(const NodeId& id, const std::string& state, uint64_t term) {
 
 std::vector<std::string> Names(const std::vector<Event>& events) {
   std::vector<std::string> names;
+  names.reserve(events.size());
   for (const Event& event : events) names.push_back(std::string(event.type) + " " + event.node + " " + event.data);
   return names;
 }

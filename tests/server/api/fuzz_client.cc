@@ -28,7 +28,7 @@ int Connect(int port) {
   address.sin_family = AF_INET;
   address.sin_port = htons(static_cast<uint16_t>(port));
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address);
+  if (connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) != 0) return fd;  // the first send fails
   const int on = 1;
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   return fd;
@@ -120,7 +120,7 @@ void FuzzClient::Close() {
   fd_ = -1;
 }
 
-FuzzAnswer FuzzClient::ReadAnswer(bool has_body) {
+FuzzAnswer FuzzClient::ReadAnswer(bool has_body) const {
   std::string unread;
   while (true) {
     FuzzAnswer answer = TakeAnswer(unread, has_body);

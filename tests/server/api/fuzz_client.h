@@ -32,7 +32,7 @@ class FuzzClient {
  private:
   void Open();
   void Close();
-  FuzzAnswer ReadAnswer(bool has_body);
+  FuzzAnswer ReadAnswer(bool has_body) const;
 
   const int port_;
   int fd_ = -1;

@@ -41,7 +41,7 @@ class TestNode {
   Address address() const { return {"127.0.0.1", port()}; }
 
   httplib::Response HandleLocally(const std::string& method, const std::string& target, const std::string& body = {},
-                                  const httplib::Headers& headers = {}) {
+                                  const httplib::Headers& headers = {}) const {
     httplib::Client client("127.0.0.1", port());
     client.set_tcp_nodelay(true);
     SendPathsAsTheyAre(client);

@@ -173,8 +173,10 @@ size_t Hashes(const std::string& text) { return static_cast<size_t>(std::count(t
 TEST_F(HttpWriting, SlowReadersDoNotDelayOtherClients) {
   Start({.max_threads = 1, .max_queued_requests = 0});
   std::vector<std::unique_ptr<RawClient>> slow;
+  slow.reserve(20);
   for (int i = 0; i < 20; ++i) slow.push_back(Client(Get("/mib")));
   std::vector<size_t> taken;
+  taken.reserve(slow.size());
   // Wait until each slow client has received the start of its response.
   for (const auto& client : slow) taken.push_back(Hashes(client->Until("#")));
   for (int i = 0; i < 100; ++i) ASSERT_TRUE(Serves());
@@ -216,6 +218,7 @@ TEST_F(HttpWriting, TotalSizeOfUnsentResponsesIsLimited) {
 TEST_F(HttpWriting, TotalSizeIsLimitedIfManyStreamsHaveDataAtOnce) {
   Start({.max_memory_bytes = 4 * kMiB, .write_timeout = 100ms});
   std::vector<std::unique_ptr<RawClient>> idle_clients;
+  idle_clients.reserve(16);
   for (int i = 0; i < 16; ++i) idle_clients.push_back(Client(Get("/stream")));
   ASSERT_TRUE(script_.AwaitClients(idle_clients.size()));
   script_.AppendContent(std::string(kMiB, '#'));
@@ -315,6 +318,7 @@ TEST_F(HttpWriting, StreamsUseNoThreads) {
   ASSERT_TRUE(Serves());
   const size_t before = Threads();
   std::vector<std::unique_ptr<RawClient>> streams;
+  streams.reserve(600);
   for (int i = 0; i < 600; ++i) streams.push_back(Client(Get("/stream")));
   ASSERT_TRUE(script_.AwaitClients(600));
   EXPECT_EQ(Threads(), before);

@@ -29,9 +29,9 @@ PeerResponse CallEndlessPeer(const std::string& start, const std::string& more, 
       poll(nullptr, 0, pause_ms);
     close(connection);
   });
-  const PeerResponse response = PeerClient([&](const NodeId&) {
-                                  return Address{"127.0.0.1", ntohs(address.sin_port)};
-                                }).Call("node2", {.method = "GET", .target = "/api/health"}, timeout);
+  PeerResponse response = PeerClient([&](const NodeId&) {
+                            return Address{"127.0.0.1", ntohs(address.sin_port)};
+                          }).Call("node2", {.method = "GET", .target = "/api/health"}, timeout);
   shutdown(listener, SHUT_RDWR);
   peer.join();
   close(listener);

@@ -285,6 +285,7 @@ TEST(Retry, ThreadsCanShareClient) {
   const ScriptedServer server({RawResponse(200, kSum)});
   const auto client = ClientOf({UnusedAddress(), server.address()});
   std::vector<std::thread> threads;
+  threads.reserve(8);
   for (int i = 0; i < 8; ++i) {
     threads.emplace_back([&] {
       for (int n = 0; n < 20; ++n) EXPECT_TRUE(client->Add("k", 7).ok());

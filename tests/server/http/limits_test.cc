@@ -183,7 +183,7 @@ TEST_F(HttpLimits, UncountedChunkIsTakenFromStreamEvenAtMemoryLimit) {
   const auto unanswered = std::make_shared<std::atomic<size_t>>(0);
   router_.Add("GET", "/preparing",
               NonBlocking([stream](const HttpRequest&) { return HttpResponse{.stream = stream}; }));
-  router_.Add("GET", "/never", [unanswered](const HttpRequest&, HttpResponder) { ++*unanswered; });
+  router_.Add("GET", "/never", [unanswered](const HttpRequest&, const HttpResponder&) { ++*unanswered; });
   Start({.max_memory_bytes = 20'000});
   auto clients = Open(1, kGreedy, "/preparing");
   // Push the server over its memory limit and keep it there. The handler for /never does not answer, so the server

@@ -99,9 +99,9 @@ TEST(Command, SpecialCharactersAreEscapedAtEveryPosition) {
     for (size_t before = 0; before <= 17; ++before) {
       const std::string left(before, 'v');
       const std::string right(17 - before, 'v');
-      const std::string encoded = *EncodePut("k", left + character + right);
-      EXPECT_EQ(encoded, R"({"op":"put","key":"k","value":")" + left + escaped + right + R"("})");
-      EXPECT_EQ(DecodeCommand(encoded).value, left + character + right);
+      const std::string encoded = *EncodePut("k", absl::StrCat(left, character, right));
+      EXPECT_EQ(encoded, absl::StrCat(R"({"op":"put","key":"k","value":")", left, escaped, right, R"("})"));
+      EXPECT_EQ(DecodeCommand(encoded).value, absl::StrCat(left, character, right));
     }
   }
 }

@@ -40,7 +40,7 @@ class WatchTest : public ::testing::Test {
 
     // Returns all events that are available now, except those that only report a position.
     std::string Read() { return std::regex_replace(ReadAll(), std::regex("id: [0-9.]*\n\n"), ""); }
-    std::string ReadAll() {
+    std::string ReadAll() const {
       std::string text;
       while (true) {
         const auto read_result = watcher->Next(text);
@@ -235,6 +235,7 @@ TEST_F(WatchTest, WatcherGetsOnlyChangesWithItsPrefix) {
 // server must then wait longer between rounds.
 TEST_F(WatchTest, RoundsAreLessFrequentWithManyWatchers) {
   std::vector<std::unique_ptr<Client>> crowd;
+  crowd.reserve(1000);
   for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("k"));
   for (int ms = 0; ms < 1000; ++ms) {
     Apply(EncodeClock({static_cast<uint64_t>(ms), 1}));
@@ -316,6 +317,7 @@ TEST_F(WatchTest, QuietWatcherReportsItsPositionWhenItAdvances) {
 
 TEST_F(WatchTest, PositionsAreReportedLessOftenWithManyWatchers) {
   std::vector<std::unique_ptr<Client>> crowd;
+  crowd.reserve(1000);
   for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("quiet"));
   for (int i = 0; i < 8; ++i) {
     Put("other");
