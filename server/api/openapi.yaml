@@ -754,7 +754,7 @@ paths:
       description: |
         The leader sends the target all missing log entries and then tells it to start an election at once. Writes wait
         meanwhile, usually for a few milliseconds and at most for an election timeout. No write is lost. If the target
-        is already the leader, nothing happens.
+        is already the leader, nothing happens. After status 503, a target that was only slow may still take over.
       requestBody:
         required: true
         content:
