@@ -1,6 +1,6 @@
 # End-to-end tests with real server processes. The binaries under test come from the same build.
 add_library(test_cluster STATIC support/test_cluster.cc ../support/process.cc)
-target_link_libraries(test_cluster PUBLIC raftly_options PRIVATE httplib::httplib nlohmann_json::nlohmann_json
+target_link_libraries(test_cluster PUBLIC absl::strings raftly_options PRIVATE httplib::httplib nlohmann_json::nlohmann_json
                                                                  Threads::Threads)
 target_compile_definitions(test_cluster PRIVATE RAFTLY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 

@@ -171,13 +171,13 @@ std::string OpenApiSpec::Check(const Json& reference, const Json& value, const s
   // Check the type first, because the other checks rely on it.
   if (schema.contains("type")) {
     const std::string wrong = CheckScalar("type", schema["type"], value);
-    if (!wrong.empty()) return where + " " + wrong;
+    if (!wrong.empty()) return absl::StrCat(where, " ", wrong);
   }
   for (const auto& [keyword, limit] : schema.items()) {
     if (silent.contains(keyword) || nested.contains(keyword)) continue;
     if (!scalar.contains(keyword)) return absl::StrCat(where, ": the test does not know the keyword ", keyword);
     const std::string wrong = CheckScalar(keyword, limit, value);
-    if (!wrong.empty()) return where + " " + wrong;
+    if (!wrong.empty()) return absl::StrCat(where, " ", wrong);
   }
   if (schema.contains("oneOf")) return CheckOneOf(schema["oneOf"], value, where);
   if (value.is_object()) return CheckObject(schema, value, where);
