@@ -85,7 +85,7 @@ const std::vector<Mutation> kMutations = {
     {"reject_stale_snapshot", NamedTest{"core_test", "LoadSnapshot.AnOutdatedSnapshotChangesNothing"}},
     {"durable_snapshot_before_compaction",
      NamedTest{"node_test", "Compacting.IfNoSnapshotCanBeTakenTheLogIsNotCompacted"}},
-    {"durable_snapshot_before_compaction", Simulator{"recovery", 80}},
+    {"durable_snapshot_before_compaction", Simulator{"recovery", 300}},
     {"sync_before_rename", NamedTest{"storage_test", "SnapshotStore.NamedSnapshotIsCompleteAfterCrash"}},
     {"sync_before_rename", Simulator{"snapshot", 20}},
     {"configuration_in_snapshot",
