@@ -9,6 +9,13 @@ cd "$(dirname "$0")/.."
 preset=$1 jobs=$2
 shift 2
 
+# Two builds in one directory would damage it, so the second one waits.
+mkdir -p build
+if command -v flock >/dev/null; then
+  exec 9>"build/$preset.lock"
+  flock -n 9 || { echo "Waiting for another build in build/$preset."; flock 9; }
+fi
+
 # Install and look for only those libraries that the targets need.
 with_server= with_tests=
 [[ $preset == release && $# -gt 0 ]] || with_server=yes with_tests=yes
