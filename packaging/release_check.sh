@@ -9,8 +9,8 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-steps=(version ci lint files debian containers arm64 upgrade openapi portable debian13 newest macos asan tsan mutants sim
-       conformance hostile libraries fuzz soak)
+steps=(version ci engine lint files debian containers arm64 upgrade openapi portable debian13 newest macos asan tsan
+       mutants sim conformance hostile libraries fuzz soak)
 results=build/release-check
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
 dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
@@ -29,6 +29,7 @@ step_version() {
 }
 
 step_ci() { .ci/run; }
+step_engine() { tools/engine.sh test; }
 step_lint() { make lint; }
 
 # Builds the files that a release offers for download, in build/package.

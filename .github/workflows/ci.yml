@@ -18,9 +18,9 @@ jobs:
       matrix:
         steps: >-
           ${{ fromJSON(startsWith(github.ref, 'refs/tags/v')
-          && '["ci", "lint", "version files debian upgrade openapi", "asan", "tsan", "mutants sim hostile", "conformance", "fuzz soak",
+          && '["ci", "engine", "lint", "version files debian upgrade openapi", "asan", "tsan", "mutants sim hostile", "conformance", "fuzz soak",
           "libraries", "arm64", "containers", "portable", "debian13", "newest macos"]'
-          || '["ci"]') }}
+          || '["ci", "engine"]') }}
     runs-on: ubuntu-latest
     container:
       image: debian:12
