@@ -12,6 +12,7 @@ cd "$(dirname "$0")/.."
 steps=(version ci engine lint files debian containers arm64 upgrade openapi portable debian13 newest macos asan tsan
        mutants sim conformance hostile libraries fuzz soak)
 results=build/release-check
+first_supported=1105bcfa  # the oldest commit with the formats of 0.1.0; stands in for a release until one is tagged
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
 dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
 
@@ -53,17 +54,15 @@ step_arm64() { tests/packaging/arm64.sh "$(nproc)"; }
 
 # Prints the revision of the last release. A commit that is being released is compared with the release before it.
 last_release() {
-  local tag commits
+  local tag
   tag=$(git tag --list 'v*' --merged HEAD --no-contains HEAD --sort=-version:refname | sed -n 1p)
-  [[ -z $tag ]] || { echo "$tag"; return; }
-  # A copy of the repository may have no tags. Then use the last commit that set a release date in the changelog.
-  commits=$(git log --format=%H -G "$dated_heading" -- CHANGELOG.md)
-  grep -vx -m 1 "$(git rev-parse HEAD)" <<<"$commits" || echo "$commits"
+  echo "${tag:-$first_supported}"
 }
 
 step_upgrade() {
   local release=${RELEASE:-$(last_release)} worktree=$PWD/build/last-release
-  [[ -n $release ]] || fail 'The history contains no release. Name a revision with RELEASE=REVISION.'
+  git cat-file -e "$release^{commit}" ||
+    fail "This clone has no revision $release. Fetch the whole history, or set RELEASE=REVISION."
   echo "Upgrading from $(git log -1 --format='%h (%s)' "$release")"
   rm -rf "$worktree"
   git worktree add --quiet --force --detach "$worktree" "$release"
