@@ -94,12 +94,12 @@ TEST_F(OpenApi, EveryExampleReturns200AndMatchesTheSpec) {
   for (const Operation& operation : ServerApiSpec().operations()) {
     if (IsStream(operation.path)) continue;
     ResetCluster();
-    // Repeat the request after a 503, as the document tells clients to. For example, a leadership transfer gives up
-    // after one election timeout, which a busy machine can exceed.
+    // A leadership transfer gives up after one election timeout, which a busy machine can exceed. Repeat it then, as
+    // the document tells clients to.
     Answer answer;
     Eventually([&] {
       answer = AskAndCheck(operation, TargetOf(operation), operation.body);
-      return answer.status != 503;
+      return answer.status != 503 || operation.name() != "POST /api/cluster/leader";
     });
     EXPECT_EQ(answer.status, 200) << operation.name() << ": " << answer.body;
   }
