@@ -81,9 +81,10 @@ bool DescribesService(const std::string& variable, const std::string& value) {
 // Whether the project's own scripts or tests read this variable. The servers that they start inherit it.
 bool BelongsToTools(const std::string& variable) {
   static const std::set<std::string> kVariables = {
-      "RAFTLY_BASE",     "RAFTLY_BENCH_DIR",       "RAFTLY_BIN",     "RAFTLY_BIN_DIR",    "RAFTLY_BIND",
-      "RAFTLY_CHROMIUM", "RAFTLY_DEFAULT_TIMINGS", "RAFTLY_DIST",    "RAFTLY_REGENERATE", "RAFTLY_SERVER",
-      "RAFTLY_SIM",      "RAFTLY_TEST_PORTS",      "RAFTLY_VERSION", "RAFTLY_WERROR",     "RAFTLY_WITHOUT"};
+      "RAFTLY_BASE",     "RAFTLY_BENCH_DIR",       "RAFTLY_BIN",  "RAFTLY_BIND",       "RAFTLY_BIN_DIR",
+      "RAFTLY_CHROMIUM", "RAFTLY_DEFAULT_TIMINGS", "RAFTLY_DIST", "RAFTLY_PORTABLE",   "RAFTLY_REGENERATE",
+      "RAFTLY_SEEDS",    "RAFTLY_SERVER",          "RAFTLY_SIM",  "RAFTLY_TEST_PORTS", "RAFTLY_VERSION",
+      "RAFTLY_WERROR",   "RAFTLY_WITHOUT"};
   return kVariables.contains(variable) || variable.starts_with("RAFTLY_FUZZ_");
 }
 

@@ -62,6 +62,8 @@ TEST(FlagSources, VariablesOfKubernetesAndOfOurToolsAreIgnored) {
                                       {"RAFTLY_BIN_DIR", "bin"},
                                       {"RAFTLY_VERSION", "1"},
                                       {"RAFTLY_WERROR", "ON"},
+                                      {"RAFTLY_PORTABLE", "ON"},
+                                      {"RAFTLY_SEEDS", "100"},
                                       {"TOKENS", ""}});
   ASSERT_TRUE(options.ok()) << options.status();
   EXPECT_EQ(options->action, Options::Action::kServe);
