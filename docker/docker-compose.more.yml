@@ -15,7 +15,7 @@ x-node: &node
 
 x-settings: &settings
   RAFTLY_JOIN: ${RAFTLY_JOIN:-http://node1:8001}
-  RAFTLY_ALLOWED_HOSTS: ${RAFTLY_ALLOWED_HOSTS:-localhost}
+  RAFTLY_ALLOWED_HOSTS: ${RAFTLY_ALLOWED_HOSTS:-none.invalid}
 
 services:
   node4:

@@ -1,7 +1,7 @@
 # Adds TLS and access tokens to the three nodes of docker-compose.yml:
 #
 #   tools/certificates.sh docker/tls bin/raftly-server node1 node2 node3    creates certificates and tokens
-#   sudo chown -R 10001:10001 docker/tls                                    the nodes run as this user
+#   sudo chgrp -R 10001 docker/tls && chmod -R g+rX docker/tls              the nodes run in this group
 #   docker compose -f docker/docker-compose.yml -f docker/docker-compose.secure.yml up
 #
 #   curl --cacert docker/tls/ca.crt -H "Authorization: Bearer $(cat docker/tls/read.token)" https://localhost:8001/status

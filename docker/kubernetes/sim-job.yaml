@@ -60,7 +60,7 @@ spec:
               raftly-sim --seeds "$first-$((first + SIZE - 1))" --threads 1 >/tmp/report 2>&1
               code=$?
               cat /tmp/report
-              grep -E '^(FAILED|  again)' /tmp/report | head -c 4000 >/dev/termination-log
+              grep -E '^(FAILED|  reproduce:)' /tmp/report | head -c 4000 >/dev/termination-log
               exit $code
           resources:
             requests: { cpu: "1", memory: 256Mi }

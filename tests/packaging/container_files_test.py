@@ -48,6 +48,18 @@ class ComposeTest(unittest.TestCase):
             never_pulled = re.findall(r"image: raftly.*\n *pull_policy: never", text)
             self.assertEqual(len(never_pulled), text.count("image: raftly"), file)
 
+    def test_no_web_page_may_use_the_nodes_by_default(self):
+        # -allowed-hosts also allows requests from the pages of these hosts, on any port.
+        text = "".join(file.read_text() for file in ROOT.glob("docker/*.yml"))
+        self.assertEqual(set(re.findall(r"\$\{RAFTLY_ALLOWED_HOSTS:-(.*)\}", text)), {"none.invalid"})
+
+
+class SimulatorJobTest(unittest.TestCase):
+    def test_termination_message_has_the_command_that_reproduces_a_seed(self):
+        [pattern] = re.findall(r"grep -E '(.*)' /tmp/report", (ROOT / "docker/kubernetes/sim-job.yaml").read_text())
+        [line] = re.findall(r"  reproduce: .*", (ROOT / "docs/simulator.md").read_text())[:1]
+        self.assertRegex(line, pattern)
+
 
 class DashboardTest(unittest.TestCase):
     def test_timelines_show_their_mappings(self):
