@@ -34,9 +34,10 @@ enum class Bug {
   kCrash
 };
 
+// Uses large frames. With small ones, ThreadSanitizer's list of calls would overflow before the stack does.
 int OverflowStack(const volatile int* depth) {
-  const volatile int next = *depth + 1;
-  return next < 0 ? 0 : OverflowStack(&next) + next;
+  const volatile int next[256] = {*depth + 1};
+  return next[0] < 0 ? 0 : OverflowStack(next) + next[0];
 }
 
 // Two jars with ten coins in all. Each command moves one coin. The hidden field `moves` decides the direction.
