@@ -2,15 +2,13 @@
 
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/wire_format_lite.h>
-#if defined(__SANITIZE_THREAD__)
-#include <sanitizer/tsan_interface.h>
-#endif
 
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "proto/raftly_messages.pb.h"
+#include "transport/grpc/tsan_annotations.h"
 #include "transport/grpc/wire.h"
 
 namespace raftly {
@@ -52,24 +50,14 @@ size_t VarintBytes(uint64_t value) { return google::protobuf::io::CodedOutputStr
 size_t NumberBytes(uint64_t value) { return value == 0 ? 0 : 1 + VarintBytes(value); }
 size_t DataBytes(size_t bytes) { return bytes == 0 ? 0 : 1 + VarintBytes(bytes) + bytes; }
 
-// These functions prevent a false ThreadSanitizer report when one thread creates a buffer (grpc::Slice) and another
-// frees it. gRPC's reference counting makes that safe, but is invisible to ThreadSanitizer.
-#if defined(__SANITIZE_THREAD__)
-void Release(void* owner) { __tsan_release(owner); }
-void Acquire(void* owner) { __tsan_acquire(owner); }
-#else
-void Release(void*) {}
-void Acquire(void*) {}
-#endif
-
 // Returns a gRPC slice that refers to `bytes` without copying them. The slice keeps them alive.
 grpc::Slice Share(const Bytes& bytes) {
   auto* const owner = new Bytes(bytes);
-  Release(owner);
+  AnnotateHappensBefore(owner);  // another thread may free the slice
   return grpc::Slice(
       const_cast<char*>(bytes.view().data()), bytes.size(),
       [](void* released) {
-        Acquire(released);
+        AnnotateHappensAfter(released);
         delete static_cast<Bytes*>(released);
       },
       owner);

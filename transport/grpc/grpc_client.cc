@@ -121,7 +121,7 @@ class GrpcClient::TypedCall : public OpenCall {
     context_.set_deadline(std::chrono::system_clock::now() + whole);
     reader_ = prepare(&context_);
     reader_->StartCall();
-    reader_->Finish(&response_, &status_, static_cast<Completion*>(this));
+    reader_->Finish(&response_, &status_, AsTag());
   }
 
  protected:

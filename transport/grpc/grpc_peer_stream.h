@@ -74,7 +74,7 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
     explicit Operation(Then then) : then_(then) {}
     void* Begin(std::shared_ptr<PeerStream> stream) {
       stream_ = std::move(stream);
-      return static_cast<Completion*>(this);
+      return AsTag();
     }
     void OnDone(bool ok) override {
       const std::shared_ptr<PeerStream> stream = std::move(stream_);

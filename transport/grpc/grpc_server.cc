@@ -69,7 +69,6 @@ class GrpcServer::Tag final : public Completion {
  public:
   enum What { kReceived, kRead, kWritten, kFinished, kOver };
   Tag(GrpcServer& server, CallId call, What what) : server_(server), call_(call), what_(what) {}
-  void* get() { return static_cast<Completion*>(this); }
   // OnEvent() may destroy this object, so do not use any member after it.
   void OnDone(bool ok) override { server_.OnEvent(call_, what_, ok); }
 
@@ -89,7 +88,7 @@ class GrpcServer::Incoming {
         written_(server, id, Tag::kWritten),
         finished_(server, id, Tag::kFinished),
         over_(server, id, Tag::kOver) {
-    context_.AsyncNotifyWhenDone(over_.get());
+    context_.AsyncNotifyWhenDone(over_.AsTag());
   }
   virtual ~Incoming() = default;
 
@@ -145,7 +144,7 @@ class GrpcServer::Incoming {
   // Marks the call as answered and returns the completion tag to pass to gRPC's Finish.
   void* Finishing() {
     answered = finishing = true;
-    return finished_.get();
+    return finished_.AsTag();
   }
 
   grpc::ServerContext context_;
@@ -165,7 +164,7 @@ class GrpcServer::IncomingCall : public Incoming {
       : Incoming(server, id), method_(method), pre_vote_(pre_vote), writer_(&context_) {}
 
   void Await(pb::RaftService::AsyncService& service, grpc::ServerCompletionQueue* queue) {
-    (service.*method_)(&this->context_, &message_, &writer_, queue, queue, this->received_.get());
+    (service.*method_)(&this->context_, &message_, &writer_, queue, queue, this->received_.AsTag());
   }
   void AwaitNext(GrpcServer& server) override { server.Await<IncomingCall>(method_, pre_vote_); }
 
@@ -206,7 +205,7 @@ class GrpcServer::IncomingStream : public Incoming {
   IncomingStream(GrpcServer& server, CallId id) : Incoming(server, id), stream_(&context_) {}
 
   void Await(pb::RaftService::AsyncService& service, grpc::ServerCompletionQueue* queue) {
-    service.RequestReplicate(&context_, &stream_, queue, queue, received_.get());
+    service.RequestReplicate(&context_, &stream_, queue, queue, received_.AsTag());
   }
   void AwaitNext(GrpcServer& server) override { server.Await<IncomingStream>(); }
   bool streams() const override { return true; }
@@ -214,7 +213,7 @@ class GrpcServer::IncomingStream : public Incoming {
     if (reading || read_postponed_ || no_more_ || answered || unanswered_ + outgoing_.size() >= kMaxUnanswered) return;
     reading = true;
     message_ = pb::ReplicateRequest::default_instance().New(&arena_);
-    stream_.Read(message_, read_.get());
+    stream_.Read(message_, read_.AsTag());
   }
   void ResumeReading() override {
     read_postponed_ = false;
@@ -265,7 +264,7 @@ class GrpcServer::IncomingStream : public Incoming {
     if (writing) return;
     if (!outgoing_.empty()) {
       writing = true;
-      stream_.Write(outgoing_.front(), written_.get());
+      stream_.Write(outgoing_.front(), written_.AsTag());
       outgoing_.pop_front();
     } else if (no_more_ && !answered) {
       stream_.Finish(grpc::Status::OK, Finishing());
@@ -446,7 +445,7 @@ void GrpcServer::ServeCompletions() {
     while (gpr_time_cmp(gpr_now(GPR_CLOCK_MONOTONIC), until) < 0) {
       const auto status = completions_->AsyncNext(&tag, &ok, until);
       if (status == grpc::CompletionQueue::SHUTDOWN) return;
-      if (status == grpc::CompletionQueue::GOT_EVENT) static_cast<Completion*>(tag)->OnDone(ok);
+      if (status == grpc::CompletionQueue::GOT_EVENT) Completion::Run(tag, ok);
     }
     calls_->ResumeReading();
   }

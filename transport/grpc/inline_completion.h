@@ -35,7 +35,7 @@ class InlineCompletion {
     // means that the event is only for gRPC itself.
     if (!static_cast<grpc::internal::CompletionQueueTag*>(tag)->FinalizeResult(&tag, &ok)) return;
     active = true;
-    static_cast<Completion*>(tag)->OnDone(ok);
+    Completion::Run(tag, ok);
     active = false;
   }
   InlineCompletion(const InlineCompletion&) = delete;
