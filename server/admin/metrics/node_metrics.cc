@@ -49,7 +49,7 @@ const std::vector<std::string>& InvalidMessageNames() {
   return names;
 }
 
-uint64_t StateNumber(Role role) {
+double StateNumber(Role role) {
   switch (role) {
     case Role::kFollower:
       return 0;
@@ -172,8 +172,8 @@ NodeMetrics::NodeMetrics(prometheus::Registry& registry, NodeId self)
       learners_(AddGauge(registry, "raftly_learners", "Members without a vote")),
       changing_(AddGauge(registry, "raftly_members_changing",
                          "1 while voters are being changed (joint configuration), otherwise 0")),
-      current_term_(AddGauge(registry, "raftly_current_term", "Current term")),
       state_(AddGauge(registry, "raftly_state", "0 follower, 1 candidate or pre-candidate, 2 leader")),
+      current_term_(AddGauge(registry, "raftly_current_term", "Current term")),
       self_(std::move(self)) {}
 
 void NodeMetrics::OnMembersChanged(const Members& members) {

@@ -108,10 +108,10 @@ class NodeMetrics : public NodeObserver {
   prometheus::Gauge& members_;
   prometheus::Gauge& learners_;
   prometheus::Gauge& changing_;
+  prometheus::Gauge& state_;  // not Cached, because any thread may report a FatalError
 
   // The following fields are used only on the node's event loop, and while the node starts.
   Cached current_term_;
-  Cached state_;
   const NodeId self_;
   // The metrics of each current peer, in the same order as RaftCore::progress (by node id). A peer that leaves the
   // cluster is dropped from this list, but its metrics stay in the Prometheus registry.
