@@ -197,6 +197,7 @@ std::string CheckerOfGoal(const std::string& goal) {
 
 std::vector<std::string> GoalNames() {
   std::vector<std::string> names;
+  names.reserve(kGoals.size());
   for (const Goal& goal : kGoals) names.emplace_back(goal.name);
   return names;
 }

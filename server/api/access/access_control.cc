@@ -102,7 +102,7 @@ std::string CallerHeader(const Caller& caller) {
   return header;
 }
 
-AccessControl::AccessControl(IsNode is_node, NodeId self, std::function<std::string()> random)
+AccessControl::AccessControl(IsNode is_node, const NodeId& self, std::function<std::string()> random)
     : is_node_(std::move(is_node)), cookie_(CookieName(self)), sessions_(std::move(random)) {}
 
 void AccessControl::SetTokens(std::shared_ptr<const TokenTable> tokens) {

@@ -39,7 +39,7 @@ class AccessControl {
   using IsNode = std::function<bool(const NodeId& node, std::string_view cluster_id)>;
 
   // `random` generates session ids, and must return 256 unpredictable bits as text.
-  AccessControl(IsNode is_node, NodeId self, std::function<std::string()> random);
+  AccessControl(IsNode is_node, const NodeId& self, std::function<std::string()> random);
 
   // Replaces the tokens and their roles. With null, all requests are allowed.
   void SetTokens(std::shared_ptr<const TokenTable> tokens);

@@ -82,8 +82,7 @@ void InjectedFaults::ScheduleExpiry() {
 
 std::string InjectedFaults::ToJson() const {
   MutexLock lock(mutex_);
-  const auto& expiries = expiries_;
-  return JsonList(rules_.List(), [&expiries](const Rule& rule) {
+  return JsonList(rules_.List(), [expiries = expiries_](const Rule& rule) {
     JsonFields fields = RuleFields(rule);
     if (const auto found = expiries.find(rule.id); found != expiries.end())
       fields.Number("for_ms", found->second.lifetime.count()).Number("expires_at", found->second.timestamp_ms);

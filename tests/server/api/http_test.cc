@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "server/api/access/request_filter.h"
 #include "server/api/kv/kv_api.h"
 #include "server/api/status_api.h"
 #include "server/http/client/httplib_versions.h"

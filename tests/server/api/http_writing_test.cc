@@ -14,6 +14,7 @@
 
 #include "base/clock.h"
 #include "base/mutex.h"
+#include "server/api/access/request_filter.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/event_api.h"
 #include "server/api/events/cluster_watcher.h"
