@@ -9,7 +9,7 @@ jobs=$1 prefix=${LIBRARIES:-$PWD/build/newest-libraries}
 tools/venv.sh build/zig-venv tests/platforms/requirements.txt
 
 compile() {
-  build/zig-venv/bin/python -m ziglang c++ -target aarch64-macos -std=c++20 -O0 -g0 -w -DNDEBUG -I. \
+  build/zig-venv/bin/python -m ziglang c++ -target aarch64-macos -std=c++20 -O0 -g0 -w -DNDEBUG -I. -Iinclude \
     -isystem build/newest/generated -isystem "$prefix/include" -DRAFTLY_VERSION='"0"' -DCPPHTTPLIB_OPENSSL_SUPPORT \
     -DCPPHTTPLIB_DISABLE_MACOSX_AUTOMATIC_ROOT_CERTIFICATES -c "$1" -o "build/macos/${1//\//_}.o"
 }
