@@ -19,6 +19,8 @@ using nlohmann::ordered_json;
 using Type = Action::Type;
 
 constexpr Duration kDefaultTimeout = 1s;
+// Replaces kMaxExperimentDuration for a seed of the simulator, whose faults alone may last three minutes.
+constexpr Duration kMaxSwarmDuration = 1h;
 constexpr size_t kMaxWordLength = 64;
 constexpr int kMaxRetries = 100;
 constexpr int64_t kMaxExactInteger = int64_t{1} << 53;  // every JSON parser represents integers up to this size exactly
@@ -280,7 +282,7 @@ void ExperimentReader::ReadShrunkSwarm(const JsonObject& object) {
   std::vector<PlannedOperation>& plan = experiment_.operations.emplace();
   for (const JsonObject& one : *operations) {
     const Duration earliest = plan.empty() ? Duration() : plan.back().at;
-    plan.push_back({ReadMs(one, "at_ms", earliest, kMaxExperimentDuration), one.GetInRange<int>("client", 0, 100)});
+    plan.push_back({ReadMs(one, "at_ms", earliest, kMaxSwarmDuration), one.GetInRange<int>("client", 0, 100)});
     one.RejectUnknownFields();
   }
 }
@@ -304,7 +306,8 @@ Experiment ExperimentReader::Read(const JsonObject& object) {
   experiment_.spares = object.GetInRange<int>("spares", 0, others - experiment_.non_members, 0);
   experiment_.members_change = object.Get<bool>("members_change", false);
   experiment_.seed = object.GetInRange<uint64_t>("seed", 0, kMaxExactInteger);
-  experiment_.duration = ReadMs(object, "duration_ms", 1ms, kMaxExperimentDuration);
+  const Duration longest = object.Has("swarm") ? kMaxSwarmDuration : kMaxExperimentDuration;
+  experiment_.duration = ReadMs(object, "duration_ms", 1ms, longest);
   if (object.Has("timings")) ReadTimings(object.Get<JsonObject>("timings"));
   experiment_.snapshot_bytes = object.GetInRange<uint64_t>("snapshot_bytes", 0, kMaxValueBytes, 0);
   experiment_.keep_bytes = object.GetInRange<uint64_t>("keep_bytes", 0, kMaxValueBytes, 0);

@@ -69,7 +69,7 @@ Experiment ExperimentOf(const SimulationOptions& options, Duration simulated) {
   }
   if (simulated > settings.chaos_duration) {
     experiment.faults_end = settings.chaos_duration;
-    experiment.duration = std::min<Duration>(simulated / 1ms * 1ms + 1ms, kMaxExperimentDuration);
+    experiment.duration = simulated / 1ms * 1ms + 1ms;
   }
   return experiment;
 }

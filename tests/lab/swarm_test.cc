@@ -92,6 +92,20 @@ TEST(Swarm, SimulatorPrintsASeedAsAnExperiment) {
   EXPECT_THAT(experiment->off, UnorderedElementsAre("match_proposal_term", "pre_vote"));
 }
 
+TEST(Swarm, EverySeedIsAValidExperimentThatLastsUntilItsFailure) {
+  int long_seeds = 0;
+  for (uint64_t seed = 1; seed <= 1000; ++seed) {
+    const Settings settings = SettingsOf(seed);
+    long_seeds += settings.chaos_duration > kMaxExperimentDuration;
+    for (const Duration failure : {Duration(), settings.chaos_duration + settings.quiet_duration}) {
+      const auto experiment = ParseExperiment(ToJson(ExperimentOf({.seed = seed}, failure)).dump());
+      ASSERT_TRUE(experiment.ok()) << "seed " << seed << ": " << experiment.status();
+      ASSERT_GT(experiment->duration, failure) << "seed " << seed;
+    }
+  }
+  EXPECT_GT(long_seeds, 0);
+}
+
 // Normally the seed decides whether a simulator run includes membership changes. `--members always` forces them.
 TEST(Swarm, WithMembershipChangesFindsTheSameViolationsAsTheSimulator) {
   const test::RunResult printed =

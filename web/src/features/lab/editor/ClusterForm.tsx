@@ -8,6 +8,8 @@ import { INPUT, Labelled } from "@/features/lab/editor/Labelled";
 
 type Setting = [name: "nodes" | "spares" | "seed" | "swarm" | "duration_ms", label: string, min: number, max: number];
 
+const MAX_SWARM_DURATION_MS = 3_600_000;
+
 interface ClusterFormProps {
   experiment: Experiment;
   onChange: (settings: Partial<Experiment>) => void;
@@ -20,7 +22,7 @@ export function ClusterForm({ experiment, onChange }: ClusterFormProps) {
     ["nodes", "Nodes", 1, MAX_NODES],
     ...(scripted ? [["spares", "Spare nodes", 0, MAX_NODES - 1] as Setting] : []),
     [scripted ? "seed" : "swarm", "Seed", 0, Number.MAX_SAFE_INTEGER],
-    ["duration_ms", "Duration (ms)", Math.max(lastAction, 1), MAX_DURATION_MS],
+    ["duration_ms", "Duration (ms)", Math.max(lastAction, 1), scripted ? MAX_DURATION_MS : MAX_SWARM_DURATION_MS],
   ];
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
@@ -37,6 +39,7 @@ export function ClusterForm({ experiment, onChange }: ClusterFormProps) {
             name={name}
             min={min}
             max={max}
+            step={name === "duration_ms" ? "any" : 1}
             defaultValue={experiment[name] ?? 0}
           />
         </Labelled>
