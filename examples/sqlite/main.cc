@@ -12,9 +12,12 @@ static std::pair<std::string, std::string> SplitFirstWord(const std::string& tex
 
 // Every attempt has the same id, so the cluster executes the statement at most once.
 static absl::StatusOr<std::string> Write(raftly::Node& node, const std::string& id, const std::string& statement) {
-  absl::StatusOr<std::string> result;
-  for (int i = 0; i < 3 && !result.ok(); ++i) result = node.Propose(statement, {.request_id = id});
-  return result;
+  absl::StatusOr<std::string> first = node.Propose(statement, {.request_id = id});
+  if (!absl::IsDeadlineExceeded(first.status()) && !absl::IsUnavailable(first.status())) return first;
+  for (int i = 0; i < 2; ++i) {
+    if (auto retry = node.Propose(statement, {.request_id = id}); retry.ok()) return retry;
+  }
+  return first;  // The first attempt may still take effect, whatever the errors of the retries say.
 }
 
 static absl::StatusOr<std::string> Serve(raftly::Node& node, const sql::SqlMachine& machine, const std::string& line) {

@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import pathlib
+import signal
 import subprocess
 import tempfile
 import threading
@@ -37,14 +38,25 @@ class SqlNode:
     def is_running(self):
         return self._process.poll() is None
 
-    def ask(self, request):
-        """Returns the answer, or None if the request has failed or the process is gone."""
+    @contextlib.contextmanager
+    def frozen(self):
+        self._process.send_signal(signal.SIGSTOP)
+        yield
+        self._process.send_signal(signal.SIGCONT)
+
+    def send(self, request):
+        """Returns the line that the node prints, or "" if the process is gone."""
         with self._lock, contextlib.suppress(OSError, ValueError):
             print(request, file=self._process.stdin, flush=True)
             line = self._process.stdout.readline()
-            if line.endswith("\n") and not line.startswith("failed "):
+            if line.endswith("\n"):
                 return line.strip()
-        return None
+        return ""
+
+    def ask(self, request):
+        """Returns the answer, or None if the request has failed or the process is gone."""
+        line = self.send(request)
+        return line if line and not line.startswith("failed ") else None
 
 
 def answer(nodes, request):
@@ -101,6 +113,20 @@ class SqlClusterTest(unittest.TestCase):
             node.kill()
             node.start()
         self.assertEqual(answer(self.nodes[1:], request), "ok 1")
+        self.assert_rows([7])
+
+    def test_failed_retry_does_not_hide_that_the_first_attempt_may_take_effect(self):
+        request_id = answer(self.nodes, "id").removeprefix("ok ")
+        request = f"once {request_id} INSERT INTO t VALUES (7, '')"
+
+        # The first attempt still finds a leader. The retries do not, so their own errors mean "no effect".
+        def outcome_is_unknown():
+            answer(self.nodes[:1], "read SELECT 1")
+            with self.nodes[1].frozen(), self.nodes[2].frozen():
+                return self.nodes[0].send(request).startswith(("failed DEADLINE_EXCEEDED", "failed UNAVAILABLE"))
+
+        self.assertTrue(eventually(outcome_is_unknown))
+        self.assertEqual(answer(self.nodes, request), "ok")
         self.assert_rows([7])
 
     def test_every_acknowledged_row_exists_once_after_kills_and_a_join(self):
