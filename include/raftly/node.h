@@ -22,7 +22,7 @@
 //   Aborted              the leader has changed
 //   ResourceExhausted    too many requests are open, or the disks are full
 //   InvalidArgument      the request is wrong, for example a command of more than 3 MiB
-//   Internal             the function that was passed to Read has thrown an exception
+//   Internal             the function that was passed to Read has thrown an exception, which stops the node
 #pragma once
 
 #include <chrono>
