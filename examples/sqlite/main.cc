@@ -14,10 +14,8 @@ static std::pair<std::string, std::string> SplitFirstWord(const std::string& tex
 static absl::StatusOr<std::string> Write(raftly::Node& node, const std::string& id, const std::string& statement) {
   absl::StatusOr<std::string> first = node.Propose(statement, {.request_id = id});
   if (!absl::IsDeadlineExceeded(first.status()) && !absl::IsUnavailable(first.status())) return first;
-  for (int i = 0; i < 2; ++i) {
-    if (auto retry = node.Propose(statement, {.request_id = id}); retry.ok()) return retry;
-  }
-  return first;  // The first attempt may still take effect, whatever the errors of the retries say.
+  const absl::StatusOr<std::string> retry = node.Propose(statement, {.request_id = id});
+  return retry.ok() ? retry : first;  // The first attempt may still take effect, whatever the retry's error says.
 }
 
 static absl::StatusOr<std::string> Serve(raftly::Node& node, const sql::SqlMachine& machine, const std::string& line) {
@@ -44,7 +42,6 @@ int main(int argc, char** argv) {
   }
   options.directory = "sql-" + options.id;
   options.keep_log_bytes = options.snapshot_log_bytes;
-
   sql::SqlMachine machine;
   const auto node = raftly::Node::Start(options, machine);
   if (!node.ok()) {

@@ -119,7 +119,7 @@ class SqlClusterTest(unittest.TestCase):
         request_id = answer(self.nodes, "id").removeprefix("ok ")
         request = f"once {request_id} INSERT INTO t VALUES (7, '')"
 
-        # The first attempt still finds a leader. The retries do not, so their own errors mean "no effect".
+        # The first attempt still finds a leader. The retry usually does not, so its own error means "no effect".
         def outcome_is_unknown():
             answer(self.nodes[:1], "read SELECT 1")
             with self.nodes[1].frozen(), self.nodes[2].frozen():
