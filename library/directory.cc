@@ -5,29 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "raft/machine/file_storage.h"
-#include "raft/repair/application_file.h"
 #include "raft/repair/new_cluster.h"
 
 namespace raftly {
-
-absl::Status CheckApplication(FileSystem& files, const NodeOptions& options) {
-  const std::string& directory = options.directory;
-  const absl::StatusOr<std::optional<std::string>> owner = ReadApplication(files, directory);
-  if (!owner.ok()) return owner.status();
-  if (*owner == options.application) return absl::OkStatus();
-  if (*owner) {
-    return absl::FailedPreconditionError(absl::StrCat(directory, ": belongs to the application \"", **owner,
-                                                      "\", not to \"", options.application, "\""));
-  }
-  const auto paths = NodeFiles(files, directory);
-  if (!paths.ok()) return paths.status();
-  const auto interrupted = InterruptedRestore(files, directory);
-  if (!interrupted.ok()) return interrupted.status();
-  if (paths->empty() && !*interrupted) return absl::OkStatus();
-  return absl::FailedPreconditionError(absl::StrCat(directory, ": belongs to raftly-server, not to \"",
-                                                    options.application, "\", because it has a node's data but no ",
-                                                    ApplicationPath(directory)));
-}
 
 absl::Status CheckNotInterrupted(FileSystem& files, const std::string& directory) {
   const auto interrupted = InterruptedRestore(files, directory);
@@ -38,13 +18,9 @@ absl::Status CheckNotInterrupted(FileSystem& files, const std::string& directory
 }
 
 absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options) {
-  absl::Status status = CheckApplication(files, options);
+  absl::Status status = CheckApplication(files, options.directory, options.application);
   if (status.ok()) status = CheckNotInterrupted(files, options.directory);
-  if (status.ok()) status = files.CreateDirectory(options.directory);
-  if (!status.ok()) return status;
-  // An earlier process may have crashed before the file's name was durable.
-  if (files.Read(ApplicationPath(options.directory)).ok()) return files.SyncDirectory(options.directory);
-  return WriteApplication(files, options.directory, options.application);
+  return status.ok() ? files.CreateDirectory(options.directory) : status;
 }
 
 absl::StatusOr<std::unique_ptr<FileLock>> OpenState(std::shared_ptr<FileSystem> files, const std::string& data_dir,

@@ -12,14 +12,10 @@
 
 namespace raftly {
 
-// Fails with FailedPrecondition if `options.directory` belongs to another application or to raftly-server. Changes
-// nothing. The directory may be missing.
-absl::Status CheckApplication(FileSystem& files, const NodeOptions& options);
 // Fails with FailedPrecondition if Restore() or RecoverAlone() was interrupted in the directory.
 absl::Status CheckNotInterrupted(FileSystem& files, const std::string& directory);
 
-// Creates the directory, and records that it belongs to `options.application`. Changes nothing if one of the two checks
-// above fails.
+// Creates the directory. Changes nothing if it belongs to another application, or if the check above fails.
 absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options);
 
 // Creates and locks the directory for the state machine's files, and opens the machine. The lock keeps a second node

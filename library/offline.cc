@@ -85,7 +85,7 @@ class Founder {
 
  private:
   absl::Status LockDirectory() {
-    if (absl::Status status = CheckApplication(*files_, options_); !status.ok()) return status;
+    if (absl::Status status = CheckApplication(*files_, directory_, options_.application); !status.ok()) return status;
     absl::StatusOr<std::unique_ptr<FileLock>> lock = files_->Lock(directory_);
     if (!lock.ok()) return lock.status();
     lock_ = *std::move(lock);

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <pthread.h>
+#include <sys/ioctl.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -10,6 +11,7 @@
 #include <cerrno>
 #include <climits>
 #include <filesystem>
+#include <string_view>
 
 #include "base/os/os.h"
 
@@ -17,8 +19,11 @@
 #include <mach-o/dyld.h>
 #include <netinet/tcp.h>
 #include <pthread/qos.h>
+#include <sys/mount.h>
 #else
+#include <linux/fs.h>
 #include <linux/tcp.h>
+#include <sys/vfs.h>
 #endif
 
 namespace raftly::os {
@@ -40,6 +45,12 @@ uint64_t HardDescriptorLimit() {
 int Sync(int fd) {
   if (fcntl(fd, F_FULLFSYNC) == 0) return 0;
   return errno == ENOTSUP || errno == ENOTTY || errno == EINVAL || errno == EBADF || errno == ENODEV ? fsync(fd) : -1;
+}
+
+// APFS overwrites the data of a file in place, unless a snapshot or a clone shares it.
+bool DisableCopyOnWrite(int directory) {
+  struct statfs info {};
+  return fstatfs(directory, &info) != 0 || std::string_view(info.f_fstypename) != "zfs";
 }
 
 int64_t ChangedAtNs(const struct stat& info) {
@@ -78,6 +89,18 @@ std::string ProgramPath() {
 #else
 
 int Sync(int fd) { return fsync(fd); }
+
+bool DisableCopyOnWrite(int directory) {
+  constexpr uint32_t kBtrfs = 0x9123683e, kZfs = 0x2fc12fc1, kBcachefs = 0xca451a4e;
+  struct statfs info {};
+  fstatfs(directory, &info);
+  const auto type = static_cast<uint32_t>(info.f_type);
+  if (type != kBtrfs) return type != kZfs && type != kBcachefs;
+  int flags = 0;
+  if (ioctl(directory, FS_IOC_GETFLAGS, &flags) != 0) return false;
+  flags |= FS_NOCOW_FL;
+  return ioctl(directory, FS_IOC_SETFLAGS, &flags) == 0;
+}
 
 int64_t ChangedAtNs(const struct stat& info) { return info.st_ctim.tv_sec * 1'000'000'000 + info.st_ctim.tv_nsec; }
 

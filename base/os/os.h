@@ -31,6 +31,9 @@ int Allocate(int fd, uint64_t from, uint64_t to);
 void StartWriteback(int fd, uint64_t from, uint64_t to);
 // A hint: read the file from the disk next time, instead of from memory.
 void DropCache(int fd);
+// Asks the file system to overwrite the future files of a directory in place. Returns false if it still writes every
+// change to new blocks (copy-on-write), so that an overwrite can fail on a full disk.
+bool DisableCopyOnWrite(int directory);
 // When the file or its attributes changed last, in nanoseconds since 1970.
 int64_t ChangedAtNs(const struct stat& info);
 // Whether this errno from a read means that the stored data is damaged.

@@ -30,7 +30,9 @@ KvApplication::KvApplication(const sim::Profile& profile, const Protections& pro
       workload_(profile, features_.shares),
       exactly_once_([this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }),
       watches_([this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }),
-      leases_(profile.clock_drift_ppm) {}
+      leases_(profile.clock_drift_ppm),
+      repeating_caller_(Mix64(profile.seed ^ 0x2e9ea7), features_.saved_responses.ttl_ms * 1ms, features_.clock_every,
+                        [this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }) {}
 
 KvApplication::Features KvApplication::ChooseFeatures(const sim::Profile& profile) {
   Features features;
@@ -97,6 +99,9 @@ absl::Status KvApplication::OnCompleted(const sim::Operation& completed) {
     if (completed.request.is_read && (answer->version || !answer->value.empty())) operation.value = answer->value;
   }
   workload_.OnCompleted(operation);
+  const bool changes_value = operation.kind == Operation::Kind::kAdd || operation.kind == Operation::Kind::kAppend;
+  if (changes_value && operation.outcome == Operation::Outcome::kOk && features_.clock_every != Duration(0))
+    repeating_caller_.OnSucceeded(operation, completed.request.command, applied_, completed.returned);
   return leases_.OnCompleted(OperationOf(completed));
 }
 
@@ -176,6 +181,7 @@ std::shared_ptr<void> KvApplication::StartBackgroundWork(KvMachine& machine, Raf
     ClusterClock clock;
   };
   if (features_.clock_every == Duration(0) && features_.lease_clock_every == Duration(0)) return nullptr;
+  if (features_.clock_every != Duration(0)) repeating_caller_.Attach(node, loop, now_);
   return std::make_shared<RunningClock>(machine.store(), node, loop, features_);
 }
 
@@ -195,6 +201,7 @@ Bytes KvApplication::MemoryToCorrupt(const KvMachine& machine, std::string_view 
 // WatchChecker needs no notice. Like a real watcher, it must learn from the store that its position is gone.
 void KvApplication::OnRestored(const KvMachine& machine, Index index) {
   operations_.clear();
+  repeating_caller_.Forget();
   applied_ = index;
   machine.store().ForEach([&](std::string_view key, const VersionedValue& found) {
     restored_keys_.push_back({.kind = Operation::Kind::kPut,

@@ -14,6 +14,7 @@
 #include "chaos/kv/kv_machine.h"
 #include "chaos/kv/kv_workload.h"
 #include "chaos/kv/lease_checker.h"
+#include "chaos/kv/repeating_caller.h"
 #include "chaos/kv/watch_checker.h"
 #include "raftly/sim/application.h"
 #include "server/kv/cluster_clock.h"
@@ -87,6 +88,7 @@ class KvApplication : public sim::Application<KvMachine> {
   ExactlyOnceChecker exactly_once_;
   WatchChecker watches_;
   LeaseChecker leases_;
+  RepeatingCaller repeating_caller_;
   std::function<Time()> now_;
 };
 

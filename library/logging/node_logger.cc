@@ -51,6 +51,8 @@ void NodeLogger::OnRecovered(const Wal::OpenResult& opened, Duration took) {
     log_.Warn("the record of the log's end was damaged: the node keeps every intact entry; check the disk",
               {{"error", std::string(opened.end_damage.message())}});
   }
+  if (opened.copies_on_write)
+    log_.Warn("the file system uses copy-on-write: if it fills up, this node exits instead of refusing writes");
   if (opened.torn_tail) {
     log_.Warn(
         opened.end_damage.ok()

@@ -81,6 +81,9 @@ class FileSystem {
   virtual absl::StatusOr<FileInfo> Stat(const std::string& /*path*/) { return absl::UnimplementedError("stat"); }
   // Asks the operating system to forget its cached copy of a file, so that the next read reaches the disk.
   virtual void DropCache(const std::string& /*path*/) {}
+  // Makes sure that overwriting a future file of the directory needs no free space. Returns false if that is
+  // impossible.
+  virtual bool DisableCopyOnWrite(const std::string& /*directory*/) { return true; }
   // Returns the names in a directory, sorted, without "." and "..".
   virtual absl::StatusOr<std::vector<std::string>> List(const std::string& directory) = 0;
   // Opens a file, and creates it if it is missing. The name of a new file is durable only after SyncDirectory.

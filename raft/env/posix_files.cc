@@ -312,6 +312,11 @@ class PosixFileSystem : public FileSystem {
     if (fd.ok()) os::DropCache(fd->get());
   }
 
+  bool DisableCopyOnWrite(const std::string& directory) override {
+    const absl::StatusOr<Descriptor> fd = OpenPath(directory, O_RDONLY | O_DIRECTORY);
+    return fd.ok() && os::DisableCopyOnWrite(fd->get());
+  }
+
   absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) override {
     absl::StatusOr<Descriptor> fd = OpenPath(path, O_RDONLY);
     if (!fd.ok()) return fd.status();

@@ -41,7 +41,7 @@ absl::Status NodeIdentity::CheckNode(const NodeId& owner) const {
                                     "; correct the id or the directory (raftly-server: -id or -data-dir)"));
 }
 
-absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened) {
+absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened, const std::string& application) {
   // Another process may have written the identity file before we locked the directory, so read it again.
   const absl::StatusOr<bool> has_file = LoadFile();
   if (!has_file.ok()) return has_file.status();
@@ -69,7 +69,8 @@ absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened) {
   }
   identity_.node_id = self_;
   identity_.incarnation = state.owner.incarnation;
-  if (incarnation() == in_file) return absl::OkStatus();
+  if (incarnation() == in_file && (application.empty() || !identity_.application.empty())) return absl::OkStatus();
+  if (identity_.application.empty()) identity_.application = application;
   // The node can start even if the disk is too full for the identity file, because the log contains the identity too.
   const absl::Status written = WriteIdentity(files_, directory_, identity_);
   return absl::IsResourceExhausted(written) ? absl::OkStatus() : written;

@@ -46,8 +46,8 @@ class NodeIdentity {
   absl::StatusOr<bool> LoadFile();
   // Detects files that come from another node or another data directory. For this, the log and the identity file each
   // store a node id and a directory id. If only one of the two has the ids, this function also saves them in the other.
-  // Requires: the data directory is locked.
-  absl::Status CheckAgainstLog(Wal::OpenResult& opened);
+  // The identity file also records `application`. Requires: the data directory is locked.
+  absl::Status CheckAgainstLog(Wal::OpenResult& opened, const std::string& application = {});
   // Returns the error that forced this node to rebuild its identity file from the log, or OK if there was none.
   const absl::Status& file_damage() const { return file_damage_; }
 

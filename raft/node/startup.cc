@@ -38,7 +38,7 @@ absl::StatusOr<DirectoryContents> Startup::ReadDirectory() {
   auto opened = Wal::Open(environment_.files, config_.data_dir, wal);
   if (absl::IsDataLoss(opened.status())) return AssessDamage(opened.status(), wal);
   if (!opened.ok()) return opened.status();
-  if (absl::Status status = identity_.CheckAgainstLog(*opened); !status.ok()) return status;
+  if (absl::Status status = identity_.CheckAgainstLog(*opened, snapshots_->application()); !status.ok()) return status;
   absl::StatusOr<std::optional<Snapshots::Info>> snapshot = snapshots_->Open(opened->base);
   if (absl::IsDataLoss(snapshot.status())) {
     opened->log.reset();  // unlocks the directory

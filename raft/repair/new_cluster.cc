@@ -96,6 +96,14 @@ absl::Status MarkRestored(FileSystem& files, const std::string& directory, const
   return files.ReplaceAtomically(RestoredPath(directory), EncodeRestoreRecord(record));
 }
 
+absl::Status CheckApplication(FileSystem& files, const std::string& directory, const std::string& application) {
+  std::string owner = ReadIdentity(files, directory).value_or(std::nullopt).value_or(Identity{}).application;
+  if (owner.empty()) owner = SnapshotStore(files, directory).NewestHeader().value_or(SnapshotHeader{}).machine;
+  if (owner.empty() || owner == application) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat(directory, ": belongs to the application \"", owner, "\", not to \"", application, "\""));
+}
+
 absl::StatusOr<std::vector<std::string>> NodeFiles(FileSystem& files, const std::string& directory) {
   std::vector<std::string> paths;
   const auto names = files.List(directory);
@@ -244,8 +252,10 @@ absl::Status FinishRestore(FileSystem& files, const std::string& directory, cons
   const auto cluster_id = DecodeClusterId({.type = EntryType::kConfig, .data = Bytes(header->configuration)});
   if (!members || !cluster_id)
     return absl::DataLossError(store.PathOf(record.index) + ": was not written by a restore");
-  const Identity identity{
-      .cluster_id = *cluster_id, .node_id = members->nodes.begin()->first, .incarnation = incarnation};
+  const Identity identity{.cluster_id = *cluster_id,
+                          .node_id = members->nodes.begin()->first,
+                          .incarnation = incarnation,
+                          .application = header->machine};
   // Make the snapshot file durable before deleting the old files. An interrupted restore may have written the snapshot
   // without syncing the directory.
   if (absl::Status status = files.SyncDirectory(directory); !status.ok()) return status;

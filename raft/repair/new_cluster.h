@@ -47,6 +47,10 @@ std::string RestoredPath(const std::string& directory);
 absl::Status MarkIncomplete(FileSystem& files, const std::string& directory, const RestoreRecord& record);
 absl::Status MarkRestored(FileSystem& files, const std::string& directory, const RestoreRecord& record);
 
+// Fails with FailedPrecondition if the identity file, or else the newest snapshot, names another application. Changes
+// nothing. The directory may be missing.
+absl::Status CheckApplication(FileSystem& files, const std::string& directory, const std::string& application);
+
 // Returns the paths of a node's log, snapshots and identity. A missing directory has none.
 absl::StatusOr<std::vector<std::string>> NodeFiles(FileSystem& files, const std::string& directory);
 absl::Status RemoveNodeFiles(FileSystem& files, const std::string& directory, const std::string& except = {});

@@ -130,10 +130,13 @@ void Repair::Send(Request request) {
 // function. Whichever comes first decides the result. A reply that comes after the timer lengthens the timeout of
 // future requests. It counts only if it has the very entries that the repair is still waiting for.
 void Repair::OnCallDone(const SentCall& call, const absl::StatusOr<Reply>& reply) {
-  if (reply.ok()) reply_timeout_ = std::max(reply_timeout_, 2 * (environment_.loop.Now() - call.sent_at));
+  const auto* entries = reply.ok() ? std::get_if<FetchEntriesReply>(&*reply) : nullptr;
+  // A refusal is small. If it is late, its sender was paused, which says nothing about the time that data needs.
+  if (reply.ok() && (entries == nullptr || entries->anchor != AnchorStatus::kMissing))
+    reply_timeout_ = std::max(reply_timeout_, 2 * (environment_.loop.Now() - call.sent_at));
   if (call.id != awaited_call_) {
-    const auto* late = reply.ok() ? std::get_if<FetchEntriesReply>(&*reply) : nullptr;
-    if (late == nullptr || late->anchor != AnchorStatus::kHeld || !call.entries || call.entries != awaited_entries_)
+    if (entries == nullptr || entries->anchor != AnchorStatus::kHeld || !call.entries ||
+        call.entries != awaited_entries_)
       return;
     peer_index_ = static_cast<size_t>(std::ranges::find(config_.peers, call.peer) - config_.peers.begin());
   }

@@ -60,6 +60,7 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // Returns the header of the newest snapshot, even if the rest of it is corrupt. Call this only before the node runs.
   std::optional<SnapshotHeader> NewestHeader() const { return store_.NewestHeader(); }
 
+  const std::string& application() const { return format_.name; }
   // Whether the state survives a restart, so that a snapshot needs it only for a peer or a backup.
   bool state_is_on_disk() const { return state_is_on_disk_; }
   // Takes a snapshot of the state machine. `done` runs on the node's event loop once the snapshot is durable, or after

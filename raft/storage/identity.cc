@@ -64,7 +64,8 @@ std::string IdentityPath(const std::string& directory) { return directory + "/id
 std::string EncodeIdentity(const Identity& identity) {
   JsonFields json;
   json.Text("cluster_id", identity.cluster_id).Text("node_id", identity.node_id);
-  std::string fields = json.Text("incarnation", identity.incarnation).Number("format", kFormat).Close();
+  json.Text("incarnation", identity.incarnation).TextIfAny("application", identity.application);
+  std::string fields = json.Number("format", kFormat).Close();
   fields.pop_back();
   return WithChecksumField(fields);
 }
@@ -81,7 +82,8 @@ absl::StatusOr<Identity> DecodeIdentity(std::string_view text, const std::string
   }
   const Identity identity{.cluster_id = object.Get<std::string>("cluster_id"),
                           .node_id = object.Get<std::string>("node_id"),
-                          .incarnation = object.Get<std::string>("incarnation")};
+                          .incarnation = object.Get<std::string>("incarnation"),
+                          .application = object.Get<std::string>("application", "")};
   constexpr char kDigits[] = "must be 32 lowercase hexadecimal digits";
   if (!identity.cluster_id.empty() && !IsUniqueId(identity.cluster_id)) object.Fail("cluster_id", kDigits);
   if (identity.node_id.empty()) object.Fail("node_id", "must not be empty");

@@ -1,7 +1,7 @@
 // The identity file of a data directory: <data-dir>/identity. It contains the ids of the cluster, the node and the
 // directory itself.
 //
-//   {"cluster_id":"9f…","node_id":"node1","incarnation":"04…","format":1,"crc32":"5d0c91e2"}
+//   {"cluster_id":"9f…","node_id":"node1","incarnation":"04…","application":"kv","format":1,"crc32":"5d0c91e2"}
 //
 // The checksum covers all bytes before `,"crc32"`. The log and the snapshots contain the same ids, so a node rebuilds a
 // missing or corrupt file.
@@ -25,7 +25,8 @@ namespace raftly {
 struct Identity {
   std::string cluster_id;  // 32 hexadecimal digits; empty until the node learns its cluster's id
   NodeId node_id;
-  std::string incarnation;  // random id of this data directory, 32 hexadecimal digits
+  std::string incarnation;       // random id of this data directory, 32 hexadecimal digits
+  std::string application = {};  // the name of the state machine's format; empty until the next start after -recover
 
   bool operator==(const Identity&) const = default;
 };

@@ -144,5 +144,15 @@ TEST(LinearizabilityOfVersions, SearchStaysShortWithManyWritesOfUnknownOutcome) 
   EXPECT_EQ(CheckLinearizable(history, 100'000).result, Linearizability::kViolated);
 }
 
+// If every such write might have had no effect, each one would double the work of the search.
+TEST(CommittedWriteOfUnknownOutcome, HasAnEffectUnlessTheStoreCouldRefuseIt) {
+  const History no_keys,
+      details = {{.kind = Operation::Kind::kAdd, .key = "n", .value = "1", .outcome = Operation::Outcome::kUnknown}};
+  const std::unique_ptr<sim::Model> model = NewMapModel(details, no_keys);
+  const sim::Operation add{.number = 1, .attempts = {Index{5}}};
+  const std::vector<sim::Step> steps = model->Plan({&add});
+  EXPECT_EQ(std::ranges::count_if(steps, [&](const sim::Step& step) { return model->Clone()->Take(step); }), 1);
+}
+
 }  // namespace
 }  // namespace raftly

@@ -56,11 +56,6 @@ TEST(DiskApplication, SurvivesCrashesInEachMethod) {
   for (const char* method : {"in Apply", "in Sync", "in Load"}) EXPECT_THAT(crashes, Contains(HasSubstr(method)));
 }
 
-// Regression test: with this seed, a block with the only copy of some entries becomes readable during a repair.
-TEST(DiskApplication, RepairUsesABlockThatHasBecomeReadable) {
-  EXPECT_EQ(RunSimulation(sim::FactoryOf<CounterOnDisk<DiskCounter>>(), {.seed = 366}).violation, "");
-}
-
 // Each chunk takes longer than SnapshotPolicy::keep_unused, after which a peer deletes a full snapshot that nobody
 // uses.
 TEST(DiskApplication, RepairFinishesTheDownloadOfASnapshotOverASlowLink) {

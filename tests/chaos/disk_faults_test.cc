@@ -89,6 +89,18 @@ class DiskFaults : public ::testing::Test {
     cluster_->Crash(follower_, SimDisk::Crash::kPower);
     cluster_->Crash(leader_, SimDisk::Crash::kPower);
   }
+  void StartRepairWithoutPeers(const std::string& damaged_text) {
+    for (int node = 0; node < 3; ++node) Stop(node);
+    ASSERT_TRUE(CorruptText(follower_, damaged_text));
+    cluster_->Start(follower_);
+    RunFor(1s);
+    ASSERT_TRUE(cluster_->status(follower_).repairing);
+  }
+  void DeleteSnapshots(int node) {
+    for (const auto& [path, contents] : cluster_->disk(node).Contents()) {
+      if (path.ends_with(".snap")) cluster_->DamageFile(node, Damage::kDeleted, path, 0);
+    }
+  }
   void ExpectNoLeaderWithoutTheIntactCopy() {
     cluster_->Start(follower_);
     cluster_->Start(other_);
@@ -315,6 +327,69 @@ TEST_F(DiskFaults, ARepairFinishesAlthoughThePeersTakeSnapshotsFasterThanItFetch
   while (cluster_->status(follower_).repairing && scheduler_.now() < deadline) ASSERT_TRUE(Put(0));
   EXPECT_FALSE(cluster_->status(follower_).repairing);
   ExpectAllRecover();
+}
+
+// Each peer has another snapshot, so a node that turned to the next peer after a lost chunk would never finish.
+TEST_F(DiskFaults, ARepairFinishesTheDownloadOfASnapshotAlthoughChunksAreLost) {
+  settings_.snapshots = {.log_bytes = 1 << 20, .chunk_bytes = 100};
+  Start();
+  PutKeys(1);
+  Stop(follower_);
+  ASSERT_TRUE(CorruptText(follower_, "key0"));
+  RunFor(10s);
+  for (const int peer : {leader_, other_, leader_, other_}) {
+    PutKeys(10);
+    TakeSnapshot(peer);
+    cluster_->link(peer, follower_).loss_permille = 100;
+  }
+  cluster_->Start(follower_);
+  for (int i = 0; i < 100 && cluster_->status(follower_).repairing; ++i) RunFor(2s);
+  EXPECT_FALSE(cluster_->status(follower_).repairing);
+  EXPECT_TRUE(cluster_->status(follower_).snapshot_index);
+}
+
+TEST_F(DiskFaults, ANodeExitsIfTheClusterWaitsForEntriesThatItCannotRead) {
+  settings_.limits.bytes_in_memory = 0;
+  Start();
+  Stop(follower_);
+  Stop(other_);
+  cluster_->Propose(leader_, PutCommand("uncommitted", "v"), 1s, [](const auto&) {});
+  RunFor(1s);
+  Stop(leader_);
+  cluster_->Start(leader_);
+  RunFor(1s);
+  ASSERT_TRUE(CorruptText(leader_, "uncommitted"));
+  cluster_->Start(follower_);
+  EXPECT_TRUE(RunUntil([&] { return !cluster_->up(leader_); }));
+  ExpectAllRecover();
+}
+
+// The node has loaded its snapshot, and must not apply the fetched entries on top of it.
+TEST_F(DiskFaults, EntriesAreNotAppliedAgainIfASnapshotIsLostDuringARepair) {
+  Start();
+  ASSERT_TRUE(Execute(EncodeAdd("sum", 1), Effect::kGrowsState));
+  RunFor(1s);
+  TakeSnapshot(follower_);
+  PutKeys(1);
+  StartRepairWithoutPeers("key0");
+  DeleteSnapshots(follower_);
+  cluster_->Start(leader_);
+  cluster_->Start(other_);
+  RunFor(5s);
+  ExpectAllRecover();
+  EXPECT_EQ(cluster_->machine(follower_).Get("sum"), "1");
+}
+
+TEST_F(DiskFaults, ADeletedFileNoLongerCountsAsDamageAfterARepair) {
+  Start();
+  PutKeys(1);
+  TakeSnapshot(follower_);
+  DeleteSnapshots(follower_);
+  StartRepairWithoutPeers("key0");
+  cluster_->DamageFile(follower_, Damage::kFlippedBit, IdentityPath(Directory(follower_)), 0);
+  ExpectAllRecover();
+  for (const auto& [path, contents] : cluster_->disk(follower_).UndamagedContents())
+    EXPECT_FALSE(path.ends_with(".snap"));
 }
 
 TEST_F(DiskFaults, InstallingASnapshotReusesTheSpaceOfTheOldLog) {

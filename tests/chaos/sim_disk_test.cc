@@ -5,6 +5,9 @@
 
 #include <set>
 
+#include "chaos/sim/disk_damage.h"
+#include "raft/storage/wal/wal_record.h"
+
 namespace raftly {
 namespace {
 
@@ -212,6 +215,22 @@ TEST_F(SimDiskTest, LaterTasksWaitUntilEarlierBytesAreWritten) {
   EXPECT_EQ(disk_->ServiceTime(Time()), seconds(3));
   EXPECT_EQ(disk_->ServiceTime(Time(seconds(1))), seconds(2));
   EXPECT_EQ(disk_->ServiceTime(Time(seconds(4))), seconds(0));
+}
+
+TEST_F(SimDiskTest, AWrongBitInBytesThatAreWrittenAgainCountsAsDamage) {
+  MakeDisk(1, {.lost_permille = 0, .damaged_permille = 1000});
+  Write(0, "durable");
+  Sync();
+  Write(0, "durable");
+  PowerFails();
+  EXPECT_FALSE(disk_->IsIntact("d/f"));
+}
+
+TEST(DiskDamage, StrikesWithinTheFileWhateverItsMarkersClaim) {
+  std::string bytes;
+  wal::AppendMarker(bytes, {.offset = 0, .synced_to = 1 << 20});
+  Random random(1);
+  for (int i = 0; i < 100; ++i) EXPECT_LT(ChooseOffset(bytes, random), bytes.size());
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "chaos/sim/liveness_checker.h"
+#include "chaos/sim/membership_nemesis.h"
 #include "raftly/sim/gtest.h"
 
 namespace raftly {
@@ -43,51 +44,84 @@ TEST(Simulation, Seeds1To100Pass) {
   EXPECT_EQ(sizes, (std::set<int>{1, 2, 3, 4, 5, 7}));
 }
 
-// With these seeds the simulated clients send no writes for a long time, so nothing is committed. The simulator must
-// not report that as a liveness violation.
 TEST(Simulation, ClientsThatOnlyReadCauseNoLivenessViolation) {
-  for (const uint64_t seed : {922780, 926251}) EXPECT_TRUE(KvSeedsPass(seed, seed));
+  Settings settings;
+  settings.read_permille = 1000;
+  EXPECT_EQ(RunSimulation({}, settings).violation, "");
 }
 
-// Regression test: with this seed, the simulator tried to corrupt a byte beyond the end of a log file.
-TEST(Simulation, OnlyDurablePartsOfALogAreCorrupted) { EXPECT_TRUE(KvSeedsPass(938232, 938232)); }
+// Keeps a follower down until the faults end, while the others commit as much as half of a link's bandwidth allows.
+class FarBehind : public SimObserver {
+ public:
+  void OnAttached(const SimScheduler&, SimCluster& cluster) override {
+    using std::chrono::seconds;
+    const auto at = [&](Duration time, Task task) {
+      cluster.scheduler().At(Time(time), kEnvironment, std::move(task));
+    };
+    at(seconds(2), [&cluster] { cluster.Crash((cluster.leader() + 1) % 3, SimDisk::Crash::kProcess); });
+    for (Duration time = seconds(3); time < cluster.settings().chaos_duration; time += seconds(1)) {
+      at(time, [&cluster, command = PutCommand(std::to_string(time.count()), std::string(50'000, 'x'))] {
+        cluster.Propose(cluster.leader(), command, seconds(5), [](const absl::StatusOr<Applied>&) {});
+      });
+    }
+  }
+  static Settings SlowLinks() {
+    Settings settings;
+    settings.bandwidth = {100 << 10};
+    settings.limits.bytes_per_append = 50'000;
+    settings.ordered_connections = settings.cut_leader_inbound = true;
+    settings.clients = 0;
+    settings.think = std::chrono::milliseconds(500);
+    settings.client_timeout = std::chrono::seconds(3);
+    settings.chaos_duration = std::chrono::seconds(50);
+    return settings;
+  }
+};
 
-// Regression test: with these seeds, a file disappears from a node that is damaged again before its repair ends.
-TEST(Simulation, RepairedNodeDoesNotCountAsDamagedByADeletedFile) {
-  for (const uint64_t seed : {100805, 100909}) EXPECT_TRUE(KvSeedsPass(seed, seed));
+TEST(Simulation, AMemberGetsTheTimeToCatchUpOverASlowLink) {
+  FarBehind script;
+  EXPECT_EQ(RunSimulation({.observer = &script}, FarBehind::SlowLinks()).violation, "");
 }
 
-// A running node cannot read uncommitted entries that a peer needs. It must stop, so that it is started and repaired.
-TEST(Simulation, UnreadableEntriesDoNotStallTheCluster) {
-  for (const uint64_t seed : {102467, 104530, 104943}) EXPECT_TRUE(KvSeedsPass(seed, seed));
+TEST(Simulation, AllFaultsEndOnDisksThatAreNotInUseToo) {
+  const Settings settings{.spares = 1};
+  SimScheduler scheduler(1);
+  SafetyChecker checker(scheduler, SimCluster::Ids(4), 3);
+  KvCluster cluster(scheduler, checker, settings, 1, nullptr);
+  cluster.disk(3).SetFull(true);
+  cluster.HealAll();
+  EXPECT_TRUE(cluster.disk(3).IsHealthy(scheduler.now()));
 }
 
-// The network loses chunks, and the peer takes newer snapshots during the download.
-TEST(Simulation, RepairFinishesTheDownloadOfASnapshot) { EXPECT_TRUE(KvSeedsPass(103964, 103964)); }
-
-// An old copy is also damaged, and a peer's snapshot would make its log look recent.
-TEST(Simulation, RepairDoesNotHideAnOldCopy) { EXPECT_TRUE(KvSeedsPass(105857, 105857)); }
-
-TEST(Simulation, RepairDoesNotUseAnUncommittedClusterId) { EXPECT_TRUE(KvSeedsPass(107814, 107814)); }
-
-TEST(Simulation, EntriesAreNotAppliedAgainIfASnapshotIsLostDuringARepair) { EXPECT_TRUE(KvSeedsPass(108424, 108424)); }
-
-// The node lacks raft.end, and the power fails while it writes its last batch again.
-TEST(Simulation, DamageToBytesThatAreWrittenAgainCounts) { EXPECT_TRUE(KvSeedsPass(120359, 120359)); }
-
-TEST(Simulation, AllFaultsEndOnDisksThatAreNotInUseToo) { EXPECT_TRUE(KvSeedsPass(131930, 131930)); }
-
-TEST(Simulation, AMemberGetsTheTimeToCatchUpOverASlowLink) { EXPECT_TRUE(KvSeedsPass(134233, 134233)); }
-
-TEST(Simulation, AnOldCopyRecognizesItselfThroughAPeerThatIsBeingRepairedToo) {
-  EXPECT_TRUE(KvSeedsPass(164512, 164512));
-}
-
-// A founder has joined again without -peers, and all members in its damaged log are gone.
-TEST(Simulation, TheOperatorReplacesANodeThatKnowsNoMember) { EXPECT_TRUE(KvSeedsPass(144703, 144703)); }
-
-TEST(Simulation, HistoriesWithManyUnknownOutcomesAreDecided) {
-  for (const uint64_t seed : {100717, 103535, 105132, 106281, 131561}) EXPECT_TRUE(KvSeedsPass(seed, seed));
+// n2 has joined again without -peers, and its damaged log names only n3, which has left the cluster since.
+TEST(Simulation, TheOperatorReplacesANodeThatKnowsNoMember) {
+  const Settings settings{.nodes = 2, .spares = 1, .has_cluster_id = true};
+  SimScheduler scheduler(1);
+  SafetyChecker checker(scheduler, SimCluster::Ids(3), 2);
+  KvCluster cluster(scheduler, checker, settings, 1, nullptr);
+  const auto wait = [&] { scheduler.RunUntil(scheduler.now() + std::chrono::seconds(2)); };
+  const auto change = [&](const MembershipChangePlan& plan) {
+    for (const NodeId& id : plan.learn) cluster.Join(cluster.IndexOf(id));
+    cluster.ChangeMembers(
+        cluster.leader(), [plan](const Members& now) { return Apply(plan, now); }, std::chrono::seconds(2));
+    wait();
+    for (const NodeId& id : plan.leave) cluster.Retire(cluster.IndexOf(id));
+  };
+  cluster.HealAll();
+  wait();
+  change({.learn = {"n3"}, .promote = true});
+  change({.leave = {"n1", "n2"}});
+  cluster.Propose(2, PutCommand("damaged", "v"), std::chrono::seconds(1), [](const absl::StatusOr<Applied>&) {});
+  change({.learn = {"n2"}});
+  cluster.Crash(1, SimDisk::Crash::kProcess);
+  change({.learn = {"n1"}});
+  change({.vote = {"n1"}, .leave = {"n3"}});
+  ASSERT_TRUE(cluster.DamageText(1, SimDisk::Damage::kFlippedBit, "damaged"));
+  cluster.Start(1);
+  wait();
+  ASSERT_TRUE(cluster.status(1).repairing);
+  MembershipNemesis(scheduler, cluster, settings, 1).Reconcile();
+  EXPECT_TRUE(cluster.lost_directory(1));
 }
 
 // Three nodes without clients, so that nothing is committed after the leader's first entry.

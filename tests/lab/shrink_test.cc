@@ -67,12 +67,16 @@ TEST(Shrink, FailsIfTheExperimentViolatesNoGuarantee) {
       Shrink(FindIncident("ack-before-quorum")->document.experiment, RunExperiment).status()));
 }
 
-// The "swarm" field makes the experiment generate random clients and faults instead of following a script. Its value
-// is a random seed, and 6 is known to cause a safety violation.
+// The "swarm" field makes the experiment generate random clients and faults instead of following a script.
 TEST(Shrinking, ShortensARandomExperiment) {
-  const auto failing = ParseExperiment(
-      R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 10000, "swarm": 6, "off": ["vote_persistence"], "actions": []})");
-  ASSERT_TRUE(failing.ok()) << failing.status();
+  absl::StatusOr<Experiment> failing;
+  for (int swarm = 1; swarm <= 200; ++swarm) {
+    failing = ParseExperiment(R"({"format": 1, "nodes": 3, "seed": 1, "duration_ms": 10000, "actions": [],)"
+                              R"( "off": ["vote_persistence"], "swarm": )" +
+                              std::to_string(swarm) + "}");
+    ASSERT_TRUE(failing.ok()) << failing.status();
+    if (RunExperiment(*failing).has_violation()) break;
+  }
   const auto shrunk = Shrink(*failing, RunExperiment);
   ASSERT_TRUE(shrunk.ok()) << shrunk.status();
   EXPECT_EQ(shrunk->checker, "raft-safety");

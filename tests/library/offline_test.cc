@@ -5,6 +5,7 @@
 #include <random>
 
 #include "library/directory.h"
+#include "raft/storage/identity.h"
 #include "tests/library/cluster.h"
 #include "tests/support/faulty_files.h"
 
@@ -210,7 +211,9 @@ TEST_P(Offline, RecoverAloneRefusesWrongDataAndChangesNothing) {
   };
   expect_refused(ReadTree(Path("b")), Code::kFailedPrecondition);
   Files wrong = right;
-  wrong["application"] = "other\n";
+  Identity identity = DecodeIdentity(right.at("identity"), "identity").value();
+  identity.application = "other";
+  wrong["identity"] = EncodeIdentity(identity);
   expect_refused(wrong, Code::kFailedPrecondition);
   wrong = right;
   std::erase_if(wrong, [](const auto& file) { return file.first.starts_with("s"); });  // snapshots and state
@@ -259,9 +262,10 @@ TEST_F(ServerTools, RefuseTheSnapshotsOfAnApplicationWhoseNameIsLost) {
   StartCluster({"a"});
   WriteUntilCompacted("a");
   Stop("a");
-  std::filesystem::remove(Path("a/application"));
+  std::filesystem::remove(Path("a/identity"));
   ExpectAllRefuse();
-  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "raftly-server"));
+  Start("a");
+  EXPECT_EQ(Text("a"), written_);
 }
 
 }  // namespace

@@ -32,6 +32,14 @@ class LogEndTest : public ::testing::Test {
     ASSERT_TRUE(Store(*opened.log, Vote(1, "a"), {}).ok());
     ASSERT_TRUE(Fill(*opened.log, 1, last));
   }
+  // Writes entry 2, whose command contains a marker for its own offset, a vote and an entry. Returns that offset.
+  uint64_t WriteCommandWithRecords() {
+    auto opened = Open(files_, options_);
+    const uint64_t at = opened.log->stats().end + wal::kMarkerRecordBytes + sizeof(uint32_t) + wal::kEntryBytes;
+    const std::string forged = Record(wal::Marker{at, at}) + Record(Vote(9, "b")) + Record(E(2, 9));
+    EXPECT_TRUE(Store(*opened.log, std::nullopt, {E(2, 1, forged + std::string(1000, 'x'))}).ok());
+    return at;
+  }
   void Flip(const std::string& path, size_t at) {
     std::string bytes = files_.Contents(path);
     bytes.at(at) ^= 1;
@@ -62,6 +70,18 @@ TEST_F(LogEndTest, DamageToTheLastWriteIsCorruption) {
   Flip(kLog, files_.Contents(kLog).rfind("xxx"));
   ASSERT_TRUE(absl::IsDataLoss(TryOpen(files_, options_)));
   ExpectRepairUpTo(3);
+}
+
+TEST_F(LogEndTest, RecordsInsideAnInterruptedCommandAreNoEvidence) {
+  WriteAndCrash(1);
+  const std::string end_before = files_.Contents(kEndFile);
+  const uint64_t forged_at = WriteCommandWithRecords();
+  files_.Put(kEndFile, end_before);
+  files_.Put(kLog, files_.Contents(kLog).substr(0, forged_at + 500));
+  const auto opened = Wal::Open(files_, kDirectory, options_);
+  ASSERT_EQ(opened.status(), absl::OkStatus());
+  EXPECT_EQ(opened->entries.size(), 1u);
+  EXPECT_EQ(opened->hard_state, Vote(1, "a"));
 }
 
 TEST_F(LogEndTest, DamageToTheLastVoteLosesNoVote) {

@@ -1,4 +1,5 @@
-// Checks that each attack in the threat table of docs/security.md names at least one test, and that these tests exist.
+// Checks that each promise in the tables of docs/security.md and docs/faults.md names a test, and that these tests
+// exist.
 #include <gmock/gmock.h>
 
 #include <filesystem>
@@ -43,15 +44,17 @@ std::set<std::string> NamesOfTests(const fs::path& root) {
   return names;
 }
 
-// Compares the last column of the threat table in `page` with the names of the existing tests.
+// Compares the last column of the tables in `page` with the names of the existing tests, if it is called "tests".
 std::vector<std::string> ThreatTableErrors(const std::string& page, const std::set<std::string>& tests) {
-  const std::string head = "| attack | protection | tests |\n|---|---|---|\n";
-  const size_t table = page.find(head);
-  if (table == std::string::npos) return {"the page has no threat table"};
+  if (page.find("| tests |\n") == std::string::npos) return {"the page has no table with tests"};
   const std::regex quoted("`([^`]+)`");
   std::vector<std::string> errors;
-  std::istringstream rows(page.substr(table + head.size()));
-  for (std::string row; std::getline(rows, row) && !row.empty();) {
+  std::istringstream rows(page);
+  bool in_table = false;
+  for (std::string row; std::getline(rows, row);) {
+    const bool is_head = row.ends_with("| tests |");
+    in_table = is_head || (in_table && !row.empty());
+    if (!in_table || is_head || row.starts_with("|---")) continue;
     const std::string cell = row.substr(row.rfind('|', row.size() - 2) + 1);
     std::sregex_iterator name(cell.begin(), cell.end(), quoted), end;
     if (name == end) errors.push_back("this row names no test: " + row);
@@ -64,7 +67,9 @@ std::vector<std::string> ThreatTableErrors(const std::string& page, const std::s
 
 TEST(ThreatTable, EveryRowNamesExistingTests) {
   const fs::path root = fs::path(RAFTLY_TEST_SOURCE_DIR) / "../..";
-  EXPECT_THAT(ThreatTableErrors(TextOfFile(root / "docs/security.md"), NamesOfTests(root)), testing::IsEmpty());
+  const std::set<std::string> tests = NamesOfTests(root);
+  for (const char* page : {"docs/security.md", "docs/faults.md"})
+    EXPECT_THAT(ThreatTableErrors(TextOfFile(root / page), tests), testing::IsEmpty()) << page;
 }
 
 TEST(ThreatTable, RowWithoutTestAndUnknownTestAreReported) {

@@ -15,6 +15,7 @@
 #include "proto/raftly_service.grpc.pb.h"
 #include "tests/transport/inbox.h"
 #include "tests/transport/requests.h"
+#include "transport/grpc/grpc_limits.h"
 #include "transport/grpc/grpc_versions.h"
 #include "transport/grpc/wire.h"
 
@@ -424,6 +425,29 @@ TEST_F(PlainStubTest, MalformedRequestIsRejectedAndNotHandled) {
   EXPECT_EQ(status.error_code(), grpc::StatusCode::INVALID_ARGUMENT);
   EXPECT_THAT(status.error_message(), HasSubstr("entries[0].index"));
   EXPECT_EQ(seen.size(), 0u);
+}
+
+TEST_F(PlainStubTest, CompressedRequestIsRejected) {
+  pb::AppendEntriesRequest request;
+  request.set_leader_id(std::string(100'000, 'a'));
+  pb::AppendEntriesResponse response;
+  context.set_compression_algorithm(GRPC_COMPRESS_GZIP);
+  EXPECT_FALSE(stub->AppendEntries(&context, request, &response).ok());
+  EXPECT_EQ(seen.size(), 0u);
+}
+
+TEST_F(PlainStubTest, RequestWithTooManyFieldsIsRejectedBeforeItIsParsed) {
+  pb::ReplicateRequest request;
+  for (int i = 0; i <= kMaxRequestFields; ++i) request.mutable_append()->add_entries();
+  pb::AppendEntriesResponse unary;
+  EXPECT_EQ(stub->AppendEntries(&context, request.append(), &unary).error_code(), grpc::StatusCode::RESOURCE_EXHAUSTED);
+
+  grpc::ClientContext stream_context;
+  const auto stream = stub->Replicate(&stream_context);
+  pb::ReplicateResponse response;
+  ASSERT_TRUE(stream->Write(request) && stream->Read(&response));
+  EXPECT_EQ(response.code(), static_cast<uint32_t>(grpc::StatusCode::RESOURCE_EXHAUSTED));
+  EXPECT_FALSE(stream->Read(&response));
 }
 
 }  // namespace

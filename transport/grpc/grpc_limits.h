@@ -5,9 +5,16 @@
 
 namespace raftly {
 
-// The largest message that a node accepts. It is this high because responses to forwarded commands can exceed 32 MiB
+// The largest response that a node accepts. It is this high because responses to forwarded commands can exceed 32 MiB
 // (raft/node/forwarding.cc). All other messages stay below 4 MiB.
 inline constexpr int kMaxReceiveBytes = 64 << 20;
+
+// Limits for a request, which a node must parse before it knows the sender. A field of two bytes can take a hundred in
+// memory, so the fields are counted first. Our own requests have fewer than 10,000.
+inline constexpr int kMaxRequestBytes = 16 << 20;
+inline constexpr int kMaxRequestFields = 100'000;
+// The limit on the open calls of one incoming connection. Further calls wait at the sender.
+inline constexpr int kMaxCallsPerConnection = 32;
 
 // The initial flow control window of a stream: how many bytes a peer may send before we have read them.
 inline constexpr int kReadAheadBytes = 4 << 20;

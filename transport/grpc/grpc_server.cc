@@ -19,6 +19,7 @@
 #include "transport/grpc/completion.h"
 #include "transport/grpc/grpc_limits.h"
 #include "transport/grpc/inline_completion.h"
+#include "transport/grpc/request_parser.h"
 
 namespace raftly {
 namespace {
@@ -31,7 +32,12 @@ constexpr int kAwaitedPerMethod = 16;
 constexpr std::chrono::milliseconds kMaxReadPause{50};
 
 void SetOptions(grpc::ServerBuilder& builder) {
-  builder.SetMaxReceiveMessageSize(kMaxReceiveBytes);
+  builder.SetMaxReceiveMessageSize(kMaxRequestBytes);
+  builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kMaxCallsPerConnection);
+  // No node compresses its messages, and gRPC would unpack one before it checks the size.
+  builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_GZIP, false);
+  builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_DEFLATE, false);
+  builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
   builder.SetMaxSendMessageSize(-1);
   // Enable gRPC's bandwidth probing for higher throughput. With it, a connection's flow control window starts at 4 MiB
   // and can grow. Without it, the window is fixed at 64 KiB.
@@ -54,6 +60,13 @@ bool IsReplyToMember(const absl::StatusOr<Reply>& reply) {
   if (!reply.ok() || std::holds_alternative<JoinReply>(*reply)) return false;
   const auto* vote = std::get_if<VoteReply>(&*reply);
   return vote == nullptr || vote->term != Term{} || !vote->members.empty();
+}
+
+template <class Message>
+grpc::ByteBuffer Serialized(const Message& message) {
+  grpc::Slice slice(message.ByteSizeLong());
+  message.SerializeWithCachedSizesToArray(const_cast<uint8_t*>(slice.begin()));
+  return grpc::ByteBuffer(&slice, 1);
 }
 
 grpc::Status ToGrpc(const absl::Status& status) {
@@ -158,23 +171,23 @@ class GrpcServer::Incoming {
 template <class Message, class Response>
 class GrpcServer::IncomingCall : public Incoming {
  public:
-  using Method = AwaitMethod<Message, Response>;
-
-  IncomingCall(GrpcServer& server, CallId id, Method method, bool pre_vote)
+  IncomingCall(GrpcServer& server, CallId id, AwaitMethod method, bool pre_vote)
       : Incoming(server, id), method_(method), pre_vote_(pre_vote), writer_(&context_) {}
 
-  void Await(pb::RaftService::AsyncService& service, grpc::ServerCompletionQueue* queue) {
-    (service.*method_)(&this->context_, &message_, &writer_, queue, queue, this->received_.AsTag());
+  void Await(Service& service, grpc::ServerCompletionQueue* queue) {
+    (service.*method_)(&this->context_, &bytes_, &writer_, queue, queue, this->received_.AsTag());
   }
   void AwaitNext(GrpcServer& server) override { server.Await<IncomingCall>(method_, pre_vote_); }
 
   Numbered TakeRequest() override {
+    Message message;
+    if (absl::Status status = ParseRequest(bytes_, message); !status.ok()) return {0, std::move(status)};
     if constexpr (std::is_same_v<Message, pb::VoteRequest>) {
       // A pre-vote arrives either through the PreVote method, or as a RequestVote with the field `pre_vote`.
-      if (pre_vote_) message_.set_pre_vote(true);
-      return {0, DecodeVoteOrInquiry(std::move(message_))};
+      if (pre_vote_) message.set_pre_vote(true);
+      return {0, DecodeVoteOrInquiry(std::move(message))};
     } else {
-      auto request = Decode(std::move(message_));
+      auto request = Decode(std::move(message));
       if (!request.ok()) return {0, request.status()};
       return {0, Request(*std::move(request))};
     }
@@ -185,14 +198,14 @@ class GrpcServer::IncomingCall : public Incoming {
     using Value = typename decltype(Decode(std::declval<Response>()))::value_type;
     const auto* value = std::get_if<Value>(&*reply);
     RAFTLY_CHECK(value != nullptr, "the reply's type must match the request's");
-    writer_.Finish(Encode(*value), grpc::Status::OK, this->Finishing());
+    writer_.Finish(Serialized(Encode(*value)), grpc::Status::OK, this->Finishing());
   }
 
  private:
-  const Method method_;
+  const AwaitMethod method_;
   const bool pre_vote_;
-  Message message_;
-  grpc::ServerAsyncResponseWriter<Response> writer_;
+  grpc::ByteBuffer bytes_;
+  grpc::ServerAsyncResponseWriter<grpc::ByteBuffer> writer_;
 };
 
 // The server side of the streaming RPC Replicate, for one peer. Replies are sent as they become ready, in any order.
@@ -204,7 +217,7 @@ class GrpcServer::IncomingStream : public Incoming {
 
   IncomingStream(GrpcServer& server, CallId id) : Incoming(server, id), stream_(&context_) {}
 
-  void Await(pb::RaftService::AsyncService& service, grpc::ServerCompletionQueue* queue) {
+  void Await(Service& service, grpc::ServerCompletionQueue* queue) {
     service.RequestReplicate(&context_, &stream_, queue, queue, received_.AsTag());
   }
   void AwaitNext(GrpcServer& server) override { server.Await<IncomingStream>(); }
@@ -212,8 +225,7 @@ class GrpcServer::IncomingStream : public Incoming {
   void ReadNext() override {
     if (reading || read_postponed_ || no_more_ || answered || unanswered_ + outgoing_.size() >= kMaxUnanswered) return;
     reading = true;
-    message_ = pb::ReplicateRequest::default_instance().New(&arena_);
-    stream_.Read(message_, read_.AsTag());
+    stream_.Read(&bytes_, read_.AsTag());
   }
   void ResumeReading() override {
     read_postponed_ = false;
@@ -221,10 +233,14 @@ class GrpcServer::IncomingStream : public Incoming {
   }
   Numbered TakeRequest() override {
     ++unanswered_;
-    const uint64_t number = message_->number();
+    pb::ReplicateRequest& message = *pb::ReplicateRequest::default_instance().New(&arena_);
+    const absl::Status parsed = ParseRequest(bytes_, message);
+    const uint64_t number = message.number();
     // Write before reading (docs/decisions/consensus/0002-streams-for-appends.md).
-    read_postponed_ = message_->alone();
-    absl::StatusOr<Request> request = DecodeRequest(*message_);
+    read_postponed_ = message.alone();
+    // The sender cannot match an error with its request if the number is lost, so the stream ends after that error.
+    no_more_ = !parsed.ok();
+    absl::StatusOr<Request> request = parsed.ok() ? DecodeRequest(message) : parsed;
     arena_.Reset();
     if (request.ok()) {
       if (const auto* append = std::get_if<AppendRequest>(&*request)) leader_ = append->leader;
@@ -264,21 +280,21 @@ class GrpcServer::IncomingStream : public Incoming {
     if (writing) return;
     if (!outgoing_.empty()) {
       writing = true;
-      stream_.Write(outgoing_.front(), written_.AsTag());
+      stream_.Write(Serialized(outgoing_.front()), written_.AsTag());
       outgoing_.pop_front();
     } else if (no_more_ && !answered) {
       stream_.Finish(grpc::Status::OK, Finishing());
     }
   }
 
-  google::protobuf::Arena arena_;  // holds `message_`, which saves two allocations for each entry
-  pb::ReplicateRequest* message_ = nullptr;
+  google::protobuf::Arena arena_;  // holds the parsed request, which saves two allocations for each entry
+  grpc::ByteBuffer bytes_;
   bool read_postponed_ = false;
   NodeId leader_;  // sender of the last append; empty before the first
   size_t unanswered_ = 0;
   bool no_more_ = false;
   std::deque<pb::ReplicateResponse> outgoing_;
-  grpc::ServerAsyncReaderWriter<pb::ReplicateResponse, pb::ReplicateRequest> stream_;
+  grpc::ServerAsyncReaderWriter<grpc::ByteBuffer, grpc::ByteBuffer> stream_;
 };
 
 // The server's incoming calls, by id. To start a gRPC operation on a call, hold `mutex` and check that `stopped` is
@@ -412,7 +428,6 @@ absl::Status GrpcServer::Listen(const std::string& address) {
 }
 
 void GrpcServer::AwaitEach() {
-  using Service = pb::RaftService::AsyncService;
   using IncomingVote = IncomingCall<pb::VoteRequest, pb::VoteResponse>;
   for (int i = 0; i < kAwaitedPerMethod; ++i) {
     Await<IncomingVote>(&Service::RequestRequestVote, /*pre_vote=*/false);

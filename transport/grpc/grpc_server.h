@@ -45,12 +45,15 @@ class GrpcServer {
   const GrpcAcceptor& acceptor() const { return acceptor_; }
 
  private:
+  // The service of raftly_service.proto. It passes messages as bytes, so that ParseRequest can limit their memory.
+  using Rpc = pb::RaftService;
+  using Service = Rpc::WithRawMethod_RequestVote<Rpc::WithRawMethod_PreVote<
+      Rpc::WithRawMethod_AppendEntries<Rpc::WithRawMethod_Replicate<Rpc::WithRawMethod_TimeoutNow<
+          Rpc::WithRawMethod_FetchEntries<Rpc::WithRawMethod_FetchSnapshot<Rpc::WithRawMethod_Join<Rpc::Service>>>>>>>>;
   // The type of the functions that protoc generates to wait for the next call of one RPC method.
-  template <class Message, class Response>
-  using AwaitMethod = void (pb::RaftService::AsyncService::*)(grpc::ServerContext*, Message*,
-                                                              grpc::ServerAsyncResponseWriter<Response>*,
-                                                              grpc::CompletionQueue*, grpc::ServerCompletionQueue*,
-                                                              void*);
+  using AwaitMethod = void (Service::*)(grpc::ServerContext*, grpc::ByteBuffer*,
+                                        grpc::ServerAsyncResponseWriter<grpc::ByteBuffer>*, grpc::CompletionQueue*,
+                                        grpc::ServerCompletionQueue*, void*);
   // Classes that hold the state of incoming calls.
   class Incoming;
   template <class Message, class Response>
@@ -76,7 +79,7 @@ class GrpcServer {
 
   const std::shared_ptr<PeerCredentials> credentials_;
   const OnPeerIdentityMismatch on_identity_mismatch_;
-  pb::RaftService::AsyncService service_;
+  Service service_;
   std::unique_ptr<grpc::ServerCompletionQueue> completions_;
   std::unique_ptr<grpc::Server> server_;
   // Passes the connections that `acceptor_` has accepted to `server_`.

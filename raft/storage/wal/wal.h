@@ -158,6 +158,8 @@ struct Wal::OpenResult {
   std::optional<TornTail> torn_tail;
   // DataLoss if raft.end was missing or damaged. The log has kept all its intact entries, and the file is whole again.
   absl::Status end_damage;
+  // True if the file system needs free space even to overwrite a file. A full disk then fails the log.
+  bool copies_on_write = false;
 };
 
 }  // namespace raftly

@@ -65,8 +65,9 @@ std::optional<SegmentHeader> ReadSegmentHeader(std::string_view bytes);
 // - `last` is true for the log's last file. Only that file may end with an interrupted write.
 // - `on_corruption` may be set to kCollect, to skip corrupt records instead of failing.
 // - `known_end`, if not null, is the record of raft.end that refers to this file.
+// - `end_is_exact` is true if both records of raft.end are intact, so that nothing after them was acknowledged.
 absl::StatusOr<SegmentEnd> Recover(std::string_view bytes, const std::string& path, const WalOptions& options,
                                    bool last, WalContents& contents, OnCorruption on_corruption = OnCorruption::kFail,
-                                   const LogEnd* known_end = nullptr);
+                                   const LogEnd* known_end = nullptr, bool end_is_exact = false);
 
 }  // namespace raftly::wal

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/repair/application_file.h"
 #include "raft/repair/directory_report.h"
 #include "raft/state/state_loader.h"
 #include "raft/storage/address_changes.h"
@@ -179,18 +178,7 @@ absl::Status ContinueAlone(const RecoverDependencies& dependencies, const Option
 }
 
 absl::Status CheckIsServerDirectory(FileSystem& files, const std::string& directory) {
-  // If the directory is missing or unusable, the caller's next step reports that.
-  if (!files.List(directory).ok()) return absl::OkStatus();
-  const absl::StatusOr<std::optional<std::string>> application = ReadApplication(files, directory);
-  if (!application.ok()) return application.status();
-  std::string owner = application->value_or("");
-  if (!*application) {
-    const std::optional<SnapshotHeader> header = SnapshotStore(files, directory).NewestHeader();
-    if (!header || header->machine == KvStore().format().name) return absl::OkStatus();
-    owner = header->machine;
-  }
-  return absl::FailedPreconditionError(
-      absl::StrCat(directory, ": belongs to the application \"", owner, "\", not to raftly-server"));
+  return CheckApplication(files, directory, KvStore().format().name);
 }
 
 absl::Status CheckRestoreFinished(FileSystem& files, const std::string& directory) {

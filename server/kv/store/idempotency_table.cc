@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 namespace raftly {
 
@@ -34,6 +35,15 @@ void IdempotencyTable::Insert(const IdempotentRequest& request, Index at, const 
   }
 }
 
+void IdempotencyTable::Renew(const IdempotentRequest& request, Index seen, Index at) {
+  Index& place = by_key_.at(request.key);
+  const Record record = *records_.Find(place);
+  if (seen < place || record.request.command != request.command) return;
+  records_.Set(at, record);
+  if (const Value* const value = values_.Find(place)) values_.Set(at, Value(*value));
+  Erase(std::exchange(place, at));
+}
+
 void IdempotencyTable::OnTick(uint64_t now_ms) {
   if (size() == 0) return;
   const Index newest = records_.sorted().rbegin()->first;
@@ -51,11 +61,15 @@ void IdempotencyTable::Expire(uint64_t now_ms, IdempotencyLimits limits, size_t 
   }
 }
 
-void IdempotencyTable::Drop(Index at) {
-  by_key_.erase(records_.Find(at)->request.key);
+void IdempotencyTable::Erase(Index at) {
   records_.Set(at, std::nullopt);
   values_.Set(at, std::nullopt);
   timestamps_.Set(at, std::nullopt);
+}
+
+void IdempotencyTable::Drop(Index at) {
+  by_key_.erase(records_.Find(at)->request.key);
+  Erase(at);
   if (at <= dropped_through()) return;
   while (dropped_.size() > 0) dropped_.Set(dropped_through(), std::nullopt);
   dropped_.Set(at, Dropped{});

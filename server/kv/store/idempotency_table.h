@@ -8,6 +8,9 @@
 // prove that a write is new (thesis §6.3). To prove it, all attempts of a write name the same log index, which the
 // client saw before the first one. The write is executed only at a higher index, so its record has a higher index too.
 // If no record after the client's index was dropped, a missing record means that the write was never executed.
+//
+// A caller that repeats a whole call with its own key names a newer index. The record then moves to the entry of that
+// retry, so that it stays after every index that a recognized attempt has named.
 #pragma once
 
 #include <cstddef>
@@ -56,6 +59,9 @@ class IdempotencyTable {
   // Requires: Find(request) returns nullopt.
   void Insert(const IdempotentRequest& request, Index at, const WriteOutcome& outcome,
               WriteOutcome::Kind without_value);
+  // Moves the record of a retry to the retry's log index `at`, unless the record comes after `seen` already.
+  // Requires: Find(request) returns a value.
+  void Renew(const IdempotentRequest& request, Index seen, Index at);
   // Stamps the records inserted since the previous call with the time `now_ms`. A record's age is counted from this
   // timestamp. Call this whenever the cluster's replicated clock advances.
   void OnTick(uint64_t now_ms);
@@ -108,6 +114,7 @@ class IdempotencyTable {
   };
 
   Index dropped_through() const { return dropped_.size() == 0 ? Index{} : dropped_.sorted().rbegin()->first; }
+  void Erase(Index at);
   void Drop(Index at);
 
   EarlyDrops& early_drops_;

@@ -171,9 +171,12 @@ std::string KvStore::Apply(const Entry& entry) {
 
 WriteOutcome KvStore::ExecuteOnce(Command& command, const Entry& entry, Effects& effects) {
   const IdempotentRequest request = IdempotentRequest::Of(command, entry.data.view());
-  if (auto first = state_->idempotency.Find(request)) return *std::move(first);
-  if (IsSafeToRepeat(command)) return Execute(command, entry.index, effects);
   const std::optional<Index> seen = command.idempotency_index;
+  if (auto first = state_->idempotency.Find(request)) {
+    if (seen) state_->idempotency.Renew(request, *seen, entry.index);
+    return *std::move(first);
+  }
+  if (IsSafeToRepeat(command)) return Execute(command, entry.index, effects);
   if (seen && reject_late_requests_ && !state_->idempotency.IsCertainlyNew(*seen, entry.index)) {
     return {WriteOutcome::Kind::kTooLate, {}};
   }

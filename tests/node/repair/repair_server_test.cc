@@ -51,6 +51,13 @@ TEST_F(RepairServerTest, PointsToItsSnapshotForCompactedEntries) {
   EXPECT_EQ(reply.snapshot, PositionOf("2:3"));
 }
 
+TEST_F(RepairServerTest, TellsAMemberWhatItOnceHeld) {
+  const FetchEntriesRequest request{
+      .from = "b", .first = {2}, .anchor = PositionOf("2:3"), .header = {.incarnation = DirectoryOf(2)}};
+  const auto reply = std::get<absl::StatusOr<Reply>>(server_.ServeEntries(request, a_.core()));
+  EXPECT_EQ(std::get<FetchEntriesReply>(reply.value()).held, PositionOf("3:4"));
+}
+
 TEST_F(RepairServerTest, RejectsAnEmptyRange) { EXPECT_FALSE(Ask(4, "2:3").ok()); }
 
 TEST_F(RepairServerTest, TakesANewSnapshotOnlyIfThatWouldBeRecentEnough) {

@@ -189,6 +189,43 @@ TEST_F(DamagedNodeWithProposedClusterId, NamesOnlyItsIncarnationIfItsIdentityFil
   EXPECT_EQ(whole.asked().front().header.cluster_id, "");
 }
 
+TEST_F(DamagedNodeWithProposedClusterId, DoesNotNameThatIdIfItsIdentityFileHasNone) {
+  ASSERT_TRUE(WriteIdentity(*files_, config_.data_dir, {.node_id = "node1", .incarnation = UniqueId(1, 1)}).ok());
+  FakePeer whole(network_, "node2", Holding(log_));
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(RepairedLog());
+  EXPECT_EQ(whole.asked().front().header.cluster_id, "");
+}
+
+// After the repair, the log might reach the entry that the peer remembers, and nobody could tell.
+TEST_F(DamagedNodeWithProposedClusterId, GivesUpItsVoteIfAPeerKnowsThatItHeldMore) {
+  FakePeer whole(network_, "node2", [&](const Request& request) {
+    absl::StatusOr<Reply> reply = Holding(log_)(request);
+    if (reply.ok() && HeaderOf(request).incarnation == UniqueId(1, 1))
+      std::get<FetchEntriesReply>(*reply).held = {{1}, {6}};
+    return reply;
+  });
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(RepairedLog());
+  EXPECT_TRUE(IsLaterIncarnation(node().status().incarnation, UniqueId(1, 1)));
+  EXPECT_FALSE(node().status().may_vote);
+}
+
+TEST_F(DamagedNode, DoesNotWaitLongerAfterTheLateRefusalOfAPausedPeer) {
+  ScriptedNode server(config_, *files_);
+  int requests = 0;
+  server.transport.peers = [&](const Request& request, ReplyFn reply) {
+    if (++requests > 1) return;
+    server.loop.PostAt(server.loop.Now() + std::chrono::minutes(2),
+                       [reply = std::move(reply), answer = Missing(request)]() mutable { reply(answer); });
+  };
+  ASSERT_TRUE(server.node.Start().ok());
+  server.loop.Advance(std::chrono::minutes(3));
+  server.transport.peers = [&](const Request& request, ReplyFn reply) { reply(Holding(log_)(request)); };
+  server.loop.Advance(2 * config_.call_timeout);
+  EXPECT_FALSE(server.node.status().repairing);
+}
+
 TEST_F(DamagedNode, IgnoresAPeerWhoseEntriesDoNotFit) {
   Entries wrong = log_;
   wrong[1].term = Term{7};
@@ -311,6 +348,26 @@ TEST_F(DamagedNodeThatJoined, AsksThePeersFromTheFlagsAsWell) {
   ASSERT_TRUE(Start().ok());
   ASSERT_TRUE(RepairedLog());
   EXPECT_EQ(LogOfNode(), log_);
+}
+
+class DamagedNodeThatKnowsWhatAPeerHeld : public DamagedNode {
+ protected:
+  DamagedNodeThatKnowsWhatAPeerHeld()
+      : DamagedNode(
+            {{1},
+             {1},
+             EntryType::kConfig,
+             Bytes(EncodeMembers(BuildMembers({.voters = {"node1", "node2"}},
+                                              {{"node2", {.incarnation = UniqueId(2, 2), .held = {{1}, {4}}}}})))}) {}
+};
+
+TEST_F(DamagedNodeThatKnowsWhatAPeerHeld, TellsThatPeerWhileBothAreRepaired) {
+  FakePeer peer(network_, "node2", Missing);
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(Eventually([&] { return witness_.Saw(RepairEvent::Phase::kBegun); }));
+  const FetchEntriesRequest request{
+      .from = "node2", .first = {3}, .anchor = log_[2].position(), .header = {.incarnation = UniqueId(2, 2)}};
+  EXPECT_EQ(std::get<FetchEntriesReply>(peer.Ask("node1", request).value()).held, (LogPosition{{1}, {4}}));
 }
 
 TEST(MembersOfCorruptDirectory, NamesTheMembersOfTheConfigurationWithTheHighestIndex) {

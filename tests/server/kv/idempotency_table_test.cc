@@ -120,6 +120,26 @@ TEST_F(Idempotency, RetryWithARecordIsAnsweredWhateverItsIndex) {
   EXPECT_EQ(Add("payment"), first);
 }
 
+TEST_F(Idempotency, LateAttemptOfARepeatedCallIsRefused) {
+  const WriteOutcome first = Add("payment", Index{0});
+  const Index newer = store_.digest().applied;
+  EXPECT_EQ(Add("payment", newer), first);
+  store_.Reload();
+  EXPECT_EQ(Add("payment", newer), first) << "the value has moved with the record";
+  EXPECT_EQ(Add("other", Index{0}).value, "2") << "a record that moves does not count as dropped";
+  PassTimeToLive();
+  EXPECT_EQ(Add("payment", newer), kTooLate);
+}
+
+TEST_F(Idempotency, OtherRetriesChangeNothing) {
+  const WriteOutcome first = Add("payment", Index{0});
+  const std::string state = store_.Serialize();
+  Add("payment", Index{0});
+  Add("payment");
+  store_.Run(WithIdempotencyKey(EncodeAdd("n", 2), "payment", first.version));
+  EXPECT_EQ(store_.Serialize(), state);
+}
+
 TEST_F(Idempotency, IndexThatTheLogHadNotReachedIsRefused) {
   EXPECT_EQ(Add("payment", Index{1}), kTooLate);
   EXPECT_EQ(Add("payment", Index{1}).value, "1");

@@ -1,0 +1,14 @@
+// Parses a request from an unknown sender with a limited amount of memory (grpc_limits.h).
+#pragma once
+
+#include <google/protobuf/message.h>
+#include <grpcpp/support/byte_buffer.h>
+
+#include "absl/status/status.h"
+
+namespace raftly {
+
+// Empties `bytes`. Returns ResourceExhausted if they have too many fields, and Internal if they are malformed.
+absl::Status ParseRequest(grpc::ByteBuffer& bytes, google::protobuf::Message& message);
+
+}  // namespace raftly
