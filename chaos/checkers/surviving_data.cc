@@ -37,6 +37,16 @@ bool LastBatchIsIntact(SimDisk& disk, SimDisk& undamaged, const wal::RecoveredLo
   return false;
 }
 
+// A batch whose copy has reached raft.end belongs to the log, even if the power failed before the log had it.
+bool CompleteTornBatch(SimDisk& undamaged, const wal::RecoveredLog& log, const wal::LogEnd& end) {
+  const wal::RecoveredSegment& last = log.segments.back();
+  if (end.batch.empty() || last.sequence != end.sequence || last.recovery.end >= end.offset) return false;
+  std::string bytes = undamaged.DurableContents(last.path);
+  bytes.resize(end.offset - end.batch.size());
+  undamaged.Put(last.path, bytes + end.batch);
+  return true;
+}
+
 // An intact entry shows the term of the entry before it if no damage lies between the two, or if an earlier entry of
 // the same term is intact too.
 std::set<LogPosition> FindCopies(SimDisk& disk, SimDisk& undamaged, const wal::RecoveredLog& log) {
@@ -85,7 +95,9 @@ SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
 
   // During a repair, raft.end can name a segment that does not exist yet.
   undamaged.Remove(wal::LogEndPath(directory)).IgnoreError();
-  const absl::StatusOr<wal::RecoveredLog> log = wal::RecoverLog(undamaged, directory, {});
+  absl::StatusOr<wal::RecoveredLog> log = wal::RecoverLog(undamaged, directory, {});
+  if (log.ok() && found_end.newest && CompleteTornBatch(undamaged, *log, *found_end.newest))
+    log = wal::RecoverLog(undamaged, directory, {});
   if (!log.ok()) return data;  // only if a protection is off
   const std::string& last_segment = log->segments.back().path;
   if (!found_end.damage.ok() && !disk.IsIntact(last_segment, 0, wal::kMarkerRecordBytes + wal::kSegmentRecordBytes))

@@ -99,6 +99,9 @@ class SimDisk::ProcessFileSystem : public FileSystem {
     if (dead()) return DeadError(path);
     return disk_.ReadPart(path, offset, size);
   }
+  void DropCache(const std::string& path) override {
+    if (!dead()) disk_.DropCache(path);
+  }
   absl::StatusOr<std::vector<std::string>> List(const std::string& directory) override {
     if (dead()) return DeadError(directory);
     return disk_.List(directory);
@@ -159,6 +162,12 @@ absl::StatusOr<std::string> SimDisk::ReadPart(const std::string& path, uint64_t 
   if (bad != inode->unreadable.end() && std::max(*bad, offset) - offset < size)
     return absl::DataLossError(InputOutputError(path, "read").message());
   return offset < whole.size() ? whole.substr(offset, size) : std::string();
+}
+
+// Reveals what a failed sync has not stored. Like an operating system, the disk keeps the writes that are unsynced.
+void SimDisk::DropCache(const std::string& path) {
+  const auto inode = Find(path);
+  if (inode != nullptr && inode->changes.empty()) inode->current = inode->durable;
 }
 
 absl::StatusOr<std::vector<std::string>> SimDisk::List(const std::string& directory) {
@@ -251,7 +260,8 @@ void SimDisk::LosePower(Inode& inode) {
       SurviveInPart(inode, change, settings_.garbled_permille);
       continue;
     }
-    if (i + 1 == inode.changes.size()) change.data.resize(change.data.size() * 3 / 4);
+    const uint64_t atomic = change.offset % kSector == 0 && change.data.size() > kSector ? kSector : 0;
+    if (i + 1 == inode.changes.size()) change.data.resize(std::max(atomic, change.data.size() * 3 / 4));
     Persist(inode, change);
   }
   inode.changes.clear();

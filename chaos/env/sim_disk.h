@@ -62,6 +62,7 @@ class SimDisk : public FileSystem {
   absl::Status CreateDirectory(const std::string& path) override;
   absl::StatusOr<std::string> Read(const std::string& path) override;
   absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) override;
+  void DropCache(const std::string& path) override;
   absl::StatusOr<std::vector<std::string>> List(const std::string& directory) override;
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path) override;
   absl::Status ReplaceAtomically(const std::string& path, std::string_view contents) override;
@@ -107,7 +108,8 @@ class SimDisk : public FileSystem {
            slower_by_ == Duration(0);
   }
   void ForgetErrors() { fail_next_write_ = fail_next_sync_ = false; }
-  // In the next power failure, the last write to each file is cut short, and all earlier writes survive.
+  // In the next power failure, the last write to each file is cut short (but not within a whole first sector), and all
+  // earlier writes survive.
   void TearLastWrites() { tears_ = true; }
 
   // ---- Damage. The disk remembers what a damaged file would contain otherwise, for the checkers.

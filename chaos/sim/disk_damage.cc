@@ -28,6 +28,11 @@ std::string ChooseFile(const SimDisk& disk, const std::string& directory, Damage
 
 uint64_t ChooseOffset(const std::string& bytes, Random& random) {
   constexpr uint64_t kLastWriteBytes = 200;
+  // Most of raft.end is unused, so aim at the head of a slot, or at the copy after it.
+  if (bytes.size() == 2 * wal::kLogEndSlotBytes && random.Chance(800)) {
+    const uint64_t slot = random.Below(2);
+    return slot * wal::kLogEndSlotBytes + random.Below(2 * wal::kLogEndHeadBytes);
+  }
   const uint64_t used = wal::SizeWithoutZeros(bytes);
   if (used == 0 || random.Chance(100)) return random.Below(bytes.size());
   return used - 1 - random.Below(random.Chance(400) ? std::min(used, kLastWriteBytes) : used);

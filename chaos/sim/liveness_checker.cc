@@ -83,13 +83,20 @@ void LivenessChecker::FindMajorities() {
 void LivenessChecker::Check(Majority& majority) {
   if (!IsComplete(majority)) {
     majority.since = scheduler_.now();
-    majority.progress = 0;
+    majority.progress = majority.transferred = 0;
     return;
   }
   // These nodes must make progress within a time limit. Restart the clock whenever a fault hits one of them.
   for (const int node : majority.nodes) majority.since = std::max(majority.since, cluster_.disturbed_at(node));
   if (const uint64_t progress = ProgressOf(majority); progress > majority.progress) {
     majority.progress = progress;
+    majority.transferred = 0;
+    majority.since = scheduler_.now();
+  }
+  uint64_t transferred = 0;
+  for (const int node : majority.nodes) transferred += reached_[node].snapshot_percent;
+  if (transferred > majority.transferred) {
+    majority.transferred = transferred;
     majority.since = scheduler_.now();
   }
   if (scheduler_.now() < majority.since + timeout_) return;
@@ -111,7 +118,10 @@ void LivenessChecker::SampleNodes() {
   for (int node = 0; node < size; ++node) {
     if (!healthy[node]) continue;
     const NodeStatus status = cluster_.status(node);
-    reached_[node] = {status.commit_index.value, status.last_index.value};
+    reached_[node].commit = status.commit_index.value;
+    reached_[node].last = status.last_index.value;
+    for (const SnapshotTransferStatus& transfer : status.snapshot_transfers)
+      reached_[cluster_.IndexOf(transfer.to)].snapshot_percent = transfer.percent;
     for (int other = 0; other < size; ++other) {
       const bool connected =
           healthy[other] &&

@@ -39,6 +39,8 @@ class LivenessChecker {
     Time since{};
     // The highest result of ProgressOf() for this majority. Reset to 0 if one of its nodes is unhealthy or cut off.
     uint64_t progress = 0;
+    // How far snapshots for these nodes have got since that progress. A transfer that begins again does not count.
+    uint64_t transferred = 0;
   };
 
   void Check();
@@ -60,6 +62,7 @@ class LivenessChecker {
   struct Reached {
     uint64_t commit = 0;
     uint64_t last = 0;
+    uint64_t snapshot_percent = 0;  // of a snapshot that the node is receiving
   };
   std::vector<Reached> reached_;
   bool ended_ = false;

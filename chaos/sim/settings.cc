@@ -97,6 +97,8 @@ void ChooseDiskDamage(Settings& settings, Random random) {
   if (random.Chance(500)) settings.snapshots.reserve_bytes = random.Below(4000);
   if (random.Chance(200)) settings.disks.garbled_permille = 200;
   if (random.Chance(600)) settings.syncs_during_crash = 1 + random.Below(4);
+  // Simulated batches are small, so some runs lower the size above which a batch takes two syncs in sequence.
+  if (random.Chance(400)) settings.copy_bytes = random.Below(300);
 }
 
 // With fewer than three nodes, the first damage often stops the cluster for good, and the rest of the run tests little.

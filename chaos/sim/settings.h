@@ -108,6 +108,7 @@ struct Settings {
   Duration clock_offset = std::chrono::hours(1);
   int64_t clock_drift_ppm = 0;  // each node's clock runs fast or slow by up to this many parts per million
   uint64_t segment_bytes = 1 << 20;
+  uint64_t copy_bytes = UINT64_MAX;    // see WalOptions
   SnapshotPolicy snapshots;            // by default, nodes take no snapshots
   uint64_t large_snapshot_bytes = 0;   // set by FitToSnapshotSize
   uint32_t remembered_requests = 100;  // see NodeOptions

@@ -11,6 +11,7 @@
 #include "chaos/sim/stray_node.h"
 #include "raft/machine/envelope.h"
 #include "raft/repair/directory_report.h"
+#include "raft/storage/wal/log_end.h"
 #include "raftly/advanced/check.h"
 
 namespace raftly {
@@ -93,7 +94,8 @@ NodeConfig SimCluster::ConfigOf(int node) const {
   config.wal = WithProtections({.reserve_bytes = settings_.wal_reserve,
                                 .low_water_bytes = settings_.wal_reserve / 4,
                                 .delete_reserve_bytes = settings_.wal_reserve / 4,
-                                .segment_bytes = settings_.segment_bytes},
+                                .segment_bytes = settings_.segment_bytes,
+                                .copy_bytes = settings_.copy_bytes},
                                settings_.protections);
   return config;
 }
@@ -509,7 +511,7 @@ bool SimCluster::DamageText(int node, SimDisk::Damage damage, const std::string&
   bool found = false;
   for (const auto& [path, contents] : disk(node).Contents()) {
     const size_t at = disk(node).DurableContents(path).rfind(text);
-    if (at == std::string::npos) continue;
+    if (at == std::string::npos || path == wal::LogEndPath(ConfigOf(node).data_dir)) continue;
     DamageFile(node, damage, path, at + text.size() - 1);
     found = true;
   }

@@ -149,8 +149,8 @@ class SimCluster {
   // or "" if the node has no such file.
   std::string DamageFile(int node, SimDisk::Damage damage, DamagedFiles which = DamagedFiles::kAny);
   void DamageFile(int node, SimDisk::Damage damage, const std::string& path, uint64_t offset);
-  // Damages each file of the node whose durable contents include `text`, at the end of the last occurrence. Returns
-  // false if there is no such file. `text` must not be empty.
+  // Damages each file of the node whose durable contents include `text`, at the end of the last occurrence, but spares
+  // raft.end. Returns false if there is no such file. `text` must not be empty.
   bool DamageText(int node, SimDisk::Damage damage, const std::string& text);
   // Counts the nodes that cannot vote because their files were damaged or lost.
   int CountNodesWithoutVote() const;

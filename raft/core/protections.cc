@@ -85,6 +85,8 @@ constexpr Protection kProtections[] = {
      "A node reserves disk space in advance, and refuses writes that would not fit."},
     {"record_log_end", &Protections::record_log_end, kProtocolSafety, kDisks, "record the end of the log",
      "A node records the length of its log before each acknowledgement, so that it notices a damaged end."},
+    {"batch_copy", &Protections::batch_copy, kProtocolSafety, kDisks, "copy a batch into the record of the end",
+     "A node syncs its log and the record of its end at the same time only if the record holds a copy of the write."},
     {"verify_checksums", &Protections::verify_checksums, kProtocolSafety, kCorruption, "checksums",
      "A node verifies the checksum of each record that it reads from its log."},
     {"scrubbing", &Protections::scrubbing, kAvailability, kCorruption, "verify old data in the background",

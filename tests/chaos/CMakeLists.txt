@@ -12,4 +12,4 @@ raftly_test(disk_application_test SOURCES disk_application_test.cc LIBS raftly_s
 
 raftly_test(slow_links_test SLOW SOURCES slow_links_test.cc LIBS raftly_sim_kv)
 
-raftly_test(failed_syncs_test SOURCES failed_syncs_test.cc LIBS raftly_sim)
+raftly_test(failed_syncs_test SOURCES failed_syncs_test.cc wal_crashes_test.cc LIBS raftly_sim)

@@ -21,6 +21,8 @@ namespace {
 using namespace std::chrono_literals;
 using Damage = SimDisk::Damage;
 
+constexpr uint64_t kSmallDisk = (92 << 10) + 2 * wal::kLogEndSlotBytes;
+
 class DiskFaults : public ::testing::Test {
  protected:
   DiskFaults() {
@@ -82,7 +84,9 @@ class DiskFaults : public ::testing::Test {
     return CorruptText(node, record);
   }
   // Two nodes acknowledge 20 writes that the third one misses, and then both lose power.
+  // The writes take the way of large ones, of which raft.end has no copy.
   void WriteAndLosePower() {
+    settings_.copy_bytes = 0;
     Start();
     Stop(other_);
     for (int key = 0; key < 20; ++key) ASSERT_TRUE(Put(key));
@@ -125,7 +129,7 @@ class DiskFaults : public ::testing::Test {
     settings_.wal_reserve = 64 << 10;
     settings_.snapshots.reserve_bytes = 4000;
     Start();
-    for (int node = 0; node < 3; ++node) cluster_->disk(node).SetCapacity(100 << 10);
+    for (int node = 0; node < 3; ++node) cluster_->disk(node).SetCapacity(kSmallDisk);
     int keys = 0;
     while (Put(keys)) ++keys;
     RunFor(5s);
@@ -175,6 +179,17 @@ TEST_P(DamagedLastWrite, IsRepairedAndTheNodeKeepsItsVote) {
 INSTANTIATE_TEST_SUITE_P(DiskFaults, DamagedLastWrite,
                          ::testing::Values(Damage::kFlippedBit, Damage::kZeroedSector, Damage::kGarbledSector,
                                            Damage::kUnreadableSector, Damage::kShortened, Damage::kDeleted));
+
+TEST_F(DiskFaults, ASmallLastWriteIsPutBackWithoutPeers) {
+  Start();
+  PutKeys(3);
+  for (int node = 0; node < 3; ++node) {
+    cluster_->Crash(node, SimDisk::Crash::kPower);
+    ASSERT_TRUE(CorruptText(node, "key2"));
+  }
+  ExpectAllRecover();
+  EXPECT_EQ(cluster_->repaired(), 0u);
+}
 
 TEST_F(DiskFaults, ALostTailThatNoPeerEverHadIsReplacedByAShorterLog) {
   Start();
@@ -437,7 +452,7 @@ TEST_F(DiskFaults, DeletingKeysFreesAFollowerWhoseLogHasNoSpaceLeft) {
   settings_.snapshots.reserve_bytes = 4000;
   settings_.wal_reserve = 64 << 10;
   Start();
-  cluster_->disk(follower_).SetCapacity(100 << 10);
+  cluster_->disk(follower_).SetCapacity(kSmallDisk);
   PutKeys(150);
   RunFor(60s);  // the leader sends a snapshot that does not fit on the follower's disk
   ASSERT_LT(cluster_->status(follower_).last_applied, safety_checker_.highest_commit());

@@ -157,6 +157,31 @@ TEST(LivenessChecker, ReportsAHealthyMajorityThatMakesNoProgress) {
   EXPECT_NE(one_down.find("n2, n3 are a majority"), std::string::npos) << one_down;
 }
 
+// The only majority needs a node whose snapshot takes longer than the checker's timeout.
+TEST(LivenessChecker, ASlowSnapshotTransferIsProgress) {
+  using std::chrono::seconds;
+  Settings settings;
+  settings.snapshots = {.log_bytes = 1000, .chunk_bytes = 500};
+  settings.limits.snapshot_rate = 1000;
+  SimScheduler scheduler(1);
+  SafetyChecker checker(scheduler, SimCluster::Ids(3));
+  KvCluster cluster(scheduler, checker, settings, 1, nullptr);
+  const auto write_for_a_second = [&](const std::string& command) {
+    if (cluster.leader() >= 0) cluster.Propose(cluster.leader(), command, seconds(1), [](const auto&) {});
+    scheduler.RunUntil(scheduler.now() + seconds(1));
+  };
+  for (const int node : {0, 1}) cluster.Start(node);
+  for (int key = 0; key < 25; ++key) write_for_a_second(PutCommand(std::to_string(key), std::string(1000, 'x')));
+  cluster.Crash(1 - cluster.leader(), SimDisk::Crash::kProcess);
+  cluster.Start(2);
+  std::string reported;
+  LivenessChecker progress(scheduler, cluster, settings, [&](const auto&) { reported = "no progress"; });
+  progress.Begin();
+  for (int i = 0; i < 40; ++i) write_for_a_second(PutCommand("k", "v"));
+  EXPECT_EQ(reported, "");
+  EXPECT_TRUE(cluster.status(2).snapshot_index);
+}
+
 TEST(LivenessChecker, ReportsNothingIfEveryMajorityHasAFault) {
   using std::chrono::milliseconds;
   const std::vector<std::function<void(SimCluster&, int)>> faults = {

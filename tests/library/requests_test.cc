@@ -67,7 +67,7 @@ TEST_F(Starting, AddressOfAnotherProcessIsUnavailable) {
   ASSERT_TRUE(Eventually([&] { return ReadFile(Path("server.err")).find("serving") != std::string::npos; }));
   EXPECT_TRUE(Fails(TryStart("a"), Code::kUnavailable, "cannot listen"));
   options("s").directory = Path("s");
-  EXPECT_TRUE(Fails(TryStart("s"), Code::kFailedPrecondition, "raftly-server"));
+  EXPECT_TRUE(Fails(TryStart("s"), Code::kFailedPrecondition, "application \"kv\""));
 }
 
 TEST_F(Starting, UsedStateInMemoryIsRefused) {

@@ -105,6 +105,8 @@ const std::vector<Mutation> kMutations = {
     {"record_log_end", NamedTest{"storage_test", "LogEndTest.DamageToTheLastWriteIsCorruption"}},
     {"record_log_end", NamedTest{"chaos_test", "DiskFaults/DamagedLastWrite.IsRepairedAndTheNodeKeepsItsVote/0"}},
     {"record_log_end", Simulator{"durability", 300}},
+    {"batch_copy", NamedTest{"storage_test", "BatchCopyTest.TornBatchIsPutBack"}},
+    {"batch_copy", Simulator{"recovery", 100}},
     {"preallocate_log", NamedTest{"storage_test", "Wal.FullDiskAcceptsOnlyRecordsThatFit"}},
     {"deduplication", NamedTest{"chaos_test", "Machine.AppliesOneCommandPerIdempotencyKey"}},
     {"deduplication", Simulator{"exactly once", 40}},

@@ -61,6 +61,7 @@ class LogEndTest : public ::testing::Test {
   WalOptions options_ = [] {
     WalOptions options = WithEnd();
     options.low_water_bytes = 16 << 10;
+    options.copy_bytes = 0;  // as for large batches; BatchCopyTest covers the small ones
     return options;
   }();
 };
@@ -131,7 +132,7 @@ TEST_F(LogEndTest, RecoveryRewritesNothingBeforeTheRecordedEnd) {
 TEST_F(LogEndTest, DamagedRecordIsReportedAndCostsNoEntry) {
   const std::vector<std::function<void()>> damages = {
       [&] { Flip(kEndFile, 10); },
-      [&] { Flip(kEndFile, 2000); },
+      [&] { files_.Put(kEndFile, files_.Contents(kEndFile).substr(0, wal::kLogEndSlotBytes + 2000)); },
       [&] { Flip(kEndFile, wal::kLogEndSlotBytes + 10); },
       [&] { files_.Put(kEndFile, files_.Contents(kEndFile).substr(0, wal::kLogEndSlotBytes)); },
       [&] { files_.Put(kEndFile, ""); },
@@ -184,7 +185,7 @@ TEST_F(LogEndTest, LogDoesNotOpenIfTheDiskHasNoRoomForTheRecord) {
 
 TEST_F(LogEndTest, DamagedRecordIsOverwrittenOnAFullDisk) {
   WriteAndCrash(1);
-  Flip(kEndFile, 2000);
+  Flip(kEndFile, 10);
   files_.capacity = 0;
   EXPECT_FALSE(Open(files_, options_).end_damage.ok());
   EXPECT_EQ(Open(files_, options_).end_damage, absl::OkStatus());
@@ -253,6 +254,94 @@ TEST_F(LogEndTest, PowerLossAtAnyStepIsNotMistakenForDamage) {
     ASSERT_EQ(opened.status(), absl::OkStatus()) << steps;
     EXPECT_EQ(opened->end_damage, absl::OkStatus()) << steps;
   }
+}
+
+class BatchCopyTest : public LogEndTest {
+ protected:
+  BatchCopyTest() { options_.copy_bytes = UINT64_MAX; }
+
+  uint64_t NewestSlot() { return wal::ReadLogEnd(files_, kDirectory)->slot * wal::kLogEndSlotBytes; }
+  bool LastBatchHasACopy() { return !wal::ReadLogEnd(files_, kDirectory)->newest->batch.empty(); }
+  void TearLastBatch() { Flip(kLog, files_.Contents(kLog).rfind("xxx")); }
+  void TearCopy() { Flip(kEndFile, NewestSlot() + 1000); }
+  void ExpectOpensWithoutWarning(size_t entries) {
+    const auto opened = Wal::Open(files_, kDirectory, options_);
+    ASSERT_EQ(opened.status(), absl::OkStatus());
+    EXPECT_EQ(opened->entries.size(), entries);
+    EXPECT_EQ(opened->hard_state, Vote(1, "a"));
+    EXPECT_EQ(opened->end_damage, absl::OkStatus());
+  }
+};
+
+TEST_F(BatchCopyTest, TornBatchIsPutBack) {
+  WriteAndCrash(3);
+  const std::string whole = files_.Contents(kLog);
+  TearLastBatch();
+  files_.capacity = 0;
+  ExpectOpensWithoutWarning(3);
+  EXPECT_TRUE(files_.Durable(kLog) == whole);
+}
+
+TEST_F(BatchCopyTest, TornCopyIsNoDamage) {
+  WriteAndCrash(3);
+  TearCopy();
+  ExpectOpensWithoutWarning(3);
+}
+
+TEST_F(BatchCopyTest, TornCopyAndTornBatchAreAnInterruptedWrite) {
+  WriteAndCrash(3);
+  TearCopy();
+  TearLastBatch();
+  ExpectOpensWithoutWarning(2);
+}
+
+TEST_F(BatchCopyTest, DamageBeforeTheBatchIsCorruptionWithOrWithoutTheCopy) {
+  WriteAndCrash(3);
+  Flip(kLog, 2000);  // in entry 2
+  ExpectRepairUpTo(3);
+  TearCopy();
+  ExpectRepairUpTo(3);
+}
+
+TEST_F(BatchCopyTest, IntactBatchIsNotWrittenAgain) {
+  WriteAndCrash(3);
+  ASSERT_TRUE(LastBatchHasACopy());
+  const int writes = files_.writes;
+  ExpectOpensWithoutWarning(3);
+  EXPECT_EQ(files_.writes, writes + 2) << "only the two records of raft.end are written";
+}
+
+TEST_F(BatchCopyTest, SyncFailsIfAnyOfItsStepsFails) {
+  for (int steps = 0; steps < 4; ++steps) {
+    files_ = FaultyFiles();
+    WriteAndCrash(1);
+    auto opened = Open(files_, options_);
+    ASSERT_TRUE(opened.log->Append(Vote(2, "a"), {}).ok());
+    files_.operations_until_power_loss = steps;
+    EXPECT_FALSE(opened.log->Sync().ok()) << steps;
+    files_.operations_until_power_loss = -1;
+    EXPECT_FALSE(opened.log->Sync().ok()) << steps;
+  }
+}
+
+TEST_F(BatchCopyTest, BatchesThatRecoveryCouldNotPutBackSafelyHaveNoCopy) {
+  WriteAndCrash(0);
+  EXPECT_FALSE(LastBatchHasACopy()) << "in the first sector";
+  WriteAndCrash(1);
+  WriteCommandWithRecords();
+  EXPECT_FALSE(LastBatchHasACopy()) << "with a forged marker";
+  auto opened = Open(files_, options_);
+  ASSERT_TRUE(Store(*opened.log, std::nullopt, {E(3, 1, std::string(20 << 10, 'x'))}).ok());
+  EXPECT_FALSE(LastBatchHasACopy()) << "in space that was reserved after the last sync";
+}
+
+TEST_F(BatchCopyTest, RecordsInsideACommandAreNoEvidenceAfterATornCopy) {
+  WriteAndCrash(2);
+  TearCopy();
+  const uint64_t end = wal::ReadLogEnd(files_, kDirectory)->newest->offset, forged_at = end + 100;
+  const std::string forged = Record(wal::Marker{forged_at, forged_at}) + Record(Vote(9, "b"));
+  files_.Put(kLog, files_.Contents(kLog).replace(forged_at, forged.size(), forged));
+  ExpectOpensWithoutWarning(1);
 }
 
 }  // namespace

@@ -42,6 +42,7 @@ inline WalOptions Small() {
 inline WalOptions WithEnd() {
   WalOptions options = Small();
   options.record_log_end = ProtectionsUnderTest().record_log_end;
+  options.batch_copy = ProtectionsUnderTest().batch_copy;
   return options;
 }
 // Returns options that split the log into segments of about `bytes` bytes. The default size fits two test entries.

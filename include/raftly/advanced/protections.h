@@ -86,6 +86,8 @@ struct Protections {
   // Before a node acknowledges anything, a separate file records how long its log is. So recovery cannot mistake damage
   // at the end of the log for an interrupted write.
   bool record_log_end = true;
+  // That record becomes durable together with the log only if it carries a copy of the batch, which recovery puts back.
+  bool batch_copy = true;
   bool preallocate_log = true;  // disk space for the log is allocated before entries are written
   bool deduplication = true;    // key-value store: a retried command is not executed again
   // Thesis §6.3: the key-value store refuses a command whose idempotency record it may already have dropped.

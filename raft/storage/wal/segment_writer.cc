@@ -114,10 +114,10 @@ void SegmentWriter::AddMarker() {
   AppendMarker(buffer_, {.offset = offset, .synced_to = offset});
 }
 
-absl::Status SegmentWriter::Sync() {
-  if (!status_.ok()) return status_;
-  if (buffer_.empty()) return absl::OkStatus();
-  if (absl::Status status = WriteBuffer(); !status.ok()) return status;
+absl::Status SegmentWriter::BeginSync() { return status_.ok() && !buffer_.empty() ? WriteBuffer() : status_; }
+
+absl::Status SegmentWriter::FinishSync() {
+  if (!status_.ok() || durable_ == end_) return status_;
   // Syncing can be turned off to demonstrate how a crash then silently loses data.
   return options_.sync ? SyncFile() : absl::OkStatus();
 }
@@ -158,6 +158,7 @@ absl::Status SegmentWriter::SyncFile() {
   if (!status.ok() && !options_.sync_failure_is_fatal) status = file_->Sync();
   if (!status.ok()) return Fail(status);
   durable_ = end_;
+  durable_size_ = reserved_;
   return absl::OkStatus();
 }
 

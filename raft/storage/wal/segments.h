@@ -40,6 +40,8 @@ struct RecoveredLog {
   WalContents contents;
   std::vector<RecoveredSegment> segments;  // the log's files, in order; at least one
   std::string last_bytes;                  // contents of the last segment's file
+  // Set if `last_bytes` contains a batch from raft.end, which the file itself may lack.
+  std::optional<LogEnd> copy;
   // Files left over from a crash, which the caller may delete. They are temporary segments, or segments of a log that
   // was discarded.
   std::vector<std::string> obsolete_files;

@@ -34,12 +34,16 @@ struct WalOptions {
   // When a log file has reached this size, the log continues in a new one. The old one can be deleted once a snapshot
   // contains its entries.
   uint64_t segment_bytes = uint64_t{16} << 20;
-  // The next five fields enable safety measures. Only lab experiments turn them off, to show what goes wrong.
+  // A batch of up to this size is synced at the same time as raft.end, which then holds a copy of it (log_end.h). A
+  // larger batch takes two syncs in sequence, as does any batch that does not fit into that file.
+  uint64_t copy_bytes = UINT64_MAX;
+  // The next six fields enable safety measures. Only lab experiments turn them off, to show what goes wrong.
   bool verify_checksums = true;
   bool truncate_torn_tail = true;
   bool sync_failure_is_fatal = true;
   bool preallocate_log = true;
   bool record_log_end = true;
+  bool batch_copy = true;
   bool sync = true;  // if false, Sync writes the records but does not make them durable
   // If true, Open() returns DataLoss for a missing log instead of creating one. Set it if the node is known to have had
   // a log in this directory.
@@ -53,6 +57,7 @@ inline WalOptions WithProtections(WalOptions options, const Protections& protect
   options.sync_failure_is_fatal = protections.sync_failure_is_fatal;
   options.preallocate_log = protections.preallocate_log;
   options.record_log_end = protections.record_log_end;
+  options.batch_copy = protections.batch_copy;
   options.sync = protections.sync_before_send;
   return options;
 }
@@ -111,7 +116,7 @@ class Wal {
   // Appends records, which are durable only after Sync. Call Reserve first. An entry with an existing index overwrites
   // that entry and truncates the log after it. Entries must not leave a gap.
   virtual absl::Status Append(const std::optional<HardState>& hard_state, absl::Span<const Entry> entries) = 0;
-  // Makes all appended records durable, and then records the log's new end in raft.end (log_end.h). From then on,
+  // Makes all appended records durable, and records the log's new end in raft.end (log_end.h). From then on,
   // recovery can prove that the records were durable, and never mistakes damage to them for an interrupted write.
   virtual absl::Status Sync() = 0;
   // Durably discards the whole log, because a snapshot replaces it (Raft paper, Figure 13, rule 7). That snapshot must
