@@ -126,9 +126,13 @@ TEST_F(Idempotency, LateAttemptOfARepeatedCallIsRefused) {
   EXPECT_EQ(Add("payment", newer), first);
   store_.Reload();
   EXPECT_EQ(Add("payment", newer), first) << "the value has moved with the record";
-  EXPECT_EQ(Add("other", Index{0}).value, "2") << "a record that moves does not count as dropped";
   PassTimeToLive();
   EXPECT_EQ(Add("payment", newer), kTooLate);
+}
+
+TEST_F(Idempotency, RecordThatMovesDoesNotCountAsDropped) {
+  Add("payment", Add("payment", Index{0}).version);
+  EXPECT_EQ(Add("other", Index{0}).value, "2");
 }
 
 TEST_F(Idempotency, OtherRetriesChangeNothing) {
