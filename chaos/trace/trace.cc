@@ -53,8 +53,10 @@ std::string_view NameOf(SimObserver::Lost why) {
 }  // namespace
 
 size_t Trace::Add(std::string_view what, const Fields& fields) {
-  if (std::exchange(scheduler_events_, scheduler_->events()) != scheduler_->events()) ++step_;
   const Duration now = this->now();
+  // A step ends when the scheduler runs a task, and also when time passes without one. Both numbers only grow.
+  const uint64_t progress = scheduler_->events() + static_cast<uint64_t>(now.count());
+  if (std::exchange(scheduler_events_, progress) != progress) ++step_;
   std::string line = absl::StrFormat("{\"t\":%d.%06d,\"s\":%d,\"e\":\"%s\"", now.count() / 1'000'000,
                                      now.count() % 1'000'000, step_, std::string(what));
   if (!fields.empty()) {

@@ -74,6 +74,7 @@ nav:
       - Fault model: docs/faults.md
       - Identity: docs/identity.md
       - Conformance: docs/conformance.md
+      - docs/performance.md
       - docs/formats.md
       - docs/glossary.md
       - Decisions: docs/decisions/index.md
