@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "raft/storage/partial_backup.h"
 #include "raft/storage/snapshot_format.h"
 
 namespace raftly {
@@ -29,15 +30,15 @@ absl::Status CopyVerified(std::istream& snapshot, File& copy, absl::FunctionRef<
 
 absl::Status WriteBackup(FileSystem& files, std::istream& snapshot, const std::string& path,
                          absl::FunctionRef<bool()> is_wanted) {
-  const std::string temporary = path + ".tmp";
+  const absl::StatusOr<std::unique_ptr<PartialBackup>> part = PartialBackup::Create(path);
+  if (!part.ok()) return part.status();
+  const std::string& temporary = (*part)->path();
   const absl::StatusOr<std::unique_ptr<File>> copy = files.Open(temporary);
   if (!copy.ok()) return copy.status();
   absl::Status status = CopyVerified(snapshot, **copy, is_wanted);
+  if (status.ok()) status = (*part)->CheckStillOurs();
   if (status.ok()) status = files.Rename(temporary, path);
-  if (!status.ok()) {
-    files.Remove(temporary).IgnoreError();
-    return status;
-  }
+  if (!status.ok()) return status;
   const std::filesystem::path directory = std::filesystem::path(path).parent_path();
   return files.SyncDirectory(directory.empty() ? "." : directory.string());
 }

@@ -1,13 +1,13 @@
 #include "raftly/node.h"
 
-#include <openssl/ssl.h>
-
 #include <atomic>
 #include <fstream>
 #include <future>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/clock.h"
+#include "base/net/node_certificate.h"
 #include "library/backup.h"
 #include "library/directory.h"
 #include "library/host.h"
@@ -20,6 +20,7 @@
 #include "raft/machine/envelope.h"
 #include "raft/machine/user_code.h"
 #include "raft/membership/membership_steps.h"
+#include "raft/node/change_checks.h"
 #include "raft/state/errors.h"
 #include "raft/storage/node_id.h"
 #include "raft/storage/snapshot_store.h"
@@ -46,14 +47,8 @@ absl::StatusOr<std::shared_ptr<PeerCredentials>> ReadCredentials(const TlsOption
   const TlsFiles files{.certificate = {"tls.certificate", tls.certificate, /*is_option=*/true},
                        .key = {"tls.key", tls.key, /*is_option=*/true},
                        .ca_certificates = {"tls.ca_certificates", tls.ca_certificates, /*is_option=*/true}};
-  const absl::StatusOr<TlsMaterial> material = ReadTlsFiles(files);
+  const absl::StatusOr<TlsMaterial> material = ReadTlsFilesOfNode(files, self);
   if (!material.ok()) return absl::InvalidArgumentError(material.status().message());
-  const absl::StatusOr<SslContext> context = NewSslContext(*material, files, /*server=*/true);
-  if (!context.ok()) return context.status();
-  if (NodeIdsFromCertificate(SSL_CTX_get0_certificate(context->get())) != std::vector{self}) {
-    return absl::InvalidArgumentError(absl::StrCat("option tls.certificate: \"", tls.certificate,
-                                                   "\" must name this node with the URI raftly:", self));
-  }
   return PeerCredentials::Create(*material);
 }
 
@@ -180,6 +175,7 @@ class RunningNode final : public Node, private NodeObserver {
   RaftNode::MembersChange Addition(const NodeId& id, const std::string& address) const;
   static RaftNode::MembersChange Removal(const NodeId& id);
   void BeginChange(RaftNode::MembersChange change, Duration timeout, Callback<absl::Status> done);
+  void TryChange(const Handle<absl::Status>& request, std::shared_ptr<RaftNode::MembersChange> change, Time asked_at);
   void BeginTransfer(const NodeId& to, Duration timeout, Callback<Text> done);
   void BeginBackup(const std::string& path, Duration timeout, Callback<absl::Status> done);
   void CopySnapshot(const Handle<absl::Status>& request, Index snapshot, const std::string& path);
@@ -419,10 +415,16 @@ void RunningNode::Read(Duration timeout, Callback<absl::Status> done) {
 RaftNode::MembersChange RunningNode::Addition(const NodeId& id, const std::string& address) const {
   absl::Status valid = CheckNodeId(id);
   if (valid.ok() && options_.transport == nullptr) valid = CheckPeerAddress(address);
-  return [valid, id, member = raftly::Member{.peer_address = address}](const Members& now) -> absl::StatusOr<Members> {
+  return [this, valid, id, address, asked_at = SteadyNow()](const Members& now) -> absl::StatusOr<Members> {
     if (!valid.ok()) return valid;
-    const bool is_voter = now.configuration.IsVoter(id);
-    return is_voter ? ReplaceMember(now, id, id, member) : raftly::AddMember(now, id, member, /*stays_learner=*/false);
+    const raftly::Member member{.peer_address = address};
+    if (!now.configuration.IsVoter(id)) return raftly::AddMember(now, id, member, /*stays_learner=*/false);
+    if (now.nodes.at(id).peer_address == address) {
+      const absl::StatusOr<bool> answers = MemberAnswers(id, raft_->status(), asked_at);
+      if (!answers.ok()) return answers.status();
+      if (*answers) return now;
+    }
+    return ReplaceMember(now, id, id, member);
   };
 }
 
@@ -431,10 +433,24 @@ RaftNode::MembersChange RunningNode::Removal(const NodeId& id) {
 }
 
 void RunningNode::BeginChange(RaftNode::MembersChange change, Duration timeout, Callback<absl::Status> done) {
-  const Handle<absl::Status> request = requests_.Begin(timeout, std::move(done));
-  raft_->ChangeMembers(std::move(change), request->deadline(), [this, request](const absl::StatusOr<Applied>& applied) {
-    requests_.Finish(request, applied.status());
-  });
+  TryChange(requests_.Begin(timeout, std::move(done)), std::make_shared<RaftNode::MembersChange>(std::move(change)),
+            SteadyNow());
+}
+
+void RunningNode::TryChange(const Handle<absl::Status>& request, std::shared_ptr<RaftNode::MembersChange> change,
+                            Time asked_at) {
+  const auto checked = [this, change, asked_at](const Members& now) {
+    return CheckChange(now, (*change)(now), raft_->status(), asked_at);
+  };
+  const auto on_result = [this, request, change, asked_at](const absl::StatusOr<Applied>& applied) {
+    const absl::Status& why = applied.status();
+    // To the application, OutOfRange would mean that the request may have taken effect.
+    if (absl::IsOutOfRange(why)) return requests_.Finish(request, absl::FailedPreconditionError(why.message()));
+    if (!absl::IsAborted(why)) return requests_.Finish(request, why);
+    RetryOrFail(request, why, /*may_retry=*/true,
+                [this, request, change, asked_at] { TryChange(request, change, asked_at); });
+  };
+  raft_->ChangeMembers(checked, request->deadline(), on_result);
 }
 
 void RunningNode::BeginTransfer(const NodeId& to, Duration timeout, Callback<Text> done) {

@@ -14,6 +14,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "base/net/node_certificate.h"
 
 namespace raftly {
 namespace {
@@ -228,6 +229,21 @@ absl::StatusOr<TlsMaterial> ReadTlsFiles(const TlsFiles& files) {
   }
   const auto context = NewSslContext(material, files, true);
   if (!context.ok()) return context.status();
+  return material;
+}
+
+absl::StatusOr<TlsMaterial> ReadTlsFilesOfNode(const TlsFiles& files, const std::string& node) {
+  absl::StatusOr<TlsMaterial> material = ReadTlsFiles(files);
+  if (!material.ok()) return material;
+  const std::vector<Certificate> chain = ParseCertificates(material->certificate);
+  if (chain.empty() || NodeIdsFromCertificate(chain.front().get()) != std::vector{node}) {
+    return FlagError(files.certificate,
+                     absl::StrCat("the certificate must name this node with the URI ", kNodeUri, node));
+  }
+  for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
+    if (X509_check_purpose(chain.front().get(), purpose, /*ca=*/0) != 1)
+      return FlagError(files.certificate, "the certificate must permit both serverAuth and clientAuth");
+  }
   return material;
 }
 

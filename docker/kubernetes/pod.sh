@@ -65,13 +65,21 @@ begun() {
   [[ $answer =~ \"begun\":\ *\" ]]
 }
 
+mark() { kubernetes PATCH "$marker" "{\"data\":{\"begun\":\"by $ID at $(date -u +%FT%TZ)\"}}" >/dev/null; }
+
+# "kubectl delete -f" deletes the ConfigMap, but keeps the volumes. So every pod that has data sets the marker again. It
+# keeps trying while its node runs, because the node must start even if Kubernetes does not respond.
+mark_again() {
+  until (begun) 2>/dev/null || mark 2>/dev/null || ! kill -0 $$ 2>/dev/null; do sleep 1; done
+}
+
 # Records that this pod is creating the cluster. A local file says "I am the creator", and a ConfigMap says "the cluster
 # exists". The file must be written first. Otherwise, after a crash between the two writes, this pod would wait to join
 # a cluster that nobody has created.
 begin() {
   touch "$DATA/begins"
   sync "$DATA/begins" "$DATA"
-  kubernetes PATCH "$marker" "{\"data\":{\"begun\":\"by $ID at $(date -u +%FT%TZ)\"}}" >/dev/null
+  mark
   say 'creating a new cluster'
 }
 
@@ -97,6 +105,7 @@ enrol() {
 
 start() {
   local state=existing mode=(-join="$JOIN" ${TOKEN:+-join-token-file="$TOKEN"})
+  if has_data; then mark_again >/dev/null 2>&1 & fi
   if [[ ! -e $DATA/begins && $ordinal == 0 ]] && ! has_data && ! members >/dev/null && ! begun; then begin; fi
   if [[ -e $DATA/begins ]]; then mode=(); else enrol; fi
   if [[ -e $DATA/begins ]] && ! has_data; then state=new; fi

@@ -115,12 +115,13 @@ class Node {
   virtual void Read(Duration timeout, Callback<absl::Status> done) = 0;
 
   // Adds a node that was started with NodeOptions::join. Only the leader can do this. The node becomes a voter once it
-  // has caught up, which may be after the call (§6, thesis §4.2.1). If `id` is a member already, that member is
-  // replaced, for example after it has lost its directory. Fails with AlreadyExists during another change.
+  // has caught up, which may be after the call (§6, thesis §4.2.1). Changes nothing if `id` is a voter that
+  // responds at this address. Any other member `id` is replaced, for example after it has lost its directory. Fails
+  // with AlreadyExists during another change, and with FailedPrecondition if no majority of the future voters responds.
   virtual absl::Status AddMember(NodeId id, std::string address, Duration timeout = kDefaultTimeout) = 0;
   virtual void AddMember(NodeId id, std::string address, Duration timeout, Callback<absl::Status> done) = 0;
   // Removes a member, which may be this node. Only the leader can do this (§6). Fails with NotFound if there is no such
-  // member, and with AlreadyExists during another change.
+  // member, and otherwise like AddMember.
   virtual absl::Status RemoveMember(NodeId id, Duration timeout = kDefaultTimeout) = 0;
   virtual void RemoveMember(NodeId id, Duration timeout, Callback<absl::Status> done) = 0;
   // Transfers leadership to the voter `to`, or to the best one if `to` is empty. Only the leader can do this. Returns

@@ -11,6 +11,7 @@
 #include "base/json.h"
 #include "base/json_fields.h"
 #include "raft/membership/membership_steps.h"
+#include "raft/node/change_checks.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/node_id.h"
 #include "server/http/address.h"
@@ -126,27 +127,7 @@ absl::StatusOr<NodeId> MemberInPath(const HttpRequest& request) {
   return PercentDecode(IdInPath(kMemberRoute, request.path()));
 }
 
-// ---- Checks and errors ----------------------------------------------------------------------------------------------
-
-// Checks that the proposed membership `next` could commit entries: a majority of its voters must have replied to this
-// leader after the time `since`. Returns OutOfRange if too many voters are unreachable. Returns Aborted if the missing
-// replies may still arrive; the caller should then retry.
-absl::Status CheckMajorityReachable(const Members& next, const NodeStatus& status, Time since) {
-  const auto majority = [&](const auto& counts) {
-    return HasQuorum(Configuration{.voters = next.configuration.voters}, [&](const NodeId& node) {
-      return node == status.id || std::any_of(status.peers.begin(), status.peers.end(),
-                                              [&](const PeerStatus& one) { return one.id == node && counts(one); });
-    });
-  };
-  if (majority([&](const PeerStatus& one) { return one.reachable && one.last_contact > since; }))
-    return absl::OkStatus();
-  if (majority([](const PeerStatus& one) { return one.reachable || one.awaiting_first_reply; })) {
-    return absl::AbortedError("a majority has not responded yet");
-  }
-  return absl::OutOfRangeError(
-      "a majority of the future voters does not respond, so the cluster could not commit anything; "
-      "start the nodes that are down, or remove them first");
-}
+// ---- Errors ---------------------------------------------------------------------------------------------------------
 
 HttpResponse MembershipError(const absl::Status& status) {
   const auto code = [&] {
@@ -242,15 +223,7 @@ HttpResponse MembersApi::Change(const HttpRequest& request,
   const Time asked_at = SteadyNow();
   return dependencies_.leader_proxy.Run(request, [&]() -> std::optional<HttpResponse> {
     const auto done = dependencies_.change([this, asked_at, &change](const Members& now) -> absl::StatusOr<Members> {
-      auto next = change(now);
-      if (!next.ok()) return next;
-      // Allow the change only if a majority of the new voters is reachable. If the voters change, a peer counts only if
-      // it has responded since the client's request arrived, because a peer that has just died still looks reachable
-      // for a while.
-      const Time since = next->configuration.voters == now.configuration.voters ? Time::min() : asked_at;
-      if (absl::Status reachable = CheckMajorityReachable(*next, dependencies_.status(), since); !reachable.ok())
-        return reachable;
-      return next;
+      return CheckChange(now, change(now), dependencies_.status(), asked_at);
     });
     // This node has lost leadership, or cannot make the change yet. Returning nullopt makes
     // LeaderProxy retry.

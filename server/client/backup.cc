@@ -19,6 +19,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/os/os.h"
 #include "raft/storage/identity.h"
+#include "raft/storage/partial_backup.h"
 #include "server/client/endpoints.h"
 #include "server/http/client/http_client.h"
 #include "server/http/client/sigpipe_blocker.h"
@@ -109,18 +110,15 @@ class Download {
   Download(int fd, std::string path, const std::function<void(uint64_t)>& progress)
       : fd_(fd), path_(std::move(path)), progress_(progress), decoder_(path_) {}
 
-  // Keeps the data of an interrupted download if it is intact. Requires: the output is a regular file in append mode.
-  absl::Status Resume() {
-    resumable_ = true;
-    return FeedFile(path_, decoder_, bytes_).ok() ? absl::OkStatus() : Restart();
-  }
+  // Lets the download begin again at another node. Requires: the output is a regular file in append mode.
+  void AllowRestart() { restartable_ = true; }
 
   // Tries one node after the other, as long as the errors are temporary.
   absl::StatusOr<BackupReport> Run(const client::Endpoints& endpoints) {
     absl::StatusOr<BackupReport> report = absl::UnavailableError("");
     for (size_t index = 0; index < endpoints.size() && absl::IsUnavailable(report.status()); ++index) {
       // Do not try another node if part of the backup was written to an output that cannot be rewound, such as a pipe.
-      if (bytes_ > 0 && !resumable_) break;
+      if (bytes_ > 0 && !restartable_) break;
       report = From(endpoints, index);
     }
     if (!report.ok()) return report;
@@ -130,17 +128,12 @@ class Download {
 
  private:
   absl::StatusOr<BackupReport> From(const client::Endpoints& endpoints, size_t index) {
-    if (bytes_ > 0 && !decoder_.has_header()) status_ = Restart();
+    if (bytes_ > 0) status_ = Restart();
     if (!status_.ok()) return status_;
-    const uint64_t resumed_at = bytes_;
     const SigpipeBlocker no_sigpipe;
     const auto connection = endpoints.Connect(index);
     connection->set_read_timeout(kAnswerSeconds);
     FrozenServerCheck check(*connection, endpoints.Connect(index));
-    std::string target = "/api/snapshot";
-    if (resumed_at > 0) {
-      absl::StrAppend(&target, "?index=", decoder_.header().last_included.index.value, "&offset=", resumed_at);
-    }
     int status = 0;
     bool foreign = false;
     std::string error;
@@ -161,24 +154,16 @@ class Download {
       progress_(bytes_);
       return status_.ok();
     };
-    const httplib::Result result = connection->Get(target, on_head, on_data);
+    const httplib::Result result = connection->Get("/api/snapshot", on_head, on_data);
     if (!status_.ok()) return status_;
     if (foreign) return absl::UnavailableError(endpoints.ExplainForeign(index, status));
     if (status == 0) return absl::UnavailableError(endpoints.Explain(index, result.error()));
-    if (status == 404 && resumed_at > 0) {
-      // The server no longer has the snapshot whose download was interrupted. Download a newer one from the beginning.
-      status_ = Restart();
-      return From(endpoints, index);
-    }
     if (status != 200) return HttpError({.status = status, .body = error});
     if (absl::Status whole = decoder_.Finish(); !whole.ok()) {
-      return absl::UnavailableError(absl::StrCat("the download was interrupted after ", bytes_,
-                                                 " bytes; run the same command again",
-                                                 resumable_ ? " to continue it" : ""));
+      return absl::UnavailableError(
+          absl::StrCat("the download was interrupted after ", bytes_, " bytes; run the same command again"));
     }
-    BackupReport report = ReportOf(decoder_.header(), bytes_);
-    report.resumed_at = resumed_at;
-    return report;
+    return ReportOf(decoder_.header(), bytes_);
   }
 
   absl::Status Restart() {
@@ -193,7 +178,7 @@ class Download {
   SnapshotDecoder decoder_;
   absl::Status status_;
   uint64_t bytes_ = 0;
-  bool resumable_ = false;
+  bool restartable_ = false;
 };
 
 // Follows symbolic links and returns the final path, which need not exist. Requires: the links contain no loop.
@@ -213,22 +198,15 @@ absl::Status SyncDirectoryOf(const std::filesystem::path& file) {
 
 absl::StatusOr<BackupReport> DownloadToFile(const client::Endpoints& endpoints, const std::string& path,
                                             const std::function<void(uint64_t)>& progress) {
-  const std::string part = path + ".part";
-  const int fd = open(part.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0600);
-  if (fd < 0) return FileError(part, "cannot be written");
-  const absl::Cleanup closer = [fd] { close(fd); };
-  // open() keeps the permissions of an existing file. Ignore errors, because some file systems have no permissions.
-  fchmod(fd, 0600);
-  Download download(fd, part, progress);
-  if (absl::Status resumed = download.Resume(); !resumed.ok()) return resumed;
+  const auto created = PartialBackup::Create(path);
+  if (!created.ok()) return created.status();
+  const PartialBackup& part = **created;
+  Download download(part.fd(), part.path(), progress);
+  download.AllowRestart();
   absl::StatusOr<BackupReport> report = download.Run(endpoints);
-  if (!report.ok()) {
-    // Delete the partial file if it is corrupt or could not be synced, so that the next backup starts afresh instead of
-    // resuming from it.
-    if (absl::IsDataLoss(report.status())) std::remove(part.c_str());
-    return report;
-  }
-  if (std::rename(part.c_str(), path.c_str()) != 0) return FileError(path, "cannot rename the downloaded file");
+  if (!report.ok()) return report;
+  if (absl::Status ours = part.CheckStillOurs(); !ours.ok()) return ours;
+  if (std::rename(part.path().c_str(), path.c_str()) != 0) return FileError(path, "cannot rename the downloaded file");
   if (absl::Status synced = SyncDirectoryOf(path); !synced.ok()) return synced;
   return report;
 }

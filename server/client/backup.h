@@ -17,7 +17,6 @@ struct BackupReport {
   SnapshotHeader header;
   std::string cluster_id;  // empty if the snapshot contains none
   uint64_t bytes = 0;
-  uint64_t resumed_at = 0;  // byte offset at which an interrupted download was resumed; 0 for a new download
 };
 
 // Whether `path` is "-" or another name of this process's standard output, such as /dev/stdout.
@@ -27,7 +26,7 @@ bool IsStandardOutput(const std::string& path);
 // the number of bytes written so far. Follows symbolic links.
 //
 // A regular file is replaced only by a complete backup, with mode 0600. Until then the data is kept in "<path>.part",
-// so that a later call can continue the download. Pipes, devices and standard output are written directly.
+// which keeps out a second backup to `path`. Pipes, devices and standard output are written directly.
 absl::StatusOr<BackupReport> TakeBackup(const client::Endpoints& endpoints, const std::string& path,
                                         const std::function<void(uint64_t)>& progress);
 

@@ -150,7 +150,11 @@ FlagTable::Rows CommandFlags(ClientCommand& c, std::optional<Verb> verb) {
   add("limit", Storing(StoreLimit, c), {kList});
   add("after", Storing(StoreAfter, c), {kList});
   add("values", Storing(StoreBoolean, c.values, boolean), {kList});
-  add("all", Storing(StoreBoolean, c.all, boolean), {kList});
+  add("all", Storing(StoreBoolean, c.all, boolean), {kList, kDelete});
+  add("raw", Storing(StoreBoolean, c.raw, boolean), {kGet});
+  add("stdin", Storing(StoreBoolean, c.from_stdin, boolean), {kPut});
+  add("allow-empty", Storing(StoreBoolean, c.allow_empty, boolean), {kPut});
+  add("prefix", Storing(StoreBoolean, c.prefix, boolean), {kDelete});
   add("from", Storing(StorePositive, c.from), {kWatch});
   add("learner", Storing(StoreBoolean, c.learner, boolean), {kMemberAdd});
   add("last-id", Storing(StoreText, c.last_id), {kWatch});
@@ -277,6 +281,16 @@ absl::Status SetMemberAddresses(const std::string& id, const std::string& grpc, 
   return status;
 }
 
+absl::Status SetPrefixToDelete(const std::string& prefix, ClientCommand& command) {
+  command.key = prefix;
+  if (!command.prefix) return absl::InvalidArgumentError("flag -all needs -prefix as well");
+  if (command.if_version || !command.idempotency_key.empty())
+    return absl::InvalidArgumentError("flag -prefix cannot be combined with -if-version or -idempotency-key");
+  if (prefix.empty() && !command.all)
+    return absl::InvalidArgumentError("the prefix is empty; to delete all keys, add -all");
+  return absl::OkStatus();
+}
+
 absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand& command) {
   const std::string first = operands.empty() ? "" : operands[0];
   switch (command.verb) {
@@ -323,10 +337,13 @@ absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand
       break;
     case Verb::kPut:
     case Verb::kAppend:
-      command.value = operands[1];
+      if (!command.from_stdin) command.value = operands[1];
       break;
     case Verb::kGet:
+      if (command.raw && command.json) return absl::InvalidArgumentError("use either -raw or -json");
+      break;
     case Verb::kDelete:
+      if (command.prefix || command.all) return SetPrefixToDelete(first, command);
       break;
   }
   command.key = first;
@@ -374,7 +391,8 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
   // Check the server addresses again now that all flags are parsed, because the -ca flag requires https://.
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
   if (absl::Status status = CheckTokenStaysSecret(command); !status.ok()) return status;
-  const auto& [_, min_operands, max_operands] = verb->second;
+  auto [_, min_operands, max_operands] = verb->second;
+  if (command.from_stdin) min_operands = max_operands = 1;
   if (operands->size() < min_operands || operands->size() > max_operands) {
     return absl::InvalidArgumentError(absl::StrCat(
         "\"", word, "\" takes ", min_operands, min_operands == max_operands ? "" : absl::StrCat(" to ", max_operands),
@@ -398,9 +416,15 @@ Keys:
   put KEY VALUE [-if-version N | -if-absent] [-lease ID]
                           set a key; with -lease, it is deleted when that lease
                           ends
-  get KEY [-stale]        print a key's value
+  put KEY -stdin [-allow-empty]
+                          the same, with the value from standard input, which
+                          must not be empty without -allow-empty
+  get KEY [-stale] [-raw] print a key's value; with -raw, nothing but the value
   delete KEY [-if-version N]
                           delete a key
+  delete PREFIX -prefix [-all]
+                          delete all keys that begin with PREFIX, in batches; an
+                          empty prefix needs -all
   add KEY [N]             add N (default 1) to a number; takes the conditions of
                           put
   append KEY TEXT         append TEXT to a value; takes the conditions of put
@@ -425,8 +449,7 @@ Leases:
 The cluster:
   status                  print the status of the first node that responds
   health                  print the cluster's problems and what to do about them
-  backup FILE             save the cluster's state (-: standard output); resumes
-                          downloads
+  backup FILE             save the cluster's state (-: standard output)
   verify FILE             check a backup
   member list             list the members and their progress
   member add ID GRPC HTTP [-learner]
@@ -457,10 +480,10 @@ other flags may also stand before it. Words after -- are never flags.
   -version                as the first argument: print the version
 
 exit status
-  0  success; also get of a missing key, without -json
+  0  success
   1  not executed: invalid command line or request, or no node executed it
      before the deadline
-  3  get: the key does not exist (only with -json)
+  3  get: the key does not exist
   4  -if-version or -if-absent did not match; txn: "else" was executed
   5  outcome unknown: a node may have executed the request; the message says how
      to find out

@@ -56,6 +56,10 @@ struct ClientCommand {
   std::optional<uint64_t> if_version = {};
   std::string idempotency_key = {};
   bool stale = false;
+  bool raw = false;          // for get: print exactly the value
+  bool from_stdin = false;   // for put: read the value from standard input
+  bool allow_empty = false;  // for put: accept empty standard input
+  bool prefix = false;       // for delete: `key` is a prefix; an empty one also needs `all`
 
   std::string after = {};
   int limit = 100;

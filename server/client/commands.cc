@@ -31,6 +31,8 @@ namespace {
 
 using Verb = ClientCommand::Verb;
 
+constexpr int kDeleteBatchKeys = 100;  // a transaction may have 128 steps
+
 absl::StatusOr<std::string> TokenOf(const ClientCommand& command) {
   if (command.token_file.empty()) return std::string();
   auto token = ReadTlsFile({"token-file", command.token_file});
@@ -88,9 +90,7 @@ std::string Json(const std::string& file, const BackupReport& report) {
 }
 
 std::string ToText(const std::string& file, const BackupReport& report) {
-  const bool resumed = report.resumed_at > 0;
-  return absl::StrCat("OK: ", file, ": ", Describe(report),
-                      resumed ? absl::StrCat(", resumed at ", report.resumed_at) : "");
+  return absl::StrCat("OK: ", file, ": ", Describe(report));
 }
 
 std::string Json(const client::Lease& lease, bool details) {
@@ -167,8 +167,10 @@ class Runner {
     const std::string& key = command_.key;
     switch (command_.verb) {
       case Verb::kPut:
+        if (command_.from_stdin) return PutStandardInput(client, write);
         return PrintVersion(client.Put(key, command_.value, write), absl::StrCat("OK: ", key, " = ", command_.value));
       case Verb::kDelete:
+        if (command_.prefix) return DeletePrefix(client);
         return PrintVersion(client.Delete(key, write), absl::StrCat("OK: deleted ", key));
       case Verb::kGet:
         return Get(client);
@@ -251,10 +253,47 @@ class Runner {
 
   absl::Status Get(client::Client& client) {
     const auto value = client.Get(command_.key, {.stale = command_.stale});
-    if (!absl::IsNotFound(value.status())) return PrintValue(value);
-    if (command_.json) code_ = ExitCode::kNotFound;
-    PrintLine(command_.json ? Json(command_.key, std::nullopt, 0)
-                            : absl::StrCat("key \"", command_.key, "\" not found"));
+    if (absl::IsNotFound(value.status())) {
+      PrintError(absl::NotFoundError(absl::StrCat("key \"", command_.key, "\" not found")));
+      code_ = ExitCode::kNotFound;
+      return absl::OkStatus();
+    }
+    if (!value.ok() || !command_.raw) return PrintValue(value);
+    std::fwrite(value->value.data(), 1, value->value.size(), out_);
+    return absl::OkStatus();
+  }
+
+  absl::Status PutStandardInput(client::Client& client, const client::WriteOptions& write) {
+    const std::string value{std::istreambuf_iterator<char>(std::cin), std::istreambuf_iterator<char>()};
+    if (std::ferror(stdin) != 0) return absl::InvalidArgumentError("standard input cannot be read");
+    // In a pipeline, empty input usually means that the previous command has failed.
+    if (value.empty() && !command_.allow_empty)
+      return absl::InvalidArgumentError("standard input is empty; to store an empty value, add -allow-empty");
+    return PrintVersion(client.Put(command_.key, value, write),
+                        absl::StrCat("OK: ", command_.key, ": ", value.size(), " bytes"));
+  }
+
+  absl::Status DeletePrefix(client::Client& client) {
+    client::ListOptions options{.prefix = command_.key, .limit = kDeleteBatchKeys, .values = false};
+    uint64_t deleted = 0;
+    // The error omits the idempotency key of the batch, because the command can simply be repeated.
+    const auto interrupted = [&](const absl::Status& why) {
+      return absl::Status(why.code(), absl::StrCat(why.message(), "; at least ", deleted, " keys were deleted"));
+    };
+    while (true) {
+      const auto page = client.List(options);
+      if (!page.ok()) return interrupted(page.status());
+      client::Transaction batch;
+      for (const client::KeyValue& found : page->keys)
+        batch.then.push_back({.op = client::Step::Op::kDelete, .key = found.key});
+      if (batch.then.empty()) break;
+      if (const auto result = client.Transact(batch); !result.ok()) return interrupted(result.status());
+      deleted += batch.then.size();
+      if (!page->next) break;
+      options.after = *page->next;
+    }
+    PrintLine(command_.json ? JsonFields().Number("deleted", deleted).Close()
+                            : absl::StrCat("OK: deleted ", deleted, " keys"));
     return absl::OkStatus();
   }
 
@@ -311,7 +350,7 @@ class Runner {
     std::vector<client::Endpoint> parsed;
     for (const std::string& text : command_.endpoints) parsed.push_back(*client::ParseEndpoint(text));
     return std::make_unique<client::Endpoints>(std::move(parsed), *std::move(trust), token,
-                                               command_.first_contact_timeout);
+                                               command_.first_contact_timeout, command_.ca_certificates);
   }
 
   absl::Status Members(const std::string& token) {

@@ -11,7 +11,7 @@ namespace raftly {
 enum class ExitCode {
   kDone = 0,
   kError = 1,     // the request was not executed, or the command line is invalid
-  kNotFound = 3,  // the key does not exist (used only by `get -json`)
+  kNotFound = 3,  // the key does not exist (used only by `get`)
   kConditionFailed = 4,
   kUnknown = 5,
   kNotAllowed = 6,

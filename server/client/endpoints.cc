@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <filesystem>
 #include <mutex>
 #include <random>
 #include <set>
@@ -147,9 +148,10 @@ struct Endpoints::EndpointState {
 };
 
 Endpoints::Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token,
-                     std::optional<Clock::duration> first_contact_timeout)
-    : trust_(std::move(trust)),
+                     std::optional<Clock::duration> first_contact_timeout, std::string trust_file)
+    : trust_file_(std::move(trust_file)),
       token_(std::move(token)),
+      trust_(std::move(trust)),
       first_contact_deadline_(first_contact_timeout ? Clock::now() + *first_contact_timeout
                                                     : Clock::time_point::max()) {
   for (Endpoint& endpoint : endpoints) endpoints_.push_back({.endpoint = std::move(endpoint)});
@@ -364,9 +366,20 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
   return attempt;
 }
 
+TlsMaterial Endpoints::CurrentTrust() const {
+  absl::StatusOr<TlsMaterial> current;
+  // A pipe cannot be read a second time.
+  if (std::error_code error; std::filesystem::is_regular_file(trust_file_, error))
+    current = ReadTlsFiles({.ca_certificates = {"ca", trust_file_}});
+  MutexLock lock(mutex_);
+  if (current.ok()) trust_ = *std::move(current);
+  return trust_;
+}
+
 std::unique_ptr<httplib::Client> Endpoints::Connect(size_t index) const {
   const Endpoint& endpoint = at(index);
-  auto created = NewHttpClient(endpoint.address, endpoint.tls ? &trust_ : nullptr);
+  const TlsMaterial trust = endpoint.tls ? CurrentTrust() : TlsMaterial();
+  auto created = NewHttpClient(endpoint.address, endpoint.tls ? &trust : nullptr);
   // No error check is needed: NewHttpClient() fails only on invalid certificates, and `trust_` was already validated.
   auto client = *std::move(created);
   SetConnectTimeout(*client, std::chrono::ceil<std::chrono::microseconds>(ConnectTimeout()));

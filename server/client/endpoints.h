@@ -81,9 +81,9 @@ std::string Describe(const Response& answer);
 class Endpoints {
  public:
   // `trust` holds certificate authorities for https endpoints, in addition to those of the operating system.
-  // ClientOptions describes `first_contact_timeout`.
+  // ClientOptions describes `first_contact_timeout`. New connections read `trust` again from `trust_file`, if given.
   Endpoints(std::vector<Endpoint> endpoints, TlsMaterial trust, std::string token,
-            std::optional<Clock::duration> first_contact_timeout);
+            std::optional<Clock::duration> first_contact_timeout, std::string trust_file = {});
   ~Endpoints();
 
   // Retries the request until a server responds with success or a permanent HTTP error. Gives up at `deadline`, or
@@ -141,9 +141,13 @@ class Endpoints {
   std::unique_ptr<httplib::Client> Acquire(size_t index);
   void Release(size_t index, std::unique_ptr<httplib::Client> client);
 
-  const TlsMaterial trust_;
+  // Reads the file of authorities again. Returns its previous contents if it is missing or invalid.
+  TlsMaterial CurrentTrust() const;
+
+  const std::string trust_file_;
   const std::string token_;
   Mutex& mutex_ = ForkSafeMutex();
+  mutable TlsMaterial trust_ ABSL_GUARDED_BY(mutex_);
   // The client stops retrying at this time, unless it has reached a server before.
   Clock::time_point first_contact_deadline_ ABSL_GUARDED_BY(mutex_);
   size_t preferred_ ABSL_GUARDED_BY(mutex_) = 0;

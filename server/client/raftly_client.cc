@@ -97,7 +97,7 @@ absl::StatusOr<std::unique_ptr<Client>> Client::Open(ClientOptions options) {
   auto trust = ReadTlsFiles({.ca_certificates = {"ca", options.ca_certificates}});
   if (!trust.ok()) return trust.status();
   auto endpoints = std::make_unique<Endpoints>(std::move(parsed), *std::move(trust), std::move(options.token),
-                                               options.first_contact_timeout);
+                                               options.first_contact_timeout, options.ca_certificates);
   return std::unique_ptr<Client>(new Client(std::move(endpoints), options.deadline));
 }
 

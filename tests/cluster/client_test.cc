@@ -40,8 +40,30 @@ TEST_F(Client, PutsGetsAndDeletes) {
   EXPECT_EQ(deleted.out, "OK: deleted hello\n");
 
   const RunResult missing = Call({"get", "hello"});
-  EXPECT_EQ(missing.exit, 0) << missing.err;
-  EXPECT_EQ(missing.out, "key \"hello\" not found\n");
+  EXPECT_EQ(missing.exit, 3);
+  EXPECT_EQ(missing.out, "");
+  EXPECT_THAT(missing.err, HasSubstr("key \"hello\" not found"));
+}
+
+TEST_F(Client, PipelineCopiesAValueExactlyOrChangesNothing) {
+  const std::string client = ClientBinary() + " 127.0.0.1:" + std::to_string(cluster_.http_port(1));
+  const std::string copy = client + " get from -raw | " + client + " put to -stdin";
+  ASSERT_EQ(Call({"put", "to", "live"}).exit, 0);
+  EXPECT_EQ(RunToEnd({"/bin/sh", "-c", copy}).exit, 1);
+  EXPECT_EQ(Call({"get", "to", "-raw"}).out, "live");
+  ASSERT_EQ(Call({"put", "from", "from = 1\n\n"}).exit, 0);
+  EXPECT_EQ(RunToEnd({"/bin/sh", "-c", copy}).exit, 0);
+  EXPECT_EQ(Call({"get", "to", "-raw"}).out, "from = 1\n\n");
+  EXPECT_EQ(RunToEnd({"/bin/sh", "-c", client + " put to -stdin -allow-empty </dev/null"}).exit, 0);
+}
+
+TEST_F(Client, DeletesAPrefixButAllKeysOnlyWithAFlag) {
+  for (int i = 0; i < 130; ++i) ASSERT_EQ(cluster_.Put(1, "a" + std::to_string(i), "v").status, 200);
+  ASSERT_EQ(cluster_.Put(1, "b", "v").status, 200);
+  EXPECT_EQ(Call({"delete", "", "-prefix"}).exit, 1);
+  EXPECT_EQ(Call({"delete", "a", "-prefix"}).out, "OK: deleted 130 keys\n");
+  EXPECT_EQ(Call({"list"}).out, "b = v\n");
+  EXPECT_EQ(Call({"delete", "", "-prefix", "-all"}).out, "OK: deleted 1 keys\n");
 }
 
 TEST_F(Client, GrantsRenewsShowsAndRevokesLeases) {

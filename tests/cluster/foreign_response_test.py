@@ -47,17 +47,17 @@ class ForeignResponse(unittest.TestCase):
             address = self.start_node("-peers", "node2=127.0.0.1:1", "-http-peers", f"node2={proxy.address}")
             self.assertTrue(eventually(lambda: "does not come from Raftly" in get(address, "/api/cluster")))
 
-    def test_interrupted_backup_is_kept(self):
+    def test_earlier_backup_is_kept(self):
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         backup, part = directory / "backup", directory / "backup.part"
         with single_node(program("raftly-server"), "-id", "node1", "-data-dir", directory / "data") as address:
             run(program("raftly-client"), address, "backup", backup)
-        beginning = backup.read_bytes()[:-1]
-        part.write_bytes(beginning)
+        earlier = backup.read_bytes()
         for status in (200, 404):
             with ScriptedServer(foreign_response(status, "Welcome" * 100)) as proxy:
                 subprocess.run([program("raftly-client"), proxy.address, "backup", backup], capture_output=True)
-            self.assertEqual(part.read_bytes(), beginning)
+            self.assertEqual(backup.read_bytes(), earlier)
+            self.assertFalse(part.exists())
 
 
 if __name__ == "__main__":

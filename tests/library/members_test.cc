@@ -198,5 +198,19 @@ TEST_F(OwnTransport, ReplacesGrpc) {
   EXPECT_EQ(TryStart("d"), absl::OkStatus());
 }
 
+TEST_F(Membership, ChangesThatWouldLeaveNoReachableMajorityDoNoHarm) {
+  defaults_.election_timeout = 1s;
+  StartCluster({"a", "b", "c"});
+  const NodeId leader = Leader(), healthy = Follower();
+  for (const char* id : {"a", "b", "c"}) {
+    if (id != leader && id != healthy) Stop(id);
+  }
+  EXPECT_TRUE(Fails(node(leader).RemoveMember(healthy, kTimeout), Code::kFailedPrecondition, "majority"));
+  EXPECT_EQ(node(leader).AddMember(healthy, address(healthy), kTimeout), absl::OkStatus());
+  EXPECT_EQ(node(leader).AddMember(leader, address(leader), kTimeout), absl::OkStatus());
+  Write("x");
+  for (const auto& [id, one] : node(leader).status().members) EXPECT_TRUE(one.is_voter) << id;
+}
+
 }  // namespace
 }  // namespace raftly::test

@@ -81,6 +81,7 @@ Signed Authority::Sign(const Options& options) const {
   X509_set_issuer_name(certificate.get(), X509_get_subject_name(keys_->certificate.get()));
   Extend(certificate.get(), keys_->certificate.get(), NID_basic_constraints, "critical,CA:FALSE");
   Extend(certificate.get(), keys_->certificate.get(), NID_authority_key_identifier, "keyid");
+  if (!options.usage.empty()) Extend(certificate.get(), keys_->certificate.get(), NID_ext_key_usage, options.usage);
   if (!options.names.empty()) {
     Extend(certificate.get(), keys_->certificate.get(), NID_subject_alt_name, options.names);
   }

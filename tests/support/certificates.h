@@ -21,6 +21,7 @@ class Authority {
     std::string common_name = "raftly";
     long valid_from = -3600;  // start of the validity period, in seconds from now
     long valid_until = 3600;
+    std::string usage = {};  // extended key usage, such as "serverAuth"; empty permits every use
   };
 
   // Creates a root authority, or an intermediate one if `parent` is given. `valid_until` is in seconds from now.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "base/net/node_certificate.h"
 #include "raftly/advanced/check.h"
 #include "server/http/engine/tls_context.h"
 #include "transport/grpc/grpc_credentials.h"
@@ -88,7 +89,7 @@ std::string Credentials::file_error() const {
 
 absl::Status Credentials::ReadPeers() {
   if (!options_.tls.configured()) return absl::OkStatus();
-  auto material = ReadTlsFiles(options_.tls);
+  auto material = ReadTlsFilesOfNode(options_.tls, options_.id);
   if (!material.ok()) return material.status();
   peer_material_ = *std::move(material);
   auto created = PeerCredentials::Create(peer_material_);
@@ -98,7 +99,7 @@ absl::Status Credentials::ReadPeers() {
 }
 
 absl::StatusOr<bool> Credentials::ReloadPeerCertificates() {
-  auto material = ReadTlsFiles(options_.tls);
+  auto material = ReadTlsFilesOfNode(options_.tls, options_.id);
   if (!material.ok()) return material.status();
   if (*material == peer_material_) return false;
   if (auto status = peers_->Replace(*material); !status.ok()) return status;

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "raft/storage/partial_backup.h"
 #include "tests/cluster/support/test_cluster.h"
 
 namespace raftly::test {
@@ -106,19 +107,26 @@ TEST_F(Backups, BackupIsWrittenIntoLinksPipesAndStandardOutput) {
   }
 }
 
-TEST_F(Backups, InterruptedBackupIsResumed) {
-  const std::string file = Path("backup");
-  ASSERT_EQ(Backup(1, file).exit, 0);
-  const std::string whole = ReadFile(file);
-  WriteFile(Path("again.part"), whole.substr(0, whole.size() / 2));
-  const RunResult resumed = Backup(1, Path("again"));
-  EXPECT_EQ(resumed.exit, 0) << resumed.err;
-  EXPECT_THAT(resumed.out, HasSubstr("resumed at"));
-  EXPECT_EQ(ReadFile(Path("again")), whole);
-  // A download that began on node 1 is resumed on node 2. The backup must be valid even if their snapshots differ.
-  WriteFile(Path("other.part"), whole.substr(0, whole.size() / 2));
-  EXPECT_EQ(Backup(2, Path("other")).exit, 0);
-  EXPECT_EQ(Client({"verify", Path("other")}).exit, 0);
+TEST_F(Backups, LeftoverOfAnEarlierBackupIsNotUsed) {
+  ASSERT_EQ(Backup(1, Path("old")).exit, 0);
+  const std::string old = ReadFile(Path("old"));
+  WriteFile(Path("backup.part"), old.substr(0, old.size() - 1));
+  ASSERT_EQ(cluster_.Put(1, "k", "written later").status, 200);
+  ASSERT_EQ(Backup(1, Path("backup")).exit, 0);
+  EXPECT_THAT(ReadFile(Path("backup")), HasSubstr("written later"));
+}
+
+TEST_F(Backups, SecondBackupToTheSameFileIsRefused) {
+  auto first = PartialBackup::Create(Path("backup"));
+  ASSERT_TRUE(first.ok()) << first.status();
+  EXPECT_THAT(Backup(1, Path("backup")).err, HasSubstr("another backup to this file is running"));
+  EXPECT_TRUE((*first)->CheckStillOurs().ok());
+  first->reset();
+  EXPECT_EQ(Backup(1, Path("backup")).exit, 0);
+}
+
+TEST_F(Backups, BackupIntoADataDirectoryIsRefused) {
+  EXPECT_THAT(Backup(1, cluster_.Wal(1)).err, HasSubstr("is in the data directory of a node"));
 }
 
 TEST_F(Backups, CorruptOrTruncatedBackupIsRejectedAndNoEmptyDatabaseStarts) {

@@ -209,17 +209,20 @@ TEST_F(PeerTls, NodeWithExpiredCertificateIsExcluded) {
 }
 
 TEST_F(PeerTls, NodeWhoseCertificateNamesAnotherNodeIsRejected) {
-  StartTwo();
   files_.Write("node3", files_.ours.Sign({.names = CertificateFiles::NamesOf("node9")}));
+  const RunResult run = RunToEnd(cluster_.Arguments(3, files_.PeerFlags("node3")));
+  EXPECT_EQ(run.exit, 1);
+  EXPECT_THAT(run.err, HasSubstr("must name this node with the URI raftly:node3"));
+}
+
+TEST_F(PeerTls, RenewedCertificateThatPeersWouldRejectIsNotLoaded) {
+  StartTwo();
+  files_.Write("node1", files_.ours.Sign({.names = "DNS:localhost"}));
+  files_.Write("node2", files_.ours.Sign({.names = CertificateFiles::NamesOf("node2"), .usage = "serverAuth"}));
+  EXPECT_TRUE(WaitForLogLine(1, "must name this node"));
+  EXPECT_TRUE(WaitForLogLine(2, "must permit both serverAuth and clientAuth"));
   Start(3);
-  ExpectThirdLeftOut();
-  const int reporting_node =
-      cluster_.ErrorOutput(1).find("the sender's certificate names another node") != std::string::npos ? 1 : 2;
-  ASSERT_TRUE(WaitForLogLine(reporting_node, "the sender's certificate names another node"))
-      << cluster_.ErrorOutput(1) << cluster_.ErrorOutput(2);
-  EXPECT_THAT(cluster_.ErrorOutput(reporting_node), HasSubstr("peer=node3"));
-  EXPECT_THAT(cluster_.ErrorOutput(reporting_node), HasSubstr("raftly:node9"));
-  EXPECT_TRUE(WaitForLogLine(3, "raftly:node9")) << cluster_.ErrorOutput(3);
+  EXPECT_TRUE(cluster_.WaitForAgreement()) << cluster_.ErrorOutput(3);
 }
 
 TEST_F(PeerTls, ChangedCaFileIsReloadedWithoutRestart) {

@@ -51,6 +51,7 @@ class CertificatesInUse : public ::testing::Test {
       return TlsFile{flag.flag, directory_.path() + "/" + flag.flag};
     };
     Options options;
+    options.id = "node1";
     options.tls = {file({"tls-cert"}, node.certificate + intermediates), file({"tls-key"}, node.key),
                    file({"tls-ca"}, trusted)};
     if (http) options.http_tls = {file({"http-tls-cert"}, node.certificate + intermediates), options.tls.key};

@@ -112,6 +112,29 @@ class OpenConnection : public ::testing::TestWithParam<bool> {
 
 INSTANTIATE_TEST_SUITE_P(Tls, OpenConnection, ::testing::Bool());
 
+TEST(ClientAuthorities, ChangedFileIsReadAgainUnlessItIsInvalid) {
+  const test::TemporaryDirectory directory;
+  const test::Authority old("old"), next("next");
+  const test::Signed node = next.Sign({.names = "IP:127.0.0.1"});
+  const std::string pem = directory.path() + "/node.pem", ca = directory.path() + "/ca.pem";
+  test::WriteFile(pem, node.certificate + node.key);
+  test::WriteFile(ca, old.certificate());
+  httplib::SSLServer server(pem.c_str(), pem.c_str());
+  server.set_default_headers({{"Raftly-Node", "node1"}});
+  server.set_keep_alive_max_count(1);
+  server.Get("/status", [](const auto&, auto& response) { response.set_content("{}", "application/json"); });
+  const std::string address = "https://127.0.0.1:" + std::to_string(server.bind_to_any_port("127.0.0.1"));
+  const std::jthread thread([&] { server.listen_after_bind(); });
+  const auto opened = *Client::Open({.endpoints = {address}, .ca_certificates = ca, .deadline = kTestTimeout});
+
+  EXPECT_FALSE(opened->ServerStatus().ok());
+  test::WriteFile(ca, next.certificate());
+  EXPECT_TRUE(opened->ServerStatus().ok());
+  test::WriteFile(ca, "half written");
+  EXPECT_TRUE(opened->ServerStatus().ok());
+  server.stop();
+}
+
 TEST_P(OpenConnection, ChildNeitherUsesNorEndsConnectionOfParent) {
   EXPECT_TRUE(HoldsInChild([&] { return client_->Get("k")->version != port_; }));
   EXPECT_TRUE(HoldsInChild([&] { return (client_ = nullptr) == nullptr; }));
