@@ -261,7 +261,7 @@ void SimDisk::LosePower(Inode& inode) {
       continue;
     }
     const uint64_t atomic = change.offset % kSector == 0 && change.data.size() > kSector ? kSector : 0;
-    if (i + 1 == inode.changes.size()) change.data.resize(std::max(atomic, change.data.size() * 3 / 4));
+    if (i + 1 == inode.changes.size()) change.data.resize(std::max<size_t>(atomic, change.data.size() * 3 / 4));
     Persist(inode, change);
   }
   inode.changes.clear();

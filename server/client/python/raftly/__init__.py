@@ -263,13 +263,40 @@ class _IdleConnection(NamedTuple):
         return False
 
 
+class _Trust:
+    """The certificate authorities of the operating system, and those in the file `ca`, which may change."""
+
+    def __init__(self, ca: Optional[str]):
+        self._ca = ca
+        self._loaded = self._read(), self._load()
+
+    def current(self) -> ssl.SSLContext:
+        """Keeps the previous authorities while the file is missing or invalid."""
+        with contextlib.suppress(OSError):
+            if (content := self._read()) != self._loaded[0]:
+                self._loaded = content, self._load()
+        return self._loaded[1]
+
+    def _read(self) -> bytes:
+        if not self._ca or not os.path.isfile(self._ca):  # a pipe cannot be read a second time
+            return b""
+        with open(self._ca, "rb") as file:
+            return file.read()
+
+    def _load(self) -> ssl.SSLContext:
+        context = ssl.create_default_context()
+        if self._ca:
+            context.load_verify_locations(self._ca)
+        return context
+
+
 class _Endpoint:
     """The address of a node, its idle connections, and the end of its back-off (`ready`).
 
     There is no lock, because a child process would inherit it from a thread that can never release it. The deque hands
     each connection to only one thread, and a race between two updates of the back-off only changes its length."""
 
-    def __init__(self, text: str, trust: Optional[ssl.SSLContext]):
+    def __init__(self, text: str, trust: Optional[_Trust]):
         url = urlsplit(text if "://" in text else "http://" + text)
         try:
             port = url.port
@@ -294,7 +321,7 @@ class _Endpoint:
 
     def connect(self, timeout: float) -> http.client.HTTPConnection:
         connection = (
-            http.client.HTTPSConnection(self._host, self._port, timeout=timeout, context=self._trust)
+            http.client.HTTPSConnection(self._host, self._port, timeout=timeout, context=self._trust.current())
             if self._trust
             else http.client.HTTPConnection(self._host, self._port, timeout=timeout)
         )
@@ -344,9 +371,7 @@ class Client:
     @_raises_only_error()
     def __init__(self, endpoints: Sequence[str], token: str = "", ca: Optional[str] = None, deadline: float = 10.0,
                  allow_plaintext_token: bool = False):
-        trust = ssl.create_default_context() if ca or any(e.startswith("https://") for e in endpoints) else None
-        if ca and trust:
-            trust.load_verify_locations(ca)
+        trust = _Trust(ca) if ca or any(e.startswith("https://") for e in endpoints) else None
         self._endpoints = [_Endpoint(endpoint, trust) for endpoint in endpoints]
         if not self._endpoints:
             raise Error("no server address is given")

@@ -118,7 +118,9 @@ class Holder(unittest.TestCase):
 
     def test_lock_example_stops_its_work(self):
         succeeded = raw_response(200, '{"succeeded":true,"index":9,"results":[]}')
-        answers = GRANTED, succeeded, raw_response(404), lambda: setattr(self, "now", 10) or succeeded, RENEWED
+        queued = raw_response(200, "{}", 'ETag: "9"\r\n')
+        queue = raw_response(200, '{"keys":[{"key":"locks/invoices/7","version":9}],"next":null,"index":9}')
+        answers = GRANTED, queued, queue, raw_response(404), lambda: setattr(self, "now", 10) or succeeded, RENEWED
         with ScriptedServer(*answers) as server, mock.patch.object(sys, "argv", ["lock.py", server.address]):
             with contextlib.redirect_stdout(io.StringIO()) as output, self.assertRaisesRegex(SystemExit, "may be lost"):
                 lock_example.main()
