@@ -170,7 +170,7 @@ class Trace : public SimObserver {
   Fields cut_links_ = Fields::array();
   size_t size_ = 0;
   uint64_t step_ = 0;
-  std::optional<uint64_t> scheduler_events_;  // SimScheduler::events() when the current step began
+  std::optional<uint64_t> scheduler_events_;  // the scheduler's events plus its time when the current step began
   bool full_ = false;
   bool ended_ = false;
   TraceSummary summary_;
