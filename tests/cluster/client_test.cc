@@ -166,7 +166,8 @@ TEST_F(Client, AddsAndAppendsOncePerIdempotencyKey) {
 TEST_F(Client, GetOfMissingKeyWithJsonIsExitStatusThree) {
   const RunResult get = Call({"get", "k", "-json"});
   EXPECT_EQ(get.exit, 3);
-  EXPECT_EQ(get.out, "{\"key\":\"k\",\"version\":0}\n");
+  EXPECT_EQ(get.out, "");
+  EXPECT_THAT(get.err, HasSubstr("{\"error\":"));
 }
 
 TEST_F(Client, ListsInPagesOrAll) {
