@@ -71,18 +71,37 @@ class RunningNode final : public Node, private NodeObserver {
     BeginProposal(std::move(command), options, Deliver(std::move(done)));
   }
   absl::StatusOr<std::string> NewRequestId(Duration timeout) override {
-    if (status().ready) return RequestIdOfNow();
+    if (KnowsRecentCommit()) return RequestIdOfNow();
     return Wait<Text>([&](auto done) { BeginRequestId(timeout, std::move(done)); });
   }
   void NewRequestId(Duration timeout, Callback<absl::StatusOr<std::string>> done) override {
     BeginRequestId(timeout, Deliver(std::move(done)));
   }
-  void Read(Duration timeout, Callback<absl::Status> done) override;
+  void Read(Duration timeout, Callback<absl::Status> done) override {
+    BeginRead(Freshness::kCurrent, timeout, DeliverRead(std::move(done)));
+  }
+  void ReadPossiblyStale(Duration timeout, Callback<absl::Status> done) override {
+    BeginRead(Freshness::kPossiblyStale, timeout, DeliverRead(std::move(done)));
+  }
   absl::Status AddMember(NodeId id, std::string address, Duration timeout) override {
-    return Wait<absl::Status>([&](auto done) { BeginChange(Addition(id, address), timeout, std::move(done)); });
+    return Wait<absl::Status>(
+        [&](auto done) { BeginChange(Addition(id, address, As::kVoter), timeout, std::move(done)); });
   }
   void AddMember(NodeId id, std::string address, Duration timeout, Callback<absl::Status> done) override {
-    BeginChange(Addition(id, address), timeout, Deliver(std::move(done)));
+    BeginChange(Addition(id, address, As::kVoter), timeout, Deliver(std::move(done)));
+  }
+  absl::Status AddLearner(NodeId id, std::string address, Duration timeout) override {
+    return Wait<absl::Status>(
+        [&](auto done) { BeginChange(Addition(id, address, As::kLearner), timeout, std::move(done)); });
+  }
+  void AddLearner(NodeId id, std::string address, Duration timeout, Callback<absl::Status> done) override {
+    BeginChange(Addition(id, address, As::kLearner), timeout, Deliver(std::move(done)));
+  }
+  absl::Status PromoteLearner(NodeId id, Duration timeout) override {
+    return Wait<absl::Status>([&](auto done) { BeginChange(Promotion(id), timeout, std::move(done)); });
+  }
+  void PromoteLearner(NodeId id, Duration timeout, Callback<absl::Status> done) override {
+    BeginChange(Promotion(id), timeout, Deliver(std::move(done)));
   }
   absl::Status RemoveMember(NodeId id, Duration timeout) override {
     return Wait<absl::Status>([&](auto done) { BeginChange(Removal(id), timeout, std::move(done)); });
@@ -108,8 +127,9 @@ class RunningNode final : public Node, private NodeObserver {
   using Text = absl::StatusOr<std::string>;
   template <class Result>
   using Handle = OpenRequests::Handle<Result>;
+  enum class As { kVoter, kLearner };
 
-  absl::Status RunRead(absl::FunctionRef<void()> read, Duration timeout) override;
+  absl::Status RunRead(Freshness freshness, absl::FunctionRef<void()> read, Duration timeout) override;
   void OnEvent(const NodeEvent& event) override;
 
   // Calls begin(done), and waits for the result.
@@ -169,10 +189,15 @@ class RunningNode final : public Node, private NodeObserver {
   void BeginProposal(std::string command, const ProposeOptions& options, Callback<Text> done);
   void TryProposal(const Handle<Text>& request, std::string entry, bool has_envelope);
   Batching BatchingOfThisThread();
+  bool KnowsRecentCommit() const;
   std::string RequestIdOfNow() const;
   void BeginRequestId(Duration timeout, Callback<Text> done);
-  void BeginRead(Duration timeout, Callback<absl::Status> done);
-  RaftNode::MembersChange Addition(const NodeId& id, const std::string& address) const;
+  void BeginRead(Freshness freshness, Duration timeout, Callback<absl::Status> done);
+  Callback<absl::Status> DeliverRead(Callback<absl::Status> done);
+  RaftNode::MembersChange Addition(const NodeId& id, const std::string& address, As as) const;
+  absl::StatusOr<Members> KeepOrReplace(const Members& now, const NodeId& id, const std::string& address,
+                                        Time asked_at) const;
+  static RaftNode::MembersChange Promotion(const NodeId& id);
   static RaftNode::MembersChange Removal(const NodeId& id);
   void BeginChange(RaftNode::MembersChange change, Duration timeout, Callback<absl::Status> done);
   void TryChange(const Handle<absl::Status>& request, std::shared_ptr<RaftNode::MembersChange> change, Time asked_at);
@@ -300,6 +325,9 @@ Node::Status RunningNode::status() const {
   const Configuration& configuration = raft.members->configuration;
   const std::set<NodeId>& voters = configuration.joint() ? configuration.outgoing : configuration.voters;
   for (const auto& [id, member] : raft.members->nodes) result.members[id] = {member.peer_address, voters.contains(id)};
+  // A node is rarely sent the entry that removes it, so its own log may still list it.
+  result.removed = raft.removed;
+  if (raft.removed) result.members.erase(options_.id);
   MutexLock lock(mutex_);
   result.error = error_;
   if (!error_.ok()) return result;
@@ -374,6 +402,12 @@ Batching RunningNode::BatchingOfThisThread() {
   return Batching::kBatched;
 }
 
+// Unlike Status::ready, this also holds while the state machine lags. The node can then still forward proposals.
+bool RunningNode::KnowsRecentCommit() const {
+  const Status now = status();
+  return now.ready || (!now.leader.empty() && !raft_->status().catching_up);
+}
+
 std::string RunningNode::RequestIdOfNow() const {
   return MakeRequestId(raft_->status().commit_index, absl::StrCat(unique_, "-", ++request_ids_));
 }
@@ -382,50 +416,73 @@ std::string RunningNode::RequestIdOfNow() const {
 void RunningNode::BeginRequestId(Duration timeout, Callback<Text> done) {
   const Handle<Text> request = requests_.Begin(timeout, std::move(done));
   const auto finish = [this, request] { requests_.Finish(request, RequestIdOfNow()); };
-  status().ready ? finish() : WhenCurrent(request, finish);
+  KnowsRecentCommit() ? finish() : WhenCurrent(request, finish);
 }
 
 // `done` receives OK on the state machine's thread.
-void RunningNode::BeginRead(Duration timeout, Callback<absl::Status> done) {
+void RunningNode::BeginRead(Freshness freshness, Duration timeout, Callback<absl::Status> done) {
   const Handle<absl::Status> request = requests_.Begin(timeout, std::move(done));
-  WhenCurrent(request, [this, request] {
+  const auto read = [this, request] {
     raft_->WithState([this, request](const absl::Status& status) {
       status.ok() ? requests_.Finish(request, status) : FinishWithError(request, status);
     });
-  });
+  };
+  freshness == Freshness::kCurrent ? WhenCurrent(request, read) : read();
 }
 
-absl::Status RunningNode::RunRead(absl::FunctionRef<void()> read, Duration timeout) {
+absl::Status RunningNode::RunRead(Freshness freshness, absl::FunctionRef<void()> read, Duration timeout) {
   return Wait<absl::Status>([&](Callback<absl::Status> done) {
-    BeginRead(timeout, [this, read, done = std::move(done)](const absl::Status& status) mutable {
+    BeginRead(freshness, timeout, [this, read, done = std::move(done)](const absl::Status& status) mutable {
       done(status.ok() ? Guard("the function of Read", read) : status);
     });
   });
 }
 
-void RunningNode::Read(Duration timeout, Callback<absl::Status> done) {
-  BeginRead(timeout, [this, done = std::move(done)](absl::Status status) mutable {
+// Like Deliver, but `done` receives OK on the state machine's thread.
+Node::Callback<absl::Status> RunningNode::DeliverRead(Callback<absl::Status> done) {
+  return [this, done = std::move(done)](absl::Status status) mutable {
     if (!status.ok() || !done) return Deliver(std::move(done))(status);
     Guard("the callback of Read", [&] { done(status); }).IgnoreError();
-  });
+  };
 }
 
 // ---- Members and backups --------------------------------------------------------------------------------------------
 
-RaftNode::MembersChange RunningNode::Addition(const NodeId& id, const std::string& address) const {
+RaftNode::MembersChange RunningNode::Addition(const NodeId& id, const std::string& address, As as) const {
   absl::Status valid = CheckNodeId(id);
   if (valid.ok() && options_.transport == nullptr) valid = CheckPeerAddress(address);
-  return [this, valid, id, address, asked_at = SteadyNow()](const Members& now) -> absl::StatusOr<Members> {
+  return [this, valid, id, address, as, asked_at = SteadyNow()](const Members& now) -> absl::StatusOr<Members> {
     if (!valid.ok()) return valid;
-    const raftly::Member member{.peer_address = address};
-    if (!now.configuration.IsVoter(id)) return raftly::AddMember(now, id, member, /*stays_learner=*/false);
-    if (now.nodes.at(id).peer_address == address) {
-      const absl::StatusOr<bool> answers = MemberAnswers(id, raft_->status(), asked_at);
-      if (!answers.ok()) return answers.status();
-      if (*answers) return now;
+    const auto joining = now.joining.find(id);
+    const bool is_member = now.configuration.IsMember(id);
+    const bool will_vote = now.configuration.IsVoter(id) || (is_member && now.nodes.at(id).promote) ||
+                           (joining != now.joining.end() && joining->second.promote);
+    if (as == As::kLearner && will_vote)
+      return absl::AlreadyExistsError(absl::StrCat(id, " is a voter, or is about to become one; remove it first"));
+    if (!is_member) {
+      absl::StatusOr<Members> next = raftly::AddMember(now, id, {.peer_address = address}, as == As::kLearner);
+      if (next.ok() && as == As::kVoter && joining != now.joining.end()) next->joining.at(id).promote = true;
+      return next;
     }
-    return ReplaceMember(now, id, id, member);
+    if (as == As::kLearner || will_vote) return KeepOrReplace(now, id, address, asked_at);
+    const absl::StatusOr<Members> promoted = PromoteMember(now, id);
+    return promoted.ok() ? KeepOrReplace(*promoted, id, address, asked_at) : promoted;
   };
+}
+
+// Keeps the member `id` if it responds at `address`. Otherwise replaces it by the node at that address.
+absl::StatusOr<Members> RunningNode::KeepOrReplace(const Members& now, const NodeId& id, const std::string& address,
+                                                   Time asked_at) const {
+  if (now.nodes.at(id).peer_address == address) {
+    const absl::StatusOr<bool> answers = MemberAnswers(id, raft_->status(), asked_at);
+    if (!answers.ok()) return answers.status();
+    if (*answers) return now;
+  }
+  return ReplaceMember(now, id, id, {.peer_address = address});
+}
+
+RaftNode::MembersChange RunningNode::Promotion(const NodeId& id) {
+  return [id](const Members& now) { return PromoteMember(now, id); };
 }
 
 RaftNode::MembersChange RunningNode::Removal(const NodeId& id) {

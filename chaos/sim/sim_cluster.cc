@@ -284,6 +284,23 @@ void SimCluster::Resume(int node) {
   NotifyProcessEvent(node, SimObserver::Process::kResumed);
   LogTrace(absl::StrCat(ids_[node], " resumes"));
   for (SimExecutor* executor : machines_[node]->run->executors()) executor->Resume();
+  if (machines_[node]->run->apply_stalled) machines_[node]->run->apply.Pause();
+}
+
+void SimCluster::StallApply(int node) {
+  NodeRun& run = *machines_[node]->run;
+  Disturb(node);
+  LogTrace(absl::StrCat("the state machine of ", ids_[node], " stalls"));
+  run.apply_stalled = true;
+  run.apply.Pause();
+}
+
+void SimCluster::ResumeApply(int node) {
+  NodeRun& run = *machines_[node]->run;
+  if (!std::exchange(run.apply_stalled, false)) return;
+  Disturb(node);
+  LogTrace(absl::StrCat("the state machine of ", ids_[node], " resumes"));
+  if (!paused(node)) run.apply.Resume();
 }
 
 void SimCluster::SkewClock(int node, int64_t drift_ppm) {
@@ -309,6 +326,7 @@ void SimCluster::HealAll() {
     disk(node).SetExtraLatency(Duration(0));
     disk(node).ForgetErrors();
     Resume(node);
+    if (up(node)) ResumeApply(node);
     if (is_deployed(node) && !up(node)) Start(node);
   }
 }
@@ -318,7 +336,7 @@ bool SimCluster::IsHealthy(int node) const {
   if (machine.run == nullptr || machine.run->stopping || machine.paused || machine.damaged || machine.lost_directory)
     return false;
   const NodeStatus now = status(node);
-  return now.may_vote && !now.state_corrupt && !machine.old_copy && now.has_space &&
+  return now.may_vote && !now.state_corrupt && !machine.run->apply_stalled && !machine.old_copy && now.has_space &&
          machine.disk.IsHealthy(scheduler_.now());
 }
 

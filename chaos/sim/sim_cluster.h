@@ -102,6 +102,10 @@ class SimCluster {
   void CrashDuringWrite(int node);
   void Pause(int node);
   void Resume(int node);
+  // Makes the node's state machine hang, while the rest of the node keeps running. The stall ends with ResumeApply, or
+  // with the process. Both calls require up(node).
+  void StallApply(int node);
+  void ResumeApply(int node);
   // Changes the speed of the node's clock. The change persists when the node restarts.
   void SkewClock(int node, int64_t drift_ppm);
   bool up(int node) const { return machines_[node]->run != nullptr; }

@@ -109,6 +109,7 @@ struct SimCluster::NodeRun {
   SimExecutor disk;
   SimExecutor snapshots;
   SimExecutor apply;
+  bool apply_stalled = false;
   const std::unique_ptr<FileSystem> files;
   const std::unique_ptr<RawStateMachine> machine;
   CheckedMachine checked_machine;

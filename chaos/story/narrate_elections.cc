@@ -37,6 +37,7 @@ std::string PlainReason(const std::string& why) {
       {RoleReason::kDiskStalled, "its disk has stalled"},
       {RoleReason::kDiskLags, "its disk has fallen behind"},
       {RoleReason::kNetworkSlow, "its network is slow"},
+      {RoleReason::kApplyLags, "its state machine has fallen behind"},
       {RoleReason::kCorruptData, "its data is corrupt"},
       {RoleReason::kRemoved, "it is no longer a voter"},
       {RoleReason::kLeaderFound, "it has found another leader"},

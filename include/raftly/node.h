@@ -17,6 +17,8 @@
 //   DeadlineExceeded     there was no result before the timeout
 //   Unavailable          the node has stopped, or has lost its connection to the leader
 //   OutOfRange           the cluster no longer remembers whether it has executed this request id
+// A proposal that fails with this code has certainly taken effect, exactly once.
+//   AlreadyExists        an earlier attempt with this request id was executed, but its result is no longer stored
 // With any other code, this attempt certainly has no effect.
 //   FailedPrecondition   no leader is known, or the request needs the leader and this node is not the leader
 //   Aborted              the leader has changed
@@ -47,7 +49,8 @@ inline constexpr Duration kDefaultTimeout = std::chrono::seconds(5);
 struct ProposeOptions {
   Duration timeout = kDefaultTimeout;
   // An id from Node::NewRequestId. The cluster executes the command at most once, however often it is proposed with
-  // this id and on whichever node. Every attempt gets the first result (§8, thesis §6.3).
+  // this id and on whichever node. Every attempt gets the first result (§8, thesis §6.3), or AlreadyExists if 64 MiB of
+  // newer results have displaced it.
   std::string request_id = {};
   // If set, the command is executed only if it enters the log in this term. Otherwise the proposal fails with Aborted.
   Term only_in_term = {};
@@ -60,7 +63,7 @@ class Node {
 
   struct Member {
     std::string address;    // as "host:port"
-    bool is_voter = false;  // false while a new member catches up
+    bool is_voter = false;  // false for a learner, and while a new member catches up
   };
   struct Status {
     NodeId id;
@@ -69,7 +72,11 @@ class Node {
     NodeId leader;  // empty if no leader is known
     Index commit_index;
     Index applied_index;
-    bool ready = false;  // A leader is known, and this node has caught up since its start.
+    // A leader is known, this node has caught up since its start, and its state machine is not 5 s or more behind that
+    // of a voter.
+    bool ready = false;
+    // A peer has told this node that it is no longer a member. The node keeps running, so that it can be added again.
+    bool removed = false;
     std::map<NodeId, Member> members;
     absl::Status error;  // why the node has stopped; OK while it runs
   };
@@ -101,18 +108,20 @@ class Node {
   // Performs a linearizable read, on any member (thesis §6.4). Waits until the state contains every command that was
   // acknowledged before this call. Then runs `read` on the state machine's thread, and returns a copy of its result.
   // If `read` has begun before the timeout, the call waits for its end.
-  template <class Function, class Result = std::decay_t<std::invoke_result_t<Function&>>>
+  template <class Function>
   auto Read(Function read, Duration timeout = kDefaultTimeout) {
-    if constexpr (std::is_void_v<Result>) {
-      return RunRead(read, timeout);
-    } else {
-      std::optional<Result> result;
-      const absl::Status status = RunRead([&] { result.emplace(read()); }, timeout);
-      return status.ok() ? absl::StatusOr<Result>(*std::move(result)) : absl::StatusOr<Result>(status);
-    }
+    return ResultOfRead(Freshness::kCurrent, read, timeout);
   }
   // If `done` receives OK, it runs on the state machine's thread and may read the state.
   virtual void Read(Duration timeout, Callback<absl::Status> done) = 0;
+  // Like Read, but asks no other node, so it works without a majority. The state contains only committed commands, but
+  // may lack any number of acknowledged ones. After a restart, it may even be older than in an earlier read. Fails with
+  // FailedPrecondition while the node repairs its files.
+  template <class Function>
+  auto ReadPossiblyStale(Function read, Duration timeout = kDefaultTimeout) {
+    return ResultOfRead(Freshness::kPossiblyStale, read, timeout);
+  }
+  virtual void ReadPossiblyStale(Duration timeout, Callback<absl::Status> done) = 0;
 
   // Adds a node that was started with NodeOptions::join. Only the leader can do this. The node becomes a voter once it
   // has caught up, which may be after the call (§6, thesis §4.2.1). Changes nothing if `id` is a voter that
@@ -120,6 +129,14 @@ class Node {
   // with AlreadyExists during another change, and with FailedPrecondition if no majority of the future voters responds.
   virtual absl::Status AddMember(NodeId id, std::string address, Duration timeout = kDefaultTimeout) = 0;
   virtual void AddMember(NodeId id, std::string address, Duration timeout, Callback<absl::Status> done) = 0;
+  // Like AddMember, but the node stays a learner: it applies the log and serves requests, but never votes or leads
+  // (thesis §4.2.1). Fails with AlreadyExists if `id` is a voter, or is about to become one.
+  virtual absl::Status AddLearner(NodeId id, std::string address, Duration timeout = kDefaultTimeout) = 0;
+  virtual void AddLearner(NodeId id, std::string address, Duration timeout, Callback<absl::Status> done) = 0;
+  // Makes a learner a voter once it has caught up, which may be after the call. Changes nothing if `id` is a voter.
+  // Fails with NotFound if there is no such member, and otherwise like AddMember.
+  virtual absl::Status PromoteLearner(NodeId id, Duration timeout = kDefaultTimeout) = 0;
+  virtual void PromoteLearner(NodeId id, Duration timeout, Callback<absl::Status> done) = 0;
   // Removes a member, which may be this node. Only the leader can do this (§6). Fails with NotFound if there is no such
   // member, and otherwise like AddMember.
   virtual absl::Status RemoveMember(NodeId id, Duration timeout = kDefaultTimeout) = 0;
@@ -136,12 +153,26 @@ class Node {
   // Returns this node's view of the cluster, without waiting.
   virtual Status status() const = 0;
 
+ protected:
+  enum class Freshness { kCurrent, kPossiblyStale };
+
  private:
   friend absl::Status RecoverAlone(const NodeOptions& options, StateMachine& machine);
   static absl::Status CheckUnused(StateMachine& machine);
   static void MarkUsed(StateMachine& machine);
 
-  virtual absl::Status RunRead(absl::FunctionRef<void()> read, Duration timeout) = 0;
+  template <class Function, class Result = std::decay_t<std::invoke_result_t<Function&>>>
+  auto ResultOfRead(Freshness freshness, Function& read, Duration timeout) {
+    if constexpr (std::is_void_v<Result>) {
+      return RunRead(freshness, read, timeout);
+    } else {
+      std::optional<Result> result;
+      const absl::Status status = RunRead(
+          freshness, [&] { result.emplace(read()); }, timeout);
+      return status.ok() ? absl::StatusOr<Result>(*std::move(result)) : absl::StatusOr<Result>(status);
+    }
+  }
+  virtual absl::Status RunRead(Freshness freshness, absl::FunctionRef<void()> read, Duration timeout) = 0;
 };
 
 // The next two functions create a new cluster whose only member is `options.id`. Afterwards, start that node with a new

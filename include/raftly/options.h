@@ -63,7 +63,8 @@ struct NodeOptions {
   uint64_t reserve_bytes = uint64_t{16} << 20;
   // The pause between two scans of the log and the snapshots for corruption. 0 turns the scans off.
   Duration scrub_interval = std::chrono::minutes(10);
-  // The cluster remembers the results of this many proposals with a request id (thesis §6.3). Must be at least 1.
+  // The cluster remembers the ids of this many proposals with a request id (thesis §6.3). Must be at least 1. It keeps
+  // only the newest 64 MiB of their results.
   uint32_t remembered_requests = 100'000;
 
   // The node logs events of this level and above.

@@ -4,7 +4,8 @@
 // Derive from MemoryStateMachine if the state lives in memory, and from DiskStateMachine if it lives in files.
 //
 // Threads: a node calls one method at a time, so a state machine needs no lock. The methods may be slow, because they
-// never run on the protocol's thread.
+// never run on the protocol's thread. But a leader whose state machine falls 5 s behind that of another voter transfers
+// leadership to that voter.
 //
 // Errors: an exception or an error from any method stops that node. A command that the application refuses is not an
 // error. Say so in its result.

@@ -138,6 +138,22 @@ void NodeLogger::On(const OldCopyFound& event) {
             {{"reason", event.evidence}});
 }
 
+void NodeLogger::On(const ApplyStalled& event) {
+  log_.Warn("state machine is stalled: it has applied no entry for 5 s",
+            {{"applied_index", Number(event.applied)}, {"commit_index", Number(event.commit)}});
+}
+
+void NodeLogger::On(const ApplyLags& event) {
+  log_.Warn("state machine lags behind a voter: this node is not ready, and transfers leadership if it leads",
+            {{"applied_index", Number(event.applied)},
+             {"peer", event.peer},
+             {"peer_applied_index", Number(event.peer_applied)}});
+}
+
+void NodeLogger::On(const ApplyResumed& event) {
+  log_.Info("state machine applies entries again", {{"applied_index", Number(event.applied)}});
+}
+
 void NodeLogger::On(const FatalError& event) {
   if (absl::IsAlreadyExists(event.why)) {
     return log_.Error("this process is a clone of a running node: it stops",

@@ -32,6 +32,9 @@ class NodeLogger : public NodeObserver {
   void On(const ClusterIdLearned& event);
   void On(const IdentityRebuilt& event);
   void On(const OldCopyFound& event);
+  void On(const ApplyStalled& event);
+  void On(const ApplyLags& event);
+  void On(const ApplyResumed& event);
   void On(const RepairEvent& event);
   void On(const SnapshotAttempted& event);
   void On(const SnapshotDamaged& event);

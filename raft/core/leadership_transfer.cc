@@ -2,6 +2,7 @@
 //
 // The leader stops accepting proposals, sends the target the rest of its log, and tells it to start an election
 // immediately (TimeoutNow). The usual election rules apply, so a transfer cannot endanger committed entries.
+#include <tuple>
 #include <utility>
 
 #include "raftly/advanced/check.h"
@@ -26,13 +27,17 @@ void RaftCore::On(const TransferRequested& input) {
   if (!input.to.empty() && !configuration().voters.contains(input.to)) return reject(RejectReason::kNotAVoter);
   const NodeId to = ChooseTransferTarget(input.to);
   if (to.empty()) return reject(RejectReason::kNoTransferTarget);
-  BeginLeadershipTransfer(to);
+  BeginLeadershipTransfer(to, input.why);
   leadership_transfer_->ids.push_back(input.id);
 }
 
-// Chooses the voter that should become leader, or returns an empty id if none qualifies. Prefers voters whose disk is
-// not full, and then the most up-to-date log. If `requested` is not empty, only that node is considered.
+// Chooses the voter that should become leader, or returns an empty id if none qualifies. Prefers voters whose state
+// machine is not stalled, then those whose disk is not full, and then the most up-to-date log. If `requested` is not
+// empty, only that node is considered.
 NodeId RaftCore::ChooseTransferTarget(const NodeId& requested) const {
+  const auto rank = [this](const Progress& one) {
+    return std::tuple(one.apply_stalled(), one.space(), log().last().index - one.match());
+  };
   NodeId best;
   const Progress* best_progress = nullptr;
   for (const auto& [peer, progress] : progress_) {
@@ -41,9 +46,7 @@ NodeId RaftCore::ChooseTransferTarget(const NodeId& requested) const {
     // Clients cannot write during a transfer, so do not begin one that would time out.
     if (!progress.IsReachable(now_) || !progress.CanCatchUpWithin(now_, config_.timings.election_timeout, log()))
       continue;
-    const bool better = best_progress == nullptr || progress.space() < best_progress->space() ||
-                        (progress.space() == best_progress->space() && progress.match() > best_progress->match());
-    if (!better) continue;
+    if (best_progress != nullptr && rank(progress) >= rank(*best_progress)) continue;
     best = peer;
     best_progress = &progress;
   }

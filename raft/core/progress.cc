@@ -180,6 +180,7 @@ void Progress::Answered(Time now, const PendingCall& call, const AppendReply& re
   space_ = reply.space;
   features_ = reply.features;
   may_vote_ = reply.may_vote;
+  apply_stalled_ = reply.apply_stalled;
   requested_snapshot_ = reply.needed_snapshot;
   last_contact_ = now;
   last_call_failed_ = false;

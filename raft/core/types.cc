@@ -49,6 +49,8 @@ std::string_view ToString(RoleReason reason) {
       return "data of this node is corrupt";
     case RoleReason::kNetworkSlow:
       return "network to all peers is slow";
+    case RoleReason::kApplyLags:
+      return "state machine lags behind another voter";
   }
   RAFTLY_CHECK(false, "unknown role reason");
 }

@@ -46,13 +46,13 @@ class PlannedBatch final : public Batch {
   // Call this when the commands have been executed.
   void Respond(std::span<std::string> responses) {
     RememberResults();
-    table_.ClearChanges();
     for (size_t i = 0; i < plans_.size(); ++i) {
       const Step& step = plans_[i];
-      std::string result = step.earlier ? step.earlier->result : "";
+      std::string result = step.earlier && step.outcome == CommandOutcome::kExecuted ? step.earlier->result : "";
       if (step.command) result = std::move(commands_[*step.command].result);
       responses[i] = step.outcome ? EncodeResponse(*step.outcome, result) : std::move(result);
     }
+    table_.EndBatch();
   }
 
  private:
@@ -85,8 +85,13 @@ class PlannedBatch final : public Batch {
   }
 
   void RememberResults() {
-    for (const Step& step : plans_) {
-      if (step.new_request) step.new_request->result = commands_[*step.command].result;
+    table_.BeginResults();
+    for (Step& step : plans_) {
+      if (step.new_request) table_.SetResult(*step.new_request, commands_[*step.command].result);
+      // Only the results before a retry may displace the one that it asks for, because other nodes end their batch
+      // here.
+      if (step.earlier)
+        step.outcome = table_.KeepsResult(*step.earlier) ? CommandOutcome::kExecuted : CommandOutcome::kResultDropped;
     }
   }
 
@@ -171,9 +176,9 @@ class MemoryAdapter final : public BaseAdapter<MemoryStateMachine> {
   std::unique_ptr<StateImporter> Load(uint32_t, Index at) override {
     return NewStringStateImporter([this, at](const std::string& snapshot) {
       std::string_view rest = snapshot;
-      const std::optional<Records> records = TakeRecords(rest);
+      std::optional<Records> records = TakeRecords(rest);
       if (!records) return absl::DataLossError("the records in the snapshot are incomplete");
-      absl::StatusOr<RequestTable> table = RequestTable::FromRecords(*records);
+      absl::StatusOr<RequestTable> table = RequestTable::FromRecords(*std::move(records));
       if (!table.ok()) return table.status();
       table_ = *std::move(table);
       applied_.index = at;
@@ -334,15 +339,16 @@ class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
 
   absl::Status Adopt(absl::StatusOr<Records> records) {
     if (!records.ok()) return records.status();
-    absl::StatusOr<RequestTable> table = RequestTable::FromRecords(*records);
-    if (!table.ok()) return table.status();
     const bool is_new = records->empty();
     const std::optional<uint64_t> index = is_new ? 0 : ParseNumber<uint64_t>((*records)[kIndexKey]);
     const std::optional<uint64_t> term = is_new ? 0 : ParseNumber<uint64_t>((*records)[kTermKey]);
     if (!index || !term) return absl::DataLossError("its records lack a position in the log");
+    const std::string cluster_id = (*records)[kClusterKey];
+    absl::StatusOr<RequestTable> table = RequestTable::FromRecords(*std::move(records));
+    if (!table.ok()) return table.status();
     table_ = *std::move(table);
     applied_ = {Term{*term}, Index{*index}};
-    cluster_id_ = (*records)[kClusterKey];
+    cluster_id_ = cluster_id;
     return absl::OkStatus();
   }
 

@@ -44,6 +44,8 @@ absl::StatusOr<std::string> DecodeResponse(std::string response) {
   switch (response.empty() ? CommandOutcome{} : static_cast<CommandOutcome>(response.front())) {
     case CommandOutcome::kExecuted:
       return std::move(response.erase(0, 1));
+    case CommandOutcome::kResultDropped:
+      return absl::AlreadyExistsError("executed by an earlier attempt, but the cluster no longer stores its result");
     case CommandOutcome::kOtherTerm:
       return absl::AbortedError("not executed: the command was limited to another term");
     case CommandOutcome::kForgotten:

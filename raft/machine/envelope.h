@@ -19,7 +19,7 @@ namespace raftly {
 struct Envelope {
   std::string_view command;
   std::string_view request_id = {};  // empty if the command has none
-  // How many results the cluster remembers. The log holds this number, because all nodes must use the same one.
+  // How many request ids the cluster remembers. The log holds this number, because all nodes must use the same one.
   uint32_t remembered_requests = 0;
   Term only_in_term = {};
 };
@@ -30,9 +30,9 @@ std::string EncodeEnvelope(const Envelope& envelope);
 // Returns nullopt if `entry` is a plain command. The result points into `entry`.
 std::optional<Envelope> DecodeEnvelope(std::string_view entry);
 
-enum class CommandOutcome : char { kExecuted = 'E', kOtherTerm = 'T', kForgotten = 'F' };
+enum class CommandOutcome : char { kExecuted = 'E', kResultDropped = 'D', kOtherTerm = 'T', kForgotten = 'F' };
 std::string EncodeResponse(CommandOutcome outcome, std::string_view result = {});
-// Returns the result, Aborted for kOtherTerm, or OutOfRange for kForgotten.
+// Returns the result, AlreadyExists for kResultDropped, Aborted for kOtherTerm, or OutOfRange for kForgotten.
 absl::StatusOr<std::string> DecodeResponse(std::string response);
 
 // A request id begins with an index that was committed before its first attempt. So the cluster can tell that a request

@@ -1,6 +1,7 @@
 #include "raft/machine/request_table.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "base/parse_number.h"
@@ -9,37 +10,47 @@
 namespace raftly {
 namespace {
 
-// The records are "forgotten" = "<index>", and "request/<id>" = "<index> <result>".
+// The records are "forgotten" = "<index>", and "request/<id>" = "<index> <result>". A request whose result
+// was dropped has the value "<index>".
 constexpr char kForgottenKey[] = "forgotten";
 constexpr std::string_view kRequestPrefix = "request/";
 
 std::string KeyOfRequest(std::string_view id) { return std::string(kRequestPrefix).append(id); }
-std::string ValueOf(const RequestTable::Request& request) {
-  return absl::StrCat(request.index.value, " ", request.result);
-}
 
 }  // namespace
 
-absl::StatusOr<RequestTable> RequestTable::FromRecords(const Records& records) {
+absl::StatusOr<RequestTable> RequestTable::FromRecords(Records records) {
   RequestTable table;
-  for (const auto& [key, value] : records) {
+  for (auto& [key, value] : records) {
     const bool is_request = key.starts_with(kRequestPrefix);
     if ((!is_request && key != kForgottenKey) || value.empty()) continue;
     const size_t space = value.find(' ');
     const std::optional<uint64_t> index = ParseNumber<uint64_t>(std::string_view(value).substr(0, space));
-    if (!index || is_request == (space == value.npos))
+    const bool has_result = space != value.npos;
+    if (!index || (has_result && !is_request))
       return absl::DataLossError(absl::StrCat("the record \"", key, "\" is malformed"));
     if (!is_request) {
       table.forgotten_through_ = Index{*index};
       continue;
     }
-    const auto& request = table.oldest_first_.emplace_back(
-        std::make_shared<Request>(Request{key.substr(kRequestPrefix.size()), Index{*index}, value.substr(space + 1)}));
+    const auto& request = table.oldest_first_.emplace_back(std::make_shared<Request>(
+        Request{.id = key.substr(kRequestPrefix.size()), .index = Index{*index}, .result_dropped = !has_result}));
+    if (has_result) request->result = std::move(value.erase(0, space + 1));
     table.by_id_.emplace(request->id, request);
   }
   std::sort(table.oldest_first_.begin(), table.oldest_first_.end(),
             [](const auto& a, const auto& b) { return a->index < b->index; });
+  for (const auto& request : table.oldest_first_) {
+    request->offset = table.end_offset_;
+    table.end_offset_ += request->result.size();
+  }
+  table.EndBatch();
   return table;
+}
+
+std::string RequestTable::ValueOf(const Request& request) const {
+  return KeepsResult(request) ? absl::StrCat(request.index.value, " ", request.result)
+                              : absl::StrCat(request.index.value);
 }
 
 Records RequestTable::ToRecords() const {
@@ -69,6 +80,7 @@ std::shared_ptr<RequestTable::Request> RequestTable::Add(std::string_view id, In
     changed_[oldest.id] = nullptr;
     by_id_.erase(oldest.id);
     oldest_first_.pop_front();
+    if (dropped_results_ > 0) --dropped_results_;
   }
   return request;
 }
@@ -78,14 +90,35 @@ void RequestTable::ForgetThrough(Index index) {
   has_forgotten_more_ = true;
 }
 
+void RequestTable::SetResult(Request& request, const std::string& result) {
+  request.result = result;
+  request.offset = end_offset_;
+  end_offset_ += result.size();
+}
+
+// Returns the position in `oldest_first_` from which on all results are kept.
+size_t RequestTable::FirstKeptResult() const {
+  size_t first = dropped_results_;
+  while (first < oldest_first_.size() && !KeepsResult(*oldest_first_[first])) ++first;
+  return first;
+}
+
 Records RequestTable::ChangedRecords() const {
   Records records;
+  for (size_t i = dropped_results_, end = FirstKeptResult(); i < end; ++i)
+    records.emplace(KeyOfRequest(oldest_first_[i]->id), ValueOf(*oldest_first_[i]));
   if (has_forgotten_more_) records.emplace(kForgottenKey, absl::StrCat(forgotten_through_.value));
   for (const auto& [id, request] : changed_) records.emplace(KeyOfRequest(id), request ? ValueOf(*request) : "");
   return records;
 }
 
-void RequestTable::ClearChanges() {
+void RequestTable::EndBatch() {
+  for (const size_t end = FirstKeptResult(); dropped_results_ < end; ++dropped_results_) {
+    Request& request = *oldest_first_[dropped_results_];
+    request.result_dropped = true;
+    std::string().swap(request.result);
+  }
+  batch_offset_ = end_offset_;
   changed_.clear();
   has_forgotten_more_ = false;
 }

@@ -74,7 +74,8 @@ struct NodeStatus {
   // True after a start, until this node has learned a leader's last log index and has applied its own log up to
   // that index. Until then, its state machine may be older than it was before the restart.
   bool catching_up = false;
-  bool ready = false;         // a leader is known, and this node is no longer catching up
+  bool apply_lags = false;    // a voter's state machine has been ahead for several seconds (ApplyWatchdog)
+  bool ready = false;         // a leader is known, and this node neither catches up nor lags in applying
   size_t open_proposals = 0;  // proposals without a result, from clients of this node or forwarded by other nodes
   // False if the disk is full. The node then accepts only commands that make the state smaller (Effect::kShrinksState).
   bool has_space = true;

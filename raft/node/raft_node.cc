@@ -13,6 +13,7 @@
 #include "raft/membership/membership_driver.h"
 #include "raft/membership/membership_steps.h"
 #include "raft/membership/peer_verifier.h"
+#include "raft/node/apply_watchdog.h"
 #include "raft/node/forward_queue.h"
 #include "raft/node/forwarding.h"
 #include "raft/node/inbox.h"
@@ -106,11 +107,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   }
   void TransferLeadership(NodeId to, Time deadline, absl::AnyInvocable<void(absl::StatusOr<NodeId>)> done);
   void IntroduceMembers(std::set<NodeId> members);
-  void WithState(ReadCompletion task) {
-    environment_.apply.Post([applier = applier_, task = std::move(task)]() mutable {
-      task(applier->failed() ? StoppingError() : absl::OkStatus());
-    });
-  }
+  void WithState(ReadCompletion::Callback task);
   void EndBatch();
   void SetTimings(Timings timings) { Enqueue(Input(TimingsChanged{timings})); }
   void TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done) {
@@ -192,6 +189,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void SendCall(Call&& call);
   void Complete(const RequestOutcome& outcome);
   void Apply(Entries committed, Time now);
+  void WatchStateMachine(Time now);
   void ArmTimer();
   void OnTimer(Time armed_for);
 
@@ -201,6 +199,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void Handle(ProposeRequest& item);
   void ProposeHere(RequestId id, std::string command, Effect effect, uint32_t features);
   absl::Status CheckUseOfReserve(const std::string& command) const;
+  std::optional<ReadCompletion> AdmitRead(ReadCompletion::Callback done);
   void Handle(ReadRequest& item);
   void Handle(TransferLeadershipRequest& item);
   void GiveUpLeadership();
@@ -293,6 +292,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   std::shared_ptr<StorageMonitor> storage_monitor_;
   PendingRequests pending_;
   ForwardQueue forward_queue_;
+  ApplyWatchdog apply_watchdog_;
   IncomingCalls incoming_;
   LogSizes log_sizes_;
   MemoryBudget memory_budget_{config_.core.self, config_.limits.memory_bytes};
@@ -607,6 +607,7 @@ void RaftNode::Impl::ProcessOutput() {
   if (output.compacted) DeleteCompactedFiles(*std::move(output.compacted));
   ReportEvents(std::move(output.events), now);
   integrity_.ForgetFormerPeers(*core_);
+  WatchStateMachine(now);
   // Publish the status first, so that a client never sees a status that is older than the result it has received.
   Publish();
   for (const RequestOutcome& outcome : output.outcomes) Complete(outcome);
@@ -653,6 +654,7 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   if (auto* call = std::get_if<Call>(&message)) {
     MessageHeader header = verifier_.HeaderOfCall(*call, *core_);
     std::visit([&](auto& request) { request.header = std::move(header); }, call->request);
+    if (auto* append = std::get_if<AppendRequest>(&call->request)) append->applied = applier_->applied();
     return use([self = shared_from_this(), call = std::move(*call)]() mutable { self->SendCall(std::move(call)); });
   }
   auto& answer = std::get<Answer>(message);
@@ -660,6 +662,8 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   if (auto* append = answer.reply ? std::get_if<AppendReply>(&*answer.reply) : nullptr) {
     append->memory_limit = config_.limits.memory_bytes;
     append->digest = applier_->digests().Latest();
+    append->applied = applier_->applied();
+    append->apply_stalled = apply_watchdog_.stalled() || apply_watchdog_.lags();
     if (caller.wants_peer_info) append->peer_info = OwnPeerInfo();
   }
   if (auto* vote = answer.reply ? std::get_if<VoteReply>(&*answer.reply) : nullptr;
@@ -715,6 +719,12 @@ void RaftNode::Impl::Complete(const RequestOutcome& outcome) {
 void RaftNode::Impl::Apply(Entries committed, Time now) {
   if (committed.empty()) return;
   applier_->Apply(pending_.Commit(std::move(committed), config_.core.protections.match_proposal_term), now);
+}
+
+void RaftNode::Impl::WatchStateMachine(Time now) {
+  const ApplyWatchdog::Verdict verdict = apply_watchdog_.Check(now, applier_->applied(), *core_);
+  for (const NodeEvent& event : verdict.events) observer_.OnEvent(event);
+  if (!verdict.transfer_to.empty()) Enqueue(Input(TransferRequested{{}, verdict.transfer_to, RoleReason::kApplyLags}));
 }
 
 // Sets a timer for the next deadline, unless a timer for an earlier time is already set.
@@ -816,15 +826,29 @@ absl::Status RaftNode::Impl::CheckUseOfReserve(const std::string& command) const
   return DiskFullError("the disk is full, and this request would delete nothing");
 }
 
-void RaftNode::Impl::Read(Time deadline, ReadCompletion::Callback done, Batching batching) {
+// Counts a read as pending until it completes. If the node cannot accept the read, fails it and returns nullopt.
+std::optional<ReadCompletion> RaftNode::Impl::AdmitRead(ReadCompletion::Callback done) {
   ReadCompletion completion([self = shared_from_this(), done = std::move(done)](absl::Status status) mutable {
     self->limiter_.RemoveRead();
     done(std::move(status));
   });
   limiter_.AddRead();
-  if (repairing_) return completion(RepairingError());
-  if (absl::Status status = limiter_.CheckRead(); !status.ok()) return completion(std::move(status));
-  Enqueue(ReadRequest{deadline, std::move(completion)}, batching);
+  absl::Status admitted = repairing_ ? RepairingError() : limiter_.CheckRead();
+  if (admitted.ok()) return completion;
+  completion(std::move(admitted));
+  return std::nullopt;
+}
+
+void RaftNode::Impl::Read(Time deadline, ReadCompletion::Callback done, Batching batching) {
+  if (auto read = AdmitRead(std::move(done))) Enqueue(ReadRequest{deadline, *std::move(read)}, batching);
+}
+
+void RaftNode::Impl::WithState(ReadCompletion::Callback task) {
+  std::optional<ReadCompletion> read = AdmitRead(std::move(task));
+  if (!read) return;
+  environment_.apply.Post([applier = applier_, run = *std::move(read)]() mutable {
+    run(applier->failed() ? StoppingError() : absl::OkStatus());
+  });
 }
 
 void RaftNode::Impl::Handle(ReadRequest& item) {
@@ -956,6 +980,8 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
         return ServeEntries(*entries, std::move(item.reply));
       if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&item.request))
         return ServeSnapshot(*chunk, std::move(item.reply));
+      if (const auto* append = std::get_if<AppendRequest>(&item.request))
+        apply_watchdog_.OnPeerApplied(from, append->applied);
   }
   const CallId call =
       incoming_.Add({std::move(item.reply), header.wants_peer_info, now, members().nodes.contains(from)});
@@ -984,6 +1010,7 @@ void RaftNode::Impl::LearnFromReply(const NodeId& peer, const Reply& reply) {
   const auto* append = std::get_if<AppendReply>(&reply);
   if (append == nullptr) return;
   memory_budget_.SetLimit(peer, append->memory_limit);
+  apply_watchdog_.OnPeerApplied(peer, append->applied);
   if (append->peer_info) member_table_.SetPeerInfo(peer, *append->peer_info);
   if (core_->progress().contains(peer) && integrity_.Compare(peer, append->digest, applier_->digests()))
     observer_.OnEvent(StatesDiffer{peer, append->digest.index});
@@ -1469,6 +1496,7 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.snapshot_index = core_->snapshot().index;
   status.timings = core_->timings();
   status.removed = core_->removed();
+  status.apply_lags = apply_watchdog_.lags();
   status.may_vote = core_->may_vote();
   status.has_space = core_->space() == DiskSpace::kAvailable;
   if (!core_->LeadsWithSpace(DiskSpace::kAvailable)) {
@@ -1547,9 +1575,7 @@ void RaftNode::Read(Time deadline, absl::AnyInvocable<void(absl::Status)> done, 
   impl_->Read(deadline, std::move(done), batching);
 }
 void RaftNode::Abort(absl::Status why) { impl_->Abort(std::move(why)); }
-void RaftNode::WithState(absl::AnyInvocable<void(absl::Status)> task) {
-  impl_->WithState(ReadCompletion(std::move(task)));
-}
+void RaftNode::WithState(absl::AnyInvocable<void(absl::Status)> task) { impl_->WithState(std::move(task)); }
 void RaftNode::EndBatch() { impl_->EndBatch(); }
 void RaftNode::ChangeMembers(MembersChange change, Time deadline,
                              absl::AnyInvocable<void(absl::StatusOr<Applied>)> done) {

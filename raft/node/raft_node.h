@@ -92,7 +92,8 @@ class RaftNode {
   //
   // Fails with an error of raft/state/errors.h. It is always safe to try again.
   void Read(Time deadline, absl::AnyInvocable<void(absl::Status)> done, Batching batching = Batching::kImmediate);
-  // Runs `task` on the apply executor, between two batches. It receives an error if the state machine has failed.
+  // Runs `task` on the apply executor, between two batches. It receives an error if the state machine has failed, if
+  // the node is being repaired, or if too many reads are open.
   void WithState(absl::AnyInvocable<void(absl::Status)> task);
   // Wakes the node so that it processes the requests queued with Batching::kBatched. Call it at the end of each batch.
   void EndBatch();

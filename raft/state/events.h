@@ -65,6 +65,24 @@ struct ProposalCompleted {
   Duration took{};  // since the client proposed the command
 };
 
+// ---- A slow state machine (raft/node/apply_watchdog.h). All on the event loop.
+
+// Entries have been waiting for several seconds, and the state machine has applied none of them.
+struct ApplyStalled {
+  Index applied;
+  Index commit;
+};
+// A voter's state machine has been ahead for several seconds, so this node is no longer ready.
+struct ApplyLags {
+  Index applied;
+  NodeId peer;
+  Index peer_applied;
+};
+// The state machine neither stalls nor lags any more.
+struct ApplyResumed {
+  Index applied;
+};
+
 // ---- Snapshots
 
 // An attempt to take a snapshot has ended, successfully or not. On the event loop.
@@ -146,7 +164,8 @@ struct FatalError {
 
 using NodeEvent =
     std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt, OldCopyFound, LogSynced,
-                 BatchApplied, ProposalCompleted, SnapshotAttempted, ApplyPaused, StateLoaded, SnapshotRejected,
-                 SnapshotDamaged, StateOutdated, RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
+                 BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags, ApplyResumed, SnapshotAttempted, ApplyPaused,
+                 StateLoaded, SnapshotRejected, SnapshotDamaged, StateOutdated, RepairEvent, Corruption, StatesDiffer,
+                 ScrubCompleted, FatalError>;
 
 }  // namespace raftly

@@ -420,8 +420,8 @@ paths:
       operationId: getReadiness
       security: []
       summary: >-
-        Check whether this node is ready. It must accept connections from its peers, know a leader, and have applied
-        what was committed when it started
+        Check whether this node is ready. It must accept connections from its peers, know a leader, have applied
+        what was committed when it started, and not be 5 s behind a voter in applying entries
       responses:
         '200': { $ref: '#/components/responses/Ok' }
         '403': { $ref: '#/components/responses/Forbidden' }

@@ -45,6 +45,7 @@ void RegisterStatusApi(Router& router, const std::function<NodeStatus()>& status
     if (now.removed) return ErrorResponse(503, "this node was removed from the cluster");
     if (now.state_corrupt) return ErrorResponse(503, "this node has found corrupt data and waits for a snapshot");
     if (now.leader.empty()) return ErrorResponse(503, "no leader is known");
+    if (now.apply_lags) return ErrorResponse(503, "this node is several seconds behind a voter in applying entries");
     return now.ready ? Ok() : ErrorResponse(503, "this node has not yet applied what was committed when it started");
   });
 }

@@ -70,6 +70,7 @@ void AddRequests(Samples& samples) {
   samples.Add(InstallSnapshotRequest{{7}, "n1", kPosition, /*offset=*/9, /*size=*/14, Bytes("chunk"), header});
   header.wants_peer_info = true;
   samples.Add(AppendRequest{{7}, "n1", kPosition, SampleEntries(), /*commit=*/{299}, /*leader_last=*/{310}, header});
+  samples.Add(AppendRequest{.term = {7}, .leader = "n1", .applied = {298}});
   header.start = 77;
   samples.Add(VoteRequest{.term = {7}, .candidate = "n1", .last_log = kPosition, .pre_vote = true, .header = header});
   samples.Add(VoteRequest{.term = {7}, .candidate = "n1", .last_log = kPosition, .leadership_transfer = true});
@@ -83,6 +84,7 @@ void AddReplies(Samples& samples) {
   samples.Add(AppendReply{.term = {7}, .conflict_term = {3}, .conflict_index = {300}, .may_vote = false});
   samples.Add(AppendReply{.term = {7}, .success = true, .features = 5, .peer_info = peer, .processing_time = time});
   samples.Add(AppendReply{.writing = true, .memory_limit = 9, .needed_snapshot = {8}, .digest = {{300}, 0xfedcba98}});
+  samples.Add(AppendReply{.applied = {298}, .apply_stalled = true});
   samples.Add(AppendReply{.term = {8}, .space = DiskSpace::kReserve});
   samples.Add(AppendReply{.term = {9}, .space = DiskSpace::kNone});
   samples.Add(InstallSnapshotReply{.term = {7}, .offset = 14, .installed = true, .processing_time = time});

@@ -70,6 +70,17 @@ TEST_P(NodeFaults, AnyFileMayBeShortened) {
       [](const std::string& path) { std::filesystem::resize_file(path, std::filesystem::file_size(path) / 2); });
 }
 
+TEST_P(NodeFaults, PossiblyStaleReadFailsDuringARepair) {
+  StartCluster({"a", "b", "c"});
+  WriteUntilCompacted("c");
+  StopAll();
+  for (const auto& [name, contents] : ReadTree(Path("c"))) {
+    if (name.ends_with(".snap") || name.starts_with("state/")) std::filesystem::remove(Path("c/" + name));
+  }
+  Start("c");
+  EXPECT_TRUE(Fails(node("c").ReadPossiblyStale([] {}, kTimeout), Code::kFailedPrecondition, "repairing"));
+}
+
 TEST_P(NodeFaults, ANodeWhoseDirectoryVanishesStopsAndTheOthersGoOn) {
   StartCluster({"a", "b", "c"});
   Write("before");

@@ -44,6 +44,63 @@ TEST_F(Membership, AddedNodeNeedsToKnowOnlyAFollower) {
   WaitUntilVoter("d");
 }
 
+TEST_F(Membership, LearnerServesButVotesOnlyAfterItsPromotion) {
+  StartCluster({"a"});
+  Join("b", "a");
+  for (int call = 0; call < 2; ++call) OnLeader([&](Node& leader) { return leader.AddLearner("b", address("b")); });
+  Write("x");
+  EXPECT_EQ(Text("b"), written_);
+  EXPECT_FALSE(node("a").status().members.at("b").is_voter);
+  Stop("b");
+  Write("without the learner");
+
+  Start("b");
+  OnLeader([](Node& leader) { return leader.PromoteLearner("b"); });
+  WaitUntilVoter("b");
+  OnLeader([](Node& leader) { return leader.PromoteLearner("b"); });
+  EXPECT_TRUE(Fails(node(Leader()).AddLearner("b", address("b")), Code::kAlreadyExists, "voter"));
+  EXPECT_TRUE(Fails(node(Leader()).PromoteLearner("c"), Code::kNotFound));
+}
+
+TEST_F(Membership, LearnerThatHasLostItsDirectoryReturnsAsALearnerUntilAddMember) {
+  StartCluster({"a"});
+  for (int round = 0; round < 2; ++round) {
+    Join("b", "a");
+    OnLeader([&](Node& leader) { return leader.AddLearner("b", address("b")); });
+    Write("x");
+    EXPECT_EQ(Text("b"), written_);
+    ASSERT_TRUE(Eventually([&] { return std::filesystem::exists(options("b").directory + "/joined"); }));
+    EXPECT_FALSE(node("a").status().members.at("b").is_voter);
+  }
+  OnLeader([&](Node& leader) { return leader.AddMember("b", address("b")); });
+  WaitUntilVoter("b");
+}
+
+TEST_F(Membership, RemovedNodeReportsThatUntilItIsAddedAgain) {
+  StartCluster({"a", "b", "c"});
+  const NodeId removed = Follower();
+  EXPECT_FALSE(node(removed).status().removed);
+  OnLeader([&](Node& leader) { return leader.RemoveMember(removed); });
+  ASSERT_TRUE(Eventually([&] { return node(removed).status().removed; }));
+  Start(removed);
+  ASSERT_TRUE(Eventually([&] { return node(removed).status().removed; }));
+  EXPECT_FALSE(node(removed).status().ready);
+  EXPECT_FALSE(node(removed).status().members.contains(removed));
+
+  OnLeader([&](Node& leader) { return leader.AddMember(removed, address(removed)); });
+  WaitUntilVoter(removed);
+  EXPECT_FALSE(node(removed).status().removed);
+}
+
+TEST_F(Membership, RemovedLearnerReportsThat) {
+  StartCluster({"a"});
+  Join("b", "a");
+  OnLeader([&](Node& leader) { return leader.AddLearner("b", address("b")); });
+  ASSERT_TRUE(Eventually([&] { return std::filesystem::exists(options("b").directory + "/joined"); }));
+  OnLeader([](Node& leader) { return leader.RemoveMember("b"); });
+  EXPECT_TRUE(Eventually([&] { return node("b").status().removed; }));
+}
+
 TEST_F(Membership, WrongChangesAreRefused) {
   defaults_.election_timeout = 1s;
   StartCluster({"a", "b", "c"});
@@ -66,6 +123,7 @@ TEST_F(Membership, LeaderRemovesItselfAndTheOthersContinue) {
     return absl::IsNotFound(status) ? absl::OkStatus() : status;
   });
   EXPECT_TRUE(Eventually([&] { return !node(other).status().members.contains(removed); }));
+  EXPECT_TRUE(Eventually([&] { return node(removed).status().removed; }));
   Stop(removed);
   Write("x");
 }

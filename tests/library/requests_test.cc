@@ -145,6 +145,19 @@ TEST_P(Requests, DuplicatesInOneBatchAreExecutedOnce) {
   EXPECT_EQ(Text("a"), "blocker;once;");
 }
 
+TEST_P(Requests, PossiblyStaleReadNeedsNoMajority) {
+  StartCluster({"a", "b"});
+  Write("x");
+  ASSERT_EQ(Text("a"), written_);
+  Stop("b");
+  const auto text = [&one = journal("a")] { return one.text; };
+  EXPECT_FALSE(node("a").Read(text, 500ms).ok());
+  EXPECT_EQ(Show(node("a").ReadPossiblyStale(text, kTimeout)), written_);
+  Outcome<absl::Status> read;
+  node("a").ReadPossiblyStale(kTimeout, read.callback());
+  EXPECT_EQ(read.Wait(), absl::OkStatus());
+}
+
 using Proposals = Cluster;
 
 TEST_F(Proposals, CommandForAnEarlierTermIsAborted) {

@@ -31,6 +31,20 @@ class SlowCode : public Cluster {
   }
 };
 
+TEST_F(SlowCode, LeaderWhoseApplyStaysBlockedTransfersLeadership) {
+  defaults_.election_timeout = 1s;
+  StartCluster({"a", "b", "c"});
+  const NodeId stalled = Leader(), other = Follower();
+  probe(stalled).Set("Apply", Fault::kBlock);
+  EXPECT_EQ(Retry(other, "x", NewId(other)), "1");
+  EXPECT_TRUE(Eventually([&] { return Log(stalled).find("state machine is stalled") != std::string::npos; }));
+  EXPECT_TRUE(Eventually([&] { return Log(stalled).find("lags behind a voter") != std::string::npos; }));
+  EXPECT_EQ(Retry(stalled, "y", NewId(stalled)), "2");
+  EXPECT_FALSE(node(stalled).status().ready);
+  probe(stalled).Clear();
+  EXPECT_TRUE(Eventually([&] { return node(stalled).status().ready; }));
+}
+
 TEST_F(SlowCode, BlockedApplyKeepsTheLeader) {
   defaults_.election_timeout = 1s;
   StartCluster({"a", "b", "c"});

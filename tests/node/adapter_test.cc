@@ -5,6 +5,7 @@
 #include "chaos/env/sim_disk.h"
 #include "raft/machine/envelope.h"
 #include "raft/machine/file_storage.h"
+#include "raft/machine/request_table.h"
 #include "tests/support/disk_counter.h"
 
 namespace raftly {
@@ -17,11 +18,11 @@ std::unique_ptr<Adapter> OpenCounter(const std::shared_ptr<SimDisk>& disk) {
   return adapter;
 }
 
-// The cluster remembers two requests.
-Entries LogOf(const std::vector<std::string>& request_ids) {
+Entries LogOf(const std::vector<std::string>& request_ids, uint32_t remembered = 2) {
   Entries log;
   for (const std::string& id : request_ids) {
-    const std::string data = EncodeEnvelope({.command = "increment", .request_id = id, .remembered_requests = 2});
+    const std::string data =
+        EncodeEnvelope({.command = "increment", .request_id = id, .remembered_requests = remembered});
     log.push_back({.index = {log.size() + 1}, .term = {1}, .data = Bytes(data)});
   }
   return log;
@@ -39,6 +40,69 @@ TEST(Adapter, ResponsesDependNeitherOnBatchesNorOnRestarts) {
     }
     EXPECT_EQ(responses, expected) << "batches of " << size;
   }
+}
+
+// Returns results of which exactly two fit into the table.
+std::string LargeResult(int count) {
+  return std::string(RequestTable::kResultBytes / 2, static_cast<char>('0' + count));
+}
+
+struct LargeOnDisk : DiskCounter {
+  absl::StatusOr<Records> Open(std::shared_ptr<Storage>) override { return records; }
+  absl::Status Apply(Batch& batch) override {
+    batch.ChangedRecords();  // An early call must do no harm.
+    for (Batch::Command& command : batch.commands()) command.result = LargeResult(static_cast<int>(++count));
+    for (auto& [key, value] : batch.ChangedRecords()) records[key] = std::move(value);
+    std::erase_if(records, [](const auto& record) { return record.second.empty(); });
+    return absl::OkStatus();
+  }
+  Records records;
+};
+
+struct LargeInMemory : MemoryStateMachine {
+  std::string Apply(std::string_view) override { return LargeResult(++count); }
+  std::string Save() const override { return std::to_string(count); }
+  void Load(std::string_view state) override { count = std::stoi(std::string(state)); }
+  int count = 0;
+};
+
+class LargeResults : public ::testing::Test {
+ protected:
+  const Entries log_ = LogOf({"0-a", "0-b", "0-a", "0-c", "0-a", "0-b", "0-d", "0-a", "0-b", "0-c"}, /*remembered=*/3);
+  const std::vector<std::string> expected_ = {"E1", "E2", "E1", "E3", "D", "E2", "E4", "F", "D", "E3"};
+};
+
+TEST_F(LargeResults, AreDroppedAtTheSameEntryWithAnyBatchesAndRestarts) {
+  for (const size_t size : {size_t{1}, size_t{4}, log_.size()}) {
+    const auto machine = std::make_shared<LargeOnDisk>();
+    std::vector<std::string> responses(log_.size());
+    for (size_t at = 0; at < log_.size(); at += size) {
+      const size_t count = std::min(size, log_.size() - at);
+      const std::unique_ptr<Adapter> adapter = Adapt(machine, "large");
+      ASSERT_TRUE(adapter->Open(NewFileStorage(std::make_shared<SimDisk>(DiskSettings{}, 1), "state", "")).ok());
+      ASSERT_TRUE(adapter->ApplyBatch({&log_[at], count}, {&responses[at], count}).ok());
+      for (std::string& response : responses) std::string(response, 0, 2).swap(response);
+    }
+    EXPECT_EQ(responses, expected_) << "batches of " << size;
+    EXPECT_TRUE(machine->records["request/0-b"] == "2") << "batches of " << size;
+  }
+}
+
+TEST_F(LargeResults, AreDroppedAtTheSameEntryAfterASnapshotWhichLacksThem) {
+  std::unique_ptr<Adapter> adapter = Adapt(std::make_shared<LargeInMemory>(), "large");
+  std::vector<std::string> responses;
+  for (const Entry& entry : log_) {
+    responses.push_back(adapter->Apply(entry).substr(0, 2));
+    if (entry.index != Index{4}) continue;
+    std::string snapshot;
+    for (const auto exporter = adapter->Save(); exporter->Read(1 << 20, snapshot);) continue;
+    EXPECT_LT(snapshot.size(), RequestTable::kResultBytes + 1000);
+    adapter = Adapt(std::make_shared<LargeInMemory>(), "large");
+    const std::unique_ptr<StateImporter> importer = adapter->Load(1, entry.index);
+    ASSERT_TRUE(importer->Write(snapshot).ok() && importer->Finish().ok());
+  }
+  EXPECT_EQ(responses, expected_);
+  EXPECT_TRUE(absl::IsAlreadyExists(DecodeResponse("D").status()));
 }
 
 TEST(Adapter, ApplyThatStoresNoRecordsFails) {

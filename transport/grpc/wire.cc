@@ -202,6 +202,7 @@ pb::AppendEntriesRequest EncodeWithoutEntries(const AppendRequest& request) {
   message.set_prev_log_term(request.prev.term.value);
   message.set_leader_commit(request.commit.value);
   message.set_leader_last_index(request.leader_last.value);
+  message.set_applied_index(request.applied.value);
   EncodeHeader(request.header, message);
   return message;
 }
@@ -223,7 +224,8 @@ absl::StatusOr<AppendRequest> Decode(pb::AppendEntriesRequest&& message) {
                        .entries = *std::move(entries),
                        .commit = {message.leader_commit()},
                        .leader_last = {message.leader_last_index()},
-                       .header = DecodeHeader(message)};
+                       .header = DecodeHeader(message),
+                       .applied = {message.applied_index()}};
 }
 
 pb::AppendEntriesResponse Encode(const AppendReply& reply) {
@@ -240,6 +242,8 @@ pb::AppendEntriesResponse Encode(const AppendReply& reply) {
   message.set_needed_snapshot(reply.needed_snapshot.value);
   message.set_digest_index(reply.digest.index.value);
   message.set_digest(reply.digest.hash);
+  message.set_applied_index(reply.applied.value);
+  message.set_apply_stalled(reply.apply_stalled);
   message.set_processing_time_ns(reply.processing_time.count());
   EncodePeerInfo(reply.peer_info, message);
   return message;
@@ -259,7 +263,9 @@ absl::StatusOr<AppendReply> Decode(pb::AppendEntriesResponse&& message) {
       .processing_time = Duration(message.processing_time_ns()),
       .memory_limit = message.memory_limit(),
       .needed_snapshot = {message.needed_snapshot()},
-      .digest = {{message.digest_index()}, message.digest()}};
+      .digest = {{message.digest_index()}, message.digest()},
+      .applied = {message.applied_index()},
+      .apply_stalled = message.apply_stalled()};
 }
 
 pb::SnapshotChunk Encode(const InstallSnapshotRequest& request) {

@@ -34,6 +34,8 @@ enum class RoleReason {
   kDiskLags,
   // The leader transfers leadership because its own network seems slow: heartbeats to all responding voters are slow.
   kNetworkSlow,
+  // The leader transfers leadership because its state machine lags behind that of another voter.
+  kApplyLags,
   kCorruptData,
   kRemoved,
   kLeadershipTransfer,

@@ -108,6 +108,7 @@ struct PeerFailureSuspected {
 struct TransferRequested {
   RequestId id;
   NodeId to;
+  std::optional<RoleReason> why = {};  // set if the node has decided on the transfer itself
 };
 
 // Tells RaftCore whether this node may vote. A node whose disk was wiped has forgotten its earlier votes, so it may not

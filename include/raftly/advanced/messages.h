@@ -106,6 +106,7 @@ struct AppendRequest {
   // Marks an empty append that checks whether earlier entries have arrived. Unlike a heartbeat, it uses the same
   // connection as those entries, so it cannot overtake them. This field is not transmitted.
   bool probe = false;
+  Index applied = {};  // the last entry that the leader's state machine has applied; RaftCore ignores it
 
   bool operator==(const AppendRequest&) const = default;
 };
@@ -140,6 +141,9 @@ struct AppendReply {
   // snapshot must cover the log at least up to this index.
   Index needed_snapshot = {};
   StateDigest digest = {};  // lets the leader compare the follower's state with its own; RaftCore ignores it
+  Index applied = {};       // the last entry that the follower's state machine has applied; RaftCore ignores it
+  // True if the follower's state machine is stalled or far behind. The leader then prefers other transfer targets.
+  bool apply_stalled = false;
 
   bool operator==(const AppendReply&) const = default;
 };

@@ -108,6 +108,7 @@ class Progress {
   DiskSpace space() const { return space_; }
   uint32_t features() const { return features_; }
   bool may_vote() const { return may_vote_; }
+  bool apply_stalled() const { return apply_stalled_; }
   // The id of the latest AppendEntries call that the peer has answered in this term, or 0. Before serving a read, the
   // leader uses this id to check that the peer still accepts it as leader.
   CallId confirmed() const { return confirmed_; }
@@ -169,6 +170,7 @@ class Progress {
   DiskSpace space_ = DiskSpace::kAvailable;
   uint32_t features_ = 0;
   bool may_vote_ = true;
+  bool apply_stalled_ = false;  // see AppendReply
 
   // The leader measures in rounds whether the peer has caught up (thesis §4.2.1). Each round begins by setting
   // round_end_ to the leader's last index. To count as caught up, the peer must reach that index within an election

@@ -109,6 +109,8 @@ class RaftCore {
   const std::map<NodeId, Progress>& progress() const { return progress_.peers(); }  // empty unless this node is leader
   // Whether the peer has nearly all of this leader's log (thesis §4.2.1). False if this node is not leader.
   bool CaughtUp(const NodeId& peer) const;
+  // Whether the peer is a voter that could take over leadership now. False if this node is not leader.
+  bool CanTakeOver(const NodeId& peer) const { return !peer.empty() && ChooseTransferTarget(peer) == peer; }
   // Whether the sender may make this request. In general, only cluster members may. Our log may not list a new member
   // yet, so `proven_member` tells whether the sender was verified in another way, such as by a secret key.
   bool Accepts(const Request& request, bool proven_member, Time now) const;
