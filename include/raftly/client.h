@@ -18,11 +18,6 @@
 // recent log index, with which the cluster refuses attempts that arrive later. The client takes that index from its
 // previous write, or asks for it if it has not written for 10 seconds.
 //
-// Older server versions do not support Idempotency-Key, and must not be listed in `endpoints`. While such a server is a
-// member, the cluster rejects the header with status 501. The client then resends unconditional puts and deletes
-// without the header, unless the caller chose the id. A write without the header is never retried once it may have been
-// executed.
-//
 // Errors, as absl::StatusCode:
 //   kUnavailable        no node executed the request before the deadline; it certainly had no effect
 //   kDeadlineExceeded   the outcome is unknown: a node may have executed the request. To find out, repeat it with the

@@ -162,11 +162,7 @@ Endpoints::~Endpoints() = default;
 size_t Endpoints::size() const { return endpoints_.size(); }
 const Endpoint& Endpoints::at(size_t index) const { return endpoints_[index].endpoint; }
 
-absl::StatusOr<Response> Endpoints::Send(Request request, Clock::time_point deadline) {
-  return SendInPlace(request, deadline);
-}
-
-absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_point deadline, bool is_retry) {
+absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_point deadline, bool is_retry) {
   using Verdict = Attempt::Verdict;
   const Clock::time_point begin = Clock::now();
   const bool read = request.idempotency_key.empty() && !request.at_most_once;
@@ -192,14 +188,8 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
         if (request.idempotency_key.empty()) return Unknown(why);
         break;
       case Verdict::kUnsupported:
-        // If an earlier attempt may have executed the write, keep the idempotency key for the retry. Dropping the key,
-        // as the code below does, could execute the write twice.
-        if (unknown) break;
-        if (request.key_optional && !request.idempotency_key.empty()) {
-          request.idempotency_key.clear();
-          continue;
-        }
-        if (Clock::now() > begin + kUnsupportedRetryTimeout) return std::move(attempt.answer);
+        // Status 501 means "not executed", which may be untrue of an earlier attempt.
+        if (!unknown && Clock::now() > begin + kUnsupportedRetryTimeout) return std::move(attempt.answer);
         break;
       case Verdict::kNotTrusted:
         distrusted.insert(*index);
@@ -213,8 +203,7 @@ absl::StatusOr<Response> Endpoints::SendInPlace(Request& request, Clock::time_po
 
 absl::StatusOr<Response> Endpoints::SendWrite(Request& request, Clock::time_point deadline) {
   // A key with an index comes from the error of an earlier call, whose outcome stays unknown if this one fails.
-  if (absl::StrContains(request.idempotency_key, kIndexSeparator))
-    return SendInPlace(request, deadline, /*is_retry=*/true);
+  if (absl::StrContains(request.idempotency_key, kIndexSeparator)) return Send(request, deadline, /*is_retry=*/true);
   std::optional<uint64_t> index = RecentIndex();
   if (!index) {
     auto answer = Send({.target = "/api/index"}, deadline);
@@ -225,10 +214,10 @@ absl::StatusOr<Response> Endpoints::SendWrite(Request& request, Clock::time_poin
   const std::string key = request.idempotency_key;
   for (bool repeated = false;; repeated = true) {
     request.idempotency_key = absl::StrCat(key, kIndexSeparator, *index);
-    auto answer = SendInPlace(request, deadline);
+    auto answer = Send(request, deadline);
     if (!answer.ok() || answer->status != 410) return answer;
     // The cluster has refused the index, for example because it was restored from a backup. No attempt was executed,
-    // or SendInPlace would have reported an unknown outcome. So the write may begin again with the current index.
+    // or Send would have reported an unknown outcome. So the write may begin again with the current index.
     if (repeated || !answer->index) return NotDone(Describe(*answer));
     index = answer->index;
   }

@@ -62,8 +62,6 @@ struct Request {
   std::string body = {};  // JSON
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string idempotency_key = {};  // value of the Idempotency-Key header; empty to omit the header
-  // If true and the cluster does not support the Idempotency-Key header, the request may be resent without it.
-  bool key_optional = false;
   // Set for writes without an idempotency key. Such a request is not retried once a server may have executed it.
   bool at_most_once = false;
 };
@@ -89,12 +87,9 @@ class Endpoints {
   // Retries the request until a server responds with success or a permanent HTTP error. Gives up at `deadline`, or
   // earlier if a retry would be unsafe or useless. After giving up, returns DeadlineExceeded if the request is a write
   // that may have been executed, and Unavailable otherwise.
-  absl::StatusOr<Response> Send(Request request, Clock::time_point deadline);
-  // Like Send, but may modify `request`. If the cluster does not support idempotency keys, the request may be resent
-  // without its key (see Request::key_optional). The caller then finds `request.idempotency_key` empty.
   // `is_retry` says that an earlier call may already have executed the request.
-  absl::StatusOr<Response> SendInPlace(Request& request, Clock::time_point deadline, bool is_retry = false);
-  // Like SendInPlace, but first appends a recent log index to the request's idempotency key, unless the key has one.
+  absl::StatusOr<Response> Send(const Request& request, Clock::time_point deadline, bool is_retry = false);
+  // Like Send, but first appends a recent log index to the request's idempotency key, unless the key has one.
   // With that index, the cluster refuses an attempt that arrives after it has dropped the write's record. Returns the
   // response 410 only if the key had an index already.
   absl::StatusOr<Response> SendWrite(Request& request, Clock::time_point deadline);

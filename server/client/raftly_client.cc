@@ -41,9 +41,6 @@ absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const Wr
                                  std::chrono::milliseconds deadline) {
   if (request.target == "/keys/") return absl::InvalidArgumentError("the key is empty");
   request.idempotency_key = options.idempotency_key.empty() ? NewIdempotencyKey() : options.idempotency_key;
-  // If the caller supplied the idempotency key, always send it. This call may be a retry of an earlier write, and
-  // without the key the cluster could execute that write twice.
-  if (!options.idempotency_key.empty()) request.key_optional = false;
   auto answer = endpoints.SendWrite(request, Clock::now() + deadline);
   if (!answer.ok()) return AttachIdempotencyKey(answer.status(), request.idempotency_key);
   if (answer->status == 410) return TooLate(*answer, request.idempotency_key);
@@ -118,16 +115,12 @@ absl::StatusOr<VersionedValue> Client::Get(const std::string& key, const ReadOpt
 
 absl::StatusOr<uint64_t> Client::Put(const std::string& key, const std::string& value, const WriteOptions& options) {
   std::string body = JsonFields().Text("value", value).NumberIfAny("lease", options.lease).Close();
-  Request request = Write("PUT", key, std::move(body), options);
-  request.key_optional = !options.if_version;
-  return VersionFromResponse(Perform(*endpoints_, std::move(request), options, deadline_));
+  return VersionFromResponse(Perform(*endpoints_, Write("PUT", key, std::move(body), options), options, deadline_));
 }
 
 absl::StatusOr<uint64_t> Client::Delete(const std::string& key, const WriteOptions& options) {
   if (options.lease != 0) return absl::InvalidArgumentError("lease applies only to Put");
-  Request request = Write("DELETE", key, "", options);
-  request.key_optional = !options.if_version;
-  return VersionFromResponse(Perform(*endpoints_, std::move(request), options, deadline_));
+  return VersionFromResponse(Perform(*endpoints_, Write("DELETE", key, "", options), options, deadline_));
 }
 
 absl::StatusOr<VersionedValue> Client::Add(const std::string& key, int64_t delta, const WriteOptions& options) {

@@ -222,36 +222,15 @@ TEST(Retry, NodeWithRetryAfterBeyondDeadlineIsSkipped) {
   EXPECT_EQ(busy.requests().size(), 2U);
 }
 
-TEST(Retry, PlainWriteOmitsKeyIfClusterDoesNotSupportKeys) {
-  const ScriptedServer server(
-      {RawResponse(501, R"({"error":"node3 is too old"})"), RawResponse(200, "", "ETag: \"5\"\r\n")});
-  const auto put = ClientOf({server.address()})->Put("k", "v");
-  ASSERT_TRUE(put.ok()) << put.status();
-  EXPECT_EQ(*put, 5U);
-  EXPECT_NE(KeyOf(server, 0), "");
-  EXPECT_EQ(KeyOf(server, 1), "");
-}
-
-TEST(Retry, WriteWithoutKeyIsNotRetriedAfterUnknownOutcome) {
-  const ScriptedServer server({RawResponse(501), RawResponse(503), kReset, RawResponse(200)});
-  const auto removed = ClientOf({server.address()})->Delete("k");
-  EXPECT_EQ(removed.status().code(), absl::StatusCode::kDeadlineExceeded) << removed.status();
-  EXPECT_EQ(server.requests().size(), 3U) << "status 503 is retried, a lost response is not";
-}
-
-TEST(Retry, ErrorOfWriteSentWithoutKeyContainsNoKey) {
-  for (const std::string& failure : {kReset, RawResponse(507)}) {
-    const ScriptedServer server({RawResponse(501), failure});
-    const auto put = ClientOf({server.address()})->Put("k", "v");
-    ASSERT_FALSE(put.ok());
-    EXPECT_EQ(IdempotencyKeyOf(put.status()), "") << put.status();
+TEST(Retry, PutAndDeleteKeepTheirKeyAfterStatus501) {
+  for (const bool is_put : {true, false}) {
+    const ScriptedServer server({RawResponse(501), kReset, RawResponse(200)});
+    const auto client = ClientOf({server.address()});
+    ASSERT_TRUE((is_put ? client->Put("k", "v") : client->Delete("k")).ok());
+    EXPECT_NE(KeyOf(server, 0), "");
+    EXPECT_EQ(KeyOf(server, 1), KeyOf(server, 0));
+    EXPECT_EQ(KeyOf(server, 2), KeyOf(server, 0));
   }
-}
-
-TEST(Retry, KeyOfCallerIsKeptAfterStatus501) {
-  const ScriptedServer server({RawResponse(501), RawResponse(200)});
-  ASSERT_TRUE(ClientOf({server.address()})->Put("k", "v", {.idempotency_key = "mine"}).ok());
-  EXPECT_EQ(KeyOf(server, 1), "mine@index=5");
 }
 
 TEST(Retry, RejectedRetryLeavesOutcomeUnknown) {
@@ -270,7 +249,7 @@ TEST(Retry, FailedConditionOfRetrySettlesUnknownOutcome) {
   EXPECT_EQ(put.status().code(), absl::StatusCode::kAborted) << put.status();
 }
 
-TEST(Retry, OtherWritesRetryStatus501BeforeFailing) {
+TEST(Retry, WritesRetryStatus501BeforeFailing) {
   const ScriptedServer soon({RawResponse(501), RawResponse(501), RawResponse(200, kSum)});
   EXPECT_TRUE(ClientOf({soon.address()})->Add("k", 7).ok());
   EXPECT_EQ(KeyOf(soon, 0), KeyOf(soon, 2));
@@ -278,7 +257,6 @@ TEST(Retry, OtherWritesRetryStatus501BeforeFailing) {
   const auto put = ClientOf({never.address()})->Put("k", "v", {.if_version = 3});
   EXPECT_EQ(put.status().code(), absl::StatusCode::kUnimplemented);
   EXPECT_EQ(put.status().message(), "the server answered 501: node3 is too old");
-  EXPECT_NE(KeyOf(never, never.requests().size() - 1), "") << "a write with a condition must keep its key";
 }
 
 TEST(Retry, ThreadsCanShareClient) {

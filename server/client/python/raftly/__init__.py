@@ -19,10 +19,6 @@ next node, until the deadline. The cluster remembers each key for at least 60 se
 log index, with which the cluster refuses attempts that arrive later. The client takes that index from its previous
 write, or asks for it if it has not written for 10 seconds.
 
-All endpoints must run a version that supports Idempotency-Key. If the cluster responds that one of its members does not
-(501), the client sends plain puts and deletes without a key. It does not retry these once a node may have executed
-them. It never omits a key that the caller has chosen.
-
 Threads may share a client, and a child process may use its parent's client after a fork. Every error is a
 raftly.Error.
 """
@@ -83,9 +79,8 @@ class Unavailable(Error):
 
 
 class OutcomeUnknown(Error):
-    """The write may or may not have been executed. Retrying with this error's `idempotency_key` is safe. If that key is
-    empty, the write was sent without one, and a retry could execute it twice. If `status` is 410, the cluster can no
-    longer tell the outcome and refuses all retries, so read the data to find out."""
+    """The write may or may not have been executed. Retrying with this error's `idempotency_key` is safe. If `status` is
+    410, the cluster can no longer tell the outcome and refuses all retries, so read the data to find out."""
 
     idempotency_key = ""
 
@@ -420,13 +415,13 @@ class Client:
         body: Dict[str, object] = {"value": value}
         if lease != 0:  # None is sent too, so that the server rejects it
             body["lease"] = lease
-        answer = self._write("PUT", _target(key), body, if_version, if_absent, idempotency_key, key_optional=True)
+        answer = self._write("PUT", _target(key), body, if_version, if_absent, idempotency_key)
         return answer.version()
 
     @_raises_only_error()
     def delete(self, key: str, *, if_version: Optional[int] = None, if_absent: bool = False,
                idempotency_key: str = "") -> int:
-        answer = self._write("DELETE", _target(key), None, if_version, if_absent, idempotency_key, key_optional=True)
+        answer = self._write("DELETE", _target(key), None, if_version, if_absent, idempotency_key)
         return answer.version()
 
     @_raises_only_error()
@@ -651,7 +646,6 @@ class Client:
         if_version: Optional[int] = None,
         if_absent: bool = False,
         idempotency_key: str = "",
-        key_optional: bool = False,
     ) -> _Response:
         headers = {}
         if if_absent or if_version == 0:
@@ -659,10 +653,7 @@ class Client:
         if if_version not in (None, 0):
             headers["If-Match"] = f'"{if_version:d}"'
         key = idempotency_key or secrets.token_hex(16)
-        # If the caller supplied the idempotency key, always send it. This call may be a retry of an earlier write, and
-        # without the key the cluster could execute that write twice.
-        key_optional = key_optional and not idempotency_key
-        answer = self._send_write(method, target, body, headers, key, key_optional and not headers)
+        answer = self._send_write(method, target, body, headers, key)
         if answer.status == 412:
             conflict = Conflict(answer.describe(), 412)
             conflict.version = answer.version()
@@ -672,7 +663,7 @@ class Client:
         return answer
 
     def _send_write(self, method: str, target: str, body: Optional[Mapping[str, object]], headers: Dict[str, str],
-                    key: str, key_optional: bool) -> _Response:
+                    key: str) -> _Response:
         """Like _send, but first appends a recent log index to the idempotency key, unless the key has one. With that
         index, the cluster refuses an attempt that arrives after it has dropped the write's record."""
         if _INDEX_SEPARATOR in key:
@@ -690,7 +681,7 @@ class Client:
         for _ in range(2):
             time_limit = max(deadline - time.monotonic(), _MIN_ATTEMPT_TIMEOUT)
             indexed_key = f"{key}{_INDEX_SEPARATOR}{index}"
-            answer = self._send(method, target, body, headers, indexed_key, key_optional, time_limit)
+            answer = self._send(method, target, body, headers, indexed_key, time_limit)
             if answer.status != 410:
                 return answer
             # The cluster has refused the index, for example because it was restored from a backup. No attempt was
@@ -707,17 +698,13 @@ class Client:
         body: Optional[Mapping[str, object]] = None,
         headers: Optional[Dict[str, str]] = None,
         key: str = "",
-        key_optional: bool = False,
         time_limit: Optional[float] = None,
         unknown: bool = False,
     ) -> _Response:
         """Retries the request until a server responds with success or a permanent error. `key` is a write's idempotency
-        key. If `key_optional` is true, the key is dropped when the cluster does not support it. `unknown` says that a
-        server may already have executed the write."""
+        key. `unknown` says that a server may already have executed the write."""
         begin = time.monotonic()
         deadline = begin + (time_limit or self._deadline)
-        read = not key
-        sent_key = key
         distrusted = set()
         why = "every endpoint is in back-off until after the deadline"
         status = 0
@@ -729,7 +716,7 @@ class Client:
             retry_after = 0.0
             maybe_executed = False
             try:
-                answer = self._try(endpoint, method, target, body, headers or {}, sent_key, timeout)
+                answer = self._try(endpoint, method, target, body, headers or {}, key, timeout)
             except _NotTrusted as error:
                 why, status = str(error), 0
                 distrusted.add(endpoint)
@@ -742,12 +729,6 @@ class Client:
             else:
                 why, status, retry_after = answer.describe(), answer.status, answer.retry_after()
                 if answer.status == 501 and not unknown:
-                    # The cluster may have answered 501 (Not Implemented) because it does not support idempotency keys.
-                    # Resend without the key if it is optional. This cannot apply the write twice, because `unknown` is
-                    # false: no earlier attempt can have been executed.
-                    if key_optional and sent_key:
-                        sent_key = ""
-                        continue
                     if time.monotonic() > begin + _UNSUPPORTED_RETRY_TIMEOUT:
                         return answer
                 elif answer.status in (500, 502, 504):
@@ -760,15 +741,13 @@ class Client:
                     if answer.body.startswith(b'{"error":"no such path"'):
                         raise Error(why, 400)
                     return answer
-            if maybe_executed and not read:
+            if maybe_executed and key:
                 unknown = True
-                if not sent_key:
-                    break
             self._report_failure(endpoint, retry_after)
         if not unknown:
             raise Unavailable(why, status)
         outcome_unknown = OutcomeUnknown(why, status)
-        outcome_unknown.idempotency_key = sent_key
+        outcome_unknown.idempotency_key = key
         raise outcome_unknown
 
     def _try(self, endpoint: _Endpoint, method: str, target: str, body: Optional[Mapping[str, object]],

@@ -39,11 +39,6 @@ class Adder(threading.Thread):
                 idempotency_key = error.idempotency_key
             except raftly.Unavailable:
                 pass  # this attempt had no effect, so retry without changing the idempotency key
-            except raftly.Error as error:
-                # The nodes return 501 until each of them has reported that it supports idempotency keys. On a busy
-                # machine, this can take a moment after a start.
-                if error.status != 501:
-                    raise
 
     def stop(self):
         self._stop_it.set()

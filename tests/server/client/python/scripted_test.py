@@ -161,25 +161,12 @@ class Retry(unittest.TestCase):
                 client.add("k")
             self.assertEqual(len(busy.requests), 2)
 
-    def test_plain_write_omits_key_if_cluster_does_not_support_keys(self):
-        with ScriptedServer(raw_response(501), raw_response(200, "", 'ETag: "5"\r\n')) as server:
-            self.assertEqual(raftly.Client([server.address]).put("k", "v"), 5)
-            self.assertIsNotNone(server.requests[0].key)
-            self.assertIsNone(server.requests[1].key)
-        with ScriptedServer(raw_response(501), raw_response(503), RESET, raw_response(200)) as server:
-            with self.assertRaises(raftly.OutcomeUnknown):
-                raftly.Client([server.address]).delete("k")
-            self.assertEqual(len(server.requests), 3)
-
-    def test_error_of_write_sent_without_key_contains_no_key(self):
-        with ScriptedServer(raw_response(501), RESET) as server, self.assertRaises(raftly.OutcomeUnknown) as raised:
-            raftly.Client([server.address]).put("k", "v")
-        self.assertEqual(raised.exception.idempotency_key, "")
-
-    def test_key_of_caller_is_kept_after_status_501(self):
-        with ScriptedServer(raw_response(501), raw_response(200)) as server:
-            raftly.Client([server.address]).put("k", "v", idempotency_key="mine")
-            self.assertEqual(server.requests[1].key, "mine@index=5")
+    def test_put_and_delete_keep_their_key_after_status_501(self):
+        for write in (lambda client: client.put("k", "v"), lambda client: client.delete("k")):
+            with ScriptedServer(raw_response(501), RESET, raw_response(200, "", 'ETag: "5"\r\n')) as server:
+                self.assertEqual(write(raftly.Client([server.address], deadline=LONG)), 5)
+                self.assertIsNotNone(server.requests[0].key)
+                self.assertEqual([request.key for request in server.requests], [server.requests[0].key] * 3)
 
     def test_rejected_retry_leaves_outcome_unknown(self):
         for status in (401, 403, 408, 410, 507):
@@ -195,7 +182,7 @@ class Retry(unittest.TestCase):
             with mock.patch.object(client._endpoints[0], "connect", side_effect=raftly._NotTrusted("self-signed")):
                 self.assertEqual(client.add("k", 7).value, "7")
 
-    def test_other_writes_retry_status_501_before_failing(self):
+    def test_writes_retry_status_501_before_failing(self):
         with ScriptedServer(raw_response(501), raw_response(501), SUM) as server:
             raftly.Client([server.address]).add("k")
             self.assertEqual(server.requests[0].key, server.requests[2].key)
