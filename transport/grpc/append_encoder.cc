@@ -1,7 +1,6 @@
 #include "transport/grpc/append_encoder.h"
 
 #include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/wire_format_lite.h>
 
 #include <string>
 #include <string_view>
@@ -14,7 +13,8 @@
 namespace raftly {
 namespace {
 
-using google::protobuf::internal::WireFormatLite;
+// The wire types of https://protobuf.dev/programming-guides/encoding/. They are the lowest three bits of a tag.
+enum class WireType : uint8_t { kVarint = 0, kLengthDelimited = 2 };
 
 // Commands of at least this size are passed to gRPC without a copy.
 constexpr size_t kLarge = size_t{4} << 10;
@@ -23,11 +23,11 @@ class Writer {
  public:
   void Number(int field, uint64_t value) {
     if (value == 0) return;  // proto3 omits default values
-    Tag(field, WireFormatLite::WIRETYPE_VARINT);
+    Tag(field, WireType::kVarint);
     Varint(value);
   }
   void Length(int field, size_t bytes) {
-    Tag(field, WireFormatLite::WIRETYPE_LENGTH_DELIMITED);
+    Tag(field, WireType::kLengthDelimited);
     Varint(bytes);
   }
   void Append(std::string_view bytes) { out_.append(bytes); }
@@ -35,7 +35,7 @@ class Writer {
   std::string Take() { return std::exchange(out_, {}); }
 
  private:
-  void Tag(int field, WireFormatLite::WireType type) { Varint(WireFormatLite::MakeTag(field, type)); }
+  void Tag(int field, WireType type) { Varint(static_cast<uint64_t>(field) << 3 | static_cast<uint64_t>(type)); }
   void Varint(uint64_t value) {
     for (; value >= 0x80; value >>= 7) out_.push_back(static_cast<char>(value | 0x80));
     out_.push_back(static_cast<char>(value));

@@ -19,8 +19,8 @@ class Completion {
     static_cast<Completion*>(tag)->OnDone(ok);
   }
 
-  // Called when the operation has finished. Normally runs on the thread that polls the completion queue; see
-  // inline_completion.h for the exception. `ok` has the same meaning as in grpc::CompletionQueue::Next.
+  // Called when the operation has finished. Runs on the thread that polls the completion queue.
+  // `ok` has the same meaning as in grpc::CompletionQueue::Next.
   virtual void OnDone(bool ok) = 0;
 
  protected:

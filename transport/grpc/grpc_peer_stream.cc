@@ -6,7 +6,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
-#include "transport/grpc/inline_completion.h"
 
 namespace raftly {
 namespace {
@@ -33,7 +32,6 @@ void PeerStream::Open(const std::shared_ptr<grpc::Channel>& channel, grpc::Compl
 
 bool PeerStream::Send(const Outgoing& message, Duration timeout, ReplyFn& done) {
   {
-    InlineCompletion inline_completion(*completions_);
     MutexLock lock(mutex_);
     if (ended_) return false;
     const bool full = waiting_.size() >= kMaxQueuedMessages || outgoing_.size() >= kMaxQueuedMessages ||

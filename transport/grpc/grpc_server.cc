@@ -18,7 +18,6 @@
 #include "transport/gate.h"
 #include "transport/grpc/completion.h"
 #include "transport/grpc/grpc_limits.h"
-#include "transport/grpc/inline_completion.h"
 #include "transport/grpc/request_parser.h"
 
 namespace raftly {
@@ -320,7 +319,6 @@ struct GrpcServer::Calls {
   void Answer(CallId id, uint64_t number, const absl::StatusOr<Reply>& reply, bool to_member) {
     Gate::Pass pass(answering);
     if (!pass) return;
-    InlineCompletion inline_completion(*queue);
     MutexLock lock(mutex);
     Incoming* call = Find(id);
     if (call == nullptr) return;
@@ -328,8 +326,7 @@ struct GrpcServer::Calls {
     call->Answer(number, reply);
   }
 
-  // Called when a request's reply callback is destroyed unused. Do not use InlineCompletion here: it runs gRPC
-  // callbacks on the calling thread, which could deadlock because the caller may hold locks.
+  // Called when a request's reply callback is destroyed unused.
   void OnReplyDropped(CallId id) {
     Gate::Pass pass(answering);
     if (!pass) return;
