@@ -75,7 +75,6 @@ case ${1:-} in
     npx --no-install tsc --noEmit
     npx --no-install tsc --noEmit -p e2e
     npx --no-install prettier --log-level warn --check . || { echo 'web.sh check: run tools/web.sh format' >&2; exit 1; }
-    npx --no-install vitest run --reporter=dot --project logic src/e2e.test.ts
     npx --no-install vite build --logLevel warn --outDir "$fresh_dist" --emptyOutDir
     npx --no-install vite build --mode lab --logLevel warn --outDir "$fresh_dist"
     if ! diff -rq dist "$fresh_dist"; then

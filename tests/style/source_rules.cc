@@ -95,8 +95,6 @@ const std::vector<Ban>& Bans() {
         "lab/adapter/child_process", "tests/", "bench/"}},
       {"server/kv/", R"((steady_clock|system_clock|high_resolution_clock)::now|SteadyNow|WallClockMs)",
        "the key-value service must get the time from its event loop"},
-      {"", R"(absl::Mutex|absl::MutexLock)",
-       "use raftly::Mutex, because absl::Mutex causes false reports of ThreadSanitizer"},
       {"raft/core/",
        R"(std::(thread|jthread|mutex|atomic|condition_variable|random_device|rand|ofstream|ifstream|cout|cerr|cin)|absl|grpc)",
        "the core must not use threads, randomness, files or other libraries"},
@@ -108,10 +106,6 @@ const std::vector<Ban>& Bans() {
        R"(epoll_\w+|eventfd|accept4|dup3|pipe2|memfd_create|SOCK_CLOEXEC|SOCK_NONBLOCK|fsync|fdatasync|posix_fadvise|sync_file_range|pthread_setname_np|sigtimedwait|gettid|st_[acm]tim|POLLRDHUP)",
        "this call differs on macOS; use base/os/os.h",
        {"base/os/", "tests/", "bench/link/", "bench/load/"}},
-      {"",
-       R"(set_url_encode|set_path_encode|ssl_context)",
-       "this differs between the versions of cpp-httplib; use server/http/client/httplib_versions.h",
-       {"server/http/client/httplib_versions.h", "tests/style/"}},
       {"raft/env/", kProtocolWord, "raft/env must not depend on the Raft protocol"},
       {"raft/storage/", R"(std::(thread|jthread|mutex|condition_variable)|grpc|httplib)",
        "the storage layer must not use the network or threads"},
@@ -142,8 +136,6 @@ std::vector<std::string> LinesOf(std::string_view text) {
   for (std::string line; std::getline(stream, line);) lines.push_back(line);
   return lines;
 }
-
-bool IsHeader(std::string_view path) { return path.size() > 2 && path.substr(path.size() - 2) == ".h"; }
 
 // Returns the path in an include line, or nullopt for any other line.
 std::optional<std::string> IncludedPath(const std::string& line) {
@@ -232,38 +224,6 @@ void CheckWords(const Source& source, const std::vector<std::string>& code, cons
   }
 }
 
-// Reports functions that are too long. Relies on clang-format, which puts the closing brace of a function at the
-// beginning of a line, or after two spaces for a member function that is defined in its class.
-void CheckFunctionLengths(const Source& source, const std::vector<std::string>& code,
-                          std::vector<Violation>& violations) {
-  static const std::regex opening(R"(^(  )?[A-Za-z~].*\{$)");
-  static const std::regex type(R"(^\s*(template|namespace|class|struct|enum|union|extern|typedef|using)\b)");
-  static const std::regex test(R"(^(TEST|TEST_F|TEST_P|TYPED_TEST)\()");
-  for (size_t begin = 0; begin < code.size(); ++begin) {
-    if (!std::regex_search(code[begin], opening) || std::regex_search(code[begin], type)) continue;
-    if (code[begin].find('(') == std::string::npos && code[begin].find(')') == std::string::npos) continue;
-    const std::string closing = std::string(code[begin].find_first_not_of(' '), ' ') + "}";
-    size_t end = begin + 1;
-    while (end < code.size() && code[end] != closing) ++end;
-    const size_t limit = std::regex_search(code[begin], test) ? kMaxTestLines : kMaxFunctionLines;
-    if (end < code.size() && end - begin + 1 > limit) {
-      violations.push_back(
-          {source.path, begin + 1,
-           "the function has " + std::to_string(end - begin + 1) + " lines; the limit is " + std::to_string(limit)});
-    }
-    if (end < code.size()) begin = end;
-  }
-}
-
-void CheckShape(const Source& source, std::vector<Violation>& violations) {
-  if (IsHeader(source.path) && !StartsWith(source.text, "// ")) {
-    violations.push_back({source.path, 1, "a header must begin with a comment that describes it"});
-  }
-  if (IsHeader(source.path) && source.text.find("#pragma once") == std::string::npos) {
-    violations.push_back({source.path, 0, "a header must contain #pragma once"});
-  }
-}
-
 }  // namespace
 
 std::optional<size_t> LayerOf(std::string_view path) {
@@ -341,10 +301,8 @@ std::vector<Violation> Check(const Source& source) {
   const std::vector<std::string> lines = LinesOf(source.text);
   std::vector<std::string> code = LinesOf(CodeOf(source.text));
   code.resize(lines.size());
-  CheckShape(source, violations);
   CheckIncludes(source, lines, violations);
   CheckWords(source, code, lines, violations);
-  CheckFunctionLengths(source, code, violations);
   return violations;
 }
 

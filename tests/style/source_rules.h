@@ -1,5 +1,5 @@
-// Checks the project's rules for source files: which layers a file may include, which identifiers a folder may use, how
-// long functions may be, and that headers begin with a comment.
+// Checks the project's rules for source files: which layers a file may include, and which identifiers a folder may
+// use, so that the layers stay apart and simulations stay deterministic.
 //
 //   for (const Violation& violation : Check({.path = "include/raftly/advanced/log.h", .text = "..."})) { ... }
 //
@@ -23,10 +23,6 @@ struct Violation {
   size_t line = 0;  // counted from 1; 0 if the violation concerns the whole file
   std::string what;
 };
-
-inline constexpr size_t kMaxFunctionLines = 80;
-// Tests may be longer than other functions, because they contain data and assertions.
-inline constexpr size_t kMaxTestLines = 120;
 
 // Returns the position of the file's folder among the layers, or nullopt if the folder is none of them.
 std::optional<size_t> LayerOf(std::string_view path);

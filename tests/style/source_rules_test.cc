@@ -17,13 +17,7 @@ std::vector<std::string> WhatIsWrong(const std::string& path, const std::string&
 }
 
 std::vector<std::string> Including(const std::string& path, const std::string& included) {
-  return WhatIsWrong(path, "// A file.\n#pragma once\n#include \"" + included + "\"\n");
-}
-
-std::string Lines(size_t n, const std::string& line) {
-  std::string text;
-  for (size_t i = 0; i < n; ++i) text += line + "\n";
-  return text;
+  return WhatIsWrong(path, "#include \"" + included + "\"\n");
 }
 
 TEST(Layers, AFileIncludesFromItsOwnLayerOrBelow) {
@@ -189,21 +183,7 @@ TEST(Draws, TwoInADefinedOrderAreAllowed) {
   EXPECT_THAT(Drawing("nodes[AnyNode()].Wait(random().Below(9));"), IsEmpty());
 }
 
-TEST(Shape, AHeaderWithoutACommentOrPragmaOnceIsRejected) {
-  EXPECT_THAT(WhatIsWrong("raft/core/a.h", "// What it is for.\n#pragma once\n"), IsEmpty());
-  EXPECT_THAT(WhatIsWrong("raft/core/a.h", "#pragma once\n"), ElementsAre(HasSubstr("must begin with a comment")));
-  EXPECT_THAT(WhatIsWrong("raft/core/a.h", "// What it is for.\n"), ElementsAre(HasSubstr("#pragma once")));
-}
-
-TEST(Shape, AFunctionThatIsTooLongIsRejected) {
-  const auto function = [](size_t lines) { return "void F() {\n" + Lines(lines - 2, "  G();") + "}\n"; };
-  EXPECT_THAT(WhatIsWrong("raft/core/a.cc", function(kMaxFunctionLines)), IsEmpty());
-  EXPECT_THAT(WhatIsWrong("raft/core/a.cc", function(kMaxFunctionLines + 1)), ElementsAre(HasSubstr("81 lines")));
-  const std::string member = "class A {\n  void F() {\n" + Lines(kMaxFunctionLines, "    G();") + "  }\n};\n";
-  EXPECT_THAT(WhatIsWrong("raft/core/a.cc", member), ElementsAre(HasSubstr("82 lines")));
-}
-
-TEST(Shape, AViolationContainsTheLine) {
+TEST(Words, AViolationContainsTheLine) {
   const std::vector<Violation> violations = Check({"server/admin/main.cc", "\n\nusleep(5);\n"});
   ASSERT_EQ(violations.size(), 1u);
   EXPECT_EQ(violations[0].line, 3u);

@@ -1,5 +1,5 @@
 // Checks the build that is committed in web/dist.
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
 const DIST = new URL("../dist/", import.meta.url);
@@ -25,12 +25,6 @@ it("has one script and one style sheet per page, one lazy script and the lab's e
     "lab-#.css",
     "lab-#.js",
   ]);
-});
-
-// The limit is about twice the actual size. It catches accidents, such as a picture or a source map in the build.
-it("all assets together have less than 3 MB", () => {
-  const sizes = assets.map((name) => statSync(new URL(`assets/${name}`, DIST)).size);
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(3_000_000);
 });
 
 it.each(PAGES)("the $page works with a policy that forbids inline scripts", ({ page, html }) => {

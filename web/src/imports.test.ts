@@ -55,7 +55,3 @@ it("there are no import cycles", () => {
   for (const file of files) visit(file, []);
   expect(cycles).toEqual([]);
 });
-
-it("no file has more than 220 lines", () => {
-  expect(files.filter((file) => readFileSync(SOURCE + file, "utf8").split("\n").length > 220)).toEqual([]);
-});

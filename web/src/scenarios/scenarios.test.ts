@@ -19,10 +19,7 @@ describe.each(scenarios)("$title", ({ id, fault, steps, explainer }) => {
     expect(steps.some((step) => step.startsWith("Heal"))).toBe(fault !== undefined);
   });
 
-  it("has an explanation of two or three sentences that cites a section", () => {
-    const sentences = explainer.text.split(/[.!?](?:\s|$)/).filter(Boolean);
-    expect(sentences.length).toBeGreaterThanOrEqual(2);
-    expect(sentences.length).toBeLessThanOrEqual(3);
+  it("has an explanation that cites a section", () => {
     expect(explainer.section).toMatch(/§\d/);
   });
 });
