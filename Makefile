@@ -81,8 +81,8 @@ sim:
 	@$(BUILD) raftly-sim
 	@bin/raftly-sim --seeds $(SEEDS) --pages build/sim
 
-# The table omits LatencyPercentiles, which repeats ThreeNodePropose, and CopyOverGrpc, which measures only the machine.
-BENCH_ARGS ?= --table $(if $(FILTER),,--benchmark_filter='-LatencyPercentiles|CopyOverGrpc')
+# The table omits LatencyPercentiles, which repeats ThreeNodePropose.
+BENCH_ARGS ?= --table $(if $(FILTER),,--benchmark_filter='-LatencyPercentiles')
 bench:
 	@$(BUILD) raftly-bench
 	@bin/raftly-bench $(if $(FILTER),--benchmark_filter='$(firstword $(FILTER))') \

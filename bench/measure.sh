@@ -13,12 +13,9 @@ Usage: bench/measure.sh PART [ARGUMENT...]
   library [IN_FLIGHT...]    CPU time per command of the library, in 3 processes
   failover [TIMES]          time from kill -9 of the leader to the next write
   rolling [ROUNDS]          longest wait of a client in a rolling restart
-  startup [ENTRIES...]      time and memory of a restart, by length of the log
-  years [WRITES [MIB]]      memory, restarts and snapshots after many writes
   keys [COUNT...]           memory, restart and snapshots, by number of keys
   sqlite [MIB]              disk, restart and memory with a large database
   slow-links [ROW...]       replication over slow and long links
-  context-switches [CONNS]  context switches, CPU time, system calls per write
   soak [MINUTES]            kill nodes under writes, and look for lost writes
   damage [MINUTES]          damage a node's files, and check that it recovers
 
@@ -31,12 +28,9 @@ case ${1:-} in
   library) script=library.sh programs=(raftly-library-bench) ;;
   failover) script=failover.sh programs=() ;;
   rolling) script=rolling.sh programs=(raftly-load) ;;
-  startup) script=startup.sh programs=(raftly-load) ;;
-  years) script=years.sh programs=(raftly-load raftly-bench) ;;
   keys) script=keys.py programs=(raftly-load) ;;
   sqlite) script=sqlite.py programs=(sql-node) ;;
   slow-links) script=slow_links.py programs=(raftly-load raftly-link) ;;
-  context-switches) script=context_switches.sh programs=(raftly-load) ;;
   soak) script=soak.sh programs=(raftly-soak) ;;
   damage) script=damage.sh programs=(raftly-client raftly-soak bad_sector) ;;
   '' | -h | --help) usage; exit ;;

@@ -5,21 +5,16 @@
 #include <grpcpp/grpcpp.h>
 
 #include <chrono>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <thread>
 #include <utility>
-#include <vector>
 
 #include "base/clock.h"
 #include "base/mutex.h"
-#include "bench/raw_sync.h"
 #include "bench/samples.h"
-#include "raft/env/posix_files.h"
 #include "raftly/advanced/check.h"
 #include "transport/grpc/grpc_transport.h"
 
@@ -45,12 +40,9 @@ AppendRequest MakeAppend(size_t entries) {
 // A gRPC client and server that exchange bytes without GrpcTransport. Each has one thread.
 class RawGrpc {
  public:
-  // `on_request` runs on the server's thread before the server responds.
-  explicit RawGrpc(std::function<void(const grpc::ByteBuffer&)> on_request = nullptr)
-      : on_request_(std::move(on_request)) {
+  RawGrpc() {
     int port = 0;
     grpc::ServerBuilder builder;
-    builder.SetMaxReceiveMessageSize(-1);
     builder.AddListeningPort("127.0.0.1:0", grpc::InsecureServerCredentials(), &port);
     builder.RegisterAsyncGenericService(&service_);
     incoming_ = builder.AddCompletionQueue();
@@ -111,7 +103,6 @@ class RawGrpc {
       if (!Await(call) || !Next()) break;
       call.stream.Read(&call.request, nullptr);
       RAFTLY_CHECK(Next(), "an echo was cut short");
-      if (on_request_) on_request_(call.request);
       call.stream.WriteAndFinish(Bytes("ok"), {}, grpc::Status::OK, nullptr);
       RAFTLY_CHECK(Next(), "an echo was cut short");
     }
@@ -124,7 +115,6 @@ class RawGrpc {
     return grpc::ByteBuffer(&slice, 1);
   }
 
-  const std::function<void(const grpc::ByteBuffer&)> on_request_;
   grpc::AsyncGenericService service_;
   std::unique_ptr<grpc::ServerCompletionQueue> incoming_;
   std::unique_ptr<grpc::Server> server_;
@@ -201,51 +191,6 @@ BENCHMARK(TransportRoundTrip)
     ->UseManualTime()
     ->Unit(benchmark::kMicrosecond)
     ->MinTime(kMinSeconds);
-
-// Measures how long it takes to copy a file of the given size (MiB) with gRPC alone, in chunks of 1 MiB, and to sync it
-// at the end. Sending a snapshot of this size to a peer takes at least as long.
-void CopyOverGrpc(benchmark::State& state) {
-  constexpr uint64_t kChunkBytes = uint64_t{1} << 20;
-  const ScratchDirectory directory;
-  const auto files = NewPosixFileSystem();
-  const auto chunks = static_cast<uint64_t>(state.range(0));
-  {
-    const auto source = files->Open(directory.Path("source"));
-    RAFTLY_CHECK(source.ok(), "cannot create the source file");
-    for (uint64_t i = 0; i < chunks; ++i) {
-      RAFTLY_CHECK((*source)->WriteAt(i * kChunkBytes, std::string(kChunkBytes, 's')).ok(),
-                   "the source cannot be written");
-    }
-    RAFTLY_CHECK((*source)->Sync().ok(), "the source cannot be synced");
-  }
-  Samples samples;
-  for ([[maybe_unused]] auto _ : state) {
-    const Time begin = SteadyNow();
-    const auto copy = files->Open(directory.Path("copy"));
-    RAFTLY_CHECK(copy.ok(), "cannot create the copy");
-    uint64_t written = 0;
-    RawGrpc raw([&](const grpc::ByteBuffer& request) {
-      std::vector<grpc::Slice> slices;
-      RAFTLY_CHECK(request.Dump(&slices).ok(), "a chunk cannot be read");
-      for (const grpc::Slice& slice : slices) {
-        const std::string_view bytes(reinterpret_cast<const char*>(slice.begin()), slice.size());
-        RAFTLY_CHECK((*copy)->WriteAt(written, bytes).ok(), "the copy cannot be written");
-        written += bytes.size();
-      }
-    });
-    for (uint64_t i = 0; i < chunks; ++i) {
-      const auto chunk = files->ReadPart(directory.Path("source"), i * kChunkBytes, kChunkBytes);
-      RAFTLY_CHECK(chunk.ok() && chunk->size() == kChunkBytes, "the source cannot be read");
-      const grpc::Slice slice(*chunk);
-      raw.RoundTrip(grpc::ByteBuffer(&slice, 1));
-    }
-    RAFTLY_CHECK(written == chunks * kChunkBytes && (*copy)->Sync().ok(), "the copy is incomplete");
-    samples.Add(SteadyNow() - begin);
-  }
-  ReportPercentiles(state, "gRPC alone: copy " + std::to_string(chunks) + " MiB", samples);
-  state.SetBytesProcessed(static_cast<int64_t>(state.iterations() * chunks * kChunkBytes));
-}
-BENCHMARK(CopyOverGrpc)->ArgName("MiB")->Arg(1024)->UseRealTime()->Unit(benchmark::kMillisecond)->Iterations(1);
 
 }  // namespace
 }  // namespace raftly::bench
