@@ -46,6 +46,7 @@ it.each([{ viewport: { width: 1280, height: 720 } }, PHONE])(
     const describedScene = () => lab.region("A lost write").getByRole("img").getAttribute("aria-label");
     const position = () => page.getByRole("slider").getAttribute("aria-valuetext");
     await showsWithoutScrolling("The leader says OK at once");
+    await showsWithoutScrolling("real code runs here in your browser");
     await expect.poll(describedScene).toMatch(/1 of 3 copies.*Result: OK/);
     await lab.press("Cut the leader’s cable");
     await showsWithoutScrolling("The order is gone");
@@ -53,7 +54,8 @@ it.each([{ viewport: { width: 1280, height: 720 } }, PHONE])(
     await expect.poll(position).toBe("Step 7 of 7");
     await page.getByRole("switch").check();
     await showsWithoutScrolling("The order is safe");
-    await expect.poll(describedScene).toMatch(/cut between.*Result: paid/);
+    await expect.poll(describedScene).toMatch(/old copy.*cut between.*Result: paid/);
+    await page.getByRole("link", { name: "Next: learn how Raft works" }).waitFor();
     await expect.poll(position).toBe("Step 7 of 7");
     await expect.poll(() => violations(page)).toEqual([]);
   },
@@ -67,6 +69,25 @@ it("an incident opens with the real event and the player, whose switch names the
   await simulation.getByText(differs).waitFor();
   await simulation.getByRole("switch", { name: /“pre-vote” and “leader stickiness”/ }).check();
   await simulation.getByText(storyOf(name).on.outcome.text).last().waitFor();
+});
+
+it("the player pauses on the harm, and plays the rest of the run on request", async () => {
+  await open("/lab/stale-read");
+  const simulation = lab.region("Simulation");
+  const described = () => simulation.getByRole("img").getAttribute("aria-label");
+  await simulation.locator("[data-player=playing]").waitFor();
+  await simulation.locator("[data-player=paused]").waitFor({ timeout: 60_000 });
+  await expect.poll(described).toContain("Result: old");
+  await lab.press("Play");
+  await expect.poll(described).toContain("n3 (follower");
+});
+
+it("a deleted entry leaves the following entries in line with their copies", async () => {
+  await open("/lab/figure-8", { reducedMotion: "reduce" });
+  const copies = lab.region("Simulation").locator("[data-entry]:visible", { hasText: /x =\s2/ });
+  const tops = () => copies.evaluateAll((all) => all.map((one) => Math.round(one.getBoundingClientRect().top)));
+  await expect.poll(() => copies.count()).toBe(5);
+  await expect.poll(async () => new Set(await tops()).size).toBe(1);
 });
 
 it("the notes for lecturers are a page", async () => {

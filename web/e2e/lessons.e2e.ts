@@ -60,6 +60,7 @@ it.each(LESSONS)(
         .region(`Screen ${index + 1} of`)
         .getByRole("img")
         .waitFor();
+      await expect.poll(() => page.locator("[data-player]").textContent()).not.toMatch(/quorum|stickiness|pre-vote/);
       if (question) {
         await shows(question.text);
         for (const spoiler of [text, ...question.feedback!]) {

@@ -23,7 +23,7 @@ export function Playback({ story, protections, autoplay, differs }: PlaybackProp
   return (
     <section
       aria-label="Simulation"
-      className="grid gap-x-8 gap-y-3 @3xl:grid-cols-[minmax(0,1fr)_19rem] @3xl:grid-rows-[auto_1fr]"
+      className="grid grid-cols-1 gap-x-8 gap-y-3 @3xl:grid-cols-[minmax(0,1fr)_19rem] @3xl:grid-rows-[auto_1fr]"
     >
       {story.off && (
         <RunSwitch run={run} onChange={setRun}>

@@ -80,7 +80,13 @@ export function LessonList({ lessons, otherPages, problem }: PageProps & { lesso
   return (
     <div className="mx-auto flex max-w-[68rem] flex-col gap-8 px-4 pt-3 pb-12 text-[0.9375rem] leading-normal wide:px-8 wide:pt-8">
       {problem && <Problem>{problem}</Problem>}
-      <LostWrite />
+      <LostWrite
+        next={
+          <a href={linkTo(next.lesson, resumePlace(next))} className={PRIMARY}>
+            Next: learn how Raft works
+          </a>
+        }
+      />
       <RealFailures />
       <section aria-labelledby="lessons">
         <div className="mb-3 flex flex-wrap items-center justify-between gap-3">

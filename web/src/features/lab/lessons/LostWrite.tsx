@@ -1,5 +1,5 @@
 // The top of the front page: the visitor loses a confirmed write, and then replays the same fault with Raft's rule.
-import { useState } from "react";
+import { useState, type ReactNode } from "react";
 import type { LabDocument, RunName } from "@/api/lab";
 import { PRIMARY } from "@/features/lab/lessons/Stage";
 import { Player } from "@/features/lab/player/Player";
@@ -41,8 +41,8 @@ const CAPTIONS: Record<RunName, Record<string, string>> = {
     ...SHARED,
     "op:1": "No OK yet: the leader waits until 2 of 3 servers have the order.",
     "answer:1": "The shop has no OK, so it knows that it must try again.",
-    "op:1.2": "Now 2 of 3 servers have the order, and the shop gets its OK.",
-    "op:2": "The shop asks for its order: paid.",
+    "op:1.2": "The second try reaches 2 of 3 servers, so the shop gets its OK.",
+    "op:2": "The shop asks for its order: paid. This time, the OK was true.",
   },
 };
 
@@ -50,12 +50,13 @@ const LAST_STEP = { off: "truncate:1", on: "op:2" };
 
 const OUTCOMES: Record<RunName, string> = {
   off: "The order is gone: the OK came when only one server had it. Now switch on the rule.",
-  on: "The order is safe: any majority that elects a leader includes a server that has it.",
+  on: "The order is safe: with no early OK, the shop tried again until a majority had it.",
 };
 
-const RULE = { name: "quorum_commit", words: "Raft’s rule", group: "", explanation: "" };
+const RULE = { name: "quorum_commit", words: "Raft’s rule “no OK without a majority”", group: "", explanation: "" };
 
-export function LostWrite() {
+// `next` is the link that follows the good ending.
+export function LostWrite({ next }: { next: ReactNode }) {
   const { story, task } = useStory(LOST_WRITE, "front page");
   const [run, setRun] = useState<RunName>("off");
   const [phase, setPhase] = useState<"intact" | "cut" | "ended">("intact");
@@ -73,9 +74,9 @@ export function LostWrite() {
         <h1 className="text-xl leading-tight font-bold tracking-tight wide:text-4xl">
           How can a confirmed write vanish?
         </h1>
-        <p className="mt-1 wide:mt-4 wide:text-lg">
-          A shop keeps its orders on three servers.{" "}
-          <span className="max-wide:hidden">They run real Raft code in your browser, with one rule switched off.</span>
+        <p className="mt-1 max-wide:text-sm wide:mt-4 wide:text-lg">
+          A shop keeps its orders on three servers. Raft is a set of rules that keeps the copies equal. Raftly
+          implements it in C++, and that real code runs here in your browser.
         </p>
       </div>
       <div className="min-h-[24rem] min-w-0 wide:row-span-2 wide:min-h-[28rem]">
@@ -108,6 +109,7 @@ export function LostWrite() {
         <RunSwitch run={run} onChange={replay}>
           <b>Raft’s rule:</b> say OK only when a majority has the write
         </RunSwitch>
+        <div className={phase === "ended" && run === "on" ? "grid" : "invisible grid max-wide:hidden"}>{next}</div>
       </div>
     </section>
   );

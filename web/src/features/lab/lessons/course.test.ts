@@ -10,6 +10,8 @@ it("a picture uses a concept only after a screen has introduced that concept", (
   };
   expect(knownIn("majority", 1)).toMatchObject({ leader: false, committed: false, heartbeats: false });
   expect(knownIn("majority")).toMatchObject({ leader: true, committed: true, terms: false });
+  expect(knownIn("majority").explained).toEqual({});
+  expect(knownIn("disks")).toMatchObject({ reads: false, explained: { check_quorum: expect.any(String) } });
   expect(knownIn("commit", 1)).toMatchObject({ terms: true, timers: true, disks: false });
 });
 

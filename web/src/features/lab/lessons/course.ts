@@ -26,12 +26,22 @@ export const placesOf = (lesson: Lesson): Place[] => [
 // The concepts that the learner knows. The picture of a lesson shows only known concepts.
 export type Vocabulary = Details;
 
+// The lessons' words for the protections whose own names are jargon.
+const PLAIN_NAMES = {
+  check_quorum: "leader gives up without a majority",
+  election_restriction: "no vote for a candidate that is behind",
+  joint_consensus: "both lists of voters during a change",
+  new_directory_cannot_vote: "no vote with a new, empty disk",
+  read_confirmation: "leader asks a majority before it answers",
+};
+
 // Returns what a learner knows who has finished the lessons before `lesson`, and has read `screens` of `lesson`.
 export function vocabularyOf(lessons: Lesson[], lesson: Lesson, screens = screensOf(lesson)): Vocabulary {
   const earlier = lessons.slice(0, lessons.indexOf(lesson)).flatMap(screensOf);
   const textOf = (list: LessonScreen[]) =>
     list.map(({ screen }) => `${screen.question?.text} ${screen.text}`).join(" ");
   const [read, readHere] = [textOf([...earlier, ...screens]), textOf(screens)];
+  const compares = (protection: string) => lesson.parts.some(({ compare }) => compare?.includes(protection));
   return {
     shop: true,
     leader: /\bleader/i.test(read),
@@ -45,7 +55,9 @@ export function vocabularyOf(lessons: Lesson[], lesson: Lesson, screens = screen
     // These two would only distract in later lessons.
     disks: /\b(memory|sync)/i.test(readHere),
     tickets: /\bticket/i.test(readHere),
-    noops: lesson.parts.some(({ compare }) => compare?.includes("current_term_commit")) ? "all" : "conflicting",
+    reads: compares("read_confirmation"),
+    explained: /\bprotection/i.test(read) ? PLAIN_NAMES : {},
+    noops: compares("current_term_commit") ? "all" : "conflicting",
   };
 }
 

@@ -2,16 +2,18 @@
 import { memo } from "react";
 import type { Protection } from "@/api/lab";
 import { classNames } from "@/components/classNames";
+import type { Details } from "@/features/lab/player/details";
 
 interface BadgesProps {
   off: string[];
   // The protections in which the two runs differ. Their badges stand out.
   compare: string[];
   protections: Protection[] | undefined;
+  explained: Details["explained"];
 }
 
-export const Badges = memo(function Badges({ off, compare, protections }: BadgesProps) {
-  const names = [...new Set([...compare, ...off])];
+export const Badges = memo(function Badges({ off, compare, protections, explained }: BadgesProps) {
+  const names = [...new Set([...compare, ...off.filter((name) => !explained || name in explained)])];
   if (names.length === 0) return null;
   return (
     <ul aria-label="Protections" className="flex flex-wrap justify-center gap-1 text-2xs wide:text-sm">
@@ -28,7 +30,7 @@ export const Badges = memo(function Badges({ off, compare, protections }: Badges
               compare.includes(name) ? style : "bg-raised text-muted",
             )}
           >
-            {protection?.words ?? name.replaceAll("_", " ")}: {isOff ? "off" : "on"}
+            {explained?.[name] ?? protection?.words ?? name.replaceAll("_", " ")}: {isOff ? "off" : "on"}
           </li>
         );
       })}

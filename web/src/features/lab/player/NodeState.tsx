@@ -11,9 +11,12 @@ const LOOKS: Record<Entry["state"], [style: string, mark?: string]> = {
   uncommitted: ["border-dashed border-candidate bg-degraded-tint"],
   committed: ["border-leader bg-healthy-tint", "✔"],
   unsafe: ["border-down bg-degraded-tint", "!"],
+  outdated: ["border-dashed border-muted text-muted"],
   corrupt: ["border-down bg-critical-tint text-down", "!"],
   lost: ["border-dashed border-down bg-critical-tint text-down"],
 };
+
+const PILL = "rounded-[0.8em] px-[0.55em] py-[0.15em] font-semibold";
 
 export function Status({ node: { status, title, tallies, notes } }: { node: SceneNode }) {
   return (
@@ -23,15 +26,22 @@ export function Status({ node: { status, title, tallies, notes } }: { node: Scen
         <span
           key={text}
           className={classNames(
-            "rounded-[0.8em] px-[0.55em] py-[0.15em] text-[0.85em] font-semibold",
+            PILL,
+            "text-[0.85em]",
             2 * have > of ? "bg-leader text-panel" : "bg-degraded-tint text-candidate ring-1 ring-candidate ring-inset",
           )}
         >
           {text}
         </span>
       ))}
-      {notes.map(({ text, bad }) => (
-        <span key={text} className={classNames("appears text-[0.85em]", bad ? "text-down" : "text-ink")}>
+      {notes.map(({ text, bad, isHarm }) => (
+        <span
+          key={text}
+          className={classNames(
+            "appears text-[0.85em]",
+            isHarm ? `${PILL} bg-down text-panel` : bad ? "text-down" : "text-ink",
+          )}
+        >
           {text}
         </span>
       ))}
@@ -62,7 +72,7 @@ function EntryBox({ entry: { text, state, notes } }: { entry: Entry }) {
     <p
       data-entry={state}
       className={classNames(
-        "drops-in relative rounded-[0.5em] border-2 px-[0.15em] py-[0.2em] leading-tight wrap-anywhere transition-colors duration-300",
+        "drops-in relative grid grow content-center rounded-[0.5em] border-2 px-[0.15em] py-[0.2em] leading-tight wrap-anywhere transition-colors duration-300",
         style,
       )}
     >
@@ -98,10 +108,39 @@ function EntryBox({ entry: { text, state, notes } }: { entry: Entry }) {
 
 const SHELF = "flex flex-col gap-[0.35em] rounded-[0.7em] border p-[0.3em] text-center";
 
+// Divides the memory or the disk of a node into rows. A deleted entry shares a row with the entry that has taken its
+// place, so that the following entries stay in line with their copies on other nodes.
+function rowsOf({ entries = [] }: SceneNode, inMemory: boolean): Entry[][] {
+  const rows: Entry[][] = [];
+  const lost: Entry[] = [];
+  for (const entry of entries.filter((one) => one.inMemory === inMemory)) {
+    if (entry.state === "lost") lost.push(entry);
+    else rows.push([...lost.splice(0), entry]);
+  }
+  return [...rows, ...lost.map((entry) => [entry])];
+}
+
+// A row is as high as the fullest one in `neighbours`.
+function Row({ entries, neighbours }: { entries: Entry[]; neighbours: Entry[][] }) {
+  const fullest = neighbours.reduce((a, b) => (b.length > a.length ? b : a), entries);
+  const boxes = (list: Entry[]) => list.map((entry) => <EntryBox key={entry.key} entry={entry} />);
+  return (
+    <div className="grid grid-cols-1 *:col-1 *:row-1 *:flex *:flex-col *:gap-[0.1em]">
+      <div>{boxes(entries)}</div>
+      {fullest !== entries && <div className="invisible">{boxes(fullest)}</div>}
+    </div>
+  );
+}
+
 // With `hasDisks`, a new entry appears in memory, and moves to the disk when the node syncs.
-function Log({ node: { entries = [], status, title }, hasDisks }: { node: SceneNode; hasDisks: boolean }) {
-  const boxes = (inMemory: boolean) =>
-    entries.map((entry) => entry.inMemory === inMemory && <EntryBox key={entry.key} entry={entry} />);
+function Log({ node, scene: { nodes, hasDisks } }: { node: SceneNode; scene: Scene }) {
+  const { entries = [], status, title } = node;
+  const boxes = (inMemory: boolean) => {
+    const others = nodes.includes(node) ? nodes.map((other) => rowsOf(other, inMemory)) : [];
+    return rowsOf(node, inMemory).map((row, at) => (
+      <Row key={row.at(-1)!.key} entries={row} neighbours={others.map((rows) => rows[at] ?? [])} />
+    ));
+  };
   const label = (text: string) => <p className="text-[0.75em] leading-none text-muted">{text}</p>;
   const isOff = title === "no power";
   if (status === "absent") return <div />;
@@ -138,7 +177,7 @@ export const Columns = memo(function Columns({ scene, room = [] }: { scene: Scen
   };
   const status = (node: SceneNode) => <Status node={node} />;
   const voters = (node: SceneNode) => <Voters node={node} />;
-  const log = (node: SceneNode) => node.entries && <Log node={node} hasDisks={scene.hasDisks} />;
+  const log = (node: SceneNode) => node.entries && <Log node={node} scene={scene} />;
   return (
     <div className="grid gap-x-[0.35em]" style={{ gridTemplateColumns: `repeat(${scene.nodes.length}, 1fr)` }}>
       {row((node) => node.title.length + sizeOf([...node.tallies, ...node.notes]), status)}

@@ -11,16 +11,17 @@ import { Film } from "@/features/lab/player/film";
 import { Picture, type PictureProps } from "@/features/lab/player/Picture";
 import { sceneOf, type Scene } from "@/features/lab/player/scene";
 import { useClock } from "@/features/lab/player/useClock";
-import { decidingStep } from "@/features/lab/story/rows";
+import { concludingStep, decidingStep } from "@/features/lab/story/rows";
 import { StepText } from "@/features/lab/story/StepText";
 
 interface PlayerProps extends Pick<PictureProps, "compact"> {
   story: Story;
   run: RunName;
-  // The first and the last step to play. If `to` grows, the player goes on.
+  // The first and the last step to play. If `to` grows, the player goes on. Without `to`, the player pauses on the
+  // harm that the run does.
   from?: number | undefined;
   to?: number | undefined;
-  // Without `autoplay`, or with reduced motion, the player opens at the end of its last step.
+  // Without `autoplay`, or with reduced motion, the player opens where it would come to rest.
   autoplay?: boolean;
   // A later step. The picture shows its request, if it has one, with a question mark for an answer.
   asks?: number | undefined;
@@ -63,7 +64,9 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
     [played, JSON.stringify(details)],
   );
   const [begin, end] = [film.beginOf(from) + 1, film.stops[to]!];
-  const { time, playing, setPlaying, seek } = useClock(film, begin, end, props.autoplay ?? false);
+  const run = played === story.off ? "off" : "on";
+  const rest = film.stops[props.to ?? concludingStep(story, run) ?? to]!;
+  const { time, playing, setPlaying, seek } = useClock(film, [begin, rest, end], props.autoplay ?? false);
   const [index, { count, t }] = [film.stepAt(time), film.clockAt(time)];
   const [ended, rests] = [time >= end, !playing && time === film.stops[index]];
   const scene = useMemo(() => {
@@ -84,7 +87,6 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
 
   const flights = rests ? film.flightsAfter(index) : film.flightsAt(time);
   const length = Math.ceil((end - begin) / SLIDER_PRECISION_MS) * SLIDER_PRECISION_MS;
-  const run = played === story.off ? "off" : "on";
   const deciding = decidingStep(story, run);
   const marks = film.stops.slice(from, to + 1).map((stop, at) => (
     <circle
@@ -105,7 +107,12 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
   const [longest] = caption ? steps.map(caption).sort((a, b) => b.length - a.length) : [];
   return (
     <div data-player={playing ? "playing" : "paused"} className="flex flex-col gap-2">
-      <Badges off={trace.experiment.off} compare={story.document.compare} protections={props.protections} />
+      <Badges
+        off={trace.experiment.off}
+        compare={story.document.compare}
+        protections={props.protections}
+        explained={details.explained}
+      />
       <Picture compact={props.compact} scene={scene} room={room} t={t} flights={flights} />
       <div role="group" aria-label="Playback" className="mx-auto flex w-full max-w-xl">
         <Controls

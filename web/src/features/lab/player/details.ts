@@ -17,6 +17,10 @@ export interface Details {
   disks: boolean;
   // Whether a write that its client may retry shows its request id.
   tickets: boolean;
+  // Whether a leader counts the replies that confirm a read.
+  reads: boolean;
+  // If set, a protection in which the runs do not differ gets a badge only if it is listed here, with plain words.
+  explained?: Record<string, string>;
   // A "conflicting" no-op is one that makes some node delete a write.
   noops: "none" | "conflicting" | "all";
 }
@@ -33,6 +37,7 @@ export const RAFT_DETAILS: Details = {
   timers: true,
   disks: false,
   tickets: false,
+  reads: true,
   noops: "conflicting",
 };
 
@@ -43,6 +48,7 @@ export function detailsOf({ document: { compare, experiment } }: Story): Details
     ...RAFT_DETAILS,
     disks: /sync|torn|slow_disk|full_disk/.test(topics),
     tickets: /deduplication|idempotency/.test(topics),
+    reads: topics.includes("read_confirmation"),
     noops: /current_term_commit|no_op|match_proposal_term/.test(topics) ? "all" : "conflicting",
   };
 }

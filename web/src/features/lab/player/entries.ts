@@ -10,7 +10,7 @@ export interface Entry {
   text: string;
   // An entry is "stored" until the learner knows what "committed" means. An entry is "unsafe" if its node treats it as
   // committed, although the entry is on no disk or has never reached another node.
-  state: "stored" | "uncommitted" | "committed" | "unsafe" | "corrupt" | "lost" | "summary";
+  state: "stored" | "uncommitted" | "committed" | "unsafe" | "outdated" | "corrupt" | "lost" | "summary";
   notes: string[];
   inMemory: boolean;
 }
@@ -18,6 +18,7 @@ export interface Entry {
 const NO_OP = "a no-op";
 const MAX_ENTRIES = 4;
 const MAX_LOSSES = 2;
+const DAMAGES: Record<string, string> = { bad_sector: "unreadable", flip_bit: "corrupt" };
 
 export const isWrite = ([, , command]: LogEntry): boolean => !/^(a no-op|members |clock \+)/.test(command);
 
@@ -62,13 +63,33 @@ function isOnDisk(history: History, count: number, id: string, entry: LogEntry):
   return sync?.what === "synced" && sync.position < (stop?.position ?? Infinity);
 }
 
+// Returns the client's request that has created the entry.
+function callOf(history: History, entry: LogEntry): PlacedEvent | undefined {
+  const created = history.all("log").find((event) => holds(event, entry));
+  return history.last("call", created?.position ?? 0, ({ text }) => text === entry[2]);
+}
+
+// Returns what a fault has done to the entry on the node's disk, unless the node has read or repaired its log since.
+// The fault hits the last write whose key it names.
+function damageOf({ history, count }: Moment, id: string, entry: LogEntry): string | undefined {
+  const fault = history.last("action", count, (event) => event.nodes?.[0] === id && event.do! in DAMAGES);
+  if (!fault) return undefined;
+  const isLater = ({ node, position }: PlacedEvent) => node === id && position > fault.position;
+  if (history.last("recovered", count, isLater)) return undefined;
+  const { text = "" } = history.trace.experiment.actions[fault.action!] ?? {};
+  const isNamed = (one: LogEntry) => text.split('"').some((word) => word === callOf(history, one)?.key);
+  const { log } = history.replay.after(fault.position).find((node) => node.id === id)!;
+  const hit = log.findLast(isNamed);
+  return hit && isSame(hit, entry) ? DAMAGES[fault.do!] : undefined;
+}
+
 function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: number): Entry {
   const { history, details, count } = moment;
   const [index, term, command] = entry;
   const copies = history.all("log").filter((event) => event.position < count && holds(event, entry));
   const original = copies[0] && entriesIn(copies[0]).find((other) => isSame(other, entry))![2];
   const wasRead = history.last("recovered", count, (event) => event.node === node.id && holds(event, entry));
-  const call = history.last("call", copies[0]?.position ?? 0, ({ text }) => text === command);
+  const call = callOf(history, entry);
   const hasDisks = details.disks && history.all("disk").length > 0;
   const inMemory = hasDisks && !isOnDisk(history, lostAt ?? count, node.id, entry);
   const look = (state: Entry["state"], note?: string | false): Entry => ({
@@ -80,7 +101,16 @@ function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: n
   });
   if (lostAt !== undefined) return look("lost", history.trace.events[lostAt]!.e === "cut" ? "deleted" : "lost");
   if (wasRead && original && original !== command) return look("corrupt", "corrupt");
-  if (!details.committed || history.all("commit").length === 0) return look("stored");
+  const snapshot = history.last("snapshot", count, (event) => event.node === node.id && event.what === "installed");
+  if (snapshot && index > snapshot.index! && term < snapshot.term!) return look("corrupt", "conflicts");
+  const damage = damageOf(moment, node.id, entry);
+  if (damage) return look("corrupt", damage);
+  if (!details.committed || history.all("commit").length === 0) {
+    // Otherwise the entry of a failed attempt would look like a copy of the retry.
+    const isRetried =
+      call && history.last("call", count, ({ op, position }) => op === call.op && position > call.position);
+    return isRetried ? look("outdated", "old copy") : look("stored");
+  }
   if (index > node.commit) {
     // A node that has restarted, or that lags, does not know of every commit.
     const isApplied = history.last("apply", count, (event) => event.index === index && event.term === term);
@@ -92,15 +122,20 @@ function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: n
   return isUnsafe ? look("unsafe", "believed committed") : look("committed", "committed");
 }
 
-// A write that the node no longer has stays visible until the step ends. A confirmed write stays for good.
+// A write that the node no longer has stays visible until the step ends. A write that was confirmed or applied
+// stays for good.
 export function entriesOf(moment: Moment, node: ReplayedNode): Entry[] {
   const { history, count, since } = moment;
-  const isConfirmed = ([index, term]: LogEntry) =>
-    history.last("answer", count, (ok) => ok.outcome === "ok" && ok.index === index && ok.term === term);
+  const isPromised = (entry: LogEntry) => {
+    const call = callOf(history, entry);
+    const answer = call && history.all("answer").find(({ op, position }) => op === call.op && position > call.position);
+    const isApplied = history.last("apply", count, ({ index, term }) => index === entry[0] && term === entry[1]);
+    return isApplied || (answer?.outcome === "ok" && answer.position < count);
+  };
   const losses = history.losses
     .filter(({ node: id, position, entry }) => id === node.id && position < count && isWrite(entry))
     .filter(({ entry }) => entry[0] > node.base && !node.log.some((kept) => isSame(kept, entry)))
-    .filter(({ entry, position }) => position >= since || isConfirmed(entry));
+    .filter(({ entry, position }) => position >= since || isPromised(entry));
   const all = node.log.filter((entry) => labelOf(moment, entry));
   const kept = all.slice(all.length > MAX_ENTRIES ? 1 - MAX_ENTRIES : 0);
   const shown = [...losses.slice(-MAX_LOSSES), ...kept.map((entry) => ({ entry, position: undefined }))];

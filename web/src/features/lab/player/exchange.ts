@@ -9,14 +9,17 @@ export interface Exchange {
   node: string | undefined;
   request: string;
   ticket: string | undefined;
-  // The result of a read is "wrong" if it violates a guarantee.
+  // The result of a read is "wrong" if it violates a guarantee, and so is an OK for a write that is already lost.
   outcome: "waiting" | "answered" | "wrong" | "failed";
   answer: string;
 }
 
 // Turns "put k=v" into "k = v". A line may break before the sign, but not after it.
 export const spaced = (command: string): string =>
-  command.replace(/^(put|add|append) (?=.*=)/, "").replace(/\+?=/, " $&\u00a0");
+  command
+    .replace(/^(put|add|append) (?=.*=)/, "")
+    .replace(/=.{41,}/s, "=<long value>")
+    .replace(/\+?=/, " $&\u00a0");
 
 function requestOf({ do: verb, key, value, text = "" }: TraceEvent): string {
   if (verb === "get") return `What is ${key}?`;
@@ -44,9 +47,11 @@ export function ticketOf({ history, details }: Moment, call: PlacedEvent | undef
 
 export function exchangeOf(moment: Moment, call: PlacedEvent, answer?: PlacedEvent): Exchange {
   const result = answerOf(call, answer);
+  const isLost = () =>
+    moment.history.losses.some(({ entry, position }) => entry[2] === call.text && position < answer!.position);
   const isWrong =
     result.outcome === "answered" &&
-    call.do === "get" &&
+    (call.do === "get" || isLost()) &&
     moment.step?.bad &&
     moment.step.events.includes(answer!.position);
   const outcome = isWrong ? "wrong" : result.outcome;
@@ -57,7 +62,8 @@ export function exchangeOf(moment: Moment, call: PlacedEvent, answer?: PlacedEve
 export function currentExchange(moment: Moment): Exchange | undefined {
   const { history, count, since } = moment;
   const [call, answer] = [history.last("call", count), history.last("answer", count)];
-  if (!call) return undefined;
+  // The reads with which the lab ends each run have nothing to do with a violation that it reports afterwards.
+  if (!call || (moment.step?.kind === "violation" && history.last("closing", count))) return undefined;
   if (!answer || answer.position < call.position) return exchangeOf(moment, call);
   const answered = history.last("call", answer.position, ({ op }) => op === answer.op);
   return answered && answer.position >= since ? exchangeOf(moment, answered, answer) : undefined;

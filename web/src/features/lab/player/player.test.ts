@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { createElement } from "react";
 import { renderToStaticMarkup } from "react-dom/server";
+import cloudflare from "@lab/incidents/partial-partition.json";
 import { describe, expect, it, vi } from "vitest";
 import { compileEngine, runCommand } from "@/api/engine/wasi";
 import type { Incident, LabDocument, RunName } from "@/api/lab";
@@ -13,7 +14,7 @@ import { detailsOf, RAFT_DETAILS, withTimers, type Details } from "@/features/la
 import { Film } from "@/features/lab/player/film";
 import { Picture } from "@/features/lab/player/Picture";
 import { sceneOf, type Scene } from "@/features/lab/player/scene";
-import { decidingStep } from "@/features/lab/story/rows";
+import { concludingStep, decidingStep } from "@/features/lab/story/rows";
 
 vi.mock("@/components/useSize", () => ({ useSize: () => [null, { width: 600 }] }));
 vi.setConfig({ testTimeout: 60_000 });
@@ -32,8 +33,11 @@ function wordsOf(scene: Scene): string {
   return renderToStaticMarkup(createElement(Picture, { scene, flights: [], t: 0 })).replace(/(<[^>]*>)+/g, " ");
 }
 
+const incidents = await call<Incident[]>("catalogue");
+const incident = (name: string) => tell(incidents.find((one) => one.name === name)!.document);
+
 const pairs: { name: string; document: LabDocument; knows?: Partial<Details> }[] = [
-  ...(await call<Incident[]>("catalogue")),
+  ...incidents,
   ...LESSONS.flatMap((lesson) =>
     lesson.parts.map((part) => ({ name: part.title!, document: part, knows: vocabularyOf(LESSONS, lesson) })),
   ),
@@ -52,6 +56,41 @@ it.each(pairs)("the two pictures of $name differ at the deciding step", async ({
     return wordsOf(sceneOf({ ...moment, count: Math.max(moment.count, film.history.replay.count(until)) }));
   });
   expect(off).not.toBe(on);
+});
+
+// Describes the picture on which the player of an incident comes to rest.
+function lastPicture(story: Story, run: RunName): string {
+  const step = concludingStep(story, run) ?? story[run]!.steps.length - 1;
+  return describeScene(sceneOf(new Film(story[run]!, detailsOf(story)).momentOf(step)));
+}
+
+it.each(incidents)("$name comes to rest on its harm, which the protected run does not show", async ({ document }) => {
+  const story = await tell(document);
+  expect(story.off!.steps[concludingStep(story, "off")!]!.bad).toBe(true);
+  expect(lastPicture(story, "off")).not.toBe(lastPicture(story, "on"));
+});
+
+it.each([
+  ["partial-partition", "off", /n3 \(follower, term \d+, deposed\)/],
+  ["removed-server", "off", /deposed.*n4 \(candidate[^)]*not a member/],
+  ["stale-read", "off", /1 of 3 say n3 leads.*Result: old/],
+  ["stale-read", "on", /1 of 3 say n3 leads.*Result: No answer/],
+  ["index-apart-from-state", "off", /\(leader, term 2, visits is 55\)/],
+  ["latent-sector-error", "off", /(no intact copy\) has [^.]*unreadable.*){3}/],
+  ["bit-rot", "on", /^(?!.*corrupt\)).*has repaired/],
+  ["snapshot-conflict", "off", /draft-8[^.]*conflicts/],
+  ["acknowledged-by-index", "off", /order-16[^(]*\(term 1, deleted.*order-17[^(]*\(term 1, deleted/],
+  ["figure-8", "off", /(deleted.*){3}/],
+  ["slow-store", "off", /n3 \(leader[^)]*slow network/],
+  ["disk-full", "on", /photo-\d+ =\s<long value>/],
+] as const)("the last picture of %s (%s) shows what the outcome says", async (name, run, expected) =>
+  expect(lastPicture(await incident(name), run)).toMatch(expected),
+);
+
+it("Cloudflare's incident says how many writes its run confirms", async () => {
+  const { acknowledged } = (await incident(cloudflare.name)).off!.trace.summary;
+  const writes = cloudflare.experiment.actions.filter((action) => action.do === "put").length;
+  expect(cloudflare.differs).toContain(`confirms ${acknowledged} of ${writes}`);
 });
 
 // Plays the first screen of a lesson whose text matches. Returns each new message and each new state, in order.
@@ -83,8 +122,14 @@ describe("a screen shows what its text is about:", () => {
     ["a missing sync", "disks", /without a sync/, /believed committed, in memory.*OK/s],
     ["a failed sync", "disks", /never reached the disk/, /sync failed.*in memory.*n1>shop OK.*no power.*\(lost/s],
     ["a corrupt value", "disks", /turns into 101/, /101 \(corrupt\)/],
-    ["a read", "reads", /replies to its heartbeat/, /shop>n2.*n2>n1 ♥.*n1>n2 ✓.*2 of 3 agree.*n2>shop 80/s],
+    ["a read", "reads", /replies to its heartbeat/, /shop>n2.*n2>n1 ♥.*n1>n2 ✓.*2 of 3 say n2 leads.*n2>shop 80/s],
     ["two lists of voters", "membership", /both lists/, /old voters n1 n2 n3, new voters n1 n2 n3 n4 n5/],
+    ["uncounted copies", "figure-8", /Now three of five/, /3 copies, 2\scounted[^\n]*$/],
+    ["a crash", "elections", /the heartbeats stop/, /n3 \(crashed\)/],
+    ["repeated ties", "elections", /ends in a tie/, /candidate, term 1.*candidate, term 3/s],
+    ["a server that may not vote", "membership", /may not vote until/, /n2 \(no vote/],
+    ["a server that may vote", "membership", /as if nothing had happened/, /n2 \(follower[^\n]*$/],
+    ["an older last term", "election-restriction", /so n3 is behind/, /leader, term 3[^)]*refuses n3: log is behind/],
     ["a ticket", "retries", /\*\*ticket/, /credit is 10\) has[^.]*term 1, ticket 1[^.]*term 2, ticket 1/],
   ])("%s", async (_, lesson, text, expected) => expect(await play(lesson, text)).toMatch(expected));
 });

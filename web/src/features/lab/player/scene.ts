@@ -10,6 +10,8 @@ import { talliesOf, type Tally } from "@/features/lab/player/tally";
 export interface Note {
   text: string;
   bad?: boolean;
+  // Whether this is the harm that the current step does.
+  isHarm?: boolean;
 }
 
 export interface SceneNode {
@@ -76,6 +78,32 @@ function noteOn(event: TraceEvent, { details, step }: Moment): Note | false | un
   return NOTES[`${event.e} ${event.what ?? event.do}`];
 }
 
+// Names the troubles that neither the node's role nor its log shows.
+function troublesOf({ history, count, step }: Moment, { id, up, role }: ReplayedNode): Note[] {
+  if (!step) return [];
+  const [first = 0] = step.events;
+  const isDeposed = step.kind === "step_down" && step.bad && first < count && history.trace.events[first]?.node === id;
+  const waits = !up && history.last("repair", count, ({ node }) => node === id)?.what === "waits";
+  const isDelayed = (peer: string) => {
+    const delay = history.last(
+      "action",
+      count,
+      (event) => event.do === "delay" && event.nodes?.join() === `${id},${peer}`,
+    );
+    const heal = history.last("action", count, (event) => event.do === "heal");
+    return delay && delay.position > (heal?.position ?? -1) && history.trace.experiment.actions[delay.action!]?.ms;
+  };
+  const peers = history.trace.nodes.filter((peer) => peer !== id);
+  const { voters } = history.membersOf(id, count);
+  const isIntruder = up && role === "Candidate" && voters.length > 0 && !voters.includes(id);
+  return [
+    isDeposed ? { text: "deposed", isHarm: true } : [],
+    isIntruder ? { text: "not a member", bad: true } : [],
+    waits ? { text: "finds no intact copy", bad: true } : [],
+    peers.length > 0 && peers.every(isDelayed) ? { text: "slow network", bad: true } : [],
+  ].flat();
+}
+
 function notesOf(moment: Moment, node: ReplayedNode): Note[] {
   const { history, count, since, step, previous } = moment;
   const own = history.trace.events.slice(since, count).filter((event) => (event.node ?? event.nodes?.[0]) === node.id);
@@ -92,6 +120,7 @@ function notesOf(moment: Moment, node: ReplayedNode): Note[] {
     node.log.some(([, , text]) => text.includes(` ${key}+=`)),
   );
   return [
+    ...troublesOf(moment, node),
     ...faults.map((text) => ({ text, bad: true })),
     ...latest.values(),
     ...(step && node.up ? sums.slice(-1).map(([key, value]) => ({ text: `${key} is ${value}` })) : []),
@@ -128,17 +157,23 @@ function nodeOf(moment: Moment, replayed: ReplayedNode, showsTimers: boolean): S
     leader: "leader",
     follower: details.follower ? "follower" : "",
     candidate: details.candidate && !(details.shop && node.role !== "Candidate") ? roleOf(node) : "wants to lead",
-    down: STOPS[process!] ?? "down",
+    // The lessons tell a power cut from a crash only where they show disks.
+    down: STOPS[process === "power_lost" && details.shop && !details.disks ? "killed" : process!] ?? "down",
     absent: "",
   };
   const { voters, learners } = history.membersOf(node.id, count);
   const membership = details.shop ? "no vote" : learners.includes(node.id) ? "learner" : "not a member";
+  const hasLostData = history.last("process", count, (event) => event.node === node.id && !own(event));
+  const isOutside =
+    voters.length > 0
+      ? !voters.includes(node.id)
+      : hasLostData && !history.trace.experiment.off.includes("new_directory_cannot_vote");
   // A deadline is a time on the node's own clock.
   const isSkewed = history.last("action", count, (event) => event.do === "clock_skew" && event.nodes?.[0] === node.id);
   return {
     id: node.id,
     status,
-    title: status === "follower" && voters.length > 0 && !voters.includes(node.id) ? membership : titles[status],
+    title: status === "follower" && isOutside ? membership : titles[status],
     term: details.terms && node.up ? node.term : undefined,
     deadline: showsTimers && node.up && !isSkewed ? node.deadline : undefined,
     tallies: talliesOf(moment, node),

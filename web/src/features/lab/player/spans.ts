@@ -2,7 +2,7 @@
 import type { Step } from "@/api/story";
 import type { Details } from "@/features/lab/player/details";
 import { labelOf } from "@/features/lab/player/entries";
-import { entriesIn, type History, type Message } from "@/features/lab/player/history";
+import { entriesIn, type History, type Message, type PlacedEvent } from "@/features/lab/player/history";
 import { markOf, NODE_IS_DOWN, type Mark } from "@/features/lab/player/marks";
 
 // Positions in the trace. The events from `since` to `cause` only lead up to the step.
@@ -17,6 +17,7 @@ const SETTLING_HEARTBEATS = 1.5;
 const DEFAULT_HEARTBEAT_MS = 50;
 // The time within which a node reacts to a message.
 const REACTION_MS = 0.5;
+const SHOWN_RETRIES = 2;
 
 // Returns the position of the first event that belongs to the step: the campaign that a leader has won, or the request
 // whose arrival or reply has caused the step.
@@ -32,6 +33,16 @@ function causeOf(history: History, { kind, events: [first = 0] }: Step): number 
   return events.findIndex((event) => event.t >= (cause ? cause.t : t));
 }
 
+// Returns when the step's effects are complete. A step about failed elections also shows that they are repeated.
+function endOf(history: History, { kind, until, events: [first = 0] }: Step, next: number, isWon: boolean): number {
+  const { node } = history.trace.events[first] ?? {};
+  const isRetry = (event: PlacedEvent) => event.node === node && event.position > first && event.position < next;
+  const retries = kind === "campaign" ? history.all("campaign").filter(isRetry) : [];
+  // If an election follows, the last failure belongs to that step, because it explains who wins.
+  if (isWon) retries.pop();
+  return Math.max(until, ...retries.slice(0, SHOWN_RETRIES).map(({ t }) => t));
+}
+
 export function spansOf(history: History, steps: Step[]): Span[] {
   const settling = SETTLING_HEARTBEATS * (history.trace.experiment.timings?.heartbeat_ms ?? DEFAULT_HEARTBEAT_MS);
   const causes = steps.map((step) => causeOf(history, step));
@@ -39,8 +50,9 @@ export function spansOf(history: History, steps: Step[]): Span[] {
   return steps.map((step, index) => {
     const [since, last] = [end, Math.max(-1, ...step.events)];
     const closing = history.all("closing").find(({ position }) => position > last)?.position;
+    const until = endOf(history, step, causes[index + 1] ?? Infinity, steps[index + 1]?.kind === "election");
     const settled = Math.min(
-      history.replay.count(step.until + settling),
+      history.replay.count(until + settling),
       causes[index + 1] ?? Infinity,
       closing ?? Infinity,
     );

@@ -1,8 +1,9 @@
 // Counts what a candidate or a leader needs from a majority: votes, copies of a write, or replies that confirm a read.
 // Apart from the node itself, a peer counts only when its reply has arrived.
 import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
+import type { LogEntry } from "@/api/lab";
 import { isWrite } from "@/features/lab/player/entries";
-import { entriesIn, type PlacedEvent } from "@/features/lab/player/history";
+import { entriesIn, isSame, type PlacedEvent } from "@/features/lab/player/history";
 import { isAboutVotes, type Moment } from "@/features/lab/player/moment";
 
 export interface Tally {
@@ -11,8 +12,8 @@ export interface Tally {
   text: string;
 }
 
-// `counts` says whether a reply of the kind `kind` to this request counts.
-type Subject = [what: string, kind: string, counts: (request: PlacedEvent) => boolean];
+// `counts` says whether a reply of the kind `kind` to this request counts. `entry` is the write whose copies count.
+type Subject = [what: string, kind: string, counts: (request: PlacedEvent) => boolean, entry?: LogEntry];
 
 function subjectOf({ history, details, count, since, step }: Moment, node: ReplayedNode): Subject | false {
   const elected = history.last("role", count, (event) => event.node === node.id)?.position ?? 0;
@@ -25,11 +26,11 @@ function subjectOf({ history, details, count, since, step }: Moment, node: Repla
   const isCurrent = call !== undefined && (!answer || answer.position >= since);
   if (isCurrent && call.do === "get") {
     const isBetween = ({ position }: PlacedEvent) => position > call.position && position < (answer?.position ?? count);
-    return details.heartbeats && ["agree", "appended", isBetween];
+    return details.reads && [`say ${node.id} leads`, "appended", isBetween];
   }
-  const index = node.log.findLast(isWrite)?.[0];
-  if (index === undefined || !(isCurrent || index > node.commit || step?.kind === "commit")) return false;
-  return ["copies", "appended", (request) => (request.prev?.[0] ?? 0) + entriesIn(request).length >= index];
+  const entry = node.log.findLast(isWrite);
+  if (!entry || !(isCurrent || entry[0] > node.commit || step?.kind === "commit")) return false;
+  return ["copies", "appended", (request) => (request.prev?.[0] ?? 0) + entriesIn(request).length >= entry[0], entry];
 }
 
 // Returns two tallies during a joint configuration, because the old and the new voters each need a majority.
@@ -37,7 +38,7 @@ export function talliesOf(moment: Moment, node: ReplayedNode): Tally[] {
   const { history, count } = moment;
   const subject = node.up && history.messages.some(({ request }) => request) && subjectOf(moment, node);
   if (!subject) return [];
-  const [what, kind, counts] = subject;
+  const [what, kind, counts, entry] = subject;
   const supporters = new Set<unknown>([node.id]);
   for (const { event, request, fate } of history.messages) {
     const hasArrived = event.to === node.id && fate?.e === "arrived" && fate.position < count;
@@ -49,5 +50,9 @@ export function talliesOf(moment: Moment, node: ReplayedNode): Tally[] {
   };
   const { voters, outgoing } = history.membersOf(node.id, count);
   if (outgoing.length > 0) return [tally(outgoing, "old voters"), tally(voters, "new voters")];
-  return voters.length > 1 ? [tally(voters, what)] : [];
+  if (voters.length < 2) return [];
+  // The picture shows every copy, also one of which the leader has not heard.
+  const holds = ({ id, log }: ReplayedNode) => entry && voters.includes(id) && log.some((own) => isSame(own, entry));
+  const [copies, counted] = [history.replay.after(count).filter(holds).length, tally(voters, what)];
+  return [copies > counted.have ? { ...counted, text: `${copies} copies, ${counted.have}\u00a0counted` } : counted];
 }

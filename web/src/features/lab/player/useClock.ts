@@ -7,13 +7,14 @@ export const MAX_FRAME_MS = 100;
 export const prefersReducedMotion = (): boolean => globalThis.matchMedia?.("(prefers-reduced-motion: reduce)").matches;
 
 // The clock runs from `begin` to `end`, and starts again when `film` or `begin` changes. If `end` changes, the clock
-// goes on from where it is. Without `autoplay`, or with reduced motion, the clock waits at `end`.
-export function useClock(film: object, begin: number, end: number, autoplay: boolean) {
+// goes on from where it is. It pauses when it reaches `rest`. Without `autoplay`, or with reduced motion, the clock
+// waits there from the start.
+export function useClock(film: object, [begin, rest, end]: [number, number, number], autoplay: boolean) {
   const runs = autoplay && !prefersReducedMotion();
-  const start = { film, begin, end, time: runs ? begin : end, running: runs };
+  const start = { film, begin, end, time: runs ? begin : rest, running: runs };
   const [saved, setClock] = useState(start);
   const isNew = saved.film !== film || saved.begin !== begin;
-  const clock = isNew ? start : saved.end === end ? saved : { ...start, time: runs ? saved.time : end };
+  const clock = isNew ? start : saved.end === end ? saved : { ...start, time: runs ? saved.time : rest };
   if (clock !== saved) setClock(clock);
   const time = Math.min(clock.time, end);
   const playing = clock.running && time < end;
@@ -23,11 +24,15 @@ export function useClock(film: object, begin: number, end: number, autoplay: boo
     let frame = requestAnimationFrame(function advance(now) {
       const elapsed = Math.min(now - (previous ?? now), MAX_FRAME_MS);
       previous = now;
-      setClock((old) => (old.running ? { ...old, time: Math.min(old.time + elapsed, end) } : old));
+      setClock((old) => {
+        if (!old.running) return old;
+        const stop = old.time < rest ? rest : end;
+        return { ...old, time: Math.min(old.time + elapsed, stop), running: old.time + elapsed < stop };
+      });
       frame = requestAnimationFrame(advance);
     });
     return () => cancelAnimationFrame(frame);
-  }, [playing, end]);
+  }, [playing, rest, end]);
   return {
     time,
     playing,

@@ -60,6 +60,18 @@ export function runTitlesOf({ off, document: { compare } }: Story, protections: 
 
 export const formatTime = (t: number): string => `${Math.round(t)} ms`;
 
+// Returns the step that sums up a run: its last harmful one, if possible before all faults are healed. If that step is
+// a request, the run with the protection is summed up by its answer to the same request.
+export function concludingStep(story: Story, run: RunName): number | undefined {
+  const harmful = story[run]?.outcome.bad ? run : "off";
+  if (!story[harmful]?.outcome.bad) return undefined;
+  const steps = stepsOf(story, harmful);
+  const healed = steps.find(({ step }) => step.kind === "closing")?.row ?? Infinity;
+  const bad = steps.filter(({ step }) => step.bad);
+  const last = bad.findLast(({ row }) => row < healed) ?? bad.at(-1);
+  return last && (harmful === run || last.step.kind === "client") ? story.rows[last.row]![run] : undefined;
+}
+
 // Returns the deciding step of a run: its last step up to the row in which the two runs first differ.
 export const decidingStep = ({ rows, first_difference }: Story, run: RunName): number | undefined =>
   rows.slice(0, (first_difference ?? -1) + 1).findLast((row) => row[run] !== undefined)?.[run];

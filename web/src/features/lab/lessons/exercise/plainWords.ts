@@ -2,7 +2,8 @@ import type { Vocabulary } from "@/features/lab/lessons/course";
 
 // Rewrites a sentence of the lab's narrator in the words of the lessons, which speak of "servers" and "the shop".
 export function plainWords(text: string, knows: Vocabulary): string {
-  return (knows.terms ? text : text.replace(/ (of|in|for) term \d+/g, ""))
+  const told = knows.disks ? text : text.replace(/\bloses power\b/g, "crashes").replace(/\blose power\b/g, "crash");
+  return (knows.terms ? told : told.replace(/ (of|in|for) term \d+/g, ""))
     .replace(/\bClient \d+/g, "The shop")
     .replace(/\b(client \d+|the client)\b/g, "the shop")
     .replace(/^This goes on: \d+/, "$& more")
