@@ -1,25 +1,14 @@
 #include "library/directory.h"
 
-#include <optional>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "raft/machine/file_storage.h"
-#include "raft/repair/new_cluster.h"
 
 namespace raftly {
 
-absl::Status CheckNotInterrupted(FileSystem& files, const std::string& directory) {
-  const auto interrupted = InterruptedRestore(files, directory);
-  if (!interrupted.ok() || !*interrupted) return interrupted.status();
-  const std::string& backup = (*interrupted)->backup;
-  return absl::FailedPreconditionError(absl::StrCat(directory, ": is incomplete; finish it by repeating ",
-                                                    backup.empty() ? "RecoverAlone" : "Restore with " + backup));
-}
-
 absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options) {
-  absl::Status status = CheckApplication(files, options.directory, options.application);
-  if (status.ok()) status = CheckNotInterrupted(files, options.directory);
+  absl::Status status = offline::CheckApplication(files, options.directory, options.application);
+  if (status.ok()) status = offline::CheckNotInterrupted(files, options.directory, kLibraryNames);
   return status.ok() ? files.CreateDirectory(options.directory) : status;
 }
 

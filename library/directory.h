@@ -7,15 +7,17 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "raft/env/files.h"
+#include "raft/repair/offline.h"
 #include "raftly/advanced/raw_state_machine.h"
 #include "raftly/options.h"
 
 namespace raftly {
 
-// Fails with FailedPrecondition if Restore() or RecoverAlone() was interrupted in the directory.
-absl::Status CheckNotInterrupted(FileSystem& files, const std::string& directory);
+inline constexpr offline::Names kLibraryNames{
+    .restore = "Restore", .continue_alone = "RecoverAlone", .addresses = "the option members"};
 
-// Creates the directory. Changes nothing if it belongs to another application, or if the check above fails.
+// Creates the directory. Changes nothing if it belongs to another application, or if Restore() or RecoverAlone() was
+// interrupted there.
 absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options);
 
 // Creates and locks the directory for the state machine's files, and opens the machine. The lock keeps a second node

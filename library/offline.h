@@ -1,4 +1,4 @@
-// Restore() and RecoverAlone() of raftly/node.h on any file system, so that tests can interrupt them at every step.
+// The offline functions of raftly/node.h on any file system, so that tests can interrupt them at every step.
 #pragma once
 
 #include <memory>
@@ -6,13 +6,19 @@
 
 #include "absl/status/status.h"
 #include "raft/env/files.h"
+#include "raft/repair/offline.h"
 #include "raftly/options.h"
 #include "raftly/state_machine.h"
 
 namespace raftly {
 
-absl::Status RestoreOn(std::shared_ptr<FileSystem> files, const NodeOptions& options, StateMachine& machine,
+// Returns random ids and the current time.
+NewCluster DrawNewCluster();
+
+absl::Status RestoreOn(const std::shared_ptr<FileSystem>& files, const NodeOptions& options, StateMachine& machine,
                        const std::string& backup);
-absl::Status RecoverAloneOn(std::shared_ptr<FileSystem> files, const NodeOptions& options, StateMachine& machine);
+absl::Status RecoverAloneOn(const std::shared_ptr<FileSystem>& files, const NodeOptions& options,
+                            StateMachine& machine);
+absl::Status ChangeAddressesOn(FileSystem& files, const NodeOptions& options);
 
 }  // namespace raftly

@@ -83,6 +83,7 @@ void CheckedMachine::OpenWithCrashes(std::shared_ptr<CrashingStorage> storage, s
   storage_ = std::move(storage);
   may_crash_ = std::move(may_crash);
   const absl::Status status = machine_.Open(storage_);
+  open_status_ = status;
   if (status.ok()) return;
   report_violation_(
       absl::StrCat("stored state: ", node_, " cannot open the files that it has left: ", status.message()));

@@ -26,6 +26,8 @@ class CheckedMachine : public RawStateMachine {
   void BeforeLoad(std::function<void()> action) { before_load_ = std::move(action); }
   // Opens the state machine's files. While `may_crash` returns true, a crash may interrupt Apply, Sync and Load.
   void OpenWithCrashes(std::shared_ptr<CrashingStorage> storage, std::function<bool()> may_crash);
+  // After an error, the state machine has no state, and none of its methods may be called.
+  const absl::Status& open_status() const { return open_status_; }
   bool crashed() const { return storage_ != nullptr && storage_->crashed(); }
 
   Traits traits() const override { return machine_.traits(); }
@@ -54,6 +56,7 @@ class CheckedMachine : public RawStateMachine {
   const NodeId node_;
   const std::function<void(std::string)> report_violation_;
   std::shared_ptr<CrashingStorage> storage_;  // null if the state lives in memory
+  absl::Status open_status_;
   std::function<bool()> may_crash_;
   std::function<void()> before_load_;
   bool stretches_snapshots_ = false;

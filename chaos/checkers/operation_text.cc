@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "raft/machine/envelope.h"
 
 namespace raftly {
 
@@ -21,6 +22,11 @@ std::string Printable(std::string_view text) {
 
 std::string RequestText(sim::AnyApplication& application, const sim::Request& request) {
   return Printable(application.DescribeRequest(request));
+}
+
+std::string CommandText(sim::AnyApplication& application, std::string_view entry) {
+  const std::string_view command = DecodeEnvelope(entry).value_or(Envelope{entry}).command;
+  return RequestText(application, sim::Request::Write(std::string(command)));
 }
 
 std::string ResponseText(sim::AnyApplication& application, const sim::Operation& operation) {

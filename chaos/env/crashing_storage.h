@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "raftly/sim/random.h"
@@ -29,6 +30,7 @@ class CrashingStorage : public Storage {
   bool crashed() const { return crashed_; }
 
   std::string directory() const override { return {}; }
+  absl::StatusOr<std::vector<std::string>> List() override { return inner_->List(); }
   absl::StatusOr<uint64_t> Size(const std::string& name) override { return inner_->Size(name); }
   absl::StatusOr<std::string> Read(const std::string& name, uint64_t offset, uint64_t size) override {
     return inner_->Read(name, offset, size);

@@ -9,7 +9,6 @@
 #include "chaos/runner/snapshot_probe.h"
 #include "chaos/sim/state_files.h"
 #include "chaos/trace/wording.h"
-#include "raft/machine/envelope.h"
 
 namespace raftly::sim {
 namespace {
@@ -46,9 +45,7 @@ std::string CommandsBetween(AnyApplication& application, const Evidence& evidenc
   std::vector<std::string> texts;
   for (const auto& [index, entry] : evidence.log) {
     if (index <= after || index > through || entry.type == EntryType::kConfig || entry.data.view().empty()) continue;
-    const Envelope envelope = DecodeEnvelope(entry.data.view()).value_or(Envelope{entry.data.view()});
-    const Request request = Request::Write(std::string(envelope.command));
-    texts.push_back(absl::StrCat("\"", Shortened(RequestText(application, request)), "\""));
+    texts.push_back(absl::StrCat("\"", Shortened(CommandText(application, entry.data.view())), "\""));
   }
   if (texts.size() > kMaxNamed) {
     texts[kMaxNamed - 1] = absl::StrCat(texts.size() - kMaxNamed + 1, " more commands");

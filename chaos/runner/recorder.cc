@@ -18,8 +18,7 @@ constexpr size_t kMaxTracedValues = 8;
 class Recorder : public Trace {
  public:
   explicit Recorder(const Experiment& experiment)
-      : Trace(IdsOf(experiment),
-              [this](std::string_view data) { return RequestText(application(), Request::Write(std::string(data))); }),
+      : Trace(IdsOf(experiment), [this](std::string_view data) { return CommandText(application(), data); }),
         brief_(experiment.brief),
         nodes_(IdsOf(experiment).size()) {}
 

@@ -128,7 +128,8 @@ void SimCluster::Start(int node) {
   CheckFaultModel(node);
   for (int attempt = 0; attempt < 3 && outside_fault_model_.empty(); ++attempt) {
     machine.run = StartRun(node);
-    const absl::Status started = machine.run->node->Start();
+    const absl::Status opened = machine.run->checked_machine.open_status();
+    const absl::Status started = opened.ok() ? machine.run->node->Start() : opened;
     if (started.ok()) {
       NotifyProcessEvent(node, SimObserver::Process::kStarted);
       return LogTrace(absl::StrCat(ids_[node], " starts", machine.lost_directory ? " with a new data directory" : ""));
@@ -641,6 +642,8 @@ void SimCluster::Read(int node, const std::string& query, Duration timeout, Read
   run.node->Read(run.loop.Now() + timeout, [this, &run, query, done = std::move(done)](absl::Status status) mutable {
     if (!run.alive) return;
     if (!status.ok()) return done(std::move(status));
+    // The process ends a moment after a crash in the state machine, which may have no state meanwhile.
+    if (run.checked_machine.crashed()) return done(absl::UnavailableError("the process has crashed"));
     done(application_.Read(*run.machine, query));
   });
 }

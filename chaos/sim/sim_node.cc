@@ -360,6 +360,7 @@ CheckedMachine& SimCluster::NodeRun::OpenMachine(SimCluster& cluster) {
   checked_machine.OpenWithCrashes(
       std::make_shared<CrashingStorage>(NewSimStorage(host.state_disk.OpenForProcess()), host.state_crashes),
       [&cluster] { return cluster.scheduler_.now() < Time(cluster.settings_.chaos_duration); });
+  if (!checked_machine.open_status().ok()) return checked_machine;
   const Index stored = machine->stored()->position.index;
   if (!stored) {
     if (cluster.application_.Digest(*machine) == cluster.application_.Digest(*NewScratchMachine(cluster.application_)))

@@ -1,55 +1,105 @@
 // A replicated SQL service. It answers each line of its standard input with one line. README.md lists the requests.
+#include <chrono>
 #include <iostream>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "raftly/node.h"
+#include "retry.h"
 #include "sql_machine.h"
 
-static std::pair<std::string, std::string> SplitFirstWord(const std::string& text) {
+namespace {
+
+constexpr char kUsage[] = "usage: sql-node [--join] [--log-bytes=N] OWN_ADDRESS [PEER_ADDRESS...]\n";
+constexpr std::chrono::seconds kAttemptTimeout{2};
+
+// ---- Requests ------------------------------------------------------------------------------------------------------
+
+absl::StatusOr<std::string> Read(raftly::Node& node, const sql::SqlMachine& machine, const std::string& query) {
+  return node.Read([&] { return machine.Query(query); });
+}
+
+// Every attempt has the same id, so the cluster executes the statements at most once.
+absl::StatusOr<std::string> WriteWithId(raftly::Node& node, const std::string& id, const std::string& statements) {
+  return sql::Retry([&] { return node.Propose(statements, {.timeout = kAttemptTimeout, .request_id = id}); });
+}
+
+absl::StatusOr<std::string> Write(raftly::Node& node, const std::string& statements) {
+  const absl::StatusOr<std::string> id = node.NewRequestId();
+  if (!id.ok()) return id.status();
+  return WriteWithId(node, *id, statements);
+}
+
+absl::StatusOr<std::string> NewId(raftly::Node& node) {
+  const absl::StatusOr<std::string> id = node.NewRequestId();
+  if (!id.ok()) return id.status();
+  return "ok " + *id;
+}
+
+std::pair<std::string, std::string> SplitFirstWord(const std::string& text) {
   return absl::StrSplit(text, absl::MaxSplits(' ', 1));
 }
 
-// Every attempt has the same id, so the cluster executes the statement at most once.
-static absl::StatusOr<std::string> Write(raftly::Node& node, const std::string& id, const std::string& statement) {
-  absl::StatusOr<std::string> first = node.Propose(statement, {.request_id = id});
-  if (!absl::IsDeadlineExceeded(first.status()) && !absl::IsUnavailable(first.status())) return first;
-  const absl::StatusOr<std::string> retry = node.Propose(statement, {.request_id = id});
-  return retry.ok() ? retry : first;  // The first attempt may still take effect, whatever the retry's error says.
+absl::StatusOr<std::string> Serve(raftly::Node& node, const sql::SqlMachine& machine, const std::string& request) {
+  const auto [verb, rest] = SplitFirstWord(request);
+  if (verb == "read") return Read(node, machine, rest);
+  if (verb == "write") return Write(node, rest);
+  if (verb == "id") return NewId(node);
+  if (verb == "once") {
+    const auto [id, statements] = SplitFirstWord(rest);
+    return WriteWithId(node, id, statements);
+  }
+  return absl::InvalidArgumentError("unknown request");
 }
 
-static absl::StatusOr<std::string> Serve(raftly::Node& node, const sql::SqlMachine& machine, const std::string& line) {
-  const auto [verb, rest] = SplitFirstWord(line);
-  if (verb == "read") return node.Read([&machine, query = rest] { return machine.Query(query); });
-  if (verb == "once") return Write(node, SplitFirstWord(rest).first, SplitFirstWord(rest).second);
-  if (verb != "id" && verb != "write") return absl::InvalidArgumentError("unknown request");
-  const absl::StatusOr<std::string> id = node.NewRequestId();
-  if (!id.ok()) return id.status();
-  return verb == "id" ? "ok " + *id : Write(node, *id, rest);
-}
+// ---- Starting ------------------------------------------------------------------------------------------------------
 
-int main(int argc, char** argv) {
+// Each node uses its address as its id. Returns nullopt if the arguments are wrong.
+std::optional<raftly::NodeOptions> ParseArguments(const std::vector<std::string>& arguments) {
+  constexpr std::string_view kLogBytes = "--log-bytes=";
   // Compaction copies nothing, so it can be frequent. That keeps the log short, all of which a restart must read.
   raftly::NodeOptions options{.application = "sqlite", .accept_joins = true, .snapshot_log_bytes = 8 << 20};
-  for (int i = 1; i < argc; ++i) {
-    const std::string word = argv[i];
-    if (word == "--join") {
+  for (const std::string& argument : arguments) {
+    if (argument == "--join") {
       options.join = true;
-    } else if (!word.starts_with("--log-bytes=") || !absl::SimpleAtoi(word.substr(12), &options.snapshot_log_bytes)) {
-      if (options.id.empty()) options.id = word;
-      options.members[word] = word;
+    } else if (argument.starts_with(kLogBytes)) {
+      if (!absl::SimpleAtoi(argument.substr(kLogBytes.size()), &options.snapshot_log_bytes)) return std::nullopt;
+    } else {
+      if (options.id.empty()) options.id = argument;
+      options.members[argument] = argument;
     }
   }
+  if (options.id.empty()) return std::nullopt;
   options.directory = "sql-" + options.id;
   options.keep_log_bytes = options.snapshot_log_bytes;
-  sql::SqlMachine machine;
-  const auto node = raftly::Node::Start(options, machine);
-  if (!node.ok()) {
-    std::cerr << node.status() << "\nusage: sql-node [--join] [--log-bytes=N] OWN_ADDRESS [PEER_ADDRESS...]\n";
+  return options;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  const std::optional<raftly::NodeOptions> options = ParseArguments({argv + 1, argv + argc});
+  if (!options) {
+    std::cerr << kUsage;
     return 1;
   }
-  for (std::string line; std::getline(std::cin, line);) {
-    const absl::StatusOr<std::string> answer = Serve(**node, machine, line);
-    std::cout << absl::Utf8SafeCEscape(answer.ok() ? *answer : "failed " + answer.status().ToString()) << std::endl;
+
+  sql::SqlMachine machine;  // must outlive the node
+  const auto node = raftly::Node::Start(*options, machine);
+  if (!node.ok()) {
+    std::cerr << node.status() << "\n" << kUsage;
+    return 1;
+  }
+
+  for (std::string request; std::getline(std::cin, request);) {
+    const absl::StatusOr<std::string> result = Serve(**node, machine, request);
+    const std::string answer = result.ok() ? *result : "failed " + result.status().ToString();
+    std::cout << absl::Utf8SafeCEscape(answer) << std::endl;
   }
 }

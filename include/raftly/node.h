@@ -189,4 +189,12 @@ absl::Status Restore(const NodeOptions& options, StateMachine& machine, const st
 // reached this node are lost. Commands in its log count as committed. Fails with DataLoss if the data is damaged.
 absl::Status RecoverAlone(const NodeOptions& options, StateMachine& machine);
 
+// Gives a stopped node the addresses in `options.members`, after so many members have moved that no leader can be
+// elected. Call it for every node with the same map, and start them. The first leader stores the addresses in the log.
+// A member that the map omits keeps its address. The call changes no other data, and may be repeated.
+//
+// Fails with InvalidArgument if the map names a node that is not a member, or an address that other members could not
+// use. Fails with FailedPrecondition if a node is running, or if the data is another node's or application's.
+absl::Status ChangeAddresses(const NodeOptions& options);
+
 }  // namespace raftly

@@ -18,6 +18,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
@@ -65,6 +66,8 @@ class Storage {
 
   // Returns the path of the directory that holds the files. It is empty in the simulator.
   virtual std::string directory() const = 0;
+  // Returns the names of all files, sorted. Names that begin with "raftly-" belong to the node, and are left out.
+  virtual absl::StatusOr<std::vector<std::string>> List() = 0;
   // Returns the size of a file in bytes.
   virtual absl::StatusOr<uint64_t> Size(const std::string& name) = 0;
   // Returns `size` bytes from the position `offset`, or fewer at the end of the file.

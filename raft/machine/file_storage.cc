@@ -2,6 +2,7 @@
 
 #include <map>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 
@@ -14,6 +15,12 @@ class FileStorage : public Storage {
       : files_(std::move(files)), directory_(std::move(directory)), shown_as_(std::move(shown_as)) {}
 
   std::string directory() const override { return shown_as_; }
+
+  absl::StatusOr<std::vector<std::string>> List() override {
+    absl::StatusOr<std::vector<std::string>> names = files_->List(directory_);
+    if (names.ok()) std::erase_if(*names, [](const std::string& name) { return name.starts_with("raftly-"); });
+    return names;
+  }
 
   absl::StatusOr<uint64_t> Size(const std::string& name) override {
     const absl::StatusOr<FileInfo> info = files_->Stat(PathOf(name));

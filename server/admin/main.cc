@@ -24,6 +24,7 @@
 #include "base/terminal.h"
 #include "library/logging/log.h"
 #include "library/logging/log_rate_limiter.h"
+#include "library/offline.h"
 #include "library/randomness.h"
 #include "raft/env/posix_files.h"
 #include "raft/repair/directory_report.h"
@@ -133,15 +134,13 @@ GrpcErrorHandler GrpcErrorsTo(const Logger& log) {
   };
 }
 
-NewCluster DrawNewCluster() {
-  return {.ids = {.incarnation = NewUniqueId(), .cluster_id = NewUniqueId()}, .wall_clock_ms = WallClockMs()};
-}
-
 // Restores a backup if the flag -restore requires it. Checks that the node may start with its data directory.
 absl::Status PrepareDataDirectory(FileSystem& files, const Options& options, const Logger& log) {
   if (auto status = CheckIsServerDirectory(files, options.data_dir); !status.ok()) return status;
   if (options.restore.empty()) return CheckMayStart(files, options);
-  const absl::StatusOr<Restored> restored = RestoreBackup(files, options, DrawNewCluster());
+  // A restore loads the whole state. On the main thread, the allocator would keep that memory reserved.
+  const absl::StatusOr<Restored> restored =
+      std::async(std::launch::async, [&] { return RestoreBackup(files, options, DrawNewCluster()); }).get();
   if (!restored.ok()) return restored.status();
   if (*restored == Restored::kFromOtherBackup) {
     log.Warn("-restore is ignored: the data directory was restored from another backup at this path",
@@ -224,8 +223,8 @@ int InspectDirectory(const std::string& directory) {
 absl::Status RunRecovery(const RecoverDependencies& dependencies, const Options& options) {
   if (auto status = CheckIsServerDirectory(dependencies.files, options.directory); !status.ok()) return status;
   if (options.new_cluster) return ContinueAlone(dependencies, options, DrawNewCluster());
-  if (auto status = CheckRestoreFinished(dependencies.files, options.directory); !status.ok()) return status;
   if (!options.peers.empty() || !options.http_peers.empty()) return ChangeAddresses(dependencies, options);
+  if (auto status = CheckRestoreFinished(dependencies.files, options.directory); !status.ok()) return status;
   return Recover(dependencies, options.directory, options.id);
 }
 

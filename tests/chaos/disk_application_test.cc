@@ -113,6 +113,27 @@ TEST(DiskApplication, OpenThatReturnsNoRecordsIsFound) {
   EXPECT_THAT(FirstFailure<NoRecords>().violation, HasSubstr("Open returns no stored position"));
 }
 
+TEST(DiskApplication, MachineWhoseOpenFailsIsReportedAndNotUsed) {
+  struct Fragile : DiskCounter {
+    absl::StatusOr<Records> Open(std::shared_ptr<Storage> storage) override {
+      is_open = storage->List().value().empty();
+      return is_open ? DiskCounter::Open(std::move(storage)) : absl::DataLossError("planted");
+    }
+    bool is_open = false;
+  };
+  struct Checked : CounterOnDisk<Fragile> {
+    uint64_t Digest(const Fragile& counter) override {
+      EXPECT_TRUE(counter.is_open);
+      return counter.count;
+    }
+  };
+  SimulationResult result;
+  for (uint64_t seed = 1; seed <= 100 && result.verdict == Verdict::kPassed; ++seed)
+    result = RunSimulation(sim::FactoryOf<Checked>(), {.seed = seed});
+  EXPECT_THAT(result.violation, HasSubstr("cannot open the files"));
+  EXPECT_THAT(result.violation, HasSubstr("planted"));
+}
+
 TEST(DiskApplication, MissingSyncIsFound) {
   struct NoSync : DiskCounter {
     absl::Status Sync() override { return absl::OkStatus(); }

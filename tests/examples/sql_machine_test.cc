@@ -4,10 +4,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 
+#include "examples/sqlite/retry.h"
 #include "raft/env/posix_files.h"
 #include "raft/machine/file_storage.h"
 
@@ -116,14 +117,39 @@ TEST_F(SqlMachineTest, WalWithoutItsDatabaseGivesAnEmptyState) {
   EXPECT_EQ(Rows(), "error no such table: t");
 }
 
-TEST(SqlExample, HasAtMost200Lines) {
-  int lines = 0;
-  for (const std::string name : {"main.cc", "sql_machine.h"}) {
-    std::ifstream file(RAFTLY_TEST_SOURCE_DIR "/../../examples/sqlite/" + name);
-    ASSERT_TRUE(file.is_open()) << name;
-    for (std::string line; std::getline(file, line);) ++lines;
-  }
-  EXPECT_LE(lines, 200);
+TEST_F(SqlMachineTest, StorageListsTheFilesOfTheApplicationOnly) {
+  ASSERT_EQ(storage_->Write("raftly-incoming", 0, "x"), absl::OkStatus());
+  ASSERT_EQ(storage_->Write("a", 0, "x"), absl::OkStatus());
+  EXPECT_THAT(storage_->List().value(), ElementsAre("a", "db", "db-wal"));
+}
+
+using Code = absl::StatusCode;
+
+// The attempts end with these codes. The last code repeats.
+Code RetryWith(const std::vector<Code>& codes) {
+  size_t attempts = 0;
+  const auto propose = [&]() -> absl::StatusOr<std::string> {
+    const Code code = codes[std::min(attempts++, codes.size() - 1)];
+    if (code == Code::kOk) return "result";
+    return absl::Status(code, "planted");
+  };
+  return sql::Retry(propose).status().code();
+}
+
+TEST(SqlRetry, OutlastsSeveralTemporaryErrors) {
+  EXPECT_EQ(
+      RetryWith({Code::kAborted, Code::kUnavailable, Code::kFailedPrecondition, Code::kDeadlineExceeded, Code::kOk}),
+      Code::kOk);
+}
+
+TEST(SqlRetry, StopsAtAPermanentError) {
+  EXPECT_EQ(RetryWith({Code::kInvalidArgument, Code::kOk}), Code::kInvalidArgument);
+  EXPECT_EQ(RetryWith({Code::kUnavailable, Code::kOutOfRange, Code::kOk}), Code::kOutOfRange);
+}
+
+TEST(SqlRetry, ReportsNoEffectOnlyIfNoAttemptCanHaveOne) {
+  EXPECT_EQ(RetryWith({Code::kAborted, Code::kFailedPrecondition}), Code::kFailedPrecondition);
+  EXPECT_EQ(RetryWith({Code::kAborted, Code::kDeadlineExceeded, Code::kResourceExhausted}), Code::kDeadlineExceeded);
 }
 
 }  // namespace

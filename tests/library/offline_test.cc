@@ -1,21 +1,15 @@
-// Backup, Restore and RecoverAlone, and what raftly-server does with an application's directory.
-#include "library/offline.h"
-
+// Backup, Restore, RecoverAlone and ChangeAddresses, and what raftly-server does with an application's directory.
+// tests/server/admin/interruption_test.cc interrupts these calls at every step.
 #include <filesystem>
-#include <random>
 
-#include "library/directory.h"
 #include "raft/storage/identity.h"
 #include "tests/library/cluster.h"
-#include "tests/support/faulty_files.h"
 
 namespace raftly::test {
 namespace {
 
 class Offline : public ClusterOfKind {
  protected:
-  using Operation = std::function<absl::Status(std::shared_ptr<FileSystem>, const NodeOptions&, StateMachine&)>;
-
   absl::Status RestoreAs(const NodeId& id, const std::string& backup) {
     return Restore(options(id), NewJournal(kind_, probe(id))->machine(), backup);
   }
@@ -64,49 +58,6 @@ class Offline : public ClusterOfKind {
     EXPECT_EQ(Text(id), written_);
     Stop(id);
     written_ = before;
-  }
-
-  // Interrupts `operation` twice after 0, 1, 2, ... file operations, by a kill and by a power failure. Then completes
-  // it, and starts "a" on the result. The directory "d" begins with the files `before`.
-  void InterruptAtEveryStep(const Files& before, const Operation& operation) {
-    options("a").election_timeout = 20ms;
-    options("a").heartbeat = 5ms;
-    NodeOptions simulated = options("a");
-    simulated.directory = "d";
-    std::mt19937_64 random(1);
-    int steps = 0;
-    for (bool finished = false; !finished && !HasFailure(); ++steps) {
-      for (const bool power_fails : {false, true}) {
-        SCOPED_TRACE(std::to_string(steps) + (power_fails ? " steps, power failure" : " steps, kill"));
-        const auto files = std::make_shared<testing::FaultyFiles>();
-        files->Put("backup", ReadFile(Path("backup")));
-        for (const auto& [name, contents] : before) files->Put("d/" + name, contents);
-        const auto run = [&](int limit) {
-          files->operations_until_power_loss = limit;
-          absl::Status status = operation(files, simulated, NewJournal(kind_, probe("a"))->machine());
-          files->operations_until_power_loss = -1;
-          if (power_fails) files->Crash(random, 512);
-          return status;
-        };
-        finished = run(steps).ok();
-        ExpectUnchangedOrBlockedOrDone(*files, before);
-        if (!finished) run(steps / 2).IgnoreError();
-        ASSERT_EQ(run(-1), absl::OkStatus());
-        Files after;
-        for (auto& [path, contents] : files->Everything()) {
-          if (path.starts_with("d/")) after[path.substr(2)] = std::move(contents);
-        }
-        WriteTree(Path("a"), after);
-        ExpectNewCluster("a");
-      }
-    }
-    EXPECT_GT(steps, 10);
-  }
-
-  static void ExpectUnchangedOrBlockedOrDone(testing::FaultyFiles& files, const Files& before) {
-    if (!CheckNotInterrupted(files, "d").ok() || files.Read("d/restored").ok()) return;
-    for (const auto& [name, contents] : before) EXPECT_TRUE(files.Contents("d/" + name) == contents) << name;
-    EXPECT_EQ(files.Read("d/state/journal").ok(), before.contains("state/journal"));
   }
 
   std::string known_, unknown_;  // request ids
@@ -177,13 +128,6 @@ TEST_P(Offline, FailureDuringLoadIsRepairedByRepeatingRestore) {
   ExpectNewCluster("a");
 }
 
-TEST_P(Offline, RestoreIsRepeatableAtEveryStep) {
-  MakeBackup();
-  InterruptAtEveryStep({}, [](auto files, const NodeOptions& simulated, StateMachine& machine) {
-    return RestoreOn(files, simulated, machine, "backup");
-  });
-}
-
 TEST_P(Offline, SurvivorKeepsItsWholeLogAndRefusesTheOldCluster) {
   LoseMajority();
   probe("a").Set("Apply", Fault::kThrow);
@@ -193,11 +137,6 @@ TEST_P(Offline, SurvivorKeepsItsWholeLogAndRefusesTheOldCluster) {
   Start("b");
   ExpectNewCluster("a");
   EXPECT_FALSE(node("b").status().ready);
-}
-
-TEST_P(Offline, RecoverAloneIsRepeatableAtEveryStep) {
-  LoseMajority();
-  InterruptAtEveryStep(ReadTree(Path("a")), RecoverAloneOn);
 }
 
 TEST_P(Offline, RecoverAloneRefusesWrongDataAndChangesNothing) {
@@ -222,6 +161,43 @@ TEST_P(Offline, RecoverAloneRefusesWrongDataAndChangesNothing) {
   wrong = right;
   wrong["state/journal"] = ReadFile(Path("old/state/journal"));
   expect_refused(wrong, Code::kFailedPrecondition);
+}
+
+TEST_P(Offline, ClusterWhoseMembersHaveAllMovedKeepsItsData) {
+  const std::vector<NodeId> ids = {"a", "b"};
+  StartCluster(ids);
+  WriteUntilCompacted("a");
+  const std::map<NodeId, std::string> moved = {{"a", address("new a")}, {"b", address("new b")}};
+  EXPECT_TRUE(Fails(ChangeAddresses(options("a")), Code::kFailedPrecondition));
+  StopAll();
+  for (const NodeId& id : ids) {
+    options(id).members = moved;
+    ASSERT_EQ(ChangeAddresses(options(id)), absl::OkStatus());
+    Start(id);
+  }
+  Write("x");
+  for (const NodeId& id : ids) {
+    EXPECT_EQ(Text(id), written_);
+    EXPECT_TRUE(Eventually([&] { return !std::filesystem::exists(Path(id + "/addresses")); }));
+    EXPECT_EQ(node(id).status().members.at("b").address, moved.at("b"));
+  }
+}
+
+TEST_P(Offline, ChangeAddressesRefusesMistakesAndChangesNothing) {
+  StartCluster({"a", "b"});
+  Write("x");
+  EXPECT_EQ(Text("a"), written_);
+  StopAll();
+  const Files before = ReadTree(Path("a"));
+  const auto change = [&](const NodeId& id, const std::string& application, std::map<NodeId, std::string> members) {
+    return ChangeAddresses(
+        {.id = id, .directory = Path("a"), .application = application, .members = std::move(members)});
+  };
+  EXPECT_TRUE(Fails(change("b", "journal", {{"b", "localhost:1"}}), Code::kFailedPrecondition, "belongs to a"));
+  EXPECT_TRUE(Fails(change("a", "other", {{"a", "localhost:1"}}), Code::kFailedPrecondition, "journal"));
+  EXPECT_TRUE(Fails(change("a", "journal", {{"a", "localhost:1"}, {"x", "localhost:2"}}), Code::kInvalidArgument,
+                    "not a member"));
+  EXPECT_TRUE(ReadTree(Path("a")) == before);
 }
 
 class ServerTools : public Cluster {

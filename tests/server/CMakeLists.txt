@@ -21,7 +21,7 @@ raftly_test(server_fuzz_test SOURCES api/fuzz_client.cc api/fuzz_requests.cc api
 
 raftly_test(admin_test
   SOURCES admin/log_test.cc admin/node_logger_test.cc admin/data_dir_tools_test.cc admin/options_test.cc admin/local_address_test.cc
-          admin/interruption_test.cc admin/cluster_joiner_test.cc
+          admin/interruption_test.cc ../library/journal.cc admin/cluster_joiner_test.cc
           admin/memory_size_test.cc ../support/process.cc admin/flag_sources_test.cc admin/credentials_test.cc
           ../support/certificates.cc
   LIBS raftly_server_lib httplib::httplib absl::strings OpenSSL::SSL)

@@ -4,32 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/repair/directory_report.h"
-#include "raft/storage/address_changes.h"
+#include "server/kv/store/kv_store.h"
 
 namespace raftly {
-namespace {
-
-absl::StatusOr<AddressChanges> AddressDifferences(const Members& members, const Options& options) {
-  AddressChanges changes;
-  for (const auto& [node, wanted] : FirstMembers(options)) {
-    const auto found = members.nodes.find(node);
-    if (found == members.nodes.end()) {
-      return absl::InvalidArgumentError(
-          absl::StrCat(node, " is not a member; the members are ", ToString(members.configuration)));
-    }
-    const Member& old = found->second;
-    const AddressChange change{
-        .old_peer = old.peer_address,
-        .new_peer = wanted.peer_address.empty() ? old.peer_address : wanted.peer_address,
-        .old_client = old.client_address,
-        .new_client = wanted.client_address.empty() ? old.client_address : wanted.client_address};
-    if (change.old_peer != change.new_peer || change.old_client != change.new_client) changes.emplace(node, change);
-  }
-  return changes;
-}
-
-}  // namespace
 
 std::map<NodeId, Member> FirstMembers(const Options& options) {
   std::map<NodeId, Member> members;
@@ -43,30 +20,25 @@ std::map<NodeId, Member> FirstMembers(const Options& options) {
   return members;
 }
 
+offline::StoppedNode StoppedServer(FileSystem& files, const std::string& directory, const Options& options) {
+  return {files, directory, KvStore().format().name, options.id, FirstMembers(options), kServerNames};
+}
+
 absl::Status ChangeAddresses(const RecoverDependencies& dependencies, const Options& options) {
-  FileSystem& files = dependencies.files;
-  const auto lock = files.Lock(options.directory);
-  if (!lock.ok()) return lock.status();
-  const auto report = InspectDataDirectory(files, options.directory);
-  if (!report.ok()) return report.status();
-  if (!report->members_in_log) {
-    if (report->log_status.ok()) dependencies.print("The log contains no addresses yet, so the node uses its flags.\n");
-    return report->log_status;
-  }
-  const auto changes = AddressDifferences(*report->members_in_log, options);
-  if (!changes.ok()) return changes.status();
-  if (ReadAddressChanges(files, options.directory) == changes) {
-    dependencies.print("The node has these addresses already.\n");
-    return absl::OkStatus();
-  }
-  dependencies.print("Change: the members get these addresses.\n");
-  const Members moved = WithNewAddresses(*report->members_in_log, *changes);
-  for (const auto& [node, member] : moved.nodes) {
-    dependencies.print(absl::StrCat("  ", node, ": gRPC ", member.peer_address, ", HTTP ", member.client_address,
-                                    changes->contains(node) ? "\n" : " (as in the log)\n"));
-  }
-  if (!dependencies.confirm("Type yes to do it: ")) return absl::CancelledError("nothing was changed");
-  return WriteAddressChanges(files, options.directory, *changes);
+  const auto confirm = [&](const offline::Plan& plan) {
+    if (plan.is_done) {
+      dependencies.print(plan.members.empty() ? "The log contains no addresses yet, so the node uses its flags.\n"
+                                              : "The node has these addresses already.\n");
+      return absl::OkStatus();
+    }
+    dependencies.print("Change: the members get these addresses.\n");
+    for (const auto& [node, member] : plan.members) {
+      dependencies.print(absl::StrCat("  ", node, ": gRPC ", member.peer_address, ", HTTP ", member.client_address,
+                                      plan.moved.contains(node) ? "\n" : " (as in the log)\n"));
+    }
+    return dependencies.confirm("Type yes to do it: ") ? absl::OkStatus() : absl::CancelledError("nothing was changed");
+  };
+  return offline::ChangeAddresses(StoppedServer(dependencies.files, options.directory, options), confirm);
 }
 
 void AddressWarner::OnMembersChanged(const Members& members) {

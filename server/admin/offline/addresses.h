@@ -3,9 +3,11 @@
 #pragma once
 
 #include <map>
+#include <string>
 
 #include "absl/status/status.h"
 #include "library/logging/log.h"
+#include "raft/repair/offline.h"
 #include "raft/state/observer.h"
 #include "raft/storage/members.h"
 #include "server/admin/config/options.h"
@@ -16,6 +18,12 @@ namespace raftly {
 // Builds the initial member list from the command-line flags. Addresses that were not given stay empty.
 // If -grpc-addr has no host, as in ":7001", this node's host from -http-peers is used.
 std::map<NodeId, Member> FirstMembers(const Options& options);
+
+inline constexpr offline::Names kServerNames{
+    .restore = "-restore", .continue_alone = "-recover -new-cluster", .addresses = "-grpc-addr, -peers or -http-peers"};
+
+// Describes the node in `directory` to the offline operations.
+offline::StoppedNode StoppedServer(FileSystem& files, const std::string& directory, const Options& options);
 
 // Updates the member addresses stored in a stopped node's data directory (`options.directory`). The new addresses come
 // from the command line. Asks the operator to confirm first.

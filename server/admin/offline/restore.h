@@ -1,6 +1,6 @@
 // Creates a new cluster of one node from existing data: from a backup (-restore), or from the data directory of the
 // last surviving node (-recover -new-cluster). The cluster gets a new id, so that the nodes of the old one cannot mix
-// with it. raft/repair/new_cluster.h has the steps, and describes what happens after an interruption.
+// with it. raft/repair/offline.h has the steps, and describes what happens after an interruption.
 #pragma once
 
 #include <string>
@@ -8,20 +8,12 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "raft/env/files.h"
-#include "raft/repair/new_cluster.h"
+#include "raft/repair/offline.h"
 #include "raftly/types.h"
 #include "server/admin/config/options.h"
 #include "server/admin/offline/data_dir_tools.h"
 
 namespace raftly {
-
-enum class Restored {
-  kNow,
-  kEarlier,
-  // Nothing was done: the data directory was already restored from this file path, but the file now holds a different
-  // backup. This is not an error, because the node must be able to restart after a backup job has overwritten the file.
-  kFromOtherBackup,
-};
 
 // Restores the backup file `options.restore` into `options.data_dir`. Never overwrites the data of a node. Does nothing
 // if the directory was already restored from a backup with the same contents or the same file path.

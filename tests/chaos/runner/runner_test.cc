@@ -275,6 +275,32 @@ TEST_F(Runner, TextsOfTheApplicationAreEscaped) {
   EXPECT_EQ(page.find("<b>{{script}}"), page.npos);
 }
 
+TEST_F(Runner, CommandsAreDescribedWithoutTheirRequestIds) {
+  struct Count : MemoryStateMachine {
+    std::string Apply(std::string_view) override { return std::to_string(++value); }
+    std::string Save() const override { return std::to_string(value); }
+    void Load(std::string_view state) override { value = std::stoull(std::string(state)); }
+    uint64_t value = 0;
+  };
+  struct WithIds : Application<Count> {
+    explicit WithIds(Bug) {}
+    std::unique_ptr<Count> NewStateMachine() override { return std::make_unique<Count>(); }
+    uint64_t Digest(const Count& count) override { return count.value; }
+    Request NextRequest(Random&, const Client&) override { return {.command = "increment", .retry = true}; }
+    std::string Read(const Count&, std::string_view) override { return ""; }
+    absl::Status CheckInvariants(const Count& count) override {
+      return count.value < 3 ? absl::OkStatus() : absl::InternalError("too high");
+    }
+    std::string DescribeRequest(const Request& request) override {
+      EXPECT_EQ(request.command, "increment");
+      return request.command;
+    }
+  };
+  const std::string output = Run<WithIds>(Bug::kNone, {.shrink = false});
+  EXPECT_THAT(output, HasSubstr("\"increment\""));
+  EXPECT_THAT(output, Not(HasSubstr("\\xff")));
+}
+
 TEST_F(Runner, SeedStillFailsIfItsPageCannotBeWritten) {
   std::ofstream(pages_) << "a file, and not a directory";
   EXPECT_THAT(Run(Bug::kApply), HasSubstr("page: could not be written to " + pages_));

@@ -3,18 +3,28 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <functional>
+#include <map>
+#include <memory>
+#include <optional>
 #include <random>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
+#include "library/directory.h"
+#include "library/offline.h"
+#include "raft/machine/envelope.h"
 #include "raft/storage/address_changes.h"
 #include "raft/storage/snapshot_store.h"
+#include "raftly/advanced/adapter.h"
 #include "server/admin/offline/addresses.h"
 #include "server/admin/offline/restore.h"
 #include "server/kv/store/kv_store.h"
+#include "tests/library/journal.h"
 #include "tests/node/scripted_node.h"
 #include "tests/support/faulty_files.h"
 
@@ -23,10 +33,11 @@ namespace {
 
 constexpr int64_t kYear2027 = 1'798'761'600'000;
 
-// Runs the node "a" on the test's thread, with tiny log segments.
+// Runs the node "a" on the test's thread, with tiny log segments. Its state machine is `machine`, or else `store`.
 struct SmallNode {
-  explicit SmallNode(FileSystem& files, const std::vector<NodeId>& peers = {})
-      : node(Config(peers), Environment{loop, loop, loop, loop, files, transport, /*seed=*/1}, store, nullptr),
+  explicit SmallNode(FileSystem& files, const std::vector<NodeId>& peers = {}, RawStateMachine* machine = nullptr)
+      : node(Config(peers), Environment{loop, loop, loop, loop, files, transport, /*seed=*/1},
+             machine != nullptr ? *machine : store, nullptr),
         started(node.Start()) {
     Run();
   }
@@ -41,13 +52,15 @@ struct SmallNode {
     return config;
   }
   void Run() { loop.Advance(std::chrono::seconds(1)); }
-  bool Put(const std::string& key) {
-    bool acknowledged = false;
-    node.Propose(*EncodePut(key, "value"), loop.Now() + std::chrono::milliseconds(500),
-                 [&](const absl::StatusOr<Applied>& applied) { acknowledged = applied.ok(); });
+  std::optional<std::string> Execute(const std::string& command) {
+    std::optional<std::string> result;
+    node.Propose(command, loop.Now() + std::chrono::milliseconds(500), [&](const absl::StatusOr<Applied>& applied) {
+      if (applied.ok()) result = applied->result;
+    });
     Run();
-    return acknowledged;
+    return result;
   }
+  bool Put(const std::string& key) { return Execute(*EncodePut(key, "value")).has_value(); }
   void TakeSnapshot() {
     node.TakeSnapshot([](const absl::StatusOr<SnapshotInfo>&) {});
     Run();
@@ -69,15 +82,16 @@ class Interruption : public ::testing::Test {
   Interruption() { options_.directory = "d"; }
 
   // Runs `operation` repeatedly, interrupts it after 0, 1, 2, … disk operations, and calls `check` each time. Tries
-  // both a killed process and a power failure at each point.
-  void AtEveryStep(const std::function<void()>& prepare, const std::function<void()>& operation,
-                   const std::function<void()>& check) {
+  // both a killed process and a power failure at each point. Returns the number of points.
+  int AtEveryStep(const std::function<void()>& prepare, const std::function<void()>& operation,
+                  const std::function<void()>& check) {
     int steps = 0;
     for (bool finished = false; !finished && !HasFailure(); ++steps) {
       for (const bool power_fails : {false, true, true}) {
         SCOPED_TRACE(std::to_string(steps) + (power_fails ? " steps, power failure" : " steps, kill"));
         files_ = {};
         prepare();
+        steps_ = steps;
         files_.operations_until_power_loss = steps;
         operation();
         finished = std::exchange(files_.operations_until_power_loss, -1) > 0;
@@ -85,7 +99,7 @@ class Interruption : public ::testing::Test {
         check();
       }
     }
-    EXPECT_GT(steps, 10);
+    return steps;
   }
 
   static Entry PutAt(uint64_t index, const std::string& key) {
@@ -95,6 +109,9 @@ class Interruption : public ::testing::Test {
   static std::string Snapshot(const std::string& key = "in snapshot") {
     KvStore store;
     store.Apply(PutAt(5, key));
+    return SnapshotOf(store);
+  }
+  static std::string SnapshotOf(RawStateMachine& store) {
     std::string state, file;
     for (const auto exporter = store.Save(); exporter->Read(1024, state);) {
     }
@@ -143,23 +160,169 @@ class Interruption : public ::testing::Test {
   }
 
   FaultyFiles files_;
+  int steps_ = 0;  // after how many disk operations AtEveryStep has interrupted the current run
   std::mt19937_64 random_{1};
   int64_t clock_ms_ = kYear2027;
   Options options_ = *ParseOptions({"-id=a", "-grpc-addr=:1", "-http-addr=:2", "-data-dir=d", "-restore=d/backup"});
 };
 
-TEST_F(Interruption, RestoreIsRefusedUntilRepeatedAndNeverUndoesLaterWrites) {
-  AtEveryStep([&] { files_.Put("d/backup", Snapshot()); }, [&] { Restore().IgnoreError(); },
-              [&] {
-                size_t keys = 1;
-                const bool begun = files_.Everything().size() > 1;
-                if (begun && CheckMayStart(files_, options_).ok()) ExpectAloneWith(keys++);
-                for (int repetition = 0; repetition < 2; ++repetition) {
-                  ASSERT_EQ(Restore(), absl::OkStatus());
-                  ExpectAloneWith(keys++);
-                  files_.Crash(random_, 64);
-                }
-              });
+enum class OfflineCall { kRestore, kContinueAlone, kMove, kMoveBack };
+
+// The first parameter is the state machine of an application of the library. Without one, the server runs.
+class OfflineInterruption : public Interruption,
+                            public ::testing::WithParamInterface<std::tuple<std::optional<test::Kind>, OfflineCall>> {
+ protected:
+  struct Machine {
+    std::shared_ptr<test::AnyJournal> journal;
+    std::unique_ptr<RawStateMachine> raw;
+    size_t size() const {
+      return journal ? std::ranges::count(journal->text, ';') : static_cast<const KvStore&>(*raw).size();
+    }
+  };
+
+  static std::shared_ptr<FileSystem> Shared(FileSystem& files) {
+    return {&files, [](FileSystem*) {}};
+  }
+  Machine OpenMachine(FileSystem& files) {
+    if (!kind_) return {nullptr, std::make_unique<KvStore>()};
+    const std::shared_ptr<test::AnyJournal> journal = test::NewJournal(*kind_, probe_);
+    Machine machine{journal, Adapt({journal, &journal->machine()}, "journal")};
+    EXPECT_EQ(OpenState(Shared(files), "d", *machine.raw).status(), absl::OkStatus());
+    return machine;
+  }
+
+  // Returns a command that adds one item to the state. Its client has first sent it after the index `after`.
+  std::string Command(const std::string& name, uint64_t after) const {
+    if (!kind_) return WithIdempotencyKey(*EncodePut(name, "value"), name, Index{after});
+    return EncodeEnvelope({name, MakeRequestId(Index{after}, name), /*remembered_requests=*/100});
+  }
+  Entry CommandAt(uint64_t index) const {
+    return {Index{index}, Term{1}, EntryType::kNormal, Bytes(Command(std::to_string(index), index - 1))};
+  }
+
+  // The backup has the entries up to 5. The node also has entry 6, which it has compacted, and 7, which is uncommitted.
+  void Prepare() {
+    FaultyFiles elsewhere;
+    const Machine source = OpenMachine(elsewhere);
+    for (uint64_t index = 1; index < 5; ++index) source.raw->Apply({.index = Index{index}, .term = Term{1}});
+    source.raw->Apply(CommandAt(5));
+    const std::string file = SnapshotOf(*source.raw);
+    result_of_retry_ = source.raw->Apply({Index{6}, Term{1}, EntryType::kNormal, CommandAt(5).data});
+    files_.Put("d/backup", file);
+    if (call_ != OfflineCall::kRestore) {
+      const Machine machine = OpenMachine(files_);
+      SmallNode follower(files_, {"b", "c"}, machine.raw.get());
+      const LogPosition at{Term{1}, Index{5}};
+      follower.Receive(InstallSnapshotRequest{Term{1}, "b", at, 0, file.size(), Bytes(file)});
+      follower.Receive(AppendRequest{Term{1}, "b", at, {CommandAt(6), CommandAt(7)}, Index{6}, Index{7}});
+      follower.TakeSnapshot();
+    }
+    if (call_ == OfflineCall::kMoveBack) {
+      ASSERT_EQ(Call(OfflineCall::kMove), absl::OkStatus());
+    }
+    ASSERT_EQ(files_.SyncDirectory("d"), absl::OkStatus());
+    before_ = files_.Everything();
+  }
+
+  absl::Status Call(OfflineCall call) {
+    const std::string address_of_b = call == OfflineCall::kMove ? "new:1" : "b:1";
+    if (!kind_) {
+      if (call == OfflineCall::kRestore) return Restore();
+      if (call == OfflineCall::kContinueAlone) return GoOnAlone();
+      return ChangeAddresses(Operator(), *ParseOptions({"-recover=d", "-peers=b=" + address_of_b}));
+    }
+    const NodeOptions options{
+        .id = "a", .directory = "d", .application = "journal", .members = {{"a", "a:1"}, {"b", address_of_b}}};
+    const std::unique_ptr<test::AnyJournal> journal = test::NewJournal(*kind_, probe_);
+    if (call == OfflineCall::kRestore) return RestoreOn(Shared(files_), options, journal->machine(), "d/backup");
+    if (call == OfflineCall::kContinueAlone) return RecoverAloneOn(Shared(files_), options, journal->machine());
+    return ChangeAddressesOn(files_, options);
+  }
+
+  // Returns true if the node may start as the member of a new cluster.
+  bool ExpectUnchangedOrBlockedOrDone() {
+    const absl::Status may_start =
+        kind_ ? ClaimDirectory(files_, {.directory = "d", .application = "journal"}) : CheckMayStart(files_, options_);
+    if (!may_start.ok()) {
+      EXPECT_THAT(may_start.ToString(), ::testing::HasSubstr("finish it by repeating"));
+      EXPECT_EQ(Call(call_ == OfflineCall::kRestore ? OfflineCall::kContinueAlone : OfflineCall::kRestore), may_start);
+      EXPECT_EQ(Call(OfflineCall::kMove), may_start);
+      return false;
+    }
+    if (files_.Read("d/restored").ok()) return true;
+    for (const auto& [path, contents] : before_)
+      EXPECT_TRUE(path == "d/addresses" || files_.Contents(path) == contents) << path;
+    if (call_ == OfflineCall::kRestore) {
+      EXPECT_EQ(files_.Everything(), before_);
+    }
+    return false;
+  }
+
+  // Starts the node with its old list of peers, checks its state and its memory of requests, and adds one item.
+  void ExpectNewCluster(size_t& items) {
+    const Machine machine = OpenMachine(files_);
+    SmallNode alone(files_, {"b", "c"}, machine.raw.get());
+    ASSERT_EQ(alone.started, absl::OkStatus());
+    EXPECT_THAT(alone.node.status().members->admission_keys, ::testing::ElementsAre(::testing::Ne(UniqueId(7, 7))));
+    EXPECT_EQ(alone.Execute(Command("5", 4)), result_of_retry_);
+    // The old cluster may have executed this command at index 8.
+    EXPECT_EQ(alone.Execute(Command("late", 7)),
+              kind_ ? EncodeResponse(CommandOutcome::kForgotten) : EncodeOutcome({WriteOutcome::Kind::kTooLate, {}}));
+    EXPECT_EQ(machine.size(), items);
+    const uint64_t commit = alone.node.status().commit_index.value;
+    EXPECT_GT(commit, 1'000'000'000'000'000U);
+    EXPECT_TRUE(alone.Execute(Command(std::to_string(commit), commit)));
+    EXPECT_EQ(machine.size(), ++items);
+  }
+
+  void FinishAndCheck() {
+    size_t items = call_ == OfflineCall::kRestore ? 1 : 3;
+    const bool is_done = ExpectUnchangedOrBlockedOrDone();
+    // The operator may start the node without repeating the call, if nothing prevents that.
+    bool has_run = is_done && random_() % 2 == 0;
+    if (has_run) ExpectNewCluster(items);
+    files_.operations_until_power_loss = steps_ / 2;
+    Call(call_).IgnoreError();
+    files_.operations_until_power_loss = -1;
+    for (int repetition = 0; repetition < 2; ++repetition, has_run = true) {
+      const bool is_refused = has_run && kind_ && call_ == OfflineCall::kRestore;
+      ASSERT_EQ(Call(call_).code(), is_refused ? absl::StatusCode::kAlreadyExists : absl::StatusCode::kOk);
+      files_.Crash(random_, 64);
+      ASSERT_EQ(ExpectUnchangedOrBlockedOrDone(), founds_cluster_);
+      if (founds_cluster_) {
+        ExpectNewCluster(items);
+      } else {
+        EXPECT_EQ(WithNewAddresses("b", {"b:1"}, *ReadAddressChanges(files_, "d")).peer_address,
+                  call_ == OfflineCall::kMove ? "new:1" : "b:1");
+      }
+    }
+  }
+
+  const std::optional<test::Kind> kind_ = std::get<0>(GetParam());
+  const OfflineCall call_ = std::get<1>(GetParam());
+  const bool founds_cluster_ = call_ == OfflineCall::kRestore || call_ == OfflineCall::kContinueAlone;
+  test::Probe probe_;
+  std::string result_of_retry_;
+  std::map<std::string, std::string> before_;
+};
+
+std::string OfflineCaseName(const ::testing::TestParamInfo<OfflineInterruption::ParamType>& info) {
+  constexpr const char* kKinds[] = {"Memory", "Disk", "LazyDisk"};
+  constexpr const char* kCalls[] = {"Restores", "ContinuesAlone", "Moves", "MovesBack"};
+  const auto& [kind, call] = info.param;
+  return std::string(kind ? kKinds[static_cast<int>(*kind)] : "Server") + kCalls[static_cast<int>(call)];
+}
+
+INSTANTIATE_TEST_SUITE_P(, OfflineInterruption,
+                         ::testing::Combine(::testing::Values(std::optional<test::Kind>(), test::Kind::kMemory,
+                                                              test::Kind::kDisk, test::Kind::kLazyDisk),
+                                            ::testing::Values(OfflineCall::kRestore, OfflineCall::kContinueAlone,
+                                                              OfflineCall::kMove, OfflineCall::kMoveBack)),
+                         OfflineCaseName);
+
+TEST_P(OfflineInterruption, RepeatedCallFinishesAndNeverUndoesLaterWrites) {
+  const int steps = AtEveryStep([&] { Prepare(); }, [&] { Call(call_).IgnoreError(); }, [&] { FinishAndCheck(); });
+  EXPECT_GT(steps, founds_cluster_ ? 10 : 1);
 }
 
 TEST_F(Interruption, RestoreOnFullDiskIsRefusedUntilThereIsSpace) {
@@ -200,19 +363,6 @@ TEST_F(Interruption, EarlierRestoreIsRecognizedByTheContentsOfTheBackup) {
   EXPECT_TRUE(SmallNode(files_).store.Get("in snapshot"));
 }
 
-TEST_F(Interruption, SurvivorKeepsSnapshotAndWholeLog) {
-  AtEveryStep([&] { FollowLeader(); }, [&] { GoOnAlone().IgnoreError(); },
-              [&] {
-                if (CheckMayStart(files_, options_).ok()) {
-                  EXPECT_GE(SmallNode(files_).node.status().last_index, Index{6});
-                } else {
-                  EXPECT_THAT(Restore().ToString(), ::testing::HasSubstr("-new-cluster"));
-                }
-                ASSERT_EQ(GoOnAlone(), absl::OkStatus());
-                ExpectAloneWith(2);
-              });
-}
-
 TEST_F(Interruption, SurvivorIsUnchangedIfDeclinedRunningCorruptOrAlone) {
   FollowLeader();
   {
@@ -230,6 +380,7 @@ TEST_F(Interruption, SurvivorIsUnchangedIfDeclinedRunningCorruptOrAlone) {
   before = files_.Everything();
   ASSERT_EQ(GoOnAlone(), absl::OkStatus());
   EXPECT_EQ(files_.Everything(), before);
+  ExpectAloneWith(2);
 }
 
 TEST_F(Interruption, FirstStartSegmentsSnapshotsAndShutdownKeepAcknowledgedWrites) {
@@ -241,25 +392,28 @@ TEST_F(Interruption, FirstStartSegmentsSnapshotsAndShutdownKeepAcknowledgedWrite
     first.node.Stop([] {});
     first.Run();
   };
-  AtEveryStep([&] { acknowledged = 0; }, run,
-              [&] {
-                SmallNode second(files_);
-                ASSERT_EQ(second.started, absl::OkStatus());
-                EXPECT_TRUE(second.Put("later"));
-                for (int key = 0; key < acknowledged; ++key) EXPECT_TRUE(second.store.Get(std::to_string(key))) << key;
-              });
+  const int steps = AtEveryStep([&] { acknowledged = 0; }, run,
+                                [&] {
+                                  SmallNode second(files_);
+                                  ASSERT_EQ(second.started, absl::OkStatus());
+                                  EXPECT_TRUE(second.Put("later"));
+                                  for (int key = 0; key < acknowledged; ++key)
+                                    EXPECT_TRUE(second.store.Get(std::to_string(key))) << key;
+                                });
+  EXPECT_GT(steps, 10);
   EXPECT_EQ(acknowledged, 4);
   EXPECT_FALSE(files_.Everything().contains("d/raft.wal")) << "the log was not compacted";
 }
 
 TEST_F(Interruption, SnapshotInstallationCanBeRepeated) {
-  AtEveryStep([] {}, [&] { FollowLeader(); },
-              [&] {
-                FollowLeader();
-                const SmallNode follower(files_);
-                EXPECT_TRUE(follower.store.Get("in snapshot"));
-                EXPECT_EQ(follower.node.status().last_index, Index{6});
-              });
+  const int steps = AtEveryStep([] {}, [&] { FollowLeader(); },
+                                [&] {
+                                  FollowLeader();
+                                  const SmallNode follower(files_);
+                                  EXPECT_TRUE(follower.store.Get("in snapshot"));
+                                  EXPECT_EQ(follower.node.status().last_index, Index{6});
+                                });
+  EXPECT_GT(steps, 10);
 }
 
 TEST_F(Interruption, NewAddressesSurviveRestartsWithoutLeaderAndYieldToLaterChanges) {
