@@ -91,6 +91,7 @@ export default defineConfig(({ mode }) => ({
   test: {
     restoreMocks: true,
     unstubGlobals: true,
+    setupFiles: ["src/test/webCrypto.ts"],
     // jsdom is slow to set up, so by default only component tests (*.test.tsx) use it.
     projects: [
       { extends: true, test: { name: "logic", environment: "node", include: ["src/**/*.test.ts"] } },

@@ -31,15 +31,18 @@ export const labDocument: LabDocument = {
 
 export const documentWithQuestion: LabDocument = {
   ...labDocument,
-  screens: labDocument.screens!.with(0, {
-    ...labDocument.screens![0]!,
-    question: {
-      text: "What does n1 say?",
-      choices: ["OK", "Nothing"],
-      answer: 0,
-      feedback: ["Too early.", "It should."],
+  screens: [
+    {
+      ...labDocument.screens![0]!,
+      question: {
+        text: "What does n1 say?",
+        choices: ["OK", "Nothing"],
+        answer: 0,
+        feedback: ["Too early.", "It should."],
+      },
     },
-  }),
+    ...labDocument.screens!.slice(1),
+  ],
 };
 
 export const incident: Incident = {

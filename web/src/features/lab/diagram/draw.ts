@@ -124,7 +124,7 @@ function drawSteps(ctx: CanvasRenderingContext2D, scene: Scene): void {
   const y = scene.height - BOTTOM_MARGIN + STEP_RADIUS;
   const taken: number[] = [];
   ctx.textAlign = "center";
-  for (const { t, number, bad } of scene.steps.toSorted((a, b) => Number(b.bad) - Number(a.bad))) {
+  for (const { t, number, bad } of [...scene.steps].sort((a, b) => Number(b.bad) - Number(a.bad))) {
     const x = xOf(t, scene);
     if (!isVisible(t, t, scene) || taken.some((other) => Math.abs(other - x) < 2 * STEP_RADIUS)) continue;
     taken.push(x);

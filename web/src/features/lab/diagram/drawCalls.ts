@@ -42,7 +42,7 @@ export function placeCalls(calls: Call[], frame: Frame, widthOf: (text: string) 
 export function drawCalls(ctx: CanvasRenderingContext2D, scene: Scene): void {
   const { palette, highlighted, diagram } = scene;
   const isHighlighted = (call: Call) => highlighted.has(call.event) || highlighted.has(call.answer ?? -1);
-  const calls = diagram.calls.toSorted((a, b) => Number(isHighlighted(b)) - Number(isHighlighted(a)));
+  const calls = [...diagram.calls].sort((a, b) => Number(isHighlighted(b)) - Number(isHighlighted(a)));
   for (const { call, row, x1, x2, labelX } of placeCalls(calls, scene, (text) => ctx.measureText(text).width)) {
     const y = TOP_MARGIN + (row + 1) * CALL_HEIGHT - 3;
     const colour = isHighlighted(call) ? palette.accent : call.outcome === "ok" ? palette.leader : palette.candidate;

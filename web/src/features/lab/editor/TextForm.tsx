@@ -66,7 +66,8 @@ export function TextForm({ document, story, cursor: { row = -1, run }, onChange 
       text || question ? [{ ...screen, text, ...(question && { question: parseQuestion(question, choices) }) }] : [];
     const later = story.screens.findIndex((other) => other.run === run && (other.row ?? -1) > row);
     const position = index >= 0 ? index : later >= 0 ? later : screens.length;
-    onChange({ ...document, title, screens: screens.toSpliced(position, index >= 0 ? 1 : 0, ...changed) });
+    const rest = screens.slice(index >= 0 ? position + 1 : position);
+    onChange({ ...document, title, screens: [...screens.slice(0, position), ...changed, ...rest] });
   };
   return (
     <form aria-label="Title and text" onSubmit={submit} className="grid gap-2">

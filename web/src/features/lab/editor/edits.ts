@@ -21,7 +21,7 @@ const clientsOf = (actions: Action[]) => actions.filter((action) => ACTION_KINDS
 // actions and clients by number, so they are renumbered. `before` holds the actions in their old order, with any edited
 // action already replaced.
 function withActions({ focus, ...document }: LabDocument, before: Action[], after: Action[]): LabDocument {
-  const actions = after.toSorted((a, b) => a.at_ms - b.at_ms);
+  const actions = [...after].sort((a, b) => a.at_ms - b.at_ms);
   const oldActions = document.experiment.actions;
   const renumberClient = (client: number) =>
     clientsOf(actions).indexOf(before[oldActions.indexOf(clientsOf(oldActions)[client - 1]!)]!) + 1;
@@ -40,12 +40,16 @@ function withActions({ focus, ...document }: LabDocument, before: Action[], afte
   };
 }
 
-export const withoutAction = (document: LabDocument, index: number): LabDocument =>
-  withActions(document, document.experiment.actions, document.experiment.actions.toSpliced(index, 1));
+export const withoutAction = (document: LabDocument, index: number): LabDocument => {
+  const { actions } = document.experiment;
+  const remaining = actions.filter((_, at) => at !== index);
+  return withActions(document, actions, remaining);
+};
 
 // Adds an action, or replaces the action at `index`. Sets `members_change` if the action needs that setting.
 export function withAction(document: LabDocument, action: Action, index = Infinity): LabDocument {
-  const actions = document.experiment.actions.toSpliced(index, 1, action);
+  const actions = [...document.experiment.actions];
+  actions.splice(index, 1, action);
   const changed = withActions(document, actions, actions);
   const needsPermission = action.do === "member" && !document.experiment.spares;
   return needsPermission ? withSettings(changed, { members_change: true }) : changed;

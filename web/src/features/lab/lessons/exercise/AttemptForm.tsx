@@ -109,7 +109,7 @@ function Faults({
           label={allow.count === 1 ? "Choose one fault" : `Fault ${index + 1} of at most ${allow.count}`}
           allow={allow}
           fault={fault}
-          onChange={(to) => onChange(faults.with(index, to))}
+          onChange={(to) => onChange(faults.map((old, at) => (at === index ? to : old)))}
         />
       ))}
       <div className="flex gap-2 text-sm empty:hidden">
