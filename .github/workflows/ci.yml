@@ -1,11 +1,19 @@
-# Tests each push and pull request. A tag such as v0.1.0 must pass all steps of `make release-check`, and then gets a
-# release with the Debian packages and the tarballs for x86-64 and arm64, the site, and their checksums. The workflow
-# needs no secrets.
+# Tests each pull request, and each push to main. A tag such as v0.1.0 must pass all steps of `make release-check`, and
+# then gets a release with the Debian packages and the tarballs for x86-64 and arm64, the site, and their checksums. The
+# workflow needs no secrets.
 name: CI
 
 on:
+  # Other branches are tested through their pull requests. Otherwise each of their commits would run twice.
   push:
+    branches: [main]
+    tags: ["v[0-9]*"]
   pull_request:
+
+# A new commit in a pull request cancels the run of the previous one.
+concurrency:
+  group: ci-${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
 
 permissions:
   contents: read
@@ -20,6 +28,7 @@ jobs:
           ${{ fromJSON(startsWith(github.ref, 'refs/tags/v')
           && '["ci", "engine", "lint", "version files debian upgrade openapi", "asan", "tsan", "mutants sim hostile", "conformance", "fuzz soak",
           "libraries", "arm64", "containers", "portable", "debian13", "newest macos"]'
+          || github.event_name == 'pull_request' && '["ci", "engine", "asan"]'
           || '["ci", "engine"]') }}
     runs-on: ubuntu-latest
     container:
@@ -33,6 +42,9 @@ jobs:
           fetch-depth: 0 # the rolling upgrade builds the last release
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/compiler-cache
+        with:
+          name: ${{ matrix.steps }}
       - if: contains(matrix.steps, 'newest')
         uses: mamba-org/setup-micromamba@v2
         with:
@@ -86,6 +98,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: ./.github/actions/compiler-cache
+        with:
+          name: ubuntu
       - run: make test
 
   fedora:
@@ -94,11 +109,14 @@ jobs:
       image: fedora:latest
       options: --privileged --init
     steps:
-      - run: dnf install --assumeyes git make
+      - run: dnf install --assumeyes git make tar gzip
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/compiler-cache
+        with:
+          name: fedora
       - name: Install the packages with the command that users are shown
         run: |
           install=$(tools/deps.sh --print server test)
@@ -116,6 +134,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: ./.github/actions/compiler-cache
+        with:
+          name: macos
       - name: Install the packages with the command that users are shown
         run: |
           install=$(tools/deps.sh --print server test)
@@ -155,3 +176,11 @@ jobs:
       - run: packaging/publish.sh "$GITHUB_REF_NAME" build/package/release-{x86-64,arm64}
         env:
           GH_TOKEN: ${{ github.token }}
+
+  pages:
+    needs: publish
+    uses: ./.github/workflows/pages.yml
+    permissions:
+      contents: write
+      pages: write
+      id-token: write

@@ -2,9 +2,8 @@
 # Actions" in the repository's settings, and the environment github-pages must accept the tags v*.
 name: pages
 
-on:
-  push:
-    tags: ["v[0-9]*"]
+# ci.yml calls this workflow after a tag has passed all checks.
+on: workflow_call
 
 permissions:
   contents: write
