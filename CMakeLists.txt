@@ -9,6 +9,7 @@ cmake_dependent_option(RAFTLY_BUILD_SERVER "Also build the server and its client
 cmake_dependent_option(RAFTLY_BUILD_TESTS "Build the tests and the benchmarks" OFF RAFTLY_BUILD_SERVER OFF)
 option(RAFTLY_PORTABLE "Use the POSIX variants of base/os, as on macOS, instead of those for Linux" OFF)
 
+include(cmake/compiler.cmake)
 include(cmake/options.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/embed.cmake)

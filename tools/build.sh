@@ -9,6 +9,21 @@ cd "$(dirname "$0")/.."
 preset=$1 jobs=$2
 shift 2
 
+# Exits if CMake is too old. cmake/compiler.cmake checks the compiler.
+check_cmake() {
+  local version
+  command -v cmake >/dev/null || return 0
+  version=$(cmake --version | sed -n 's/^cmake version //p')
+  [[ $version =~ ^([0-9]+)\.([0-9]+) ]] && ((BASH_REMATCH[1] * 100 + BASH_REMATCH[2] < 325)) || return 0
+  cat >&2 <<END
+CMake $version is too old: Raftly needs CMake 3.25, g++ 12 and libraries as new
+as those of Debian 12 or Ubuntu 24.04. On an older system, run Raftly in
+containers: docker compose up
+END
+  exit 1
+}
+check_cmake
+
 # Two builds in one directory would damage it, so the second one waits.
 mkdir -p build
 if command -v flock >/dev/null; then
@@ -28,6 +43,7 @@ for target in "$@"; do
 done
 groups=(build ${with_server:+server} ${with_tests:+test})
 tools/deps.sh "${groups[@]}"
+check_cmake  # deps.sh may have installed it
 
 # A build directory contains absolute paths, so it is useless after the checkout was copied or renamed.
 cache=build/$preset/CMakeCache.txt

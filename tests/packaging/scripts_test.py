@@ -1,5 +1,6 @@
 """Tests the scripts that a newcomer runs first, for systems that this machine is not, and the release check."""
 
+import os
 import pathlib
 import re
 import shutil
@@ -47,6 +48,36 @@ class DependenciesTest(unittest.TestCase):
         command = self.deps(["apt-get"], "--print", "build").stdout
         self.assertIn("libabsl-dev", command)
         self.assertNotRegex(command, "grpc|proto|httplib|prometheus|gtest")
+
+
+class OldToolsTest(unittest.TestCase):
+    def build(self, cmake_version):
+        """Runs build.sh with a CMake of that version, and with a deps.sh that only says that it has run."""
+        root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (root / "tools").mkdir()
+        shutil.copy(ROOT / "tools/build.sh", root / "tools")
+        for name, text in (("cmake", f"echo cmake version {cmake_version}"), ("deps.sh", "echo installing; exit 1")):
+            (root / "tools" / name).write_text(f"#!/bin/sh\n{text}\n")
+            (root / "tools" / name).chmod(0o755)
+        environment = {"PATH": f"{root}/tools:{os.environ['PATH']}"}
+        return subprocess.run([root / "tools/build.sh", "release", "1"], env=environment, text=True, capture_output=True)
+
+    def test_old_cmake_is_refused_before_anything_is_installed(self):
+        result = self.build("3.22.1")
+        self.assertEqual((result.returncode, result.stdout), (1, ""))
+        self.assertIn("CMake 3.22.1 is too old", result.stderr)
+
+    def test_newer_cmake_is_accepted(self):
+        for version in ("3.25.0", "4.0.1-rc1"):
+            self.assertEqual(self.build(version).stdout, "installing\n")
+
+    def test_old_compiler_is_refused(self):
+        for name, version, refused in (("GNU", "11.4.0", True), ("GNU", "12.2.0", False), ("Clang", "13.0.1", True),
+                                       ("AppleClang", "15.0.0", True), ("Other", "1.0", False)):
+            command = ["cmake", f"-DCMAKE_CXX_COMPILER_ID={name}", f"-DCMAKE_CXX_COMPILER_VERSION={version}", "-P",
+                       ROOT / "cmake/compiler.cmake"]
+            result = subprocess.run(command, text=True, capture_output=True)
+            self.assertEqual((result.returncode != 0, "too old" in result.stderr), (refused, refused), result.stderr)
 
 
 class ReleaseCheckTest(unittest.TestCase):
