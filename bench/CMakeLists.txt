@@ -7,6 +7,7 @@ target_link_libraries(raftly-bench PRIVATE gRPC::grpc++ raftly_grpc raftly_node 
                                            absl::statusor)
 
 if(CMAKE_SYSTEM_NAME STREQUAL Linux)
+  add_subdirectory(etcd)
   add_subdirectory(library)
   add_subdirectory(link)
   add_subdirectory(load)

@@ -10,6 +10,7 @@ usage() {
 Usage: bench/measure.sh PART [ARGUMENT...]
 
   load [JSON_FILE]          throughput and latency, beside etcd if installed
+  etcd [JSON_FILE]          the comparison of the README; builds etcd with Go
   library [IN_FLIGHT...]    CPU time per command of the library, in 3 processes
   failover [TIMES]          time from kill -9 of the leader to the next write
   rolling [ROUNDS]          longest wait of a client in a rolling restart
@@ -24,7 +25,8 @@ END
 }
 
 case ${1:-} in
-  load) script=load.sh programs=(raftly-load raftly-trivial-http) ;;
+  load) script=load.sh programs=(raftly-load raftly-etcd-load raftly-trivial-http) ;;
+  etcd) script=etcd.sh programs=(raftly-load raftly-etcd-load raftly-trivial-http) ;;
   library) script=library.sh programs=(raftly-library-bench) ;;
   failover) script=failover.sh programs=() ;;
   rolling) script=rolling.sh programs=(raftly-load) ;;
@@ -37,5 +39,9 @@ case ${1:-} in
   *) echo "There is no part \"$1\"." >&2; usage >&2; exit 2 ;;
 esac
 
+if [[ $1 == etcd ]] && ! command -v go >/dev/null; then
+  echo 'This part builds etcd, which needs Go 1.24 or later (https://go.dev/dl).' >&2
+  exit 1
+fi
 tools/build.sh release "${JOBS:-$(nproc)}" raftly-server "${programs[@]}"
 exec "bench/scripts/$script" "${@:2}"

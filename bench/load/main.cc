@@ -9,20 +9,16 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 #include "base/json.h"
-#include "base/json_fields.h"
 #include "base/terminal.h"
 #include "bench/load/generator.h"
 #include "bench/load/options.h"
+#include "bench/load/report.h"
 #include "bench/load/watchers.h"
 #include "server/http/client/http_client.h"
 
 namespace raftly::load {
 namespace {
-
-double Ms(std::chrono::nanoseconds duration) { return static_cast<double>(duration.count()) / 1e6; }
-double Seconds(std::chrono::nanoseconds duration) { return static_cast<double>(duration.count()) / 1e9; }
 
 bool Leads(const Address& address, const Options& options) {
   const Options::Api api = options.api;
@@ -85,30 +81,6 @@ void Print(const Result& result) {
   PrintFailures("failed connection attempts", result.connects_failed);
 }
 
-std::string Json(const Histogram& histogram, const Result& result) {
-  const auto ms = [](auto duration) { return absl::StrFormat("%.4f", Ms(duration)); };
-  JsonFields json;
-  json.Number("count", histogram.count());
-  json.Json("per_second", absl::StrFormat("%.1f", static_cast<double>(histogram.count()) / Seconds(result.elapsed)));
-  json.Json("p50_ms", ms(histogram.Quantile(0.5))).Json("p90_ms", ms(histogram.Quantile(0.9)));
-  json.Json("p99_ms", ms(histogram.Quantile(0.99))).Json("p999_ms", ms(histogram.Quantile(0.999)));
-  return json.Json("max_ms", ms(histogram.max())).Json("mean_ms", ms(histogram.mean())).Close();
-}
-
-std::string Json(const Options& options, const Result& result, const Watchers::WatchStats& watch_stats) {
-  JsonFields rejected;
-  for (const auto& [status, count] : result.rejected) rejected.Number(absl::StrCat(status), count);
-  JsonFields json;
-  json.Number("connections", options.connections).Number("gets_percent", options.gets);
-  json.Number("value_bytes", options.value_bytes).Number("rate", options.rate);
-  json.Number("seconds", Seconds(result.elapsed));
-  json.Json("puts", Json(result.puts, result)).Json("gets", Json(result.gets, result));
-  json.Json("refused", rejected.Close()).Number("broken", result.broken).Number("unsent", result.unsent);
-  json.Number("reconnects", result.reconnects).Number("connects_failed", result.connects_failed);
-  json.Json("seen", Json(watch_stats.latency, result)).Number("watchers_lost", watch_stats.lost);
-  return json.Close() + "\n";
-}
-
 int Fail(const absl::Status& status) {
   PrintMessages(stderr, absl::StrCat("raftly-load: ", status.message(), "\n"));
   return 1;
@@ -132,7 +104,7 @@ int Main(const std::vector<std::string>& arguments) {
   if (!result.ok()) return Fail(result.status());
   if (isatty(STDERR_FILENO) != 0) std::fputc('\n', stderr);
   if (options->json == "-") {
-    std::cout << Json(*options, *result, watch_stats);
+    std::cout << JsonReport(*options, *result, watch_stats);
     return 0;
   }
   Print(*result);
@@ -140,7 +112,7 @@ int Main(const std::vector<std::string>& arguments) {
   PrintFailures("disconnected watchers", watch_stats.lost);
   if (options->json.empty()) return 0;
   std::ofstream file(options->json);
-  file << Json(*options, *result, watch_stats);
+  file << JsonReport(*options, *result, watch_stats);
   file.close();
   return file ? 0 : Fail(absl::UnknownError(absl::StrCat("cannot write ", options->json)));
 }

@@ -3,20 +3,22 @@
 #
 # Usage: load.sh [FILE]. FILE receives the results as JSON lines. These environment variables adjust the run:
 #
-# LOAD_NODES=3  LOAD_CONNECTIONS="1 4 16 64 256"  LOAD_SECONDS=5  LOAD_VALUE=128  ETCD_PEERS=directory
+# LOAD_NODES=3  LOAD_CONNECTIONS="1 4 16 64 256"  LOAD_SECONDS=5  LOAD_VALUE=128  LOAD_ROUNDS=1
 #
-# By default etcd is measured through its JSON gateway. To use its faster gRPC API, set ETCD_PEERS to a directory with
-# bin/etcd and the gRPC client bin/ec (usage: ec status|put|range ADDRESS [CONNECTIONS SECONDS BYTES]). gRPC needs less
-# CPU time than the gateway, which matters because all processes share the CPUs.
+# In each round, the clusters take turns. The table shows the median of each figure over the rounds. Raftly is measured
+# through HTTP, and etcd through its gRPC API.
 #
 # The clusters store their data below the working directory, so they use the project's disk. Requests go to the leader.
 # While one cluster is measured, the other is paused. Both use their usual timings. Without etcd (Debian package
 # etcd-server), only Raftly is measured. Finally, a trivial HTTP server shows the cost of HTTP alone.
 set -euo pipefail
+export LC_ALL=C  # numbers have a decimal point
 cd "$(dirname "$0")/../.."
 
 bin=$PWD/build/release/bin json=${1:-}
 nodes=${LOAD_NODES:-3} connections=${LOAD_CONNECTIONS:-1 4 16 64 256} seconds=${LOAD_SECONDS:-5} value=${LOAD_VALUE:-128}
+rounds=${LOAD_ROUNDS:-1}
+[[ $rounds =~ ^[1-9][0-9]*$ ]] || { echo "LOAD_ROUNDS: expected a positive number, not \"$rounds\"" >&2; exit 1; }
 home=$(mktemp -d -p "$PWD" raftly-load-XXXXXX)
 declare -A pids
 stop_all() {
@@ -26,11 +28,6 @@ stop_all() {
 }
 trap stop_all EXIT
 [[ -z $json ]] || : >"$json"
-grpc=
-if [[ -n ${ETCD_PEERS:-} ]]; then
-  [[ -x $ETCD_PEERS/bin/etcd && -x $ETCD_PEERS/bin/ec ]] || { echo "ETCD_PEERS: \"$ETCD_PEERS\" does not contain bin/etcd and bin/ec" >&2; exit 1; }
-  grpc=$ETCD_PEERS/bin/ec PATH=$ETCD_PEERS/bin:$PATH
-fi
 at_64=
 
 base=${LOAD_PORT:-23400}
@@ -76,12 +73,12 @@ start_etcd() {
 
 signal() { for name in "${!pids[@]}"; do [[ $name != $2* ]] || kill -"$1" "${pids[$name]}"; done; }
 
-# load API ENDPOINTS CONNECTIONS READ_PERCENT SECONDS: runs raftly-load and prints its result as JSON. Retries until the
-# cluster has a leader.
+# load PROGRAM ENDPOINTS CONNECTIONS READ_PERCENT SECONDS: runs a load generator and prints its result as JSON. Retries
+# until the cluster has a leader.
 load() {
   local tries
   for ((tries = 0; tries < 100; ++tries)); do
-    if "$bin/raftly-load" --api "$1" --endpoints "$2" --leader --connections "$3" --gets "$4" --duration "$5" \
+    if "$bin/$1" --endpoints "$2" --leader --connections "$3" --gets "$4" --duration "$5" \
       --value-bytes "$value" --json - 2>"$home/load.err"; then
       return
     fi
@@ -89,32 +86,6 @@ load() {
   done
   cat "$home/load.err" >&2
   return 1
-}
-
-# Prints the address of etcd's leader, according to its gRPC API.
-etcd_leader() {
-  local tries node
-  for ((tries = 0; tries < 100; ++tries)); do
-    for node in ${theirs//,/ }; do
-      [[ $("$grpc" status "$node" 2>/dev/null) != *leader=1* ]] || { echo "$node"; return; }
-    done
-    sleep 0.1
-  done
-  echo "etcd has no leader" >&2
-  return 1
-}
-# load_etcd CONNECTIONS READ_PERCENT SECONDS: benchmarks the etcd cluster and prints the result as JSON.
-load_etcd() {
-  if [[ -z $grpc ]]; then
-    load etcd "$theirs" "$@"
-    return
-  fi
-  local kind=put
-  [[ $2 == 0 ]] || kind=range
-  "$grpc" "$kind" "$(etcd_leader)" "$1" "$3" "$value" |
-    sed -n 's/.*ops=\([0-9.]*\) p50=\([0-9]*\) p99=\([0-9]*\) us err=\([0-9]*\).*/\1 \2 \3 \4/p' |
-    awk -v kind="$kind"s '{ sub("range", "get", kind)
-      printf "{\"%s\":{\"per_second\":%s,\"p50_ms\":%.3f,\"p99_ms\":%.3f},\"refused\":{},\"broken\":%d}\n", kind, $1, $2 / 1000, $3 / 1000, $4 }'
 }
 
 # Resumes a paused cluster. Its election timeouts expire immediately, so wait until it has elected a leader again.
@@ -135,18 +106,46 @@ failures() {
 field() { sed "s/.*\"$2\":{\([^}]*\)}.*/\1/; s/.*\"$3\":\([0-9.]*\).*/\1/" <<<"$1"; }
 keep() { [[ -z $json ]] || echo "{\"server\":\"$1\",$(cut -c2- <<<"$2")" >>"$json"; }
 
+# median FILE puts|gets NAME: prints the median of a statistic over the results in FILE.
+median() {
+  field "$(<"$1")" "$2" "$3" | sort -g | awk '{ v[NR] = $1 } END { print (v[int((NR + 1) / 2)] + v[int(NR / 2) + 1]) / 2 }'
+}
+# ratio puts|gets NAME: prints Raftly's median divided by etcd's.
+ratio() { awk "BEGIN { printf \"%.2f\", $(median "$home/raftly.json" "$@") / $(median "$home/etcd.json" "$@") }"; }
+# columns SERVER puts|gets: prints the medians of a server.
+columns() {
+  local name
+  printf ' | %10.0f %9.2f %9.2f' $(for name in per_second p50_ms p99_ms; do median "$home/$1.json" "$2" $name; done)
+}
+
+# measure CONNECTIONS READ_PERCENT: runs all rounds, and writes one line for each to raftly.json and etcd.json.
+measure() {
+  local round
+  rm -f "$home"/*.json
+  for ((round = 0; round < rounds; ++round)); do
+    load raftly-load "$ours" "$@" "$seconds" >>"$home/raftly.json"
+    [[ -n $has_etcd ]] || continue
+    signal STOP node
+    wake etcd
+    load raftly-etcd-load "$theirs" "$@" "$seconds" >>"$home/etcd.json"
+    signal STOP etcd
+    wake node
+  done
+}
+
 has_etcd=
 start_raftly
 if command -v etcd >/dev/null; then
   has_etcd=1
   start_etcd
-  load_etcd 1 0 1 >/dev/null
-  echo "$(etcd --version | head -n 1), measured through its $([[ -n $grpc ]] && echo 'gRPC API' || echo 'JSON gateway')"
+  load raftly-etcd-load "$theirs" 1 0 0.5 >/dev/null
+  echo "$(etcd --version | head -n 1), measured through its gRPC API"
   signal STOP etcd
 else
   echo 'etcd is not installed, so only Raftly is measured (apt-get install --no-install-recommends etcd-server).'
 fi
-load raftly "$ours" 1 0 0.5 >/dev/null
+load raftly-load "$ours" 1 0 0.5 >/dev/null
+((rounds == 1)) || echo "Medians of $rounds rounds of $seconds s, with values of $value bytes."
 
 printf '%-4s %5s | %10s %9s %9s' '' conns 'raftly/s' 'p50 ms' 'p99 ms'
 [[ -z $has_etcd ]] || printf ' | %10s %9s %9s | %7s %7s' 'etcd/s' 'p50 ms' 'p99 ms' 'rate x' 'p99 x'
@@ -154,26 +153,21 @@ echo
 for gets in 0 100; do
   kind=$([[ $gets == 0 ]] && echo puts || echo gets)
   for n in $connections; do
-    mine=$(load raftly "$ours" "$n" "$gets" "$seconds")
-    keep raftly "$mine"
-    printf '%-4s %5s | %10s %9s %9s' "${kind%s}" "$n" "$(field "$mine" $kind per_second)" "$(field "$mine" $kind p50_ms)" \
-      "$(field "$mine" $kind p99_ms)"
+    measure "$n" "$gets"
+    printf '%-4s %5s' "${kind%s}" "$n"
+    columns raftly $kind
     if [[ -n $has_etcd ]]; then
-      signal STOP node
-      wake etcd
-      other=$(load_etcd "$n" "$gets" "$seconds")
-      signal STOP etcd
-      wake node
-      keep etcd "$other"
-      printf ' | %10s %9s %9s | %7s %7s' "$(field "$other" $kind per_second)" "$(field "$other" $kind p50_ms)" \
-        "$(field "$other" $kind p99_ms)" \
-        "$(awk "BEGIN { printf \"%.2f\", $(field "$mine" $kind per_second) / $(field "$other" $kind per_second) }")" \
-        "$(awk "BEGIN { printf \"%.2f\", $(field "$mine" $kind p99_ms) / $(field "$other" $kind p99_ms) }")"
+      columns etcd $kind
+      printf ' | %7s %7s' "$(ratio $kind per_second)" "$(ratio $kind p99_ms)"
     fi
     echo
-    failures raftly "$mine"
-    [[ -z $has_etcd ]] || failures etcd "$other"
-    [[ $kind/$n != puts/64 ]] || at_64=$(field "$mine" puts per_second)
+    for server in raftly ${has_etcd:+etcd}; do
+      while read -r result; do
+        keep "$server" "$result"
+        failures "$server" "$result"
+      done <"$home/$server.json"
+    done
+    [[ $kind/$n != puts/64 ]] || at_64=$(median "$home/raftly.json" puts per_second)
   done
 done
 

@@ -24,7 +24,7 @@ constexpr std::string_view kLayers[] = {
     "chaos/env", "chaos/checkers", "chaos/sim", "chaos/trace", "chaos/story", "chaos/runner",
     "chaos/threads", "chaos/kv", "chaos/harness",
     "lab/adapter", "lab/run", "lab/course", "lab/cli", "lab/engine", "scenarios",
-    "bench/link", "bench/load", "bench/library", "bench/soak", "bench",
+    "bench/link", "bench/load", "bench/etcd", "bench/library", "bench/soak", "bench",
     "examples", "tests"};
 // clang-format on
 
@@ -178,8 +178,9 @@ std::string BrokenInclude(std::string_view path, std::string_view included) {
     return quoted + "a public header may include only public headers, Abseil and the standard library";
   if (StartsWith(path, "examples/") && other && !is_public) return quoted + "an example may use only public headers";
   const bool generated = included.find(".pb.h") != std::string_view::npos;
-  if (generated && !StartsWith(included, "google/") && !StartsWith(path, "transport/") &&
-      !StartsWith(path, "tests/transport/")) {
+  const bool is_foreign =
+      StartsWith(included, "google/") || (StartsWith(path, "bench/etcd/") && included == "etcd.grpc.pb.h");
+  if (generated && !is_foreign && !StartsWith(path, "transport/") && !StartsWith(path, "tests/transport/")) {
     return quoted + "only transport/ may use protobuf messages";
   }
   return "";
