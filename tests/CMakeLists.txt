@@ -10,7 +10,56 @@ if(RAFTLY_SANITIZE)
   set(hang_timeout 7200)
 endif()
 
-# raftly_test(<name> [SLOW] [PORTABLE_TOO] SOURCES … LIBS …) adds a GoogleTest binary, with one ctest entry for all its tests.
+# These programs keep a processor busy. All others mostly wait, for timeouts, disks and other processes. tools/test.sh
+# runs one computing program per processor, and several waiting programs beside them.
+set(computing_programs application_test chaos_test core_test disk_application_test failed_syncs_test fuzz_test lab_test
+                       mutations_test python_adapter_test restores_test runner_test scenarios_test slow_links_test
+                       sql_simulation_test storage_test style_test)
+
+# Long programs run in several shards. GoogleTest deals the tests of a program out to its shards in turn.
+set(shards_of_cluster_chaos_test 2)
+set(shards_of_cluster_health_test 3)
+set(shards_of_cluster_recovery_test 2)
+set(shards_of_cluster_security_test 2)
+set(shards_of_cluster_test 2)
+set(shards_of_lab_test 2)
+set(shards_of_library_node_test 6)
+set(shards_of_mutations_test 3)
+set(shards_of_storage_test 2)
+
+# raftly_add_entry(<entry> <program> <command>…) adds a ctest entry that runs a test program, or one shard of it.
+function(raftly_add_entry entry program)
+  if(program IN_LIST computing_programs)
+    # With a lower priority, the program does not delay the servers of other tests beyond their timeouts.
+    add_test(NAME ${entry} COMMAND nice -n 5 ${ARGN})
+    set(resource computing)
+  else()
+    add_test(NAME ${entry} COMMAND ${ARGN})
+    set(resource waiting)
+  endif()
+  set_tests_properties(${entry} PROPERTIES TIMEOUT ${hang_timeout} RESOURCE_GROUPS ${resource}:1)
+endfunction()
+
+# raftly_add_program(<program> <labels>) adds the ctest entries of a GoogleTest binary: <program>, or <program>.1 and so on.
+function(raftly_add_program program labels)
+  set(shards ${shards_of_${program}})
+  if(NOT shards)
+    raftly_add_entry(${program} ${program} $<TARGET_FILE:${program}>)
+    set_tests_properties(${program} PROPERTIES LABELS "${labels}")
+    return()
+  endif()
+  foreach(shard RANGE 1 ${shards})
+    set(entry ${program}.${shard})
+    math(EXPR index "${shard} - 1")
+    raftly_add_entry(${entry} ${program} $<TARGET_FILE:${program}>
+                     --gtest_output=xml:${PROJECT_BINARY_DIR}/test-reports/${entry}.xml)
+    # The cost makes ctest start the shards first, so that the short programs fill the gaps at the end.
+    set_tests_properties(${entry} PROPERTIES LABELS "${labels}" COST 1000
+                                             ENVIRONMENT "GTEST_TOTAL_SHARDS=${shards};GTEST_SHARD_INDEX=${index}")
+  endforeach()
+endfunction()
+
+# raftly_test(<name> [SLOW] [PORTABLE_TOO] SOURCES … LIBS …) adds a GoogleTest binary, and its ctest entries.
 # `make test` counts the individual tests. `make test-short` skips binaries that are marked SLOW.
 # PORTABLE_TOO links the same tests a second time, as <name>_portable, with the variant of base/os that macOS uses.
 function(raftly_test name)
@@ -26,10 +75,10 @@ function(raftly_test name)
   endif()
   foreach(program IN LISTS programs)
     target_link_libraries(${program} PRIVATE ${ARG_LIBS} GTest::gmock_main)
-    add_test(NAME ${program} COMMAND ${program})
-    set_tests_properties(${program} PROPERTIES TIMEOUT ${hang_timeout})
     if(ARG_SLOW)
-      set_tests_properties(${program} PROPERTIES LABELS slow)
+      raftly_add_program(${program} slow)
+    else()
+      raftly_add_program(${program} "")
     endif()
   endforeach()
 endfunction()
@@ -37,10 +86,10 @@ endfunction()
 # raftly_python_test(<file>) adds a test program in Python, which may import server/client/python/support.py.
 function(raftly_python_test file)
   cmake_path(GET file STEM name)
-  add_test(NAME python_${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${file})
+  raftly_add_entry(python_${name} python_${name} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${file})
   set(environment RAFTLY_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY} PYTHONDONTWRITEBYTECODE=1
                   PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/server/client/python)
-  set_tests_properties(python_${name} PROPERTIES TIMEOUT ${hang_timeout} ENVIRONMENT "${environment}")
+  set_tests_properties(python_${name} PROPERTIES ENVIRONMENT "${environment}")
 endfunction()
 
 foreach(folder base core env storage node transport library server chaos chaos/runner lab scenarios bench cluster compatibility

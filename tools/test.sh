@@ -1,8 +1,8 @@
 #!/bin/bash
 # Builds a preset, runs its tests, and finally prints "N passed, N failed": test.sh <preset> <jobs> [ctest arguments].
 #
-# ctest runs one process per test binary. This script counts the GoogleTest cases in the XML reports. A binary that
-# fails without a failed test case (because of a crash, a timeout or a sanitizer report at exit) counts as one failure.
+# ctest runs one process per test binary or shard. This script counts the GoogleTest cases in the XML reports. A process
+# that fails without a failed test case (because of a crash, a timeout or a sanitizer report at exit) counts as one failure.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
@@ -27,7 +27,19 @@ rm -rf "$reports" "$failures"
 export GTEST_OUTPUT="xml:$reports/"
 export TSAN_OPTIONS=${TSAN_OPTIONS:-ignore_noninstrumented_modules=1 halt_on_error=1}
 export LSAN_OPTIONS=${LSAN_OPTIONS:-suppressions=$PWD/tools/lsan.supp:print_suppressions=0}
-tools/with_dots.sh ctest --test-dir "$build" --parallel "$jobs" --output-on-failure --no-tests=error "$@"
+
+# tests/CMakeLists.txt says which programs compute, and which mostly wait. Without optimization, or with sanitizers, the
+# waiting ones need the processors too.
+schedule=(--parallel "$jobs")
+if [[ $preset == release || $preset == newest ]]; then
+  waiting=$((2 * jobs + 1))
+  cat >"$build/test-slots.json" <<END
+{"version": {"major": 1, "minor": 0},
+ "local": [{"computing": [{"id": "0", "slots": $jobs}], "waiting": [{"id": "0", "slots": $waiting}]}]}
+END
+  schedule=(--parallel $((jobs + waiting)) --resource-spec-file "$PWD/$build/test-slots.json")
+fi
+tools/with_dots.sh ctest --test-dir "$build" "${schedule[@]}" --output-on-failure --no-tests=error "$@"
 status=$?
 
 # sum REPORT ELEMENT ATTRIBUTE: prints the sum of the attribute over all such elements of the report.

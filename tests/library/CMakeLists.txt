@@ -3,4 +3,3 @@ raftly_test(library_node_test SLOW
   SOURCES cluster.cc journal.cc disk_state_test.cc faults_test.cc members_test.cc offline_test.cc requests_test.cc user_code_test.cc
           ../support/certificates.cc
   LIBS raftly_library raftly_raft test_cluster OpenSSL::Crypto absl::strings)
-set_tests_properties(library_node_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)

@@ -15,11 +15,12 @@ namespace {
 constexpr std::chrono::minutes kLimit{3};
 
 test::RunResult Run(const NamedTest& detector, const std::string& off) {
-  // Unset GTEST_OUTPUT, because the expected failures must not appear in the test report.
-  return test::RunToEnd(
-      {"/usr/bin/env", "-u", "GTEST_OUTPUT", absl::StrCat(kMutationVariable, "=", off),
-       absl::StrCat(RAFTLY_BIN_DIR, "/", detector.binary), absl::StrCat("--gtest_filter=", detector.test)},
-      kLimit);
+  // Unset GTEST_OUTPUT, because the expected failures must not appear in the test report. Unset the variables
+  // of this shard, because the child would otherwise skip a test that belongs to another shard.
+  return test::RunToEnd({"/usr/bin/env", "-u", "GTEST_OUTPUT", "-u", "GTEST_TOTAL_SHARDS", "-u", "GTEST_SHARD_INDEX",
+                         absl::StrCat(kMutationVariable, "=", off), absl::StrCat(RAFTLY_BIN_DIR, "/", detector.binary),
+                         absl::StrCat("--gtest_filter=", detector.test)},
+                        kLimit);
 }
 
 std::string Ended(const test::RunResult& result) {

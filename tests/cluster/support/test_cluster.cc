@@ -4,12 +4,15 @@
 #include <httplib.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <condition_variable>
 #include <csignal>
+#include <cstddef>
 #include <cstdlib>
+#include <deque>
 #include <mutex>
 #include <nlohmann/json.hpp>
 #include <random>
@@ -32,6 +35,48 @@ bool IsFree(int port) {
   close(fd);
   return free;
 }
+
+// Hands out ports that no other test program uses. A port is unbound before its server starts and while it is down, so
+// IsFree alone would let two programs choose the same one. A program claims a block of ports by binding an abstract
+// Unix socket, which the kernel releases when the program ends. free_ports in support.py uses the same names.
+class PortBlocks {
+ public:
+  int Next() {
+    const std::lock_guard lock(mutex_);
+    while (next_ == end_) TryToClaim(std::uniform_int_distribution<int>(100, 319)(random_) * kPortsPerBlock);
+    return next_++;
+  }
+
+ private:
+  static constexpr int kPortsPerBlock = 100;
+  static constexpr size_t kMaxBlocks = 3;  // the tests that got the ports of earlier blocks have ended
+
+  void TryToClaim(int first) {
+    const std::string name = "raftly-test-ports-" + std::to_string(first);
+    sockaddr_un address{.sun_family = AF_UNIX};
+    name.copy(address.sun_path + 1, name.size());
+    const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
+    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0) std::abort();
+    if (bind(fd, reinterpret_cast<sockaddr*>(&address), size) != 0) {
+      close(fd);
+      return;
+    }
+    claims_.push_back(fd);
+    if (claims_.size() > kMaxBlocks) {
+      close(claims_.front());
+      claims_.pop_front();
+    }
+    next_ = first;
+    end_ = first + kPortsPerBlock;
+  }
+
+  std::mutex mutex_;
+  std::mt19937 random_{std::random_device{}()};
+  std::deque<int> claims_;
+  int next_ = 0;
+  int end_ = 0;
+};
 
 }  // namespace
 
@@ -108,11 +153,11 @@ std::string PercentEncode(std::string_view key) {
 std::string PutBody(std::string_view value) { return nlohmann::json{{"value", value}}.dump(); }
 
 std::vector<int> FreePorts(size_t count) {
-  static std::mt19937 random{std::random_device{}()};
+  static PortBlocks blocks;
   std::vector<int> ports;
   while (ports.size() < count) {
-    const int port = std::uniform_int_distribution<int>(10'000, 32'000)(random);
-    if (IsFree(port) && std::find(ports.begin(), ports.end(), port) == ports.end()) ports.push_back(port);
+    const int port = blocks.Next();
+    if (IsFree(port)) ports.push_back(port);
   }
   return ports;
 }

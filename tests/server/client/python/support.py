@@ -2,6 +2,7 @@
 
 import contextlib
 import http.client
+import itertools
 import os
 import pathlib
 import random
@@ -143,8 +144,28 @@ def _is_free(port):
         return False
 
 
+def _claimed_ports():
+    """Yields ports that no other test program uses. PortBlocks in test_cluster.cc explains the claims."""
+    claims = []
+    while True:
+        first = random.randrange(10000, 32000, 100)
+        claim = socket.socket(socket.AF_UNIX)
+        try:
+            claim.bind(f"\0raftly-test-ports-{first}")
+        except OSError:
+            claim.close()
+            continue
+        claims.append(claim.detach())
+        if len(claims) > 3:
+            os.close(claims.pop(0))
+        yield from range(first, first + 100)
+
+
+_ports = _claimed_ports()
+
+
 def free_ports(count):
-    return [port for port in random.sample(range(10000, 32000), 200) if _is_free(port)][:count]
+    return list(itertools.islice(filter(_is_free, _ports), count))
 
 
 def program(name):
