@@ -12,8 +12,11 @@ groups:
         expr: histogram_quantile(0.99, sum by (job, node, le) (rate(raftly_wal_fsync_duration_ms_bucket[5m])))
       - record: raftly:disk_free:ratio
         expr: raftly_disk_free_bytes / raftly_disk_size_bytes
+      # A write through a follower is counted there and at the leader. The leader counts them all, so it has the maximum.
       - record: raftly:proposals:rate1m
-        expr: sum by (job, outcome) (rate(raftly_proposals_total[1m]))
+        expr: >-
+          max by (job, outcome) (rate(raftly_proposals_total{outcome="committed"}[1m]))
+          or sum by (job, outcome) (rate(raftly_proposals_total[1m]))
       - record: raftly:proposals_failed:ratio5m
         expr: >-
           sum by (job) (rate(raftly_proposals_total{outcome=~"timed_out|queue_full|disk_full|memory_full|overwritten"}[5m]))

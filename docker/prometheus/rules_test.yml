@@ -22,6 +22,8 @@ tests:
       - { series: 'raftly_disk_free_bytes{job="raftly",node="node1"}', values: '60e9x240' }
       - { series: 'raftly_disk_size_bytes{job="raftly",node="node1"}', values: '100e9x240' }
       - { series: 'raftly_proposals_total{job="raftly",node="node1",outcome="committed"}', values: '0+5000x240' }
+      # The leader's count includes these writes, which came through a follower.
+      - { series: 'raftly_proposals_total{job="raftly",node="node2",outcome="committed"}', values: '0+2000x240' }
       - { series: 'raftly_proposals_total{job="raftly",node="node1",outcome="timed_out"}', values: '0+10x240' }
       - { series: 'raftly_proposals_total{job="raftly",node="node1",outcome="not_leader"}', values: '0+900x240' }
       - { series: 'raftly_proposals_total{job="raftly",node="node1",outcome="disk_full"}', values: '0x240' }

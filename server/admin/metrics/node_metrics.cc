@@ -152,6 +152,10 @@ NodeMetrics::NodeMetrics(prometheus::Registry& registry, NodeId self)
                 .Name("raftly_replication_lag")
                 .Help("Entries that a peer is missing, recorded once a second by the leader")
                 .Register(registry)),
+      lag_entries_(prometheus::BuildGauge()
+                       .Name("raftly_peer_lag_entries")
+                       .Help("Entries that a peer is missing, updated once a second; 0 unless this node is leader")
+                       .Register(registry)),
       in_flight_(prometheus::BuildGauge()
                      .Name("raftly_append_in_flight")
                      .Help("Unanswered appends and snapshot chunks to a peer; 0 unless this node is leader")
@@ -195,6 +199,7 @@ NodeMetrics::Peer NodeMetrics::AddPeer(const NodeId& peer) {
   const prometheus::Labels labels = {{"peer", peer}};
   return {.id = peer,
           .lag = &lags_.Add(labels, ExponentialBuckets(1, 10)),
+          .lag_entries = Cached(lag_entries_.Add(labels)),
           .in_flight = Cached(in_flight_.Add(labels)),
           .bytes_in_flight = Cached(bytes_in_flight_.Add(labels)),
           .bandwidth = Cached(bandwidth_.Add(labels)),
@@ -239,7 +244,10 @@ void NodeMetrics::OnStep(Time now, const RaftCore& core) {
 
 void NodeMetrics::WatchPeers(Time now, const RaftCore& core) {
   // A new leader does not know its peers' match indexes yet, so delay the first sample of the replication lag.
-  if (!std::exchange(leads_, true)) next_lag_ = now + kLagEvery;
+  if (!std::exchange(leads_, true)) {
+    next_lag_ = now + kLagEvery;
+    base_at_election_ = core.log().base().index;
+  }
   const bool observe_lag = now >= next_lag_;
   if (observe_lag) next_lag_ = next_lag_ + kLagEvery > now ? next_lag_ + kLagEvery : now + kLagEvery;
   auto peer = peers_.begin();
@@ -250,9 +258,14 @@ void NodeMetrics::WatchPeers(Time now, const RaftCore& core) {
     peer->bytes_in_flight.Set(progress.window().bytes_in_flight());
     peer->bandwidth.Set(progress.window().bandwidth());
     // If the peer's match index is unknown, measure its lag from the start of our log. Measuring from 0 would inflate
-    // the lag, because a log that was restored from a backup starts at a very high index.
-    const Index match = progress.match() ? progress.match() : core.log().base().index;
-    if (observe_lag) peer->lag->Observe(static_cast<double>(core.log().last().index - match));
+    // the lag, because a log that was restored from a backup starts at a very high index. Use the start as it was at
+    // the election, so that the lag of a dead peer does not shrink when the log is compacted.
+    const Index match = progress.match() ? progress.match() : base_at_election_;
+    if (observe_lag) {
+      const uint64_t lag = core.log().last().index - match;
+      peer->lag->Observe(static_cast<double>(lag));
+      peer->lag_entries.Set(lag);
+    }
     ++peer;
   }
 }

@@ -70,13 +70,14 @@ class NodeMetrics : public NodeObserver {
   struct Peer {
     NodeId id;
     prometheus::Histogram* lag;
+    Cached lag_entries;
     Cached in_flight;
     Cached bytes_in_flight;
     Cached bandwidth;
     CounterVec failures;
 
     void ResetGauges() {
-      for (Cached* gauge : {&in_flight, &bytes_in_flight, &bandwidth}) gauge->Set(0);
+      for (Cached* gauge : {&lag_entries, &in_flight, &bytes_in_flight, &bandwidth}) gauge->Set(0);
     }
   };
 
@@ -101,6 +102,7 @@ class NodeMetrics : public NodeObserver {
   CounterVec proposals_;
   CounterVec rejected_;
   prometheus::Family<prometheus::Histogram>& lags_;
+  prometheus::Family<prometheus::Gauge>& lag_entries_;
   prometheus::Family<prometheus::Gauge>& in_flight_;
   prometheus::Family<prometheus::Gauge>& bytes_in_flight_;
   prometheus::Family<prometheus::Gauge>& bandwidth_;
@@ -119,6 +121,7 @@ class NodeMetrics : public NodeObserver {
   Term last_leaders_term_;
   bool leads_ = false;
   Time next_lag_{};  // when this node, as leader, next records the replication lag
+  Index base_at_election_;
 
   std::atomic<bool> disk_failed_{false};
 };

@@ -197,6 +197,20 @@ TEST_F(MetricsTest, LeaderObservesReplicationLagOncePerSecond) {
                        }));
 }
 
+TEST_F(MetricsTest, LagGaugeIsExactAndZeroAfterLeaderStepsDown) {
+  DrivenNode a = Leader({.log = "1:1 1:2 1:3"});
+  Observe(a);
+  a.FinishWrites();
+  a.AnswerFrom("b", Accept(a.core().term().value));
+  node().OnStep(a.now() + 1s, a.core());
+  EXPECT_EQ(value("raftly_peer_lag_entries{peer=\"b\"}"), 0);
+  EXPECT_EQ(value("raftly_peer_lag_entries{peer=\"c\"}"), 4);
+  a.Receive(Append({.term = 9, .leader = "b", .leader_last = 4}));
+  Observe(a);
+  ASSERT_EQ(value("raftly_state"), 0);
+  EXPECT_EQ(value("raftly_peer_lag_entries{peer=\"c\"}"), 0);
+}
+
 TEST_F(MetricsTest, LagIsObservedOnlyOnceAfterLongPause) {
   DrivenNode a = Leader();
   Observe(a);
