@@ -9,15 +9,19 @@ WORKDIR /src
 COPY tools/deps.sh tools/
 RUN tools/deps.sh server && rm -rf /var/lib/apt/lists/*
 COPY . .
+# The number of parallel compilers. By default, it depends on the processors and the available memory.
 ARG JOBS=
 # The dashboard comes from the committed folder web/dist, so the build needs no Node.js.
 RUN cmake --preset release \
- && cmake --build build/release --parallel ${JOBS} --target raftly-server raftly-client raftly-sim raftly-lab \
+ && cmake --build build/release --parallel "${JOBS:-$(docker/compilers.sh)}" \
+      --target raftly-server raftly-client raftly-sim raftly-lab \
  && mkdir -p /out/bin && cd build/release/bin \
  && for binary in raftly-server raftly-client raftly-sim raftly-lab; do strip -o /out/bin/$binary $binary; done
 # List the runtime packages for the final image: the shared libraries that the binaries use, and curl for pod.sh.
-RUN { for library in $(ldd /out/bin/* | awk '$2 == "=>" { print $1 }' | sort -u); do dpkg-query -S "*/$library"; done; echo curl; } \
+RUN { for library in $(ldd /out/bin/raftly-* | awk '$2 == "=>" { print $1 }' | sort -u); do dpkg-query -S "*/$library"; done; echo curl; } \
   | sed 's/:.*//' | sort -u >/out/packages
+# COPY keeps the modes of the checkout. After a clone with a umask of 077, the user of the image could not read the files.
+RUN install -m 0755 docker/kubernetes/pod.sh /out/bin/ && install -D -m 0644 -t /out/doc LICENSE THIRD_PARTY_NOTICES
 
 FROM ${BASE}
 COPY --from=build /out/packages /usr/local/share/raftly/packages
@@ -28,8 +32,7 @@ RUN apt-get -q update \
  && useradd --uid 10001 --gid raftly --home-dir /data --no-create-home --shell /usr/sbin/nologin raftly \
  && install -d -o raftly -g raftly -m 0700 /data
 COPY --from=build /out/bin/ /usr/local/bin/
-COPY docker/kubernetes/pod.sh /usr/local/bin/
-COPY LICENSE THIRD_PARTY_NOTICES /usr/local/share/doc/raftly/
+COPY --from=build /out/doc/ /usr/local/share/doc/raftly/
 ARG VERSION=unknown
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="raftly" \
@@ -47,5 +50,5 @@ ENV RAFTLY_GRPC_ADDR=:7001 RAFTLY_HTTP_ADDR=:8001 RAFTLY_DATA_DIR=/data
 EXPOSE 7001 8001
 # Checks only that the server responds, not that it has a leader: restarting an isolated node would not help.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=30s --retries=3 \
-  CMD ["raftly-server", "-health-check", "http://127.0.0.1:8001/healthz"]
+  CMD raftly-server -health-check "http://127.0.0.1:${RAFTLY_HTTP_ADDR##*:}/healthz"
 ENTRYPOINT ["raftly-server"]

@@ -34,6 +34,7 @@ check 'compose file'             docker compose_config
 check 'compose files with TLS'   docker compose_config -f docker-compose.yml -f docker-compose.secure.yml
 check 'compose files with five nodes' docker compose_config -f docker-compose.yml -f docker-compose.more.yml
 check 'Kubernetes manifests with TLS'        kubectl kubectl kustomize --load-restrictor=LoadRestrictionsNone kubernetes/secure -o /dev/null
+check 'Kubernetes manifests for one machine' kubectl kubectl kustomize --load-restrictor=LoadRestrictionsNone kubernetes/one-machine -o /dev/null
 check 'Kubernetes manifests' python3 python3 -c '
 import sys
 try:

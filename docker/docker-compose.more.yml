@@ -24,8 +24,9 @@ services:
       <<: *settings
       RAFTLY_ID: node4
       RAFTLY_GRPC_ADDR: node4:7001
-      RAFTLY_HTTP_PEERS: node4=node4:8001
-    ports: ["${RAFTLY_BIND:-127.0.0.1}:8004:8001"]
+      RAFTLY_HTTP_ADDR: ":8004"
+      RAFTLY_HTTP_PEERS: node4=node4:8004
+    ports: ["${RAFTLY_BIND:-127.0.0.1}:8004:8004"]
     volumes: ["node4-data:/data"]
 
   node5:
@@ -34,8 +35,9 @@ services:
       <<: *settings
       RAFTLY_ID: node5
       RAFTLY_GRPC_ADDR: node5:7001
-      RAFTLY_HTTP_PEERS: node5=node5:8001
-    ports: ["${RAFTLY_BIND:-127.0.0.1}:8005:8001"]
+      RAFTLY_HTTP_ADDR: ":8005"
+      RAFTLY_HTTP_PEERS: node5=node5:8005
+    ports: ["${RAFTLY_BIND:-127.0.0.1}:8005:8005"]
     volumes: ["node5-data:/data"]
 
 volumes:

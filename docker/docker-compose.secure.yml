@@ -9,7 +9,7 @@
 # To use your own certificates, set RAFTLY_TLS to a folder with the same file names (see docs/operations/containers.md).
 x-secure: &secure
   healthcheck:
-    test: [CMD, raftly-server, -health-check, "https://localhost:8001/healthz", -tls-ca, /tls/ca.crt]
+    test: [CMD-SHELL, "raftly-server -health-check https://localhost$$RAFTLY_HTTP_ADDR/healthz -tls-ca /tls/ca.crt"]
     interval: 5s
     timeout: 3s
     start_period: 30s
@@ -51,8 +51,6 @@ services:
     volumes: ["node3-data:/data", "${RAFTLY_TLS:-./tls}:/tls:ro"]
 
   prometheus:
-    # Run as root, because Prometheus needs both /tls (owned by Raftly's user) and its data volume (owned by "nobody").
-    user: root
     volumes:
       - ./prometheus/prometheus.secure.yml:/etc/prometheus/prometheus.yml:ro
       - ./prometheus/rules.yml:/etc/prometheus/rules.yml:ro

@@ -20,11 +20,21 @@ x-node: &node
   security_opt: ["no-new-privileges:true"]
 
 x-settings: &settings
-  RAFTLY_HTTP_PEERS: node1=node1:8001,node2=node2:8001,node3=node3:8001
+  RAFTLY_HTTP_PEERS: node1=node1:8001,node2=node2:8002,node3=node3:8003
   RAFTLY_INITIAL_CLUSTER_STATE: ${RAFTLY_CLUSTER_STATE:-new}
   # The server rejects an empty list, so the default is a name that no host can have.
   RAFTLY_ALLOWED_HOSTS: ${RAFTLY_ALLOWED_HOSTS:-none.invalid}
 
+# Prometheus and Grafana read files of the checkout. After a clone with a umask of 077, only their owner and root can do
+# that. So these two run as root, but keep only the capability to access the files of other users.
+x-monitoring: &monitoring
+  restart: unless-stopped
+  user: root
+  cap_drop: [ALL]
+  cap_add: [DAC_OVERRIDE]
+  security_opt: ["no-new-privileges:true"]
+
+# Each node listens on the HTTP port that it publishes, so that the address in its log is also right on this machine.
 services:
   node1:
     <<: *node
@@ -48,8 +58,9 @@ services:
     environment:
       <<: *settings
       RAFTLY_ID: node2
+      RAFTLY_HTTP_ADDR: ":8002"
       RAFTLY_PEERS: node1=node1:7001,node3=node3:7001
-    ports: ["${RAFTLY_BIND:-127.0.0.1}:7002:7001", "${RAFTLY_BIND:-127.0.0.1}:8002:8001"]
+    ports: ["${RAFTLY_BIND:-127.0.0.1}:7002:7001", "${RAFTLY_BIND:-127.0.0.1}:8002:8002"]
     volumes: ["node2-data:/data"]
 
   node3:
@@ -57,13 +68,14 @@ services:
     environment:
       <<: *settings
       RAFTLY_ID: node3
+      RAFTLY_HTTP_ADDR: ":8003"
       RAFTLY_PEERS: node1=node1:7001,node2=node2:7001
-    ports: ["${RAFTLY_BIND:-127.0.0.1}:7003:7001", "${RAFTLY_BIND:-127.0.0.1}:8003:8001"]
+    ports: ["${RAFTLY_BIND:-127.0.0.1}:7003:7001", "${RAFTLY_BIND:-127.0.0.1}:8003:8003"]
     volumes: ["node3-data:/data"]
 
   prometheus:
+    <<: *monitoring
     image: prom/prometheus:v3.5.0
-    restart: unless-stopped
     command:
       - --config.file=/etc/prometheus/prometheus.yml
       - --storage.tsdb.path=/prometheus
@@ -75,8 +87,8 @@ services:
       - prometheus-data:/prometheus
 
   grafana:
+    <<: *monitoring
     image: grafana/grafana:12.1.1
-    restart: unless-stopped
     environment:
       GF_SECURITY_ADMIN_USER: admin
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-admin}

@@ -1,5 +1,6 @@
 # Runs three nodes on three machines: kubectl apply -f raftly.yaml
 # To change their number: kubectl scale statefulset raftly --replicas=5
+# With only one machine, as with kind or minikube, use the variant in one-machine/.
 #
 # Build the image raftly:0.1.0 with `make docker-build`, push it to a registry that the cluster can reach, and set its
 # name below. docs/operations/containers.md explains how pods join, leave and are replaced.

@@ -14,7 +14,7 @@ scrape_configs:
     static_configs:
       - targets: ["node1:8001"]
         labels: { node: node1 }
-      - targets: ["node2:8001"]
+      - targets: ["node2:8002"]
         labels: { node: node2 }
-      - targets: ["node3:8001"]
+      - targets: ["node3:8003"]
         labels: { node: node3 }

@@ -1,11 +1,13 @@
 """Checks the files for Docker, Compose and Grafana as text. containers.sh runs them, which takes much longer."""
 
 import json
+import os
 import re
+import tempfile
 import unittest
 from pathlib import Path
 
-from support import main
+from support import main, run
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -32,7 +34,43 @@ class BuildContextTest(unittest.TestCase):
         self.assertEqual([*ROOT.glob("docker/*ignore"), *ROOT.glob(".containerignore")], [])
 
 
+class ImageTest(unittest.TestCase):
+    def compilers(self, processors, available_mib, limit="max"):
+        root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        files = {"proc/meminfo": f"MemTotal: 99999999 kB\nMemAvailable:   {available_mib * 1024} kB",
+                 "sys/fs/cgroup/memory.max": limit, "nproc": f"#!/bin/sh\necho {processors}"}
+        for name, text in files.items():
+            (root / name).parent.mkdir(parents=True, exist_ok=True)
+            (root / name).write_text(f"{text}\n")
+        (root / "nproc").chmod(0o755)
+        return int(run(ROOT / "docker/compilers.sh", root, env={"PATH": f"{root}:{os.environ['PATH']}"}))
+
+    def test_compilers_are_limited_by_processors_and_memory(self):
+        self.assertEqual(self.compilers(4, 64000), 4)
+        self.assertEqual(self.compilers(16, 4000), 4)
+        self.assertEqual(self.compilers(16, 64000, limit=2 << 30), 2)
+        self.assertEqual(self.compilers(16, 500), 1)
+
+    def test_final_image_takes_no_file_with_the_mode_of_the_checkout(self):
+        final_stage = "\n".join(lines("docker/Dockerfile")).split("\nFROM ")[-1]
+        self.assertNotRegex(final_stage, r"COPY (?!--from=build /out/)")
+
+
 class ComposeTest(unittest.TestCase):
+    def test_each_node_listens_on_the_http_port_that_it_publishes(self):
+        # A node logs the address of its dashboard with the port on which it listens.
+        text = "".join(file.read_text() for file in ROOT.glob("docker/**/*.yml"))
+        self.assertEqual(sorted(re.findall(r":(800\d):(\d+)", text)), [(f"800{n}", f"800{n}") for n in range(1, 6)])
+        listening = re.findall(r'RAFTLY_ID: node(\d)\n(?:.*ADDR.*\n)?.*HTTP_ADDR: ":800(\d)"', text)
+        self.assertEqual(sorted(listening), [(n, n) for n in "2345"])
+        self.assertEqual(set(re.findall(r"node(\d):800(\d)", text)), {(n, n) for n in "12345"})
+
+    def test_services_that_mount_the_checkout_can_read_it_with_any_umask(self):
+        text = "\n".join(lines("docker/docker-compose.yml"))
+        self.assertRegex(text, r"&monitoring\n(  .*\n)*  user: root\n(  .*\n)*  cap_add: \[DAC_OVERRIDE\]")
+        mounting = [service for service in re.split(r"\n  (?=\w+:\n)", text) if "- ./" in service]
+        self.assertEqual(["<<: *monitoring" in service for service in mounting], [True, True])
+
     def test_root_file_only_includes_the_definition_under_the_same_project_name(self):
         self.assertEqual(lines("compose.yaml"), ["name: raftly", "include:", "  - docker/docker-compose.yml"])
         self.assertIn("COMPOSE_PROJECT_NAME=raftly", lines("docker/.env"))
@@ -66,6 +104,11 @@ class DashboardTest(unittest.TestCase):
         # With the colour mode "thresholds", which is the default, Grafana shows ranges such as "2+" instead.
         modes = {panel["fieldConfig"]["defaults"]["color"]["mode"] for panel in panels(type="state-timeline")}
         self.assertEqual(modes, {"fixed"})
+
+    def test_counts_of_entries_are_not_estimated_from_buckets(self):
+        # A quantile lies between the bounds of the buckets, so it shows 0.5 for a lag of 0, and for batches of 1.
+        for title in ("Replication lag per peer", "Entries per disk batch"):
+            self.assertNotIn("histogram_quantile", str(panels(title=title)[0]["targets"]))
 
     def test_node_state_names_each_state(self):
         [panel] = panels(title="Node state")
