@@ -50,12 +50,12 @@ void Script(Run& run) {
 
   run.Tell(absl::StrCat("the network cuts the leader ", harness.id(old_leader), " off from the other nodes"));
   auto isolation = run.inject.Isolate(old_leader);
-  const Run::Operations attempts = run.Ask(old_leader, "x", "lost", kAttempts, kAttemptEvery);
+  const Run::Operations attempts = run.Ask(old_leader, "x", "v", kAttempts, kAttemptEvery);
   if (!run.WaitForLeader([&] { return harness.leader() != old_leader; }, "the majority elects a new leader")) return;
   const int new_leader = harness.leader();
   // Write through the new leader, so that it fills the log indexes that the isolated leader has used for its own
   // writes. When the partition heals, the new leader's entries must replace those of the isolated leader.
-  if (!run.Put(new_leader, "y", "kept", 1, kAttempts) || !WriteAccount(run, new_leader, "new")) return;
+  if (!run.Put(new_leader, "y", "v", 1, kAttempts) || !WriteAccount(run, new_leader, "new")) return;
 
   run.Set("baseline_commit", baseline);
   run.Set("isolated_attempts", attempts.size());
@@ -65,13 +65,11 @@ void Script(Run& run) {
   run.Tell("the network is repaired");
   (void)isolation.Heal();
   if (!run.Agree()) return;
-  if (!run.Need(harness.RunUntil([&] { return run.AllAnswered(attempts); }, kClientTimeout),
-                "every client gets a response"))
-    return;
   int surviving = 0;
   for (int node = 0; node < harness.size(); ++node) {
     surviving = std::max(surviving, run.CountIn(harness.LogOf(node), attempts));
   }
+  if (!run.RepeatUnacknowledged(attempts) || !run.Agree() || !run.Get("x1")) return;
   const int commits = run.CountAcknowledged(attempts);
   run.Set("isolated_commits", in_isolation);
   run.Set("surviving_isolated_writes", surviving);
@@ -90,11 +88,11 @@ Scenario LeaderIsolation() {
       .name = "leader-isolation-write-loss",
       .test = "TestChaosLeaderIsolation",
       .incidents = {"stale-read", "acknowledged-by-index"},
-      // Always disable these features, because they could hide the failure. For example, check_quorum makes the
-      // isolated leader step down before it can give a wrong answer.
-      .masks = {"check_quorum", "stickiness"},
+      .masks = {"check_quorum"},
+      .why_masked = "It would make the old leader step down before it can give a wrong answer.",
       .premise =
-          "A leader is cut off and replaced, but does not know it. Clients keep writing to it, and read from it.",
+          "A leader is cut off and replaced, but does not know it. Clients keep writing to it, and read from it. "
+          "A client that gets no OK repeats its write at the new leader.",
       .origin =
           "The stale read is real. In April 2014, Jepsen's tests showed that etcd could return an overwritten "
           "value after a change of leaders, because a node that believed that it led answered from its own "

@@ -85,11 +85,15 @@ Run::Operations Run::Ask(int node, const std::string& key, const std::string& va
   return writes;
 }
 
+bool Run::PutAndWait(int node, const std::string& key, const std::string& value) {
+  const size_t put = clients.Put(node, key, value, kTimeout);
+  harness.RunUntil([&] { return clients.answered(put); }, kTimeout);
+  return Need(clients.succeeded(put), absl::StrCat(harness.id(node), " acknowledges ", key));
+}
+
 bool Run::Put(int node, const std::string& key, const std::string& value, int from, int to) {
   for (int i = from; i <= to; ++i) {
-    const size_t put = clients.Put(node, absl::StrCat(key, i), value, kTimeout);
-    harness.RunUntil([&] { return clients.answered(put); }, kTimeout);
-    if (!Need(clients.succeeded(put), absl::StrCat(harness.id(node), " acknowledges ", key, i))) return false;
+    if (!PutAndWait(node, absl::StrCat(key, i), value)) return false;
   }
   return true;
 }
@@ -100,6 +104,25 @@ bool Run::CommitUpTo(int node, Index index) {
   if (!Put(node, "k", "v", static_cast<int>(last.value) + 1, static_cast<int>(index.value))) return false;
   return Need(harness.status(node).commit_index == index,
               absl::StrCat(harness.id(node), " has committed index ", index.value, ", and nothing after it"));
+}
+
+bool Run::RepeatUnacknowledged(const Operations& writes) {
+  if (!Need(harness.RunUntil([&] { return AllAnswered(writes); }, 3 * kTimeout), "every client gets a response"))
+    return false;
+  const int leader = harness.leader();
+  if (!Need(leader >= 0, "there is a leader at which clients can repeat their writes")) return false;
+  return std::ranges::all_of(writes, [&](size_t write) {
+    const Operation put = clients.operation(write);
+    return clients.succeeded(write) || PutAndWait(leader, put.key, put.value.value_or(""));
+  });
+}
+
+bool Run::Get(const std::string& key) {
+  const int leader = harness.leader();
+  if (!Need(leader >= 0, absl::StrCat("there is a leader that can be asked for ", key))) return false;
+  const size_t get = clients.Get(leader, key, kReadTimeout);
+  harness.RunUntil([&] { return clients.answered(get); }, kReadTimeout);
+  return Need(clients.succeeded(get), absl::StrCat(harness.id(leader), " answers the read of ", key));
 }
 
 int Run::CountAcknowledged(const Operations& operations) const {

@@ -68,6 +68,10 @@ class Run {
   bool Put(int node, const std::string& key, const std::string& value, int from, int to);
   // Writes entries until `node`, which must be the leader, has committed everything up to `index`.
   bool CommitUpTo(int node, Index index);
+  // Waits for the responses to `writes`, and repeats at the current leader each write that was not acknowledged.
+  bool RepeatUnacknowledged(const Operations& writes);
+  // Reads `key` at the current leader, so that the story shows what a client finds there.
+  bool Get(const std::string& key);
 
   int CountAcknowledged(const Operations& operations) const;
   bool AllAnswered(const Operations& operations) const;
@@ -88,6 +92,7 @@ class Run {
 
  private:
   bool HasConverged() const;
+  bool PutAndWait(int node, const std::string& key, const std::string& value);
   void ReadBack(int leader);
 
   const OnTell on_tell_;

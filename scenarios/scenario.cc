@@ -7,7 +7,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
 #include "base/terminal.h"
 #include "chaos/harness/sim_harness.h"
 #include "chaos/harness/thread_harness.h"
@@ -71,7 +70,6 @@ ScenarioResult RunOnce(const Scenario& scenario, const std::vector<std::string>&
   if (run.unmet().empty()) run.Examine();
   if (traced) result.story = StoryOf(trace, experiment);
   result.summary = run.summary();
-  if (!scenario.masks.empty()) result.summary.emplace_back("off_in_every_run", absl::StrJoin(scenario.masks, ", "));
   result.unmet = run.unmet();
   result.broken = run.broken();
   result.anomalies = run.anomalies();
@@ -141,6 +139,14 @@ std::string VerdictText(const Scenario& scenario, const ScenarioResult& result, 
   return absl::StrCat(text, UnmetText(result), AnomaliesText(result.anomalies));
 }
 
+std::string IntroductionText(const Scenario& scenario) {
+  const std::string text = Wrapped("", absl::StrCat(scenario.premise, " ", kWhatPassMeans));
+  if (scenario.masks.empty()) return text;
+  return absl::StrCat(text, "\n",
+                      Wrapped("", absl::StrCat("Another protection, ", ProtectionWords(scenario.masks),
+                                               ", is off in every run. ", scenario.why_masked)));
+}
+
 std::string Heading(const std::string& title) { return absl::StrCat("\n", Wrapped("---- ", title), "\n"); }
 
 // Tells `story`, except for the steps with which `told` begins too.
@@ -200,10 +206,9 @@ Report Perform(const Scenario& scenario, const PerformOptions& options) {
   }
   report.verdict = VerdictText(scenario, protected_run, report.passed);
   report.text = absl::StrCat(
-      report.verdict, "\n", Wrapped("", absl::StrCat(scenario.premise, " ", kWhatPassMeans)),
-      protected_run.story.steps.empty() ? "" : "\n" + LogLegend(), ProtectedRunText(protections, protected_run),
-      TraceText(protected_run.timeline, options.trace), unprotected_runs, Heading("Did this really happen?"),
-      Wrapped("", scenario.origin), "\nSource: ", scenario.source, "\n");
+      report.verdict, "\n", IntroductionText(scenario), protected_run.story.steps.empty() ? "" : "\n" + LogLegend(),
+      ProtectedRunText(protections, protected_run), TraceText(protected_run.timeline, options.trace), unprotected_runs,
+      Heading("Did this really happen?"), Wrapped("", scenario.origin), "\nSource: ", scenario.source, "\n");
   return report;
 }
 

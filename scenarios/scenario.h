@@ -25,10 +25,11 @@ struct Scenario {
   // once more, without the safety mechanisms that normally prevent that failure.
   std::vector<std::string> incidents;
   // Safety mechanisms that are off in every run of this scenario, because they would hide the failure to be shown.
-  std::vector<std::string> masks;
-  std::string premise;  // what the script does, in a sentence or two
-  std::string origin;   // which parts have really happened, and which are constructed
-  std::string source;   // the address of the primary source for `origin`
+  std::vector<std::string> masks = {};
+  std::string why_masked = {};  // how `masks` would hide the failure, in a sentence
+  std::string premise;          // what the script does, in a sentence or two
+  std::string origin;           // which parts have really happened, and which are constructed
+  std::string source;           // the address of the primary source for `origin`
   std::function<void(Run&)> script;
   int nodes = 3;
 };

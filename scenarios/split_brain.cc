@@ -20,11 +20,12 @@ void Script(Run& run) {
 
   run.Tell(absl::StrCat("the network cuts the leader ", harness.id(old_leader), " off from the other nodes"));
   auto isolation = run.inject.Isolate(old_leader);
-  const Run::Operations cut_off = run.Ask(old_leader, "k", "A", kProposals, kProposalEvery);
+  const Run::Operations cut_off = run.Ask(old_leader, "a", "v", kProposals, kProposalEvery);
   if (!run.WaitForLeader([&] { return harness.leader() != old_leader; }, "the majority elects a new leader")) return;
   const int new_leader = harness.leader();
   const Term new_term = harness.status(new_leader).term;
-  if (!run.Put(new_leader, "k", "B", 1, kProposals)) return;
+  // The two leaders get different keys. Otherwise these writes would replace the lost ones anyway, and hide the loss.
+  if (!run.Put(new_leader, "b", "v", 1, kProposals)) return;
   const int acknowledged = run.CountAcknowledged(cut_off);
   const int held_before = run.CountIn(harness.LogOf(old_leader), cut_off);
   if (!run.Need(held_before == kProposals, "the old leader has appended all writes that it received")) return;
@@ -36,6 +37,7 @@ void Script(Run& run) {
   const Time at = harness.now();
   if (!run.Need(stepped_down, "the old leader steps down") || !run.Agree()) return;
   const int overwritten = held_before - run.CountIn(harness.LogOf(old_leader), cut_off);
+  if (!run.RepeatUnacknowledged(cut_off) || !run.Agree() || !run.Get("a1")) return;
 
   run.Set("old_leader_term", old_term.value);
   run.Set("new_leader_term", new_term.value);
@@ -57,10 +59,12 @@ Scenario SplitBrain() {
       .name = "split-brain-2011",
       .test = "TestChaosSplitBrain",
       .incidents = {"ack-before-quorum"},
-      // Turn off the safety features that could hide the split brain. For example, check_quorum would make the isolated
-      // leader step down too early.
-      .masks = {"check_quorum", "stickiness"},
-      .premise = "A partition leaves the cluster with two leaders, and clients write to both.",
+      .masks = {"check_quorum"},
+      .why_masked = "It would make the old leader step down before there are two leaders.",
+      .premise =
+          "A partition leaves the cluster with two leaders, and clients write to both: the keys a1 to a5 to the old "
+          "one, "
+          "and b1 to b5 to the new one. A client that gets no OK repeats its write at the new leader.",
       .origin =
           "The name recalls the outage of Amazon's EBS storage on 21 April 2011. It began as this run does: a "
           "wrong network change cut nodes off from their replicas. Its damage was of another kind. When the "

@@ -69,7 +69,7 @@ void Script(Run& run) {
 
   if (!run.Agree()) return;
   const absl::Status restarted = crash.Heal();
-  if (!run.Need(restarted.ok(), "the old leader starts again") || !run.Agree()) return;
+  if (!run.Need(restarted.ok(), "the old leader starts again") || !run.Agree() || !run.Get("k11")) return;
   run.Set("pre_partition_commit", kBefore.value);
   run.Set("node3_stale_log_index", stale_index.value);
   run.Set("advanced_commit", kAdvanced.value);
@@ -89,8 +89,8 @@ Scenario StaleLog() {
       .name = "stale-log-elected-leader",
       .test = "TestChaosStaleElection",
       .incidents = {"stale-log-elected"},
-      // Switch off pre-vote, which would keep the node with the stale log from starting a real election.
       .masks = {"pre_vote"},
+      .why_masked = "It would keep the follower from starting a real election.",
       .premise =
           "A follower misses ten writes. Then the leader fails, and that follower is the first to ask for votes.",
       .origin =

@@ -82,7 +82,9 @@ void Script(Run& run) {
 
   auto other_down = run.inject.Crash(other);
   if (!run.CommitUpTo(leader, kAfterwards)) return;
-  if (!SecondCrash(run, node, leader, other)) return;
+  if (!SecondCrash(run, node, leader, other) || !run.Agree()) return;
+  // The first key is that of the torn record, and the second one that of the last write before the second crash.
+  if (!run.Get("k11") || !run.Get(absl::StrCat("k", kAfterwards.value))) return;
   run.Set("leader_after_second_crash", harness.id(harness.leader()));
   run.Set("observation", absl::StrCat(harness.id(node), " lost power twice and ends at index ",
                                       harness.status(node).last_index.value));

@@ -52,8 +52,10 @@ void TracedHarness::Crash(int node) {
 
 void TracedHarness::Propose(int node, const std::string& command, Duration timeout, ProposeCallback done) {
   const Command put = DecodeCommand(command);
-  const Operation operation{.client = ++clients_, .kind = Operation::Kind::kPut, .key = put.key, .value = put.value};
-  trace_.Add("call", trace_.CallOf(static_cast<uint64_t>(clients_), 1, node, operation));
+  Writer& writer = writers_[command];
+  if (++writer.attempts == 1) writer.client = ++clients_;
+  const Operation operation{.client = writer.client, .kind = Operation::Kind::kPut, .key = put.key, .value = put.value};
+  trace_.Add("call", trace_.CallOf(static_cast<uint64_t>(writer.client), writer.attempts, node, operation));
   SimHarness::Propose(node, command, timeout,
                       [&trace = trace_, operation, done = std::move(done)](absl::StatusOr<Applied> applied) mutable {
                         Trace::Fields answer = AnswerOf(trace, operation, applied.status());

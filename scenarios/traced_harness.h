@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "chaos/harness/sim_harness.h"
@@ -20,8 +21,14 @@ class TracedHarness : public SimHarness {
   void Read(int node, const std::string& key, Duration timeout, ReadCallback done) override;
 
  private:
+  struct Writer {
+    int client = 0;
+    int attempts = 0;
+  };
+
   KvTrace& trace_;
-  int clients_ = 0;  // as in an experiment, each operation has a client of its own
+  int clients_ = 0;                        // as in an experiment, each operation has a client of its own
+  std::map<std::string, Writer> writers_;  // by command, so that the story can tell when a client repeats its write
   uint64_t crashes_ = 0;
 };
 

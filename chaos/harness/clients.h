@@ -20,6 +20,7 @@ namespace raftly {
 
 // Sends requests to a test cluster and records the responses. Not thread-safe: call it from the same thread as the
 // harness. Never write the same value to a key twice, because the checks identify a write by its key and value.
+// Only a write that was refused may be repeated.
 class Clients {
  public:
   explicit Clients(ClusterHarness& harness)

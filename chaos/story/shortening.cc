@@ -23,6 +23,26 @@ Tally TallyOf(const DraftStep& step) {
   return {};
 }
 
+// Returns a sentence that counts steps after an introduction: "Clients write: 4 writes are confirmed."
+std::string CountsSentence(const std::vector<std::pair<Tally, int>>& counts, const char* introduction) {
+  std::vector<std::string> parts;
+  for (const auto& [tally, count] : counts) {
+    parts.push_back(count == 1 ? tally.one : absl::StrReplaceAll(tally.many, {{"$", absl::StrCat(count)}}));
+  }
+  return absl::StrCat(introduction, parts.empty() ? "" : ": ", JoinWithAnd(parts), ".");
+}
+
+// Returns a sentence that counts the repetitions of earlier steps: "4 more writes are confirmed."
+std::string RepetitionsSentence(const std::vector<std::pair<Tally, int>>& counts) {
+  std::vector<std::string> parts;
+  for (const auto& [tally, count] : counts) {
+    parts.push_back(count == 1 ? absl::StrCat(tally.one, " once more")
+                               : absl::StrReplaceAll(tally.many, {{"$", absl::StrCat(count, " more")}}));
+  }
+  return AsSentence(parts.empty() ? "the same happens again" : JoinWithAnd(parts));
+}
+
+// Without an `introduction`, the summary says that its steps are repetitions.
 DraftStep SummaryOf(Drafts::const_iterator begin, Drafts::const_iterator end, const char* introduction) {
   DraftStep summary;
   const auto add = [&](const Tally& tally, int steps) {
@@ -39,15 +59,12 @@ DraftStep SummaryOf(Drafts::const_iterator begin, Drafts::const_iterator end, co
     if (step->variant == kOpenCall && std::any_of(step, end, answers)) continue;
     if (const Tally tally = TallyOf(*step); tally.one != nullptr) add(tally, 1);
   }
-  std::vector<std::string> parts;
-  for (const auto& [tally, count] : summary.counts) {
-    parts.push_back(count == 1 ? tally.one : absl::StrReplaceAll(tally.many, {{"$", absl::StrCat(count)}}));
-  }
   summary.kind = "summary";
   summary.time = begin->time;
   summary.until = (end - 1)->until;
   summary.events = {begin->events.front(), (end - 1)->events.back()};
-  summary.text.Add(absl::StrCat(introduction, parts.empty() ? "" : ": ", JoinWithAnd(parts), "."));
+  summary.text.Add(introduction == nullptr ? RepetitionsSentence(summary.counts)
+                                           : CountsSentence(summary.counts, introduction));
   return summary;
 }
 
@@ -75,7 +92,7 @@ Drafts FoldRepetitions(const Drafts& steps) {
     if (step.action) seen.clear();
     repeats.push_back(!seen.emplace(step.kind, step.variant, step.damage.empty()).second && !step.pinned);
   }
-  return Fold(steps, repeats, "This goes on");
+  return Fold(steps, repeats, /*introduction=*/nullptr);
 }
 
 // Replaces the oldest steps with summaries until at most `limit` steps remain. Keeps all clues, and the latest steps

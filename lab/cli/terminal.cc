@@ -17,24 +17,30 @@ namespace {
 
 constexpr size_t kTextColumn = 12;
 
-// Draws the node's role and log, dropping the oldest entries if the line would be longer than `width`.
-std::string LogLine(const ShownNode& node, size_t width) {
-  const std::string name = absl::StrFormat("%s %-9s", node.id, node.role == "follower" ? "" : node.role);
-  std::vector<std::string> boxes;
+// Draws `entries` as boxes. Two dots stand for entries that are left out.
+std::string BoxesText(const std::vector<ShownEntry>& entries, uint64_t commit) {
+  std::string text;
   uint64_t previous = 0;
-  for (const ShownEntry& entry : node.log) {
+  for (const ShownEntry& entry : entries) {
     const char* mark = entry.focus ? "*" : "";
-    const bool committed = entry.index <= node.commit;
-    boxes.push_back(absl::StrCat(entry.index > previous + 1 ? ".." : "", committed ? "[" : "(", entry.term,
-                                 entry.text.empty() ? "" : " ", mark, entry.text, mark, committed ? "]" : ")"));
+    const bool committed = entry.index <= commit;
+    absl::StrAppend(&text, entry.index > previous + 1 ? ".." : "", committed ? "[" : "(", entry.term,
+                    entry.text.empty() ? "" : " ", mark, entry.text, mark, committed ? "]" : ")");
     previous = entry.index;
   }
-  if (boxes.empty()) boxes.emplace_back(node.base > 0 ? "snapshot" : "empty");
-  std::string line = absl::StrCat(name, " ", absl::StrJoin(boxes, ""));
-  for (auto first = boxes.begin() + 1; line.size() > width && first != boxes.end(); ++first) {
-    line = absl::StrCat(name, first->starts_with("..") ? " " : " ..", absl::StrJoin(first, boxes.end(), ""));
+  return text;
+}
+
+// Draws the node's role and log. If the line would be longer than `width`, drops the oldest entries, but keeps the
+// highlighted write as long as the last entry fits beside it.
+std::string LogLine(const ShownNode& node, size_t width) {
+  const std::string name = absl::StrFormat("%s %-9s ", node.id, node.role == "follower" ? "" : node.role);
+  if (node.log.empty()) return name + (node.base > 0 ? "snapshot" : "empty");
+  std::vector<ShownEntry> entries = node.log;
+  while (entries.size() > 1 && name.size() + BoxesText(entries, node.commit).size() > width) {
+    entries.erase(entries.begin() + (entries.front().focus && entries.size() > 2 ? 1 : 0));
   }
-  return line;
+  return name + BoxesText(entries, node.commit);
 }
 
 std::string LogsText(const StoryStep& step) {

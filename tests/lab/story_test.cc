@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include <regex>
+
 #include "absl/strings/str_cat.h"
 #include "chaos/story/comparison.h"
 #include "chaos/trace/wording.h"
@@ -73,7 +75,7 @@ TEST(Story, FoldsRepetitionsAndKeepsTheHighlightedEntryInSight) {
                                                 actions, "]}}"))
                           .on.story;
   ASSERT_EQ(story.steps.size(), 3u);
-  EXPECT_EQ(story.steps.back().text, "This goes on: 19 writes are confirmed.");
+  EXPECT_EQ(story.steps.back().text, "19 more writes are confirmed.");
   std::string log;
   for (const ShownEntry& entry : story.steps.back().nodes[0].log)
     absl::StrAppend(&log, entry.index, entry.focus ? "* " : " ");
@@ -149,8 +151,8 @@ TEST(Story, ASummaryCountsTheStepsOfTheSummariesInIt) {
   EXPECT_THAT(story.steps.front().text, HasSubstr("Some steps are left out"));
   int writes = 0;
   for (const std::string& text : StepTexts(story)) {
-    const size_t count_end = text.find(" writes are confirmed");
-    if (count_end != std::string::npos) writes += std::stoi(text.substr(text.rfind(' ', count_end - 1)));
+    static const std::regex kCount("([0-9]+) (more )?writes are confirmed");
+    if (std::smatch count; std::regex_search(text, count, kCount)) writes += std::stoi(count[1]);
     if (text.ends_with("answers OK.")) ++writes;
   }
   EXPECT_EQ(writes, kRounds * kWritesPerRound);

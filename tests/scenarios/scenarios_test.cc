@@ -5,6 +5,7 @@
 
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -88,18 +89,40 @@ TEST(Scenarios, DifferentSeedsGiveDifferentReports) {
 TEST(Scenarios, ReportsShowTheRunsWithAndWithoutTheProtection) {
   const std::string text = Perform(*FindScenario("split-brain-2011"), {}).text;
   EXPECT_THAT(text, StartsWith("=== TestChaosSplitBrain ===\nPASS\nSummary:\n  old_leader_term: "));
-  EXPECT_THAT(text, HasSubstr("off_in_every_run: check_quorum"));
+  EXPECT_THAT(text, HasSubstr("check quorum, is off in every run. It would"));
   const size_t without = text.find("---- Without the protection");
   ASSERT_NE(without, std::string::npos);
   const std::string first =
       absl::StrJoin(absl::StrSplit(text.substr(0, without), absl::ByAnyChar(" \n"), absl::SkipEmpty()), " ");
   const std::string second =
       absl::StrJoin(absl::StrSplit(text.substr(without), absl::ByAnyChar(" \n"), absl::SkipEmpty()), " ");
-  EXPECT_THAT(first, HasSubstr("(1 *k1=A*)"));
+  EXPECT_THAT(first, HasSubstr("(1 *a1=v*)"));
   EXPECT_THAT(first, HasSubstr("That is harmless"));
-  EXPECT_THAT(second, HasSubstr("[1 *k1=A*]"));
-  EXPECT_THAT(second, HasSubstr("The confirmed write k1=A is gone."));
+  EXPECT_THAT(first, HasSubstr("sends the write a1=v again"));
+  EXPECT_THAT(first, HasSubstr("entries_overwritten: 5"));
+  EXPECT_THAT(second, HasSubstr("[1 *a1=v*]"));
+  EXPECT_THAT(second, HasSubstr("The confirmed write a1=v is gone."));
   EXPECT_THAT(second, HasSubstr("5 violations of the guarantee that an acknowledged write is in every log"));
+}
+
+// Returns the last logs that the story of a run draws.
+std::vector<std::string> FinalLogs(const std::string& story, size_t nodes) {
+  std::vector<std::string> lines = absl::StrSplit(story, '\n');
+  std::erase_if(lines, [](const std::string& line) { return !line.starts_with(std::string(14, ' ') + "n"); });
+  if (lines.size() > nodes) lines.erase(lines.begin(), lines.end() - static_cast<ptrdiff_t>(nodes));
+  return lines;
+}
+
+TEST(Scenarios, EveryRunWithoutAProtectionEndsWithAWrongAnswerAndOtherLogs) {
+  for (const Scenario& scenario : Scenarios()) {
+    const std::vector<std::string> parts = absl::StrSplit(Perform(scenario, {}).text, "\n---- With");
+    ASSERT_EQ(parts.size(), 2 + scenario.incidents.size());
+    const auto nodes = static_cast<size_t>(scenario.nodes);
+    for (size_t i = 2; i < parts.size(); ++i) {
+      EXPECT_NE(FinalLogs(parts[i], nodes), FinalLogs(parts[1], nodes)) << parts[i];
+      EXPECT_THAT(parts[i], ::testing::ContainsRegex("although[ \n]+the[ \n]+confirmed[ \n]+value"));
+    }
+  }
 }
 
 TEST(Scenarios, TellingTheStoryDoesNotChangeTheRun) {

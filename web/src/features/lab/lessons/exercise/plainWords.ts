@@ -6,7 +6,6 @@ export function plainWords(text: string, knows: Vocabulary): string {
   return (knows.terms ? told : told.replace(/ (of|in|for) term \d+/g, ""))
     .replace(/\bClient \d+/g, "The shop")
     .replace(/\b(client \d+|the client)\b/g, "the shop")
-    .replace(/^This goes on: \d+/, "$& more")
     .replace("No guarantee is violated", "Nothing goes wrong")
     .replace(/\bno client\b/g, "nobody")
     .replace(/\bclients get\b/g, "the shop gets")
