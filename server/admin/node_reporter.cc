@@ -39,6 +39,10 @@ int64_t CurrentSampleTimestamp() {
   return WallClockMs() / interval_ms * interval_ms;
 }
 
+HistoryEvent TermBegan(Term term, const NodeId& candidate) {
+  return {"term_began", candidate, absl::StrCat("Term ", term.value, " began: ", candidate, " asked for votes.")};
+}
+
 // Returns the history's entry for a Raft event on the node `self`, or nullopt if operators need not know of the event.
 std::optional<HistoryEvent> DescribeForHistory(const NodeId& self, const CoreEvent& event) {
   if (const auto* role = std::get_if<RoleChanged>(&event)) {
@@ -48,6 +52,10 @@ std::optional<HistoryEvent> DescribeForHistory(const NodeId& self, const CoreEve
     return {{"leader_stepped_down", self,
              absl::StrCat(self, " stopped being the leader: ", std::string(ToString(role->reason)), ".")}};
   }
+  if (const auto* election = std::get_if<ElectionStarted>(&event); election && election->role == Role::kCandidate)
+    return TermBegan(election->term, self);
+  // Voters record a new term too, so that the event survives a crash of the candidate.
+  if (const auto* vote = std::get_if<VoteCast>(&event)) return TermBegan(vote->term, vote->candidate);
   // Followers record an election too, so that the event survives a crash of the leader.
   if (const auto* change = std::get_if<LeaderChanged>(&event); change && !change->leader.empty()) {
     if (change->leader == self) return std::nullopt;

@@ -40,11 +40,34 @@ std::string Rendered(const Entry& entry) {
   return IsUtf8(data) ? Shown(std::string(data)) : std::string();
 }
 
+// Tells programs what an entry is for, so that they need not parse its text.
+std::string_view KindOf(const Entry& entry) {
+  if (entry.type != EntryType::kNormal) return "config";
+  switch (DecodeCommand(entry.data.view()).op) {
+    case Command::Op::kPut:
+    case Command::Op::kAdd:
+    case Command::Op::kAppend:
+    case Command::Op::kTransaction:
+    case Command::Op::kDelete:
+      return "write";
+    case Command::Op::kGrant:
+    case Command::Op::kKeepAlive:
+    case Command::Op::kRevoke:
+      return "lease";
+    case Command::Op::kClock:
+      return "clock";
+    case Command::Op::kNoOp:
+      break;
+  }
+  return "noop";
+}
+
 std::string EntryJson(const Entry& entry, const NodeStatus& status) {
   return JsonFields()
       .Number("index", entry.index.value)
       .Number("term", entry.term.value)
       .Text("type", entry.type == EntryType::kNormal ? "normal" : "config")
+      .Text("kind", KindOf(entry))
       .Bool("committed", entry.index <= status.commit_index)
       .Bool("applied", entry.index <= status.last_applied)
       .Text("data", Rendered(entry))

@@ -1668,7 +1668,7 @@ components:
       in: query
       description: >-
         Return only events and samples with a later timestamp (Unix time in milliseconds). An event `problem_began`
-        is dated back to the start of its problem, so polling with the time of the previous request can miss it
+        is recorded a second after its timestamp, so polling with the time of the previous request can miss it
       schema: { type: integer, format: int64, minimum: 0 }
       example: 0
     Limit:
@@ -2021,11 +2021,16 @@ components:
     Entry:
       type: object
       additionalProperties: false
-      required: [index, term, type, committed, applied, data]
+      required: [index, term, type, kind, committed, applied, data]
       properties:
         index: { type: integer, format: int64, minimum: 1 }
         term: { $ref: '#/components/schemas/Count' }
         type: { type: string, enum: [normal, config] }
+        kind:
+          type: string
+          description: >-
+            What the entry is for: `write` (a client's write or transaction), `lease`, `clock`, `noop` or `config`.
+            Later versions may add kinds
         committed: { type: boolean }
         applied: { type: boolean }
         data:
@@ -2429,6 +2434,10 @@ components:
         severity: { type: string, enum: [info, warning, critical] }
         kind: { type: string, description: 'the kind of the problem that began or ended; otherwise empty' }
         text: { type: string }
+        since:
+          type: integer
+          format: int64
+          description: only for `problem_began`; when the problem began, which may be before `timestamp`, when it was found
         reported_by:
           type: array
           items: { $ref: '#/components/schemas/NodeId' }

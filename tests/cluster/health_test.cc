@@ -80,7 +80,7 @@ TEST(Health, HealthyClusterStaysSilentUnderLoadAndDuringALeadershipTransfer) {
   const json health = HealthOf(cluster, 3);
   EXPECT_EQ(health["leader_id"], "node2");
   EXPECT_EQ(health["clients"]["active"], true);
-  for (const json& event : EventsOf(cluster, 1, "problem_began")) EXPECT_LT(event["timestamp"], began) << event;
+  for (const json& event : EventsOf(cluster, 1, "problem_began")) EXPECT_LT(event["since"], began) << event;
   const json samples = GetJson(cluster, 1, "/api/cluster/history")["nodes"][2]["samples"];
   ASSERT_THAT(samples, Not(IsEmpty()));
   EXPECT_GT(samples.back()["writes_per_s"], 0);
@@ -228,7 +228,9 @@ TEST(Health, SuspendedNodeIsUnreachableAndStaysInTheHistoryAfterItRecovers) {
   EXPECT_THAT(cluster.Ask(3, "GET", "/metrics").body, HasSubstr("\nraftly_health_state "));
   EXPECT_TRUE(GetJson(cluster, 2, "/api/cluster/history")["nodes"][0].contains("error"));
   EXPECT_EQ(RunHealthCommand(cluster, {1, 2}).exit, 7);
-  AwaitEvent(cluster, 2, "problem_began", "node1", "node1 has not answered");
+  const json found = AwaitEvent(cluster, 2, "problem_began", "node1", "node1 has not answered");
+  EXPECT_GT(found["since"], 0);
+  EXPECT_GT(found["timestamp"], found["since"]) << "the event must not be older than its evidence";
 
   cluster.Signal(1, SIGCONT);
   AwaitProblems(cluster, 2, {});
@@ -337,6 +339,17 @@ TEST(Health, LateFollowerDoesNotRecordAnElectionThatItMissed) {
   for (const int node : {1, 2}) EXPECT_THAT(cluster.Ask(node, "GET", "/api/history").body, HasSubstr("leader_elected"));
 }
 
+TEST(Health, HistoryHasOneEventForTheBeginningOfATerm) {
+  TestCluster cluster(3);
+  cluster.StartAll();
+  ASSERT_TRUE(cluster.WaitForLeader());
+  const json health = AwaitProblems(cluster, 1, {});
+  const std::string text = "Term " + health["term"].dump() + " began: " + health["leader_id"].get<std::string>();
+
+  const json began = AwaitEvent(cluster, 1, "term_began", health["leader_id"].get<std::string>(), text);
+  EXPECT_GE(began["reported_by"].size(), 2U) << "a voter must record the term too";
+}
+
 TEST(Health, FaultExpiresWithoutAnyClient) {
   TestCluster cluster(3);
   cluster.StartAll();
@@ -356,7 +369,7 @@ TEST(Health, FaultExpiresWithoutAnyClient) {
   AwaitProblems(cluster, 3, {});
   for (int node = 1; node <= 3; ++node) EXPECT_THAT(GetJson(cluster, node, "/api/chaos/rules")["rules"], IsEmpty());
   AwaitEvent(cluster, 1, "fault_injected", "", "for 60 min");
-  AwaitEvent(cluster, 1, "fault_expired", "", "messages to and from node3 are dropped");
+  AwaitEvent(cluster, 1, "fault_expired", "", "it no longer drops messages to and from node3");
 }
 
 TEST(Health, RequestsOfTheDashboardDoNotCountAsClients) {
@@ -385,6 +398,8 @@ TEST(Health, LogWithoutClockTicksStillShowsOlderWrites) {
   const json log = GetJson(cluster, 1, "/api/cluster/log?limit=2&clock=false")["nodes"][0];
   EXPECT_EQ(log["entries"][0]["data"], "put key=value");
   EXPECT_EQ(log["entries"][1]["data"], "grant a lease of 600000 ms");
+  EXPECT_EQ(log["entries"][0]["kind"], "write");
+  EXPECT_EQ(log["entries"][1]["kind"], "lease");
   EXPECT_GT(log["last_index"], log["entries"][1]["index"]);
   const auto frame = EventStream(cluster.http_port(1), {.include = "commands"}).Await("commands");
   ASSERT_TRUE(frame);

@@ -50,6 +50,27 @@ std::string DescribeEffect(const Rule& rule, const std::string& messages) {
   return messages + " are dropped";
 }
 
+std::string DescribeEndedEffect(const Rule& rule, const std::string& messages) {
+  if (const auto* delay = std::get_if<Delay>(&rule.action))
+    return absl::StrCat("it no longer delays ", messages, " by ", Ms(delay->delay), " ms");
+  if (const auto* loss = std::get_if<Loss>(&rule.action))
+    return absl::StrCat("it no longer drops ", Number(loss->rate * 100), "% of the ", messages);
+  return "it no longer drops " + messages;
+}
+
+std::vector<std::string> DescribeEach(std::vector<Rule> rules,
+                                      std::string (*describe)(const Rule&, const std::string&)) {
+  std::vector<std::string> faults;
+  for (auto rule = rules.begin(); rule != rules.end(); ++rule) {
+    const auto opposite = std::find_if(rule + 1, rules.end(), [&](const Rule& other) {
+      return other.action == rule->action && other.from_node == rule->to_node && other.to_node == rule->from_node;
+    });
+    faults.push_back(describe(*rule, DescribeMessages(*rule, opposite != rules.end())));
+    if (opposite != rules.end()) rules.erase(opposite);
+  }
+  return faults;
+}
+
 }  // namespace
 
 JsonFields RuleFields(const Rule& rule) {
@@ -66,15 +87,11 @@ JsonFields RuleFields(const Rule& rule) {
 }
 
 std::vector<std::string> DescribeFaults(std::vector<Rule> rules) {
-  std::vector<std::string> faults;
-  for (auto rule = rules.begin(); rule != rules.end(); ++rule) {
-    const auto opposite = std::find_if(rule + 1, rules.end(), [&](const Rule& other) {
-      return other.action == rule->action && other.from_node == rule->to_node && other.to_node == rule->from_node;
-    });
-    faults.push_back(DescribeEffect(*rule, DescribeMessages(*rule, opposite != rules.end())));
-    if (opposite != rules.end()) rules.erase(opposite);
-  }
-  return faults;
+  return DescribeEach(std::move(rules), DescribeEffect);
+}
+
+std::vector<std::string> DescribeEndedFaults(std::vector<Rule> rules) {
+  return DescribeEach(std::move(rules), DescribeEndedEffect);
 }
 
 std::string ToJson(absl::Span<const Rule> rules) {

@@ -24,6 +24,8 @@ std::string ToJson(absl::Span<const Rule> rules);
 // Describes each fault for people, for example "messages to and from node3 are dropped". Two rules that do the same in
 // opposite directions are one fault.
 std::vector<std::string> DescribeFaults(std::vector<Rule> rules);
+// Like DescribeFaults, for faults that have ended: "it no longer drops messages to and from node3".
+std::vector<std::string> DescribeEndedFaults(std::vector<Rule> rules);
 
 struct RequestedFaults {
   std::vector<Rule> rules;

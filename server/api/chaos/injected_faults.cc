@@ -51,7 +51,7 @@ bool InjectedFaults::RemoveIf(const char* type, const char* verb, Matches matche
     expiries_.erase(rule.id);
   }
   // Nodes have different sets of faults. With one event per fault, MergeHistories can recognize the common ones.
-  for (const std::string& fault : DescribeFaults(std::move(removed)))
+  for (const std::string& fault : DescribeEndedFaults(std::move(removed)))
     history_.Add(loop_.Now(), {.type = type, .text = absl::StrCat("A fault ", verb, ": ", fault, ".")});
   return true;
 }

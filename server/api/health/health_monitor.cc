@@ -129,7 +129,7 @@ void HealthMonitor::RecordChanges(const ClusterHealth& health) {
   const Time now = dependencies_.loop.Now();
   std::vector<TrackedProblem> before = std::exchange(tracked_, {});
   for (const HealthProblem& problem : health.problems) {
-    TrackedProblem tracked{.problem = problem, .first_seen = now};
+    TrackedProblem tracked{.problem = problem, .first_seen = now, .found_ms = health.timestamp_ms};
     const auto old =
         std::find_if(before.begin(), before.end(), [&](const auto& one) { return one.problem.IsSameAs(problem); });
     if (old != before.end()) {
@@ -138,12 +138,18 @@ void HealthMonitor::RecordChanges(const ClusterHealth& health) {
     }
     if (!tracked.recorded && now - tracked.first_seen >= kRecordProblemAfter) {
       tracked.recorded = true;
-      dependencies_.history.Add(
-          now, {"problem_began", problem.node, problem.evidence, problem.severity, problem.kind, problem.since_ms});
+      // The event has the time of its evidence. With an earlier time, it could precede the events that it describes.
+      dependencies_.history.Add(now, {.type = "problem_began",
+                                      .node = problem.node,
+                                      .text = tracked.problem.evidence,
+                                      .severity = problem.severity,
+                                      .kind = problem.kind,
+                                      .timestamp_ms = tracked.found_ms,
+                                      .since_ms = problem.since_ms});
     }
     tracked_.push_back(std::move(tracked));
   }
-  for (const auto& [ended, first_seen, recorded] : before) {
+  for (const auto& [ended, first_seen, found_ms, recorded] : before) {
     if (!recorded) continue;
     const std::string lasted = ReadableDuration(health.timestamp_ms - ended.since_ms);
     dependencies_.history.Add(now, {.type = "problem_ended",

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -54,6 +55,7 @@ class HealthMonitor {
   struct TrackedProblem {
     HealthProblem problem;
     Time first_seen;
+    int64_t found_ms = 0;   // `first_seen` as Unix time
     bool recorded = false;  // the history has an event for the beginning of the problem
   };
 

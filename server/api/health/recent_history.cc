@@ -50,7 +50,8 @@ JsonFields EventFields(const HistoryEvent& event) {
       .Text("node_id", event.node)
       .Text("severity", ToString(event.severity))
       .Text("kind", event.kind)
-      .Text("text", event.text);
+      .Text("text", event.text)
+      .NumberIfAny("since", event.since_ms);
 }
 
 std::string SampleJson(const HistorySample& sample) {
@@ -73,7 +74,8 @@ HistoryEvent ReadHistoryEvent(const JsonObject& object) {
                      .node = object.Get<std::string>("node_id"),
                      .text = object.Get<std::string>("text"),
                      .kind = object.Get<std::string>("kind"),
-                     .timestamp_ms = object.GetInRange<int64_t>("timestamp", 0, INT64_MAX)};
+                     .timestamp_ms = object.GetInRange<int64_t>("timestamp", 0, INT64_MAX),
+                     .since_ms = object.GetInRange<int64_t>("since", 0, INT64_MAX, 0)};
   for (const Severity severity : {Severity::kWarning, Severity::kCritical}) {
     if (object.Get<std::string>("severity") == ToString(severity)) event.severity = severity;
   }
@@ -122,7 +124,7 @@ std::vector<MergedEvent> WithoutDuplicates(std::vector<MergedEvent> events) {
   for (MergedEvent& next : events) {
     const NodeId& reporter = *next.reported_by.begin();
     // A node that was cut off learns of an election much later. The text names the term, so it is the same election.
-    if (next.event.type == "leader_elected") {
+    if (next.event.type == "leader_elected" || next.event.type == "term_began") {
       const auto [first, is_new] = elections.try_emplace(next.event.text, merged.size());
       if (is_new) merged.push_back({std::move(next.event), {}});
       merged[first->second].reported_by.insert(reporter);

@@ -359,6 +359,15 @@ TEST(DescribeFaults, OppositeRulesWithTheSameActionAreOneFault) {
                           "messages to a are delayed by 5 ms"));
 }
 
+TEST(DescribeFaults, AnEndedFaultDoesNotReadLikeAnActiveOne) {
+  EXPECT_THAT(DescribeEndedFaults({{.from_node = "a"},
+                                   {.to_node = "a"},
+                                   {.to_node = "b", .action = Delay{5ms}},
+                                   {.to_node = "c", .action = Loss{0.5}}}),
+              ElementsAre("it no longer drops messages to and from a", "it no longer delays messages to b by 5 ms",
+                          "it no longer drops 50% of the messages to c"));
+}
+
 class ExpiringFaults : public ::testing::Test {
  protected:
   void Inject(const std::string& id, FaultLifetime lifetime) {
