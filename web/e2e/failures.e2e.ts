@@ -53,6 +53,7 @@ describe("three nodes", () => {
     await dashboard.waitForNodeStatus(leader, "down");
     await eventually("another leader", async () => !["—", leader].includes(await dashboard.pill("leader")));
     await dashboard.waitForTimelineEvent("leader_elected", await cluster.leader());
+    await dashboard.waitForTimelineEvent("term_began", await cluster.leader());
     cluster.startNode(leader);
     await dashboard.waitForPill("health", "Healthy");
     expect(dashboard.pageErrors).toEqual([]);

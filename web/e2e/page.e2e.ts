@@ -39,14 +39,15 @@ it("shows the live cluster", async () => {
   await expect.poll(() => dashboard.page.locator("[data-problem]").count()).toBe(0);
 });
 
-it("leaves clock entries out of the replication log", async () => {
+it("folds the entries for leases into one row of the replication log", async () => {
   const lastIndex = async () => (await cluster.get<{ last_index: number }>("/api/log")).last_index;
   const version = await cluster.send("PUT", "/keys/before-the-ticks", { value: "v" });
   await cluster.post("/api/leases", { ttl_ms: 600_000 });
   await eventually("three clock entries", async () => (await lastIndex()) >= version + 4);
   await open("#/kv/put");
   await dashboard.page.locator("[data-index]", { hasText: "before-the-ticks" }).waitFor();
-  await expect.poll(() => dashboard.page.locator("[data-index]", { hasText: "clock" }).count()).toBe(0);
+  const newest = dashboard.page.locator("[data-index]").first();
+  await expect.poll(() => newest.innerText()).toMatch(new RegExp(`^${version + 1}–\\d+[^]*internal: lease, clock`));
 });
 
 describe("every tab", () => {

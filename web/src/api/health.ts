@@ -59,6 +59,8 @@ export interface HistoryEvent {
   // The kind of problem, for events of the types problem_began and problem_ended.
   kind: string;
   text: string;
+  // For problem_began: when the problem began. `timestamp` is the time at which it was found.
+  since?: number;
   reported_by: string[];
 }
 

@@ -29,5 +29,12 @@ export async function pollHistory(store: AppStore): Promise<never> {
 // Returns a text that changes whenever the history is likely to have a new event.
 function situationOf({ connection, clusterState: { health, members, chaos } }: State): string {
   const problems = health?.problems.map(({ kind, node }) => [kind, node]);
-  return JSON.stringify([connection.status, health?.leader_id, members?.index, activeFaults(chaos), problems]);
+  return JSON.stringify([
+    connection.status,
+    health?.leader_id,
+    health?.term,
+    members?.index,
+    activeFaults(chaos),
+    problems,
+  ]);
 }

@@ -3,6 +3,12 @@ import type { Scenario } from "@/scenarios/scenario";
 
 const KEYS = 3;
 
+// The log also has entries that the scenario has not written, such as those for its lease.
+function describeMissed(entries: number): string {
+  const others = entries - KEYS;
+  return others > 0 ? `${KEYS} writes, ${others} other ${others === 1 ? "entry" : "entries"}` : `${KEYS} writes`;
+}
+
 export const minorityPartition: Scenario = {
   id: "minority-partition",
   title: "Minority partition",
@@ -44,9 +50,9 @@ export const minorityPartition: Scenario = {
     return {
       passed,
       message: passed
-        ? `The majority committed all ${KEYS} writes while ${isolated} was isolated and missed ${missed} entries. It never won an election, and after healing it caught up under ${leader.id} in the same term.`
+        ? `The majority committed all ${KEYS} writes while ${isolated} was isolated. ${isolated} never won an election, and after healing it caught up under ${leader.id} in the same term.`
         : `All ${KEYS} writes were committed, but now ${final.id} leads in term ${final.term}, instead of ${leader.id} in term ${leader.term}.`,
-      facts: [{ label: `${isolated} missed`, value: `${missed} entries` }],
+      facts: [{ label: `${isolated} missed`, value: describeMissed(missed) }],
     };
   },
 };

@@ -153,7 +153,7 @@ describe("verdicts", () => {
     const run = await runToTheEnd("minority-partition");
     expect(injectFault).toHaveBeenCalledWith({ kind: "isolate", node: "node3" }, 4_000, expect.any(AbortSignal));
     expect(run.verdict).toMatchObject({ outcome: "passed" });
-    expect(fact(run, "node3 missed")).toBe("3 entries");
+    expect(fact(run, "node3 missed")).toBe("3 writes");
     expect(fact(run, "Term")).toBe("3, unchanged");
   });
 

@@ -1,5 +1,5 @@
 // The events that this page creates, newest first. The cluster's events come from the server (state/history.ts).
-import type { Health } from "@/api/health";
+import type { Health, Problem } from "@/api/health";
 import type { Action, LocalKind } from "@/state/actions";
 import type { Connection } from "@/state/connection";
 
@@ -11,7 +11,7 @@ export interface TimelineEvent {
   detail?: string;
 }
 
-export type SeenProblem = Health["problems"][number] & { endedAt?: number };
+export type SeenProblem = Problem & { foundAt: number; endedAt?: number };
 
 export interface Timeline {
   events: TimelineEvent[];
@@ -42,12 +42,13 @@ export function reduceTimeline(timeline: Timeline, action: Action, before: Conne
 }
 
 function healthChanged(timeline: Timeline, { problems: current, timestamp }: Health): Timeline {
-  const isSame = (a: SeenProblem, b: SeenProblem) => !a.endedAt && a.kind === b.kind && a.node === b.node;
+  const isSame = (a: SeenProblem, b: Problem) => !a.endedAt && a.kind === b.kind && a.node === b.node;
   const began = current.filter((problem) => !timeline.problems.some((seen) => isSame(seen, problem)));
   const hasEnded = (seen: SeenProblem) => !seen.endedAt && !current.some((problem) => isSame(seen, problem));
   if (began.length === 0 && !timeline.problems.some(hasEnded)) return timeline;
   const earlier = timeline.problems.map((seen) => (hasEnded(seen) ? { ...seen, endedAt: timestamp } : seen));
-  return { ...timeline, problems: [...earlier, ...began].slice(-TIMELINE_LIMIT) };
+  const found = began.map((problem) => ({ ...problem, foundAt: timestamp }));
+  return { ...timeline, problems: [...earlier, ...found].slice(-TIMELINE_LIMIT) };
 }
 
 function addEvent(timeline: Timeline, event: Omit<TimelineEvent, "id">): Timeline {

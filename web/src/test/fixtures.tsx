@@ -53,7 +53,8 @@ export function rulesOn(owner: string, rules: Rule[], all = ["node1", "node2", "
 }
 
 export function entry(index: number, change: Partial<LogEntry> = {}): LogEntry {
-  return { index, term: 3, type: "normal", committed: true, applied: true, data: `put k${index}=v`, ...change };
+  const data = `put k${index}=v`;
+  return { index, term: 3, type: "normal", kind: "write", committed: true, applied: true, data, ...change };
 }
 
 export function nodeLog(id: string, entries: LogEntry[], commit_index = 10): NodeLog {

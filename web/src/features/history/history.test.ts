@@ -49,6 +49,10 @@ describe("the periods of problems", () => {
     ]);
   });
 
+  it("begin when the problem began, not when it was found", () => {
+    expect(spans(history([{ ...began(200), since: 150 }, ended(300)]), health())).toEqual([[150, 300]]);
+  });
+
   it("include a current problem that is older than the history", () => {
     expect(spans(history([]), health(3, { problems: [problem("two_voters", "")] }))).toEqual([[1_000, 1_000_000]]);
   });

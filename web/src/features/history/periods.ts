@@ -13,7 +13,7 @@ export type ProblemPeriod = Period & Pick<Problem, "kind" | "node" | "severity">
 export function problemPeriods(history: History, health: Health): ProblemPeriod[] {
   const periods: ProblemPeriod[] = [];
   const open = new Map<string, ProblemPeriod>();
-  for (const { type, kind, node_id: node, severity, timestamp, reported_by } of history.events) {
+  for (const { type, kind, node_id: node, severity, timestamp, since, reported_by } of history.events) {
     if (!reported_by.includes(health.assessed_by)) continue;
     const key = `${kind}/${node}`;
     if (type !== "problem_began" && type !== "problem_ended") continue;
@@ -27,7 +27,7 @@ export function problemPeriods(history: History, health: Health): ProblemPeriod[
       kind,
       node,
       severity: severity === "critical" ? severity : "warning",
-      from: timestamp,
+      from: since ?? timestamp,
       to: history.timestamp,
     };
     open.set(key, period);

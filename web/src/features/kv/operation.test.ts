@@ -24,8 +24,11 @@ it("returns an error as a result", async () => {
 });
 
 it.each([
-  [200, "node2", get, "Forwarded by node1 to the leader node2"],
-  [200, "node1", get, "Handled by the leader node1, which serves this page"],
+  [200, "node2", get, "Answered by node2"],
+  [403, "node1", { ...get, kind: "put" as const }, "Answered by node1"],
+  [200, "node2", { ...get, kind: "put" as const }, "Forwarded by node1 to the leader node2"],
+  [200, "node1", get, "Answered by node1, which serves this page"],
+  [200, "node1", { ...get, kind: "put" as const }, "Handled by the leader node1, which serves this page"],
   [200, "node1", { ...get, consistency: "stale" as const }, "Answered by node1 from its own state"],
   [503, "node1", get, "Answered by node1"],
   [0, "", get, "No node responded"],

@@ -48,7 +48,9 @@ async function send({ kind, key, value, consistency }: Operation) {
 export function describeRouting({ node, status, operation }: OperationResult, servedBy: string): string {
   if (!node) return "No node responded";
   if (operation.kind === "get" && operation.consistency === "stale") return `Answered by ${node} from its own state`;
-  if (status >= 500) return `Answered by ${node}`;
+  // Any node may reject a request, and a follower answers reads itself. So only a write proves that its node leads.
+  if (status >= 400) return `Answered by ${node}`;
+  if (operation.kind === "get") return `Answered by ${node}${node === servedBy ? ", which serves this page" : ""}`;
   if (!servedBy || node === servedBy) return `Handled by the leader ${node}, which serves this page`;
   return `Forwarded by ${servedBy} to the leader ${node}`;
 }

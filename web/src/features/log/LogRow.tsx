@@ -1,6 +1,5 @@
 import { classNames } from "@/components/classNames";
-import { shortIndex } from "@/components/shortIndex";
-import type { Cell, Row } from "@/features/log/rows";
+import { indexLabel, type Cell, type Row } from "@/features/log/rows";
 
 const STYLES: Record<Cell["status"], { className: string; glyph: string; text: string }> = {
   committed: { className: "bg-leader/20 text-leader", glyph: "✓", text: "committed" },
@@ -13,8 +12,12 @@ const STYLES: Record<Cell["status"], { className: string; glyph: string; text: s
 export function LogRow({ row, nodes }: { row: Row; nodes: readonly string[] }) {
   return (
     <tr data-index={row.index}>
-      <th scope="row" title={String(row.index)} className="pr-1 text-right font-mono font-normal text-muted">
-        {shortIndex(row.index)}
+      <th
+        scope="row"
+        title={indexLabel(row, String)}
+        className="pr-1 text-right whitespace-nowrap font-mono font-normal text-muted"
+      >
+        {indexLabel(row)}
       </th>
       {row.cells.map(({ status, term }, i) => {
         const { className, glyph, text } = STYLES[status];
@@ -36,7 +39,7 @@ export function LogRow({ row, nodes }: { row: Row; nodes: readonly string[] }) {
           </td>
         );
       })}
-      <td className="truncate pl-1 font-mono" title={row.data}>
+      <td className={classNames("truncate pl-1", row.internal ? "text-muted" : "font-mono")} title={row.details}>
         {row.data}
       </td>
     </tr>

@@ -5,13 +5,17 @@ import { shortNames } from "@/components/shorten";
 import { useSelector } from "@/state/hooks";
 import { LogRow } from "@/features/log/LogRow";
 import { Progress } from "@/features/log/Progress";
-import { progressOf, rowsOf } from "@/features/log/rows";
+import { indexLabel, progressOf, rowsOf } from "@/features/log/rows";
+
+// The width of a digit in the column of the indexes.
+const DIGIT_REM = 0.46;
 
 export function ReplicationLog() {
   const log = useSelector((state) => state.clusterState.log);
   const rows = useMemo(() => rowsOf(log), [log]);
   const nodes = log?.nodes ?? [];
   const crowded = nodes.length > 4;
+  const indexRem = Math.max(3, ...rows.map((row) => 0.25 + indexLabel(row).length * DIGIT_REM));
   const names = shortNames(
     nodes.map(({ node }) => node),
     10,
@@ -36,11 +40,11 @@ export function ReplicationLog() {
         >
           <table
             className="w-full min-w-(--width) table-fixed border-separate border-spacing-x-0.5 border-spacing-y-0.5 text-xs"
-            style={{ "--width": `${3 + nodes.length * (crowded ? 2.625 : 3.625) + 5.5}rem` } as CSSProperties}
+            style={{ "--width": `${indexRem + nodes.length * (crowded ? 2.625 : 3.625) + 5.5}rem` } as CSSProperties}
           >
             <thead className="sticky top-0 bg-panel">
               <tr className="text-left text-muted">
-                <th scope="col" className="w-12 pr-1 text-right font-normal">
+                <th scope="col" className="pr-1 text-right font-normal" style={{ width: `${indexRem}rem` }}>
                   index
                 </th>
                 {nodes.map(({ node, error }, i) => (

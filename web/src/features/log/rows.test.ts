@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { progressOf, ROWS, rowsOf } from "@/features/log/rows";
+import type { NodeLog } from "@/api/types";
+import { indexLabel, progressOf, ROWS, rowsOf } from "@/features/log/rows";
 import { entry, nodeLog } from "@/test/fixtures";
 
 const entries = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, i) => entry(from + i));
@@ -51,7 +52,7 @@ it("describes entries without a command", () => {
   expect([newest?.data, older?.data]).toEqual(["configuration", "no-op of a new leader"]);
 });
 
-it("shows the members in a configuration entry, and other data as it is", () => {
+it("shows the members in a configuration entry, and never raw JSON", () => {
   const data = JSON.stringify({
     members: { voters: ["node2", "node4"], outgoing: ["node1", "node2"], learners: ["node5"], known: {} },
   });
@@ -66,7 +67,7 @@ it("shows the members in a configuration entry, and other data as it is", () => 
     ],
   });
   expect(members?.data).toBe("members: node2, node4; outgoing: node1, node2; learners: node5");
-  expect([other?.data, cut?.data]).toEqual([identity, data.slice(0, 20)]);
+  expect([other?.data, cut?.data]).toEqual(["cluster id: c1", "configuration"]);
 });
 
 it("has no rows without entries", () => {
@@ -81,9 +82,30 @@ it("measures progress by the highest commit index and the longest log", () => {
   });
 });
 
-it("has no rows for the indexes of clock entries, which the server leaves out", () => {
-  const rows = rowsOf({ nodes: [{ ...nodeLog("node1", [entry(2), entry(40)], 90), last_index: 90 }] });
-  expect(rows.map(({ index }) => index)).toEqual([40, 2]);
+const lease = (index: number, term = 3) => entry(index, { term, kind: "lease", data: "revoke lease 1" });
+const table = (...nodes: NodeLog[]) => rowsOf({ nodes }).map((row) => [indexLabel(row), row.data]);
+
+it("folds consecutive internal entries, including the clock entries that the server leaves out", () => {
+  const log = { ...nodeLog("node1", [lease(1), entry(2), lease(5), lease(6), entry(40)], 90), last_index: 90 };
+  expect(table(log)).toEqual([
+    ["41–90", "50 internal: clock"],
+    ["40", "put k40=v"],
+    ["3–39", "37 internal: clock, lease"],
+    ["2", "put k2=v"],
+    ["1", "revoke lease 1"],
+  ]);
+  expect(rowsOf({ nodes: [log] })[2]?.details).toContain("\n5: revoke lease 1\n6: revoke lease 1");
+});
+
+it("does not fold entries of different terms, or entries that different nodes have", () => {
+  const all = [lease(1, 2), lease(2), lease(3), lease(4), lease(5)];
+  const rows = table(nodeLog("node1", all, 5), nodeLog("node2", all.slice(0, 3), 3));
+  expect(rows.map(([indexes]) => indexes)).toEqual(["4–5", "2–3", "1"]);
+});
+
+it("adds no row for a clock entry that is still on its way", () => {
+  const log = (id: string, last_index: number) => ({ ...nodeLog(id, [lease(1)], last_index), last_index });
+  expect(table(log("node1", 4), log("node2", 3))).toEqual([["1–3", "3 internal: lease, clock"]]);
 });
 
 it("never presents the overwritten entry of a deposed leader as committed", () => {

@@ -30,7 +30,8 @@ it("names the source of a problem that only a minority of the nodes has reported
 it("shows a lost node in red as soon as the assessment names it, and only once", () => {
   const { store } = renderWith(<Timeline />);
   send(store, { type: "health", timestamp: 0, data: silentNode3() });
-  expect(screen.getByText("Seen.")).toHaveClass("text-down");
+  expect(screen.getByText("Seen.").closest("li")!.firstChild).toHaveClass("text-down");
+  expect(screen.getByText("Seen.")).not.toHaveClass("text-down");
   const events = [
     historyEvent(900, "fault_injected"),
     historyEvent(1_000, "problem_began", { kind: "not_acknowledging" }),
@@ -46,6 +47,21 @@ it("keeps a problem that has ended before the history recorded it", () => {
   const data = { ...silentNode3(), timestamp: silentNode3().timestamp + 500, problems: [] };
   send(store, { type: "health", timestamp: 0, data });
   expect(kinds()).toEqual(["problem_ended", "problem_began"]);
+});
+
+it("shows a problem at the time of its evidence, after the events that led to it", () => {
+  const { store } = renderWith(<Timeline />);
+  const { timestamp, problems } = silentNode3();
+  act(() => store.dispatch({ type: "note", kind: "kv", at: timestamp - 1, title: "PUT a" }));
+  const data = { ...silentNode3(), problems: problems.map((problem) => ({ ...problem, since: timestamp - 900 })) };
+  send(store, { type: "health", timestamp: 0, data });
+  expect(kinds()).toEqual(["problem_began", "kv"]);
+});
+
+it("marks a new term in amber", () => {
+  const { store } = renderWith(<Timeline />);
+  act(() => store.dispatch({ type: "history", history: history([historyEvent(1_000, "term_began")]) }));
+  expect(screen.getByRole("listitem").firstChild).toHaveClass("text-candidate");
 });
 
 it("can be filtered", () => {

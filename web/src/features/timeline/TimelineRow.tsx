@@ -17,7 +17,7 @@ export function TimelineRow({ entry: { at, kind, glyph, color, title, detail } }
         {formatTime(at)}
       </time>
       <div className="-col-start-2">
-        <p className={classNames(color !== "text-muted" && color)}>
+        <p>
           <WithShortNames text={title} />
         </p>
         {detail && <p className="line-clamp-3 text-xs text-muted">{detail}</p>}

@@ -18,6 +18,7 @@ export interface Entry {
 const PLAIN = { glyph: "•", color: "text-muted" };
 const NODE_UP = { glyph: "↑", color: "text-follower" };
 const STYLES: Partial<Record<string, typeof PLAIN>> = {
+  term_began: { glyph: "◆", color: "text-candidate" },
   leader_elected: { glyph: "★", color: "text-leader" },
   leader_stepped_down: { glyph: "↓", color: "text-candidate" },
   problem_ended: { glyph: "✓", color: "text-leader" },
@@ -39,11 +40,11 @@ export function entriesOf(history: History | null, { problems, events: own }: Ti
 
 // The history learns of a problem seconds after the banner does, or never. Returns events for those that it lacks.
 function unrecordedProblems(recorded: readonly HistoryEvent[], seen: readonly SeenProblem[]): HistoryEvent[] {
-  return seen.flatMap(({ kind, node, severity, since, evidence, title, endedAt }) => {
+  return seen.flatMap(({ kind, node, severity, since, evidence, title, foundAt, endedAt }) => {
     const last = recorded.findLast((event) => event.kind === kind && event.node_id === node);
     if (last && (last.type === "problem_began" || last.timestamp > since)) return [];
     const about = { node_id: node, kind, reported_by: [] };
-    const began: HistoryEvent = { ...about, timestamp: since, type: "problem_began", severity, text: evidence };
+    const began: HistoryEvent = { ...about, timestamp: foundAt, type: "problem_began", severity, text: evidence };
     if (!endedAt) return [began];
     const text = `The problem "${title}" ended.`;
     return [began, { ...about, timestamp: endedAt, type: "problem_ended", severity: "info", text }];

@@ -43,6 +43,14 @@ it.each([
   });
 });
 
+it("keeps the other links of a node that is cut only from the leader", () => {
+  const chaos = rulesOn("node1", [{ id: "d", to_node: "node3", action: "drop" }]);
+  expect(kinds(cluster(3, { node3: { leader_id: "" } }), chaos, silentNode3())).toMatchObject({
+    "node1/node3": "partitioned",
+    "node2/node3": "follower",
+  });
+});
+
 it("describes the faults of both directions in words", () => {
   const chaos = rulesOn("node1", [{ id: "l", to_node: "node2", action: "loss", params: { loss_rate: 0.3 } }]);
   const [edge] = edgesOf(nodeViews(cluster(), chaos, null, health()), chaos, "node1");

@@ -42,7 +42,10 @@ function edgeOf(
   }
   const follower = ends.a === leader_id ? b : ends.b === leader_id ? a : undefined;
   if (!follower?.health) {
-    return isLost(a) || isLost(b)
+    // If an injected fault explains why a running node has lost the leader, its other links still work.
+    const isExplained = (end: NodeView) => edgeFaultOf(chaos, end.node.id, leader_id).kind !== "healthy";
+    const isGone = (end: NodeView) => end.status === "down" || (isLost(end) && !isExplained(end));
+    return isGone(a) || isGone(b)
       ? { ...ends, kind: "down", label: "", title: "one end is unreachable or cut off" }
       : { ...ends, kind: "follower", label: "", title: "no replication" };
   }
