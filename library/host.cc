@@ -8,6 +8,7 @@
 #include "base/parse_number.h"
 #include "library/randomness.h"
 #include "raft/env/posix_files.h"
+#include "raft/storage/member_addresses.h"
 #include "raft/storage/node_id.h"
 
 namespace raftly {
@@ -25,13 +26,17 @@ absl::Status CheckMembers(const NodeOptions& options) {
   if (options.members.size() > kMaxMembers)
     return WrongOption("members", absl::StrCat("a cluster has at most ", kMaxMembers, " members"));
   std::set<std::string> addresses;
+  std::map<NodeId, Member> members;
   for (const auto& [id, address] : options.members) {
     absl::Status status = CheckNodeId(id);
     if (status.ok() && options.transport == nullptr) status = CheckPeerAddress(address);
     if (!status.ok()) return WrongOption("members", absl::StrCat("\"", id, "\": ", status.message()));
     if (!addresses.insert(address).second) return WrongOption("members", "two members have the address " + address);
+    members[id].peer_address = address;
   }
-  return absl::OkStatus();
+  const absl::Status usable = CheckMemberAddresses(members);
+  if (usable.ok()) return usable;
+  return WrongOption("members", absl::StrCat(usable.message(), "; use listen_address to choose where a node listens"));
 }
 
 std::map<NodeId, std::string> PeersOf(const NodeOptions& options) {

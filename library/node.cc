@@ -53,7 +53,9 @@ absl::StatusOr<std::shared_ptr<PeerCredentials>> ReadCredentials(const TlsOption
 }
 
 // Whether the request had no effect, and another attempt may succeed once a leader is known.
-bool LacksLeader(const absl::Status& status) { return absl::IsFailedPrecondition(status) || absl::IsAborted(status); }
+bool LacksLeader(const absl::Status& status) {
+  return (absl::IsFailedPrecondition(status) && !IsSecondCluster(status)) || absl::IsAborted(status);
+}
 
 // Each kind of request has one private method, whose callback runs on any thread and does not block. The public forms
 // wrap that method with Wait or with Deliver.

@@ -12,6 +12,8 @@ set -o pipefail
 cd "$(dirname "$0")/.."
 
 nodes=$1 data=${2%/} host=${3:-127.0.0.1} tls=${4:-}
+# The nodes listen on $host, and reach each other at $peer_host.
+peer_host=${host/#0.0.0.0/127.0.0.1}
 bin=${RAFTLY_BIN:-bin}
 server=$bin/raftly-server client=$bin/raftly-client
 secrets=$data/tls scheme=http${tls:+s} trust=()
@@ -106,7 +108,7 @@ check_no_member_is_left_out() {
 addresses() {
   local base=$1 i list=
   shift
-  for i in "$@"; do list+=,node$i=$host:$((base + i)); done
+  for i in "$@"; do list+=,node$i=$peer_host:$((base + i)); done
   echo "${list#,}"
 }
 
@@ -122,7 +124,7 @@ move_to_host() {
       -http-peers "$(addresses 8000 "${known[@]}")" <<<yes >/dev/null 2>&1
   done
   old=$(sed -n "s/^member *node$contact, gRPC \(.*\):[0-9]*, HTTP.*/\1/p" <<<"${report[contact]}")
-  [[ $old == "$host" ]] || echo "Moving the cluster from $old to $host."
+  [[ $old == "$peer_host" ]] || echo "Moving the cluster from $old to $peer_host."
 }
 
 # configuration NUMBER prints the configuration file of a node.
@@ -142,7 +144,7 @@ configuration() {
     echo 'initial-cluster-state = existing'
   else
     # Nodes that are already members ignore -join.
-    echo "join = $scheme://$host:$((8000 + contact))"
+    echo "join = $scheme://$peer_host:$((8000 + contact))"
     [[ -z $tls ]] || echo "join-token-file = $secrets/operate.token"
   fi
   [[ -z $tls ]] || cat <<END

@@ -9,6 +9,7 @@
 namespace raftly {
 
 // Returns `next` if the leader with the status `leader` may change the members from `now` to it. Otherwise returns:
+// - InvalidArgument if members could not connect to each other's addresses.
 // - OutOfRange if no majority of the future voters is reachable.
 // - Aborted if the missing replies may still arrive; the caller should then retry with the same `asked_at`.
 absl::StatusOr<Members> CheckChange(const Members& now, absl::StatusOr<Members> next, const NodeStatus& leader,

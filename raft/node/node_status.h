@@ -65,6 +65,10 @@ struct NodeStatus {
   // True while the node fetches data from its peers to repair a corrupt log or snapshot. Meanwhile it neither votes nor
   // accepts requests.
   bool repairing = false;
+  // True while this node refuses clients, because it seems to have founded a second cluster (founder_guard.h).
+  bool second_cluster = false;
+  // True while this follower's calls to the leader's address are rejected, for example because another node is there.
+  bool rejected_by_leader = false;
   // True if the node's state machine is corrupt, or if entries that must be applied are unreadable. Loading a snapshot
   // from the leader clears the flag. Until then, the node reports that it is not ready, and RaftNode::Read fails.
   bool state_corrupt = false;

@@ -9,11 +9,13 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "raft/membership/founder_guard.h"
 #include "raft/membership/member_table.h"
 #include "raft/membership/membership_driver.h"
 #include "raft/membership/membership_steps.h"
 #include "raft/membership/peer_verifier.h"
 #include "raft/node/apply_watchdog.h"
+#include "raft/node/change_checks.h"
 #include "raft/node/forward_queue.h"
 #include "raft/node/forwarding.h"
 #include "raft/node/inbox.h"
@@ -113,6 +115,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done) {
     Enqueue(TakeSnapshotRequest{std::move(done)});
   }
+  absl::Status CheckServesClients() const { return second_cluster_ ? SecondClusterError() : absl::OkStatus(); }
   NodeStatus status() const;
   void Tail(size_t n, absl::AnyInvocable<void(Entries)> done);
   WalStats wal_stats() const { return published_.wal_stats(); }
@@ -212,6 +215,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   // Peers.
   void Handle(PeerRequest& item);
   void Handle(PeerReply& item);
+  void OnMisdirected(const NodeId& from, const MessageHeader& header, std::string why);
   void LearnFromReply(const NodeId& peer, const Reply& reply);
   void BeginIncarnationAfter(const std::string& known, const std::string& evidence);
   void LookForLaterIncarnation(const NodeId& peer);
@@ -219,6 +223,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void StopIfClone(const NodeId& peer, const Reply& reply);
   void AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(std::optional<PeerInfo>)> done);
   void ProbePeerIdentity(const NodeId& peer);
+  void ProbeLeader();
   void OnRejectedByPeer(const NodeId& peer, const absl::Status& why);
   PeerInfo OwnPeerInfo() const { return {identity_.incarnation(), config_.version, identity_.start()}; }
 
@@ -277,12 +282,16 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   PublishedStatus published_;
   RequestLimiter limiter_{config_.limits};
   std::atomic<bool> repairing_{false};
+  std::atomic<bool> second_cluster_{false};  // the latest verdict of founder_guard_
 
   // After startup, the following fields are used only on the node's event loop.
   NodeIdentity identity_;
   MemberTable member_table_{config_.first_members};
   PeerVerifier verifier_;
   MembershipDriver membership_;
+  FounderGuard founder_guard_{config_.members_may_change && !config_.core.joins && !config_.cluster_exists};
+  std::pair<NodeId, std::string> probed_leader_;  // the leader that was probed last, and its address
+  std::map<NodeId, Time> probe_rejected_at_;
   Integrity integrity_{config_.repair_timeout};
   RepairServer repair_server_{config_.core.protections, member_table_};
   const std::shared_ptr<Startup> startup_;
@@ -605,6 +614,7 @@ void RaftNode::Impl::ProcessOutput() {
   for (LogReadRequest& log_read : output.reads) disk_->Read(std::move(log_read));
   for (SnapshotChunk& chunk : output.chunks) StoreChunk(std::move(chunk));
   if (output.compacted) DeleteCompactedFiles(*std::move(output.compacted));
+  if (!output.events.empty()) ProbeLeader();
   ReportEvents(std::move(output.events), now);
   integrity_.ForgetFormerPeers(*core_);
   WatchStateMachine(now);
@@ -777,6 +787,7 @@ ProposalCompletion::Callback RaftNode::Impl::TrackProposal(size_t bytes, Proposa
 }
 
 void RaftNode::Impl::Handle(ProposeRequest& item) {
+  if (second_cluster_ && item.type == EntryType::kNormal) return item.done(SecondClusterError());
   const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
   if (item.type == EntryType::kNormal && (core_->transferring_leadership() || ShouldForward())) {
     forward_queue_.Push({id, std::move(item.command), item.effect, item.deadline, item.features});
@@ -852,6 +863,7 @@ void RaftNode::Impl::WithState(ReadCompletion::Callback task) {
 }
 
 void RaftNode::Impl::Handle(ReadRequest& item) {
+  if (second_cluster_) return item.done(SecondClusterError());
   if (integrity_.state_corrupt()) return item.done(CorruptStateError());
   StepCore(Now(), ReadRequested{pending_.AddRead(item.deadline, std::move(item.done)), config_.forward});
 }
@@ -959,8 +971,7 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   const PeerVerifier::Verdict verdict = verifier_.Check(item.request, *core_, now);
   switch (verdict.kind) {
     case Kind::kMisdirected:
-      observer_.OnEvent(RequestMisdirected{from, verdict.why});
-      published_.ShowError(now, verdict.why);
+      OnMisdirected(from, header, verdict.why);
       return item.reply(PeerRejectedError(verdict.why));
     case Kind::kStillJoining:
       return item.reply(absl::UnavailableError(verdict.why));
@@ -986,6 +997,15 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   const CallId call =
       incoming_.Add({std::move(item.reply), header.wants_peer_info, now, members().nodes.contains(from)});
   StepCore(now, RequestReceived{call, std::move(item.request), verdict.proven_member});
+}
+
+void RaftNode::Impl::OnMisdirected(const NodeId& from, const MessageHeader& header, std::string why) {
+  const Time now = Now();
+  founder_guard_.OnMisdirected(header, identity_.identity(), members(), core_->log().last().index, now);
+  second_cluster_ = founder_guard_.RefusesClients(now);
+  if (second_cluster_) why = std::string(SecondClusterError().message());
+  observer_.OnEvent(RequestMisdirected{from, why});
+  published_.ShowError(now, why);
 }
 
 void RaftNode::Impl::Handle(PeerReply& item) {
@@ -1076,6 +1096,7 @@ void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
     const auto self = weak.lock();
     if (self == nullptr) return;
     if (reply.ok()) return self->StopIfClone(peer, *reply);
+    if (absl::IsNotFound(reply.status())) return;  // the peer is no member any more
     EventLoop& loop = self->environment_.loop;
     if (IsPeerRejected(reply.status())) {
       loop.Post([weak, peer, why = reply.status()] {
@@ -1090,7 +1111,20 @@ void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
   environment_.transport.Call(peer, inquiry, config_.call_timeout, on_reply);
 }
 
+// A follower calls its leader only for clients. Without this probe, they would be the first to notice a wrong address.
+void RaftNode::Impl::ProbeLeader() {
+  const auto leader = members().nodes.find(core_->leader());
+  if (core_->role() != Role::kFollower || leader == members().nodes.end()) return;
+  const auto& [id, member] = *leader;
+  if (member.peer_address.empty() || (probed_leader_.first == id && probed_leader_.second == member.peer_address))
+    return;
+  probed_leader_ = {id, member.peer_address};
+  probe_rejected_at_.clear();
+  ProbePeerIdentity(id);
+}
+
 void RaftNode::Impl::OnRejectedByPeer(const NodeId& peer, const absl::Status& why) {
+  probe_rejected_at_[peer] = Now();
   observer_.OnEvent(CallFailed{peer, why});
   published_.ShowError(Now(), std::string(why.message()));
   Publish();
@@ -1172,8 +1206,11 @@ void RaftNode::Impl::ServeJoin(const JoinRequest& request, ReplyFn reply) {
     answer.refusal = kJoinsAreOff;
     return reply(Reply(std::move(answer)));
   }
-  ChangeMembers([node = request.from, member](const Members& now) { return JoinMember(now, node, member); },
-                Now() + config_.call_timeout,
+  // Each attempt to join is a new request, so it cannot wait for replies that are newer than itself.
+  const auto join = [this, node = request.from, member](const Members& now) {
+    return CheckChange(now, JoinMember(now, node, member), status(), Time::min());
+  };
+  ChangeMembers(join, Now() + config_.call_timeout,
                 [answer, reply = std::move(reply)](const absl::StatusOr<Applied>& applied) mutable {
                   answer.refusal = std::string(applied.status().message());
                   reply(Reply(std::move(answer)));
@@ -1181,6 +1218,7 @@ void RaftNode::Impl::ServeJoin(const JoinRequest& request, ReplyFn reply) {
 }
 
 void RaftNode::Impl::Handle(MembershipChangeRequest& item) {
+  if (second_cluster_) return item.done(SecondClusterError());
   std::optional<MembershipDriver::Proposal> step = membership_.Begin(item, *core_, Now());
   if (!step) return;
   // Propose the change right away instead of queueing it. Otherwise a second membership change could run in between,
@@ -1482,6 +1520,7 @@ void RaftNode::Impl::Handle(LogTailRequest& item) {
 }
 
 void RaftNode::Impl::Publish() {
+  if (second_cluster_) second_cluster_ = founder_guard_.RefusesClients(Now());
   published_.Update(Now(), core_->catch_up_target(), [this](NodeStatus& status) { FillStatus(status); });
 }
 
@@ -1497,6 +1536,11 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.timings = core_->timings();
   status.removed = core_->removed();
   status.apply_lags = apply_watchdog_.lags();
+  status.second_cluster = second_cluster_;
+  // A rejected probe is repeated after call_timeout.
+  const auto rejected = probe_rejected_at_.find(core_->leader());
+  status.rejected_by_leader =
+      rejected != probe_rejected_at_.end() && Now() < rejected->second + 2 * config_.call_timeout;
   status.may_vote = core_->may_vote();
   status.has_space = core_->space() == DiskSpace::kAvailable;
   if (!core_->LeadsWithSpace(DiskSpace::kAvailable)) {
@@ -1589,6 +1633,7 @@ void RaftNode::SetTimings(Timings timings) { impl_->SetTimings(timings); }
 void RaftNode::TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done) {
   impl_->TakeSnapshot(std::move(done));
 }
+absl::Status RaftNode::CheckServesClients() const { return impl_->CheckServesClients(); }
 NodeStatus RaftNode::status() const { return impl_->status(); }
 void RaftNode::Tail(size_t n, absl::AnyInvocable<void(Entries)> done) const { impl_->Tail(n, std::move(done)); }
 WalStats RaftNode::wal_stats() const { return impl_->wal_stats(); }

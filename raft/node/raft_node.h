@@ -127,6 +127,9 @@ class RaftNode {
   // election_timeout.
   void SetTimings(Timings timings);
 
+  // Returns the error with which this node refuses all clients for now, or OK. Faster than status().
+  absl::Status CheckServesClients() const;
+
   // Makes sure that a durable snapshot contains everything that this node has applied so far. Takes a new one if
   // necessary. The snapshot includes the state. Fails with Unavailable if nothing was applied yet.
   void TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done);

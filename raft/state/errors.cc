@@ -10,6 +10,7 @@ namespace {
 constexpr char kLeaderPayload[] = "raftly/leader";
 constexpr char kDiskFullPayload[] = "raftly/disk-full";
 constexpr char kMemoryFullPayload[] = "raftly/memory-full";
+constexpr char kSecondClusterPayload[] = "raftly/second-cluster";
 constexpr char kStorageLostPayload[] = "raftly/storage-lost";
 
 }  // namespace
@@ -90,6 +91,16 @@ absl::Status RepairingError() {
   return absl::FailedPreconditionError(
       "this node is repairing its corrupt log or snapshot, and accepts no requests until it has finished");
 }
+
+absl::Status SecondClusterError() {
+  absl::Status status = absl::FailedPreconditionError(
+      "this node has founded a cluster, but another cluster knows it with an older data directory, so it refuses "
+      "clients; if it has lost its directory, empty the new one and let it join that cluster; otherwise remove it from "
+      "that cluster");
+  status.SetPayload(kSecondClusterPayload, absl::Cord("1"));
+  return status;
+}
+bool IsSecondCluster(const absl::Status& status) { return status.GetPayload(kSecondClusterPayload).has_value(); }
 
 absl::Status StoppingError() { return absl::UnavailableError("the node is not running; the outcome is unknown"); }
 

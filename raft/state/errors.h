@@ -1,7 +1,8 @@
 // The errors of proposals, reads, membership changes, leadership transfers and calls between nodes. Callers may depend
 // on the codes, but not on the texts.
 //
-//   FailedPrecondition   not proposed: this node is not the leader (see LeaderHint), or is repairing its log
+//   FailedPrecondition   not proposed: this node is not the leader (see LeaderHint), is repairing its log, or has
+//                        founded a second cluster (IsSecondCluster)
 //   PermissionDenied     not proposed: the leader rejects the certificate of this node, which forwarded the command
 //   InvalidArgument      not proposed: the command is too large, or the membership change is not allowed
 //   ResourceExhausted    not proposed: too many requests are open, or IsDiskFull or IsMemoryFull is true
@@ -42,6 +43,7 @@ absl::Status DiskFullError(const std::string& message = "the disk is full");
 absl::Status MemoryFullError(const NodeId& node, uint64_t limit);
 absl::Status MemoryFullError(const std::string& message);
 absl::Status RepairingError();
+absl::Status SecondClusterError();
 absl::Status CorruptStateError();
 absl::Status FileLostError();
 absl::Status StoppingError();
@@ -51,6 +53,7 @@ absl::Status TimedOutError();
 NodeId LeaderHint(const absl::Status& status);
 bool IsDiskFull(const absl::Status& status);
 bool IsMemoryFull(const absl::Status& status);
+bool IsSecondCluster(const absl::Status& status);
 
 // The fatal error of a node whose writes would no longer survive a restart (raft/repair/storage_monitor.h).
 absl::Status StorageLostError(const absl::Status& cause);

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "base/json_fields.h"
+#include "raft/storage/member_addresses.h"
 #include "server/api/members_api.h"
 #include "server/http/client/connect_error.h"
 #include "server/http/client/http_client.h"
@@ -25,7 +26,7 @@ constexpr std::chrono::milliseconds kLongPause{3000};
 std::string BodyOf(const Options& options, const std::string& incarnation) {
   const Address& http = options.has_own_http_address ? options.http_peers.at(options.id) : options.http;
   Address grpc = options.grpc;
-  if (grpc.host.empty() && options.has_own_http_address) grpc.host = http.host;
+  if (IsWildcardHost(grpc.host) && options.has_own_http_address) grpc.host = http.host;
   JsonFields json;
   json.Text("id", options.id).Text("grpc", ToString(grpc)).Text("http", ToString(http));
   return json.Text("incarnation", incarnation).Close();

@@ -28,6 +28,7 @@
 #include "library/randomness.h"
 #include "raft/env/posix_files.h"
 #include "raft/repair/directory_report.h"
+#include "raft/storage/member_addresses.h"
 #include "server/admin/config/memory_size.h"
 #include "server/admin/config/options.h"
 #include "server/admin/exit_status.h"
@@ -134,9 +135,19 @@ GrpcErrorHandler GrpcErrorsTo(const Logger& log) {
   };
 }
 
+// Only a node that founds a cluster stores the addresses in its flags.
+absl::Status CheckFirstAddresses(FileSystem& files, const Options& options) {
+  if (options.join || files.Read(options.data_dir + "/identity").ok()) return absl::OkStatus();
+  const absl::Status usable = CheckMemberAddresses(FirstMembers(options));
+  if (usable.ok()) return usable;
+  return absl::InvalidArgumentError(absl::StrCat(
+      usable.message(), "; correct -grpc-addr or -peers, and list every node in -http-peers, including this one"));
+}
+
 // Restores a backup if the flag -restore requires it. Checks that the node may start with its data directory.
 absl::Status PrepareDataDirectory(FileSystem& files, const Options& options, const Logger& log) {
   if (auto status = CheckIsServerDirectory(files, options.data_dir); !status.ok()) return status;
+  if (auto status = CheckFirstAddresses(files, options); !status.ok()) return status;
   if (options.restore.empty()) return CheckMayStart(files, options);
   // A restore loads the whole state. On the main thread, the allocator would keep that memory reserved.
   const absl::StatusOr<Restored> restored =
@@ -159,7 +170,7 @@ absl::Status PrepareDataDirectory(FileSystem& files, const Options& options, con
 
 std::string DashboardUrl(const Options& options) {
   Address address = options.http;
-  if (address.host.empty() || address.host == "0.0.0.0" || address.host == "::") address.host = "localhost";
+  if (IsWildcardHost(address.host)) address.host = "localhost";
   return absl::StrCat(options.http_tls.configured() ? "https://" : "http://", ToString(address), "/");
 }
 

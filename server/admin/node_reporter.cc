@@ -300,7 +300,7 @@ NodeReport NodeReporter::Report() {
   }
   report.process = DescribeProcess();
   const bool follows = !status.leader.empty() && status.leader != options_.id;
-  const bool leader_unreachable = follows && !check_connection_(status.leader);
+  const bool leader_unreachable = follows && (status.rejected_by_leader || !check_connection_(status.leader));
   const auto health = api_.health();
 
   MutexLock lock(mutex_);

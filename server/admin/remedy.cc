@@ -4,6 +4,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "raft/storage/member_addresses.h"
 
 namespace raftly {
 namespace {
@@ -48,7 +49,7 @@ std::string AnotherMember(const Options& options) {
 std::string ReplaceCommands(const Options& options, const std::string& start) {
   const Address& http = options.http_peers.at(options.id);
   Address grpc = options.grpc;
-  if (grpc.host.empty()) grpc.host = http.host;
+  if (IsWildcardHost(grpc.host)) grpc.host = http.host;
   const bool has_tokens = !options.tokens.path.empty();
   const std::string member = AnotherMember(options);
   return absl::StrCat("  raftly-client ", has_tokens ? "-token-file TOKEN " : "", member, " member replace ",

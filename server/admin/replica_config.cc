@@ -25,6 +25,7 @@ KvReplicaConfig ReplicaConfig(const Options& options) {
   NodeConfig node = MakeNodeConfig(NodeOptionsOf(options));
   // The server's members have HTTP addresses too.
   if (!options.join) node.first_members = FirstMembers(options);
+  node.cluster_exists = options.cluster_exists;
   node.core.protections.pre_vote = options.pre_vote;
   node.limits.memory_bytes = Mebibytes(options.memory_limit_mib);
   node.core.limits.snapshot_rate = Mebibytes(options.snapshot_rate_mib);

@@ -12,7 +12,9 @@
 #include "base/json_fields.h"
 #include "raft/membership/membership_steps.h"
 #include "raft/node/change_checks.h"
+#include "raft/state/errors.h"
 #include "raft/storage/identity.h"
+#include "raft/storage/member_addresses.h"
 #include "raft/storage/node_id.h"
 #include "server/http/address.h"
 #include "server/http/url.h"
@@ -87,8 +89,7 @@ std::string ReadAddress(const JsonObject& body, std::string_view name, const Htt
   body.Fail(name, address.status());
   if (text.size() > kMaxAddressLength) body.Fail(name, absl::StrCat("must have at most ", kMaxAddressLength, " bytes"));
   if (!address.ok()) return {};
-  const bool wildcard = address->host.empty() || address->host == "0.0.0.0" || address->host == "::";
-  if (wildcard) address->host = request.client == nullptr ? "localhost" : request.client->address;
+  if (IsWildcardHost(address->host)) address->host = request.client == nullptr ? "localhost" : request.client->address;
   return ToString(*address);
 }
 
@@ -227,6 +228,7 @@ HttpResponse MembersApi::Change(const HttpRequest& request,
     });
     // This node has lost leadership, or cannot make the change yet. Returning nullopt makes
     // LeaderProxy retry.
+    if (IsSecondCluster(done.status())) return ErrorResponse(503, std::string(done.status().message()));
     if (absl::IsFailedPrecondition(done.status()) || absl::IsAborted(done.status())) return std::nullopt;
     if (!done.ok()) return MembershipError(done.status());
     return Describe(dependencies_.status(), dependencies_.version);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/json_fields.h"
+#include "raft/state/errors.h"
 #include "server/api/cluster/cluster_view.h"
 
 namespace raftly {
@@ -42,6 +43,7 @@ void RegisterStatusApi(Router& router, const std::function<NodeStatus()>& status
     const NodeStatus now = status();
     if (!now.storage_error.empty()) return ErrorResponse(503, "this node has lost its storage: " + now.storage_error);
     if (now.repairing) return ErrorResponse(503, "this node is repairing its log with entries from its peers");
+    if (now.second_cluster) return ErrorResponse(503, std::string(SecondClusterError().message()));
     if (now.removed) return ErrorResponse(503, "this node was removed from the cluster");
     if (now.state_corrupt) return ErrorResponse(503, "this node has found corrupt data and waits for a snapshot");
     if (now.leader.empty()) return ErrorResponse(503, "no leader is known");

@@ -24,6 +24,7 @@ class Consensus {
   virtual void Propose(std::string command, Time deadline, ProposeFn done, Batching batching, Effect effect) = 0;
   virtual void Read(Time deadline, ReadFn done, Batching batching) = 0;
   virtual NodeStatus status() const = 0;
+  virtual absl::Status CheckServesClients() const { return absl::OkStatus(); }
 };
 
 class RaftConsensus : public Consensus {
@@ -37,6 +38,7 @@ class RaftConsensus : public Consensus {
   }
   void Read(Time deadline, ReadFn done, Batching batching) override { node_.Read(deadline, std::move(done), batching); }
   NodeStatus status() const override { return node_.status(); }
+  absl::Status CheckServesClients() const override { return node_.CheckServesClients(); }
 
  private:
   RaftNode& node_;

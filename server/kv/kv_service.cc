@@ -197,6 +197,8 @@ std::optional<KvResult> KvService::CheckIntact() const {
 
 std::optional<KvResult> KvService::CheckStaleRead() const {
   if (auto error = CheckIntact()) return error;
+  if (const absl::Status refusal = consensus_.CheckServesClients(); !refusal.ok())
+    return Failure(KvResult::Code::kUnavailable, Text(refusal));
   if (caught_up_) return std::nullopt;
   if (consensus_.status().catching_up) {
     return Failure(KvResult::Code::kUnavailable,
@@ -254,7 +256,8 @@ std::optional<KvResult> KvService::Outcome(Kind kind, const absl::Status& status
   if (absl::IsUnimplemented(status)) return Failure(KvResult::Code::kUnsupported, Text(status));
   if (IsDiskFull(status)) return Failure(KvResult::Code::kDiskFull, Text(status));
   if (IsMemoryFull(status)) return Failure(KvResult::Code::kMemoryFull, Text(status));
-  if (absl::IsResourceExhausted(status)) return Failure(KvResult::Code::kUnavailable, Text(status));
+  if (absl::IsResourceExhausted(status) || IsSecondCluster(status))
+    return Failure(KvResult::Code::kUnavailable, Text(status));
   if (Retriable(status)) return std::nullopt;
   // The remaining errors leave open whether the request was executed. For a write, the result is therefore kUnknown.
   // A read is always safe to retry, so its result is kUnavailable.

@@ -270,5 +270,35 @@ TEST_F(Membership, ChangesThatWouldLeaveNoReachableMajorityDoNoHarm) {
   for (const auto& [id, one] : node(leader).status().members) EXPECT_TRUE(one.is_voter) << id;
 }
 
+TEST_F(Membership, AddressesThatOtherMachinesCannotUseAreRefused) {
+  StartCluster({"a"});
+  for (const char* wildcard : {"0.0.0.0:7001", "[::]:7001"})
+    EXPECT_TRUE(Fails(node("a").AddMember("b", wildcard), Code::kInvalidArgument, "wildcard"));
+  EXPECT_TRUE(Fails(node("a").AddMember("b", "192.0.2.1:7001"), Code::kInvalidArgument, "loopback"));
+  options("b").members = {{"b", "0.0.0.0:7001"}};
+  EXPECT_TRUE(Fails(TryStart("b"), Code::kInvalidArgument, "listen_address"));
+}
+
+TEST_F(Membership, FounderThatLostItsDirectoryRefusesClientsUntilItJoins) {
+  defaults_.accept_joins = true;
+  StartCluster({"a"});
+  for (const char* id : {"b", "c"}) {
+    Join(id, "a");
+    WaitUntilVoter(id);
+  }
+  Write("x");
+  Stop("a");
+  std::filesystem::remove_all(options("a").directory);
+  Start("a");
+  ASSERT_TRUE(Eventually([&] { return Log("a").find("refuses clients") != std::string::npos; }));
+  EXPECT_TRUE(Fails(node("a").Read([] {}, 1s), Code::kFailedPrecondition, "older data directory"));
+  EXPECT_TRUE(Fails(node("a").Propose("y", {.timeout = 1s}), Code::kFailedPrecondition, "older data directory"));
+  EXPECT_FALSE(node("a").status().ready);
+
+  Join("a", "b");
+  WaitUntilVoter("a");
+  EXPECT_EQ(Text("a"), written_);
+}
+
 }  // namespace
 }  // namespace raftly::test

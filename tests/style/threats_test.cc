@@ -21,21 +21,21 @@ std::string TextOfFile(const fs::path& path) {
   return text.str();
 }
 
-// Returns the names of all enabled tests: "Suite.Name" for C++ tests, and "file.e2e.ts: title" for browser tests.
+// Returns the names of all enabled tests: "Suite.Name" for C++ tests, and "file: title" for Python and browser tests.
 std::set<std::string> NamesOfTests(const fs::path& root) {
   const std::regex cpp_test(R"(^TEST(?:_F|_P)?\((\w+), (\w+)\))");
-  const std::regex browser_test(R"re(^ *it\("([^"]+)")re");
+  const std::regex script_test(R"re(^ *(?:it\("|def (?=test_))([^"]+?)(?:"|\(self))re");
   std::set<std::string> names;
   for (const char* folder : {"tests", "web/e2e"}) {
     for (const auto& file : fs::recursive_directory_iterator(root / folder)) {
       const std::string name = file.path().filename().string();
       const bool cpp = name.ends_with("_test.cc");
-      if (!cpp && !name.ends_with(".e2e.ts")) continue;
+      if (!cpp && !name.ends_with(".e2e.ts") && !name.ends_with("_test.py")) continue;
       std::ifstream lines(file.path());
       for (std::string line; std::getline(lines, line);) {
         std::smatch test;
         if (line.find("DISABLED_") == std::string::npos &&
-            std::regex_search(line, test, cpp ? cpp_test : browser_test, std::regex_constants::match_continuous)) {
+            std::regex_search(line, test, cpp ? cpp_test : script_test, std::regex_constants::match_continuous)) {
           names.insert(cpp ? test.str(1) + "." + test.str(2) : name + ": " + test.str(1));
         }
       }

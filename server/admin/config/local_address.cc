@@ -11,6 +11,8 @@
 #include <set>
 #include <string>
 
+#include "raft/storage/member_addresses.h"
+
 namespace raftly {
 namespace {
 
@@ -23,8 +25,6 @@ std::string Numeric(const std::string& host) {
   if (inet_pton(AF_INET6, host.c_str(), &six) == 1) return inet_ntop(AF_INET6, &six, text, sizeof(text));
   return {};
 }
-
-bool IsWildcardAddress(const std::string& host) { return host.empty() || host == "0.0.0.0" || host == "::"; }
 
 std::string MachineName() {
   char name[_POSIX_HOST_NAME_MAX + 1] = {};
@@ -53,8 +53,8 @@ bool IsOwnAddress(const Address& listen, const Address& peer) {
   if (listen.port != peer.port) return false;
   const std::string numeric = Numeric(peer.host);
   const std::string& host = numeric.empty() ? peer.host : numeric;
-  if (IsWildcardAddress(listen.host)) {
-    return IsLoopback(host) || IsWildcardAddress(host) || host == MachineName() || InterfaceAddresses().contains(host);
+  if (IsWildcardHost(listen.host)) {
+    return IsLoopback(host) || IsWildcardHost(host) || host == MachineName() || InterfaceAddresses().contains(host);
   }
   if (IsLoopback(listen.host) && (listen.host == "localhost" || host == "localhost")) return IsLoopback(host);
   return host == listen.host || (!numeric.empty() && numeric == Numeric(listen.host));

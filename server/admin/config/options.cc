@@ -16,6 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "base/flags.h"
 #include "base/parse_number.h"
+#include "raft/storage/member_addresses.h"
 #include "raft/storage/node_id.h"
 #include "server/admin/config/local_address.h"
 #include "server/api/access/allowed_hosts.h"
@@ -95,6 +96,8 @@ absl::Status SetPeers(std::string_view flag, const std::string& value, std::map<
     auto address = ParseAddress(item.substr(equals + 1));
     if (!address.ok()) return FlagError(flag, item, std::string(address.status().message()));
     if (address->host.empty()) address->host = "localhost";
+    if (IsWildcardHost(address->host))
+      return FlagError(flag, item, "must be an address to which other nodes can connect, not a wildcard");
     if (!out.emplace(id, *std::move(address)).second)
       return FlagError(flag, item, "this node id occurs twice; remove one");
   }
@@ -333,7 +336,7 @@ absl::Status ValidateOptions(Options& options) {
   if (options.data_dir.empty()) options.data_dir = absl::StrCat("data/", options.id);
   options.has_own_http_address = options.http_peers.contains(options.id);
   Address own = options.http;
-  if (own.host.empty()) own.host = "localhost";
+  if (IsWildcardHost(own.host)) own.host = IsWildcardHost(options.grpc.host) ? "localhost" : options.grpc.host;
   options.http_peers.emplace(options.id, own);
   for (const auto& [id, address] : options.peers) {
     if (options.http_peers.contains(id)) continue;

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "server/kv/store/kv_store.h"
+#include "raft/storage/member_addresses.h"
 
 namespace raftly {
 
@@ -12,7 +13,7 @@ std::map<NodeId, Member> FirstMembers(const Options& options) {
   std::map<NodeId, Member> members;
   if (options.grpc.port != 0 && options.http_peers.contains(options.id)) {
     Address own = options.grpc;
-    if (own.host.empty()) own.host = options.http_peers.at(options.id).host;
+    if (IsWildcardHost(own.host)) own.host = options.http_peers.at(options.id).host;
     members[options.id].peer_address = ToString(own);
   }
   for (const auto& [id, address] : options.peers) members[id].peer_address = ToString(address);
