@@ -1,41 +1,60 @@
 #include "library/backup.h"
 
+#include <chrono>
 #include <filesystem>
+#include <future>
 
+#include "raft/state/snapshot_stream.h"
 #include "raft/storage/partial_backup.h"
-#include "raft/storage/snapshot_format.h"
 
 namespace raftly {
 namespace {
 
-absl::Status CopyVerified(std::istream& snapshot, File& copy, absl::FunctionRef<bool()> is_wanted) {
-  SnapshotDecoder decoder("the snapshot for the backup");
-  std::string buffer(kMaxSnapshotBlockBytes, '\0');
-  uint64_t offset = 0;
-  while (snapshot.read(buffer.data(), std::ssize(buffer)).gcount() > 0) {
-    if (!is_wanted()) return absl::CancelledError("nobody waits for the backup any more");
-    const std::string_view bytes(buffer.data(), static_cast<size_t>(snapshot.gcount()));
-    absl::Status status = decoder.Feed(bytes, [](std::string_view) { return absl::OkStatus(); });
-    if (status.ok()) status = copy.WriteAt(offset, bytes);
-    if (!status.ok()) return status;
-    offset += bytes.size();
+// Calls begin(done), and waits for the result as long as the backup is wanted.
+template <class Value, class Begin>
+absl::StatusOr<Value> AwaitWhile(absl::FunctionRef<bool()> is_wanted, Begin begin) {
+  const auto promise = std::make_shared<std::promise<absl::StatusOr<Value>>>();
+  std::future<absl::StatusOr<Value>> future = promise->get_future();
+  begin([promise](absl::StatusOr<Value> result) { promise->set_value(std::move(result)); });
+  while (is_wanted()) {
+    if (future.wait_for(std::chrono::milliseconds(50)) == std::future_status::ready) return future.get();
   }
-  absl::Status status = decoder.Finish();
-  if (status.ok() && !decoder.header().has_state) status = absl::AbortedError("the snapshot was replaced; try again");
-  if (status.ok()) status = copy.Truncate(offset);
-  return status.ok() ? copy.Sync() : status;
+  return absl::CancelledError("nobody waits for the backup any more");
+}
+
+absl::Status CopyState(FileSystem& files, RaftNode& node, const std::string& path,
+                       absl::FunctionRef<bool()> is_wanted) {
+  const absl::StatusOr<std::unique_ptr<File>> copy = files.Open(path);
+  if (!copy.ok()) return copy.status();
+  auto stream =
+      AwaitWhile<std::unique_ptr<SnapshotStream>>(is_wanted, [&](auto done) { node.StreamSnapshot(std::move(done)); });
+  if (!stream.ok()) return stream.status();
+  uint64_t offset = 0;
+  for (uint64_t size = kUnknownSnapshotSize; offset < size;) {
+    const auto chunk = AwaitWhile<SnapshotStream::Chunk>(is_wanted, [&](auto done) {
+      (*stream)->Read(offset, kMaxSnapshotBlockBytes, /*keep_from=*/offset, std::move(done));
+    });
+    if (!chunk.ok()) return chunk.status();
+    // The backup may share its disk with a node.
+    absl::Status status = CheckFreeSpace(files, path, kFreeMarginBytes, chunk->data.size());
+    if (status.ok()) status = (*copy)->WriteAt(offset, chunk->data.view());
+    if (!status.ok()) return status;
+    offset += chunk->data.size();
+    size = chunk->snapshot_size;
+  }
+  stream->reset();
+  const absl::Status status = (*copy)->Truncate(offset);
+  return status.ok() ? (*copy)->Sync() : status;
 }
 
 }  // namespace
 
-absl::Status WriteBackup(FileSystem& files, std::istream& snapshot, const std::string& path,
+absl::Status WriteBackup(FileSystem& files, RaftNode& node, const std::string& path,
                          absl::FunctionRef<bool()> is_wanted) {
   const absl::StatusOr<std::unique_ptr<PartialBackup>> part = PartialBackup::Create(path);
   if (!part.ok()) return part.status();
   const std::string& temporary = (*part)->path();
-  const absl::StatusOr<std::unique_ptr<File>> copy = files.Open(temporary);
-  if (!copy.ok()) return copy.status();
-  absl::Status status = CopyVerified(snapshot, **copy, is_wanted);
+  absl::Status status = CopyState(files, node, temporary, is_wanted);
   if (status.ok()) status = (*part)->CheckStillOurs();
   if (status.ok()) status = files.Rename(temporary, path);
   if (!status.ok()) return status;

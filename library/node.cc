@@ -1,7 +1,6 @@
 #include "raftly/node.h"
 
 #include <atomic>
-#include <fstream>
 #include <future>
 #include <utility>
 
@@ -23,7 +22,6 @@
 #include "raft/node/change_checks.h"
 #include "raft/state/errors.h"
 #include "raft/storage/node_id.h"
-#include "raft/storage/snapshot_store.h"
 #include "raftly/advanced/adapter.h"
 #include "raftly/advanced/check.h"
 #include "transport/grpc/grpc_credentials.h"
@@ -205,7 +203,6 @@ class RunningNode final : public Node, private NodeObserver {
   void TryChange(const Handle<absl::Status>& request, std::shared_ptr<RaftNode::MembersChange> change, Time asked_at);
   void BeginTransfer(const NodeId& to, Duration timeout, Callback<Text> done);
   void BeginBackup(const std::string& path, Duration timeout, Callback<absl::Status> done);
-  void CopySnapshot(const Handle<absl::Status>& request, Index snapshot, const std::string& path);
 
   void Fail(const absl::Status& why);
   Logger::Sink LogSink();
@@ -521,17 +518,11 @@ void RunningNode::BeginTransfer(const NodeId& to, Duration timeout, Callback<Tex
 void RunningNode::BeginBackup(const std::string& path, Duration timeout, Callback<absl::Status> done) {
   const Handle<absl::Status> request = requests_.Begin(timeout, std::move(done));
   WhenCurrent(request, [this, request, path] {
-    raft_->TakeSnapshot([this, request, path](const absl::StatusOr<SnapshotInfo>& taken) {
-      taken.ok() ? CopySnapshot(request, taken->last_included.index, path) : FinishWithError(request, taken.status());
+    backups_.Post([this, request, path] {
+      const absl::Status status =
+          WriteBackup(*host_.files(), *raft_, path, [&] { return requests_.IsOpen(request->key); });
+      status.ok() ? requests_.Finish(request, status) : FinishWithError(request, status);
     });
-  });
-}
-
-// Opens the file at once, so that the copy can go on after the node has deleted the snapshot.
-void RunningNode::CopySnapshot(const Handle<absl::Status>& request, Index snapshot, const std::string& path) {
-  std::ifstream file(SnapshotStore(*host_.files(), options_.directory).PathOf(snapshot), std::ios::binary);
-  backups_.Post([this, request, path, file = std::move(file)]() mutable {
-    requests_.Finish(request, WriteBackup(*host_.files(), file, path, [&] { return requests_.IsOpen(request->key); }));
   });
 }
 

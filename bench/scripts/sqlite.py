@@ -2,7 +2,7 @@
 """Measures the disk space, restarts and snapshots of examples/sqlite with a large database: sqlite.py [MIB]
 
 Three nodes receive the rows through their log. One of them restarts, and a fourth one joins.
-Exits with status 1 if a requirement is missed. The requirements are meant for 1024 MiB or more. Needs Linux, and seven
+Exits with status 1 if a requirement is missed. The requirements are meant for 1024 MiB or more. Needs Linux, and six
 times the size of the database in TMPDIR.
 """
 import contextlib
@@ -11,6 +11,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from pathlib import Path
 
@@ -70,6 +71,26 @@ class Node:
         return self.disk_bytes() / (self.disk_bytes("state/db") + self.disk_bytes("raft*.wal"))
 
 
+@contextlib.contextmanager
+def peak_disk_bytes(nodes):
+    """Yields a list that follows the largest size of each node's directory."""
+    peaks, ended = [0] * len(nodes), threading.Event()
+
+    def sample():
+        peaks[:] = [max(peak, node.disk_bytes()) for peak, node in zip(peaks, nodes)]
+
+    def keep_sampling():
+        while not ended.wait(0.05):
+            sample()
+
+    sampler = threading.Thread(target=keep_sampling, daemon=True)
+    sampler.start()
+    yield peaks
+    ended.set()
+    sampler.join()
+    sample()
+
+
 def free_addresses(count):
     with contextlib.ExitStack() as stack:
         listeners = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
@@ -122,9 +143,14 @@ def measure(home, mib, nodes):
     for node in nodes:
         node.reset_peak_memory()
     began = time.monotonic()
+    at_rest = max(node.disk_bytes() for node in nodes)
     nodes.append(Node(home, fourth, "--join", *founders))
-    wait_until_current(nodes[3])
+    with peak_disk_bytes(nodes) as disks:
+        wait_until_current(nodes[3])
     yield report("time to join", time.monotonic() - began, "s")
+    yield report("disk of a founder at rest", at_rest / MIB, "MiB")
+    yield report("peak disk of the sender and the other founders", max(disks[:3]) / MIB, "MiB")
+    yield report("peak disk of the receiver", disks[3] / MIB, "MiB")
     peaks = [node.counter("status", "VmHWM") / 1024 for node in nodes]
     yield report("peak memory of the sender and the other founders", max(peaks[:3]), "MiB", 200)
     yield report("peak memory of the receiver", peaks[3], "MiB", 200)

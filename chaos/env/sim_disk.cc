@@ -99,6 +99,10 @@ class SimDisk::ProcessFileSystem : public FileSystem {
     if (dead()) return DeadError(path);
     return disk_.ReadPart(path, offset, size);
   }
+  absl::StatusOr<SpaceInfo> Space(const std::string& path) override {
+    if (dead()) return DeadError(path);
+    return disk_.Space(path);
+  }
   void DropCache(const std::string& path) override {
     if (!dead()) disk_.DropCache(path);
   }
@@ -415,14 +419,22 @@ absl::Status SimDisk::SyncInode(const std::string& path, Inode& inode) {
   return absl::OkStatus();
 }
 
-uint64_t SimDisk::UsedBytes() const {
+uint64_t SimDisk::UsedBytes(std::string_view part) const {
   uint64_t bytes = 0;
-  for (const auto& [path, inode] : files_) bytes += inode->deleted ? 0 : inode->current.size();
+  for (const auto& [path, inode] : files_) {
+    if (!inode->deleted && path.find(part) != std::string::npos) bytes += inode->current.size();
+  }
   return bytes;
 }
 
 bool SimDisk::CanGrow(const Inode& inode, uint64_t size) const {
-  return size <= inode.current.size() || (!full_ && UsedBytes() + (size - inode.current.size()) <= capacity_);
+  if (size <= inode.current.size()) return true;
+  return !full_ && UsedBytes() + (size - inode.current.size()) <= capacity_ && (!free_bytes_ || free_bytes_() > 0);
+}
+
+absl::StatusOr<SpaceInfo> SimDisk::Space(const std::string&) {
+  if (full_) return SpaceInfo{};
+  return SpaceInfo{.free_bytes = free_bytes_ ? free_bytes_() : capacity_ - std::min(capacity_, UsedBytes())};
 }
 
 Duration SimDisk::ServiceTime(Time now) {

@@ -62,6 +62,7 @@ class SimDisk : public FileSystem {
   absl::Status CreateDirectory(const std::string& path) override;
   absl::StatusOr<std::string> Read(const std::string& path) override;
   absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) override;
+  absl::StatusOr<SpaceInfo> Space(const std::string& path) override;
   void DropCache(const std::string& path) override;
   absl::StatusOr<std::vector<std::string>> List(const std::string& directory) override;
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path) override;
@@ -96,7 +97,11 @@ class SimDisk : public FileSystem {
   void SetFull(bool full) { full_ = full; }
   // Limits the total size of all files. Unlike with SetFull, deleting a file then makes room for others.
   void SetCapacity(uint64_t bytes) { capacity_ = bytes; }
-  uint64_t UsedBytes() const;
+  // Lets `free_bytes` decide how much space is free, for example because two disks share it. Files can grow while it
+  // returns more than 0. Null removes this limit.
+  void SetFreeSpace(std::function<uint64_t()> free_bytes) { free_bytes_ = std::move(free_bytes); }
+  // The total size of the files whose path contains `part`.
+  uint64_t UsedBytes(std::string_view part = {}) const;
   void FailNextWrite() { fail_next_write_ = true; }
   void FailNextSync() { fail_next_sync_ = true; }
   // Until `time`, no sync completes.
@@ -104,8 +109,8 @@ class SimDisk : public FileSystem {
   void SetExtraLatency(Duration by) { slower_by_ = by; }
   // Whether no injected fault is active or pending.
   bool IsHealthy(Time now) const {
-    return !full_ && capacity_ == UINT64_MAX && !fail_next_write_ && !fail_next_sync_ && stalled_until_ <= now &&
-           slower_by_ == Duration(0);
+    return !full_ && capacity_ == UINT64_MAX && !free_bytes_ && !fail_next_write_ && !fail_next_sync_ &&
+           stalled_until_ <= now && slower_by_ == Duration(0);
   }
   void ForgetErrors() { fail_next_write_ = fail_next_sync_ = false; }
   // In the next power failure, the last write to each file is cut short (but not within a whole first sector), and all
@@ -179,6 +184,7 @@ class SimDisk : public FileSystem {
   uint64_t run_ = 0;  // incremented by each crash or wipe, which invalidates all open files and locks
   std::optional<uint64_t> syncs_until_crash_;
   bool full_ = false;
+  std::function<uint64_t()> free_bytes_;
   uint64_t capacity_ = UINT64_MAX;
   bool fail_next_write_ = false;
   bool fail_next_sync_ = false;

@@ -94,7 +94,7 @@ void LivenessChecker::Check(Majority& majority) {
     majority.since = scheduler_.now();
   }
   uint64_t transferred = 0;
-  for (const int node : majority.nodes) transferred += reached_[node].snapshot_percent;
+  for (const int node : majority.nodes) transferred += reached_[node].snapshot_bytes;
   if (transferred > majority.transferred) {
     majority.transferred = transferred;
     majority.since = scheduler_.now();
@@ -120,8 +120,9 @@ void LivenessChecker::SampleNodes() {
     const NodeStatus status = cluster_.status(node);
     reached_[node].commit = status.commit_index.value;
     reached_[node].last = status.last_index.value;
-    for (const SnapshotTransferStatus& transfer : status.snapshot_transfers)
-      reached_[cluster_.IndexOf(transfer.to)].snapshot_percent = transfer.percent;
+    for (const PeerStatus& peer : status.peers) {
+      if (peer.snapshot_bytes > 0) reached_[cluster_.IndexOf(peer.id)].snapshot_bytes = peer.snapshot_bytes;
+    }
     for (int other = 0; other < size; ++other) {
       const bool connected =
           healthy[other] &&

@@ -62,7 +62,7 @@ class LivenessChecker {
   struct Reached {
     uint64_t commit = 0;
     uint64_t last = 0;
-    uint64_t snapshot_percent = 0;  // of a snapshot that the node is receiving
+    uint64_t snapshot_bytes = 0;  // of a snapshot that the node is receiving
   };
   std::vector<Reached> reached_;
   bool ended_ = false;

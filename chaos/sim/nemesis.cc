@@ -483,6 +483,14 @@ void Nemesis::DiskFault(Fault fault, int node) {
       Report(name + " will accept the next write, but fail to store it");
       return disk.FailNextSync();
     default:
+      if (cluster_.state_is_on_disk() && random().Chance(500)) {
+        Report(name + " is nearly full");
+        cluster_.LimitSpaceForCopies(node, uint64_t{1} << random().Between(0, 18));
+        return Later(3 * RandomFaultDuration(), [this, node, name] {
+          cluster_.LimitSpaceForCopies(node, std::nullopt);
+          Report(absl::StrCat("the lack of space on ", name, " ends"));
+        });
+      }
       Report(name + " is full");
       // Make the disk full. In half of the cases, the node can make room by deleting files. In the other half, the disk
       // stays full, as if another program took all freed space.

@@ -79,6 +79,9 @@ struct PlannedOperation {
   bool operator==(const PlannedOperation&) const = default;
 };
 
+// SnapshotPolicy::free_margin_bytes for the small files of a simulation.
+inline constexpr uint64_t kSimFreeMarginBytes = 8192;
+
 struct Settings {
   uint64_t seed = 0;  // the seed from which these settings were drawn
   int nodes = 3;

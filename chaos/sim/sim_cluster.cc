@@ -90,6 +90,7 @@ NodeConfig SimCluster::ConfigOf(int node) const {
   config.record_progress_every = settings_.record_progress_every;
   config.snapshots = settings_.snapshots;
   config.snapshots.keep_unused = std::chrono::seconds(1);
+  config.snapshots.free_margin_bytes = std::min(settings_.snapshots.free_margin_bytes, kSimFreeMarginBytes);
   config.scrub_interval = settings_.scrub_interval;
   config.wal = WithProtections({.reserve_bytes = settings_.wal_reserve,
                                 .low_water_bytes = settings_.wal_reserve / 4,
@@ -317,10 +318,31 @@ void SimCluster::HealLinks() {
   links_.Heal();
 }
 
+void SimCluster::LimitSpaceForCopies(int node, std::optional<uint64_t> bytes) {
+  Machine& machine = *machines_[node];
+  machine.disk.SetFreeSpace(nullptr);
+  machine.state_disk.SetFreeSpace(nullptr);
+  if (!bytes) return;
+  const auto copies = [&machine] {
+    return machine.disk.UsedBytes("/snapshot-") + machine.state_disk.UsedBytes("/raftly-incoming");
+  };
+  // Leave room for the headers of a few snapshots, and for loading a snapshot that has arrived already.
+  const uint64_t limit = 2 * copies() + kSimFreeMarginBytes + *bytes;
+  const auto free_bytes = [copies, limit] { return limit - std::min(limit, copies()); };
+  machine.disk.SetFreeSpace(free_bytes);
+  machine.state_disk.SetFreeSpace([this, node, free_bytes] {
+    const uint64_t left = free_bytes();
+    if (left == 0)
+      ReportViolation(absl::StrCat("full disk: snapshots have left no space for the state machine of ", id(node)));
+    return left;
+  });
+}
+
 void SimCluster::HealAll() {
   HealLinks();
   for (int node = 0; node < size(); ++node) {
     // Heal unused disks too, because a node may still join on one.
+    LimitSpaceForCopies(node, std::nullopt);
     disk(node).SetFull(false);
     disk(node).SetCapacity(UINT64_MAX);
     disk(node).StallUntil({});

@@ -170,6 +170,11 @@ class SimCluster {
   void HealLinks();
   // Heals all links and disks, resumes paused nodes, and starts nodes that are down.
   void HealAll();
+  // Makes the disk of a DiskStateMachine nearly full: copies of its state, as snapshots, may take about `bytes` more.
+  // If they take more, its files cannot grow, which is a violation. The growth of the state itself and of the log is
+  // not counted, because no node can prevent it. Nullopt removes the limit.
+  void LimitSpaceForCopies(int node, std::optional<uint64_t> bytes);
+  bool state_is_on_disk() const { return state_is_on_disk_; }
 
   // ---- Damage that a node does not notice until it reads the data
   // Flips a bit in the memory that Application::MemoryToCorrupt returns for `name`. Returns false if the node has no
@@ -234,7 +239,7 @@ class SimCluster {
     Machine(const NodeId& id, DiskSettings disk_settings, uint64_t seed);
     ~Machine();
     SimDisk disk;
-    // Holds the files of a DiskStateMachine. It crashes together with `disk`, but suffers no other faults.
+    // Holds the files of a DiskStateMachine. It crashes together with `disk`, and see LimitSpaceForCopies.
     SimDisk state_disk;
     CrashPlan state_crashes;
     NetworkRules rules;
@@ -273,6 +278,7 @@ class SimCluster {
   sim::AnyApplication& application_;
   const Settings settings_;
   const uint64_t seed_;
+  bool state_is_on_disk_ = false;
   const Trace trace_;
   Random failure_report_random_;  // picks how long each peer takes to notice that a node has crashed
   Random crash_random_;           // picks how far a disk task gets before a crash

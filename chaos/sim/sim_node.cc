@@ -356,6 +356,7 @@ CheckedMachine& SimCluster::NodeRun::OpenMachine(SimCluster& cluster) {
     for (const std::string& query : cluster.recent_queries_) cluster.application_.Read(*machine, query);
   });
   if (!machine->stored()) return checked_machine;
+  cluster.state_is_on_disk_ = true;
   Machine& host = *cluster.machines_[index];
   checked_machine.OpenWithCrashes(
       std::make_shared<CrashingStorage>(NewSimStorage(host.state_disk.OpenForProcess()), host.state_crashes),

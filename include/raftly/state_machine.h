@@ -107,7 +107,7 @@ class Batch {
 };
 
 // A state in files, such as a database. After a restart, the node resumes at the position that the state has stored. It
-// compacts its log without copying the state, and makes a full snapshot only for a peer or a backup (thesis §5.2).
+// compacts its log without copying the state, and exports the state only for a peer or a backup (thesis §5.2).
 class DiskStateMachine : public StateMachine {
  public:
   // Appends the next part of a snapshot to `out`, about `bytes` long. Returns false if that was the last part.

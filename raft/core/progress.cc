@@ -110,8 +110,9 @@ void Progress::Sent(const PendingCall& call, Index commit) {
   snapshot_->next_offset = call.end_offset;
   window_.Add(now, {call.id, call.end_offset, call.bytes, kNever});
   const bool clients_are_writing = std::exchange(snapshot_->commit_at_last_chunk, commit) < commit;
-  const uint64_t rate =
-      limits_.snapshot_rate == 0 && clients_are_writing ? limits_.busy_snapshot_rate : limits_.snapshot_rate;
+  // The sender's log cannot be compacted during a stream, so that should end soon.
+  const bool gives_way = clients_are_writing && snapshot_->stream == 0;
+  const uint64_t rate = limits_.snapshot_rate == 0 && gives_way ? limits_.busy_snapshot_rate : limits_.snapshot_rate;
   if (rate > 0) snapshot_->next_chunk_at = now + std::chrono::microseconds(uint64_t{call.bytes} * 1'000'000 / rate);
 }
 
@@ -256,12 +257,21 @@ bool Progress::CanUseSnapshot(Time now, Index last_included) const {
   return !snapshot_ && now >= paused_until_ && !IsSilent(now) && !last_call_failed_;
 }
 
-void Progress::BeginSnapshot(Time now, LogPosition last_included, uint64_t size) {
-  snapshot_ = {.last_included = last_included, .size = size, .commit_at_last_chunk = kMaxIndex, .advanced_at = now};
+void Progress::BeginSnapshot(Time now, SnapshotId snapshot, uint64_t size) {
+  snapshot_ = {.last_included = snapshot.last_included,
+               .stream = snapshot.stream,
+               .began_after = last_sent_,
+               .size = size,
+               .commit_at_last_chunk = kMaxIndex,
+               .advanced_at = now};
   DiscardInFlight();
 }
 
-void Progress::ChunkSent(Time now, CallId call) {
+void Progress::ChunkSent(Time now, CallId call, uint64_t snapshot_size) {
+  if (snapshot_ && snapshot_->size == kUnknownSnapshotSize && call > snapshot_->began_after) {
+    snapshot_->size = snapshot_size;
+    snapshot_->next_offset = std::min(snapshot_->next_offset, snapshot_size);
+  }
   window_.SetSentAt(call, now);
   probe_deadline_ = ProbeDeadline(now);
   if (undelivered_since_ == kNever) RestartTimeouts(now);
@@ -280,6 +290,7 @@ bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSna
     RestartTimeouts(now);
     return true;
   }
+  if (snapshot_->stream != 0 && call.id <= snapshot_->began_after) return false;
   // Continue at the offset that the peer asks for. Exception: if the peer has the whole snapshot but did not install
   // it, the peer's copy must be invalid, so start again at 0.
   const uint64_t offset = reply.offset < snapshot_->size ? reply.offset : 0;

@@ -87,8 +87,8 @@ void RaftCore::HandleInstallSnapshot(CallId call, InstallSnapshotRequest& reques
     return SendWhenDurable(Answer{call, InstallSnapshotReply{term(), request.size, true}});
   }
   const bool probe = request.data.empty();
-  if (probe && !receiver_.IsStoring(request.last_included)) {
-    const Answer answer{call, InstallSnapshotReply{term(), receiver_.StoredBytes(request.last_included), false}};
+  if (probe && !receiver_.IsStoring(request.snapshot_id())) {
+    const Answer answer{call, InstallSnapshotReply{term(), receiver_.StoredBytes(request.snapshot_id()), false}};
     return state_.IsHardStateDurable() ? Send(answer) : SendWhenDurable(answer);
   }
   receiver_.Add(call, request);
@@ -144,21 +144,37 @@ void RaftCore::InstallSnapshot(const ChunkStored& stored) {
 // ---- Leader --------------------------------------------------------------------------------------------------------
 
 // Starts to send our snapshot to `peer`. Returns false instead if too many peers are already receiving one,
-// or if the node must first take a snapshot with the state.
+// or if the node must first open a stream.
 bool RaftCore::BeginSnapshotTransfer(const NodeId& peer, Progress& progress) {
   if (progress_.SnapshotTransfers() >= config_.limits.snapshot_transfers) return false;
   if (!snapshot_has_state_) {
-    out_.needs_full_snapshot = true;
+    out_.peers_need_stream.insert(peer);
     return false;
   }
-  progress.BeginSnapshot(now_, snapshot_, snapshot_size_);
+  progress.BeginSnapshot(now_, {snapshot_}, snapshot_size_);
   out_.events.push_back(SnapshotTransferEvent{peer, snapshot_, SnapshotTransferEvent::Phase::kBegun});
   return true;
 }
 
+void RaftCore::On(const SnapshotStreamOpened& input) {
+  const Index last = input.last_included.index;
+  if (progress_.Find(input.peer) == nullptr || last < log().base().index) return;
+  Progress& progress = progress_.at(input.peer);
+  if (!progress.CanUseSnapshot(now_, last) && progress.Next(now_, log()) != Progress::Action::kBeginSnapshot) return;
+  progress.BeginSnapshot(now_, {input.last_included, input.stream}, kUnknownSnapshotSize);
+  out_.events.push_back(SnapshotTransferEvent{input.peer, input.last_included, SnapshotTransferEvent::Phase::kBegun});
+}
+
+void RaftCore::On(const SnapshotStreamFailed& input) {
+  if (progress_.Find(input.peer) == nullptr) return;
+  Progress& progress = progress_.at(input.peer);
+  if (progress.snapshot_transfer() && progress.snapshot_transfer()->stream != 0)
+    AbortSnapshotTransfer(input.peer, progress);
+}
+
 void RaftCore::CheckSnapshotTransfer(const NodeId& peer, Progress& progress) {
   const Progress::SnapshotTransfer& transfer = *progress.snapshot_transfer();
-  if (!config_.protections.finish_snapshot_transfer && transfer.last_included != snapshot_)
+  if (!config_.protections.finish_snapshot_transfer && transfer.stream == 0 && transfer.last_included != snapshot_)
     return progress.EndSnapshot();
   const bool stalled = now_ >= transfer.advanced_at + config_.limits.snapshot_transfer_timeout;
   // This snapshot does not fit on the peer's disk. Wait for a newer one, which is smaller if clients delete data.
@@ -173,7 +189,8 @@ void RaftCore::SendSnapshotChunk(const NodeId& peer, Progress& progress, size_t 
                                  .leader = config_.self,
                                  .last_included = transfer.last_included,
                                  .offset = transfer.next_offset,
-                                 .size = transfer.size};
+                                 .size = transfer.size,
+                                 .stream = transfer.stream};
   const PendingCall& call = RegisterCall({.kind = CallKind::kChunk,
                                           .peer = peer,
                                           .prev = request.last_included,
@@ -204,7 +221,7 @@ void RaftCore::HandleInstallSnapshotReply(const PendingCall& call, const Install
 void RaftCore::On(const ChunkSent& input) {
   const auto found = calls_.find(input.call);
   if (found == calls_.end() || found->second.kind != CallKind::kChunk) return;
-  progress_.at(found->second.peer).ChunkSent(now_, input.call);
+  progress_.at(found->second.peer).ChunkSent(now_, input.call, input.snapshot_size);
 }
 
 void RaftCore::On(const ChunkUnavailable& input) {

@@ -65,6 +65,11 @@ struct FileInfo {
   bool operator==(const FileInfo&) const = default;
 };
 
+struct SpaceInfo {
+  uint64_t free_bytes = 0;  // for a process without privileges
+  uint64_t total_bytes = 0;
+};
+
 class FileSystem {
  public:
   virtual ~FileSystem() = default;
@@ -79,6 +84,8 @@ class FileSystem {
   // A file system that no other program can change, such as a simulated one, may return Unimplemented. A node then does
   // not monitor its files (raft/repair/storage_monitor.h).
   virtual absl::StatusOr<FileInfo> Stat(const std::string& /*path*/) { return absl::UnimplementedError("stat"); }
+  // Describes the disk that holds `path`.
+  virtual absl::StatusOr<SpaceInfo> Space(const std::string& /*path*/) { return absl::UnimplementedError("space"); }
   // Asks the operating system to forget its cached copy of a file, so that the next read reaches the disk.
   virtual void DropCache(const std::string& /*path*/) {}
   // Makes sure that overwriting a future file of the directory needs no free space. Returns false if that is

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -305,6 +306,12 @@ class PosixFileSystem : public FileSystem {
     if (stat(path.c_str(), &info) != 0) return ErrorAt(path, "stat");
     if (!MayAccess(path, R_OK)) return ErrorAt(path, "access");
     return FileInfo{static_cast<uint64_t>(info.st_size), os::ChangedAtNs(info)};
+  }
+
+  absl::StatusOr<SpaceInfo> Space(const std::string& path) override {
+    struct statvfs disk {};
+    if (statvfs(path.c_str(), &disk) != 0) return ErrorAt(path, "statvfs");
+    return SpaceInfo{uint64_t{disk.f_bavail} * disk.f_frsize, uint64_t{disk.f_blocks} * disk.f_frsize};
   }
 
   void DropCache(const std::string& path) override {

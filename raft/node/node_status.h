@@ -16,7 +16,7 @@ namespace raftly {
 
 struct SnapshotTransferStatus {
   NodeId to;
-  uint32_t percent = 0;  // percentage of the snapshot that the peer has received
+  uint32_t percent = 0;  // percentage of the snapshot that the peer has received; 0 while its size is unknown
 
   bool operator==(const SnapshotTransferStatus&) const = default;
 };
@@ -31,10 +31,11 @@ struct PeerStatus {
   bool reachable = false;  // the peer has replied within the last election timeout
   // The leader has just begun to send messages to the peer, so it is not known yet whether the peer is reachable.
   bool awaiting_first_reply = false;
-  bool caught_up = false;     // the peer has nearly the whole log; a learner can then become a voter
-  std::string version = {};   // version of the peer's program; empty: not reported yet
-  Time last_contact = {};     // when the peer last replied; valid if it is reachable
-  uint64_t memory_limit = 0;  // the peer's NodeLimits::memory_bytes; 0: no limit, or not reported yet
+  bool caught_up = false;       // the peer has nearly the whole log; a learner can then become a voter
+  std::string version = {};     // version of the peer's program; empty: not reported yet
+  Time last_contact = {};       // when the peer last replied; valid if it is reachable
+  uint64_t memory_limit = 0;    // the peer's NodeLimits::memory_bytes; 0: no limit, or not reported yet
+  uint64_t snapshot_bytes = 0;  // how much the peer has of the snapshot that it is receiving
 
   bool operator==(const PeerStatus&) const = default;
 };

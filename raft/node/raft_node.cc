@@ -23,6 +23,7 @@
 #include "raft/node/memory_budget.h"
 #include "raft/node/published_status.h"
 #include "raft/node/request_limiter.h"
+#include "raft/node/snapshot_driver.h"
 #include "raft/node/startup.h"
 #include "raft/repair/integrity.h"
 #include "raft/repair/repair_server.h"
@@ -33,7 +34,6 @@
 #include "raft/state/errors.h"
 #include "raft/state/log_sizes.h"
 #include "raft/state/pending.h"
-#include "raft/state/snapshot_schedule.h"
 #include "raft/state/snapshots.h"
 #include "raftly/advanced/raft_core.h"
 
@@ -115,6 +115,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done) {
     Enqueue(TakeSnapshotRequest{std::move(done)});
   }
+  void StreamSnapshot(SnapshotStream::OnOpened done) { Enqueue(StreamSnapshotRequest{std::move(done)}); }
   absl::Status CheckServesClients() const { return second_cluster_ ? SecondClusterError() : absl::OkStatus(); }
   NodeStatus status() const;
   void Tail(size_t n, absl::AnyInvocable<void(Entries)> done);
@@ -156,6 +157,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   struct TakeSnapshotRequest {
     absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done;
   };
+  struct StreamSnapshotRequest {
+    SnapshotStream::OnOpened done;
+  };
   // The result of forwarding clients' commands to the leader: either the leader's reply or an RPC error.
   struct ForwardedReply {
     NodeId leader;
@@ -163,8 +167,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
     std::vector<RequestId> ids;
     absl::StatusOr<Reply> reply;
   };
-  using Item = std::variant<Input, PeerRequest, PeerReply, ProposeRequest, ReadRequest, TransferLeadershipRequest,
-                            LogTailRequest, TakeSnapshotRequest, MembershipChangeRequest, ForwardedReply>;
+  using Item =
+      std::variant<Input, PeerRequest, PeerReply, ProposeRequest, ReadRequest, TransferLeadershipRequest,
+                   LogTailRequest, TakeSnapshotRequest, StreamSnapshotRequest, MembershipChangeRequest, ForwardedReply>;
 
   // Starting and stopping.
   absl::Status StartRepair(DirectoryDamage damage);
@@ -172,6 +177,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   absl::Status StartTransport();
   absl::Status LoadDirectory(DirectoryContents found);
   void StartDiskWriter(std::unique_ptr<Wal> log);
+  void StartSnapshotDriver();
   void StartParticipating();
   void StartStorageMonitor();
   void Fail(const absl::Status& why);
@@ -245,15 +251,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void ReadChunkForPeer(Call call);
   void StoreChunk(SnapshotChunk chunk);
   void LoadState(LogPosition at);
-  void Handle(TakeSnapshotRequest& item) { snapshot_schedule_.AddRequest(std::move(item.done)); }
-  void MaybeTakeSnapshot(bool peer_needs_state);
-  bool KeepsFullSnapshot();
-  void BeginSnapshot(bool with_state, bool required, std::vector<SnapshotSchedule::Callback> requests);
-  void RequireSnapshotForPeers();
-  void OnSnapshotTaken(const Snapshots::Info& info);
-  void MaybeFreeDiskSpace();
-  void KeepOnlySnapshot(Index snapshot);
-  void DeleteCompactedFiles(LogCompacted compacted);
+  void Handle(TakeSnapshotRequest& item) { snapshot_driver_->TakeSnapshot(std::move(item.done)); }
+  void Handle(StreamSnapshotRequest& item) { snapshot_driver_->StreamSnapshot(std::move(item.done)); }
 
   // Corrupt data.
   CorruptionHandler NewCorruptionHandler();
@@ -305,11 +304,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   IncomingCalls incoming_;
   LogSizes log_sizes_;
   MemoryBudget memory_budget_{config_.core.self, config_.limits.memory_bytes};
-  SnapshotSchedule snapshot_schedule_{config_.snapshots};
-  // The index of the snapshot that was newest when the disk ran out of space. As long as it remains the newest, the
-  // node saves space by keeping no older snapshot as a fallback.
-  Index sole_snapshot_;
-  uint64_t state_bytes_ = 0;  // size of the last full snapshot that this node has taken
+  std::shared_ptr<SnapshotDriver> snapshot_driver_;
   Time started_at_;
   bool files_may_vanish_ = false;  // false if the file system is simulated; see FileSystem::Stat
   Time armed_for_ = kNever;        // when the earliest pending timer fires
@@ -423,7 +418,6 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
     }
     recovered.configuration = DecodeConfiguration({.type = EntryType::kConfig, .data = Bytes(snapshot.configuration)});
     recovered.snapshot_has_state = snapshot.has_state;
-    if (snapshot.has_state && snapshots_->state_is_on_disk()) snapshot_schedule_.OnFullSnapshotUsed(Now());
     const absl::StatusOr<bool> learned = identity_.OnSnapshot(snapshot.last_included.index, snapshot.configuration);
     if (!learned.ok()) return learned.status();
     if (absl::Status status = startup_->CheckClusterOfState(); !status.ok()) return status;
@@ -444,6 +438,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
   for (const Entry& entry : recovered.entries) RecordConfiguration(entry);
   core_.emplace(config_.core, std::move(recovered), environment_.seed, Now());
   StartDiskWriter(std::move(opened.log));
+  StartSnapshotDriver();
   if (found.snapshot) member_table_.Record(found.snapshot->last_included.index, found.snapshot->configuration);
   UpdateMembers();
   observer_.OnInputsHandled(*core_);
@@ -471,6 +466,21 @@ void RaftNode::Impl::StartDiskWriter(std::unique_ptr<Wal> log) {
                 environment_.loop.Post([self = shared_from_this(), why] { self->Halt(why); });
               },
       });
+}
+
+void RaftNode::Impl::StartSnapshotDriver() {
+  snapshot_driver_ = std::make_shared<SnapshotDriver>(
+      config_, SnapshotDriver::Parts{.environment = environment_,
+                                     .snapshots = snapshots_,
+                                     .applier = applier_,
+                                     .disk = disk_,
+                                     .core = *core_,
+                                     .identity = identity_,
+                                     .log_sizes = log_sizes_,
+                                     .integrity = integrity_,
+                                     .repair_server = repair_server_,
+                                     .tell_core = [this](Input input) { Enqueue(std::move(input)); },
+                                     .wake = [this] { Drain(); }});
 }
 
 void RaftNode::Impl::StartParticipating() {
@@ -535,7 +545,7 @@ void RaftNode::Impl::Halt(const absl::Status& why) {
   pending_.FailAll(absl::UnavailableError(why.message()));
   for (MembershipChangeRequest& change : membership_.TakeWaiting()) change.done(StoppingError());
   incoming_.FailAll(StoppingError());
-  for (auto& done : snapshot_schedule_.TakeRequests()) done(StoppingError());
+  if (snapshot_driver_ != nullptr) snapshot_driver_->Stop();
   for (Item& item : unhandled) Reject(std::move(item));
 }
 
@@ -543,6 +553,7 @@ void RaftNode::Impl::Halt(const absl::Status& why) {
 // between the node's objects.
 void RaftNode::Impl::Abandon() {
   Halt(StoppingError());
+  snapshot_driver_.reset();
   disk_.reset();
   published_.SetLog(nullptr);
 }
@@ -553,6 +564,7 @@ void RaftNode::Impl::Reject(Item item) {
   if (auto* from_peer = std::get_if<PeerRequest>(&item)) from_peer->reply(StoppingError());
   if (auto* tail = std::get_if<LogTailRequest>(&item)) tail->done({});
   if (auto* snapshot = std::get_if<TakeSnapshotRequest>(&item)) snapshot->done(StoppingError());
+  if (auto* stream = std::get_if<StreamSnapshotRequest>(&item)) stream->done(StoppingError());
 }
 
 // ---- The event loop -------------------------------------------------------------------------------------------------
@@ -613,7 +625,7 @@ void RaftNode::Impl::ProcessOutput() {
   if (output.write) WriteToDisk(std::move(*output.write));
   for (LogReadRequest& log_read : output.reads) disk_->Read(std::move(log_read));
   for (SnapshotChunk& chunk : output.chunks) StoreChunk(std::move(chunk));
-  if (output.compacted) DeleteCompactedFiles(*std::move(output.compacted));
+  if (output.compacted) snapshot_driver_->OnLogCompacted(*std::move(output.compacted));
   if (!output.events.empty()) ProbeLeader();
   ReportEvents(std::move(output.events), now);
   integrity_.ForgetFormerPeers(*core_);
@@ -639,9 +651,8 @@ void RaftNode::Impl::ProcessOutput() {
   if (auto features = membership_.NextFeatures(*core_, now))
     Enqueue(RequestFor(*std::move(features), Effect::kGrowsState));
   AdvanceMembershipChange();
-  MaybeFreeDiskSpace();
   DropCommittedAddressChanges();
-  MaybeTakeSnapshot(output.needs_full_snapshot && !core_->snapshot_has_state());
+  snapshot_driver_->Step(output.peers_need_stream, /*idle=*/limiter_.proposals() == 0);
   ArmTimer();
   if (core_->HasCommittedEntries()) applier_->NotifyWhenBatchApplied([self = shared_from_this()] { self->Drain(); });
 }
@@ -650,9 +661,9 @@ void RaftNode::Impl::ReportEvents(std::vector<CoreEvent> events, Time now) {
   for (CoreEvent& event : events) {
     // Forget what the peers have reported about themselves. It may be outdated by the time this node leads again.
     if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
-    // After an aborted snapshot transfer, take a new snapshot soon, in case our current snapshot file is unreadable.
     const auto* transfer = std::get_if<SnapshotTransferEvent>(&event);
-    if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kAborted) snapshot_schedule_.Expedite();
+    if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kAborted)
+      snapshot_driver_->OnTransferAborted();
     observer_.OnEvent(RaftEvent{now, std::move(event)});
   }
 }
@@ -1246,14 +1257,20 @@ RaftNode::Impl::ProposeRequest RaftNode::Impl::RequestFor(MembershipDriver::Prop
 
 // Sends a chunk of a snapshot to a peer. The core has chosen the chunk, but its bytes must be read from disk first.
 void RaftNode::Impl::ReadChunkForPeer(Call call) {
-  const auto& chunk = std::get<InstallSnapshotRequest>(call.request);
-  const Snapshots::Range range{chunk.last_included.index, chunk.offset, std::exchange(call.chunk_bytes, 0), call.to};
-  snapshots_->ReadChunk(range, [self = shared_from_this(), call = std::move(call)](absl::StatusOr<Bytes> data) mutable {
-    if (!data.ok()) return self->Enqueue(Input(ChunkUnavailable{call.id}));
-    std::get<InstallSnapshotRequest>(call.request).data = *std::move(data);
-    self->Enqueue(Input(ChunkSent{call.id}));
+  const NodeId peer = call.to;
+  const InstallSnapshotRequest wanted = std::get<InstallSnapshotRequest>(call.request);
+  const uint64_t bytes = std::exchange(call.chunk_bytes, 0);
+  auto send = [self = shared_from_this(), call = std::move(call)](absl::StatusOr<SnapshotStream::Chunk> read) mutable {
+    if (!read.ok()) return self->Enqueue(Input(ChunkUnavailable{call.id}));
+    auto& chunk = std::get<InstallSnapshotRequest>(call.request);
+    chunk.data = std::move(read->data);
+    chunk.size = read->snapshot_size;
+    // The core may have asked for bytes beyond the end of a stream. Such a chunk becomes a probe.
+    chunk.offset = std::min(chunk.offset, chunk.size);
+    self->Enqueue(Input(ChunkSent{call.id, chunk.size}));
     self->SendCall(std::move(call));
-  });
+  };
+  snapshot_driver_->ReadChunk(peer, wanted, bytes, std::move(send));
 }
 
 void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
@@ -1262,11 +1279,11 @@ void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
     if (self->halted_) return;
     if (!stored.ok()) {
       self->observer_.OnEvent(SnapshotRejected{stored.status()});
-      if (absl::IsResourceExhausted(stored.status())) self->KeepOnlySnapshot(self->core_->snapshot().index);
+      if (absl::IsResourceExhausted(stored.status())) self->snapshot_driver_->OnNoSpaceToReceive();
       return self->Enqueue(Input(ChunkStored{.call = call, .failed = true}));
     }
     if (stored->complete) {
-      if (self->snapshots_->state_is_on_disk()) self->snapshot_schedule_.OnFullSnapshotUsed(self->Now());
+      self->snapshot_driver_->OnSnapshotReceived();
       stored->configuration = DecodeConfiguration({.type = EntryType::kConfig, .data = Bytes(configuration)});
       self->member_table_.Record(stored->last_included.index, configuration);
       self->OnIdentityLearned(self->identity_.OnSnapshot(stored->last_included.index, configuration));
@@ -1289,152 +1306,6 @@ void RaftNode::Impl::LoadState(LogPosition at) {
       self->Drain();
     });
   });
-}
-
-void RaftNode::Impl::MaybeTakeSnapshot(bool peer_needs_state) {
-  if (snapshots_->taking()) {
-    if (IsSnapshotUrgent(config_.snapshots, log_sizes_.bytes_since_snapshot())) snapshots_->StopThrottling();
-    return;
-  }
-  if (integrity_.state_corrupt()) {
-    for (auto& done : snapshot_schedule_.TakeRequests()) done(CorruptStateError());
-    return;
-  }
-  // The state is ahead of the applied index, so a snapshot would be wrong.
-  if (applier_->skipping()) return;
-  RequireSnapshotForPeers();
-  if (peer_needs_state) snapshot_schedule_.Require(core_->snapshot().index);
-  const bool keeps_full = KeepsFullSnapshot();
-  const bool required = snapshot_schedule_.TakeRequired(Now(), applier_->applied());
-  // A peer may be about to fetch the full snapshot, so do not replace it just because the log has grown a little.
-  const uint64_t log_bytes = log_sizes_.bytes_since_snapshot();
-  const uint64_t due_bytes = keeps_full && !IsSnapshotUrgent(config_.snapshots, log_bytes) ? 0 : log_bytes;
-  if (!required && !snapshot_schedule_.IsDue(Now(), due_bytes, /*idle=*/limiter_.proposals() == 0)) return;
-  const bool with_state =
-      !snapshots_->state_is_on_disk() || peer_needs_state || snapshot_schedule_.requests_need_state();
-  std::vector<SnapshotSchedule::Callback> requests = snapshot_schedule_.TakeRequests();
-  const bool is_current = applier_->applied() <= core_->snapshot().index;
-  if (!required && is_current && (core_->snapshot_has_state() || !with_state)) {
-    if (keeps_full && with_state) snapshot_schedule_.OnFullSnapshotUsed(Now());
-    for (auto& done : requests) {
-      if (core_->snapshot().index) {
-        done(SnapshotInfo{core_->snapshot(), core_->snapshot_size()});
-      } else {
-        done(absl::UnavailableError("nothing has been applied yet"));
-      }
-    }
-    return;
-  }
-  BeginSnapshot(with_state, required, std::move(requests));
-}
-
-// Whether a state on disk has a full snapshot that may still be needed. Otherwise schedules the header that replaces
-// it.
-bool RaftNode::Impl::KeepsFullSnapshot() {
-  if (!snapshot_schedule_.has_full_snapshot()) return false;
-  const auto is_receiving = [](const auto& peer) { return peer.second.snapshot_transfer().has_value(); };
-  const Time now = Now();
-  if (std::any_of(core_->progress().begin(), core_->progress().end(), is_receiving) ||
-      repair_server_.ExpectsChunkRequests(now))
-    snapshot_schedule_.OnFullSnapshotUsed(now);
-  if (!snapshot_schedule_.IsFullSnapshotUnused(now)) return true;
-  snapshot_schedule_.OnFullSnapshotDropped();
-  repair_server_.ForgetDownloads();
-  snapshot_schedule_.Require(core_->snapshot().index);
-  return false;
-}
-
-void RaftNode::Impl::BeginSnapshot(bool with_state, bool required, std::vector<SnapshotSchedule::Callback> requests) {
-  snapshot_schedule_.OnStarted();
-  if (!config_.core.protections.durable_snapshot_before_compaction) disk_->CompactTo(applier_->applied());
-  const std::string configuration =
-      config_.core.protections.configuration_in_snapshot ? identity_.SnapshotConfiguration() : std::string();
-  auto on_taken = [self = shared_from_this(), required,
-                   requests = std::move(requests)](absl::StatusOr<Snapshots::Info> taken) mutable {
-    if (!taken.ok()) {
-      self->snapshot_schedule_.OnFailed(self->Now());
-      if (required) self->snapshot_schedule_.Require(self->applier_->applied());
-    } else if (!self->halted_) {
-      if (!self->snapshot_schedule_.has_required()) self->integrity_.OnFilesReplaced();
-      self->OnSnapshotTaken(*taken);
-    }
-    for (auto& done : requests) {
-      if (taken.ok()) {
-        done(SnapshotInfo{taken->last_included, taken->size});
-      } else {
-        done(taken.status());
-      }
-    }
-    if (self->snapshot_schedule_.has_requests()) self->Drain();
-  };
-  snapshots_->Take(configuration, std::move(on_taken), with_state);
-}
-
-// On a leader, schedules a new snapshot if the current one is too old for a peer that needs a snapshot.
-void RaftNode::Impl::RequireSnapshotForPeers() {
-  for (const auto& [peer, progress] : core_->progress()) {
-    // A peer with a full disk needs a new snapshot again and again. Skip it if compaction is disabled, because those
-    // snapshots would pile up on our disk.
-    if (progress.space() == DiskSpace::kNone && config_.snapshots.log_bytes == 0) continue;
-    const Index needed = progress.NeededSnapshot();
-    if (needed > core_->snapshot().index && needed <= applier_->applied()) snapshot_schedule_.Require(needed);
-  }
-}
-
-// Reports a new, durable snapshot to the core, which then decides how much of the log is compacted.
-void RaftNode::Impl::OnSnapshotTaken(const Snapshots::Info& info) {
-  log_sizes_.OnSnapshot(info.last_included.index);
-  SnapshotTaken taken{.last_included = info.last_included, .size = info.size, .has_state = info.has_state};
-  if (info.has_state) state_bytes_ = info.size;
-  if (info.has_state && snapshots_->state_is_on_disk()) snapshot_schedule_.OnFullSnapshotUsed(Now());
-  // Compact the log only if automatic snapshots are enabled.
-  if (config_.snapshots.log_bytes > 0) {
-    taken.log_through = log_sizes_.CompactionPoint(config_.snapshots.keep_bytes);
-    taken.retention_limit = log_sizes_.CompactionPoint(MaxRetainedLogBytes(config_.snapshots, state_bytes_));
-    log_sizes_.ForgetBefore(taken.retention_limit);
-  }
-  if (const std::optional<Index> through = integrity_.TakeSegmentsCoveredBy(info.last_included.index)) {
-    taken.log_through = std::max(taken.log_through, *through);
-    taken.retention_limit = std::max(taken.retention_limit, *through);
-    disk_->CompactTo(*through);
-  }
-  Enqueue(Input(taken));
-}
-
-// If disk space is short, tries from time to time to free some by taking a snapshot. This helps once clients have
-// deleted data: that data stays on disk until a new snapshot replaces the old snapshots and the log.
-void RaftNode::Impl::MaybeFreeDiskSpace() {
-  const Time now = Now();
-  if (core_->space() == DiskSpace::kAvailable || !snapshot_schedule_.BeginCleanup(now)) return;
-  const auto on_taken = [self = shared_from_this(), now](const absl::StatusOr<SnapshotInfo>& taken) {
-    if (self->halted_) return;
-    self->snapshot_schedule_.EndCleanup(now, self->Now());
-    if (self->core_->space() == DiskSpace::kAvailable) return;
-    self->KeepOnlySnapshot((taken.ok() ? taken->last_included : self->core_->snapshot()).index);
-  };
-  snapshot_schedule_.AddRequest(on_taken, /*needs_state=*/false);
-}
-
-// Frees disk space. Keeps the snapshot at index `snapshot`, and deletes older snapshots and the log up to that index.
-void RaftNode::Impl::KeepOnlySnapshot(Index snapshot) {
-  if (!snapshot || config_.snapshots.log_bytes == 0) return;
-  sole_snapshot_ = snapshot;
-  Enqueue(Input(SnapshotTaken{.last_included = core_->snapshot(),
-                              .log_through = snapshot,
-                              .size = core_->snapshot_size(),
-                              .retention_limit = snapshot,
-                              .has_state = core_->snapshot_has_state()}));
-}
-
-// Deletes old snapshots and log segments. The log after the oldest remaining snapshot stays on disk, so that the node
-// can start from that snapshot if the newest one turns out to be corrupt.
-void RaftNode::Impl::DeleteCompactedFiles(LogCompacted compacted) {
-  if (config_.snapshots.log_bytes == 0 && !snapshots_->state_is_on_disk()) return;
-  const size_t retained = core_->snapshot().index == sole_snapshot_ ? 1 : SnapshotStore::kRetainedSnapshots;
-  compacted.snapshots_in_use.merge(repair_server_.SnapshotsInUse(Now(), /*short_of_space=*/retained == 1));
-  snapshots_->Prune(
-      std::move(compacted.snapshots_in_use), retained,
-      [disk = disk_, through = compacted.through](Index oldest) { disk->CompactTo(std::min(oldest, through)); });
 }
 
 // ---- Corrupt data ---------------------------------------------------------------------------------------------------
@@ -1460,7 +1331,7 @@ void RaftNode::Impl::OnCorruption(const Corruption& corruption) {
       StepCore(Now(), StateCorrupted{});
       break;
     case Kind::kTakeSnapshot:
-      snapshot_schedule_.Require(remedy.snapshot);
+      snapshot_driver_->Require(remedy.snapshot);
       if (remedy.transfer_leadership) GiveUpLeadership();
       break;
     case Kind::kOnlyReport:
@@ -1488,8 +1359,8 @@ void RaftNode::Impl::ServeSnapshot(const FetchSnapshotRequest& request, ReplyFn 
   const RepairServer::SnapshotChoice choice = repair_server_.ChooseSnapshot(request, *core_, applier_->applied());
   if (choice.kind == Kind::kNone) return reply(Reply(FetchSnapshotReply{.term = core_->term()}));
   if (choice.kind == Kind::kExisting) return SendSnapshotChunk(request, choice.snapshot, std::move(reply));
-  snapshot_schedule_.AddRequest([self = shared_from_this(), request,
-                                 reply = std::move(reply)](const absl::StatusOr<SnapshotInfo>& taken) mutable {
+  snapshot_driver_->TakeSnapshot([self = shared_from_this(), request,
+                                  reply = std::move(reply)](const absl::StatusOr<SnapshotInfo>& taken) mutable {
     if (!taken.ok()) return reply(taken.status());
     self->environment_.loop.Post([self, request, reply = std::move(reply)]() mutable {
       if (self->halted_) return reply(StoppingError());
@@ -1501,7 +1372,6 @@ void RaftNode::Impl::ServeSnapshot(const FetchSnapshotRequest& request, ReplyFn 
 
 void RaftNode::Impl::SendSnapshotChunk(const FetchSnapshotRequest& request, SnapshotInfo snapshot, ReplyFn reply) {
   repair_server_.OnChunkRequested(request.from, snapshot, request.offset + config_.snapshots.chunk_bytes, Now());
-  if (snapshots_->state_is_on_disk()) snapshot_schedule_.OnFullSnapshotUsed(Now());
   ReplyWithChunk(
       *snapshots_, {snapshot.last_included.index, request.offset, config_.snapshots.chunk_bytes, request.from},
       {.term = core_->term(), .last_included = snapshot.last_included, .size = snapshot.bytes}, std::move(reply));
@@ -1575,6 +1445,7 @@ void RaftNode::Impl::FillPeerStatus(const NodeId& peer, const Progress& progress
   peer_status.id = peer;
   peer_status.last_contact = progress.last_contact();
   peer_status.match = progress.match();
+  peer_status.snapshot_bytes = progress.snapshot_transfer() ? progress.snapshot_transfer()->offset : 0;
   peer_status.memory_limit = memory_budget_.LimitOf(peer);
   peer_status.progress = progress.snapshot_transfer()                      ? Kind::kSnapshot
                          : progress.state() != Progress::State::kReplicate ? Kind::kProbe
@@ -1632,6 +1503,9 @@ void RaftNode::IntroduceMembers(std::set<NodeId> members) { impl_->IntroduceMemb
 void RaftNode::SetTimings(Timings timings) { impl_->SetTimings(timings); }
 void RaftNode::TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done) {
   impl_->TakeSnapshot(std::move(done));
+}
+void RaftNode::StreamSnapshot(absl::AnyInvocable<void(absl::StatusOr<std::unique_ptr<SnapshotStream>>)> done) {
+  impl_->StreamSnapshot(std::move(done));
 }
 absl::Status RaftNode::CheckServesClients() const { return impl_->CheckServesClients(); }
 NodeStatus RaftNode::status() const { return impl_->status(); }

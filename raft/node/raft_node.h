@@ -37,6 +37,8 @@
 
 namespace raftly {
 
+class SnapshotStream;
+
 // Chooses when a node processes a request. kImmediate wakes the node's event loop at once. With kBatched, the request
 // may wait until EndBatch() is called, so that several requests can share one disk sync.
 enum class Batching { kImmediate, kBatched };
@@ -133,6 +135,9 @@ class RaftNode {
   // Makes sure that a durable snapshot contains everything that this node has applied so far. Takes a new one if
   // necessary. The snapshot includes the state. Fails with Unavailable if nothing was applied yet.
   void TakeSnapshot(absl::AnyInvocable<void(absl::StatusOr<SnapshotInfo>)> done);
+  // Opens a snapshot of everything that this node has applied, without writing a file. Waits for the snapshot or stream
+  // in progress. The log is not compacted until the stream is destroyed, which must happen before the executors are.
+  void StreamSnapshot(absl::AnyInvocable<void(absl::StatusOr<std::unique_ptr<SnapshotStream>>)> done);
   NodeStatus status() const;
   // Passes the last `n` entries of the log to `done`, or fewer if older ones are not in memory.
   void Tail(size_t n, absl::AnyInvocable<void(Entries)> done) const;

@@ -10,6 +10,8 @@
 
 namespace raftly {
 
+inline constexpr uint64_t kFreeMarginBytes = uint64_t{16} << 20;
+
 struct SnapshotPolicy {
   // The node takes a snapshot when the log has grown by this many bytes since the last one. 0: no automatic snapshots.
   uint64_t log_bytes = 0;
@@ -21,11 +23,14 @@ struct SnapshotPolicy {
   int pause_factor = 20;
   Duration max_pause = std::chrono::milliseconds(250);
   uint64_t chunk_bytes = uint64_t{1} << 20;   // the maximum number of snapshot bytes in one message
-  Duration retry = std::chrono::seconds(10);  // pause after a failed attempt to take a snapshot
+  Duration retry = std::chrono::seconds(10);  // pause after a failed snapshot or stream
   // If the state lives on disk, a full snapshot is deleted when nobody has used it for this long.
   Duration keep_unused = std::chrono::seconds(10);
   // How much disk space to set aside, so that a snapshot of up to this size can be saved even if the disk fills up.
   uint64_t reserve_bytes = 0;
+  // A full disk stops a node whose state lives on disk. So it gives up sending, receiving or copying a snapshot when
+  // less than this is free, or less than 5 % of the disk and less than 1 GiB. 0: never.
+  uint64_t free_margin_bytes = kFreeMarginBytes;
 };
 
 // Whether the log has grown enough to take a snapshot. `idle` means that no client is waiting for a write. A snapshot

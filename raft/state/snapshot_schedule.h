@@ -3,7 +3,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -32,12 +31,6 @@ class SnapshotSchedule {
     requests_need_state_ = false;
     return std::exchange(requests_, {});
   }
-
-  // For a state on disk, whose full snapshots exist only while a peer or a backup uses them.
-  void OnFullSnapshotUsed(Time now) { full_snapshot_until_ = now + policy_.keep_unused; }
-  bool has_full_snapshot() const { return full_snapshot_until_.has_value(); }
-  bool IsFullSnapshotUnused(Time now) const { return has_full_snapshot() && now >= *full_snapshot_until_; }
-  void OnFullSnapshotDropped() { full_snapshot_until_.reset(); }
 
   // Requests an automatic snapshot without waiting for the log to reach its size threshold.
   void Expedite() { expedited_ = true; }
@@ -76,7 +69,6 @@ class SnapshotSchedule {
   std::vector<Callback> requests_;
   std::set<Index> required_;
   bool requests_need_state_ = false;
-  std::optional<Time> full_snapshot_until_;
   bool expedited_ = false;
   Time retry_at_ = Time::min();
   Time next_cleanup_at_ = Time::min();

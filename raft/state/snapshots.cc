@@ -122,9 +122,8 @@ void Snapshots::Take(std::string configuration, absl::AnyInvocable<void(absl::St
   job->begun = environment_.loop.Now();
   job->done = std::move(done);
   environment_.apply.Post([self = shared_from_this(), job] {
-    // A full snapshot syncs too, so that it can drop its state later. A state machine that has failed may be broken.
-    job->verified = self->applier_->failed() ? StoppingError() : self->machine_.Sync();
-    if (!job->verified.ok()) self->applier_->Fail(job->verified);
+    // A full snapshot syncs too, so that it can drop its state later.
+    job->verified = self->SyncState();
     job->reader = job->verified.ok() && job->header.has_state ? self->machine_.Save() : NewStringStateExporter("");
     if (self->atomic_snapshot_index_) return self->Begin(job);
     self->environment_.snapshots.Post(
@@ -132,12 +131,40 @@ void Snapshots::Take(std::string configuration, absl::AnyInvocable<void(absl::St
   });
 }
 
+absl::Status Snapshots::SyncState() {
+  // A state machine that has failed may be broken.
+  absl::Status status = applier_->failed() ? StoppingError() : machine_.Sync();
+  if (!status.ok()) applier_->Fail(status);
+  return status;
+}
+
+void Snapshots::Describe(SnapshotHeader& header) const {
+  header.last_included = applier_->position();
+  header.machine = format_.name;
+  header.machine_version = format_.version;
+}
+
+std::unique_ptr<StateExporter> Snapshots::BeginExport(SnapshotHeader& header) {
+  Describe(header);
+  return machine_.Save();
+}
+
+absl::StatusOr<bool> Snapshots::ExportSlice(StateExporter& exporter, std::string& out) {
+  if (applier_->failed()) return StoppingError();
+  if (exporter.Read(policy_.slice_bytes, out)) return true;
+  if (absl::Status status = VerifyState(exporter); !status.ok()) return status;
+  return false;
+}
+
+absl::Status Snapshots::CheckSpace(uint64_t bytes) const {
+  if (!state_is_on_disk_ || policy_.free_margin_bytes == 0) return absl::OkStatus();
+  return CheckFreeSpace(environment_.files, store_.directory(), policy_.free_margin_bytes, bytes);
+}
+
 void Snapshots::Begin(const std::shared_ptr<SnapshotJob>& job) {
-  job->header.last_included = applier_->position();
+  Describe(job->header);
   if (eager_snapshot_.index <= applier_->position().index)
     eager_loader_.reset();  // our state has caught up with the peer's snapshot, so stop loading that snapshot
-  job->header.machine = format_.name;
-  job->header.machine_version = format_.version;
   job->applied = applier_->applied();
   for (int i = 0; i < kSlicesAhead; ++i) NextSlice(job, Duration(0));
 }
@@ -184,12 +211,13 @@ void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::s
     status = absl::CancelledError("the node is stopping");
   } else if (job->writer == nullptr) {
     // Discard a partly received snapshot if the one that we are about to write is at least as new. This frees space.
-    if (receiving_.index <= job->header.last_included.index) receiver_.reset();
+    if (receiving_.last_included.index <= job->header.last_included.index) receiver_.reset();
     auto writer = store_.Create(job->header);
     status = writer.status();
     if (writer.ok()) job->writer = *std::move(writer);
   }
   if (status.ok() && last) status = job->verified;
+  if (status.ok() && job->header.has_state) status = CheckSpace(job->writer->unwritten_bytes() + bytes.size());
   if (status.ok()) status = job->writer->Append(bytes);
   if (status.ok() && last) status = job->writer->Commit();
   if (status.ok() && !last) {
@@ -280,20 +308,24 @@ void Snapshots::Store(InstallSnapshotRequest chunk, std::string cluster_id, Eage
 absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest& chunk, const std::string& cluster_id,
                                                    EagerLoad eager_load, std::string& configuration) {
   ChunkStored stored{.last_included = chunk.last_included, .size = chunk.size};
-  if (receiver_ == nullptr || receiving_ != chunk.last_included) {
+  if (receiver_ == nullptr || receiving_ != chunk.snapshot_id()) {
     receiver_.reset();
+    eager_bytes_ = 0;
     auto receiver = store_.Receive(chunk.last_included.index);
     if (!receiver.ok()) return receiver.status();
     receiver_ = *std::move(receiver);
-    receiving_ = chunk.last_included;
+    receiving_ = chunk.snapshot_id();
   }
   stored.offset = receiver_->offset();
   const bool is_first_chunk = stored.offset == 0;
-  const absl::Status added = receiver_->Append(chunk.offset, chunk.data.view());
+  // A state on disk needs space for the file, and for the state machine's own copy of everything in it.
+  const uint64_t received = stored.offset + chunk.data.size();
+  absl::Status added = CheckSpace(chunk.data.size() + received - std::min<uint64_t>(received, eager_bytes_));
+  if (added.ok()) added = receiver_->Append(chunk.offset, chunk.data.view());
   // The chunk does not continue the bytes received so far. `stored.offset` tells the sender where to resume.
   if (absl::IsOutOfRange(added)) return stored;
   if (!added.ok()) {
-    receiver_.reset();
+    DiscardReceived();
     return added;
   }
   stored.offset = receiver_->offset();
@@ -328,6 +360,11 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
   return stored;
 }
 
+void Snapshots::DiscardReceived() {
+  receiver_.reset();
+  if (state_is_on_disk_) environment_.apply.Post([self = shared_from_this()] { self->eager_loader_.reset(); });
+}
+
 // Loads the first part of a snapshot while the rest is still arriving. Each call continues up to the file offset `end`.
 // Ignores errors, because Load() reports them later. Runs on the executor that applies entries.
 void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
@@ -338,14 +375,15 @@ void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
   eager_snapshot_ = at;
   if (eager_loader_->size() >= end) return;
   const auto bytes = store_.ReadReceived(at.index, eager_loader_->size(), end - eager_loader_->size());
-  if (bytes.ok()) eager_loader_->Feed(*bytes).IgnoreError();
+  if (bytes.ok() && eager_loader_->Feed(*bytes).ok()) eager_bytes_ = eager_loader_->loaded();
 }
 
 void Snapshots::Load(LogPosition at) {
   environment_.apply.Post([self = shared_from_this(), at] {
     if (self->applier_->failed()) return;
     std::optional<StateLoader> loader = std::exchange(self->eager_loader_, std::nullopt);
-    const bool begun = loader && self->eager_snapshot_ == at;
+    // A failed loader may have run out of space only for a while, so begin again.
+    const bool begun = loader && loader->ok() && self->eager_snapshot_ == at;
     const absl::StatusOr<Info> info = begun ? self->FinishLoading(at.index, *loader) : self->Load(at.index);
     if (info.ok()) {
       self->applier_->SetPosition(at);

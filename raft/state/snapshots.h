@@ -1,4 +1,4 @@
-// Reads, writes and sends a node's snapshots. RaftNode decides when to take one (snapshot_schedule.h), and RaftCore
+// Reads, writes and sends a node's snapshots. SnapshotDriver decides when to take one, and RaftCore
 // decides which peers need one.
 //
 // Methods are called on the node's loop, unless their comment says otherwise. The state machine is used on the apply
@@ -121,6 +121,18 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // checksum. Requires: `exporter` has been read to the end. Call it on the executor that applies entries.
   absl::Status VerifyState(const StateExporter& exporter);
 
+  // The steps of an export, which SnapshotStream uses too. Call them on the apply executor.
+  // Makes a state on disk durable. Fails if the state machine has failed.
+  absl::Status SyncState();
+  // Completes `header`, and returns the exporter of the state that it describes.
+  std::unique_ptr<StateExporter> BeginExport(SnapshotHeader& header);
+  // Appends the next slice of the state to `out`. Returns false if it was the last one, and the state was intact.
+  absl::StatusOr<bool> ExportSlice(StateExporter& exporter, std::string& out);
+
+  // Fails if a state on disk would get short of space after `bytes` more are written. May be called on any executor.
+  absl::Status CheckSpace(uint64_t bytes = 0) const;
+  NodeObserver& observer() const { return observer_; }
+
  private:
   struct SnapshotJob;
 
@@ -129,6 +141,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   void DropUnneededStates(const std::set<Index>& needed);
   absl::StatusOr<Info> FinishLoading(Index index, StateLoader& loader);
   void LoadEagerly(LogPosition at, uint64_t end);
+  void DiscardReceived();
+  void Describe(SnapshotHeader& header) const;
   void Begin(const std::shared_ptr<SnapshotJob>& job);
   void ReadSlice(const std::shared_ptr<SnapshotJob>& job);
   void NextSlice(const std::shared_ptr<SnapshotJob>& job, Duration pause);
@@ -158,12 +172,13 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // Exception: loading a snapshot reads store_ on the executor that applies entries.
   SnapshotStore store_;
   std::unique_ptr<SnapshotStore::Receiver> receiver_;
-  LogPosition receiving_;
+  SnapshotId receiving_;
 
   // Loads a snapshot while its chunks are still arriving, so that little work is left after the last one. Used on the
   // apply executor.
   std::optional<StateLoader> eager_loader_;
   LogPosition eager_snapshot_;
+  std::atomic<uint64_t> eager_bytes_ = 0;  // how much of the incoming snapshot the state machine has got
 };
 
 }  // namespace raftly

@@ -33,7 +33,9 @@ class StateLoader {
   // Loads the next bytes of the snapshot. Returns DataLoss if it is corrupt, or Unimplemented if its format is not
   // supported. After an error, all later calls return the same error.
   absl::Status Feed(std::string_view bytes);
-  uint64_t size() const { return size_; }  // number of bytes that Feed has received
+  uint64_t size() const { return size_; }                // number of bytes that Feed has received
+  uint64_t loaded() const { return decoder_.offset(); }  // number of those that have reached the state machine
+  bool ok() const { return status_.ok(); }
   absl::StatusOr<SnapshotHeader> Finish();
 
  private:

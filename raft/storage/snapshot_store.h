@@ -27,6 +27,10 @@
 
 namespace raftly {
 
+// Returns ResourceExhausted if writing `bytes` to the disk that holds `path` would leave less than a margin free. The
+// margin is 5 % of the disk, but at most 1 GiB, and at least `min_margin`. Returns OK if the free space is unknown.
+absl::Status CheckFreeSpace(FileSystem& files, const std::string& path, uint64_t min_margin, uint64_t bytes);
+
 class SnapshotStore {
  public:
   // Writes a snapshot of this node's state. Destroying a Writer before Commit deletes its file.
@@ -52,6 +56,7 @@ class SnapshotStore {
   // The index of the last entry in each snapshot, in ascending order.
   const std::vector<Index>& indexes() const { return indexes_; }
   std::string PathOf(Index index) const;
+  const std::string& directory() const { return directory_; }
 
   absl::StatusOr<std::unique_ptr<Writer>> Create(const SnapshotHeader& header);
   // Starts receiving a snapshot from another node. Only one Receiver may exist at a time. The Receiver gets the disk
@@ -132,6 +137,7 @@ class SnapshotStore::Writer {
   // Completes the snapshot and gives it its final name, durably. Must be the last call.
   absl::Status Commit();
   uint64_t bytes() const { return written_ + buffer_.size(); }  // size of the snapshot so far
+  uint64_t unwritten_bytes() const { return block_.size() + buffer_.size(); }
 
  private:
   absl::Status WriteBlock(std::string_view data);

@@ -34,6 +34,68 @@ class CounterOnDisk : public sim::Application<Machine> {
   size_t ExpectedSnapshotBytes() override { return 4000; }
 };
 
+// Stands for a large database: its exports are long, and no two are equal. Load ignores the padding as a torn end.
+struct LargeCounter : DiskCounter {
+  static constexpr size_t kPaddingBytes = 30'000;
+
+  absl::StatusOr<Exporter> Save() override {
+    std::string all;
+    (*DiskCounter::Save())(0, all).IgnoreError();
+    all += std::string(16, '\0') + std::string(kPaddingBytes, static_cast<char>(++exports));
+    return Exporter([all, offset = size_t{0}](size_t, std::string& out) mutable -> absl::StatusOr<bool> {
+      constexpr size_t kPartBytes = 1000;
+      out.append(all, std::exchange(offset, offset + kPartBytes), kPartBytes);
+      return offset < all.size();
+    });
+  }
+  int exports = 0;
+};
+
+// Five nodes with a LargeCounter. The two in `late_` are down, and the others have compacted the entries that they
+// lack.
+class LatePeers : public ::testing::Test {
+ protected:
+  static constexpr uint64_t kNoRoomForACopy = LargeCounter::kPaddingBytes / 3;
+
+  void Begin(uint64_t free_margin_bytes = kSimFreeMarginBytes) {
+    settings_.nodes = 5;
+    settings_.snapshots = {
+        .log_bytes = 100, .chunk_bytes = 700, .retry = 500ms, .free_margin_bytes = free_margin_bytes};
+    settings_.segment_bytes = 200;
+    settings_.chaos_duration = {};  // no crashes in the state machine
+    application_ = sim::FactoryOf<CounterOnDisk<LargeCounter>>()(ProfileOf(settings_));
+    cluster_.emplace(scheduler_, checker_, *application_, settings_, 1, nullptr);
+    cluster_->HealAll();
+    scheduler_.RunUntil(Time(2s));
+    leader_ = cluster_->leader();
+    late_ = {(leader_ + 1) % 5, (leader_ + 2) % 5};
+    std::ranges::sort(late_);
+    for (const int node : late_) cluster_->Crash(node, SimDisk::Crash::kProcess);
+    WriteFor(10s);
+    missed_ = cluster_->status(leader_).commit_index;
+  }
+  void WriteFor(Duration time) {
+    for (int64_t writes = time / 50ms; writes > 0; --writes) {
+      cluster_->Propose(leader_, "increment", 1s, [](const absl::StatusOr<Applied>&) {});
+      scheduler_.RunUntil(scheduler_.now() + 50ms);
+    }
+  }
+  void StartLatePeersAndWrite() {
+    for (const int node : late_) cluster_->Start(node);
+    WriteFor(10s);
+  }
+  bool HasCaughtUp(int node) { return cluster_->up(node) && cluster_->status(node).last_applied > missed_; }
+
+  Settings settings_;
+  SimScheduler scheduler_{1};
+  SafetyChecker checker_{scheduler_, SimCluster::Ids(5)};
+  std::unique_ptr<sim::AnyApplication> application_;
+  std::optional<SimCluster> cluster_;
+  int leader_ = 0;
+  std::array<int, 2> late_{};
+  Index missed_;
+};
+
 template <class Machine>
 SimulationResult FirstFailure() {
   SimulationResult result;
@@ -88,6 +150,80 @@ TEST(DiskApplication, RepairFinishesTheDownloadOfASnapshotOverASlowLink) {
 
   EXPECT_FALSE(cluster.status(damaged).repairing);
   EXPECT_EQ(checker.violation(), "");
+}
+
+TEST(DiskApplication, LargeStateSurvivesAllFaults) {
+  const char* wanted = std::getenv("RAFTLY_SEEDS");  // NOLINT(concurrency-mt-unsafe)
+  for (uint64_t seed = 1; seed <= (wanted != nullptr ? std::stoull(wanted) : 20); ++seed)
+    EXPECT_EQ(RunSimulation(sim::FactoryOf<CounterOnDisk<LargeCounter>>(), {.seed = seed}).violation, "") << seed;
+}
+
+TEST(DiskApplication, RandomFaultsFindSnapshotsThatFillTheDisk) {
+  std::string violation;
+  for (uint64_t seed = 1; seed <= 300 && violation.empty(); ++seed) {
+    Settings settings = SettingsOf(seed);
+    settings.snapshots.free_margin_bytes = 0;
+    violation = RunSimulation(sim::FactoryOf<CounterOnDisk<LargeCounter>>(), {.seed = seed}, settings).violation;
+  }
+  EXPECT_THAT(violation, HasSubstr("no space for the state machine"));
+}
+
+TEST_F(LatePeers, CatchUpFromALeaderWithoutRoomForACopy) {
+  Begin();
+  cluster_->LimitSpaceForCopies(leader_, kNoRoomForACopy);
+  StartLatePeersAndWrite();
+  for (const int node : late_) EXPECT_TRUE(HasCaughtUp(node));
+  EXPECT_EQ(cluster_->leader(), leader_);
+  EXPECT_EQ(checker_.violation(), "");
+}
+
+TEST_F(LatePeers, WaitWhileTheLeaderIsBelowItsMargin) {
+  Begin();
+  cluster_->disk(leader_).SetFreeSpace([] { return kSimFreeMarginBytes - 1; });
+  StartLatePeersAndWrite();
+  for (const int node : late_) EXPECT_FALSE(HasCaughtUp(node));
+  EXPECT_GT(cluster_->status(leader_).snapshot_index, missed_);
+
+  cluster_->disk(leader_).SetFreeSpace(nullptr);
+  WriteFor(10s);
+  for (const int node : late_) EXPECT_TRUE(HasCaughtUp(node));
+  EXPECT_EQ(checker_.violation(), "");
+}
+
+TEST_F(LatePeers, OneWithoutRoomKeepsRunningAndDelaysNobody) {
+  Begin();
+  cluster_->LimitSpaceForCopies(late_[0], kNoRoomForACopy);
+  StartLatePeersAndWrite();
+  EXPECT_TRUE(cluster_->up(late_[0]));
+  EXPECT_FALSE(HasCaughtUp(late_[0]));
+  EXPECT_TRUE(HasCaughtUp(late_[1]));
+  EXPECT_GT(cluster_->status(leader_).snapshot_index, missed_);
+
+  cluster_->LimitSpaceForCopies(late_[0], std::nullopt);
+  WriteFor(10s);
+  EXPECT_TRUE(HasCaughtUp(late_[0]));
+  EXPECT_EQ(checker_.violation(), "");
+}
+
+TEST_F(LatePeers, BeginAgainAfterACrashDuringTheStream) {
+  Begin();
+  cluster_->link(leader_, late_[0]) = {.latency_low = 20ms, .latency_high = 20ms};
+  cluster_->Start(late_[0]);
+  for (int i = 0; i < 60'000 && cluster_->disk(late_[0]).UsedBytes(".received") < 5000; ++i)
+    scheduler_.RunUntil(scheduler_.now() + 1ms);
+  ASSERT_FALSE(HasCaughtUp(late_[0]));
+  ASSERT_GT(cluster_->disk(late_[0]).UsedBytes(".received"), 0u);
+  cluster_->Crash(late_[0], SimDisk::Crash::kProcess);
+  StartLatePeersAndWrite();
+  EXPECT_TRUE(HasCaughtUp(late_[0]));
+  EXPECT_EQ(checker_.violation(), "");
+}
+
+TEST_F(LatePeers, SnapshotThatFillsTheDiskIsFound) {
+  Begin(/*free_margin_bytes=*/0);
+  cluster_->LimitSpaceForCopies(late_[0], kNoRoomForACopy);
+  StartLatePeersAndWrite();
+  EXPECT_THAT(checker_.violation(), HasSubstr("no space for the state machine"));
 }
 
 TEST(DiskApplication, PositionThatIsStoredSeparatelyIsFound) {

@@ -1,6 +1,7 @@
 // A state on disk: resuming, compaction, and files that do not match the log.
 #include <filesystem>
 
+#include "tests/cluster/support/small_disk.h"
 #include "tests/library/cluster.h"
 
 namespace raftly::test {
@@ -98,6 +99,32 @@ TEST_F(DiskState, LatePeerGetsAFullSnapshotWhoseFilesAreDeletedAfterwards) {
   }
   EXPECT_FALSE(std::filesystem::exists(Path("c/state/raftly-incoming")));
   ExpectWorksAcrossRestarts("c");
+}
+
+TEST_F(DiskState, BackupStoresNoCopyInTheDataDirectory) {
+  StartCluster({"a"});
+  const std::string marker(2000, 'm');
+  Write(marker);
+  ASSERT_EQ(node("a").Backup(Path("backup"), kTimeout), absl::OkStatus());
+  for (const auto& [name, contents] : ReadTree(Path("a"))) {
+    EXPECT_FALSE(name.starts_with("snapshot") && contents.find(marker.substr(0, 32)) != contents.npos) << name;
+  }
+  WriteUntilCompacted("a");
+}
+
+TEST_F(DiskState, BackupFailsBeforeItFillsADisk) {
+  const SmallDisk disk("15m");
+  if (!disk.ok()) GTEST_SKIP() << "this process may not mount a file system";
+  options("a").directory = disk.path() + "/a";
+  StartCluster({"a"});
+  Write("x");
+  EXPECT_TRUE(Fails(node("a").Backup(Path("backup"), kTimeout), Code::kResourceExhausted, "free bytes"));
+  EXPECT_NE(Log("a").find("free bytes"), std::string::npos);
+  Write("y");
+  Stop("a");
+  StartCluster({"b"});
+  EXPECT_TRUE(Fails(node("b").Backup(disk.path() + "/backup", kTimeout), Code::kResourceExhausted, "free bytes"));
+  EXPECT_FALSE(std::filesystem::exists(disk.path() + "/backup"));
 }
 
 TEST_F(DiskState, ApplyThatIgnoresTheRecordsStopsTheNode) {

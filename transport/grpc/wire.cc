@@ -275,6 +275,7 @@ pb::SnapshotChunk Encode(const InstallSnapshotRequest& request) {
   message.set_last_included_index(request.last_included.index.value);
   message.set_last_included_term(request.last_included.term.value);
   message.set_total_size(request.size);
+  message.set_stream(request.stream);
   message.set_offset(request.offset);
   message.set_data(request.data.view().data(), request.data.size());
   message.set_crc(Checksum(request.data.view()));
@@ -293,7 +294,8 @@ absl::StatusOr<InstallSnapshotRequest> Decode(pb::SnapshotChunk&& message) {
       .offset = message.offset(),
       .size = message.total_size(),
       .data = Bytes(std::move(*message.mutable_data())),
-      .header = DecodeHeader(message)};
+      .header = DecodeHeader(message),
+      .stream = message.stream()};
 }
 
 pb::SnapshotResponse Encode(const InstallSnapshotReply& reply) {

@@ -80,10 +80,23 @@ struct ChunkStored {
 // Reports that a snapshot chunk for a peer was read from disk and is now being sent.
 struct ChunkSent {
   CallId call;
+  uint64_t snapshot_size = kUnknownSnapshotSize;  // tells the core where a stream ends
 };
 // Reports that a snapshot chunk for a peer could not be read from disk, because the snapshot was deleted or is corrupt.
 struct ChunkUnavailable {
   CallId call;
+};
+
+// The node has begun to export its state for a peer in Output::peers_need_stream. The core sends this stream instead of
+// a snapshot file, if the peer still needs it.
+struct SnapshotStreamOpened {
+  NodeId peer;
+  LogPosition last_included;
+  uint64_t stream = 0;  // see SnapshotId
+};
+// The node has given up the stream for this peer.
+struct SnapshotStreamFailed {
+  NodeId peer;
 };
 
 // The result of a LogReadRequest: consecutive entries from the requested index on. Empty if the disk no longer has
@@ -124,10 +137,10 @@ struct IncarnationChanged {
   std::string incarnation;
 };
 
-using Input =
-    std::variant<TimePassed, RequestReceived, CallDone, WriteDone, Proposed, ReadRequested, TimingsChanged,
-                 SpaceChanged, SnapshotTaken, ChunkStored, ChunkSent, ChunkUnavailable, LogReadDone,
-                 PeerFailureSuspected, TransferRequested, VotingRightChanged, IncarnationChanged, StateCorrupted>;
+using Input = std::variant<TimePassed, RequestReceived, CallDone, WriteDone, Proposed, ReadRequested, TimingsChanged,
+                           SpaceChanged, SnapshotTaken, ChunkStored, ChunkSent, ChunkUnavailable, LogReadDone,
+                           PeerFailureSuspected, TransferRequested, VotingRightChanged, IncarnationChanged,
+                           StateCorrupted, SnapshotStreamOpened, SnapshotStreamFailed>;
 
 // ---- Outputs -------------------------------------------------------------------------------------------------------
 
@@ -210,8 +223,9 @@ struct Output {
   // If set, the state machine must replace its whole state by this snapshot before it applies `committed`. The snapshot
   // is already on this node's disk.
   std::optional<LogPosition> load;
-  bool needs_full_snapshot = false;  // a peer needs a snapshot, but the newest one lacks the state (SnapshotTaken)
-  Entries committed;                 // the next entries for the state machine to apply, in order
+  // The peers that need a snapshot while the newest one lacks the state. The node answers with SnapshotStreamOpened.
+  std::set<NodeId> peers_need_stream;
+  Entries committed;  // the next entries for the state machine to apply, in order
   std::vector<RequestOutcome> outcomes;
   std::vector<CoreEvent> events;
 };

@@ -148,6 +148,17 @@ struct AppendReply {
   bool operator==(const AppendReply&) const = default;
 };
 
+// The size of a streamed snapshot, until its sender has reached the end.
+inline constexpr uint64_t kUnknownSnapshotSize = UINT64_MAX;
+
+// Identifies the bytes of a snapshot. Two exports of a state on disk may differ, even at the same position.
+struct SnapshotId {
+  LogPosition last_included;
+  uint64_t stream = 0;  // 0 for a file
+
+  bool operator==(const SnapshotId&) const = default;
+};
+
 // A chunk of the leader's snapshot. The core decides which chunk to send, and the node then reads `data` from disk. A
 // request without data is a probe, which only asks how much of the snapshot has arrived.
 struct InstallSnapshotRequest {
@@ -155,10 +166,12 @@ struct InstallSnapshotRequest {
   NodeId leader;
   LogPosition last_included;
   uint64_t offset = 0;  // position of `data` in the snapshot file
-  uint64_t size = 0;    // size of the whole snapshot file
+  uint64_t size = 0;    // size of the whole snapshot file, or kUnknownSnapshotSize
   Bytes data = {};
   MessageHeader header = {};
+  uint64_t stream = 0;  // see SnapshotId
 
+  SnapshotId snapshot_id() const { return {last_included, stream}; }
   bool operator==(const InstallSnapshotRequest&) const = default;
 };
 

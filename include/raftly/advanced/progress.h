@@ -34,7 +34,9 @@ class Progress {
   enum class Action { kWait, kSendEntries, kSendProbe, kBeginSnapshot, kSendChunk };
   struct SnapshotTransfer {
     LogPosition last_included;
-    uint64_t size = 0;
+    uint64_t stream = 0;  // see SnapshotId
+    CallId began_after;   // Replies up to this call belong to an earlier transfer.
+    uint64_t size = 0;    // may be kUnknownSnapshotSize
     uint64_t offset = 0;  // the peer has acknowledged all bytes before this offset
     uint64_t next_offset = 0;
     // The earliest time at which the rate limit for snapshots allows the next chunk.
@@ -76,8 +78,8 @@ class Progress {
   void Lost(Time now, const PendingCall& call, bool leader_rejected, const Log& log);
 
   // ---- Snapshots
-  void BeginSnapshot(Time now, LogPosition last_included, uint64_t size);
-  void ChunkSent(Time now, CallId call);
+  void BeginSnapshot(Time now, SnapshotId snapshot, uint64_t size);
+  void ChunkSent(Time now, CallId call, uint64_t snapshot_size);
   // Handles the reply to a snapshot chunk. Returns true if the snapshot transfer is complete.
   bool ChunkAnswered(Time now, const PendingCall& call, const InstallSnapshotReply& reply);
   void EndSnapshot();

@@ -128,6 +128,8 @@ class RaftCore {
   void On(const TimingsChanged& input);
   void On(const SpaceChanged& input);
   void On(const SnapshotTaken& input);
+  void On(const SnapshotStreamOpened& input);
+  void On(const SnapshotStreamFailed& input);
   void On(const ChunkStored& input);
   void On(const ChunkSent& input);
   void On(const ChunkUnavailable& input);

@@ -15,21 +15,21 @@ class SnapshotReceiver {
  public:
   struct PendingChunk {
     NodeId leader;
-    LogPosition last_included;
+    SnapshotId snapshot;
     // The InstallSnapshot RPCs to answer once this chunk is stored. The first RPC delivered the chunk. Any later ones
     // carried no data and only asked how much of the snapshot is stored.
     std::vector<CallId> calls;
   };
 
   bool IsStoring() const { return !chunks_.empty(); }
-  bool IsStoring(LogPosition snapshot) const { return IsStoring() && chunks_.back().last_included == snapshot; }
-  uint64_t StoredBytes(LogPosition snapshot) const { return snapshot == snapshot_ ? offset_ : 0; }
+  bool IsStoring(SnapshotId snapshot) const { return IsStoring() && chunks_.back().snapshot == snapshot; }
+  uint64_t StoredBytes(SnapshotId snapshot) const { return snapshot == snapshot_ ? offset_ : 0; }
 
   // Remembers an InstallSnapshot RPC, so that it can be answered once its chunk is on disk.
   // A request without data is a progress query, and is answered together with the most recently added chunk. Add such a
   // request only while IsStoring() is true.
   void Add(CallId call, const InstallSnapshotRequest& request) {
-    if (!request.data.empty()) chunks_.push_back({request.leader, request.last_included});
+    if (!request.data.empty()) chunks_.push_back({request.leader, request.snapshot_id()});
     chunks_.back().calls.push_back(call);
   }
   // Call this when the disk write of a snapshot chunk has ended, successfully or not. Stops tracking the chunk and
@@ -40,14 +40,14 @@ class SnapshotReceiver {
     if (found == chunks_.end()) return std::nullopt;
     PendingChunk chunk = std::move(*found);
     chunks_.erase(found);
-    snapshot_ = stored.failed || stored.complete ? LogPosition{} : stored.last_included;
+    snapshot_ = stored.failed || stored.complete ? SnapshotId{} : chunk.snapshot;
     offset_ = stored.offset;
     return chunk;
   }
 
  private:
   std::deque<PendingChunk> chunks_;
-  LogPosition snapshot_;
+  SnapshotId snapshot_;
   uint64_t offset_ = 0;
 };
 
