@@ -22,8 +22,10 @@ offline::StoppedNode StoppedNodeOf(FileSystem& files, const NodeOptions& options
 absl::Status WithState(const std::shared_ptr<FileSystem>& files, const NodeOptions& options, StateMachine& machine,
                        absl::FunctionRef<absl::Status(const offline::State&)> operation) {
   if (absl::Status status = CheckOptions(options); !status.ok()) return status;
+  absl::StatusOr<std::unique_ptr<FileLock>> lock;
   const auto adapter = Adapt(std::shared_ptr<StateMachine>(&machine, [](StateMachine*) {}), options.application);
-  return operation({.machine = *adapter, .open = [&] { return OpenState(files, options.directory, *adapter); }});
+  return operation(
+      {.machine = *adapter, .open = [&] { return (lock = OpenState(files, options.directory, *adapter)).status(); }});
 }
 
 }  // namespace
@@ -53,11 +55,6 @@ absl::Status RecoverAloneOn(const std::shared_ptr<FileSystem>& files, const Node
   });
 }
 
-absl::Status ChangeAddressesOn(FileSystem& files, const NodeOptions& options) {
-  if (absl::Status status = CheckOptions(options); !status.ok()) return status;
-  return offline::ChangeAddresses(StoppedNodeOf(files, options));
-}
-
 absl::Status Restore(const NodeOptions& options, StateMachine& machine, const std::string& backup) {
   return RestoreOn(NewPosixFileSystem(), options, machine, backup);
 }
@@ -68,6 +65,9 @@ absl::Status RecoverAlone(const NodeOptions& options, StateMachine& machine) {
   return RecoverAloneOn(NewPosixFileSystem(), options, machine);
 }
 
-absl::Status ChangeAddresses(const NodeOptions& options) { return ChangeAddressesOn(*NewPosixFileSystem(), options); }
+absl::Status ChangeAddresses(const NodeOptions& options) {
+  if (absl::Status status = CheckOptions(options); !status.ok()) return status;
+  return offline::ChangeAddresses(StoppedNodeOf(*NewPosixFileSystem(), options));
+}
 
 }  // namespace raftly

@@ -1,4 +1,4 @@
-// The offline functions of raftly/node.h on any file system, so that tests can interrupt them at every step.
+// Restore() and RecoverAlone() of raftly/node.h on any file system, so that tests can interrupt them at every step.
 #pragma once
 
 #include <memory>
@@ -19,6 +19,5 @@ absl::Status RestoreOn(const std::shared_ptr<FileSystem>& files, const NodeOptio
                        const std::string& backup);
 absl::Status RecoverAloneOn(const std::shared_ptr<FileSystem>& files, const NodeOptions& options,
                             StateMachine& machine);
-absl::Status ChangeAddressesOn(FileSystem& files, const NodeOptions& options);
 
 }  // namespace raftly

@@ -1,6 +1,7 @@
 #include "raft/repair/offline.h"
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -227,58 +228,6 @@ absl::StatusOr<LogPosition> ReplayDirectory(const DirectoryReport& report, const
 
 // ---- The new cluster -----------------------------------------------------------------------------------------------
 
-absl::Status WriteState(RawStateMachine& machine, std::string_view end_of_state, SnapshotStore::Writer& writer) {
-  const std::unique_ptr<StateExporter> exporter = machine.Save();
-  for (bool more = true; more;) {
-    std::string bytes;
-    more = exporter->Read(kCopyChunkBytes, bytes);
-    if (!more) bytes += end_of_state;
-    if (absl::Status status = writer.Append(bytes); !status.ok()) return status;
-  }
-  return exporter->Verify();
-}
-
-// Finishes a restore once its snapshot is on disk. Verifies the snapshot, and replaces the node's other files with an
-// empty log and a new identity. Then marks the restore as complete. `lock` is the lock on `directory`.
-absl::Status FinishRestore(FileSystem& files, const std::string& directory, const RestoreRecord& record,
-                           const std::string& incarnation, std::unique_ptr<FileLock> lock) {
-  const SnapshotStore store(files, directory);
-  const auto header = store.Read(record.index, [](std::string_view) { return absl::OkStatus(); });
-  if (!header.ok()) return header.status();
-  const auto members = DecodeMembers(header->configuration);
-  const auto cluster_id = DecodeClusterId({.type = EntryType::kConfig, .data = Bytes(header->configuration)});
-  if (!members || !cluster_id)
-    return absl::DataLossError(store.PathOf(record.index) + ": was not written by a restore");
-  const Identity identity{.cluster_id = *cluster_id,
-                          .node_id = members->nodes.begin()->first,
-                          .incarnation = incarnation,
-                          .application = header->machine};
-  // Make the snapshot file durable before deleting the old files. An interrupted restore may have written the snapshot
-  // without syncing the directory.
-  if (absl::Status status = files.SyncDirectory(directory); !status.ok()) return status;
-  if (absl::Status status = RemoveNodeFiles(files, directory, store.PathOf(record.index)); !status.ok()) return status;
-
-  // Unlock the directory, because Wal::Open locks it again. Another restore could start while it is unlocked. To detect
-  // that, we check below that the file describing the current restore is unchanged.
-  lock.reset();
-  auto opened = Wal::Open(files, directory, {.reserve_bytes = 4096, .low_water_bytes = 0});
-  if (!opened.ok()) return opened.status();
-  const auto current = ReadRestoreRecord(files, directory + kRestoring);
-  if (!current.ok()) return current.status();
-  if (*current != record) return absl::AbortedError(directory + ": another restore ran at the same time");
-
-  Wal& log = *opened->log;
-  const HardState state{
-      .term = header->last_included.term, .voted_for = identity.node_id, .owner = {identity.node_id, incarnation}};
-  absl::Status status = log.Reserve(Wal::MaxEncodedSize(state, {}));
-  if (status.ok()) status = log.Append(state, {});
-  if (status.ok()) status = log.ResetTo(header->last_included);
-  if (status.ok()) status = log.Close();
-  if (status.ok()) status = WriteIdentity(files, directory, identity);
-  if (status.ok()) status = files.Rename(directory + kRestoring, directory + kRestored);
-  return status.ok() ? files.SyncDirectory(directory) : status;
-}
-
 // One call of Restore() or ContinueAlone(). Both bring the machine to its final state, and then found the new cluster.
 class Founder {
  public:
@@ -343,14 +292,7 @@ class Founder {
     return interrupted.status();
   }
 
-  absl::Status OpenMachine() {
-    if (!state_.open) return absl::OkStatus();
-    absl::StatusOr<std::unique_ptr<FileLock>> lock = state_.open();
-    if (!lock.ok()) return lock.status();
-    state_lock_ = *std::move(lock);
-    return absl::OkStatus();
-  }
-
+  absl::Status OpenMachine() { return state_.open ? state_.open() : absl::OkStatus(); }
   Index stored_index() const { return machine_.stored() ? machine_.stored()->position.index : Index{}; }
 
   absl::Status MarkIncomplete(const RestoreRecord& record) {
@@ -417,6 +359,17 @@ class Founder {
     return SaveAndFinish(FirstHeader(stored.position, stored.cluster_id), *interrupted_);
   }
 
+  absl::Status WriteState(Index index, SnapshotStore::Writer& writer) {
+    const std::unique_ptr<StateExporter> exporter = machine_.Save();
+    for (bool more = true; more;) {
+      std::string bytes;
+      more = exporter->Read(kCopyChunkBytes, bytes);
+      if (!more && state_.end_of_state) bytes += state_.end_of_state(index);
+      if (absl::Status status = writer.Append(bytes); !status.ok()) return status;
+    }
+    return exporter->Verify();
+  }
+
   // Writes the machine's state as the first snapshot of the new cluster. A state on disk is synced instead, and the
   // snapshot has only a header.
   //
@@ -427,15 +380,52 @@ class Founder {
     if (absl::Status status = store.Open(); !status.ok()) return status;
     const auto writer = store.Create(header);
     if (!writer.ok()) return writer.status();
-    const std::string end = state_.end_of_state ? state_.end_of_state(record.index) : "";
-    absl::Status status = header.has_state ? WriteState(machine_, end, **writer) : machine_.Sync();
+    absl::Status status = header.has_state ? WriteState(record.index, **writer) : machine_.Sync();
     if (status.ok()) status = MarkIncomplete(record);
     if (status.ok()) status = (*writer)->Commit();
     return status.ok() ? Finish(record) : status;
   }
 
+  // Finishes a restore once its snapshot is on disk. Verifies the snapshot, and replaces the node's other files with an
+  // empty log and a new identity. Then marks the restore as complete.
   absl::Status Finish(const RestoreRecord& record) {
-    return FinishRestore(files_, directory_, record, cluster_.ids.incarnation, std::move(lock_));
+    const SnapshotStore store(files_, directory_);
+    const auto header = store.Read(record.index, [](std::string_view) { return absl::OkStatus(); });
+    if (!header.ok()) return header.status();
+    const auto members = DecodeMembers(header->configuration);
+    const auto cluster_id = DecodeClusterId({.type = EntryType::kConfig, .data = Bytes(header->configuration)});
+    if (!members || !cluster_id)
+      return absl::DataLossError(store.PathOf(record.index) + ": was not written by a restore");
+    const Identity identity{.cluster_id = *cluster_id,
+                            .node_id = members->nodes.begin()->first,
+                            .incarnation = cluster_.ids.incarnation,
+                            .application = header->machine};
+    // Make the snapshot file durable before deleting the old files. An interrupted restore may have written the
+    // snapshot without syncing the directory.
+    if (absl::Status status = files_.SyncDirectory(directory_); !status.ok()) return status;
+    if (absl::Status status = RemoveNodeFiles(files_, directory_, store.PathOf(record.index)); !status.ok())
+      return status;
+
+    // Unlock the directory, because Wal::Open locks it again. Another restore could start while it is unlocked. To
+    // detect that, we check below that the file describing the current restore is unchanged.
+    lock_.reset();
+    auto opened = Wal::Open(files_, directory_, {.reserve_bytes = 4096, .low_water_bytes = 0});
+    if (!opened.ok()) return opened.status();
+    const auto current = ReadRestoreRecord(files_, directory_ + kRestoring);
+    if (!current.ok()) return current.status();
+    if (*current != record) return absl::AbortedError(directory_ + ": another restore ran at the same time");
+
+    Wal& log = *opened->log;
+    const HardState state{.term = header->last_included.term,
+                          .voted_for = identity.node_id,
+                          .owner = {identity.node_id, identity.incarnation}};
+    absl::Status status = log.Reserve(Wal::MaxEncodedSize(state, {}));
+    if (status.ok()) status = log.Append(state, {});
+    if (status.ok()) status = log.ResetTo(header->last_included);
+    if (status.ok()) status = log.Close();
+    if (status.ok()) status = WriteIdentity(files_, directory_, identity);
+    if (status.ok()) status = files_.Rename(directory_ + kRestoring, directory_ + kRestored);
+    return status.ok() ? files_.SyncDirectory(directory_) : status;
   }
 
   const StoppedNode& node_;
@@ -445,7 +435,6 @@ class Founder {
   RawStateMachine& machine_;
   const NewCluster& cluster_;
   std::unique_ptr<FileLock> lock_;
-  std::unique_ptr<FileLock> state_lock_;
   std::optional<RestoreRecord> interrupted_;
   Plan plan_;
 };

@@ -11,7 +11,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -77,8 +76,7 @@ using Confirm = std::function<absl::Status(const Plan&)>;
 // The state of the new cluster passes through `machine`, which must be new.
 struct State {
   RawStateMachine& machine;
-  // Opens the machine's files, and returns their lock. May be null.
-  std::function<absl::StatusOr<std::unique_ptr<FileLock>>()> open = nullptr;
+  std::function<absl::Status()> open = nullptr;  // opens the machine's files, if it has any
   // Returns bytes to append to the exported state, given the index of the first snapshot. May be null.
   std::function<std::string(Index)> end_of_state = nullptr;
 };

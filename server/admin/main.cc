@@ -223,7 +223,7 @@ int Serve(const Options& options) {
 int InspectDirectory(const std::string& directory) {
   const auto files = NewPosixFileSystem();
   if (auto status = CheckIsServerDirectory(*files, directory); !status.ok()) return Fail(status);
-  if (auto status = CheckRestoreFinished(*files, directory); !status.ok()) return Fail(status);
+  if (auto status = offline::CheckNotInterrupted(*files, directory, kServerNames); !status.ok()) return Fail(status);
   const auto report = InspectDataDirectory(*files, directory);
   if (!report.ok()) return Fail(report.status());
   const Inspection inspection = Inspect(*report, directory);
@@ -235,7 +235,8 @@ absl::Status RunRecovery(const RecoverDependencies& dependencies, const Options&
   if (auto status = CheckIsServerDirectory(dependencies.files, options.directory); !status.ok()) return status;
   if (options.new_cluster) return ContinueAlone(dependencies, options, DrawNewCluster());
   if (!options.peers.empty() || !options.http_peers.empty()) return ChangeAddresses(dependencies, options);
-  if (auto status = CheckRestoreFinished(dependencies.files, options.directory); !status.ok()) return status;
+  if (auto status = offline::CheckNotInterrupted(dependencies.files, options.directory, kServerNames); !status.ok())
+    return status;
   return Recover(dependencies, options.directory, options.id);
 }
 

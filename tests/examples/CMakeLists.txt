@@ -16,5 +16,5 @@ target_link_libraries(sql-sim PRIVATE example_sql raftly::simulator)
 
 raftly_test(sql_machine_test SOURCES sql_machine_test.cc LIBS example_sql raftly_machine)
 raftly_test(sql_simulation_test SLOW SOURCES sql_simulation_test.cc LIBS example_sql raftly::simulator)
-raftly_test(several_files_test SOURCES several_files_test.cc LIBS raftly::simulator absl::strings absl::str_format)
+raftly_test(several_files_test SLOW SOURCES several_files_test.cc LIBS raftly::simulator absl::strings absl::str_format)
 raftly_python_test(sql_cluster_test.py)

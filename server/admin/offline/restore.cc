@@ -8,9 +8,11 @@
 namespace raftly {
 namespace {
 
-// Returns the bytes that end the state in the first snapshot, whose index is `index`. The old cluster may have executed
-// writes of which this state has no idempotency record. These bytes make the new cluster refuse their retries.
-std::string EndOfRestoredState(Index index) { return IdempotencyTable::EncodeDroppedThrough(index); }
+// The old cluster may have executed writes of which this state has no idempotency record. The bytes at the end of the
+// state make the new cluster refuse their retries.
+offline::State StateIn(KvStore& store) {
+  return {.machine = store, .end_of_state = IdempotencyTable::EncodeDroppedThrough};
+}
 
 std::string ReceiptPath(const Options& options) { return absl::StrCat(options.restore, ".restored-by-", options.id); }
 
@@ -49,8 +51,8 @@ absl::StatusOr<Restored> RestoreBackup(FileSystem& files, const Options& options
     return status.ok() ? CheckMayStart(files, options) : status;
   };
   KvStore store;
-  return offline::Restore(StoppedServer(files, options.data_dir, options),
-                          {.machine = store, .end_of_state = EndOfRestoredState}, options.restore, cluster, confirm);
+  return offline::Restore(StoppedServer(files, options.data_dir, options), StateIn(store), options.restore, cluster,
+                          confirm);
 }
 
 absl::Status WriteRestoreReceipt(FileSystem& files, const Options& options) {
@@ -67,9 +69,8 @@ absl::Status ContinueAlone(const RecoverDependencies& dependencies, const Option
     dependencies.print(plan.members.begin()->first + " is the only member already." + "\n");
     return absl::CancelledError();
   };
-  const absl::Status status =
-      offline::ContinueAlone(StoppedServer(dependencies.files, options.directory, options),
-                             {.machine = store, .end_of_state = EndOfRestoredState}, cluster, confirm);
+  const absl::Status status = offline::ContinueAlone(StoppedServer(dependencies.files, options.directory, options),
+                                                     StateIn(store), cluster, confirm);
   // The last step of an interrupted run may not be durable yet.
   return is_alone ? dependencies.files.SyncDirectory(options.directory) : status;
 }
@@ -78,13 +79,9 @@ absl::Status CheckIsServerDirectory(FileSystem& files, const std::string& direct
   return offline::CheckApplication(files, directory, KvStore().format().name);
 }
 
-absl::Status CheckRestoreFinished(FileSystem& files, const std::string& directory) {
-  return offline::CheckNotInterrupted(files, directory, kServerNames);
-}
-
 absl::Status CheckMayStart(FileSystem& files, const Options& options) {
   const std::string& directory = options.data_dir;
-  if (absl::Status status = CheckRestoreFinished(files, directory); !status.ok()) return status;
+  if (absl::Status status = offline::CheckNotInterrupted(files, directory, kServerNames); !status.ok()) return status;
   const auto paths = offline::NodeFiles(files, directory);
   if (!paths.ok() || !paths->empty() || options.join) return paths.status();
   if (!options.cluster_exists && !files.Read(offline::RestoredPath(directory)).ok()) return absl::OkStatus();

@@ -29,8 +29,6 @@ absl::Status ContinueAlone(const RecoverDependencies& dependencies, const Option
 
 // Fails with FailedPrecondition if the directory belongs to an application of the library. Changes nothing.
 absl::Status CheckIsServerDirectory(FileSystem& files, const std::string& directory);
-// Fails if RestoreBackup() or ContinueAlone() was interrupted in this directory.
-absl::Status CheckRestoreFinished(FileSystem& files, const std::string& directory);
 // Fails if a node must not start with `options.data_dir`, because its data is incomplete or was lost.
 absl::Status CheckMayStart(FileSystem& files, const Options& options);
 

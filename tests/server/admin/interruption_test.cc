@@ -232,11 +232,11 @@ class OfflineInterruption : public Interruption,
       return ChangeAddresses(Operator(), *ParseOptions({"-recover=d", "-peers=b=" + address_of_b}));
     }
     const NodeOptions options{
-        .id = "a", .directory = "d", .application = "journal", .members = {{"a", "a:1"}, {"b", address_of_b}}};
+        .id = "a", .directory = "d", .application = "journal", .members = {{"a", "a:1"}, {"b", "b:1"}}};
     const std::unique_ptr<test::AnyJournal> journal = test::NewJournal(*kind_, probe_);
     if (call == OfflineCall::kRestore) return RestoreOn(Shared(files_), options, journal->machine(), "d/backup");
     if (call == OfflineCall::kContinueAlone) return RecoverAloneOn(Shared(files_), options, journal->machine());
-    return ChangeAddressesOn(files_, options);
+    return offline::ChangeAddresses({files_, "d", "journal", "a", {{"b", {address_of_b}}}, kLibraryNames});
   }
 
   // Returns true if the node may start as the member of a new cluster.
