@@ -14,6 +14,7 @@
 #include "raft/repair/directory_report.h"
 #include "raft/state/state_loader.h"
 #include "raft/storage/identity.h"
+#include "raft/storage/member_addresses.h"
 #include "raft/storage/snapshot_store.h"
 #include "raft/storage/wal/wal.h"
 #include "raftly/advanced/input_output.h"
@@ -121,7 +122,16 @@ absl::StatusOr<AddressChanges> AddressDifferences(const StoppedNode& node, const
   return changes;
 }
 
-absl::Status Approve(const Plan& plan, const Confirm& confirm) { return confirm ? confirm(plan) : absl::OkStatus(); }
+absl::Status CheckAddresses(const StoppedNode& node, const Plan& plan) {
+  const absl::Status usable = CheckMemberAddresses(plan.members);
+  if (usable.ok()) return usable;
+  return absl::InvalidArgumentError(absl::StrCat(usable.message(), "; correct ", node.names.addresses));
+}
+
+absl::Status Approve(const StoppedNode& node, const Plan& plan, const Confirm& confirm) {
+  const absl::Status usable = CheckAddresses(node, plan);
+  return usable.ok() && confirm ? confirm(plan) : usable;
+}
 
 // ---- The old data --------------------------------------------------------------------------------------------------
 
@@ -249,7 +259,7 @@ class Founder {
     if (!interrupted_ && !paths->empty()) return RecognizeEarlierRestore(record);
 
     plan_.members[node_.id] = AddressesOf(node_, node_.id);
-    absl::Status status = Approve(plan_, interrupted_ ? Confirm() : confirm);
+    absl::Status status = Approve(node_, plan_, interrupted_ ? Confirm() : confirm);
     if (status.ok()) status = OpenMachine();
     if (status.ok() && !interrupted_ && stored_index()) status = NotEmptyError(node_);
     if (status.ok()) status = MarkIncomplete(record);
@@ -318,7 +328,7 @@ class Founder {
     Members old = WithNewAddresses(report.members_in_log.value_or(Members{}), *changes);
     plan_.is_done = !interrupted_ && old.configuration == Configuration{.voters = {self}};
     plan_.members[self] = AddressesOf(node_, self, old.nodes[self]);
-    return absl::OkStatus();
+    return CheckAddresses(node_, plan_);
   }
 
   // Whether an interrupted run has written its snapshot. Some old data may then be gone, so Finish() must complete that
@@ -460,13 +470,13 @@ absl::Status ChangeAddresses(const StoppedNode& node, const Confirm& confirm) {
   const absl::StatusOr<DirectoryReport> report = ReadOwnDirectory(node);
   if (!report.ok()) return report.status();
   if (!report->members_in_log)
-    return report->log_status.ok() ? Approve({.members = {}, .is_done = true}, confirm) : report->log_status;
+    return report->log_status.ok() ? Approve(node, {.members = {}, .is_done = true}, confirm) : report->log_status;
   const absl::StatusOr<AddressChanges> changes = AddressDifferences(node, *report->members_in_log);
   if (!changes.ok()) return changes.status();
   const Plan plan{.members = WithNewAddresses(*report->members_in_log, *changes).nodes,
                   .moved = *changes,
                   .is_done = ReadAddressChanges(node.files, node.directory) == changes};
-  if (absl::Status status = Approve(plan, confirm); !status.ok()) return status;
+  if (absl::Status status = Approve(node, plan, confirm); !status.ok()) return status;
   // Write even if the plan is done, because an interrupted call may not have made its change durable.
   return WriteAddressChanges(node.files, node.directory, *changes);
 }

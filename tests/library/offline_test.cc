@@ -197,6 +197,9 @@ TEST_P(Offline, ChangeAddressesRefusesMistakesAndChangesNothing) {
   EXPECT_TRUE(Fails(change("a", "other", {{"a", "localhost:1"}}), Code::kFailedPrecondition, "journal"));
   EXPECT_TRUE(Fails(change("a", "journal", {{"a", "localhost:1"}, {"x", "localhost:2"}}), Code::kInvalidArgument,
                     "not a member"));
+  EXPECT_TRUE(Fails(change("a", "journal", {{"a", "0.0.0.0:1"}}), Code::kInvalidArgument, "wildcard"));
+  // The member "b" would keep its loopback address.
+  EXPECT_TRUE(Fails(change("a", "journal", {{"a", "10.0.0.1:1"}}), Code::kInvalidArgument, "loopback"));
   EXPECT_TRUE(ReadTree(Path("a")) == before);
 }
 

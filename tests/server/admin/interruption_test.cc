@@ -383,6 +383,23 @@ TEST_F(Interruption, SurvivorIsUnchangedIfDeclinedRunningCorruptOrAlone) {
   ExpectAloneWith(2);
 }
 
+TEST_F(Interruption, UnusableAddressesAreNeverStored) {
+  const auto expect_refused = [&](const std::function<absl::Status()>& operation) {
+    const auto before = files_.Everything();
+    const absl::Status status = operation();
+    EXPECT_TRUE(absl::IsInvalidArgument(status)) << status;
+    EXPECT_THAT(status.ToString(), ::testing::HasSubstr("-peers"));
+    EXPECT_EQ(files_.Everything(), before);
+  };
+  files_.Put("d/backup", Snapshot());
+  options_.peers["a"] = {"0.0.0.0", 1};
+  expect_refused([&] { return Restore(); });
+  FollowLeader();
+  expect_refused([&] { return GoOnAlone(); });
+  expect_refused([&] { return ChangeAddresses(Operator(), options_); });
+  expect_refused([&] { return ChangeAddresses(Operator(), *ParseOptions({"-recover=d", "-peers=b=127.0.0.1:1"})); });
+}
+
 TEST_F(Interruption, FirstStartSegmentsSnapshotsAndShutdownKeepAcknowledgedWrites) {
   int acknowledged = 0;
   const auto run = [&] {
